@@ -113,7 +113,9 @@
          "The disks of a VM were replaced by a snapshot, an export or a backup.",                  \
          .text = "snapshot", .detail = true)                                                       \
     KIND(VM_SNAPSHOTS_FOUND, vm_snapshots_found, "vm.snapshots-found", FIELD(count, COUNT),        \
-         "The snapshots of a VM that lie on its storage at the end of the run.", .detail = true)
+         "The snapshots of a VM that lie on its storage at the end of the run.", .detail = true) \
+    KIND(VM_HANDLED, vm_handled, "vm.handled", FIELD(instance, NUMBER),                            \
+         "A user's own service makes a call that changes an instance of the VM.")
 /* clang-format on */
 
 enum vm_record { RECORD_CONSTANTS(VM_RECORD_LIST) VM_RECORD_KINDS };

@@ -366,7 +366,7 @@ bool checkup_look(struct checkup *checkup, sim_time now, void (*fire)(void *cont
 }
 
 bool checkup_can_spare(const struct scenario *scenario, const struct judge *judge, sim_time now,
-                       const struct scenario_parts *parts)
+                       const struct checkup_losses *parts)
 {
     struct situation s;
     situation_open(&s, scenario, judge, now, parts);

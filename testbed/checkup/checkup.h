@@ -3,8 +3,8 @@
  * A checkup looks at the judge's facts again and again, until all demands hold at one instant or
  * one is overdue. It touches no model: it names the ordinary orders that its action is to fire.
  *
- *  K1. It demands that every order has ended; that each member has quorum and uses its volumes
- *      directly; that each VM which is wanted on runs once, and gets answers from the disks that it
+ *  K1. It demands that every order has ended; that each member has quorum, uses its volumes directly, and
+ *      leaves its quarantine in time; that each VM which is wanted on runs once, and gets answers from the disks that it
  *      uses; that each replica has had a cycle; and that each mirror is healthy.
  *  K2. Then a VM of each cluster, and one outside of clusters, has to migrate. Where none can, one is
  *      paused and resumed. Afterwards K1 has to hold again.
@@ -45,9 +45,14 @@ void checkup_note_full(struct checkup *checkup, uint32_t vm);
 bool checkup_look(struct checkup *checkup, sim_time now, void (*fire)(void *context, uint32_t item),
                   void *context, struct checkup_result *result);
 
+struct checkup_losses {
+    const struct scenario_part *items;
+    uint32_t count;
+    bool follows_another; /* it is a node, and fails just before another one is back */
+};
 /* Whether, once all has recovered, every VM could go on after these parts fail one by one. */
 bool checkup_can_spare(const struct scenario *scenario, const struct judge *judge, sim_time now,
-                       const struct scenario_parts *parts);
+                       const struct checkup_losses *parts);
 /* By VM: whether it runs, has had answers from its disks since the last fault, and has a link to each
  * of its networks. */
 void checkup_list_working(const struct scenario *scenario, const struct judge *judge, sim_time now,

@@ -242,6 +242,21 @@ static void demand_mirror(struct demands *d, const struct scenario_cluster *clus
     }
 }
 
+/* A quarantine counts from the failure before it. One that ends soon is awaited. */
+static void demand_end_of_quarantine(struct demands *d, uint32_t index, uint32_t member)
+{
+    const struct situation *s = d->situation;
+    const struct scenario_cluster *cluster = &s->scenario->clusters[index];
+    const struct judge_member *seen = &judge_cluster(s->judge, index)->members[member];
+    sim_time ends_at = later(seen->removed_at, seen->isolated_at) + cluster->quarantine.duration_ns;
+    if ((seen->phase == PHASE_QUARANTINED || seen->up_in_quarantine) &&
+        ends_at < s->now + DOUBT_NS) {
+        demands_miss(d, s->clusters[index].doubt, cluster->quarantine.duration_ns,
+                     "%s stays in quarantine",
+                     scenario_part_name(s->scenario, cluster->nodes.items[member]));
+    }
+}
+
 static void demand_cluster(struct demands *d, uint32_t index)
 {
     const struct situation *s = d->situation;
@@ -253,6 +268,7 @@ static void demand_cluster(struct demands *d, uint32_t index)
         return;
     }
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        demand_end_of_quarantine(d, index, i);
         if ((own->members >> i & 1U) != 0 && !holds(d, seen->members[i].quorum)) {
             demands_miss(d, own->doubt, 0, "%s has no quorum",
                          scenario_part_name(s->scenario, cluster->nodes.items[i]));

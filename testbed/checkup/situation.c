@@ -18,7 +18,6 @@
 
 #include <string.h>
 
-#define CLAIMED_NS (65 * SIM_S) /* neighbours keep a false ARP entry, and then ask again */
 #define UNBOUND_NS (60 * SIM_S) /* a NIC counts as unbound for so long after a frame that it lost */
 #define DAY_NS     (86400 * SIM_S)
 
@@ -124,7 +123,7 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
         doubt_targets(s, fault, EXCUSE_DAMAGED);
     }
     if (fault->value[FAULT_CLAIMS] != QUANTITY_ABSENT && !acts) {
-        sim_time over = seen->ended_at + CLAIMED_NS;
+        sim_time over = seen->ended_at + calm_aftermath(item);
         s->disturbed_at = later(s->disturbed_at, over < s->now ? over : s->now);
     }
     if (!acts || !calm_is_lasting_fault(item)) {
@@ -190,6 +189,30 @@ static bool was_whole(const struct situation *s)
                at < health->whole_at;
     }
     return was;
+}
+
+/* Since the last checkup at which every machine ran, or since the start. */
+static bool have_only_nodes_failed(const struct situation *s)
+{
+    sim_time whole_at = later(s->health->all_up_at, SPARE_FORMING_NS);
+    bool have = true;
+    for (uint32_t i = 0; i < s->scenario->item_count; i = scenario_next_listed(s->scenario, i)) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        const struct judge_item *seen = judge_item(s->judge, i);
+        if (seen->started_at == SIM_NEVER || seen->ended_at < s->health->all_up_at) {
+            continue;
+        }
+        have &= !order_terms_is_order(item) || order_terms_vm(item) != SIM_NONE;
+        if (item->kind == SCENARIO_FAULT) {
+            const struct scenario_parts *machines = &item->action.fault.machines;
+            have &= seen->started_at >= whole_at && spare_is_loss(&item->action.fault) &&
+                    !calm_is_lasting_fault(item);
+            for (uint32_t k = 0; k < machines->count; k++) {
+                have &= machines->items[k].kind == SCENARIO_NODE;
+            }
+        }
+    }
+    return have;
 }
 
 /* ---- what is wanted ---- */
@@ -335,7 +358,9 @@ static void read_vm(struct situation *s, uint32_t index)
     vm->node = has_run ? seen->node : vm->at_site->node;
     vm->runs = seen->state == JUDGE_VM_RUNNING;
     vm->is_wanted = seen->node != SIM_NONE || (own->running && !own->awaits_import);
-    vm->doubt = s->health->vms[index].lacked_room ? EXCUSE_STORAGE_FULL : EXCUSE_NONE;
+    vm->doubt = s->health->vms[index].lacked_room  ? EXCUSE_STORAGE_FULL
+                : s->health->vms[index].is_handled ? EXCUSE_OWN_SOFTWARE
+                                                   : EXCUSE_NONE;
     const struct scenario_vm_disk *disk;
     for (uint32_t at = 0; (disk = situation_next_disk(s, index, &at)) != NULL;) {
         vm->doubt = situation_has_lied(s, disk->on) ? EXCUSE_DAMAGED : vm->doubt;
@@ -396,7 +421,7 @@ static void read_cluster(struct situation *s, uint32_t index, bool is_foreseen)
 }
 
 void situation_open(struct situation *s, const struct scenario *scenario, const struct judge *judge,
-                    sim_time now, const struct scenario_parts *further)
+                    sim_time now, const struct checkup_losses *further)
 {
     *s = (struct situation){scenario, judge, judge_health(judge), .now = now, .doubt = EXCUSE_NONE};
     arena_init(&s->arena);
@@ -421,7 +446,9 @@ void situation_open(struct situation *s, const struct scenario *scenario, const 
     }
     read_machines(s);
     read_timeline(s);
-    s->spare.was_whole = was_whole(s);
+    s->spare.was_whole = was_whole(s) && (further == NULL || !further->follows_another);
+    s->spare.only_nodes_failed =
+        further != NULL ? further->follows_another : have_only_nodes_failed(s);
     for (uint32_t i = 0; further != NULL && i < further->count; i++) {
         add_loss(s, further->items[i], now + ((i + 1) * DAY_NS));
     }

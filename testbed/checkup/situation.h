@@ -3,6 +3,7 @@
 #ifndef ORRERY_TESTBED_SITUATION_H
 #define ORRERY_TESTBED_SITUATION_H
 
+#include "testbed/checkup/checkup.h"
 #include "testbed/judge/excuses.h"
 #include "testbed/judge/judge_health.h"
 #include "testbed/language/scenario_clusters.h"
@@ -47,7 +48,7 @@ struct situation {
 
 /* `further` is NULL, or parts that are taken to fail one by one after all has recovered. */
 void situation_open(struct situation *s, const struct scenario *scenario, const struct judge *judge,
-                    sim_time now, const struct scenario_parts *further);
+                    sim_time now, const struct checkup_losses *further);
 void situation_close(struct situation *s);
 
 /* Until then all may look well, because leases last and answers are on their way. */

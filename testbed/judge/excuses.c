@@ -14,6 +14,9 @@ const struct excuse_row excuse_table[EXCUSES] = {
     [EXCUSE_OVERLOAD] = {"overload", false},
     [EXCUSE_TOUCHED] = {"touched", false},
     [EXCUSE_IDLE_DISK] = {"idle-disk", true},
+    [EXCUSE_OWN_SOFTWARE] = {"own-software", false},
+    [EXCUSE_LONG_ROUND_TRIP] = {"long-round-trip", false},
+    [EXCUSE_CLOCK_DRIFT] = {"clock-drift", false},
 };
 
 void excuses_add_names(struct report_text *text, uint32_t set)

@@ -23,6 +23,7 @@ extern const struct facts facts_health;
 struct state {
     struct judge_health health;
     struct judge *judge;
+    uint32_t machines_down;
 };
 
 const struct judge_health *judge_health(const struct judge *judge)
@@ -57,7 +58,13 @@ static void take_created(void *context, const struct record *record)
 {
     (void)record;
     struct judge_vm_health *vm = context;
-    vm->is_left_off = vm->has_failed = false;
+    vm->is_left_off = vm->has_failed = vm->is_handled = false;
+}
+
+static void take_handled(void *context, const struct record *record)
+{
+    (void)record;
+    ((struct judge_vm_health *)context)->is_handled = true;
 }
 
 static void take_offline(void *context, const struct record *record)
@@ -150,8 +157,10 @@ static void take_machine(void *context, const struct record *record)
     }
     sim_time *since = &state->health.down_since[machine.kind][machine.index];
     if (power_state_of(record) == POWER_STATE_OFF || power_state_of(record) == POWER_STATE_FROZEN) {
+        state->machines_down += *since == SIM_NEVER;
         *since = *since == SIM_NEVER ? record->time : *since;
     } else {
+        state->machines_down -= *since != SIM_NEVER;
         *since = SIM_NEVER;
         state->health.returned_at = record->time;
     }
@@ -202,12 +211,15 @@ static void take_checkup(void *context, const struct record *record)
     health->excuses |= (uint32_t)said->excuses;
     if (said->failed == 0 && (said->excuses & ~(1 << EXCUSE_IDLE_DISK)) == 0) {
         health->whole_at = health->whole_at > health->returned_at ? health->whole_at : record->time;
+        health->all_up_at =
+            ((struct state *)context)->machines_down == 0 ? record->time : health->all_up_at;
     }
 }
 
 static const struct reading readings[] = {
     READS_INTO(vm_record_kinds[VM_RUNS], by_origin, take_runs),
     READS_INTO(vm_record_kinds[VM_CREATED], by_origin, take_created),
+    READS_INTO(vm_record_kinds[VM_HANDLED], by_origin, take_handled),
     READS_INTO(groups_record_kinds[GROUPS_OFFLINE], by_text, take_offline),
     READS_INTO(io_record_kinds[IO_DONE], by_origin, take_done),
     READS_INTO(io_record_kinds[LEDGER_DURABLE], by_origin, take_durable),

@@ -12,6 +12,7 @@ struct judge_vm_health {
         ledgers[GUEST_DISK_LOADS_MAX];
     bool is_left_off, has_failed; /* by its cluster, since it last ran */
     bool lacked_room;             /* on its storage or that of its replica, at any time */
+    bool is_handled;              /* a user's service has changed its latest instance */
     /* Since a fault last began or ended. */
     sim_time longest_stall;
     bool saw_error;
@@ -28,7 +29,8 @@ struct judge_health {
     /* Of the checkups that have ended. */
     uint32_t checkups, excuses;
     char wrong[RECORD_TEXT_MAX + 1]; /* in the first that failed */
-    sim_time whole_at; /* the first after `returned_at` that needed no excuse; else before that */
+    sim_time whole_at;  /* the first after `returned_at` that needed no excuse; else before that */
+    sim_time all_up_at; /* the last that needed none while every machine ran */
 };
 
 const struct judge_health *judge_health(const struct judge *judge);

@@ -39,11 +39,10 @@ enum fault_way {
     FAULT_SLOWS = 1 << 8,       /* transfers over its link take longer */
     FAULT_ALTERS = 1 << 9,      /* does something else to a frame than to lose it */
     FAULT_REFUSES = 1 << 10,    /* new connections fail, and established ones continue */
-    FAULT_HINDERS = 1 << 11,    /* a machine that still runs may be unable to migrate */
-    FAULT_LIES = 1 << 12,       /* a disk has or returns wrong data, and reports no error */
-    FAULT_OF_SERVICE = 1 << 13, /* of node software, while its machine runs on */
-    FAULT_OF_CALL = 1 << 14,    /* acts on the calls that its item's `call` names */
-    FAULT_OF_STORE = 1 << 15,   /* of the durable state of a machine's software */
+    FAULT_LIES = 1 << 11,       /* a disk has or returns wrong data, and reports no error */
+    FAULT_OF_SERVICE = 1 << 12, /* of node software, while its machine runs on */
+    FAULT_OF_CALL = 1 << 13,    /* acts on the calls that its item's `call` names */
+    FAULT_OF_STORE = 1 << 14,   /* of the durable state of a machine's software */
     FAULT_OF_GUEST = 1 << 20,   /* of what runs within a PC */
     FAULT_OF_IMAGE = 1 << 21,   /* beside `machine`: of the disk of a guest with an image */
 };

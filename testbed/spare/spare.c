@@ -36,6 +36,22 @@ bool spare_is_loss(const struct scenario_fault *fault)
     return does;
 }
 
+void spare_lost_parts(const struct scenario_fault *fault,
+                      void (*visit)(void *context, struct scenario_part part), void *context)
+{
+    const struct scenario_parts *lists[] = {&fault->links, &fault->cut, &fault->machines,
+                                            &fault->disks};
+    if (fault->target == SCENARIO_FAULT_SWITCH) {
+        visit(context, fault->at_switch);
+        return;
+    }
+    for (size_t list = 0; list < sizeof lists / sizeof lists[0]; list++) {
+        for (uint32_t i = 0; i < lists[list]->count; i++) {
+            visit(context, lists[list]->items[i]);
+        }
+    }
+}
+
 bool spare_is_up(const struct spare *spare, struct scenario_part part)
 {
     const struct scenario *scenario = spare->scenario;
@@ -322,6 +338,14 @@ struct votes {
     bool has_witness;
 };
 
+/* P3 */
+static bool relies_on_witness(const struct spare *spare, const struct scenario_cluster *cluster)
+{
+    return spare->only_nodes_failed && cluster->witness.kind == SCENARIO_LUN &&
+           (cluster->quorum == SCENARIO_QUORUM_STATIC ||
+            (cluster->nodes.count == 2 && cluster->no_vote.count == 0));
+}
+
 static bool has_majority(const struct spare *spare, const struct scenario_cluster *cluster,
                          struct votes votes)
 {
@@ -336,7 +360,8 @@ static bool has_majority(const struct spare *spare, const struct scenario_cluste
     bool wins_tie = cluster->quorum == SCENARIO_QUORUM_DYNAMIC && !votes.has_witness &&
                     (set_of(cluster, &cluster->loses_ties) & votes.nodes) != 0 &&
                     (set_of(cluster, &cluster->loses_ties) & members) == 0;
-    return (2 * (left + (holds_witness && spare->was_whole))) + wins_tie > all + votes.has_witness;
+    holds_witness &= spare->was_whole || relies_on_witness(spare, cluster);
+    return (2 * (left + holds_witness)) + wins_tie > all + votes.has_witness;
 }
 
 bool spare_outlasts_election(const struct scenario_cluster *cluster)
@@ -356,7 +381,7 @@ static bool recount(const struct spare *spare, const struct scenario_cluster *cl
                     sim_time until, struct votes *votes)
 {
     struct spare_loss losses[LOSSES_MAX];
-    struct spare then = {spare->scenario, losses, 0, true};
+    struct spare then = {spare->scenario, losses, .was_whole = true};
     for (uint32_t i = 0; i < spare->count; i++) {
         if (spare->losses[i].at <= until) {
             losses[then.count++] = spare->losses[i];
@@ -387,7 +412,8 @@ bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster
         (!votes.has_witness || with_witness(spare, cluster) == all_of(cluster))) {
         return true;
     }
-    if (cluster->quorum == SCENARIO_QUORUM_STATIC || cluster->quorum == SCENARIO_QUORUM_DISK_ONLY) {
+    if (cluster->quorum == SCENARIO_QUORUM_STATIC || cluster->quorum == SCENARIO_QUORUM_DISK_ONLY ||
+        relies_on_witness(spare, cluster)) {
         return has_majority(spare, cluster, votes);
     }
     bool keeps = spare->was_whole && spare->count > 0 && spare->count <= LOSSES_MAX;

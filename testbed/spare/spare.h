@@ -8,7 +8,8 @@
  *      usual route between two such networks. Other routes are not counted on.
  *  P2. The members of a cluster are the nodes that are up and all hear each other.
  *  P3. Quorum follows the table in docs/cluster.md. A witness and a dynamic quorum count only if the
- *      cluster was whole before the losses, for otherwise the newest database may be down.
+ *      cluster was whole before the losses, for otherwise the newest database may be down. But a disk witness
+ *      has the database, and keeps its vote in a static quorum or beside two nodes while only nodes fail.
  *  P4. Likewise a mirror survives the loss of copies only if it was whole.
  *  P5. A VM has a host if some member has room for it beside the VMs that are there now. */
 #ifndef ORRERY_TESTBED_SPARE_H
@@ -30,11 +31,15 @@ struct spare {
     uint32_t count;
     bool
         was_whole; /* all had recovered before the first of them, and nothing else has failed since */
+    bool only_nodes_failed; /* since all had last recovered; some of them may be back */
 };
 
 struct scenario_fault;
 /* Whether the fault does nothing but take its parts down. */
 bool spare_is_loss(const struct scenario_fault *fault);
+/* Calls `visit` for each of those parts. */
+void spare_lost_parts(const struct scenario_fault *fault,
+                      void (*visit)(void *context, struct scenario_part part), void *context);
 bool spare_is_up(const struct spare *spare, struct scenario_part part);
 /* P1, from a node to a node, a client or an array. */
 bool spare_connects(const struct spare *spare, struct scenario_part a, struct scenario_part b);

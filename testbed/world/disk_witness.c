@@ -305,43 +305,76 @@ static void on_fault(void *context, const struct record *record)
     }
 }
 
-struct removal {
+/* A disk that has just been changed. A listener has to leave the record to an event. */
+struct change {
     struct world *world;
-    uint32_t site_vm, disk;
+    uint32_t node, site_vm, disk;
     struct disk_findings found;
+    const char *when;
 };
 
-static void say_removal(void *context)
+static struct change change_of(struct world *world, const struct record *record)
 {
-    const struct removal *removal = context;
-    say_wrong(removal->world, removal->site_vm, removal->disk, removal->found,
-              "after its removal, in what a loss of power would leave");
-}
-
-/* K4. A listener has to leave the record to an event. */
-static void on_plugged(void *context, const struct record *record)
-{
-    struct world *world = context;
-    const struct scsi_changed_fields *said = record_fields(record);
-    if (said->attached != 0) {
-        return;
-    }
+    const struct scsi_changing_fields *said = record_fields(record);
     uint32_t node = 0;
     while (world->nodes[node].origin != record->origin) {
         node++;
     }
-    uint32_t site_vm = scenario_site_vm_on(world->scenario, (uint32_t)said->vm, node),
-             disk = (uint32_t)said->disk;
-    struct stored_disks disks = {.world = world, .how = STORED_DURABLE};
-    const struct disk_findings found =
-        look_at(&disks, site_vm, disk, (struct disk_comparison){.skips_unwritten = true});
-    stored_disks_close(&disks);
-    if (found.wrong > 0) {
-        struct removal *removal = arena_alloc(&world->arena, sizeof *removal);
-        *removal = (struct removal){world, site_vm, disk, found};
-        (void)sim_call_at(world->sim, world->vm_specs[site_vm].origin, sim_now(world->sim),
-                          say_removal, removal);
+    return (struct change){world, node,
+                           scenario_site_vm_on(world->scenario, (uint32_t)said->vm, node),
+                           .disk = (uint32_t)said->disk};
+}
+
+static void say_change(void *context)
+{
+    const struct change *change = context;
+    say_wrong(change->world, change->site_vm, change->disk, change->found, change->when);
+}
+
+static void say_later(struct change change)
+{
+    struct world *world = change.world;
+    if (change.found.wrong > 0) {
+        struct change *kept = arena_alloc(&world->arena, sizeof *kept);
+        *kept = change;
+        (void)sim_call_at(world->sim, world->vm_specs[change.site_vm].origin, sim_now(world->sim),
+                          say_change, kept);
     }
+}
+
+/* K4 */
+static void on_plugged(void *context, const struct record *record)
+{
+    const struct scsi_changed_fields *said = record_fields(record);
+    if (said->attached != 0) {
+        return;
+    }
+    struct change change = change_of(context, record);
+    struct stored_disks disks = {.world = context, .how = STORED_DURABLE};
+    change.found = look_at(&disks, change.site_vm, change.disk,
+                           (struct disk_comparison){.skips_unwritten = true});
+    change.when = "after its removal, in what a loss of power would leave";
+    stored_disks_close(&disks);
+    say_later(change);
+}
+
+/* K5 */
+static void on_resized(void *context, const struct record *record)
+{
+    const struct storage_resized_fields *said = record_fields(record);
+    struct change change = change_of(context, record);
+    struct stored_disks disks = {.world = context, .how = STORED_DURABLE};
+    struct scsi_medium file;
+    struct layout_view layout;
+    bool is_in_reach = world_see_layout(context, change.node, change.site_vm, &layout) &&
+                       !layout.parts[change.disk].is_lacking;
+    if (is_in_reach && stored_disks_open(&disks, change.site_vm, change.disk, &file) != NULL &&
+        file.run != NULL && file.info.sectors < (uint64_t)said->bytes / DISK_SECTOR_BYTES) {
+        note(&change.found, file.info.sectors / DISK_PAGE_SECTORS, BLOCK_LOST);
+    }
+    change.when = "after a resize, for its file ends before it";
+    stored_disks_close(&disks);
+    say_later(change);
 }
 
 void world_witness_disks(struct world *world)
@@ -349,6 +382,9 @@ void world_witness_disks(struct world *world)
     recorder_listen(world->recorder,
                     recorder_kind_find(world->recorder, disks_record_kinds[DISKS_CHANGED].name),
                     on_plugged, world);
+    recorder_listen(world->recorder,
+                    recorder_kind_find(world->recorder, disks_record_kinds[DISKS_RESIZED].name),
+                    on_resized, world);
     recorder_listen(world->recorder, world->record_base + RUN_FAULT_STARTS, on_fault, world);
     world->vms.look = on_look;
     world->vms.look_context = world;

@@ -10,7 +10,8 @@
  *  K3. A wrong page is soon written over, so a VM's disks are also compared while it runs
  *      (block_witness_wants_look), without K2. After a flush only what is durable is read: a flush that
  *      has not reached the medium shows without any loss of power.
- *  K4. A guest cannot flush a disk that has been removed, so all that it wrote there has to be durable by then. */
+ *  K4. A guest cannot flush a disk that has been removed, so all that it wrote there has to be durable by then.
+ *  K5. Likewise the file of a disk has its new size when a resize is reported. */
 #ifndef ORRERY_TESTBED_WORLD_DISK_WITNESS_H
 #define ORRERY_TESTBED_WORLD_DISK_WITNESS_H
 
@@ -52,7 +53,7 @@ struct disk_comparison {
 void disk_witness_compare(struct disk_reader *reader, struct disk_comparison comparison,
                           struct disk_findings *findings);
 
-/* K3 and K4, from now on. */
+/* K3 to K5, from now on. */
 void world_witness_disks(struct world *world);
 /* At the end: compares and records the disks of VMs that began on this disk of the scenario; with SIM_NONE, on a mirror. */
 void world_record_lodgers(struct world *world, uint32_t disk);

@@ -4,14 +4,18 @@
 [[ -n $orrery ]] || skip "there is no program"
 
 while read -r bug world sign; do
-    expect_exit 0 env B="$B" "$PYTHON" scripts/fuzz-blind.py "tests/data/blind/7/$bug" --world "$world"
+    expect_exit 0 env B="$B" "$PYTHON" scripts/fuzz-blind.py "tests/data/blind/$bug" --world "$world"
     expect_said "$sign"
 done <<'END'
-availability/failed-removal-keeps-disk-away hot-plug      lacks disk 1
-availability/hung-guest-not-doomed          timers        does not run
-availability/start-wait-never-ends          timers        does not run while the node
-safety/pause-not-stored                     replica-pause has paused that
-safety/restarts-not-counted                 restarts      more often than
-safety/removed-disk-not-flushed             hot-plug      after its removal
-safety/way-change-not-counted               rare-flushes  oracle
+7/availability/failed-removal-keeps-disk-away hot-plug      lacks disk 1
+7/availability/hung-guest-not-doomed          timers        does not run
+7/availability/start-wait-never-ends          timers        does not run while the node
+7/safety/pause-not-stored                     replica-pause has paused that
+7/safety/restarts-not-counted                 restarts      more often than
+7/safety/removed-disk-not-flushed             hot-plug      after its removal
+7/safety/way-change-not-counted               rare-flushes  oracle
+8/availability/witness-log-not-adopted        two-nodes     has no quorum
+8/availability/quarantine-never-ends          cluster       stays in quarantine
+8/safety/lease-wait-without-lag               cluster       one-instance
+8/safety/resize-commits-failure               hot-plug      after a resize
 END

@@ -34,6 +34,8 @@ static void crash(struct rt *rt, void *context)
     if (strcmp(how, "stack") == 0) descend(0);
     if (strcmp(how, "abort") == 0) abort();
     RT_ASSERT(rt, strcmp(how, "assert") != 0);
+    struct rt_vm *vm;
+    if (rt_vm_find(rt, how, &vm) == RT_OK) (void)!rt_vm_pause(rt, vm);
 }
 
 static void run(struct rt *rt, const struct rt_service_settings *settings)
@@ -58,6 +60,11 @@ scenario() { # HOW
 scenario none >none.yaml
 again=$('./my frail' run none.yaml --json - | jq -r .repeat.command)
 expect_exit 0 sh -c "$again"
+
+# A service excuses only the VM that it has changed.
+{ scenario web && printf '%s\n' 'vms: {web: &vm {node: node2, memory: 1MiB}, db: *vm}' 'timeline: [{at: 1s, checkup: {}}]'; } >pauses.yaml
+expect_exit 0 './my frail' run pauses.yaml --set end.at=10min --json pauses.json
+expect_exit 0 jq -e '[.oracles[] | select(.excuses == ["own-software"] and .verdict == "pass") | .name] == ["recovery", "bystander"]' pauses.json
 
 for how in null stack abort assert; do
     scenario "$how" >"$how.yaml"

@@ -52,12 +52,14 @@ static uint32_t list(struct rt *rt, struct rt_vm_memory *out, uint32_t capacity)
 
 static enum rt_error set(struct rt *rt, struct rt_vm *vm, uint64_t pages)
 {
+    (void)rt_vms_to_change(rt, vm);
     struct balloon *balloon = balloon_of(rt, vm);
     return balloon != NULL ? balloon_set_target(balloon, pages) : RT_NOT_FOUND;
 }
 
 static void limit(struct rt *rt, struct rt_vm *vm, const struct rt_memory_limits *limits)
 {
+    (void)rt_vms_to_change(rt, vm);
     struct balloon *balloon = balloon_of(rt, vm);
     if (balloon != NULL) {
         balloon_set_limits(balloon, limits);
@@ -66,6 +68,7 @@ static void limit(struct rt *rt, struct rt_vm *vm, const struct rt_memory_limits
 
 static void hold(struct rt *rt, struct rt_vm *vm, bool held)
 {
+    (void)rt_vms_to_change(rt, vm);
     struct balloon *balloon = balloon_of(rt, vm);
     if (balloon != NULL) {
         balloon_hold(balloon, held);

@@ -7,6 +7,7 @@
 #include "vm/hypervisor/vm_scsi.h"
 #include "vm/hypervisor/vm_sizes.h"
 #include "vm/runtime/rt_memory.h"
+#include "vm/vm_records.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -54,6 +55,17 @@ struct vm_host *rt_vms_host(struct rt *rt)
 static struct vm_instance *instance_of(struct rt *rt, const struct rt_vm *vm)
 {
     return vm_host_instance(vms_of(rt)->host, (uint32_t)(uintptr_t)vm);
+}
+
+struct vm_instance *rt_vms_to_change(struct rt *rt, const struct rt_vm *vm)
+{
+    struct vm_instance *instance = instance_of(rt, vm);
+    if (instance != NULL && task_running() != NULL && task_service(task_running()) != NULL) {
+        const struct vm_world *world = vms_of(rt)->host->world;
+        RECORD(world->net->recorder, world->record_base + VM_HANDLED,
+               vm_instance_spec(instance)->origin, 0, "", (int64_t)(uintptr_t)vm);
+    }
+    return instance;
 }
 
 static enum rt_error error_of(enum vm_error error)
@@ -243,7 +255,7 @@ static enum rt_error vms_create(struct rt *rt, const void *config, uint32_t leng
 
 static void vms_destroy(struct rt *rt, struct rt_vm *vm)
 {
-    struct vm_instance *instance = instance_of(rt, vm);
+    struct vm_instance *instance = rt_vms_to_change(rt, vm);
     if (instance != NULL) {
         vm_instance_destroy(instance);
         struct vms *vms = vms_of(rt);
@@ -293,14 +305,14 @@ static void vms_info(struct rt *rt, struct rt_vm *vm, struct rt_vm_info *out)
 static enum rt_error vms_pause(struct rt *rt, struct rt_vm *vm)
 {
     spend(rt, vms_of(rt)->costs->pause);
-    struct vm_instance *instance = instance_of(rt, vm);
+    struct vm_instance *instance = rt_vms_to_change(rt, vm);
     return instance != NULL ? error_of(vm_instance_pause(instance)) : RT_NOT_FOUND;
 }
 
 static enum rt_error vms_resume(struct rt *rt, struct rt_vm *vm)
 {
     spend(rt, vms_of(rt)->costs->resume);
-    struct vm_instance *instance = instance_of(rt, vm);
+    struct vm_instance *instance = rt_vms_to_change(rt, vm);
     return instance != NULL ? error_of(vm_instance_resume(instance)) : RT_NOT_FOUND;
 }
 
@@ -339,7 +351,7 @@ static enum rt_error vms_state_load(struct rt *rt, struct rt_vm *vm, const void 
 
 static enum rt_error vms_log_start(struct rt *rt, struct rt_vm *vm)
 {
-    struct vm_instance *instance = instance_of(rt, vm);
+    struct vm_instance *instance = rt_vms_to_change(rt, vm);
     if (instance == NULL) {
         return RT_NOT_FOUND;
     }
@@ -395,7 +407,7 @@ static void vms_throttle(struct rt *rt, struct rt_vm *vm, uint32_t percent)
 {
     SIM_ASSERT(percent >= 1 && percent <= 100);
     rt_side_pay(rt_side_of(rt));
-    struct vm_instance *instance = instance_of(rt, vm);
+    struct vm_instance *instance = rt_vms_to_change(rt, vm);
     if (instance != NULL) {
         vm_instance_set_throttle(instance, percent * (GUEST_CPU_WHOLE / 100));
     }
@@ -517,7 +529,7 @@ static struct virtual_disks *disks_of(struct rt *rt, const struct rt_vm *vm)
 
 static enum rt_error vms_disks_release(struct rt *rt, struct rt_vm *vm, rt_time deadline)
 {
-    struct virtual_disks *disks = disks_of(rt, vm);
+    struct virtual_disks *disks = rt_vms_to_change(rt, vm) != NULL ? disks_of(rt, vm) : NULL;
     if (disks != NULL) {
         virtual_disks_hold(disks, true);
     }
@@ -569,7 +581,7 @@ static enum rt_error vms_disk_info(struct rt *rt, struct rt_vm *vm, uint32_t dis
 
 static enum rt_error vms_scsi_set(struct rt *rt, struct rt_vm *vm, const struct rt_vm_scsi *scsi)
 {
-    struct vm_instance *instance = instance_of(rt, vm);
+    struct vm_instance *instance = rt_vms_to_change(rt, vm);
     return instance != NULL ? error_of(vm_scsi_set(instance, scsi)) : RT_NOT_FOUND;
 }
 
@@ -712,7 +724,7 @@ static enum rt_error vms_disk_next(struct rt *rt, rt_time deadline, struct rt_vm
 
 static void vms_lease(struct rt *rt, struct rt_vm *vm, rt_time until)
 {
-    struct vm_instance *instance = instance_of(rt, vm);
+    struct vm_instance *instance = rt_vms_to_change(rt, vm);
     if (instance != NULL) {
         vm_supervisor_lease(instance, until);
     }
@@ -726,7 +738,7 @@ static enum rt_error vms_boot(struct rt *rt, struct rt_vm *vm)
         (void)!rt_sleep_until(rt, rt_now(rt) + boot_ns);
     }
     spend(rt, vms_of(rt)->costs->resume);
-    struct vm_instance *instance = instance_of(rt, vm);
+    struct vm_instance *instance = rt_vms_to_change(rt, vm);
     return instance != NULL ? error_of(vm_instance_boot(instance)) : RT_NOT_FOUND;
 }
 
@@ -781,7 +793,7 @@ static enum rt_error quiesce_disks(struct rt *rt, struct rt_vm *vm, bool held, r
 static enum rt_error vms_quiesce(struct rt *rt, struct rt_vm *vm, bool held, rt_time deadline)
 {
     rt_side_pay(rt_side_of(rt));
-    struct vm_instance *instance = instance_of(rt, vm);
+    struct vm_instance *instance = rt_vms_to_change(rt, vm);
     enum rt_error err = RT_OK;
     if (instance == NULL || (held && vm_instance_state(instance) != VM_RUNNING)) {
         return RT_WRONG_STATE;

@@ -19,6 +19,8 @@ extern const struct vm_costs vm_costs_default;
 void rt_vms_attach(struct rt_side *side, struct vm_host *host, const struct vm_costs *costs);
 void rt_vms_detach(struct rt_side *side);
 struct vm_host *rt_vms_host(struct rt *rt);
+/* The instance behind a handle, or NULL, for a call that changes it. That of a user's service is recorded. */
+struct vm_instance *rt_vms_to_change(struct rt *rt, const struct rt_vm *vm);
 
 /* The configuration that rt_vm_create takes, of a VM that need not have an instance. */
 void rt_vms_write_config(const struct vm_spec *spec, struct state_writer *writer);

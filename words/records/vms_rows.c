@@ -43,6 +43,7 @@ const struct record_words vms_rows[] = {
     {"vm.refused", "{host} cannot take it: {text}",
      STEP(STEP_MAJOR, "{host} cannot take {part}: {text}")},
     {"vm.runs", "runs at {host}", STEP(STEP_MAJOR, "{part} runs on {host}")},
+    {"vm.handled", "changed by a user's service", ROUTINE},
     {"vm.throttled", NULL, ROUTINE},
     {"vm.totals", NULL, ROUTINE},
     {"vm.work", NULL, ROUTINE},

@@ -14,12 +14,15 @@
 #include "testbed/spare/spare.h"
 #include "testbed/world/world.h"
 
+#include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
 
-#define LONGEST_NS  (INT64_C(4) * 3600 * SIM_S)
-#define STEP_NS     (SIM_S / 4)
-#define TIMED_EVERY 16U /* plans, for each trouble of N4 */
+#define LONGEST_NS       (INT64_C(4) * 3600 * SIM_S)
+#define STEP_NS          (SIM_S / 4)
+#define TIMED_EVERY      6U /* plans, one has a trouble of N4 */
+#define TIMED_KINDS      4U
+#define DRIFT_HEARTBEATS 8 /* after so many every member has measured a drift */
 
 uint32_t ending_room(const struct scenario *scenario)
 {
@@ -38,7 +41,7 @@ static uint32_t keep_spares(struct run *run, struct single_failure *all, uint32_
         bool is_wanted = before == NULL || (all[i].part.kind == SCENARIO_NODE &&
                                             !scenario_same_part(parts[0], parts[1]));
         if (is_wanted && checkup_can_spare(run_world(run)->scenario, run_judge(run), run_now(run),
-                                           &(struct scenario_parts){parts, 2})) {
+                                           &(struct checkup_losses){parts, .count = 2})) {
             all[kept++] = all[i];
         }
     }
@@ -107,9 +110,6 @@ static void choose_power_cut(struct ending *ending, struct run *run, struct aren
 {
     const struct scenario *scenario = run_world(run)->scenario;
     struct scenario_part lost = {SCENARIO_NODE, node};
-    if (node == SIM_NONE || scenario->nodes[node].cluster == SIM_NONE) {
-        return;
-    }
     const struct scenario_parts *nodes = &scenario->clusters[scenario->nodes[node].cluster].nodes;
     const char *others = "";
     for (uint32_t i = 0; i < nodes->count; i++) {
@@ -121,11 +121,71 @@ static void choose_power_cut(struct ending *ending, struct run *run, struct aren
     const char *cut = arena_print(arena, "machine: [%s], crash: true, for: 1s", others);
     if (nodes->count > 2 && strlen(cut) < ENDING_FAULT_BYTES &&
         checkup_can_spare(scenario, run_judge(run), run_now(run),
-                          &(struct scenario_parts){&lost, 1})) {
+                          &(struct checkup_losses){&lost, .count = 1})) {
         snprintf(ending->faults[0], ENDING_FAULT_BYTES, "machine: '%s', crash: true",
                  scenario_part_name(scenario, lost));
         snprintf(ending->faults[1], ENDING_FAULT_BYTES, "%s", cut);
         ending->is_timed = true;
+    }
+}
+
+/* The node that is left has missed what the cluster has decided. */
+static void choose_turns(struct ending *ending, struct run *run, uint32_t node)
+{
+    const struct scenario *scenario = run_world(run)->scenario;
+    const struct scenario_cluster *cluster = &scenario->clusters[scenario->nodes[node].cluster];
+    const struct scenario_part next =
+        cluster->nodes.items[(scenario_member_of(cluster, node) + 1) % cluster->nodes.count];
+    if (checkup_can_spare(scenario, run_judge(run), run_now(run),
+                          &(struct checkup_losses){&next, 1, true})) {
+        ending->gap_ns = spare_removal_time(cluster);
+        snprintf(ending->faults[0], ENDING_FAULT_BYTES,
+                 "machine: '%s', crash: true, for: %" PRId64 "ms", scenario->nodes[node].name,
+                 (ending->gap_ns + SIM_S) / SIM_MS);
+        snprintf(ending->faults[1], ENDING_FAULT_BYTES, "machine: '%s', crash: true",
+                 scenario_part_name(scenario, next));
+        ending->is_timed = true;
+    }
+}
+
+/* The leader allows for a drift that it has seen (docs/internals/never-two.md). */
+static void choose_slow_clock(struct ending *ending, struct run *run, uint32_t node)
+{
+    const struct scenario *scenario = run_world(run)->scenario;
+    const struct scenario_part lost = {SCENARIO_NODE, node};
+    const char *name = scenario->nodes[node].name;
+    if (checkup_can_spare(scenario, run_judge(run), run_now(run),
+                          &(struct checkup_losses){&lost, .count = 1})) {
+        ending->gap_ns = DRIFT_HEARTBEATS *
+                         scenario->clusters[scenario->nodes[node].cluster].heartbeat.interval_ns;
+        snprintf(ending->faults[0], ENDING_FAULT_BYTES, "machine: '%s', clock-drift: -300000ppm",
+                 name);
+        snprintf(ending->faults[1], ENDING_FAULT_BYTES, "link: '%s/*', down: true", name);
+        ending->is_timed = true;
+    }
+}
+
+static void choose_timed(struct ending *ending, struct run *run, struct arena *arena, uint64_t turn)
+{
+    const struct scenario *scenario = run_world(run)->scenario;
+    uint32_t vm = (uint32_t)(turn / TIMED_KINDS % scenario->vm_count);
+    uint32_t node = judge_vm(run_judge(run), vm)->node;
+    if (node == SIM_NONE || scenario->nodes[node].cluster == SIM_NONE) {
+        return;
+    }
+    switch (turn % TIMED_KINDS) {
+    case 0:
+        choose_hang(ending, &scenario->vms[vm]);
+        break;
+    case 1:
+        choose_turns(ending, run, node);
+        break;
+    case 2:
+        choose_power_cut(ending, run, arena, node);
+        break;
+    default:
+        choose_slow_clock(ending, run, node);
+        break;
     }
 }
 
@@ -135,13 +195,17 @@ static const char *add_timed_items(const struct ending *ending, struct sketch *s
                                    const char *name)
 {
     struct arena *arena = &sketch->arena;
-    for (uint32_t i = 0; i < ENDING_LOSSES_MAX && ending->faults[i][0] != '\0'; i++) {
-        sketch_inject(sketch, arena_print(arena, "{when: %s-look1.end, fault: {%s}, as: %s-step%u}",
-                                          name, ending->faults[i], name, i + 1));
+    uint32_t steps = 0;
+    for (; steps < ENDING_LOSSES_MAX && ending->faults[steps][0] != '\0'; steps++) {
+        sketch_inject(sketch,
+                      arena_print(arena,
+                                  "{when: %s-look1.end, delay: %s, fault: {%s}, as: %s-step%u}",
+                                  name, sketch_time(sketch, steps * ending->gap_ns),
+                                  ending->faults[steps], name, steps + 1));
     }
-    sketch_inject(sketch,
-                  arena_print(arena, "{when: %s-step1.start, delay: 2s, checkup: {}, as: %s-look2}",
-                              name, name));
+    sketch_inject(
+        sketch, arena_print(arena, "{when: %s-step%u.start, delay: 2s, checkup: {}, as: %s-look2}",
+                            name, steps, name));
     return arena_print(arena, "%s-look2", name);
 }
 
@@ -264,13 +328,10 @@ struct ending ending_try(struct run *run, struct scenario *scenario, struct sket
     if (has_violation(run)) {
         return (struct ending){0};
     }
-    uint32_t vm = (uint32_t)(plan / TIMED_EVERY % MAX(scenario->vm_count, 1));
     if (plan % 2 == 1) {
         choose_losses(&copy.ending, run, &sketch->arena, plan / 2);
     } else if (scenario->vm_count > 0 && plan % TIMED_EVERY == 0) {
-        choose_hang(&copy.ending, &scenario->vms[vm]);
-    } else if (scenario->vm_count > 0 && plan % TIMED_EVERY == TIMED_EVERY / 2) {
-        choose_power_cut(&copy.ending, run, &sketch->arena, judge_vm(run_judge(run), vm)->node);
+        choose_timed(&copy.ending, run, &sketch->arena, plan / TIMED_EVERY);
     }
     (void)!jobs_run(&(struct jobs_options){.count = 1,
                                            .parallel = 1,

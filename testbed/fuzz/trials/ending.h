@@ -9,7 +9,8 @@
  *  N3. Every second plan goes on after the first checkup, without a part that all its VMs can spare.
  *      These plans go round the kinds of single failures, and within each kind round its parts.
  *  N4. Some of the other plans go on with a trouble that only a timer of the cluster ends: a guest hangs
- *      for good, or all nodes lose power and one of them stays off. */
+ *      for good; all nodes lose power and one of them stays off; a node comes back just after another has
+ *      failed; or a node whose clock has become slow is cut off. */
 #ifndef ORRERY_TESTBED_ENDING_H
 #define ORRERY_TESTBED_ENDING_H
 
@@ -28,7 +29,7 @@ struct ending {
     sim_time gap_ns;                                    /* before the second loss */
     char faults[ENDING_LOSSES_MAX][ENDING_FAULT_BYTES]; /* their keys; "": there is no such loss */
     bool comes_back;
-    bool is_timed; /* N4: the faults come at once, and may harm any VM */
+    bool is_timed; /* N4: no checkup lies between the faults, and they may harm any VM */
 };
 
 /* N1, for a run that stands just before its end. `scenario` is the run's, and has room. Blocks. */

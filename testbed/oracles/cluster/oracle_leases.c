@@ -5,10 +5,10 @@
 #include "testbed/oracles/trackers/clusters.h"
 
 #include "testbed/language/run_records.h"
+#include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_timeline.h"
+#include "testbed/oracles/trackers/calm.h"
 #include "words/power_state.h"
-
-#include <string.h>
 
 /* The state has one for each node. */
 struct lease_history {
@@ -18,14 +18,48 @@ struct lease_history {
     bool holds, frozen;
     bool may_be_stuck; /* a fault has held up its calls */
     struct cluster_origin origin;
+    uint32_t expired_by;             /* the node that has said so */
+    sim_time slow_until, fast_until; /* its clock, beyond `clock-error`; 0: never */
 };
+
+static sim_time wrong_until(sim_time before, bool is_wrong, sim_time now)
+{
+    return is_wrong ? SIM_NEVER : before == SIM_NEVER ? now : before;
+}
+
+static void note_drift(const struct oracle_run *oracle, uint32_t node, int64_t drift_ppb,
+                       sim_time now)
+{
+    uint32_t cluster = node != SIM_NONE ? oracle->scenario->nodes[node].cluster : SIM_NONE;
+    if (cluster != SIM_NONE) {
+        struct lease_history *history = (struct lease_history *)oracle->state + node;
+        int64_t error_ppb = oracle->scenario->clusters[cluster].clock_error_ppb;
+        history->slow_until = wrong_until(history->slow_until, drift_ppb < -error_ppb, now);
+        history->fast_until = wrong_until(history->fast_until, drift_ppb > error_ppb, now);
+    }
+}
+
+/* During this lease, its holder's clock was too slow or the leader's too fast. None runs at less than half speed. */
+static bool has_drifted(const struct oracle_run *oracle, const struct scenario_cluster *cluster,
+                        const struct lease_history *history)
+{
+    const struct lease_history *leader =
+        (struct lease_history *)oracle->state + history->expired_by;
+    sim_time lease_ns =
+        (cluster->heartbeat.interval_ns * (cluster->heartbeat.lease_threshold + 1)) +
+        cluster->isolation_ns;
+    return calm_later(history->slow_until, leader->fast_until) >
+           calm_later(history->expired_at - (2 * lease_ns), 0);
+}
 
 static void compare(struct oracle_run *oracle, const struct cluster_origin *from, uint32_t node,
                     sim_time now)
 {
     const struct lease_history *history = (struct lease_history *)oracle->state + node;
-    if (history->held == history->expired && clusters_clocks_hold(oracle, from->index)) {
-        oracle_check(oracle, now, history->held_until <= history->expired_at,
+    if (history->held == history->expired &&
+        !oracle_passes(oracle, history->held_until <= history->expired_at) &&
+        !oracle_excuses(oracle, EXCUSE_CLOCK_DRIFT, has_drifted(oracle, from->cluster, history))) {
+        oracle_check(oracle, now, false,
                      "%s: %s still held its lease when the leader declared it expired",
                      from->cluster->name, oracle_node_name(oracle, node));
     }
@@ -63,6 +97,7 @@ static void take_member(void *context, const struct record *record)
     if (said->incarnation > history->expired) {
         history->expired = said->incarnation;
         history->expired_at = record->time;
+        history->expired_by = from.node;
         compare(oracle, &from, node, record->time);
     }
 }
@@ -107,6 +142,13 @@ static void take_fault(void *context, const struct record *record)
     }
 }
 
+static void take_clock(void *context, const struct record *record)
+{
+    const struct clock_changed_fields *said = record_fields(record);
+    note_drift(context, oracle_index(context, record->origin, SCENARIO_NODE), said->drift_ppb,
+               record->time);
+}
+
 static void finish(struct oracle_run *oracle, sim_time now)
 {
     for (uint32_t node = 0; node < oracle->scenario->node_count; node++) {
@@ -116,7 +158,12 @@ static void finish(struct oracle_run *oracle, sim_time now)
 
 static void *open_state(struct oracle_run *oracle)
 {
-    return arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof(struct lease_history));
+    oracle->state =
+        arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof(struct lease_history));
+    for (uint32_t i = 0; i < oracle->scenario->node_count; i++) {
+        note_drift(oracle, i, oracle->scenario->nodes[i].clock.drift_ppb, 0);
+    }
+    return oracle->state;
 }
 
 static const struct reading readings[] = {
@@ -124,6 +171,7 @@ static const struct reading readings[] = {
     READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(run_record_kinds[RUN_FAULT_STARTS], take_fault),
+    READS(run_record_kinds[RUN_CLOCK], take_clock),
     {0},
 };
 

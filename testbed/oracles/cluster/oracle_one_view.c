@@ -7,18 +7,14 @@
 #include "testbed/oracles/trackers/clusters.h"
 
 #include "cluster/migration/migration_records.h"
-#include "nic/link/nic.h"
-#include "nic/net_records.h"
-#include "testbed/language/rules/fault_rules.h"
 #include "testbed/language/run_records.h"
+#include "testbed/oracles/trackers/calm.h"
 #include "words/power_state.h"
 
 #include <string.h>
 
 /* For iSCSI sessions to recover, which fencing and a disk witness need. */
 #define STORAGE_RECOVERY_NS (30 * SIM_S)
-/* Neighbours keep a claimed address until their ARP entry ages. */
-#define WRONG_ADDRESS_NS (60 * SIM_S)
 
 struct picture {
     uint32_t expected, with_quorum, only_joining; /* sets of members */
@@ -29,9 +25,8 @@ struct picture {
 
 struct state {
     struct picture *clusters;
-    bool *stopped[SCENARIO_PART_KINDS];
     int64_t *migrations; /* by their source node */
-    int64_t troubles;
+    int64_t migrating;
     sim_time calm_since;
 };
 
@@ -55,17 +50,14 @@ static void look(struct picture *picture, sim_time now)
     }
 }
 
-static void disturb_until(struct state *state, sim_time time)
-{
-    state->calm_since = time > state->calm_since ? time : state->calm_since;
-}
-
 /* Judges the calm time that ends now, if there is one. */
 static void end_calm(struct oracle_run *oracle, sim_time now)
 {
     static const uint32_t all_bound[RAFT_NODES_MAX];
     struct state *state = oracle->state;
-    for (uint32_t i = 0; i < oracle->scenario->cluster_count && state->troubles == 0; i++) {
+    bool is_calm = state->migrating == 0 && calm_has_healed(calm_of(oracle));
+    state->calm_since = calm_later(state->calm_since, calm_of(oracle)->disturbed_at);
+    for (uint32_t i = 0; i < oracle->scenario->cluster_count && is_calm; i++) {
         const struct scenario_cluster *cluster = &oracle->scenario->clusters[i];
         struct picture *picture = &state->clusters[i];
         sim_time silence_ns =
@@ -75,7 +67,6 @@ static void end_calm(struct oracle_run *oracle, sim_time now)
         look(picture, now);
         if (now - state->calm_since < bound_ns || picture->whole_at == 0 ||
             (picture->with_quorum == 0 && (picture->only_joining & picture->expected) != 0) ||
-            !clusters_clocks_hold(oracle, i) ||
             memcmp(picture->unbound, all_bound, sizeof all_bound) != 0) {
             continue;
         }
@@ -86,7 +77,7 @@ static void end_calm(struct oracle_run *oracle, sim_time now)
             cluster->name,
             member == SIM_NONE ? "" : oracle_node_name(oracle, cluster->nodes.items[member].index));
     }
-    disturb_until(state, now);
+    state->calm_since = now;
 }
 
 /* The picture that the record is about to change, or NULL. */
@@ -113,40 +104,6 @@ static void take_action(void *context, const struct record *record)
     end_calm(context, record->time);
 }
 
-static void count_fault(struct oracle_run *oracle, const struct record *record, int64_t change)
-{
-    const struct fault_starts_fields *said = record_fields(record);
-    struct state *state = oracle->state;
-    int64_t kind = said->kind;
-    uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    end_calm(oracle, record->time);
-    if (item == SIM_NONE) {
-        return;
-    }
-    /* A machine's own records tell when it runs again; a switch has none. */
-    const struct scenario_fault *fault = &oracle->scenario->timeline[item].action.fault;
-    bool of_power = fault_kind_is((uint32_t)kind, FAULT_OF_POWER);
-    if (of_power ? fault->machines.count == 0 : (fault_table[kind].ways & FAULT_LASTS) != 0) {
-        state->troubles += change;
-    }
-    if (change < 0) {
-        disturb_until(state, record->time + fault_latency(fault));
-    }
-    if (change < 0 && kind == FAULT_CLAIMS) {
-        disturb_until(state, record->time + WRONG_ADDRESS_NS);
-    }
-}
-
-static void take_fault_starts(void *context, const struct record *record)
-{
-    count_fault(context, record, 1);
-}
-
-static void take_fault_stops(void *context, const struct record *record)
-{
-    count_fault(context, record, -1);
-}
-
 static void count_migrations(struct oracle_run *oracle, const struct record *record, int64_t change)
 {
     struct state *state = oracle->state;
@@ -154,7 +111,7 @@ static void count_migrations(struct oracle_run *oracle, const struct record *rec
     change = change < -*count ? -*count : change;
     end_calm(oracle, record->time);
     *count += change;
-    state->troubles += change;
+    state->migrating += change;
 }
 
 static void take_migration_ordered(void *context, const struct record *record)
@@ -173,32 +130,15 @@ static void take_started(void *context, const struct record *record)
     count_migrations(context, record, -INT32_MAX);
 }
 
-/* A NIC that an administrator has unbound is as bad as a fault, for as long as it loses frames. */
-static void take_frame_lost(void *context, const struct record *record)
-{
-    const struct oracle_run *oracle = context;
-    struct state *state = oracle->state;
-    if (record_says(record, NIC_UNBOUND_TEXT)) {
-        disturb_until(state, record->time);
-    }
-}
-
 static void take_machine(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
-    struct state *state = oracle->state;
-    struct scenario_part part = oracle_part(oracle, record->origin);
-    if (state->stopped[part.kind] == NULL) {
-        return;
+    if (oracle_part(oracle, record->origin).kind != SCENARIO_VM) {
+        end_calm(oracle, record->time);
     }
-    bool off = power_state_of(record) == POWER_STATE_OFF;
-    bool stopped = off || power_state_of(record) == POWER_STATE_FROZEN;
-    end_calm(oracle, record->time);
-    state->troubles += stopped - state->stopped[part.kind][part.index];
-    state->stopped[part.kind][part.index] = stopped;
     uint32_t member = 0;
     struct picture *picture = picture_of(oracle, record, &member);
-    if (picture != NULL && off) {
+    if (picture != NULL && power_state_of(record) == POWER_STATE_OFF) {
         put(&picture->with_quorum, member, false);
         put(&picture->only_joining, member, false);
     }
@@ -269,25 +209,17 @@ static void take_member(void *context, const struct record *record)
 
 static void *open_state(struct oracle_run *oracle)
 {
-    static const enum scenario_part_kind machines[] = {SCENARIO_NODE, SCENARIO_CLIENT, SCENARIO_SAN,
-                                                       SCENARIO_CONTROLLER};
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
     state->clusters =
         arena_alloc(oracle->arena, oracle->scenario->cluster_count * sizeof *state->clusters);
     state->migrations =
         arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->migrations);
-    for (size_t i = 0; i < sizeof machines / sizeof machines[0]; i++) {
-        state->stopped[machines[i]] = arena_alloc(
-            oracle->arena, scenario_part_count(oracle->scenario, machines[i]) * sizeof(bool));
-    }
     return state;
 }
 
 static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_STARTS], take_action),
-    READS(run_record_kinds[RUN_FAULT_STARTS], take_fault_starts),
-    READS(run_record_kinds[RUN_FAULT_STOPS], take_fault_stops),
-    READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
+    READS(run_record_kinds[RUN_FAULT_STARTS], take_action),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(migration_record_kinds[MIGRATION_ORDERED], take_migration_ordered),
     READS(migration_record_kinds[MIGRATION_ENDED], take_migration_ended),

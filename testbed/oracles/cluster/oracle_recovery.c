@@ -18,11 +18,9 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/instances.h"
-#include "testbed/oracles/trackers/liveness.h"
 #include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/spare/spare_waits.h"
 #include "vm/vm_records.h"
-#include "words/power_state.h"
 #include "words/report_text.h"
 
 #include <string.h>
@@ -43,12 +41,8 @@ struct debt {
 
 struct state {
     struct debt *vms;
-    bool *quorum;  /* by node */
-    bool *stopped; /* by origin */
-    uint32_t stopped_count;
-    bool was_well;
+    bool *quorum; /* by node */
     sim_time calm_since;
-    bool over;
 };
 
 static sim_time limit_of(const struct scenario *scenario, const struct scenario_vm *vm)
@@ -78,8 +72,8 @@ static void judge_vm_now(struct oracle_run *oracle, uint32_t index, sim_time now
     char figure[REPORT_FIGURE_BYTES];
     since = calm_later(since,
                        calm_of(oracle)->disturbed_at); /* a delayed write may still be under way */
-    if (since == SIM_NEVER || vm->cluster == SIM_NONE || is_excused(oracle, index) || state->over ||
-        !state->was_well || state->stopped_count > 0) {
+    if (since == SIM_NEVER || vm->cluster == SIM_NONE || is_excused(oracle, index) ||
+        calm_of(oracle)->is_over || !calm_has_healed(calm_of(oracle))) {
         return;
     }
     const struct scenario_parts *nodes = &oracle->scenario->clusters[vm->cluster].nodes;
@@ -94,7 +88,7 @@ static void judge_vm_now(struct oracle_run *oracle, uint32_t index, sim_time now
                  report_time(limit, figure));
 }
 
-/* Judges the calm that ends now. The oracle "liveness" has heard the record already. */
+/* Judges the calm that ends now. */
 static void take_change(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -106,21 +100,6 @@ static void take_change(void *context, const struct record *record)
         judge_vm_now(oracle, i, record->time);
     }
     state->calm_since = record->time;
-    state->was_well = liveness_all_is_well(oracle_state_of(oracle, &liveness_oracle));
-}
-
-static void take_machine(void *context, const struct record *record)
-{
-    struct oracle_run *oracle = context;
-    struct state *state = oracle->state;
-    bool stopped =
-        power_state_of(record) == POWER_STATE_OFF || power_state_of(record) == POWER_STATE_FROZEN;
-    take_change(oracle, record);
-    if (oracle_part(oracle, record->origin).kind != SCENARIO_VM &&
-        stopped != state->stopped[record->origin]) {
-        state->stopped[record->origin] = stopped;
-        state->stopped_count = stopped ? state->stopped_count + 1 : state->stopped_count - 1;
-    }
 }
 
 static void set_quorum(struct oracle_run *oracle, const struct record *record, bool has)
@@ -139,15 +118,6 @@ static void take_quorum(void *context, const struct record *record)
 {
     const struct cluster_quorum_fields *said = record_fields(record);
     set_quorum(context, record, said->has != 0);
-}
-
-/* Totals come when the run is over, before the world is taken down. */
-static void take_totals(void *context, const struct record *record)
-{
-    struct oracle_run *oracle = context;
-    struct state *state = oracle->state;
-    take_change(oracle, record);
-    state->over = true;
 }
 
 /* ---- debts ---- */
@@ -340,8 +310,6 @@ static void *open_state(struct oracle_run *oracle)
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
     state->vms = arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof *state->vms);
     state->quorum = arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof(bool));
-    state->stopped =
-        arena_alloc(oracle->arena, sim_origin_count(recorder_sim(oracle->recorder)) * sizeof(bool));
     for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
         state->vms[i].since = SIM_NEVER;
     }
@@ -352,8 +320,8 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_FAULT_STARTS], take_change),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_change),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
-    READS(run_record_kinds[RUN_MACHINE], take_machine),
-    READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
+    READS(run_record_kinds[RUN_MACHINE], take_change),
+    READS(run_record_kinds[RUN_NODE_TOTALS], take_change),
     READS(members_record_kinds[CLUSTER_STARTED], take_started),
     READS(members_record_kinds[CLUSTER_QUORUM], take_quorum),
     READS(vm_record_kinds[VM_GONE], take_gone),

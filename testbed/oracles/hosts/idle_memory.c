@@ -11,6 +11,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/instances.h"
+#include "testbed/oracles/trackers/touches.h"
 #include "vm/hypervisor/balloon.h"
 
 #define TABLE_PAGES 2048 /* for page tables, and the rounding to large pages */
@@ -66,12 +67,13 @@ static sim_time free_since(const struct oracle_run *oracle, uint32_t node)
 {
     const struct state *state = oracle->state;
     const struct calm *calm = calm_of(oracle);
-    bool is_free = calm_has_healed(calm) && !calm->is_over && oracle->scenario->software_count == 0;
+    bool is_free = calm_has_healed(calm) && !calm->is_over;
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count && is_free; vm++) {
         const struct vm_instances *all = instances_of(oracle, vm);
         for (uint32_t i = 0; i < all->count; i++) {
             is_free &= all->items[i].node != node ||
-                       (all->items[i].running && all->items[i].number != state->held[vm]);
+                       (all->items[i].running && all->items[i].number != state->held[vm] &&
+                        !touches_is_handled(oracle, vm));
         }
     }
     return is_free ? calm_later(calm->disturbed_at, host_of(oracle, node)->stirred_at) + QUIET_NS

@@ -1,198 +1,342 @@
-/* testbed/oracles/hosts/oracle_liveness.c - a migrating VM runs again in time. liveness.h has the
- * rules; this file feeds it the records. */
+/* testbed/oracles/hosts/oracle_liveness.c - a VM that migrates between lone hosts runs again in time.
+ *
+ * It is owed from the pause of stop-copy, and again from GIVEN, until it runs, is lost with a host, or
+ * is switched off. A cluster's hand-over also depends on its quorum, and `recovery` judges that.
+ *
+ *  V1. It needs its source until it is owned, its target once it is given, and in between a path.
+ *      Time counts from the last trouble of these and of its storage (touches.h).
+ *  V2. It has 10 s, and what its pages, its LUNs and its policy take. After a trouble, initiators have a
+ *      minute more.
+ *  V3. Only a loss of power or an administrator may destroy its last instance. But a target that cannot
+ *      read a saved VM leaves it to its source, which may give up while the trouble lasts. */
 #include "cluster/migration/migration_records.h"
 #include "cluster/replica/replica_records.h"
-#include "nic/link/nic.h"
 #include "nic/net_records.h"
 #include "testbed/language/run_records.h"
-#include "testbed/language/scenario_timeline.h"
-#include "testbed/language/scenario_vms.h"
-#include "testbed/oracles/oracle.h"
+#include "testbed/language/scenario_layout.h"
+#include "testbed/language/scenario_machines.h"
+#include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_places.h"
+#include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/instances.h"
-#include "testbed/oracles/trackers/liveness.h"
+#include "testbed/oracles/trackers/touches.h"
+#include "testbed/spare/spare.h"
+#include "testbed/spare/spare_waits.h"
 #include "vm/vm_records.h"
 #include "words/power_state.h"
 
-#include <string.h>
+#define LIMIT_NS (10 * SIM_S)
+#define LOGIN_NS (60 * SIM_S)
 
-/* A cluster's hand-over also depends on its quorum: the oracle "recovery" judges its VMs. */
-static uint32_t migration_of(const struct oracle_run *oracle, const struct record *record)
+enum phase { SETTLED, PAUSED, GIVEN, OWNED };
+
+static const struct {
+    const char *what, *since;
+} words[] = {
+    [PAUSED] = {"was paused for its last pages", "nothing stood in its way"},
+    [GIVEN] = {"was given", "both nodes and a path between them were up"},
+    [OWNED] = {"was taken over by its target", "that or after the target was up again"},
+};
+
+struct migration {
+    const struct scenario_migrate *order;
+    uint32_t item;
+    sim_time predicted_ns, save_began; /* 0: it saves nothing */
+    bool is_owned;                     /* the source may say only afterwards that it has given it */
+};
+
+struct hand_over {
+    enum phase phase;
+    const struct migration *migration;
+    const struct migration *stopping; /* whose stop-copy has begun, or NULL */
+    uint32_t source, target, gone_from;
+    sim_time began, since, allowed, gone_at;
+    bool has_remote_disks;
+    bool is_off; /* and has not run since */
+};
+
+struct state {
+    struct hand_over *vms;
+    struct migration *migrations; /* by item */
+    sim_time *links_up_at;        /* by node, as its links last said; SIM_NEVER: one is down */
+    uint32_t owed;
+    bool is_over;
+};
+
+static struct hand_over *hand_over_of(const struct oracle_run *oracle, uint32_t vm)
 {
-    const struct migration_step_fields *said = record_fields(record);
-    const struct scenario *scenario = oracle->scenario;
-    uint32_t item = oracle_migration(oracle, said->request);
-    if (item == SIM_NONE) {
-        return SIM_NONE;
-    }
-    uint32_t vm = scenario->timeline[item].action.migrate.vm;
-    uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
-    return scenario_vm_on(scenario, vm, node)->cluster == SIM_NONE ? item : SIM_NONE;
+    return &((const struct state *)oracle->state)->vms[vm];
 }
 
-static void take_runs(void *context, const struct record *record)
+static void set_phase(const struct oracle_run *oracle, struct hand_over *h, enum phase phase)
 {
-    struct oracle_run *oracle = context;
-    const struct instance *instance = instance_of(oracle, record);
-    if (instance != NULL) {
-        liveness_vm_runs(oracle->state, instance->vm, record->time);
-    }
+    struct state *state = oracle->state;
+    state->owed = state->owed + (phase != SETTLED) - (h->phase != SETTLED);
+    h->phase = phase;
 }
 
-static void take_paused(void *context, const struct record *record)
+/* ---- V1 ---- */
+
+static sim_time last_at_hosts(const struct oracle_run *oracle, const struct hand_over *h)
 {
-    struct oracle_run *oracle = context;
-    const struct instance *instance = instance_of(oracle, record);
-    if (instance != NULL) {
-        liveness_vm_paused(oracle->state, instance->vm, instance->node, record->time);
-    }
+    uint32_t vm = h->migration->order->vm;
+    return calm_later(touches_last_on(oracle, vm, h->phase == OWNED ? h->target : h->source),
+                      touches_last_on(oracle, vm, h->phase == PAUSED ? h->source : h->target));
 }
 
-static void take_gone(void *context, const struct record *record)
+/* Parts that are plainly down hold no source up, and may leave another path. */
+static sim_time last_on_path(const struct oracle_run *oracle, const struct hand_over *h)
 {
-    struct oracle_run *oracle = context;
-    const struct instance *instance = instance_of(oracle, record);
-    if (instance != NULL) {
-        uint32_t left = instances_of(oracle, instance->vm)->count - 1;
-        liveness_vm_gone(oracle->state, instance->vm, instance->node, left, record->time);
+    const struct scenario_indices *over = &h->migration->order->over;
+    sim_time last = touches_last_between(oracle, h->source, h->target);
+    struct spare_loss losses[CALM_LOSSES_MAX];
+    struct spare spare = {.scenario = oracle->scenario, .losses = losses};
+    const sim_time *up_at = ((const struct state *)oracle->state)->links_up_at;
+    if (last != SIM_NEVER && h->phase == GIVEN) { /* a test may cut a link without a fault */
+        return calm_later(last, calm_later(up_at[h->source], up_at[h->target]));
     }
+    if (last != SIM_NEVER || !calm_list_losses(oracle, losses, &spare.count)) {
+        return last;
+    }
+    bool can_end = h->phase == PAUSED;
+    for (uint32_t i = 0; i < over->count; i++) {
+        can_end |=
+            spare_connects_over(&spare, (struct scenario_part){SCENARIO_NODE, h->source},
+                                (struct scenario_part){SCENARIO_NODE, h->target}, over->items[i]);
+    }
+    return can_end ? calm_of(oracle)->disturbed_at : SIM_NEVER;
 }
 
-static void take_step(void *context, const struct record *record)
+static bool may_lack_storage(const struct oracle_run *oracle, const struct hand_over *h)
 {
-    struct oracle_run *oracle = context;
-    uint32_t item = migration_of(oracle, record);
-    if (item == SIM_NONE) {
+    return h->has_remote_disks && last_at_hosts(oracle, h) > h->began - LOGIN_NS;
+}
+
+/* Judges the time until now, before something changes. */
+static void look(struct oracle_run *oracle, struct hand_over *h, sim_time now)
+{
+    if (h->phase == SETTLED || ((const struct state *)oracle->state)->is_over) {
         return;
     }
-    if (record_says(record, MIGRATION_STEP_STOP_COPY)) {
-        liveness_stop_copy_begins(oracle->state, item);
-    } else if (record_says(record, MIGRATION_STEP_SAVE)) {
-        liveness_save_begins(oracle->state, item, record->time);
+    const char *name = oracle_vm_name(oracle, h->migration->order->vm);
+    sim_time allowed = h->allowed + (may_lack_storage(oracle, h) ? LOGIN_NS : 0);
+    sim_time since = calm_later(h->since, last_at_hosts(oracle, h));
+    since = h->phase != OWNED ? calm_later(since, last_on_path(oracle, h)) : since;
+    char figure[QUANTITY_TEXT_BYTES];
+    if (now > h->gone_at) {
+        oracle_check(oracle, h->gone_at, false, "%s %s, and its last instance was destroyed on %s",
+                     name, words[h->phase].what, oracle_node_name(oracle, h->gone_from));
+        set_phase(oracle, h, SETTLED);
+    } else if (now - since > allowed) {
+        oracle_check(oracle, since + allowed, false, "%s %s, and ran nowhere %s after %s", name,
+                     words[h->phase].what, quantity_print_rounded(QUANTITY_TIME, allowed, figure),
+                     words[h->phase].since);
+        set_phase(oracle, h, SETTLED);
     }
 }
 
-static void take_round(void *context, const struct record *record)
+static void look_at_all(struct oracle_run *oracle, sim_time now)
 {
-    struct oracle_run *oracle = context;
-    const struct migration_round_fields *said = record_fields(record);
-    uint32_t item = migration_of(oracle, record);
-    if (item != SIM_NONE) {
-        liveness_round(oracle->state, item, said->pause_if_stopped);
+    const struct state *state = oracle->state;
+    for (uint32_t i = 0; i < oracle->scenario->vm_count && state->owed > 0; i++) {
+        look(oracle, &state->vms[i], now);
     }
 }
 
-static void take_handover(void *context, const struct record *record)
+static void take_change(void *context, const struct record *record)
 {
-    struct oracle_run *oracle = context;
-    uint32_t item = migration_of(oracle, record);
-    uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
-    if (item == SIM_NONE) {
-        return;
-    }
-    if (record_says(record, HANDOVER_OWNED)) {
-        liveness_owned(oracle->state, item, record->time);
-    } else if (record_says(record, HANDOVER_OWNED_BEFORE_RESTART) ||
-               record_says(record, HANDOVER_WRITTEN_OFF)) {
-        liveness_lost(oracle->state, item);
-    } else if (record_says(record, HANDOVER_LOST_WITH_ITS_HOST)) {
-        liveness_not_restored(oracle->state, item);
-    } else if (record_says(record, HANDOVER_GIVEN) && node != SIM_NONE) {
-        liveness_given(oracle->state, item, node, record->time);
-    }
+    look_at_all(context, record->time);
 }
 
-static void take_ended(void *context, const struct record *record)
-{
-    struct oracle_run *oracle = context;
-    uint32_t item = migration_of(oracle, record);
-    if (item != SIM_NONE) {
-        liveness_ends(oracle->state, item);
-    }
-}
-
-static void take_drain_move(void *context, const struct record *record)
-{
-    struct oracle_run *oracle = context;
-    const struct drain_moves_fields *said = record_fields(record);
-    uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    uint32_t node = oracle_index(oracle, (uint32_t)said->node, SCENARIO_NODE);
-    if (item != SIM_NONE && node != SIM_NONE) {
-        liveness_target(oracle->state, item, node);
-    }
-}
-
-static void take_machine(void *context, const struct record *record)
-{
-    struct oracle_run *oracle = context;
-    struct scenario_part part = oracle_part(oracle, record->origin);
-    bool off = power_state_of(record) == POWER_STATE_OFF;
-    if (part.kind == SCENARIO_VM && off) {
-        liveness_vm_off(oracle->state, part.index);
-    }
-    if (part.kind == SCENARIO_SAN) {
-        liveness_array(oracle->state, part.index,
-                       !off && power_state_of(record) != POWER_STATE_FROZEN, record->time);
-    }
-    if (part.kind != SCENARIO_NODE) {
-        return;
-    }
-    enum liveness_power power = off                                            ? LIVENESS_OFF
-                                : power_state_of(record) == POWER_STATE_FROZEN ? LIVENESS_FROZEN
-                                                                               : LIVENESS_ON;
-    liveness_machine(oracle->state, part.index, power, record->time);
-}
-
-/* A failover, or its cancellation, ends the VM's life at a site. */
-static void take_replica_step(void *context, const struct record *record)
-{
-    struct oracle_run *oracle = context;
-    const struct replica_step_fields *said = record_fields(record);
-    if (record_says(record, REPLICA_STEP_TURN_OFF)) {
-        liveness_vm_off(oracle->state, (uint32_t)said->vm);
-    }
-}
-
-static void take_fault_start(void *context, const struct record *record)
-{
-    struct oracle_run *oracle = context;
-    uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    if (item != SIM_NONE) {
-        liveness_fault_recorded(oracle->state, item, record->id);
-    }
-    if (liveness_is_disturbed_by(oracle->scenario, item)) {
-        liveness_fault(oracle->state, item, true, record->time);
-    }
-}
-
-static void take_fault_stop(void *context, const struct record *record)
-{
-    struct oracle_run *oracle = context;
-    uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    if (liveness_is_disturbed_by(oracle->scenario, item)) {
-        liveness_fault(oracle->state, item, false, record->time);
-    }
-}
-
-/* The path of a direction ends with the sign of its way. */
 static void take_link_state(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     const struct net_link_state_fields *said = record_fields(record);
     uint32_t link = oracle_index(oracle, record->origin, SCENARIO_LINK);
-    if (link != SIM_NONE) {
-        const char *path = sim_origin_path(recorder_sim(oracle->recorder), record->origin);
-        uint32_t direction = path[strlen(path) - 1] == '<' ? 1 : 0;
-        liveness_link(oracle->state, link, direction, said->up != 0, record->time);
+    take_change(oracle, record);
+    if (link != SIM_NONE && oracle->scenario->links[link].machine.kind == SCENARIO_NODE) {
+        ((struct state *)oracle->state)->links_up_at[oracle->scenario->links[link].machine.index] =
+            said->up != 0 ? record->time : SIM_NEVER;
     }
 }
 
-static void take_frame_lost(void *context, const struct record *record)
+/* V2 */
+static void owe(struct oracle_run *oracle, const struct migration *m, uint32_t source,
+                enum phase phase, sim_time now)
 {
-    struct oracle_run *oracle = context;
-    uint32_t link = oracle_index(oracle, record->origin, SCENARIO_LINK);
-    if (link != SIM_NONE && (liveness_is_fault(oracle->state, record->cause) ||
-                             record_says(record, NIC_UNBOUND_TEXT))) {
-        liveness_frame_taken(oracle->state, link, record->time);
+    const struct scenario *scenario = oracle->scenario;
+    const struct scenario_policy *policy = &m->order->policy;
+    const struct scenario_vm *vm = scenario_vm_on(scenario, m->order->vm, source);
+    struct hand_over *h = hand_over_of(oracle, m->order->vm);
+    look(oracle, h, now);
+    set_phase(oracle, h, phase);
+    *h = (struct hand_over){phase,
+                            m,
+                            h->stopping,
+                            source,
+                            instances_target(oracle, m->item),
+                            .began = now,
+                            .since = now,
+                            .gone_at = SIM_NEVER};
+    if (phase == PAUSED) {
+        h->allowed =
+            calm_later(LIMIT_NS, 2 * calm_later(policy->silence_timeout_ns, policy->disk_wait_ns)) +
+            (2 * m->predicted_ns) + scenario->nodes[source].migration.switch_over_ns;
+    } else {
+        h->allowed =
+            LIMIT_NS + spare_slack(scenario) + (m->save_began > 0 ? 2 * (now - m->save_began) : 0);
+    }
+    const struct scenario_vm_disk *disk;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        const struct scenario_place place = scenario_place_of(scenario, disk);
+        h->has_remote_disks |= place.is_remote;
+        h->allowed += phase == GIVEN && place.has_one_owner ? place.mount_ns + place.unmount_ns : 0;
+    }
+}
+
+/* V3 */
+static bool is_left_to_source(const struct oracle_run *oracle, const struct hand_over *h)
+{
+    return h->phase == GIVEN && h->migration->save_began > 0 && may_lack_storage(oracle, h);
+}
+
+/* ---- instances ---- */
+
+static void take_runs(void *context, const struct record *record)
+{
+    const struct instance *instance = instance_of(context, record);
+    if (instance != NULL) {
+        struct hand_over *h = hand_over_of(context, instance->vm);
+        look(context, h, record->time);
+        (void)oracle_passes(context, h->phase != SETTLED);
+        set_phase(context, h, SETTLED);
+        *h = (struct hand_over){0};
+    }
+}
+
+static void take_paused(void *context, const struct record *record)
+{
+    const struct instance *instance = instance_of(context, record);
+    if (instance != NULL && hand_over_of(context, instance->vm)->stopping != NULL) {
+        owe(context, hand_over_of(context, instance->vm)->stopping, instance->node, PAUSED,
+            record->time);
+    }
+}
+
+static void take_gone(void *context, const struct record *record)
+{
+    const struct instance *instance = instance_of(context, record);
+    if (instance == NULL) {
+        return;
+    }
+    struct hand_over *h = hand_over_of(context, instance->vm);
+    look(context, h, record->time);
+    bool was_last = h->phase == GIVEN
+                        ? instances_of(context, instance->vm)->count == 1
+                        : instance->node == (h->phase == OWNED ? h->target : h->source);
+    if (was_last &&
+        calm_is_stopped(context, (struct scenario_part){SCENARIO_NODE, instance->node})) {
+        set_phase(context, h, SETTLED);
+    } else if (was_last && !is_left_to_source(context, h)) {
+        h->gone_at = record->time;
+        h->gone_from = instance->node;
+    }
+}
+
+static void switch_off(const struct oracle_run *oracle, uint32_t vm)
+{
+    hand_over_of(oracle, vm)->is_off = true;
+    set_phase(oracle, hand_over_of(oracle, vm), SETTLED);
+}
+
+static void take_machine(void *context, const struct record *record)
+{
+    uint32_t vm = oracle_index(context, record->origin, SCENARIO_VM);
+    if (vm != SIM_NONE && power_state_of(record) == POWER_STATE_OFF) {
+        switch_off(context, vm);
+    }
+    take_change(context, record);
+}
+
+/* A failover, or its cancellation, ends the VM's life at a site. */
+static void take_replica_step(void *context, const struct record *record)
+{
+    const struct replica_step_fields *said = record_fields(record);
+    if (record_says(record, REPLICA_STEP_TURN_OFF)) {
+        switch_off(context, (uint32_t)said->vm);
+    }
+}
+
+/* ---- migrations ---- */
+
+/* NULL unless the timeline has ordered it, outside of a cluster. */
+static struct migration *migration_of(const struct oracle_run *oracle, const struct record *record)
+{
+    const struct migration_step_fields *said = record_fields(record);
+    uint32_t item = oracle_migration(oracle, said->request);
+    if (item == SIM_NONE) {
+        return NULL;
+    }
+    struct migration *m = &((const struct state *)oracle->state)->migrations[item];
+    uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
+    m->order = &oracle->scenario->timeline[item].action.migrate;
+    m->item = item;
+    return scenario_vm_on(oracle->scenario, m->order->vm, node)->cluster == SIM_NONE &&
+                   instances_target(oracle, item) != SIM_NONE
+               ? m
+               : NULL;
+}
+
+static void take_step(void *context, const struct record *record)
+{
+    struct migration *m = migration_of(context, record);
+    if (m != NULL && record_says(record, MIGRATION_STEP_STOP_COPY)) {
+        hand_over_of(context, m->order->vm)->stopping = m;
+    } else if (m != NULL && record_says(record, MIGRATION_STEP_SAVE)) {
+        m->save_began = record->time;
+    }
+}
+
+static void take_round(void *context, const struct record *record)
+{
+    const struct migration_round_fields *said = record_fields(record);
+    struct migration *m = migration_of(context, record);
+    if (m != NULL) {
+        m->predicted_ns = said->pause_if_stopped;
+    }
+}
+
+/* A later pause is somebody else's. */
+static void take_ended(void *context, const struct record *record)
+{
+    const struct migration *m = migration_of(context, record);
+    if (m != NULL && hand_over_of(context, m->order->vm)->stopping == m) {
+        hand_over_of(context, m->order->vm)->stopping = NULL;
+    }
+}
+
+static void take_handover(void *context, const struct record *record)
+{
+    struct migration *m = migration_of(context, record);
+    if (m == NULL) {
+        return;
+    }
+    struct hand_over *h = hand_over_of(context, m->order->vm);
+    look(context, h, record->time);
+    bool is_given = h->phase == GIVEN && h->migration == m;
+    if (record_says(record, HANDOVER_OWNED)) {
+        take_ended(context, record);
+        m->is_owned = true;
+        h->since = is_given ? record->time : h->since;
+        set_phase(context, h, is_given ? OWNED : h->phase);
+    } else if (record_says(record, HANDOVER_OWNED_BEFORE_RESTART) ||
+               record_says(record, HANDOVER_WRITTEN_OFF) ||
+               (record_says(record, HANDOVER_LOST_WITH_ITS_HOST) && is_left_to_source(context, h) &&
+                last_at_hosts(context, h) == SIM_NEVER)) {
+        take_ended(context, record);
+        set_phase(context, h, is_given ? SETTLED : h->phase);
+    } else if (record_says(record, HANDOVER_GIVEN) && !h->is_off && !m->is_owned) {
+        owe(context, m, oracle_index(context, record->origin, SCENARIO_NODE), GIVEN, record->time);
     }
 }
 
@@ -200,39 +344,25 @@ static void take_frame_lost(void *context, const struct record *record)
 static void take_totals(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
-    liveness_finish(oracle->state, record->time);
+    take_change(oracle, record);
+    ((struct state *)oracle->state)->is_over = true;
 }
 
 static void *open_state(struct oracle_run *oracle)
 {
-    return liveness_new(oracle->scenario);
-}
-
-static void add_item(struct oracle_run *oracle, uint32_t item)
-{
-    liveness_add_item(oracle->state, item);
-}
-
-static void finish(struct oracle_run *oracle, sim_time now)
-{
-    sim_time at = 0;
-    liveness_finish(oracle->state, now);
-    const char *what = liveness_violation(oracle->state, &at);
-    if (liveness_judged(oracle->state) > 0) {
-        oracle_check(oracle, at, what == NULL, "%s", what != NULL ? what : "");
-        oracle->verdict.judged = liveness_judged(oracle->state);
-    }
+    struct state *state = arena_alloc(oracle->arena, sizeof *state);
+    state->vms = arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof *state->vms);
+    state->links_up_at =
+        arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof(sim_time));
+    state->migrations = arena_alloc(oracle->arena, scenario_item_capacity(oracle->scenario) *
+                                                       sizeof *state->migrations);
+    return state;
 }
 
 static bool waits(const struct oracle_run *oracle, sim_time now)
 {
     (void)now;
-    return liveness_is_pending(oracle->state);
-}
-
-static void close_state(struct oracle_run *oracle)
-{
-    liveness_free(oracle->state);
+    return ((const struct state *)oracle->state)->owed > 0;
 }
 
 static const struct reading readings[] = {
@@ -243,16 +373,13 @@ static const struct reading readings[] = {
     READS(migration_record_kinds[MIGRATION_ROUND], take_round),
     READS(migration_record_kinds[MIGRATION_HANDOVER], take_handover),
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
-    READS(run_record_kinds[RUN_DRAIN_MOVES], take_drain_move),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(replica_record_kinds[REPLICA_STEP], take_replica_step),
-    READS(run_record_kinds[RUN_FAULT_STARTS], take_fault_start),
-    READS(run_record_kinds[RUN_FAULT_STOPS], take_fault_stop),
+    READS(run_record_kinds[RUN_FAULT_STARTS], take_change),
+    READS(run_record_kinds[RUN_FAULT_STOPS], take_change),
+    READS(net_record_kinds[NET_FRAME_LOST], take_change),
     READS(net_record_kinds[NET_LINK_STATE], take_link_state),
-    READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
     READS(run_record_kinds[RUN_LINK_TOTALS], take_totals),
-    READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
-    READS(run_record_kinds[RUN_LEAKS], take_totals),
     {0},
 };
 
@@ -262,8 +389,6 @@ const struct oracle_row liveness_oracle = {
                "them are up",
     .readings = readings,
     .open = open_state,
-    .finish = finish,
-    .close = close_state,
-    .add_item = add_item,
+    .finish = look_at_all,
     .waits = waits,
 };

@@ -61,11 +61,9 @@ static bool is_untouched_since(const struct oracle_run *oracle, uint32_t vm, sim
 /* For harm that has come to it. */
 static bool is_excused(struct oracle_run *oracle, uint32_t vm, sim_time since, enum harm harm)
 {
-    return oracle_excuses(oracle,
-                          damage_reaches(oracle, vm)       ? EXCUSE_DAMAGED
-                          : touches_lacks_room(oracle, vm) ? EXCUSE_STORAGE_FULL
-                                                           : EXCUSE_TOUCHED,
-                          !is_untouched_since(oracle, vm, since, harm));
+    return oracle_excuses(
+        oracle, damage_reaches(oracle, vm) ? EXCUSE_DAMAGED : touches_excuse(oracle, vm, since),
+        !is_untouched_since(oracle, vm, since, harm));
 }
 
 /* One stands for those that follow it closely. */
@@ -205,8 +203,10 @@ static void take_stall(void *context, const struct record *record)
             said->failed, oracle_vm_name(oracle, vm), said->disk + 1, why_not(oracle, vm, began));
         complain(oracle, life, (struct complaint){text, began, began, NULL});
     } else if (!damage_reaches(oracle, vm) && touched < ended) {
-        sim_time since = calm_later(ended - said->lasted, touched),
-                 limit = touches_patience(oracle, vm);
+        /* The clock runs on in a pause while the host has a request. */
+        sim_time since = calm_later(
+            (stood < 0 ? record->time - said->ended_ago : ended) - said->lasted, touched);
+        sim_time limit = touches_patience(oracle, vm);
         if (!oracle_passes(oracle, ended - since <= limit)) {
             const char *text = arena_print(
                 oracle->arena,
@@ -267,6 +267,9 @@ static void take_totals(void *context, const struct record *record)
     count_time(oracle, record);
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count && !calm_of(oracle)->is_over; vm++) {
         const struct instance *last = instances_find(oracle, vm, life_of(oracle, vm)->instance);
+        enum excuse excuse = touches_excuse(oracle, vm, record->time);
+        (void)oracle_excuses(oracle, excuse,
+                             life_of(oracle, vm)->is_owed && excuse != EXCUSE_TOUCHED);
         life_of(oracle, vm)->resumes_by = due_at(oracle, vm);
         life_of(oracle, vm)->ends_untouched =
             last != NULL && last->running && !damage_reaches(oracle, vm) &&

@@ -295,8 +295,9 @@ static bool blames_what_is_over(const struct oracle_run *oracle, const struct or
     sim_time since = order->started_at - TOUCHES_ECHO_NS;
     bool is_calm = calm_later(calm_of(oracle)->disturbed_at, order->touched_at) < since &&
                    calm_later(state->own_move_at, state->link_changed_at) < since &&
-                   touches_count(oracle) == 0 && oracle->scenario->software_count == 0 &&
-                   (order->vm == SIM_NONE || !touches_lacks_room(oracle, order->vm));
+                   touches_count(oracle) == 0 &&
+                   (order->vm == SIM_NONE || (!touches_lacks_room(oracle, order->vm) &&
+                                              !touches_is_handled(oracle, order->vm)));
     return is_calm && !is_cut_short(item_of(oracle, order), cause) &&
            cause_rows[cause].is_transient &&
            (cause_rows[cause].class == CLASS_FAULT || calm_later(order->stirred_at, 0) < since);

@@ -114,7 +114,7 @@ static sim_time due_at(const struct oracle_run *oracle, uint32_t vm, enum restra
         bond->instance != 0 ? instances_find(oracle, vm, bond->instance) : NULL;
     const struct calm *calm = calm_of(oracle);
     if (instance == NULL || !instance->running || !calm_has_healed(calm) || calm->orders > 0 ||
-        touches_last(oracle, vm) == SIM_NEVER || oracle->scenario->software_count > 0) {
+        touches_last(oracle, vm) == SIM_NEVER) {
         return SIM_NEVER;
     }
     sim_time since = calm_later(calm_later(calm->disturbed_at, calm->ordered_at),

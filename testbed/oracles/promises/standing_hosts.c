@@ -87,7 +87,8 @@ static void take_runs(void *context, const struct record *record)
         state->fault_at < saved_at - TOUCHES_ECHO_NS &&
         calm_of(oracle)->faults + calm_of(oracle)->stopped == 0 &&
         touches_last_order(oracle, instance->vm) < saved_at &&
-        !damage_reaches(oracle, instance->vm) && oracle->scenario->software_count == 0) {
+        !damage_reaches(oracle, instance->vm) &&
+        !oracle_excuses(oracle, EXCUSE_OWN_SOFTWARE, touches_is_handled(oracle, instance->vm))) {
         oracle_check(oracle, record->time, false, "%s booted on %s, although its host had saved it",
                      oracle_vm_name(oracle, instance->vm),
                      oracle_node_name(oracle, instance->node));

@@ -137,7 +137,8 @@ static void take_runs(void *context, const struct record *record)
         scenario_vm_on(oracle->scenario, instance->vm, instance->node)->cluster != SIM_NONE) {
         return; /* it still has to stop */
     }
-    if (!is_paused || instance->ran) {
+    if ((!is_paused || instance->ran) &&
+        !oracle_excuses(oracle, EXCUSE_OWN_SOFTWARE, touches_is_handled(oracle, instance->vm))) {
         oracle_check(oracle, record->time, false, "%s runs on %s again, although '%s' has %s",
                      oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node),
                      vm->stopped_by->name, is_paused ? "paused it" : "switched it off");
@@ -349,9 +350,6 @@ static void *open_state(struct oracle_run *oracle)
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
     state->vms = arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof *state->vms);
     state->nodes = arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *state->nodes);
-    for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
-        state->vms[i].orders = oracle->scenario->software_count > 0; /* it may start any VM */
-    }
     return state;
 }
 

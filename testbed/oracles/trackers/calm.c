@@ -27,8 +27,12 @@
 #define DEVICE_STATE_KIB  16384         /* the room for it in the file of a snapshot's memory */
 #define METADATA_KIB      4096          /* of an empty volume */
 #define BUSY_NS           (30 * SIM_S)
-#define LONG_QUEUES_PER_S 10          /* a queue is long if it takes 100 ms */
-#define LULL_NS           (2 * SIM_S) /* a shorter one does not end a time of load */
+#define LONG_QUEUES_PER_S 10           /* a queue is long if it takes 100 ms */
+#define LULL_NS           (2 * SIM_S)  /* a shorter one does not end a time of load */
+#define LOST_REPLY_NS     (30 * SIM_S) /* until an initiator aborts the command */
+#define CLAIMED_NS        (65 * SIM_S) /* neighbours keep a false ARP entry, and then ask again */
+/* TCP's first timeout, and the shortest that node software has for a connection. */
+#define ROUND_TRIP_NS_MAX SIM_S
 
 /* C3, of a disk, a link or a line. The flags come with its totals. */
 struct load {
@@ -82,6 +86,59 @@ bool calm_is_lasting_fault(const struct scenario_item *item)
         lasts |= fault->value[kind] != QUANTITY_ABSENT && !fault_kind_is(kind, FAULT_OF_POWER);
     }
     return lasts;
+}
+
+struct listing {
+    struct spare_loss *losses;
+    uint32_t count;
+};
+
+static void list_loss(void *context, struct scenario_part part)
+{
+    struct listing *listing = context;
+    listing->losses[listing->count++ % CALM_LOSSES_MAX] = (struct spare_loss){.part = part};
+}
+
+bool calm_list_losses(const struct oracle_run *oracle, struct spare_loss *out, uint32_t *count)
+{
+    const struct state *state = oracle_state_of(oracle, &calm_tracker);
+    struct listing listing = {out, 0};
+    bool are_losses = true;
+    for (uint32_t i = 0; i < oracle->scenario->item_count && are_losses; i++) {
+        const struct scenario_item *item = &oracle->scenario->timeline[i];
+        if (state->acts[i] && item->kind == SCENARIO_FAULT) {
+            are_losses = spare_is_loss(&item->action.fault);
+            spare_lost_parts(&item->action.fault, list_loss, &listing);
+        }
+    }
+    *count = listing.count;
+    return are_losses && listing.count <= CALM_LOSSES_MAX;
+}
+
+sim_time calm_aftermath(const struct scenario_item *fault)
+{
+    const int64_t *values = fault->action.fault.value;
+    return fault_latency(&fault->action.fault) +
+           (values[FAULT_CLAIMS] != QUANTITY_ABSENT ? CLAIMED_NS : 0) +
+           (values[FAULT_LOST_REPLIES] != QUANTITY_ABSENT ? LOST_REPLY_NS : 0);
+}
+
+/* A round trip crosses four links, or a line twice. */
+bool calm_is_distant(const struct oracle_run *oracle, const struct record *record)
+{
+    const struct scenario *scenario = oracle->scenario;
+    const struct scenario_part machine = oracle_part(oracle, record->origin);
+    bool has_long_line = false, is = false;
+    for (uint32_t i = 0; i < scenario->line_count; i++) {
+        has_long_line |= 2 * scenario->lines[i].delay_ns >= ROUND_TRIP_NS_MAX;
+    }
+    for (uint32_t i = 0; i < scenario->network_count && machine.kind == SCENARIO_NODE; i++) {
+        const struct scenario_network *network = &scenario->networks[i];
+        is |= (4 * network->delay_ns >= ROUND_TRIP_NS_MAX ||
+               (has_long_line && network->router != SIM_NONE)) &&
+              scenario_nic_towards(scenario, &scenario->nodes[machine.index].nics, i) != SIM_NONE;
+    }
+    return is;
 }
 
 bool calm_is_disturbing_loss(const struct record *frame_lost)
@@ -267,9 +324,9 @@ static void change_fault(struct oracle_run *oracle, const struct record *record,
     uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
     disturb_until(state, record->time);
     if (item != SIM_NONE && calm_is_lasting_fault(&oracle->scenario->timeline[item])) {
-        const struct scenario_fault *fault = &oracle->scenario->timeline[item].action.fault;
         set_acts(state, item, starts, &state->calm.faults);
-        disturb_until(state, record->time + (starts ? 0 : fault_latency(fault)));
+        disturb_until(state, record->time +
+                                 (starts ? 0 : calm_aftermath(&oracle->scenario->timeline[item])));
     }
 }
 
@@ -377,6 +434,14 @@ static void take_frame_lost(void *context, const struct record *record)
     }
 }
 
+static void take_timeout(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    if (calm_is_distant(oracle, record)) {
+        disturb_until(oracle->state, record->time);
+    }
+}
+
 /* NULL for hardware that the scenario does not name. */
 static struct load *load_of(const struct oracle_run *oracle, const struct record *record)
 {
@@ -466,6 +531,8 @@ static const struct reading readings[] = {
     READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(pool_record_kinds[POOL_RECORD_HEALTH], take_health),
     READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
+    READS(net_record_kinds[NET_TCP_TIMEOUT], take_timeout),
+    READS(members_record_kinds[CLUSTER_LEASE], take_timeout),
     READS(run_record_kinds[RUN_LINK_TOTALS], take_link_totals),
     READS(run_record_kinds[RUN_DISK_TOTALS], take_disk_totals),
     READS(disk_record_kinds[DISK_WAS_BUSY], take_disk_busy),

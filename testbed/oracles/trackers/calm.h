@@ -4,7 +4,8 @@
  * if the world has had time to settle by then.
  *
  *  C1. The world is *disturbed* whenever a fault starts or stops, a machine other than a VM loses power
- *      or gets it, any machine freezes or thaws, or an unbound NIC or a full queue loses a frame.
+ *      or gets it, any machine freezes or thaws, or an unbound NIC or a full queue loses a frame. So it is
+ *      when a connection or a lease times out at a machine whose round trips take a second.
  *  C2. It has *healed* when no fault acts and every such machine runs. Nor may a mirror be offline while a
  *      node of its cluster is in quarantine, for that node's drives are out of reach.
  *  C3. Hardware that was busy to its limit for long, or had a long queue, explains the delays and time-outs of the VMs that use it,
@@ -14,7 +15,10 @@
 
 #include "testbed/oracles/oracle.h"
 
-#define CALM_LONG_AGO (-(SIM_NEVER / 4)) /* the time of what has never happened */
+#define CALM_LONG_AGO   (-(SIM_NEVER / 4)) /* the time of what has never happened */
+#define CALM_LOSSES_MAX 64U
+
+struct spare_loss;
 
 struct calm {
     sim_time disturbed_at;    /* lies ahead while something that a fault has delayed is under way */
@@ -38,6 +42,8 @@ struct calm_span **calm_add_span(struct arena *arena, struct calm_span **at, sim
 const struct calm *calm_of(const struct oracle_run *oracle);
 bool calm_has_healed(const struct calm *calm);
 bool calm_is_stopped(const struct oracle_run *oracle, struct scenario_part machine);
+/* The parts that the faults of the moment take down. False if they do anything else, or are over CALM_LOSSES_MAX. */
+bool calm_list_losses(const struct oracle_run *oracle, struct spare_loss *out, uint32_t *count);
 /* C3. A disk that is busy delays a copy, but only one with a long queue holds requests up. */
 enum calm_delay { CALM_OF_COPIES, CALM_OF_REQUESTS };
 /* For how much of this time load explains such a delay of the VM; with SIM_NONE, of anything. */
@@ -48,6 +54,10 @@ bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm, sim_time since, 
                         sim_time now);
 /* Whether the item is a fault that acts until it is stopped. Machines tell of their own power. */
 bool calm_is_lasting_fault(const struct scenario_item *item);
+/* How long after its end a fault still acts, through what it has delayed, lost or falsified. */
+sim_time calm_aftermath(const struct scenario_item *fault);
+/* C1: whether the record is of such a machine. */
+bool calm_is_distant(const struct oracle_run *oracle, const struct record *record);
 /* C1, of a net.frame_lost. */
 bool calm_is_disturbing_loss(const struct record *frame_lost);
 /* How long node software may take to settle: 45 s, or 150 s with an array. */

@@ -1,16 +1,12 @@
-/* testbed/oracles/trackers/clusters.c - tracks the assumptions of clusters: honest witnesses, good clocks. */
+/* testbed/oracles/trackers/clusters.c - tracks the assumptions of clusters: honest witnesses, no forced quorum. */
 #include "testbed/oracles/trackers/clusters.h"
 
 #include "cluster/groups/groups_records.h"
 #include "testbed/judge/host_pauses.h"
-#include "testbed/language/run_records.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/oracles/trackers/damage.h"
 
-#include <stdlib.h>
-
 struct assumptions {
-    bool clock_is_off;
     uint64_t generations[RAFT_NODES_MAX];
     struct host_pause *pauses; /* by member */
 };
@@ -28,12 +24,6 @@ bool clusters_origin(const struct oracle_run *oracle, const struct record *recor
     const struct scenario_part witness = out->cluster->witness;
     return witness.kind != SCENARIO_LUN ||
            !damage_has_lied(oracle, oracle->scenario->luns[witness.index]->disk);
-}
-
-bool clusters_clocks_hold(const struct oracle_run *oracle, uint32_t cluster)
-{
-    const struct assumptions *all = oracle_state_of(oracle, &clusters_tracker);
-    return !all[cluster].clock_is_off;
 }
 
 bool clusters_forced_apart(const struct oracle_run *oracle, uint32_t node, uint32_t other)
@@ -92,30 +82,10 @@ static void take_applied(void *context, const struct record *record)
     }
 }
 
-static void note_drift(const struct scenario *scenario, struct assumptions *all, uint32_t node,
-                       int64_t drift_ppb)
-{
-    uint32_t cluster = node == SIM_NONE ? SIM_NONE : scenario->nodes[node].cluster;
-    if (cluster != SIM_NONE && llabs(drift_ppb) > scenario->clusters[cluster].clock_error_ppb) {
-        all[cluster].clock_is_off = true;
-    }
-}
-
-static void take_clock(void *context, const struct record *record)
-{
-    struct oracle_run *tracker = context;
-    const struct clock_changed_fields *said = record_fields(record);
-    note_drift(tracker->scenario, tracker->state,
-               oracle_index(tracker, record->origin, SCENARIO_NODE), said->drift_ppb);
-}
-
 static void *open_state(struct oracle_run *tracker)
 {
     const struct scenario *scenario = tracker->scenario;
     struct assumptions *all = arena_alloc(tracker->arena, scenario->cluster_count * sizeof *all);
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        note_drift(scenario, all, i, scenario->nodes[i].clock.drift_ppb);
-    }
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         all[i].pauses =
             arena_alloc(tracker->arena, scenario->clusters[i].nodes.count * sizeof *all[i].pauses);
@@ -124,7 +94,6 @@ static void *open_state(struct oracle_run *tracker)
 }
 
 static const struct reading readings[] = {
-    READS(run_record_kinds[RUN_CLOCK], take_clock),
     READS(members_record_kinds[CLUSTER_APPLIED], take_applied),
     READS(groups_record_kinds[GROUPS_HOST_PAUSED], take_host_paused),
     {0},

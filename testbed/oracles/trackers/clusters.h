@@ -16,8 +16,6 @@ struct cluster_origin {
  * the disk of its witness has lost or falsified what it had confirmed. */
 bool clusters_origin(const struct oracle_run *oracle, const struct record *record,
                      struct cluster_origin *out);
-/* Whether every clock of the cluster has been within `clock-error` so far. */
-bool clusters_clocks_hold(const struct oracle_run *oracle, uint32_t cluster);
 /* Whether a forced quorum has split two nodes of a cluster, and they have not met since. Each side
  * may then run the same VM: the administrator has vouched that the other side is down. */
 bool clusters_forced_apart(const struct oracle_run *oracle, uint32_t node, uint32_t other);

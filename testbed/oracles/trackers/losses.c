@@ -34,7 +34,7 @@ static sim_time time_to_do_without(const struct state *state, const struct scena
     const struct scenario *scenario = state->spare.scenario;
     uint32_t members = vm->cluster != SIM_NONE ? state->members[vm->cluster] : 0;
     struct spare_loss losses[LOSSES_MAX];
-    struct spare others = {scenario, losses, 0, true}; /* its own node may be back */
+    struct spare others = {scenario, losses, .was_whole = true}; /* its own node may be back */
     for (const struct spare_loss *each = state->losses; each < state->losses + state->spare.count;
          each++) {
         losses[others.count] = *each;
@@ -87,21 +87,6 @@ static void add(void *context, struct scenario_part part)
     }
 }
 
-static void add_fault(struct state *state, const struct scenario_fault *fault)
-{
-    const struct scenario_parts *lists[] = {&fault->links, &fault->cut, &fault->machines,
-                                            &fault->disks};
-    if (fault->target == SCENARIO_FAULT_SWITCH) {
-        add(state, fault->at_switch);
-        return;
-    }
-    for (size_t list = 0; list < sizeof lists / sizeof lists[0]; list++) {
-        for (uint32_t i = 0; i < lists[list]->count; i++) {
-            add(state, lists[list]->items[i]);
-        }
-    }
-}
-
 /* An election that meets a second loss may outlast the leases. */
 static void count_members(struct state *state)
 {
@@ -130,7 +115,7 @@ static void take_start(void *context, const struct record *record)
     state->now = record->time;
     if (item->kind == SCENARIO_FAULT) {
         state->spare.was_whole &= spare_is_loss(&item->action.fault);
-        add_fault(state, &item->action.fault);
+        spare_lost_parts(&item->action.fault, add, state);
     } else if (action_is(item, replace_disk)) {
         order_terms_parts(item, add, state);
     } else {
@@ -158,8 +143,7 @@ static void *open_state(struct oracle_run *oracle)
 {
     const struct scenario *scenario = oracle->scenario;
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
-    state->spare =
-        (struct spare){scenario, state->losses, .was_whole = scenario->software_count == 0};
+    state->spare = (struct spare){scenario, state->losses, .was_whole = true};
     state->members = arena_alloc(oracle->arena, scenario->cluster_count * sizeof *state->members);
     state->answers = arena_alloc(oracle->arena, scenario->vm_count * sizeof *state->answers);
     return state;

@@ -16,7 +16,6 @@
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
-#include "testbed/language/user_services.h"
 #include "testbed/oracles/trackers/calm.h"
 #include "testbed/oracles/trackers/clusters.h"
 #include "testbed/oracles/trackers/instances.h"
@@ -30,11 +29,6 @@
 
 #include <string.h>
 
-/* An initiator waits so long before it aborts a command. */
-#define LOST_REPLY_NS (30 * SIM_S)
-/* TCP's first timeout, and the shortest that node software has for a connection. */
-#define ROUND_TRIP_NS_MAX SIM_S
-
 struct trouble {
     uint32_t count; /* that act now */
     sim_time last;  /* when one began or ended */
@@ -43,9 +37,10 @@ struct trouble {
 struct node_troubles {
     struct trouble own, links;
     bool is_evicted;
-    bool had_last_vote;  /* T2: when its trouble began */
-    bool is_parted;      /* T2: from its only partner */
-    sim_time stopped_at; /* last; 0: never */
+    bool had_last_vote;    /* T2: when its trouble began */
+    bool is_parted;        /* T2: from its only partner */
+    sim_time stopped_at;   /* last; 0: never */
+    sim_time timed_out_at; /* T9: likewise */
 };
 
 struct vm_troubles {
@@ -55,11 +50,13 @@ struct vm_troubles {
     uint32_t node;                     /* where it ran last */
     uint64_t episode;                  /* to which it is exposed */
     sim_time exposed_at;
+    bool is_stuck_afar; /* T9 */
+    int64_t handled;    /* T8: the instance, or 0 */
 };
 
 struct state {
     struct trouble any, wires;
-    struct trouble unfit; /* of links, by no fault: a frame is dropped, or the delay is too long */
+    struct trouble unfit; /* of links, by no fault: a frame is dropped */
     uint64_t episode;     /* counts the times that trouble began after a calm */
     struct burden burden; /* of this episode */
     sim_time before_at;   /* the last trouble of the one before */
@@ -140,10 +137,9 @@ static sim_time last_of_members(const struct state *state, const struct scenario
 }
 
 static sim_time last_of_surroundings(const struct oracle_run *oracle, const struct state *state,
-                                     uint32_t index)
+                                     uint32_t index, uint32_t node, bool may_spare)
 {
     const struct scenario *scenario = oracle->scenario;
-    uint32_t node = state->vms[index].node;
     const struct scenario_vm *vm = scenario_vm_on(scenario, index, node);
     const struct scenario_vm_disk *disk;
     sim_time last = CALM_LONG_AGO, votes = CALM_LONG_AGO;
@@ -170,7 +166,8 @@ static sim_time last_of_surroundings(const struct oracle_run *oracle, const stru
         }
     }
     last = needs_wires ? calm_later(last, last_of(state->wires)) : last;
-    if (last > last_of(state->unfit) && losses_spare(oracle, index, node) > 0) { /* T7 */
+    if (may_spare && last > last_of(state->unfit) &&
+        losses_spare(oracle, index, node) > 0) { /* T7 */
         last = last_of(state->unfit);
     }
     last = needs_wires ? calm_later(last, last_of(state->nodes[node].links)) : last;
@@ -191,8 +188,9 @@ sim_time touches_last(const struct oracle_run *oracle, uint32_t index)
         scenario_vm_on(oracle->scenario, index, vm->node)->cluster != SIM_NONE) {
         exposed = settled_at; /* T4 */
     }
-    return calm_later(calm_later(last_of(vm->own), last_of_surroundings(oracle, state, index)),
-                      exposed);
+    return calm_later(
+        calm_later(last_of(vm->own), last_of_surroundings(oracle, state, index, vm->node, true)),
+        exposed);
 }
 
 sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t index, enum harm harm)
@@ -203,7 +201,6 @@ sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t index, e
     sim_time last = touches_last(oracle, index);
     sim_time harmful = calm_later(last_of(vm->own), state->before_at);
     bool is_excused =
-        scenario->software_count > 0 ||
         burden_excuses(&state->burden, scenario, scenario_vm_on(scenario, index, vm->node), harm);
     return is_excused || last < harmful ? last : harmful;
 }
@@ -215,6 +212,41 @@ sim_time touches_last_aimed(const struct oracle_run *oracle, uint32_t index)
     const struct node_troubles *node = &state->nodes[vm->node];
     return calm_later(calm_later(last_of(vm->own), last_of(vm->orders)),
                       calm_later(last_of(node->own), last_of(node->links)));
+}
+
+sim_time touches_last_on(const struct oracle_run *oracle, uint32_t vm, uint32_t node)
+{
+    return last_of_surroundings(oracle, oracle_state_of(oracle, &touches_tracker), vm, node, false);
+}
+
+sim_time touches_last_between(const struct oracle_run *oracle, uint32_t node, uint32_t peer)
+{
+    const struct state *state = oracle_state_of(oracle, &touches_tracker);
+    uint64_t lines =
+        spare_lines_to(oracle->scenario, node, (struct scenario_part){SCENARIO_NODE, peer});
+    sim_time last =
+        calm_later(last_of(state->wires), last_of_lines(oracle->scenario, state, lines));
+    last = calm_later(last, last_of(state->nodes[node].links));
+    return calm_later(
+        last, calm_later(last_of(state->nodes[peer].own), last_of(state->nodes[peer].links)));
+}
+
+enum excuse touches_excuse(const struct oracle_run *oracle, uint32_t index, sim_time since)
+{
+    const struct state *state = oracle_state_of(oracle, &touches_tracker);
+    const struct vm_troubles *vm = &state->vms[index];
+    bool is_distant = vm->is_stuck_afar ||
+                      state->nodes[vm->node].timed_out_at > calm_later(since - TOUCHES_ECHO_NS, 0);
+    return vm->handled != 0 ? EXCUSE_OWN_SOFTWARE
+           : vm->lacks_room ? EXCUSE_STORAGE_FULL
+           : is_distant     ? EXCUSE_LONG_ROUND_TRIP
+                            : EXCUSE_TOUCHED;
+}
+
+bool touches_is_handled(const struct oracle_run *oracle, uint32_t vm)
+{
+    const struct state *state = oracle_state_of(oracle, &touches_tracker);
+    return state->vms[vm].handled != 0;
 }
 
 sim_time touches_patience(const struct oracle_run *oracle, uint32_t vm)
@@ -377,10 +409,7 @@ static void touch_with_fault(struct change change, const struct scenario_fault *
         touch_machine(change, fault->connection.from, true);
         touch_machine(change, fault->connection.to, true);
     }
-    if (fault->value[FAULT_CLAIMS] != QUANTITY_ABSENT && change.by >= 0) {
-        change.by = 1; /* neighbours believe it for as long as their entries last */
-        apply_to_world(&state->wires, change);
-    }
+    touch_machine(change, fault->claims, true);
 }
 
 static bool strikes_service(const struct scenario_item *item, struct scenario_part node)
@@ -445,7 +474,8 @@ static void touch_partner(struct change change, const struct scenario_item *item
         for (uint32_t i = 0; nodes->count == 2 && i < 2; i++) {
             struct scenario_part node = nodes->items[i], partner = nodes->items[1 - i];
             bool *was_parted = &((struct state *)change.oracle->state)->nodes[node.index].is_parted;
-            if (strikes_service(item, node)) {
+            if (strikes_service(item, node) ||
+                scenario_same_part(item->action.fault.claims, node)) {
                 touch_machine(change, partner, true);
             }
             if (item->action.fault.links.count > 0) {
@@ -506,9 +536,8 @@ static void change_fault(const struct oracle_run *oracle, const struct record *r
     if (is_news(oracle, index, starts)) {
         const struct scenario_item *item = &oracle->scenario->timeline[index];
         int by = !calm_is_lasting_fault(item) ? 0 : starts ? 1 : -1;
-        bool loses_replies = item->action.fault.value[FAULT_LOST_REPLIES] != QUANTITY_ABSENT;
-        sim_time lingers = loses_replies ? LOST_REPLY_NS : fault_latency(&item->action.fault);
-        const struct change change = {oracle, record->time + (starts ? 0 : lingers), by, true};
+        const struct change change = {oracle, record->time + (starts ? 0 : calm_aftermath(item)),
+                                      by, true};
         touch_with_fault(change, &item->action.fault);
         touch_partner(change, item);
         touch_unformed(change, &item->action.fault);
@@ -678,6 +707,46 @@ static void take_frame_lost(void *context, const struct record *record)
     }
 }
 
+/* T9 */
+static void take_timeout(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct scenario_part node = oracle_part(oracle, record->origin);
+    if (calm_is_distant(oracle, record) && !calm_of(oracle)->is_over) {
+        ((struct state *)oracle->state)->nodes[node.index].timed_out_at = record->time;
+        touch_machine((struct change){oracle, record->time, 0, false}, node, true);
+    }
+}
+
+/* T9. The record names a VM that is paused for its lease or its storage. */
+static void take_forced_pause(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct scenario_part part = scenario_find(oracle->scenario, record->text);
+    if (part.kind == SCENARIO_VM && calm_is_distant(oracle, record)) {
+        struct vm_troubles *vm = &((struct state *)oracle->state)->vms[part.index];
+        vm->own.count += !vm->is_stuck_afar;
+        vm->is_stuck_afar = true;
+    }
+}
+
+/* T8 */
+static void set_handled(struct vm_troubles *vm, int64_t instance, sim_time now)
+{
+    apply(&vm->own, (struct change){.now = now, .by = (instance != 0) - (vm->handled != 0)});
+    vm->handled = instance;
+}
+
+static void take_handled(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct instance *instance = instance_of(oracle, record);
+    if (instance != NULL) {
+        set_handled(&((struct state *)oracle->state)->vms[instance->vm], instance->number,
+                    record->time);
+    }
+}
+
 /* What has touched it at one node counts on at the next. */
 static void take_runs(void *context, const struct record *record)
 {
@@ -688,6 +757,13 @@ static void take_runs(void *context, const struct record *record)
         return;
     }
     struct vm_troubles *vm = &state->vms[instance->vm];
+    if (vm->is_stuck_afar) {
+        vm->is_stuck_afar = false;
+        apply(&vm->own, (struct change){.now = record->time, .by = -1});
+    }
+    if (vm->handled != 0 && vm->handled != instance->number) {
+        set_handled(vm, 0, record->time);
+    }
     if (instance->node != vm->node) {
         sim_time last = touches_last(oracle, instance->vm);
         vm->carried_at = last < record->time ? last : record->time;
@@ -831,6 +907,9 @@ static void take_stops(void *context, const struct record *record)
     const struct group_stops_fields *said = record_fields(record);
     struct oracle_run *oracle = context;
     uint32_t vm = (uint32_t)said->vm;
+    if (said->reason == REASON_STORAGE_LOST) {
+        take_timeout(context, record);
+    }
     /* Its priority says that it makes room for others, or its LUN goes with a VM that has failed. */
     if (said->reason == REASON_PREEMPTED ||
         (said->reason == REASON_VM_FAILED && shares_lun_with_touched(oracle, vm, record->time))) {
@@ -856,6 +935,12 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
+    READS(net_record_kinds[NET_TCP_TIMEOUT], take_timeout),
+    READS(members_record_kinds[CLUSTER_LEASE], take_timeout),
+    READS(groups_record_kinds[GROUPS_LEASE_EXPIRED], take_forced_pause),
+    READS(csv_record_kinds[CSV_RECORD_VM_PAUSED], take_forced_pause),
+    READS(shares_record_kinds[SHARE_VM_PAUSED], take_forced_pause),
+    READS(vm_record_kinds[VM_HANDLED], take_handled),
     READS(vm_record_kinds[VM_RUNS], take_runs),
     READS(vm_record_kinds[VM_GONE], take_gone),
     READS(io_record_kinds[IO_REFUSED], take_refused),
@@ -877,25 +962,6 @@ static struct trouble *untroubled(struct arena *arena, uint32_t count)
         troubles[i].last = CALM_LONG_AGO;
     }
     return troubles;
-}
-
-/* T5. A round trip crosses four links, or a line twice. */
-static void touch_distant(struct oracle_run *oracle, struct state *state)
-{
-    const struct scenario *scenario = oracle->scenario;
-    struct change change = {oracle, 0, 1, false};
-    oracle->state = state;
-    for (uint32_t i = 0; i < scenario->link_count; i++) {
-        if (4 * scenario->networks[scenario->links[i].network].delay_ns >= ROUND_TRIP_NS_MAX) {
-            touch(&change, (struct scenario_part){SCENARIO_LINK, i});
-        }
-    }
-    for (uint32_t i = 0; i < scenario->line_count; i++) {
-        if (2 * scenario->lines[i].delay_ns >= ROUND_TRIP_NS_MAX) {
-            touch(&change, (struct scenario_part){SCENARIO_LINE, i});
-        }
-    }
-    state->unfit = state->any;
 }
 
 static void *open_state(struct oracle_run *oracle)
@@ -926,15 +992,6 @@ static void *open_state(struct oracle_run *oracle)
                                              .carried_at = CALM_LONG_AGO,
                                              .node = scenario->vms[i].node};
     }
-    for (uint32_t i = 0; i < scenario->software_count; i++) {
-        const struct scenario_parts *machines = &scenario->software[i].machines;
-        for (uint32_t k = 0; k < machines->count; k++) {
-            if (machines->items[k].kind == SCENARIO_NODE) {
-                state->nodes[machines->items[k].index].own.count++; /* T5 */
-            }
-        }
-    }
-    touch_distant(oracle, state);
     return state;
 }
 

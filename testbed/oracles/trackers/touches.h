@@ -19,10 +19,13 @@
  *      the world touches it, until the world has been calm for TOUCHES_ECHO_NS. While it runs in a cluster,
  *      that ends as long after its order or move.
  *  T5. A VM is touched for good once it has found its storage full, or has been split by an unplanned
- *      failover. So is a part that an order has left out of service, a VM whose import or restore has
- *      failed, a node with a user's own software, and a link or line whose round trip takes a second.
+ *      failover. So is a part that an order has left out of service, and a VM whose import or restore has
+ *      failed.
  *  T6. Mild troubles touch a VM, but excuse no harm to it (bearable.h). Nor does a patch of its cluster.
- *  T7. A switch or a part of an array or pool does not touch a VM that can spare it (losses.h). */
+ *  T7. A switch or a part of an array or pool does not touch a VM that can spare it (losses.h).
+ *  T8. A user's own service touches a VM from its first call that changes an instance, until another runs.
+ *  T9. Where a round trip takes a second, each timeout is a trouble of that node's links (calm.h C1). A VM that
+ *      one has paused is touched until it runs again. */
 #ifndef ORRERY_TESTBED_TOUCHES_H
 #define ORRERY_TESTBED_TOUCHES_H
 
@@ -40,6 +43,14 @@ sim_time touches_last_harmful(const struct oracle_run *oracle, uint32_t vm, enum
 sim_time touches_last_aimed(const struct oracle_run *oracle, uint32_t vm);
 /* The same for any order about it, also one that touches nothing. */
 sim_time touches_last_order(const struct oracle_run *oracle, uint32_t vm);
+/* The same for the node, and for the VM's storage as seen from there, even if it can spare the part. */
+sim_time touches_last_on(const struct oracle_run *oracle, uint32_t vm, uint32_t node);
+/* The same for the peer and the way to it. */
+sim_time touches_last_between(const struct oracle_run *oracle, uint32_t node, uint32_t peer);
+/* The name for what has touched it, and excuses a harm that began `since`. */
+enum excuse touches_excuse(const struct oracle_run *oracle, uint32_t vm, sim_time since);
+/* T8 */
+bool touches_is_handled(const struct oracle_run *oracle, uint32_t vm);
 /* T7. How long it may be held up while nothing touches it. */
 sim_time touches_patience(const struct oracle_run *oracle, uint32_t vm);
 /* T5. Whether it has found its storage full. */

@@ -32,6 +32,17 @@ static const char office[] =
     "vms: {db: {node: node1, memory: 1MiB, disks: [{size: " disk ", place: array/one}],\n"         \
     "           guest: {io: [{" io "}]}}}\n"                                                       \
     "timeline:\n"
+#define PAIR(keys)                                                                                 \
+    "networks: {lan: 1Gbit/s}\n"                                                                   \
+    "sans: {array: {portals: [lan], disks: [1GiB], luns: {w: 16MiB}}}\n"                           \
+    "clients: {desk: {nics: [lan]}}\n"                                                             \
+    "nodes: {node1..node2: {memory: 16MiB, nics: [lan]}}\n"                                        \
+    "clusters: {office: {nodes: node*, " keys "}}\n"                                               \
+    "vms: {db: {cluster: office, node: node1, memory: 1MiB}, till: {node: node2, memory: 1MiB}}\n" \
+    "timeline:\n"
+#define IN_TURN                                                                                    \
+    FAULT("machine: node2, crash: true, for: 40s")                                                 \
+    AT("40s", "fault: {machine: node1, crash: true}") AT("51s", "checkup: {}")
 #define AT(time, action) "  - {at: " time ", " action "}\n"
 #define FAULT(keys)      AT("10s", "fault: {" keys "}")
 #define CHECKUP          AT("20s", "checkup: {}")
@@ -66,6 +77,13 @@ static const struct {
      AT("5s", "evict: node2") FAULT("machine: node1, freeze: true") AT("11s", "join: node2")
          CHECKUP,
      EXCUSE_NO_QUORUM},
+    {"a disk witness has what a node has missed", PAIR("witness: array/w, quorum: dynamic"),
+     IN_TURN, EXCUSE_NONE},
+    {"a file share has not", PAIR("witness: desk"), IN_TURN, EXCUSE_NO_QUORUM},
+    {"a short quarantine is awaited",
+     PAIR("witness: desk, quarantine: {threshold: 1, duration: 1min}"),
+     FAULT("machine: node2, crash: true, for: 8s") CHECKUP "expect: [node2.membership == up]\n",
+     EXCUSE_NONE},
     {"the only owner dies", office, FAULT("machine: node3, crash: true") CHECKUP, EXCUSE_NO_HOST},
     {"the array dies", office, FAULT("machine: array, crash: true") CHECKUP, EXCUSE_NO_STORAGE},
     {"the replica's host dies", office, FAULT("machine: shop2, crash: true") CHECKUP,
@@ -106,7 +124,9 @@ static struct oracle_verdict verdict_of(const struct scenario_run *run, enum ora
 
 Test(checkup, needs_exactly_the_excuse_of_its_case)
 {
-    uint32_t seen = 1U << EXCUSE_OVERLOAD; /* it has the next test */
+    /* These have tests of their own, the last in tests/scripts/own-program.sh. */
+    uint32_t seen = 1U << EXCUSE_OVERLOAD | 1U << EXCUSE_LONG_ROUND_TRIP |
+                    1U << EXCUSE_CLOCK_DRIFT | 1U << EXCUSE_OWN_SOFTWARE;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct scenario_run run;
         uint32_t wanted = cases[i].excuse != EXCUSE_NONE ? 1U << cases[i].excuse : 0;
@@ -215,6 +235,52 @@ Test(checkup, a_full_network_excuses_only_while_it_is_full)
     scenario_run_close(&run);
 }
 
+static struct oracle_verdict verdict_in(const char *world, const char *rest, enum oracle oracle)
+{
+    struct scenario_run run;
+    scenario_run_open(&run, rest, world, rest);
+    const struct oracle_verdict verdict = verdict_of(&run, oracle);
+    cr_expect_neq(verdict.held, TRUTH_FALSE, "%s", verdict.what);
+    scenario_run_close(&run);
+    return verdict;
+}
+
+static const char trio[] = "nodes: {node1..node3: {memory: 16MiB, nics: [lan, far]}}\n"
+                           "clusters: {office: {nodes: node*}}\n"
+                           "vms: {db: {cluster: office, node: node3, memory: 1MiB}}\n"
+                           "end: {at: 300s}\n";
+#define NEAR "networks: {lan: 1Gbit/s, far: 1Gbit/s}\ntimeline:\n"
+
+Test(checkup, a_long_round_trip_excuses_only_what_has_timed_out)
+{
+    struct oracle_verdict verdict = verdict_in(
+        trio, "networks: {lan: 1Gbit/s, far: {rate: 1Mbit/s, delay: 1s}}\n", ORACLE_BYSTANDER);
+    cr_expect(verdict.excuses == 0 && verdict.judged_ms == 300000);
+    verdict = verdict_in(trio, "networks: {lan: &far {rate: 1Mbit/s, delay: 1s}, far: *far}\n",
+                         ORACLE_BYSTANDER);
+    cr_expect_eq(verdict.excuses, 1U << EXCUSE_LONG_ROUND_TRIP);
+}
+
+Test(checkup, an_address_conflict_touches_its_victim_until_it_is_forgotten)
+{
+    cr_expect_eq(
+        verdict_in(trio, NEAR FAULT("machine: node2, claims: node3, for: 5s"), ORACLE_BYSTANDER)
+            .judged_ms,
+        200000);
+}
+
+Test(checkup, a_bad_clock_excuses_only_the_lease_that_it_has_stretched)
+{
+#define CUT AT("100s", "fault: {link: node2/*, down: true}")
+    struct oracle_verdict verdict = verdict_in(
+        trio, NEAR FAULT("machine: node2, clock-drift: -500000ppm, for: 5s") CUT, ORACLE_LEASES);
+    cr_expect(verdict.excuses == 0 && verdict.judged > 0);
+    verdict =
+        verdict_in(trio, NEAR CUT AT("100s", "fault: {machine: node2, clock-drift: -500000ppm}"),
+                   ORACLE_LEASES);
+    cr_expect_eq(verdict.excuses, 1U << EXCUSE_CLOCK_DRIFT);
+}
+
 Test(checkup, a_disk_that_lies_excuses_only_its_own_vms)
 {
     static const char world[] =
@@ -285,7 +351,7 @@ static uint32_t spare_nodes(uint32_t nodes, const char *keys, sim_time gap)
     scenario_run_open(&run, keys,
                       "networks: {lan: 1Gbit/s}\nclients: {w: {nics: [lan]}}\nend: {at: 1ms}\n",
                       text);
-    struct spare spare = {run.scenario, losses, 0, true};
+    struct spare spare = {run.scenario, losses, .was_whole = true};
     while (spare_keeps_quorum(&spare, run.scenario->clusters)) {
         losses[spare.count] = (struct spare_loss){{SCENARIO_NODE, spare.count}, spare.count * gap};
         spare.count++;

@@ -50,14 +50,13 @@ static const char storage[] =
 #define GIVEN                                                                                      \
     PAUSED "10.9s node2 migration.handover 1 5 : prepared\n"                                       \
            "11s node1 migration.handover 1 5 : given\n"
-#define SOURCE_CRASHES(at)      at " node1 machine.state 1 : off\n" at " web vm.gone 1 node1 0 0\n"
-#define TARGET_CRASHES(at)      at " node2 machine.state 1 : off\n" at " web vm.gone 2 node2 0 0\n"
-#define OWNED(at)               at " node2 migration.handover 1 5 : owned\n"
-#define LINK(at, direction, up) at " node2/a" direction " net.link_state " up " 1000000000 5000\n"
-#define DOWN(at)                LINK(at, ">", "0") LINK(at, "<", "0")
-#define UP(at)                  LINK(at, ">", "1") LINK(at, "<", "1")
-#define CHANGED(link)           "5s " link " net.frame_changed 1500 1 0 1448 : corrupted, checksum repaired\n"
-#define RUNS(at)                at " web vm.runs 2 node2\n"
+#define SOURCE_CRASHES(at) at " node1 machine.state 1 : off\n" at " web vm.gone 1 node1 0 0\n"
+#define TARGET_CRASHES(at) at " node2 machine.state 1 : off\n" at " web vm.gone 2 node2 0 0\n"
+#define OWNED(at)          at " node2 migration.handover 1 5 : owned\n"
+#define DOWN(at)           at " down fault.starts 0 1 : node2/a\n"
+#define UP(at)             at " down fault.stops 0 : node2/a\n"
+#define CHANGED(link)      "5s " link " net.frame_changed 1500 1 0 1448 : corrupted, checksum repaired\n"
+#define RUNS(at)           at " web vm.runs 2 node2\n"
 /* Of a PC: instructions, cycles, time stamp, clock, interrupts that wait, next timer. What it was given with, and what it goes on with. */
 #define CLOCKS(at, instance, values) at " web pc.clocks " instance " " values "\n"
 #define PC_GIVEN                                                                                   \
@@ -257,34 +256,24 @@ static const struct row {
      GIVEN "12s web machine.state 0 : off\n12s web vm.gone 1 node1 0 0\nend 60s\n", ORACLES, NULL,
      NULL},
     {"given, the link stays down", GIVEN DOWN("12s") "end 60s\n", ORACLES, NULL, NULL},
-    {"given, one direction of the link stays down", GIVEN LINK("12s", "<", "0") "end 60s\n",
-     ORACLES, NULL, NULL},
     {"given, the link was down before, and stays", DOWN("1s") GIVEN "end 60s\n", ORACLES, NULL,
      NULL},
     {"given, the link comes back", GIVEN DOWN("12s") UP("30s") "end 60s\n", ORACLE_LIVENESS, "40s",
      "web was given"},
-    {"given, the link comes back one way", GIVEN DOWN("12s") LINK("30s", ">", "1") "end 60s\n",
-     ORACLES, NULL, NULL},
-    {"given, the link has another rate", GIVEN LINK("12s", ">", "1") "end 60s\n", ORACLE_LIVENESS,
-     "21s", "web was given"},
     {"given, the link comes back and it runs", GIVEN DOWN("12s") UP("30s") RUNS("40s") "end 60s\n",
      ORACLES, NULL, NULL},
     {"given, a link that it does not use is down",
-     GIVEN "12s elsewhere fault.starts 0 1 : node2/b\nend 60s\n", ORACLE_LIVENESS, "21s", "web"},
+     GIVEN "12s elsewhere fault.starts 0 1 : node2/b\nend 60s\n", ORACLE_LIVENESS, "22s", "web"},
     {"given, a link of another node is down",
      GIVEN "12s aside fault.starts 0 1 : node3/a\nend 60s\n", ORACLE_LIVENESS, "21s", "web"},
     {"given, another node crashes", GIVEN "12s node3 machine.state 1 : off\nend 60s\n",
      ORACLE_LIVENESS, "21s", "web"},
-    {"given, a frame is taken later",
-     GIVEN "12s third fault.starts 1 1000000000 : node1/a\n"
-           "15s node1/a> net.frame_lost 100 0 0 0 @third : loss\n" RUNS("25s") "end 60s\n",
-     ORACLES, NULL, NULL},
-    {"given, a frame is taken later, and for too long after",
-     GIVEN "12s third fault.starts 1 1000000000 : node1/a\n"
-           "15s node1/a> net.frame_lost 100 0 0 0 @third : loss\nend 60s\n",
+    {"given, and frames are lost for a while",
+     GIVEN
+     "12s third fault.starts 1 1000000000 : node1/a\n15s third fault.stops 1 : node1/a\nend 60s\n",
      ORACLE_LIVENESS, "25s", "web was given"},
     {"given, frames are lost to a full queue",
-     GIVEN "15s node1/a> net.frame_lost 100 0 0 0 : queue\nend 60s\n", ORACLE_LIVENESS, "21s",
+     GIVEN "15s node1/a> net.frame_lost 100 0 0 0 : queue\nend 60s\n", ORACLE_LIVENESS, "25s",
      "web"},
     {"given, and another network is left",
      "boot\n5s node1 migration.ordered 7 : web\n10s node1 migration.step 7 5 : stop-copy\n"
@@ -296,7 +285,7 @@ static const struct row {
      "web was taken over by its target, and ran nowhere 10.0 s after"},
     {"owned, and runs", GIVEN OWNED("12s") RUNS("22s") "end 60s\n", ORACLES, NULL, NULL},
     {"owned, without source or link",
-     GIVEN OWNED("12s") DOWN("13s") SOURCE_CRASHES("13s") "end 60s\n", ORACLE_LIVENESS, "23s",
+     GIVEN OWNED("12s") DOWN("13s") SOURCE_CRASHES("13s") "end 60s\n", ORACLE_LIVENESS, "22s",
      "web was taken over"},
     {"owned, and lost with the target",
      GIVEN OWNED("12s") TARGET_CRASHES("12s") "13s node1 migration.handover 1 5 : freed\n"
