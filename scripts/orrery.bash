@@ -67,7 +67,7 @@ _orrery() {
         options='--at --vm --node --run --copy --output --keep-timeline --gdb --socket --process --memory --seed --set --scale --cell --point
             --until --help'
         ;;
-    validate) options='--nodes --only --set --cell --json --html --strict --quiet --scale --help' ;;
+    validate) options='--nodes --only --set --cell --json --html --strict --jobs --verbose --quiet --scale --help' ;;
     diff) options='--help' ;;
     export) options='--perfetto --jsonl --csv --elle --porcupine --workload --what --from --until --help' ;;
     image) options='--update --versions --list --prune --set --help' ;;

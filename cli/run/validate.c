@@ -22,7 +22,7 @@ struct validate_arguments {
     const char **set;
     const char *cell, *json, *html;
     struct command_line_scale scale;
-    bool strict, quiet;
+    bool strict, quiet, verbose;
 };
 
 enum {
@@ -34,6 +34,8 @@ enum {
     OPTION_SCALE,
     OPTION_JSON,
     OPTION_HTML,
+    OPTION_JOBS,
+    OPTION_VERBOSE,
     OPTION_STRICT
 };
 
@@ -48,6 +50,10 @@ static const struct argp_option options[] = {
     {"json", OPTION_JSON, "OUT", 0, "write the report as JSON; - is standard output", 0},
     {"html", OPTION_HTML, "OUT", 0, "write the report as a web page", 0},
     {"strict", OPTION_STRICT, NULL, 0, "exit with 1 after a warning, too", 0},
+    {"jobs", OPTION_JOBS, "N", 0,
+     "try N single failures at once; default: as many as there are processors", 0},
+    {"verbose", OPTION_VERBOSE, NULL, 0, "print each check, each failure and the whole inventory",
+     0},
     {"quiet", OPTION_QUIET, NULL, 0, "do not print the report", 0},
     {0},
 };
@@ -64,6 +70,15 @@ static const char *as_yaml_list(struct arena *arena, const char *names)
         }
     }
     return arena_print(arena, "['%s']", list);
+}
+
+static uint32_t parse_jobs(struct argp_state *state, const char *arg)
+{
+    const uint64_t jobs = (uint64_t)command_line_count(state, "jobs", arg);
+    if (jobs == 0 || jobs > 1024) {
+        argp_error(state, "--jobs %s: a whole number from 1 to 1024 is expected", arg);
+    }
+    return (uint32_t)jobs;
 }
 
 static error_t parse_option(int key, char *arg, struct argp_state *state)
@@ -95,6 +110,12 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     case OPTION_STRICT:
         arguments->strict = true;
         return 0;
+    case OPTION_JOBS:
+        arguments->options.jobs = parse_jobs(state, arg);
+        return 0;
+    case OPTION_VERBOSE:
+        arguments->verbose = true;
+        return 0;
     case OPTION_QUIET:
         arguments->quiet = true;
         return 0;
@@ -122,8 +143,16 @@ static const struct argp parser = {
            "change. If the file has no cluster, its nodes are tested as if they formed one. The "
            "checks are described in docs/validate.md.\n\nExample:\n  orrery validate "
            "scenarios/cluster/well-built.yaml\n\nExit status: 0 passed, perhaps with "
-           "warnings, 1 a check failed, 2 wrong input or usage, 4 a check could not run.",
+           "warnings, 1 a check failed, 2 wrong input or usage, 4 a check could not run, 130 or "
+           "143 stopped by SIGINT or SIGTERM, with what was done until then in all outputs.",
 };
+
+static volatile sig_atomic_t signal_seen;
+
+static void on_signal(int number)
+{
+    signal_seen = number;
+}
 
 /* ---- outputs ---- */
 
@@ -143,9 +172,15 @@ static bool outputs_are_good(const struct validate_arguments *arguments)
     return output_check_all(files, 2, arguments->options.file, NULL);
 }
 
-static bool print_text(const void *validation, FILE *out)
+struct text_report {
+    const struct validation *validation;
+    enum validation_detail detail;
+};
+
+static bool print_text(const void *context, FILE *out)
 {
-    return validation_print(validation, out);
+    const struct text_report *text = context;
+    return validation_print(text->validation, text->detail, out);
 }
 
 static bool print_json(const void *validation, FILE *out)
@@ -163,7 +198,14 @@ static int report(const struct validate_arguments *arguments, const struct valid
     bool quiet = arguments->quiet || is_stdout(arguments->json) || is_stdout(arguments->html);
     bool written = arguments->json == NULL || output_write(arguments->json, print_json, validation);
     written &= arguments->html == NULL || output_write(arguments->html, print_html, validation);
-    written &= quiet || output_write("-", print_text, validation);
+    const struct text_report text = {validation, arguments->verbose ? VALIDATION_VERBOSE
+                                                 : arguments->options.only != NULL
+                                                     ? VALIDATION_WITH_CHECKS
+                                                     : VALIDATION_SHORT};
+    written &= quiet || output_write("-", print_text, &text);
+    if (validation->was_interrupted) {
+        return 128 + signal_seen;
+    }
     if (validation->result == CHECK_FAIL ||
         (validation->result == CHECK_WARNING && arguments->strict)) {
         return COMMAND_FAILED;
@@ -218,6 +260,8 @@ static int validate_file(const struct validate_arguments *arguments)
         struct validate_status shown;
         validate_status_init(&shown);
         input.look_context = &shown;
+        input.signal = &signal_seen;
+        command_line_catch_signals(on_signal);
         validation = validation_run(&input, stderr);
         validate_status_close(&shown);
     }

@@ -8,7 +8,7 @@
 
 #define FILE_SECONDS 2.5
 #define FILE_VMS_MIN 100u
-#define LINE_WIDTH   72
+#define LINE_WIDTH   79
 
 static void show(struct validate_status *status)
 {
@@ -50,12 +50,15 @@ void validate_status_init(struct validate_status *status)
 void validate_status_look(void *context, const struct validation_progress *progress)
 {
     struct validate_status *status = context;
-    char trial[32] = "";
+    char trial[48] = "";
     if (!status->terminal && progress->vm_count < FILE_VMS_MIN) {
         return;
     }
-    if (progress->trial > 0) {
-        snprintf(trial, sizeof trial, ", trial %u", progress->trial);
+    if (progress->trial > 0 && progress->trial <= progress->trial_count) {
+        snprintf(trial, sizeof trial, ", trial %u of %u", progress->trial, progress->trial_count);
+    } else if (progress->trial > 0) {
+        snprintf(trial, sizeof trial, "%s trial %u", progress->seeks_margins ? ", margins," : ",",
+                 progress->trial);
     }
     pthread_mutex_lock(&status->lock);
     snprintf(status->doing, sizeof status->doing, "check %u of %u: %s%s%s%s", progress->step,
@@ -66,7 +69,11 @@ void validate_status_look(void *context, const struct validation_progress *progr
     }
     pthread_mutex_unlock(&status->lock);
     if (!status->has_thread) { /* without one, only the start of each check is shown */
+        sigset_t all, before;  /* signals have to wake the thread that waits for trials */
+        sigfillset(&all);
+        pthread_sigmask(SIG_BLOCK, &all, &before);
         status->has_thread = pthread_create(&status->thread, NULL, keep_time, status) == 0;
+        pthread_sigmask(SIG_SETMASK, &before, NULL);
     }
 }
 

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/orrery.schema.json
 # An administrator keeps migrations off the storage network, and then removes a virtual network
-# that is still needed. `orrery validate` on this file lists what each NIC serves.
+# that is still needed. `orrery validate --verbose` lists what each NIC serves.
 name: uses are unbound from NICs, and a virtual network is removed
 networks: {lan: 1Gbit/s, storage: 1Gbit/s, cluster: 10Gbit/s}
 sans:

@@ -15,6 +15,7 @@
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/shipped_traces.h"
+#include "testbed/language/timeline_expand.h"
 #include "testbed/language/yaml/name_range.h"
 
 /* ---- loading ------------------------------------------------------------------------------------------------------- */
@@ -44,7 +45,7 @@ uint32_t scenario_next_listed(const struct scenario *scenario, uint32_t item)
         item += scenario->vm_count;
     }
     while (item < scenario->item_count && scenario->timeline[item].of_checkup) {
-        item++;
+        item += timeline_step_count(scenario);
     }
     return item;
 }

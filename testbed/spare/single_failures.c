@@ -1,5 +1,6 @@
 #include "testbed/spare/single_failures.h"
 
+#include "testbed/language/rules/timeline_rules.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_networks.h"
@@ -60,7 +61,8 @@ struct single_failure *single_failures(const struct scenario *scenario, struct a
                 all[(*count)++] = (struct single_failure){
                     part, row->noun, row->verb,
                     arena_print(arena, "%s: '%s', %s: true", row->target,
-                                scenario_part_name(scenario, part), row->fault)};
+                                scenario_part_name(scenario, part), row->fault),
+                    strcmp(row->verb, "hangs") == 0};
             }
         }
     }
@@ -100,7 +102,38 @@ static bool are_twin_hosts(const struct scenario *scenario, struct scenario_part
            !has_bound_vm(scenario, a.index) && !has_bound_vm(scenario, b.index);
 }
 
-bool single_failures_are_twins(const struct scenario *scenario, const struct single_failure *a,
+/* Whether a VM of the node uses the network, or has a disk on the server. */
+static bool uses(const struct scenario *scenario, uint32_t node, struct scenario_part part)
+{
+    bool does = false;
+    for (const struct scenario_vm *vm = scenario->vms;
+         vm < scenario->vms + scenario->vm_count && !does; vm++) {
+        if (vm->node != node || !vm->running) {
+            continue;
+        }
+        does = part.kind == SCENARIO_NETWORK && nics_include(&vm->nics, part.index);
+        for (uint32_t i = 0; i < vm->disk_count; i++) {
+            does |= scenario_same_part(scenario_place_of(scenario, &vm->disks[i]).server, part);
+        }
+    }
+    return does;
+}
+
+static bool uses_as_much(const struct scenario *scenario, uint32_t node, uint32_t other)
+{
+    static const enum scenario_part_kind kinds[] = {SCENARIO_NETWORK, SCENARIO_SAN,
+                                                    SCENARIO_CLUSTER};
+    bool does = true;
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        for (struct scenario_part part = {kinds[i], 0};
+             does && part.index < scenario_part_count(scenario, part.kind); part.index++) {
+            does = uses(scenario, node, part) || !uses(scenario, other, part);
+        }
+    }
+    return does;
+}
+
+bool single_failure_stands_for(const struct scenario *scenario, const struct single_failure *a,
                                const struct single_failure *b)
 {
     if (!single_failures_are_alike(a, b)) {
@@ -116,8 +149,9 @@ bool single_failures_are_twins(const struct scenario *scenario, const struct sin
     if (a->part.kind == SCENARIO_LINK) {
         const struct scenario_link *one = &scenario->links[a->part.index],
                                    *other = &scenario->links[b->part.index];
-        return one->network == other->network &&
-               are_twin_hosts(scenario, one->machine, other->machine);
+        return one->network == other->network && one->member == other->member &&
+               are_twin_hosts(scenario, one->machine, other->machine) &&
+               uses_as_much(scenario, one->machine.index, other->machine.index);
     }
-    return are_twin_hosts(scenario, a->part, b->part);
+    return false;
 }

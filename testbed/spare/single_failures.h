@@ -10,15 +10,17 @@ struct single_failure {
     struct scenario_part part;
     const char *noun, *verb; /* "host", "hangs"; constants */
     const char *fault;       /* the keys of a `fault`, in YAML */
+    bool hangs;
 };
 
 /* In the arena. Those that are alike follow each other. */
 struct single_failure *single_failures(const struct scenario *scenario, struct arena *arena,
                                        uint32_t *count);
 bool single_failures_are_alike(const struct single_failure *a, const struct single_failure *b);
-/* Alike, and of parts with the same task: drives of one pool, hosts of one cluster at one site to which no VM
- * is bound, or their cables on one network. */
-bool single_failures_are_twins(const struct scenario *scenario, const struct single_failure *a,
+/* They are alike, and `a` has each task of `b`: both are drives of one pool, or they are cables on one
+ * network, of hosts of one cluster and site, and the VMs behind `a` use all that those behind `b` do.
+ * No host stands for another, because its VMs decide how long their restart takes. */
+bool single_failure_stands_for(const struct scenario *scenario, const struct single_failure *a,
                                const struct single_failure *b);
 
 #endif

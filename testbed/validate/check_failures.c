@@ -1,276 +1,25 @@
-/* testbed/validate/check_failures.c - lets each part fail and come back under the guests' load,
- * and lists who notices. */
+/* testbed/validate/check_failures.c - chooses the single failures to try, and tries them. */
+#include "testbed/campaign/jobs.h"
 #include "testbed/checkup/checkup.h"
-#include "testbed/judge/excuses.h"
-#include "testbed/judge/judge_groups.h"
-#include "testbed/judge/judge_health.h"
+#include "testbed/judge/judge_cluster.h"
+#include "testbed/judge/judge_volumes.h"
 #include "testbed/language/load/scale_choice.h"
 #include "testbed/language/part_labels.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_vms.h"
-#include "testbed/report/name_list.h"
-#include "testbed/spare/single_failures.h"
-#include "testbed/validate/trial.h"
+#include "testbed/spare/spare.h"
+#include "testbed/validate/failures.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define NOTICED_NS SIM_S
-#define SERIES_MAX 16U /* failures in one trial */
-#define LONGEST_NS (INT64_C(4) * 3600 * SIM_S)
-/* Unless it is asked for, it runs only if the trials times their requests a second are no more. */
+/* Unless it is asked for, the check is brief if the trials times their requests a second are more. */
 #define WORK_MAX        4000
 #define WORK_OF_VM      10
 #define WORK_OF_UNPACED 10000
-#define ALL_TRIALS_MAX                                                                             \
-    64U /* of more, one stands for its twins, unless the check is asked for by its full name */
-
-/* From the least to the worst. */
-enum effect { EFFECT_NONE, EFFECT_WAIT, EFFECT_ERRORS, EFFECT_RESTART, EFFECT_LASTING };
-static const char *const effect_words[] = {"", "wait", "disk errors", "restart", "down"};
-
-/* Like failures with the same effect on some VMs. */
-struct row {
-    const struct single_failure *like;
-    enum effect effect;
-    sim_time longest;
-    const char **parts, **vms; /* those of the part that most VMs notice */
-    uint32_t part_count, vm_count;
-    bool vms_differ;
-};
-
-struct noticed {
-    enum effect effect;
-    sim_time longest;
-};
-
-static void notice(struct noticed *vm, enum effect effect, sim_time time)
-{
-    if (effect > EFFECT_WAIT || time >= NOTICED_NS) {
-        vm->effect = effect > vm->effect ? effect : vm->effect;
-        vm->longest = time > vm->longest ? time : vm->longest;
-    }
-}
-
-/* ---- one trial ---- */
-
-/* False if the checkup has not ended. */
-static bool await(struct trial *trial, uint32_t checkups)
-{
-    while (judge_health(trial->judge)->checkups < checkups && trial->now < LONGEST_NS) {
-        trial_wait(trial, SIM_S / 2);
-    }
-    return trial->now < LONGEST_NS;
-}
-
-static void note_harm(const struct trial *trial, struct noticed *vms)
-{
-    const struct judge_health *health = judge_health(trial->judge);
-    for (uint32_t i = 0; i < trial->scenario->vm_count; i++) {
-        notice(&vms[i], health->vms[i].saw_error ? EFFECT_ERRORS : EFFECT_WAIT,
-               health->vms[i].longest_stall);
-    }
-    for (const struct outage *each = judge_outages(trial->judge); each != NULL; each = each->next) {
-        if (each->ended > health->fault_at) {
-            notice(&vms[each->vm], each->restarted ? EFFECT_RESTART : EFFECT_WAIT,
-                   outage_length(trial->judge, each));
-        }
-    }
-}
-
-static bool *list_working(const struct trial *trial)
-{
-    bool *works =
-        arena_alloc(&trial->v->validation->arena, trial->scenario->vm_count * sizeof(bool));
-    checkup_list_working(trial->world->scenario, trial->judge, trial->now, works);
-    return works;
-}
-
-/* A trial in which failures follow each other, each between three checkups. */
-struct series {
-    struct trial trial;
-    uint32_t done, left; /* it runs while any is left */
-};
-
-/* After a host or a controller has failed, VMs and roles may stay elsewhere. */
-static bool leaves_trace(const struct scenario *scenario, const struct single_failure *failure)
-{
-    const struct scenario_part part = failure->part;
-    return part.kind == SCENARIO_NODE || part.kind == SCENARIO_CONTROLLER ||
-           (part.kind == SCENARIO_LINK &&
-            scenario->links[part.index].machine.kind == SCENARIO_CONTROLLER);
-}
-
-/* A network that was lost is used again within the pause between two failures. */
-static bool start_series(struct validator *v, struct series *series,
-                         const struct single_failure *failures, uint32_t count)
-{
-    const char *items = "";
-    for (uint32_t i = 0; i < count; i++) {
-        items = WORDS(
-            v,
-            "%s{%s, checkup: {new-order: false}, as: validation-before%u},"
-            " {when: validation-before%u.end, delay: 1s, fault: {%s}, as: validation-fault%u},"
-            " {when: validation-fault%u.start, checkup: {new-order: false, unharmed: true}, as: "
-            "validation-without%u},"
-            " {when: validation-without%u.end, delay: 1s, stop: validation-fault%u},"
-            " {when: validation-fault%u.end, checkup: {new-order: false, unharmed: true}, as: "
-            "validation-after%u}, ",
-            items, i == 0 ? "at: 5s" : WORDS(v, "when: validation-after%u.end, delay: 10s", i - 1),
-            i, i, failures[i].fault, i, i, i, i, i, i, i);
-    }
-    *series = (struct series){.left = count};
-    return trial_start(&series->trial, v,
-                       (struct trial_plan){.last_step = STEP_VMS,
-                                           .items = WORDS(v, "[%s]", items),
-                                           .with_load = true});
-}
-
-/* Ends the series unless the world is as it was. False, after a finding, if it was not sound. */
-static bool try_failure(struct validator *v, struct series *series,
-                        const struct single_failure *failure, struct noticed *vms)
-{
-    struct trial *trial = &series->trial;
-    const struct judge_health *health = judge_health(trial->judge);
-    const uint32_t checkups = 3 * series->done++;
-    bool has_ended = await(trial, checkups + 1), is_sound = has_ended && health->wrong[0] == '\0';
-    bool goes_on = --series->left > 0 && !leaves_trace(v->scenario, failure);
-    const bool *worked = list_working(trial);
-    if (is_sound) {
-        has_ended = await(trial, checkups + 2);
-        const bool *works = list_working(trial);
-        note_harm(trial, vms);
-        has_ended &= await(trial, checkups + 3);
-        note_harm(trial, vms);
-        for (uint32_t i = 0; i < trial->scenario->vm_count; i++) {
-            vms[i].effect = !worked[i] ? EFFECT_NONE : !works[i] ? EFFECT_LASTING : vms[i].effect;
-            goes_on &= vms[i].effect <= EFFECT_WAIT;
-        }
-    }
-    const char *wrong = has_ended ? health->wrong : "the checkup does not end";
-    if (!is_sound) {
-        check_skip(v, WORDS(v, "even without a failure %s", wrong));
-    } else if (wrong[0] != '\0') {
-        check_finds_worst(v, CHECK_WARNING, part_shown(v->scenario, failure->part), 1,
-                          WORDS(v, "should be redundant, but when such a %s %s, %s", failure->noun,
-                                failure->verb, wrong),
-                          "Put that `fault` into the timeline with `checkup: {unharmed: true}` "
-                          "behind it, and let `orrery explain` say why.");
-    } else if ((health->excuses >> EXCUSE_SHORT_TIMEOUT & 1U) != 0) {
-        check_finds(v, CHECK_WARNING, part_shown(v->scenario, failure->part),
-                    "should be redundant, but VMs gave up before another part had taken over",
-                    "Raise `disk-timeout`, `heartbeat.threshold`, a volume's `pause-limit` or a "
-                    "share's `timeout`, lower "
-                    "`path-timeout`, or make the share `continuous`.");
-    }
-    if (!goes_on || wrong[0] != '\0' || (health->excuses >> EXCUSE_SHORT_TIMEOUT & 1U) != 0) {
-        series->left = 0;
-        trial_end(trial);
-    }
-    return is_sound;
-}
-
-/* ---- the table ---- */
-
-struct rows {
-    struct row *items;
-    uint32_t count, parts_max;
-};
-
-/* Cables that VMs notice have a row for each network, and go by the names of their machines. */
-static const struct scenario_link *cable_of(const struct validator *v,
-                                            const struct single_failure *failure,
-                                            enum effect effect)
-{
-    return failure->part.kind == SCENARIO_LINK && effect != EFFECT_NONE
-               ? &v->scenario->links[failure->part.index]
-               : NULL;
-}
-
-static void add_to_row(struct validator *v, struct rows *rows, const struct single_failure *failure,
-                       enum effect effect, const struct noticed *vms)
-{
-    struct arena *arena = &v->validation->arena;
-    const char **names = (const char **)arena_alloc(arena, v->scenario->vm_count * sizeof *names);
-    uint32_t count = 0;
-    sim_time longest = 0;
-    for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
-        if (vms[i].effect == effect) {
-            names[count++] = v->scenario->vms[i].label.shown;
-            longest = vms[i].longest > longest ? vms[i].longest : longest;
-        }
-    }
-    if (count < (effect == EFFECT_NONE ? v->scenario->vm_count : 1)) {
-        return;
-    }
-    const struct scenario_link *cable = cable_of(v, failure, effect);
-    struct row *row = rows->items;
-    while (row < rows->items + rows->count &&
-           (row->effect != effect || !single_failures_are_alike(row->like, failure) ||
-            (cable != NULL && cable->network != cable_of(v, row->like, effect)->network))) {
-        row++;
-    }
-    if (row == rows->items + rows->count) {
-        rows->items[rows->count++] = (struct row){
-            failure, effect, .vms = names, .vm_count = count,
-            .parts = (const char **)arena_alloc(arena, rows->parts_max * sizeof *names)};
-    }
-    row->vms_differ |= count != row->vm_count || memcmp((const void *)names, (const void *)row->vms,
-                                                        count * sizeof *names) != 0;
-    row->vms = count > row->vm_count ? names : row->vms;
-    row->vm_count = count > row->vm_count ? count : row->vm_count;
-    row->parts[row->part_count++] =
-        part_shown(v->scenario, cable != NULL ? cable->machine : failure->part);
-    if (effect != EFFECT_NONE && effect != EFFECT_LASTING && longest > row->longest) {
-        row->longest = longest;
-    }
-}
-
-static int worst_first(const void *left, const void *right)
-{
-    const struct row *a = left, *b = right;
-    if (a->effect != b->effect) {
-        return a->effect > b->effect ? -1 : 1;
-    }
-    if (a->longest != b->longest) {
-        return a->longest > b->longest ? -1 : 1;
-    }
-    if (a->vm_count != b->vm_count) {
-        return a->vm_count > b->vm_count ? -1 : 1;
-    }
-    return a->like < b->like ? -1 : a->like > b->like;
-}
-
-static void print_row(struct validator *v, struct report_table *table, const struct row *row)
-{
-    struct report_text parts = {0}, vms = {0};
-    name_list_add(&parts, row->parts, row->part_count,
-                  row->effect == EFFECT_LASTING                                         ? 4
-                  : row->like->part.kind == SCENARIO_DISK || row->effect == EFFECT_NONE ? 1
-                                                                                        : 2);
-    if (row->effect == EFFECT_NONE) {
-        report_add(&vms, "none");
-    } else if (row->vms_differ) {
-        report_add(&vms, "%s%u each", row->vm_count > 1 ? "up to " : "", row->vm_count);
-    } else if (row->vm_count == v->scenario->vm_count && row->vm_count > 2) {
-        report_add(&vms, "all %u", row->vm_count);
-    } else {
-        name_list_add(&vms, row->vms, row->vm_count, 2);
-    }
-    const struct scenario_link *cable = cable_of(v, row->like, row->effect);
-    report_cell(table, "%s%s%s %s",
-                cable != NULL ? v->scenario->networks[cable->network].label.shown : "",
-                cable != NULL ? " " : "", row->like->noun, row->like->verb);
-    report_cell(table, "%s", parts.bytes);
-    report_cell(table, "%s", vms.bytes);
-    report_cell(table, "%s", effect_words[row->effect]);
-    report_cell(table, "%s",
-                row->effect == EFFECT_LASTING ? "until repair"
-                : row->effect == EFFECT_NONE  ? ""
-                                              : time_words(v, row->longest));
-    report_row(table, NULL);
-}
+/* Of more, some stand for others, unless the check is asked for by its full name. */
+#define ALL_TRIALS_MAX 64U
 
 static int64_t work_of_trial(const struct scenario *scenario)
 {
@@ -291,86 +40,243 @@ static int64_t work_of_trial(const struct scenario *scenario)
     return work;
 }
 
-/* For `scale: auto`. The write a second of each disk stands for N too, and has to stay a small part. */
+/* For `scale: auto`. The added writes stand for N too, and have to stay a small part of the load. */
 static int64_t scale_of_trials(const struct scenario *scenario)
 {
     const int64_t work = work_of_trial(scenario);
-    return work > WORK_MAX / 4 ? scale_at_most(scenario, work / scenario->vm_count / 2) : 1;
+    return work > WORK_MAX / 4
+               ? scale_at_most(scenario, work / scenario->vm_count / 2 * TRIAL_WRITE_GAP_S)
+               : 1;
 }
 
-/* Leaves out those that have an earlier twin, and returns how many remain. */
-static uint32_t drop_twins(const struct scenario *scenario, struct single_failure *all,
-                           uint32_t count)
+/* ---- the choice ---- */
+
+/* The node at the end of a cable, or SIM_NONE. */
+static uint32_t host_of(const struct scenario *scenario, struct scenario_part part)
 {
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        uint32_t twin = 0;
-        while (twin < kept && !single_failures_are_twins(scenario, &all[twin], &all[i])) {
-            twin++;
+    return part.kind == SCENARIO_LINK && scenario->links[part.index].machine.kind == SCENARIO_NODE
+               ? scenario->links[part.index].machine.index
+               : SIM_NONE;
+}
+
+static bool lacks_spare(const struct trial *trial, struct scenario_part part)
+{
+    const struct scenario *scenario = trial->world->scenario;
+    const struct spare spare = {
+        .scenario = scenario, .losses = &(struct spare_loss){part, trial->now}, .count = 1};
+    bool lacks = !checkup_can_spare(scenario, trial->judge, trial->now,
+                                    &(struct checkup_losses){.items = &part, .count = 1});
+    for (uint32_t i = 0; i < scenario->vm_count && part.kind != SCENARIO_NODE && !lacks; i++) {
+        lacks = !spare_has_networks(&spare, &scenario->vms[i], scenario->vms[i].node);
+    }
+    return lacks;
+}
+
+/* The requests that a drive has had, or the VMs behind a cable. */
+static uint64_t weight_of(const struct trial *trial, struct scenario_part part)
+{
+    if (part.kind == SCENARIO_DISK) {
+        const struct disk_statistics done = disk_statistics(trial->world->disks[part.index].disk);
+        return done.reads + done.writes;
+    }
+    uint64_t vms = 0;
+    for (uint32_t i = 0; i < trial->scenario->vm_count; i++) {
+        vms += trial->scenario->vms[i].node == host_of(trial->scenario, part);
+    }
+    return vms;
+}
+
+/* What the host of a cable does for others: a bit if it leads, and one if it coordinates volumes. */
+static uint32_t roles_of(const struct trial *trial, struct scenario_part part)
+{
+    const struct scenario *scenario = trial->scenario;
+    const uint32_t node = host_of(scenario, part);
+    if (node == SIM_NONE) {
+        return 0;
+    }
+    const uint32_t cluster = scenario->nodes[node].cluster;
+    uint32_t roles = judge_cluster_leader(judge_cluster(trial->judge, cluster)) ==
+                     scenario_member_of(&scenario->clusters[cluster], node);
+    for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        roles |= judge_volume(trial->judge, i)->coordinator == node ? 2U : 0U;
+    }
+    return roles;
+}
+
+static bool stands_for(const struct failures *all, const struct failure_case *a,
+                       const struct failure_case *b)
+{
+    return a->lacks_spare == b->lacks_spare &&
+           single_failure_stands_for(all->v->scenario, a->failure, b->failure) &&
+           (roles_of(&all->trial, b->failure->part) & ~roles_of(&all->trial, a->failure->part)) ==
+               0;
+}
+
+/* Parts without a spare come first, so that an interrupted check has tried them. */
+static int by_urgency(const void *left, const void *right)
+{
+    const struct failure_case *a = *(struct failure_case *const *)left,
+                              *b = *(struct failure_case *const *)right;
+    if (a->lacks_spare != b->lacks_spare) {
+        return a->lacks_spare ? -1 : 1;
+    }
+    if (a->failure->part.kind != b->failure->part.kind) {
+        return a->failure->part.kind < b->failure->part.kind ? -1 : 1;
+    }
+    if (a->weight != b->weight) {
+        return a->weight > b->weight ? -1 : 1;
+    }
+    return a < b ? -1 : a > b;
+}
+
+struct choice {
+    struct failures *all;
+    struct failure_case **cases;
+    uint32_t count, done, lasting;
+};
+
+static struct choice choose(struct failures *all)
+{
+    const struct validator *v = all->v;
+    all->tries_each =
+        all->count <= ALL_TRIALS_MAX || (v->only != NULL && strcmp(v->only, v->check->name) == 0);
+    struct choice choice = {.all = all};
+    choice.cases =
+        (struct failure_case **)arena_alloc(&v->validation->arena, all->count * sizeof(void *));
+    for (uint32_t i = 0; i < all->count; i++) {
+        struct failure_case *one = choice.cases[i] = &all->cases[i];
+        one->lacks_spare = lacks_spare(&all->trial, one->failure->part);
+        one->weight = weight_of(&all->trial, one->failure->part);
+    }
+    qsort((void *)choice.cases, all->count, sizeof(void *), by_urgency);
+    for (uint32_t i = 0; i < all->count; i++) {
+        struct failure_case *one = choice.cases[i];
+        if (all->is_brief && (!one->lacks_spare || one->failure->hangs)) {
+            continue;
         }
-        if (twin == kept) {
-            all[kept++] = all[i];
+        for (uint32_t k = 0; k < choice.count && !all->tries_each && one->tried_as == NULL; k++) {
+            one->tried_as = stands_for(all, choice.cases[k], one) ? choice.cases[k] : NULL;
+        }
+        if (one->tried_as == NULL) {
+            one->tried_as = choice.cases[choice.count++] = one;
         }
     }
-    return kept;
+    return choice;
+}
+
+/* ---- the trials ---- */
+
+static int try_in_copy(void *context, uint32_t index, FILE *out)
+{
+    const struct choice *choice = context;
+    (void)fwrite(failure_trial_try(choice->all, choice->cases[index]),
+                 failure_harm_bytes(choice->all), 1, out);
+    return 0;
+}
+
+static bool take_harm(void *context, uint32_t index, const struct job_end *end)
+{
+    struct choice *choice = context;
+    struct validator *v = choice->all->v;
+    struct failure_case *one = choice->cases[index];
+    const char *part = part_shown(v->scenario, one->failure->part);
+    if (is_interrupted(v) || end->after_signal) {
+        return false;
+    }
+    if (end->status != 0 || end->length != failure_harm_bytes(choice->all)) {
+        check_finds(v, CHECK_UNKNOWN, part,
+                    WORDS(v, "could not be tried: the trial ended with the status %d", end->status),
+                    "If memory ran out, validate again with --jobs 1 or --scale auto.")
+            ->detail = WORDS(v, "%s", end->said);
+        return true;
+    }
+    one->harm = memcpy(arena_alloc(&v->validation->arena, end->length), end->output, end->length);
+    if (one->harm->wrong[0] != '\0') {
+        check_finds_worst(v, CHECK_WARNING, part, 1,
+                          WORDS(v, "should be redundant, but when such a %s %s, %s",
+                                one->failure->noun, one->failure->verb, one->harm->wrong),
+                          "Put that `fault` into the timeline with `checkup: {unharmed: true}` "
+                          "behind it, and let `orrery explain` say why.");
+    } else if (one->harm->has_short_timeout) {
+        check_finds(v, CHECK_WARNING, part,
+                    "should be redundant, but VMs gave up before another part had taken over",
+                    "Raise `disk-timeout`, `heartbeat.threshold`, a volume's `pause-limit` or a "
+                    "share's `timeout`, lower `path-timeout`, or make the share `continuous`.");
+    }
+    choice->lasting += failure_leaves_down(choice->all, one);
+    choice->done++;
+    v->progress.trial += v->progress.trial < choice->count;
+    show_progress(v);
+    return true;
+}
+
+static const char *summary_of(const struct choice *choice)
+{
+    struct validator *v = choice->all->v;
+    const char *which = v->has_only_lone_hosts ? "failures without a cluster" : "single failures";
+    if (choice->done < choice->count) {
+        which = WORDS(v, "of %u failures", choice->count);
+    } else if (choice->all->is_brief) {
+        which = "of the parts, which had no spare";
+    } else if (choice->count < choice->all->count) {
+        which = WORDS(v, "failures that stand for all %u", choice->all->count);
+    }
+    return WORDS(v, "tried %u %s; %u left VMs down", choice->done, which, choice->lasting);
+}
+
+/* Before there is a trial, so without regard to roles. */
+static uint32_t guess_trials(const struct scenario *scenario, const struct single_failure *listed,
+                             uint32_t count)
+{
+    uint32_t trials = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t like = count > ALL_TRIALS_MAX ? 0 : i;
+        while (like < i && !single_failure_stands_for(scenario, &listed[like], &listed[i])) {
+            like++;
+        }
+        trials += like == i;
+    }
+    return trials;
 }
 
 static void try_all(struct validator *v)
 {
     struct arena *arena = &v->validation->arena;
-    uint32_t count = 0, lasting = 0;
-    struct single_failure *all = single_failures(v->scenario, arena, &count);
-    const uint32_t listed = count;
-    if (count > ALL_TRIALS_MAX && (v->only == NULL || strcmp(v->only, v->check->name) != 0)) {
-        count = drop_twins(v->scenario, all, count);
-    }
+    struct failures all = {.v = v};
+    const struct single_failure *listed = single_failures(v->scenario, arena, &all.count);
     if (v->scenario->vm_count == 0) {
         check_skip(v, "there is no VM that could notice");
         return;
     }
-    if (v->only == NULL && work_of_trial(v->scenario) > WORK_MAX / count) {
-        check_skip(v, WORDS(v, "takes long; --only failures tries %s%u",
-                            count == listed ? "all " : "", count));
-        return;
+    all.cases = arena_alloc(arena, all.count * sizeof *all.cases);
+    for (uint32_t i = 0; i < all.count; i++) {
+        all.cases[i].failure = &listed[i];
     }
-    if (v->written->scale == SCALE_AUTO) {
+    all.is_brief =
+        v->only == NULL &&
+        work_of_trial(v->scenario) * guess_trials(v->scenario, listed, all.count) > WORK_MAX;
+    if (v->written->scale == SCALE_AUTO && !all.is_brief) {
         v->validation->scale = scale_of_trials(v->scenario);
     }
-    struct rows rows = {arena_alloc(arena, sizeof(struct row) * count * EFFECT_LASTING), 0, count};
-    struct series series = {0};
-    const uint32_t longest =
-        listed > ALL_TRIALS_MAX ? SERIES_MAX : 1; /* a large world takes long to build */
-    for (const struct single_failure *each = all; each < all + count; each++) {
-        struct noticed *vms = arena_alloc(arena, v->scenario->vm_count * sizeof *vms);
-        const uint32_t rest = (uint32_t)(all + count - each);
-        if ((series.left == 0 &&
-             !start_series(v, &series, each, rest < longest ? rest : longest)) ||
-            !try_failure(v, &series, each, vms)) {
-            return;
-        }
-        for (enum effect effect = EFFECT_NONE; effect <= EFFECT_LASTING; effect++) {
-            add_to_row(v, &rows, each, effect, vms);
-        }
+    if (!failure_trial_start(&all)) {
+        return;
     }
-    qsort(rows.items, rows.count, sizeof *rows.items, worst_first);
-    struct report_table *table = check_listing(
-        v, "single_failures",
-        (const char *const[]){"single failure", "part", "VMs that notice", "effect", "for", NULL});
-    for (const struct row *row = rows.items; row < rows.items + rows.count; row++) {
-        print_row(v, table, row);
-        lasting += row->effect == EFFECT_LASTING ? row->part_count : 0;
-    }
-    v->check->summary =
-        WORDS(v, "tried %u %s; %u left VMs down", count,
-              v->has_only_lone_hosts ? "without a cluster" : "single failures", lasting);
-    if (count < listed) {
-        v->check->summary =
-            WORDS(v, "tried %u for %u like ones; %u left VMs down", count, listed, lasting);
-    }
+    struct choice choice = choose(&all);
+    v->progress.trial_count = choice.count;
+    show_progress(v);
+    trial_run_copies(v, &(struct jobs_options){.count = choice.count,
+                                               .parallel = v->jobs,
+                                               .work = try_in_copy,
+                                               .done = take_harm,
+                                               .context = &choice});
+    failure_table_add(&all);
+    v->check->summary = summary_of(&choice);
+    trial_end(&all.trial);
 }
 
 void check_single_failures(struct validator *v)
 {
+    v->validation->failures.check = v->check;
     if (v->has_only_lone_hosts) {
         setup_check_as_lone_hosts(v, try_all);
     } else {

@@ -3,7 +3,10 @@
 
 #include "testbed/language/part_labels.h"
 #include "testbed/language/rules/cluster_networks.h"
+#include "testbed/language/rules/timeline_rules.h"
 #include "testbed/language/scenario_networks.h"
+#include "testbed/language/scenario_shares.h"
+#include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/world/bindings.h"
 
@@ -57,6 +60,11 @@ void check_unused_networks(struct validator *v)
     trial_end(&trial);
 }
 
+bool has_given_cpu(const struct validator *v, uint32_t member)
+{
+    return yaml_tree_get(v->written->nodes[v->nodes.items[member].index].source, "cpu") != NULL;
+}
+
 static void list_nodes(struct validator *v)
 {
     static const char *const headings[] = {"node", "processor", "cores", "memory",
@@ -80,7 +88,7 @@ static void list_nodes(struct validator *v)
         report_cell(table, "%s", report_size((uint64_t)node->memory_bytes, figure));
         report_cell(table, "%u", vms);
         report_cell(table, "%s", report_size(assigned, figure));
-        report_row(table, NULL);
+        report_row(table, has_given_cpu(v, i) ? NULL : "no cpu is given");
     }
 }
 
@@ -118,6 +126,26 @@ static void list_network(struct validator *v, struct report_table *table, uint32
     report_row(table, NULL);
 }
 
+struct storage_protocol storage_protocol_on(struct validator *v, uint32_t network)
+{
+    const struct scenario *scenario = v->scenario;
+    for (uint32_t i = 0; i < scenario->array_count; i++) {
+        if (nics_include(&scenario->sans[i].portals, network)) {
+            return (struct storage_protocol){"iscsi", "iSCSI"};
+        }
+    }
+    for (uint32_t i = 0; i < scenario->share_count; i++) {
+        const struct scenario_san *server = &scenario->sans[scenario->shares[i]->server];
+        const bool is_smb = scenario->shares[i]->protocol == SCENARIO_SMB;
+        if (nics_include(&server->portals, network)) {
+            return (struct storage_protocol){
+                is_smb ? "smb" : "nfs",
+                WORDS(v, "the %s traffic to %s", is_smb ? "SMB" : "NFS", server->name)};
+        }
+    }
+    return (struct storage_protocol){"storage", "storage"};
+}
+
 static void list_nic(const struct trial *trial, struct report_table *table, uint32_t index)
 {
     const struct scenario_link *link = &trial->scenario->links[index];
@@ -129,7 +157,9 @@ static void list_nic(const struct trial *trial, struct report_table *table, uint
             cluster_migration_rank(trial->scenario, &trial->scenario->clusters[cluster],
                                    link->network) == 0;
         if (world_serves(trial->world, index, use) && !is_avoided) {
-            report_add(&uses, "%s%s", uses.length > 0 ? ", " : "", use_words[use]);
+            report_add(&uses, "%s%s", uses.length > 0 ? ", " : "",
+                       use == NIC_USE_ISCSI ? storage_protocol_on(trial->v, link->network).use
+                                            : use_words[use]);
         }
     }
     report_cell(table, "%s", link->name);

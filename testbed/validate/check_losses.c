@@ -11,7 +11,6 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 
-#include <signal.h>
 #include <string.h>
 
 static const char *crash_of(struct validator *v, const char *machine)
@@ -353,6 +352,9 @@ static bool take_crash(void *context, uint32_t index, const struct job_end *end)
 {
     struct crashes *crashes = context;
     sim_time longest = 0;
+    if (end->after_signal) {
+        return false;
+    }
     (void)fputs(end->said, stderr);
     SIM_ASSERT(end->status == 0);
     if (end->length != sizeof longest ||
@@ -362,7 +364,7 @@ static bool take_crash(void *context, uint32_t index, const struct job_end *end)
     memcpy(&longest, end->output, sizeof longest);
     crashes->longest = longest > crashes->longest ? longest : crashes->longest;
     crashes->left &= crashes->left - 1;
-    crashes->trial.v->progress.trial++;
+    crashes->trial.v->progress.trial += crashes->left != 0;
     show_progress(crashes->trial.v);
     return true;
 }
@@ -372,16 +374,13 @@ static struct crashes crash_each(struct validator *v, uint32_t members,
 {
     struct crashes crashes = {.members = members, .left = members};
     if (members != 0 && start_cluster(&crashes.trial, v, growth)) {
-        const int stopped_by = jobs_run(&(struct jobs_options){
-            .count = (uint32_t)__builtin_popcount(members),
-            .parallel = 1,
-            .work = crash_in_copy,
-            .done = take_crash,
-            .context = &crashes,
-        });
-        if (stopped_by != 0) {
-            (void)raise(stopped_by);
-        }
+        trial_run_copies(v, &(struct jobs_options){
+                                .count = (uint32_t)__builtin_popcount(members),
+                                .parallel = 1,
+                                .work = crash_in_copy,
+                                .done = take_crash,
+                                .context = &crashes,
+                            });
         trial_end(&crashes.trial);
     }
     return crashes;
@@ -401,10 +400,16 @@ static void fail_over_from(struct validator *v, struct losses *losses, uint32_t 
     }
     const sim_time longest = crash(&trial, lost);
     losses->longest = longest > losses->longest ? longest : losses->longest;
+    struct names down = {0};
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         if (is_down(&trial, i, lost)) {
             note_down(losses, &trial, i, lost);
+            names_add(v->validation, &down, v->scenario->vms[i].label.shown);
         }
+    }
+    if (down.count > 0 && !v->has_only_lone_hosts) {
+        check_vital_part(v, v->nodes.items[lost], "host", down);
+        v->validation->failures.lacks_memory = true;
     }
     check_pressure(&trial, lost);
     trial_end(&trial);
@@ -420,7 +425,10 @@ void check_spare_memory(struct validator *v)
                        << member;
         }
     }
-    const struct crashes crashes = crash_each(v, members & ~v->vital_members, NULL);
+    members &= ~v->vital_members;
+    v->progress.trial_count = (uint32_t)__builtin_popcount(members);
+    const struct crashes crashes = crash_each(v, members, NULL);
+    v->progress.trial--; /* the fatal one is repeated */
     struct losses losses = {.longest = crashes.longest};
     for (uint32_t left = crashes.left; left != 0; left &= left - 1) { /* these may have findings */
         fail_over_from(v, &losses, (uint32_t)__builtin_ctz(left));
@@ -437,6 +445,8 @@ void check_spare_memory(struct validator *v)
     } else if (v->check->findings == NULL) {
         v->check->summary =
             WORDS(v, "VMs were back within %s of a node's crash", time_words(v, losses.longest));
+        v->progress.seeks_margins = true;
+        v->progress.trial = v->progress.trial_count = 0;
         margins_of_memory(v);
     }
 }

@@ -11,7 +11,8 @@
 #define FAST_BPS INT64_C(1000000000)
 
 struct test_move {
-    bool completed, shares_iscsi;
+    bool completed;
+    const char *rival;     /* the traffic to storage on its network, or NULL */
     const char *processor; /* what the target has, if that was the obstacle */
     const char *why, *network;
     uint64_t bps;
@@ -69,7 +70,9 @@ static bool migrate(struct validator *v, uint32_t from, uint32_t to, struct test
         uint32_t link = scenario_link_find(trial.scenario, v->nodes.items[from], move->network);
         out->network = v->scenario->networks[move->network].name;
         out->network_bps = v->scenario->networks[move->network].rate_bps;
-        out->shares_iscsi = world_serves(trial.world, link, NIC_USE_ISCSI);
+        out->rival = world_serves(trial.world, link, NIC_USE_ISCSI)
+                         ? storage_protocol_on(v, move->network).traffic
+                         : NULL;
         out->bps = report_bps(move->rounds[0].bytes, move->rounds[0].took);
     }
     trial_end(&trial);
@@ -95,10 +98,11 @@ static void judge_move(struct validator *v, uint32_t from, uint32_t to,
                 : "The network is faster than that. Look for a limit on migrations, for a slow "
                   "link and for lost frames.");
     }
-    if (move->network != NULL && move->shares_iscsi) {
-        check_finds(v, CHECK_WARNING, name,
-                    WORDS(v, "migrated over %s, in competition with iSCSI", move->network),
-                    "Name another network in the cluster's `migration-networks`.");
+    if (move->rival != NULL) {
+        check_finds(
+            v, CHECK_WARNING, name,
+            WORDS(v, "migrated over %s, in competition with %s", move->network, move->rival),
+            "Name another network in the cluster's `migration-networks`.");
     }
 }
 
@@ -144,12 +148,15 @@ static void report_older(struct validator *v, const char *way)
 void check_processors(struct validator *v)
 {
     uint32_t members[SCENARIO_CPUS] = {0};
+    bool is_given = false;
     for (uint32_t i = 0; i < v->nodes.count; i++) {
+        is_given |= has_given_cpu(v, i);
         members[v->scenario->nodes[v->nodes.items[i].index].cpu] |= 1u << i;
     }
     for (enum scenario_cpu a = 0; a < SCENARIO_CPUS; a++) {
         if (members[a] == all_members(v)) {
-            v->check->summary = WORDS(v, "all nodes have %s", scenario_cpu_word(a));
+            v->check->summary = is_given ? WORDS(v, "all nodes have %s", scenario_cpu_word(a))
+                                         : "no node names its cpu, so they count as alike";
         }
         for (enum scenario_cpu b = 0; b < SCENARIO_CPUS && members[a] != 0; b++) {
             struct test_move move;

@@ -108,6 +108,19 @@ void check_replica_memory(struct validator *v)
     }
 }
 
+int64_t replicas_memory(const struct validator *v)
+{
+    const struct scenario *scenario = v->replicated;
+    int64_t bytes = 0;
+    for (uint32_t i = 0; scenario != NULL && i < scenario->standby_count; i++) {
+        const struct scenario_vm *standby = scenario_site_vm(scenario, scenario->vm_count + i);
+        if (standby->running && !v->is_proposed && scenario_lists_node(&v->nodes, standby->node)) {
+            bytes += standby->startup_bytes;
+        }
+    }
+    return bytes;
+}
+
 /* ---- how much changes ---- */
 
 /* Writes that go on for `seconds`; a page that is written twice counts once. */
@@ -286,6 +299,33 @@ void check_replica_space(struct validator *v)
     }
 }
 
+struct replica_space replicas_space_on(const struct validator *v, const char *name)
+{
+    const struct scenario *scenario = v->replicated;
+    struct replica_space space = {0};
+    for (uint32_t i = 0; scenario != NULL && i < scenario->standby_count; i++) {
+        const struct scenario_vm *standby = scenario_site_vm(scenario, scenario->vm_count + i);
+        const struct scenario_part part = scenario_find(scenario, name);
+        if (part.kind != SCENARIO_DISK && scenario_same_part(standby->journal.on, part)) {
+            space.fixed_bytes += standby->journal.size_bytes;
+        }
+        for (uint32_t k = 0; k < standby->disk_count; k++) {
+            const struct scenario_vm_disk *disk = &standby->disks[k];
+            const bool is_thin =
+                part.kind == SCENARIO_DISK && scenario_place_of(scenario, disk).disk == part.index;
+            if (!is_thin && !scenario_same_part(disk->on, part)) {
+                continue;
+            }
+            if (!is_thin && !scenario_as_grows(disk->as)) {
+                space.fixed_bytes += disk->size_bytes;
+            } else if (disk->replicate) {
+                space.growing_bytes += original_of(scenario, standby)->disks[k].used_bytes;
+            }
+        }
+    }
+    return space;
+}
+
 /* ---- lines ---- */
 
 /* A line, or the network on which a site receives. */
@@ -436,21 +476,44 @@ static void narrow(struct bottleneck *worst, const struct carrier *carriers, uin
     }
 }
 
-static void try_losses(struct validator *v, struct bottleneck *worst, struct carrier *carriers)
+static struct scenario without_line(struct validator *v, uint32_t line)
 {
     struct scenario scenario = *v->replicated;
     struct routes *routes = arena_alloc(&v->validation->arena, sizeof *routes);
-    for (uint32_t i = 0; i < scenario.node_count; i++) {
-        load_carriers(&scenario, i, carriers);
-        narrow(worst, carriers, carrier_count(&scenario), scenario.nodes[i].name);
-    }
+    *routes = *scenario.routes;
+    routes->lines[line].usable = false;
+    routes_compute(routes);
     scenario.routes = routes;
-    for (uint32_t i = 0; i < scenario.line_count; i++) {
-        *routes = *v->replicated->routes;
-        routes->lines[i].usable = false;
-        routes_compute(routes);
-        load_carriers(&scenario, SIM_NONE, carriers);
-        narrow(worst, carriers, carrier_count(&scenario), scenario.lines[i].name);
+    return scenario;
+}
+
+struct names replicas_that_need(struct validator *v, uint32_t line)
+{
+    const struct scenario cut = without_line(v, line);
+    struct names vms = {0};
+    for (uint32_t i = cut.vm_count; i < scenario_site_vm_count(&cut); i++) {
+        const struct scenario_vm *standby = scenario_site_vm(&cut, i);
+        const uint32_t sender =
+            scenario_site_vm(&cut, standby->replica.site_vms[standby->replica.site - 1])->node;
+        const uint32_t to = replica_network(&cut, i, sender, standby->node);
+        if (scenario_nic_towards(&cut, &cut.nodes[sender].nics, to) == SIM_NONE) {
+            names_add(v->validation, &vms, standby->name);
+        }
+    }
+    return vms;
+}
+
+static void try_losses(struct validator *v, struct bottleneck *worst, struct carrier *carriers)
+{
+    const struct scenario *scenario = v->replicated;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        load_carriers(scenario, i, carriers);
+        narrow(worst, carriers, carrier_count(scenario), scenario->nodes[i].name);
+    }
+    for (uint32_t i = 0; i < scenario->line_count; i++) {
+        const struct scenario cut = without_line(v, i);
+        load_carriers(&cut, SIM_NONE, carriers);
+        narrow(worst, carriers, carrier_count(scenario), scenario->lines[i].name);
     }
 }
 
@@ -461,8 +524,8 @@ static void tell_bottleneck(struct validator *v, const struct bottleneck *worst)
     const char *lead = worst->without != NULL ? WORDS(v, "Without %s, replication", worst->without)
                                               : "Replication";
     check_margin(v, MARGIN_REPLICATION, carrier->name, spare_bps > 0 ? spare_bps : 0,
-                 spare_bps > 0 ? WORDS(v, "%s traffic can grow by %lld%% (%s) before %s is full",
-                                       lead, (long long)growth_percent(carrier),
+                 spare_bps > 0 ? WORDS(v, "%s traffic can grow from %s by %s before %s is full",
+                                       lead, rate_words(v, carrier->changes_bps),
                                        rate_words(v, spare_bps), carrier->name)
                                : WORDS(v, "%s traffic exceeds what %s carries by %s", lead,
                                        carrier->name, rate_words(v, -spare_bps)));

@@ -129,7 +129,8 @@ static void margin_of_share(struct validator *v, const struct scenario_file_shar
 {
     const struct scenario *scenario = v->scenario;
     const struct scenario_part part = scenario_find(scenario, share->name);
-    int64_t left = share->size_bytes - share->taken_bytes;
+    int64_t left =
+        share->size_bytes - share->taken_bytes - replicas_space_on(v, share->name).growing_bytes;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         for (uint32_t j = 0; j < scenario->vms[i].disk_count; j++) {
             const struct scenario_vm_disk *disk = &scenario->vms[i].disks[j];

@@ -139,25 +139,31 @@ static const char *word_of(const struct trial *trial, struct scenario_part part,
 /* No single failure takes space away: it takes the whole volume, or nothing. */
 static void margin_of_volumes(const struct trial *trial, const struct scenario_cluster *cluster)
 {
-    const struct judge_volume *fullest = NULL;
-    const char *name = NULL;
-    uint64_t least = UINT64_MAX; /* free, in millionths */
+    struct validator *v = trial->v;
+    struct room {
+        const char *name;
+        int64_t bytes, replica_bytes, free_bytes, free_ppm;
+    } fullest = {.free_ppm = INT64_MAX};
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct judge_volume *volume = judge_volume(trial->judge, cluster->first_volume + i);
-        uint64_t share = volume->free_bytes / (volume->bytes / 1000000 + 1);
-        if (volume->bytes > 0 && share < least) {
-            least = share;
-            fullest = volume;
-            name = cluster->volumes[i].name;
-        }
+        const struct replica_space replicas = replicas_space_on(v, cluster->volumes[i].name);
+        struct room room = {.name = cluster->volumes[i].name,
+                            .bytes = (int64_t)volume->bytes,
+                            .replica_bytes = replicas.fixed_bytes + replicas.growing_bytes};
+        const int64_t left =
+            (int64_t)volume->free_bytes - room.replica_bytes; /* the trial has none */
+        room.free_bytes = left > 0 ? left : 0;
+        room.free_ppm = room.free_bytes / (room.bytes / 1000000 + 1);
+        fullest = room.bytes > 0 && room.free_ppm < fullest.free_ppm ? room : fullest;
     }
-    if (fullest != NULL) {
-        struct validator *v = trial->v;
-        check_margin(v, MARGIN_SPACE, name, (int64_t)fullest->free_bytes,
-                     WORDS(v, "%s%s has %s of its %s free", name,
-                           cluster->volume_count > 1 ? ", the fullest shared volume," : "",
-                           size_words(v, (int64_t)fullest->free_bytes),
-                           size_words(v, (int64_t)fullest->bytes)));
+    if (fullest.name != NULL) {
+        check_margin(v, MARGIN_SPACE, fullest.name, fullest.free_bytes,
+                     WORDS(v, "%s%s has %s of its %s free%s", fullest.name,
+                           cluster->volume_count > 1
+                               ? WORDS(v, ", the fullest volume of %s,", cluster->name)
+                               : "",
+                           size_words(v, fullest.free_bytes), size_words(v, fullest.bytes),
+                           fullest.replica_bytes > 0 ? " beside its replicas" : ""));
     }
 }
 
@@ -181,6 +187,7 @@ static void margins_of_thin_disks(struct validator *v)
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         const char *name = scenario->disks[i]->name;
         int64_t space = scenario->disks[i]->space_bytes;
+        used[i] += replicas_space_on(v, name).growing_bytes;
         int64_t left = space > used[i] ? space - used[i] : 0;
         if (is_ours[i] && space != QUANTITY_ABSENT) {
             check_margin(v, MARGIN_SPACE, name, left,

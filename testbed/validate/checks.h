@@ -23,6 +23,8 @@ struct validator {
     const char *only;
     validation_look *look;
     void *look_context;
+    uint32_t jobs;
+    volatile sig_atomic_t *signal;
     struct validation_progress progress;
     struct draft file, resolved;
     const char *proposed_nodes; /* or NULL */
@@ -72,6 +74,15 @@ void show_progress(const struct validator *v);
 struct report_table *check_listing(struct validator *v, const char *name,
                                    const char *const *headings);
 
+/* A table like it, which the caller owns. */
+struct report_table *listing_table(struct validator *v, const char *const *headings);
+
+/* From then on no trial starts, and findings and margins are dropped. */
+static inline bool is_interrupted(const struct validator *v)
+{
+    return *v->signal != 0;
+}
+
 static inline bool set_has(uint32_t set, uint32_t member)
 {
     return (set >> member & 1) != 0;
@@ -81,6 +92,17 @@ static inline uint32_t all_members(const struct validator *v)
 {
     return (1u << v->nodes.count) - 1;
 }
+
+/* ---- single points of failure (vital_parts.c) ---- */
+
+void names_add(struct validation *validation, struct names *names, const char *name);
+/* Sorts them. There is at least one; `most` is that of name_list_add. */
+const char *names_words(struct validation *validation, struct names names, uint32_t most);
+/* These VMs stay down without the part. `noun` is a constant. */
+void check_vital_part(struct validator *v, struct scenario_part part, const char *noun,
+                      struct names vms);
+/* After the last check. */
+void tell_vital_parts(struct validator *v);
 
 /* ---- loading (setup.c) ---- */
 
@@ -112,6 +134,12 @@ void check_steps(struct validator *v); /* setup.c; sets `scenario` */
 void check_order(struct validator *v); /* check_order.c */
 /* check_inventory.c */
 void check_unused_networks(struct validator *v);
+/* Of the storage that has a portal on the network: "smb" and "the SMB traffic to nas". */
+struct storage_protocol {
+    const char *use, *traffic;
+};
+struct storage_protocol storage_protocol_on(struct validator *v, uint32_t network);
+bool has_given_cpu(const struct validator *v, uint32_t member);
 void check_nics(struct validator *v);
 /* check_network.c */
 void check_reach(struct validator *v);
@@ -146,6 +174,15 @@ void check_sites(struct validator *v);
 void check_replica_memory(struct validator *v);
 void check_replica_space(struct validator *v);
 void check_replica_line(struct validator *v);
+/* The VMs whose changes have no way to a replica without that line. */
+struct names replicas_that_need(struct validator *v, uint32_t line);
+/* What replicas take of the place or thin disk with that name. */
+struct replica_space {
+    int64_t fixed_bytes, growing_bytes;
+};
+struct replica_space replicas_space_on(const struct validator *v, const char *name);
+/* The memory of those that would fail over to the cluster of the check. */
+int64_t replicas_memory(const struct validator *v);
 /* check_failures.c */
 void check_single_failures(struct validator *v);
 /* check_losses.c */

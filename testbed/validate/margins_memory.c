@@ -104,6 +104,16 @@ static const char *after_words(const struct search *search, int64_t margin)
                        member_name(search->v, search->worst));
 }
 
+static const char *replica_words(struct validator *v)
+{
+    const int64_t bytes = replicas_memory(v);
+    return bytes > 0
+               ? WORDS(v,
+                       ". That leaves nothing for its replicas, which need %s once they fail over",
+                       size_words(v, bytes))
+               : "";
+}
+
 void margins_of_memory(struct validator *v)
 {
     const struct sums sums = add_up(v);
@@ -121,9 +131,9 @@ void margins_of_memory(struct validator *v)
     int64_t vms = find_margin(&search, sums.spare_bytes / sums.median_bytes - 1);
     report_size((uint64_t)sums.median_bytes, figure);
     check_margin(v, MARGIN_VMS, cluster, vms,
-                 WORDS(v, "%s has the memory for %s%lld more VM%s of %s %s", cluster,
+                 WORDS(v, "%s has the memory for %s%lld more VM%s of %s %s%s", cluster,
                        vms == search.most ? "at least " : "", (long long)vms, vms == 1 ? "" : "s",
-                       figure, after_words(&search, vms)));
+                       figure, after_words(&search, vms), replica_words(v)));
 
     search.growth.more_vms = 0;
     search.amount = &search.growth.percent;

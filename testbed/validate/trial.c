@@ -1,6 +1,7 @@
 /* testbed/validate/trial.c - builds trials, lets their time pass, and runs jobs on their nodes. */
 #include "testbed/validate/trial.h"
 
+#include "testbed/campaign/jobs.h"
 #include "testbed/language/load/yaml_set.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_groups.h"
@@ -61,12 +62,12 @@ static void derive(const void *context, struct arena *arena, struct yaml_node *r
     const struct derivation *derivation = context;
     const struct trial_plan *plan = &derivation->plan;
     setup_keep_steps(root, plan->last_step);
-    if (plan->with_load) {
-        trial_keep_load(derivation->v, arena, root, diagnostics);
+    if (plan->load != TRIAL_IDLE) {
+        trial_keep_load(derivation->v, plan->load, arena, root, diagnostics);
     } else {
         setup_remove_key(root, "vms", "guest");
     }
-    if (plan->last_step >= STEP_VMS && !plan->with_load) {
+    if (plan->last_step >= STEP_VMS && plan->load == TRIAL_IDLE) {
         trial_add_demands(derivation->v, plan->growth != NULL ? plan->growth->percent : 0, arena,
                           root, diagnostics);
     }
@@ -75,7 +76,7 @@ static void derive(const void *context, struct arena *arena, struct yaml_node *r
     }
     /* Small trials have sizes of their own. With idle guests a scale saves little, and blurs margins. */
     if (plan->last_step < STEP_VMS || plan->vm != NULL ||
-        (derivation->v->written->scale == SCALE_AUTO && !plan->with_load)) {
+        (derivation->v->written->scale == SCALE_AUTO && plan->load != TRIAL_LOADED)) {
         yaml_tree_remove(root, "scale");
     } else if (yaml_tree_get(root, "scale") != NULL) {
         yaml_set(arena, diagnostics, root,
@@ -119,6 +120,9 @@ bool trial_start(struct trial *trial, struct validator *v, struct trial_plan pla
     const struct scenario_edit edit = {.change = derive, .context = &derivation};
     const char *errors = NULL;
     char why[1024] = "";
+    if (is_interrupted(v)) {
+        return false;
+    }
     v->progress.trial++;
     show_progress(v);
     *trial = (struct trial){.v = v, .scenario = draft_load(v, &v->resolved, &edit, &errors)};
@@ -155,6 +159,14 @@ void trial_end(struct trial *trial)
     SIM_ASSERT(closed); /* it has no outputs */
     run_free(trial->run);
     scenario_free(trial->scenario);
+}
+
+void trial_run_copies(struct validator *v, const struct jobs_options *options)
+{
+    const int stopped_by = is_interrupted(v) ? 0 : jobs_run(options);
+    if (stopped_by != 0) {
+        *v->signal = stopped_by;
+    }
 }
 
 /* ---- jobs ---- */

@@ -1,6 +1,7 @@
 /* testbed/validate/trial_growth.c - changes the tree of a trial as a cluster grows, and takes from
  * it what costs time and does not decide whether VMs find memory. */
 #include "testbed/language/load/yaml_set.h"
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/validate/trial.h"
 
@@ -14,12 +15,13 @@ int64_t trial_grown_bytes(int64_t bytes, int64_t percent)
     return bytes + (more + GRAIN_BYTES - 1) / GRAIN_BYTES * GRAIN_BYTES;
 }
 
-/* Returns whether the VM still needs a shared volume. */
-static bool drop_files(const struct scenario_vm *vm, struct yaml_node *keys)
+/* Returns whether the VM may still need a shared volume. */
+static bool drop_files(const struct scenario *scenario, const struct scenario_vm *vm,
+                       struct yaml_node *keys)
 {
     uint32_t files = 0;
     for (uint32_t i = 0; i < vm->disk_count; i++) {
-        files += vm->disks[i].on.kind == SCENARIO_VOLUME;
+        files += scenario_place_of(scenario, &vm->disks[i]).holds_files;
     }
     if (files == vm->disk_count) {
         yaml_tree_remove(keys, "disks");
@@ -36,7 +38,7 @@ static void lighten(const struct validator *v, struct arena *arena, struct yaml_
         const struct scenario_vm *vm = &scenario->vms[i];
         struct yaml_node *keys = yaml_tree_get(yaml_tree_get(root, "vms"), vm->name);
         struct yaml_node *failover = yaml_tree_get(keys, "failover");
-        needs_volumes |= drop_files(vm, keys);
+        needs_volumes |= drop_files(scenario, vm, keys);
         if (failover != NULL) {
             yaml_tree_remove(failover, "boot-time");
             yaml_tree_remove(failover, "isolation");

@@ -1,5 +1,5 @@
-/* testbed/validate/trial_load.c - keeps the disk load of guests in a trial, and adds a write a
- * second, by which a stall of each disk shows. */
+/* testbed/validate/trial_load.c - keeps the disk load of guests in a trial, and adds writes
+ * by which a stall of each disk shows. */
 #include "testbed/validate/trial.h"
 
 #include "testbed/language/scenario_vms.h"
@@ -26,16 +26,20 @@ static bool has_ledger(const struct scenario_vm *vm, uint32_t disk)
     return has;
 }
 
-void trial_keep_load(const struct validator *v, struct arena *arena, struct yaml_node *root,
-                     struct diagnostics *diagnostics)
+void trial_keep_load(const struct validator *v, enum trial_load load, struct arena *arena,
+                     struct yaml_node *root, struct diagnostics *diagnostics)
 {
     static const char *const kept[] = {"io", "ledgers", "demand", "balloon", "load", "time-of-day"};
+    const size_t first_kept = load == TRIAL_LOADED ? 0 : 2;
+    const long long scale = v->validation->scale;
+    const long long per_hour =
+        load == TRIAL_LOADED && scale < TRIAL_WRITE_GAP_S ? 3600 : 3600 * scale / TRIAL_WRITE_GAP_S;
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &v->scenario->vms[i];
         struct yaml_node *node = yaml_tree_get(yaml_tree_get(root, "vms"), vm->name);
         struct yaml_node *old = yaml_tree_remove(node, "guest");
         struct yaml_node *guest = parse(arena, diagnostics, "{io: []}");
-        for (size_t k = 0;
+        for (size_t k = first_kept;
              old != NULL && vm->guest.machine == SCENARIO_MODEL && k < sizeof kept / sizeof kept[0];
              k++) {
             struct yaml_node *value = yaml_tree_remove(old, kept[k]);
@@ -45,14 +49,13 @@ void trial_keep_load(const struct validator *v, struct arena *arena, struct yaml
         }
         struct yaml_node *loads = yaml_tree_get(guest, "io");
         for (uint32_t k = 0; k < vm->disk_count && loads->child_count < LOADS_MAX; k++) {
-            if (vm->disks[k].attached && !has_ledger(vm, k)) {
+            if (vm->disks[k].attached && (load != TRIAL_LOADED || !has_ledger(vm, k))) {
                 yaml_tree_append(
                     loads,
                     parse(arena, diagnostics,
                           arena_print(arena,
-                                      "{disk: %u, rate: %lld/s, writes: 100%%, span: %lldKiB}",
-                                      k + 1, (long long)v->validation->scale,
-                                      4 * (long long)v->validation->scale)));
+                                      "{disk: %u, rate: %lld/h, writes: 100%%, span: %lldKiB}",
+                                      k + 1, per_hour, 4 * scale)));
             }
         }
         yaml_tree_put(node, "guest", node->key_place, guest);

@@ -111,6 +111,9 @@ struct finding *check_finds(struct validator *v, enum check_result result, const
 {
     struct arena *arena = &v->validation->arena;
     struct finding **at = &v->check->findings;
+    if (is_interrupted(v)) {
+        return arena_alloc(arena, sizeof **at);
+    }
     while (*at != NULL && ((*at)->result != result || strcmp((*at)->problem, problem) != 0 ||
                            strcmp((*at)->remedy, remedy) != 0)) {
         at = &(*at)->next;
@@ -149,6 +152,9 @@ void check_margin(struct validator *v, enum margin_kind kind, const char *part, 
                   const char *sentence)
 {
     struct margin **at = &v->validation->margins;
+    if (is_interrupted(v)) {
+        return;
+    }
     while (*at != NULL && ((*at)->kind <= kind || (*at)->kind <= MARGIN_MEMORY)) {
         at = &(*at)->next;
     }
@@ -165,14 +171,9 @@ void check_skip(struct validator *v, const char *why)
     }
 }
 
-struct report_table *check_listing(struct validator *v, const char *name,
-                                   const char *const *headings)
+struct report_table *listing_table(struct validator *v, const char *const *headings)
 {
     char alignment[REPORT_TABLE_COLUMNS] = "";
-    struct listing **at = &v->validation->listings;
-    while (*at != NULL) {
-        at = &(*at)->next;
-    }
     for (size_t i = 0; headings[i] != NULL; i++) {
         alignment[i] = 'l';
     }
@@ -181,6 +182,17 @@ struct report_table *check_listing(struct validator *v, const char *name,
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);
+    return table;
+}
+
+struct report_table *check_listing(struct validator *v, const char *name,
+                                   const char *const *headings)
+{
+    struct report_table *table = listing_table(v, headings);
+    struct listing **at = &v->validation->listings;
+    while (*at != NULL) {
+        at = &(*at)->next;
+    }
     *at = arena_alloc(&v->validation->arena, sizeof **at);
     **at = (struct listing){.name = name, .cluster = v->check->cluster, .table = table};
     return table;
@@ -301,6 +313,16 @@ static void run_trials(struct validator *v, const struct check_row *row)
     }
 }
 
+/* V5. Only the summary of single failures says how far it got. */
+static void cut_short(struct validation *validation, struct check *check)
+{
+    const bool has_rows = check == validation->failures.check && validation->failures.table != NULL;
+    validation->was_interrupted = true;
+    check->result = check->result == CHECK_FAIL ? CHECK_FAIL : CHECK_UNKNOWN;
+    check->summary = has_rows ? arena_print(&validation->arena, "interrupted: %s", check->summary)
+                              : "interrupted";
+}
+
 static void run_check(struct validator *v, const struct check_row *row, const char *cluster)
 {
     v->progress.step++;
@@ -316,15 +338,19 @@ static void run_check(struct validator *v, const struct check_row *row, const ch
         .name = row->name, .cluster = cluster, .result = CHECK_PASS, .summary = row->summary};
     *(v->check != NULL ? &v->check->next : &validation->checks) = check;
     v->check = check;
-    const char *why = why_skipped(v, row->need);
+    const char *why = is_interrupted(v) ? "" : why_skipped(v, row->need);
     if (why != NULL) {
         check_skip(v, why);
     } else {
         v->progress.check = row->name;
         v->progress.cluster = cluster;
-        v->progress.trial = 0;
+        v->progress.trial = v->progress.trial_count = 0;
+        v->progress.seeks_margins = false;
         show_progress(v);
         run_trials(v, row);
+    }
+    if (is_interrupted(v)) {
+        cut_short(validation, check);
     }
     validation->result = check->result > validation->result ? check->result : validation->result;
 }
@@ -358,7 +384,10 @@ struct validation *validation_run(const struct validation_options *options, FILE
         }
         return NULL;
     }
+    volatile sig_atomic_t own_signal = 0;
     struct validator v = {.only = options->only,
+                          .jobs = options->jobs,
+                          .signal = options->signal != NULL ? options->signal : &own_signal,
                           .look = options->look,
                           .look_context = options->look_context,
                           .validation = calloc(1, sizeof *v.validation)};
@@ -383,6 +412,7 @@ struct validation *validation_run(const struct validation_options *options, FILE
     for (uint32_t i = 0; v.scenario != NULL && i < v.written->cluster_count; i++) {
         check_cluster(&v, i);
     }
+    tell_vital_parts(&v);
     setup_close(&v);
     return v.validation;
 }
@@ -391,6 +421,9 @@ void validation_free(struct validation *validation)
 {
     for (struct listing *listing = validation->listings; listing != NULL; listing = listing->next) {
         report_table_free(listing->table);
+    }
+    if (validation->failures.short_table != NULL) {
+        report_table_free(validation->failures.short_table);
     }
     arena_close(&validation->arena);
     free(validation);

@@ -6,13 +6,16 @@
  *      the configuration.
  *  V2. What the loader refuses is a finding, and the steps before that one are still tested.
  *  V3. A check that could not be carried out is never reported as passed.
- *  V4. The same file gives the same report. */
+ *  V4. The same file gives the same report.
+ *  V5. After an interruption, what was found stays, and each check that has not ended is UNKNOWN. */
 #ifndef ORRERY_TESTBED_VALIDATION_H
 #define ORRERY_TESTBED_VALIDATION_H
 
 #include "testbed/language/scenario.h"
 #include "testbed/language/scenario_load.h"
 #include "words/report_text.h"
+
+#include <signal.h>
 
 /* From the best to the worst. SKIPPED: it does not apply. UNKNOWN: a trial could not be built. */
 enum check_result {
@@ -72,12 +75,41 @@ struct margin {
     const char *sentence;
 };
 
+/* It grows in the validation's arena. Start with {0}. */
+struct names {
+    const char **items;
+    uint32_t count;
+};
+
+/* A single point of failure. */
+struct vital_part {
+    struct vital_part *next;
+    const char *name, *noun;
+    const char *vms; /* that stay down, in words; NULL if a like part was tried in its place */
+    uint32_t vm_count;
+};
+
+/* What is known of single failures. Each pointer may be NULL. */
+struct failure_report {
+    const struct check *check;
+    struct vital_part *vital;
+    bool lacks_memory;          /* so a cable that drives VMs off their host may be vital too */
+    const char *rest;           /* a sentence about the other failures */
+    const char *lead;           /* a sentence with the number of vital parts */
+    struct names sentences;     /* that follow it */
+    struct report_table *table; /* one of the listings */
+    struct report_table *short_table;
+    const char *note; /* on how to read them */
+};
+
 struct validation {
     struct arena arena;
     const char *file;
     enum check_result result; /* the worst */
     int64_t scale;            /* of the tests with the VMs of the file */
     bool has_proposal;        /* a cluster was tested that the file does not have */
+    bool was_interrupted;
+    struct failure_report failures;
     struct check *checks;
     struct listing *listings;
     struct margin *margins; /* those of memory, cluster by cluster; then the others by kind */
@@ -87,6 +119,8 @@ struct validation_progress {
     const char *check, *cluster; /* the second is NULL in a check of the whole file */
     uint32_t step, step_count;   /* from 1; checks that are skipped count too */
     uint32_t trial;              /* of this check, from 1; 0 as the check begins */
+    uint32_t trial_count;        /* 0: not known */
+    bool seeks_margins;
     uint32_t vm_count;
 };
 typedef void validation_look(void *context, const struct validation_progress *progress);
@@ -103,6 +137,9 @@ struct validation_options {
     /* Unless NULL, called as each check and each of its trials begins. */
     validation_look *look;
     void *look_context;
+    uint32_t jobs; /* single failures that are tried at once; 0: one for each processor */
+    /* V5: the number of a signal, from the caller's handler or from the validation's own. May be NULL. */
+    volatile sig_atomic_t *signal;
 };
 
 /* NULL, with the errors printed, if `only`, or a key or value of the file, cannot be understood. */
@@ -111,7 +148,9 @@ void validation_free(struct validation *validation);
 
 /* ---- output (validation_print.c); false if writing failed ---- */
 void finding_add_sentence(struct report_text *text, const struct finding *finding);
-bool validation_print(const struct validation *validation, FILE *out);
+enum validation_detail { VALIDATION_SHORT, VALIDATION_WITH_CHECKS, VALIDATION_VERBOSE };
+bool validation_print(const struct validation *validation, enum validation_detail detail,
+                      FILE *out);
 bool validation_json(const struct validation *validation, FILE *out);
 bool validation_html(const struct validation *validation, FILE *out);
 

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define PARTS_NAMED 8u
+#define SHORT_ROWS  20u /* of an inventory that is shown with the checks */
 #define INDENT      6u
 
 static const struct {
@@ -54,23 +55,40 @@ static struct report_text headline_of(const struct validation *validation)
         counts[check->result]++;
         all++;
     }
-    report_add(&text, "%u check%s", all, all == 1 ? "" : "s");
+    report_add(&text, "%s%u check%s", validation->was_interrupted ? "Interrupted. " : "", all,
+               all == 1 ? "" : "s");
     for (uint32_t i = CHECK_RESULTS; i-- > 0;) {
         if (counts[i] > 0) {
-            report_add(&text, "%s%u %s", separator, counts[i], verbs[i]);
+            report_add(&text, "%s%u %s", separator, counts[i],
+                       i == CHECK_UNKNOWN && validation->was_interrupted ? "not finished"
+                                                                         : verbs[i]);
             separator = ", ";
         }
     }
-    if (validation->has_proposal) {
-        report_add(&text, ". The nodes are no cluster yet, and were tested as if they formed one.");
-    }
-    if (validation->scale > 1) {
-        report_add(
-            &text,
-            "%s The tests of failures are scaled by %lld; confirm a narrow margin with --scale 1.",
-            validation->has_proposal ? "" : ".", (long long)validation->scale);
+    if (validation->failures.lead != NULL) {
+        report_add(&text, ". %s", validation->failures.lead);
     }
     return text;
+}
+
+/* Those that follow the headline. */
+static void each_sentence(const struct validation *validation, FILE *out,
+                          void (*print)(FILE *, const char *))
+{
+    for (uint32_t i = 0; i < validation->failures.sentences.count; i++) {
+        print(out, validation->failures.sentences.items[i]);
+    }
+    if (validation->has_proposal) {
+        print(out, "The nodes are no cluster yet, and were tested as if they formed one.");
+    }
+    if (validation->scale > 1) {
+        struct report_text text = {0};
+        report_add(
+            &text,
+            "The tests of failures are scaled by %lld; confirm a narrow margin with --scale 1.",
+            (long long)validation->scale);
+        print(out, text.bytes);
+    }
 }
 
 /* The worst first. */
@@ -88,8 +106,15 @@ static void each_finding(const struct validation *validation, FILE *out,
     }
 }
 
-/* The checks of each cluster, and then its inventory. */
-static void each_table(const struct validation *validation, FILE *out,
+static void count_row(void *count, uint32_t number, const char *const *cells, uint32_t cell_count,
+                      const char *note)
+{
+    (void)cells, (void)cell_count, (void)note;
+    *(uint32_t *)count = number;
+}
+
+/* The checks of each cluster, and then those tables of its inventory that have up to `rows_max` rows. */
+static void each_table(const struct validation *validation, uint32_t rows_max, FILE *out,
                        void (*heading)(FILE *, const char *),
                        void (*print)(FILE *, const struct report_table *))
 {
@@ -98,7 +123,7 @@ static void each_table(const struct validation *validation, FILE *out,
         const char *cluster = check->cluster;
         struct report_table *table = report_table_new("lll");
         struct report_text title = {0};
-        report_add(&title, "%s%s", cluster != NULL ? "Cluster " : "Set-up",
+        report_add(&title, "%s%s", cluster != NULL ? "Cluster " : "Whole file",
                    cluster != NULL ? cluster : "");
         heading(out, title.bytes);
         report_cell(table, "check");
@@ -114,7 +139,11 @@ static void each_table(const struct validation *validation, FILE *out,
         print(out, table);
         report_table_free(table);
         for (; listing != NULL && listing->cluster == cluster; listing = listing->next) {
-            print(out, listing->table);
+            uint32_t rows = 0;
+            report_table_each(listing->table, count_row, &rows);
+            if (rows <= rows_max && listing->table != validation->failures.table) {
+                print(out, listing->table);
+            }
         }
     }
 }
@@ -160,14 +189,39 @@ static void print_margins(FILE *out, const struct margin *margin)
     }
 }
 
-bool validation_print(const struct validation *validation, FILE *out)
+static void print_sentence(FILE *out, const char *sentence)
 {
+    fprintf(out, "%*s", INDENT, "");
+    report_wrap(out, INDENT, INDENT, sentence);
+}
+
+bool validation_print(const struct validation *validation, enum validation_detail detail, FILE *out)
+{
+    const struct failure_report *failures = &validation->failures;
+    const bool is_verbose = detail == VALIDATION_VERBOSE;
     struct report_text headline = headline_of(validation);
     fprintf(out, "%s  ", verdict_of(validation));
     report_wrap(out, (uint32_t)strlen(verdict_of(validation)) + 2, INDENT, headline.bytes);
+    each_sentence(validation, out, print_sentence);
     each_finding(validation, out, print_finding);
+    if (failures->table != NULL) {
+        print_heading(out, "Single failures");
+        print_table(out, is_verbose ? failures->table : failures->short_table);
+        fputc('\n', out);
+        report_wrap(out, 0, 0, failures->note);
+    }
     print_margins(out, validation->margins);
-    each_table(validation, out, print_heading, print_table);
+    if (detail != VALIDATION_SHORT || validation->was_interrupted) {
+        each_table(validation,
+                   is_verbose                   ? UINT32_MAX
+                   : detail == VALIDATION_SHORT ? 0
+                                                : SHORT_ROWS,
+                   out, print_heading, print_table);
+    }
+    if (!is_verbose) {
+        fputs("\n--verbose and --html have each check, each failure and the whole inventory.\n",
+              out);
+    }
     return ferror(out) == 0;
 }
 
@@ -219,23 +273,40 @@ static void html_heading(FILE *out, const char *title)
     html_element(out, "h2", title);
 }
 
+static void html_sentence(FILE *out, const char *sentence)
+{
+    html_element(out, "p", sentence);
+}
+
 bool validation_html(const struct validation *validation, FILE *out)
 {
     struct report_text headline = headline_of(validation), title = {0};
     report_add(&title, "Validation of %s", validation->file);
     html_begin(out, verdict_of(validation), title.bytes);
-    fprintf(out,
-            "<section><div class=\"verdict %s\"><p class=\"word\">%s</p><p "
-            "class=\"lead\">%s</p></div>\n",
-            results[validation->result].style, verdict_of(validation), headline.bytes);
+    const bool deserves_notice =
+        validation->result == CHECK_PASS && validation->failures.vital != NULL;
+    fprintf(out, "<section><div class=\"verdict %s\"><p class=\"word\">%s</p><p class=\"lead\">",
+            results[deserves_notice ? CHECK_WARNING : validation->result].style,
+            verdict_of(validation));
+    xml_print(out, headline.bytes);
+    fputs("</p>\n", out);
+    each_sentence(validation, out, html_sentence);
+    fputs("</div>\n", out);
     each_finding(validation, out, html_finding);
+    if (validation->failures.table != NULL) {
+        html_heading(out, "Single failures");
+        fputs("<div class=\"failures\">", out);
+        html_table(out, validation->failures.table);
+        fputs("</div>\n", out);
+        html_sentence(out, validation->failures.note);
+    }
     if (validation->margins != NULL) {
         html_heading(out, "Margins");
     }
     for (const struct margin *one = validation->margins; one != NULL; one = one->next) {
         html_element(out, "p", one->sentence);
     }
-    each_table(validation, out, html_heading, html_table);
+    each_table(validation, UINT32_MAX, out, html_heading, html_table);
     fputs("</section>\n</main>\n</body>\n</html>\n", out);
     return ferror(out) == 0;
 }
@@ -306,6 +377,19 @@ static json_t *json_margins(const struct margin *margin)
     return all;
 }
 
+/* Null unless they were looked for. */
+static json_t *json_vital_parts(const struct failure_report *failures)
+{
+    if (failures->lead == NULL || failures->check->result == CHECK_SKIPPED) {
+        return json_null();
+    }
+    json_t *all = json_array();
+    for (const struct vital_part *each = failures->vital; each != NULL; each = each->next) {
+        json_array_append_new(all, json_output_text(each->name));
+    }
+    return all;
+}
+
 bool validation_json(const struct validation *validation, FILE *out)
 {
     json_t *checks = json_array(), *inventory = json_object();
@@ -324,6 +408,9 @@ bool validation_json(const struct validation *validation, FILE *out)
         json_pack("{si so ss so so so}", "schema", 1, "file", json_output_text(validation->file),
                   "result", results[validation->result].word, "checks", checks, "inventory",
                   inventory, "margins", json_margins(validation->margins));
+    json_object_set_new(document, "single_points_of_failure",
+                        json_vital_parts(&validation->failures));
+    json_object_set_new(document, "interrupted", json_boolean(validation->was_interrupted));
     scale_note_json(document, (struct scale_note){.by = validation->scale}, NULL);
     bool written = json_output_dump(document, out, JSON_INDENT(2)) == 0 && fputc('\n', out) != EOF;
     json_decref(document);

@@ -12,7 +12,7 @@ expect_said 'desk2 did not start, because node1 could not free'
 
 expect_exit 1 "$orrery" validate scenarios/memory/failover.yaml
 expect_said 'big stayed down after node3 crashed'
-expect_exit 0 "$orrery" validate scenarios/answers/fits-after-failure.yaml --cell startup=2GiB
+expect_exit 0 "$orrery" validate --verbose scenarios/answers/fits-after-failure.yaml --cell startup=2GiB
 expect_said 'system.spare-memory    pass'
 # It tries the busiest hour of the day.
 sed 's/{demand: \(.demand\)}/{demand: {size: 1GiB, phases: [{daily: 9h, for: 1h, size: \1}]}}/' \

@@ -107,7 +107,7 @@ expect_exit 0 "$orrery" run copy.yaml
 
 # A VM that is off need not come back after a crash, and VMs that stay for one reason share a line.
 hospital=$root/scenarios/sites/hospital.yaml
-"$orrery" validate "$hospital" >out 2>&1
+"$orrery" validate "$hospital" --verbose >out 2>&1
 grep -qE '^system.spare-memory +pass' out || fail "spare memory: $(grep -A2 spare-memory out)"
 expect_exit 0 "$orrery" run "$hospital" --set 'timeline=[{at: 5s, drain: e1, as: first}, {when: first.end, drain: e2}]' \
     --set 'expect=[]' --set end.at=150s

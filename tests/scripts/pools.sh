@@ -20,7 +20,8 @@ grep -Eq '^smb2 +25Gbit/s +[0-9]' "$scratch/out" || fail "a scaled pool leaves a
 
 # One drive stands for its equals, and failures follow each other in a trial.
 expect_exit 0 "$orrery" validate tests/cluster/pool/life.yaml --set 'nodes.hv1..hv4.disks=[{size: 64MiB, model: nvme, count: 6}]' --only failures
-expect_said 'like ones; 0 left VMs down'
+expect_said 'failures that stand for all'
+expect_said '; 0 left VMs down'
 
 while IFS='|' read -r setting said; do
     expect_exit 2 "$orrery" check tests/cluster/pool/life.yaml --set "$setting"

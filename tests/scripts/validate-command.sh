@@ -13,8 +13,9 @@ nodes:
   b: {memory: 1GiB, nics: [lan], cpu: $cpu}
 END
 
-expect_exit 0 "$orrery" validate "$file" --json first.json
+expect_exit 0 "$orrery" validate "$file" --verbose --json first.json
 expect_said "lan is a single point of failure"
+expect_said "no cpu is given"
 expect_said "host, cluster, migration"
 expect_exit 1 "$orrery" validate "$file" --strict --json -
 cmp -s out first.json || fail "the same file gave another report"
@@ -48,6 +49,7 @@ expect_exit 2 "$orrery" validate "$file" --html "./$file"
 expect_exit 2 "$orrery" validate "$file" --json no/such/folder.json
 expect_exit 2 "$orrery" validate "$file" --only net
 expect_exit 0 "$orrery" validate "$file" --only network --cell cpu=amd/zen
+expect_exit 2 "$orrery" validate "$file" --jobs 0
 expect_exit 2 "$orrery" validate missing.yaml
 expect_exit 2 "$orrery" validate
 

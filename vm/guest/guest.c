@@ -573,6 +573,11 @@ void guest_begin_disks_now(struct guest *guest)
     }
 }
 
+sim_time guest_longest_disk_wait(const struct guest *guest)
+{
+    return guest->disks != NULL ? guest_disks_longest_wait(guest->disks) : 0;
+}
+
 void guest_record_disks(const struct guest *guest)
 {
     if (guest->disks != NULL) {

@@ -112,6 +112,8 @@ void guest_disk_grew(struct guest *guest, uint32_t disk, uint64_t sectors);
 void guest_begin_disks_now(struct guest *guest);
 /* Records what it still waits for, if it has disks: at the end of a run. */
 void guest_record_disks(const struct guest *guest);
+/* As guest_disks_longest_wait. */
+sim_time guest_longest_disk_wait(const struct guest *guest);
 void guest_free(struct guest *guest);
 /* served_ns and being_served_ns of its statistics, more cheaply. */
 sim_time guest_served(struct guest *guest);

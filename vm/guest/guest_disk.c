@@ -280,6 +280,27 @@ void guest_disks_record(const struct guest_disks *disks)
     }
 }
 
+sim_time guest_disks_longest_wait(const struct guest_disks *disks)
+{
+    const sim_time now = machine_now(disks->place.machine);
+    sim_time oldest = now;
+    for (uint32_t i = 0; i < disks->spec->load_count; i++) {
+        const struct load *load = &disks->loads[i];
+        const struct disk_probe *probes[] = {load->probe, load->second};
+        for (uint32_t slot = 0; load->busy > 0 && slot < load->spec->depth; slot++) {
+            if (load->slots[slot].busy && load->slots[slot].began < oldest) {
+                oldest = load->slots[slot].began;
+            }
+        }
+        for (size_t k = 0; k < 2; k++) {
+            if (probes[k] != NULL && disk_probe_waits_since(probes[k]) < oldest) {
+                oldest = disk_probe_waits_since(probes[k]);
+            }
+        }
+    }
+    return now - oldest;
+}
+
 /* ---- saved state ---------------------------------------------------------------------------------------------------------- */
 
 static void save_load(const struct load *load, struct state_writer *writer)

@@ -100,6 +100,8 @@ void guest_disks_added(struct guest_disks *disks, uint32_t disk);
 void guest_disks_grew(struct guest_disks *disks, uint32_t disk, uint64_t sectors);
 /* Says what the loads still wait for (IO_WAITS), for the end of a run: nobody hears of a request that never ends. */
 void guest_disks_record(const struct guest_disks *disks);
+/* The age of the oldest request or probe of a load; 0 if none is under way. */
+sim_time guest_disks_longest_wait(const struct guest_disks *disks);
 void guest_disks_save(const struct guest_disks *disks, struct state_writer *writer);
 SIM_CHECKED bool guest_disks_load(struct guest_disks *disks, struct state_reader *reader);
 

@@ -99,6 +99,10 @@ static const struct mistake {
       "file-servers.filer={portals: [lan], disks: [1TiB], shares: {vms: 100GiB}}",
       "vms.web1..web3.disks=[{size: 10GiB, place: filer/vms}]"}},
     {"network.migration",
+     CHECK_WARNING,
+     "with the SMB traffic to nas",
+     {ON_NAS("portals: [lan]"), "clusters.office.migration-networks=[lan]"}},
+    {"network.migration",
      CHECK_FAIL,
      "node2 could not migrate a VM to node3",
      {UNBIND("node3/*", "migration")}},
@@ -233,6 +237,45 @@ Test(checks, pass_a_redundant_file_server_and_give_the_room_on_its_share)
     cr_assert_not_null(validation->margins);
     cr_expect_eq(validation->margins->value, INT64_C(9) << 30);
     validation_free(validation);
+}
+
+struct interruption {
+    volatile sig_atomic_t signal;
+    uint32_t looks_left;
+};
+
+static void interrupt(void *context, const struct validation_progress *progress)
+{
+    struct interruption *interruption = context;
+    (void)progress;
+    if (interruption->looks_left-- == 0) {
+        interruption->signal = SIGINT;
+    }
+}
+
+/* V5, at ever more distant steps. */
+Test(checks, neither_pass_nor_invent_findings_when_interrupted)
+{
+    struct validation_options options = {.file = FILE_NAME, .look = interrupt, .jobs = 1};
+    struct diagnostics *diagnostics = diagnostics_new();
+    char *text = scenario_tree_text(FILE_NAME, &options.length, diagnostics);
+    bool has_struck = true;
+    for (uint32_t nth = 0; has_struck;
+         nth += getenv("ORRERY_TEST_LONG") != NULL ? 1 : 1 + 2 * nth) {
+        struct interruption interruption = {0, nth};
+        options.text = text;
+        options.look_context = &interruption;
+        options.signal = &interruption.signal;
+        struct validation *validation = validation_run(&options, stderr);
+        has_struck = interruption.signal != 0;
+        cr_expect_eq(validation->result, has_struck ? CHECK_UNKNOWN : CHECK_PASS, "%u", nth);
+        for (const struct check *check = validation->checks; check != NULL; check = check->next) {
+            cr_expect_null(check->findings, "%u: %s", nth, check->name);
+        }
+        validation_free(validation);
+    }
+    free(text);
+    diagnostics_free(diagnostics);
 }
 
 Test(checks, advise_a_replica_only_for_vms_that_have_none)

@@ -113,3 +113,25 @@ Test(margins, of_replication_is_that_of_the_spare_line)
     cr_expect_neq(ask_line("", most).result, CHECK_FAIL);
     cr_expect_eq(ask_line("", most + 1).result, CHECK_FAIL);
 }
+
+static struct answer ask_standby(const char *replica)
+{
+    return ask("storage.volumes",
+               "networks: {lan: 1Gbit/s}\n"
+               "sans: {array: {portals: [lan], disks: [1TiB], luns: {a: 10GiB, b: 10GiB}}}\n"
+               "nodes: {dr1..dr3: {memory: 1GiB, nics: [lan]}, hv: {memory: 1GiB, nics: [lan], "
+               "disks: [1TiB]}}\n"
+               "clusters: {dr: {nodes: [dr1, dr2, dr3], volumes: {A: array/a, B: array/b}}}\n"
+               "vms:\n"
+               "  web: {cluster: dr, memory: 8MiB, disks: [{size: 1GiB, place: dr/A}]}\n"
+               "  db: {node: hv, memory: 8MiB, disks: [{size: 4GiB, used: 4GiB}]%s}\n",
+               replica);
+}
+
+Test(margins, of_space_counts_replicas)
+{
+    const struct answer with = ask_standby(", replica: {to: dr, place: dr/B}");
+    cr_expect_not_null(strstr(ask_standby("").sentence, "dr/A"));
+    cr_expect_not_null(strstr(with.sentence, "dr/B"), "%s", with.sentence);
+    cr_expect_leq(with.margins[MARGIN_SPACE], 6144 * MIB);
+}
