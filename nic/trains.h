@@ -15,7 +15,7 @@
  *
  *  R1. A run has the same records, ids, count of events and hash with trains as without.
  *  R2. Whoever reads what trains change *touches* their port first, which brings it up to date.
- *      All ports are touched before a record, or a frame that is not bulk, gets its id.
+ *      All ports are touched before a record, or a frame that is neither bulk nor undivided, gets its id.
  *  R3. A port has one event, no later than the first arrival that could matter to anybody else: one
  *      that wakes a reader or writer, closes a window, or fills a queue. Whoever may have made that
  *      earlier *disturbs* the port, which plans again after the running event.
@@ -32,8 +32,10 @@
 
 #include "nic/net.h"
 
-/* A connection with less in its send buffer does not ask for a train. */
-#define TRAIN_BACKLOG_BYTES (UINT32_C(96) << 10)
+/* A connection with less in its send buffer does not ask for a train. A sender that its processor
+ * limits has one message there, and those of a scaled run have a quarter of the pages. */
+#define TRAIN_BACKLOG_BYTES        (UINT32_C(96) << 10)
+#define TRAIN_BACKLOG_BYTES_SCALED (TRAIN_BACKLOG_BYTES / 4)
 
 struct ip_stack;
 struct link;

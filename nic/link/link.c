@@ -340,6 +340,8 @@ static inline __attribute__((always_inline)) void link_note_arrival(const struct
         union link_shape shape = {{tcp->acknowledgment, tcp->window, frame->payload_bytes}};
         id = link_hash_bulk(link, 1,
                             link_bulk_term(frame->arrival, shape, tcp->sequence + shape.length));
+    } else if (SIM_UNLIKELY(link->undivided != NULL) && frame_passes_trains(frame)) {
+        id = link_hash_bulk(link, 1, (uint64_t)frame->arrival * (frame->digest | 1));
     } else {
         sim_catch_up(net->sim);
         run_hash_fold(recorder_frame(net->recorder, &id),
@@ -455,7 +457,6 @@ static void link_arrival(void *context)
 
 void link_arrive(struct link *link, struct frame *frame)
 {
-    trains_touch_wire(&link->pace);
     link->arrivals++;
     if (link->faulty) {
         link_suffer(link, frame);

@@ -7,7 +7,9 @@
  *      limit. Faults act on them as on others.
  *  U2. The data of a weighted request books the link (sim/kernel/weights.h). While divided traffic
  *      keeps the link busy too, it gets only its share.
- *  U3. What it has used meanwhile is taken from the rate of the divided traffic, within a second. */
+ *  U3. What it has used meanwhile is taken from the rate of the divided traffic, within a second.
+ *  U4. But for ARP they enter the run hash as a sum, as bulk frames do, so no train has to be brought
+ *      up to date for them. */
 #ifndef ORRERY_NIC_UNDIVIDED_H
 #define ORRERY_NIC_UNDIVIDED_H
 
@@ -30,9 +32,13 @@ struct undivided {
 };
 
 /* In a scaled run. */
+static inline bool frame_passes_trains(const struct frame *frame)
+{
+    return frame->undivided || frame->traffic == FRAME_OF_CLUSTER;
+}
 static inline bool frame_is_undivided(const struct frame *frame)
 {
-    return frame->undivided || frame->traffic == FRAME_OF_CLUSTER || frame->ether_type == ETHER_ARP;
+    return frame_passes_trains(frame) || frame->ether_type == ETHER_ARP;
 }
 
 struct undivided *undivided_new(struct link *link);

@@ -38,7 +38,7 @@ void tcp_acknowledged(struct tcp_connection *c, uint64_t ack)
     if (ack >= c->mark_sequence) {
         tcp_take_marks(c, ack);
     }
-    if (SIM_UNLIKELY(c->send.bytes >= TRAIN_BACKLOG_BYTES && ack >= c->train_try_at)) {
+    if (SIM_UNLIKELY(c->send.bytes >= c->train_backlog_bytes && ack >= c->train_try_at)) {
         trains_apply(c);
     }
     c->retries = 0;

@@ -197,7 +197,8 @@ struct tcp_connection {
 
     struct egress_sender sender;
     uint32_t bulk_bytes; /* TCP_BULK_BYTES, divided by the scale */
-    bool undivided;      /* nic/link/undivided.h */
+    uint32_t train_backlog_bytes;
+    bool undivided; /* nic/link/undivided.h */
     struct ticket sent_ticket, received_ticket;
 
     /* -- trains; none of this is saved, and no result depends on it -- */

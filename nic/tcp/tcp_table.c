@@ -218,6 +218,7 @@ struct tcp_connection *tcp_connection_place(struct tcp_layer *layer, uint64_t ad
     c->profile = options->profile != NULL ? options->profile : layer->profile;
     const struct weights *weights = weights_of(layer->net->sim);
     c->bulk_bytes = TCP_BULK_BYTES / (weights != NULL ? weights_scale(weights) : 1);
+    c->train_backlog_bytes = weights != NULL ? TRAIN_BACKLOG_BYTES_SCALED : TRAIN_BACKLOG_BYTES;
     c->no_delay = options->no_delay;
     c->keep_alive = options->keep_alive_ns;
     c->send_buffer = buffer_bytes(options->send_buffer_bytes, c->profile->send_buffer_bytes);
