@@ -67,7 +67,7 @@ static struct scenario_migration_rules rules_at(const struct survey *s, uint32_t
 {
     struct scenario_migration_rules rules = s->scenario->nodes[node].migration;
     sim_time latest = 0;
-    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+    for (uint32_t i = 0; i < s->scenario->item_count; i = scenario_next_listed(s->scenario, i)) {
         const struct scenario_item *item = &s->scenario->timeline[i];
         const sim_time began = judge_action_start(s->judge, i);
         struct scenario_part changed = {SCENARIO_NODE, SIM_NONE};

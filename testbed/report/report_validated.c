@@ -11,6 +11,7 @@
 #include "testbed/report/contention.h"
 #include "testbed/report/report_private.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define MIB             INT64_C(1048576)
@@ -128,17 +129,27 @@ static bool began(const struct run_result *result, uint32_t item)
            judge_action_start(result->judge, item) != SIM_NEVER;
 }
 
-/* Moves that were under way when this one began, itself included. */
-static int64_t at_once(const struct run_result *result, uint32_t item)
+/* For each move, those that were under way when it began, itself included. Most items of drains never begin. */
+static void take_at_once(struct extent *extent, const struct run_result *result, uint32_t moves)
 {
-    sim_time start = judge_migration(result->judge, item)->started;
-    int64_t count = 0;
-    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
-        const struct judge_migration *other = judge_migration(result->judge, i);
-        count += i == item || (began(result, i) && other->started <= start &&
-                               (!other->ended || other->ended_at > start));
+    struct span {
+        sim_time from, until;
+    } *spans = calloc(moves + 1, sizeof *spans);
+    SIM_ASSERT(spans != NULL);
+    for (uint32_t i = 0, count = 0; count < moves; i++) {
+        const struct judge_migration *m = judge_migration(result->judge, i);
+        if (began(result, i)) {
+            spans[count++] = (struct span){m->started, m->ended ? m->ended_at : SIM_NEVER};
+        }
     }
-    return count;
+    for (uint32_t i = 0; i < moves; i++) {
+        int64_t count = 0;
+        for (uint32_t k = 0; k < moves; k++) {
+            count += k == i || (spans[k].from <= spans[i].from && spans[k].until > spans[i].from);
+        }
+        take(extent, AT_ONCE, count);
+    }
+    free(spans);
 }
 
 static void take_move(struct extent *extent, const struct run_result *result, uint32_t item)
@@ -146,7 +157,6 @@ static void take_move(struct extent *extent, const struct run_result *result, ui
     const struct scenario *scenario = result->scenario;
     const struct judge_migration *m = judge_migration(result->judge, item);
     take(extent, MEMORY, scenario->vms[scenario->timeline[item].action.migrate.vm].startup_bytes);
-    take(extent, AT_ONCE, at_once(result, item));
     if (m->network == SIM_NONE) {
         return;
     }
@@ -405,6 +415,7 @@ void report_validate(const struct run_result *result, struct report_validated *o
             copies += judge_migration(result->judge, i)->round_count > 0;
         }
     }
+    take_at_once(&extent, result, moves);
     const struct own_move *own = judge_own_moves(result->judge);
     while (own != NULL && own->request == 0) {
         own = own->next;
