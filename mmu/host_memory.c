@@ -42,7 +42,8 @@ struct host_memory {
     uint8_t *use;
     uint64_t *truth;       /* a bit for each frame; all clear in regions that are not watched */
     uint64_t region_count; /* that have addresses */
-    uint64_t ram_regions;
+    uint64_t ram_pages;
+    uint64_t grain_pages;     /* H4 */
     uint64_t regions_touched; /* none from here on was ever taken */
     int64_t unbacked_frames;
     uint64_t withheld_pages;
@@ -159,20 +160,24 @@ static void memory_shut(struct host_memory *memory)
 
 struct host_memory *host_memory_new(struct page_pool *pages, uint64_t bytes)
 {
-    return host_memory_new_sparse(pages, bytes, 0);
+    return host_memory_new_with(pages, (struct host_memory_options){.bytes = bytes});
 }
 
-struct host_memory *host_memory_new_sparse(struct page_pool *pages, uint64_t bytes,
-                                           uint64_t unbacked_bytes)
+struct host_memory *host_memory_new_with(struct page_pool *pages,
+                                         struct host_memory_options options)
 {
     SIM_ASSERT(pages != NULL);
-    bytes = bytes > MMU_LARGE_BYTES ? bytes : MMU_LARGE_BYTES;
+    const uint64_t bytes = options.bytes > MMU_LARGE_BYTES ? options.bytes : MMU_LARGE_BYTES;
     SIM_ASSERT(bytes <= UINT64_C(1) << 51);
     struct host_memory *memory = calloc(1, sizeof *memory);
     SIM_ASSERT(memory != NULL);
     memory->pages = pages;
-    memory->ram_regions = bytes / MMU_LARGE_BYTES;
-    memory->region_count = memory->ram_regions + unbacked_bytes / MMU_LARGE_BYTES;
+    memory->grain_pages = options.counts_pages ? 1 : MMU_LARGE_PAGES;
+    memory->ram_pages = bytes / MMU_PAGE_BYTES / memory->grain_pages * memory->grain_pages;
+    memory->region_count = bytes / MMU_LARGE_BYTES + options.unbacked_bytes / MMU_LARGE_BYTES;
+    if (options.counts_pages) { /* for its tables, and the rest of a region */
+        memory->region_count += memory->region_count / (MMU_LARGE_PAGES / 4) + 2;
+    }
     memory_open(memory);
     return memory;
 }
@@ -196,7 +201,12 @@ uint64_t host_memory_incarnation(const struct host_memory *memory)
 
 uint64_t host_memory_bytes(const struct host_memory *memory)
 {
-    return memory->ram_regions * MMU_LARGE_BYTES;
+    return memory->ram_pages * MMU_PAGE_BYTES;
+}
+
+uint64_t host_memory_grain(const struct host_memory *memory)
+{
+    return memory->grain_pages;
 }
 
 uint64_t host_memory_address_end(const struct host_memory *memory)
@@ -213,8 +223,8 @@ uint64_t host_memory_free_bytes(const struct host_memory *memory)
 int64_t host_memory_spare(const struct host_memory *memory)
 {
     int64_t taken = (int64_t)(memory->region_count - memory->free.count);
-    return ((int64_t)memory->ram_regions - taken) * (int64_t)MMU_LARGE_PAGES +
-           memory->unbacked_frames - (int64_t)memory->withheld_pages;
+    return (int64_t)memory->ram_pages - taken * (int64_t)MMU_LARGE_PAGES + memory->unbacked_frames -
+           (int64_t)memory->withheld_pages;
 }
 
 void host_memory_add_unbacked(struct host_memory *memory, int64_t frames)
@@ -266,9 +276,11 @@ static struct resident_region *resident_of(const struct host_memory *memory, uin
 
 static bool take_region(struct host_memory *memory, uint8_t use, uint64_t *out)
 {
-    if (host_memory_free_bytes(memory) < MMU_LARGE_BYTES || !set_lowest(&memory->free, out)) {
+    const uint64_t pages = use == REGION_TABLES ? memory->grain_pages : MMU_LARGE_PAGES;
+    if (host_memory_spare(memory) < (int64_t)pages || !set_lowest(&memory->free, out)) {
         return false;
     }
+    memory->unbacked_frames += (int64_t)(MMU_LARGE_PAGES - pages);
     memory->regions_touched += *out == memory->regions_touched;
     SIM_ASSERT(memory->use[*out] == REGION_FREE);
     SIM_ASSERT(memory->map.runs[*out] == 0);
@@ -363,6 +375,7 @@ void host_memory_give_frame(struct host_memory *memory, struct spa frame)
         set_remove(&memory->with_room, region);
         munmap(tables->entries, MMU_LARGE_BYTES);
         *tables = (struct table_region){0};
+        memory->unbacked_frames -= (int64_t)(MMU_LARGE_PAGES - memory->grain_pages);
         memory->use[region] = REGION_FREE;
         set_add(&memory->free, region);
     }

@@ -13,6 +13,8 @@
  *  H2. Regions are given out lowest address first. Freed regions are zero.
  *  H3. Data and table regions never exceed the host's memory, not counting frames that are unbacked:
  *      those have an address and no RAM, because their pages are in a guest's balloon.
+ *  H4. RAM is counted in grains, and a table region takes one. A grain is a region, or a single page
+ *      where each page stands for many. The other frames of a region are then unbacked.
  *
  * Memory of ours is reserved and costs only what is touched: 18 bytes for each 2 MiB that holds runs, 4 KiB for each page table. */
 #ifndef ORRERY_MMU_HOST_MEMORY_H
@@ -24,11 +26,17 @@
 struct host_memory;
 
 struct host_memory *host_memory_new(struct page_pool *pages, uint64_t bytes);
-/* The same, with further addresses for so many bytes of unbacked frames. */
-struct host_memory *host_memory_new_sparse(struct page_pool *pages, uint64_t bytes,
-                                           uint64_t unbacked_bytes);
+struct host_memory_options {
+    uint64_t bytes;
+    uint64_t unbacked_bytes; /* further addresses, for the unbacked frames of VMs */
+    bool counts_pages;       /* H4 */
+};
+struct host_memory *host_memory_new_with(struct page_pool *pages,
+                                         struct host_memory_options options);
 void host_memory_free(struct host_memory *memory);
 uint64_t host_memory_bytes(const struct host_memory *memory);
+/* H4, in pages. */
+uint64_t host_memory_grain(const struct host_memory *memory);
 /* Where its addresses end. Unbacked frames have addresses too, so this may lie beyond its bytes. */
 uint64_t host_memory_address_end(const struct host_memory *memory);
 uint64_t host_memory_free_bytes(const struct host_memory *memory);

@@ -134,7 +134,9 @@ struct vm_memory *vm_memory_new(const struct vm_memory_options *options)
 {
     SIM_ASSERT(options->page_count > 0);
     uint64_t ranges = (options->page_count + MMU_LARGE_PAGES - 1) / MMU_LARGE_PAGES;
-    uint64_t backed = options->backed_pages > 0 ? options->backed_pages : ranges * MMU_LARGE_PAGES;
+    uint64_t grain = host_memory_grain(options->host);
+    uint64_t backed = options->backed_pages > 0 ? options->backed_pages
+                                                : (options->page_count + grain - 1) / grain * grain;
     if (backed * MMU_PAGE_BYTES > host_memory_free_bytes(options->host)) {
         return NULL;
     }

@@ -44,15 +44,15 @@ RT_BLOCKS static void publish_foreign_memory(struct groups *groups)
         rt_memory_list(rt, NULL, 0) == 0) {
         return;
     }
-    entry.foreign_pages =
-        placement_unusable(groups_member(groups, groups->status.self).pages, own.withheld);
+    entry.foreign_pages = placement_unusable(
+        groups->settings, groups_member(groups, groups->status.self).pages, own.withheld);
     while (rt_vm_next(rt, info.name, &vm) == RT_OK) {
         rt_vm_info(rt, vm, &info);
         if (groups_find(groups, info.name) == NULL) {
             struct rt_vm_memory memory;
             bool is_dynamic = rt_vm_memory(rt, vm, &memory) == RT_OK;
-            entry.foreign_pages += (uint64_t)placement_footprint(
-                is_dynamic ? groups_committed_pages(memory) : info.pages);
+            entry.foreign_pages += (uint64_t)placement_charge(
+                groups->settings, is_dynamic ? groups_committed_pages(memory) : info.pages);
         }
     }
     if (entry.foreign_pages == host->entry.foreign_pages ||

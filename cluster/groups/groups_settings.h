@@ -134,7 +134,7 @@ struct groups_settings {
     /* If there are any, a node that has rebooted starts no VM until one of them has answered. */
     const uint32_t *domain_controllers;
     uint32_t domain_controller_count;
-    uint32_t scale; /* for format_size */
+    uint32_t scale; /* each page stands for so many */
 };
 
 #endif

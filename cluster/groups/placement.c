@@ -41,8 +41,17 @@ int64_t placement_footprint(uint64_t pages)
     return (int64_t)(large_pages * LARGE_PAGE_PAGES + large_pages / LARGE_PAGE_PAGES + 3);
 }
 
-uint64_t placement_unusable(uint64_t pages, uint64_t withheld_pages)
+int64_t placement_charge(const struct groups_settings *settings, uint64_t pages)
 {
+    return settings->scale > 1 ? (int64_t)pages : placement_footprint(pages);
+}
+
+uint64_t placement_unusable(const struct groups_settings *settings, uint64_t pages,
+                            uint64_t withheld_pages)
+{
+    if (settings->scale > 1) {
+        return withheld_pages + 1; /* for all page tables */
+    }
     return withheld_pages +
            (pages > withheld_pages ? (pages - withheld_pages) % LARGE_PAGE_PAGES : 0);
 }
@@ -56,7 +65,8 @@ static const struct group_settings *settings_of(const struct placement *placemen
 static int64_t footprint_of(const struct placement *placement, uint32_t group, uint64_t pages)
 {
     return placement->groups[group].online
-               ? placement_footprint(pages > 0 ? pages : settings_of(placement, group)->pages)
+               ? placement_charge(placement->settings,
+                                  pages > 0 ? pages : settings_of(placement, group)->pages)
                : 0;
 }
 

@@ -51,8 +51,11 @@ struct placement_request {
 
 /* The memory that a host gives to a VM of so many pages: large pages, and tables for them. */
 int64_t placement_footprint(uint64_t pages);
+/* The same at the cluster's scale: the hosts of a scaled run count single pages. */
+int64_t placement_charge(const struct groups_settings *settings, uint64_t pages);
 /* What a host of so many pages cannot give to VMs: its own, and the rest that is no large page. */
-uint64_t placement_unusable(uint64_t pages, uint64_t withheld_pages);
+uint64_t placement_unusable(const struct groups_settings *settings, uint64_t pages,
+                            uint64_t withheld_pages);
 /* What the group keeps from others on its member, and what it needs on one that it migrates to. */
 int64_t placement_holds(const struct placement *placement, uint32_t group);
 int64_t placement_brings(const struct placement *placement, uint32_t group);

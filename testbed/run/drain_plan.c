@@ -16,8 +16,6 @@
 
 #include <stdlib.h>
 
-#define REGION_BYTES (UINT64_C(2) << 20)
-
 struct move {
     uint32_t vm, source, target; /* nodes; target SIM_NONE: it stays, or its cluster chooses */
     bool is_group;
@@ -72,11 +70,12 @@ static void look_at_room(struct world_machine *node, void *bytes)
     *(uint64_t *)bytes = admission_room_pages(&node->vm_host) * PAGE_BYTES;
 }
 
-/* In whole regions, as a host gives memory, and one for its tables. */
+/* In whole grains, as a host gives memory, and one for its tables. */
 static uint64_t need_of(const struct drain *drain, uint32_t vm)
 {
     uint64_t bytes = size_of(drain->world, vm);
-    return (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES + REGION_BYTES;
+    uint64_t grain = host_memory_grain(drain->world->nodes[0].memory) * PAGE_BYTES;
+    return (bytes + grain - 1) / grain * grain + grain;
 }
 
 /* Whether the drain that a return undoes moved the VM, in any of its repetitions. */

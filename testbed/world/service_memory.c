@@ -31,15 +31,20 @@ const struct node_service node_service_memory = {
 /* ---- settings ---- */
 
 /* The test copy of a replica may run beside the VM itself. */
-uint64_t world_balloon_bytes(const struct scenario *scenario)
+struct host_memory_options world_host_memory(const struct scenario *scenario,
+                                             const struct scenario_node *node)
 {
-    uint64_t bytes = 0;
+    struct host_memory_options options = {.bytes = (uint64_t)node->memory_bytes,
+                                          .counts_pages = scenario->divisor > 1};
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
-        if (scenario_site_vm(scenario, i)->dynamic.source != NULL) {
-            bytes += (uint64_t)scenario_site_vm(scenario, i)->memory_bytes + 2 * MMU_LARGE_BYTES;
+        const struct scenario_vm *vm = scenario_site_vm(scenario, i);
+        if (vm->dynamic.source != NULL) {
+            options.unbacked_bytes += (uint64_t)vm->memory_bytes + 2 * MMU_LARGE_BYTES;
+        } else if (options.counts_pages && (uint64_t)vm->memory_bytes % MMU_LARGE_BYTES != 0) {
+            options.unbacked_bytes += 2 * MMU_LARGE_BYTES;
         }
     }
-    return bytes;
+    return options;
 }
 
 void world_set_memory_limits(struct rt_memory_limits *settings,

@@ -2,12 +2,14 @@
 #ifndef ORRERY_TESTBED_SERVICE_MEMORY_H
 #define ORRERY_TESTBED_SERVICE_MEMORY_H
 
+#include "mmu/host_memory.h"
 #include "testbed/language/scenario_memory.h"
 #include "testbed/world/world.h"
 #include "vm/hypervisor/balloon.h"
 
-/* The addresses that a node needs beyond its RAM, for the balloons of all VMs. */
-uint64_t world_balloon_bytes(const struct scenario *scenario);
+/* A node's RAM, with addresses beyond it for the unbacked frames of all VMs. */
+struct host_memory_options world_host_memory(const struct scenario *scenario,
+                                             const struct scenario_node *node);
 /* Gives the specs of the scenario's VMs their memory settings, if the run tracks memory. */
 void world_fill_memory(struct world *world);
 /* Copies the values that are not absent. */

@@ -376,8 +376,7 @@ static void add_node(struct world *world, uint32_t index)
     set_clock(m, &node->clock);
     add_network(world, m, (struct scenario_part){SCENARIO_NODE, index}, &node->nics,
                 world_profile_of(world, index, &node->tcp));
-    m->memory = host_memory_new_sparse(world->pages, (uint64_t)node->memory_bytes,
-                                       world_balloon_bytes(world->scenario));
+    m->memory = host_memory_new_with(world->pages, world_host_memory(world->scenario, node));
     host_memory_withhold(m->memory, (uint64_t)scenario_node_reserve(node) / PAGE_BYTES);
     m->vm_host = (struct vm_host){
         .world = &world->vms,

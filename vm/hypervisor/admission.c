@@ -18,10 +18,10 @@ static uint64_t free_pages(const struct vm_host *host)
 }
 
 /* The most that its page tables, and the rounding of static memory to large pages, can take. */
-static uint64_t overhead_pages(const struct vm_spec *spec)
+static uint64_t overhead_pages(const struct vm_host *host, const struct vm_spec *spec)
 {
     uint64_t tables = spec->guest.page_count / MMU_LARGE_PAGES / (MMU_LARGE_PAGES - 1) + 3;
-    return (tables / MMU_LARGE_PAGES + 2) * MMU_LARGE_PAGES;
+    return (tables / MMU_LARGE_PAGES + 2) * host_memory_grain(host->memory);
 }
 
 static bool restarts(const struct vm_host *host, const struct vm_spec *spec)
@@ -73,7 +73,7 @@ uint64_t admission_boot_pages(const struct vm_host *host, const struct vm_spec *
     if (settings == NULL) {
         return spec->guest.page_count;
     }
-    bool fits = free_pages(host) >= settings->startup_pages + overhead_pages(spec);
+    bool fits = free_pages(host) >= settings->startup_pages + overhead_pages(host, spec);
     bool pages = !fits && restarts(host, spec) &&
                  settings->restart.pages >= settings->restart.minimum_pages &&
                  settings->restart.pages < settings->startup_pages;
@@ -116,7 +116,7 @@ bool admission_must_ask(const struct vm_host *host, const struct vm_spec *spec, 
     if (!host->admission.has_balancer || (restarts(host, spec) && free_pages(host) >= pages)) {
         return false;
     }
-    return free_pages(host) < pages + overhead_pages(spec) + host->admission.awaited_pages;
+    return free_pages(host) < pages + overhead_pages(host, spec) + host->admission.awaited_pages;
 }
 
 static void ask(struct rt *rt, struct admission *admission)
@@ -135,7 +135,7 @@ bool admission_await(struct rt *rt, struct vm_host *host, const struct vm_spec *
     if (!rt_side_can_wait(rt)) { /* an order that is carried out at once cannot wait */
         return free_pages(host) >= pages + admission->awaited_pages;
     }
-    uint64_t need = pages + overhead_pages(spec);
+    uint64_t need = pages + overhead_pages(host, spec);
     rt_time deadline = rt_now(rt) + RECLAIM_NS;
     ask(rt, admission);
     if (rt_wait(rt, &admission->answered, deadline) != RT_OK ||

@@ -7,7 +7,6 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_sites.h"
-#include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
 
 #define EXACT_MS   2000 /* a run that is guessed to take less is not scaled */
@@ -16,23 +15,8 @@
 #define CHOSEN_MIN 8
 #define CHOSEN_MAX 1024 /* the largest in the table of exact against scaled runs */
 /* A full frame then takes less than TCP's shortest time-out. */
-#define LINK_BPS_MIN  250000
-#define REGION_BYTES  (2 * MIB) /* hosts hand out memory in these */
-#define ROUNDED_SHARE 100       /* of all memory, this part may be lost to that */
-#define FIXED_SHARE   8         /* of a place that can fill, this part may have a fixed size */
-
-static bool memory_bears(const struct scenario *scenario, int64_t scale)
-{
-    const int64_t region_bytes = REGION_BYTES * scale;
-    int64_t bytes = 0;
-    int64_t rounded_bytes = 0;
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        const int64_t own = scenario->vms[i].startup_bytes;
-        bytes += own;
-        rounded_bytes += (region_bytes - (own % region_bytes)) % region_bytes;
-    }
-    return rounded_bytes <= bytes / ROUNDED_SHARE;
-}
+#define LINK_BPS_MIN 250000
+#define FIXED_SHARE  8 /* of a place that can fill, this part may have a fixed size */
 
 static bool links_bear(const struct scenario *scenario, int64_t scale)
 {
@@ -74,8 +58,8 @@ static bool can_be_divided(const struct scenario *scenario, int64_t scale)
 int64_t scale_at_most(const struct scenario *scenario, int64_t most)
 {
     for (int64_t scale = CHOSEN_MAX; scale >= CHOSEN_MIN; scale /= 2) {
-        if (scale <= most && memory_bears(scenario, scale) && links_bear(scenario, scale) &&
-            places_bear(scenario, scale) && can_be_divided(scenario, scale)) {
+        if (scale <= most && links_bear(scenario, scale) && places_bear(scenario, scale) &&
+            can_be_divided(scenario, scale)) {
             return scale;
         }
     }
