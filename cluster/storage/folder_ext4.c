@@ -9,6 +9,9 @@
 #include <string.h>
 
 #define SPARE_SHARE 16u /* growth ahead of need takes at most this part of the free space */
+/* NFS clears a file by writing all of it, so a removal gets half a minute more for each 256 MiB. */
+#define CLEAR_SECTORS (UINT64_C(1) << 19)
+#define CLEAR_NS      INT64_C(30000000000)
 
 struct mounted {
     struct folder folder;
@@ -18,6 +21,8 @@ struct mounted {
     const char *path;
     struct ext4 *fs; /* NULL until it is needed, and after a failed write */
     struct mutex turn;
+    bool removes;
+    uint64_t cleared_sectors; /* by that removal so far */
 };
 
 struct file {
@@ -33,9 +38,14 @@ struct file {
 static enum rt_error run_metadata(struct rt *rt, void *context, struct rt_disk_request *request,
                                   rt_time deadline)
 {
-    const struct mounted *in = context;
+    struct mounted *in = context;
     request->fua |= in->is_remote && request_changes_blocks(request);
-    return in->medium.run(rt, in->medium.context, request, deadline);
+    if (in->removes && in->is_remote && request->op == RT_DISK_UNMAP) {
+        in->cleared_sectors += request->sectors;
+    }
+    const rt_time more_ns = (rt_time)(in->cleared_sectors / CLEAR_SECTORS) * CLEAR_NS;
+    return in->medium.run(rt, in->medium.context, request,
+                          deadline < RT_FOREVER - more_ns ? deadline + more_ns : RT_FOREVER);
 }
 
 /* Takes the turn and mounts. After RT_OK the caller calls `leave`. */
@@ -193,7 +203,10 @@ static enum rt_error remove_file(struct folder *folder, const char *name, rt_tim
     enum rt_error err =
         folder_join(in->path, name, path) ? enter(in, false, deadline) : RT_NOT_FOUND;
     if (err == RT_OK) {
+        in->removes = true;
         err = ext4_delete(in->fs, path, deadline);
+        in->removes = false;
+        in->cleared_sectors = 0;
         leave(in);
     }
     return err == RT_NOT_FOUND ? RT_OK : err;
