@@ -221,6 +221,14 @@ struct site_scan {
 RT_CHECKED RT_BLOCKS enum rt_error site_scan(struct site *site, struct site_scan *scan,
                                              struct batch *out);
 
+/* ---- site_depth.c: up to the node's rt_copy_depth batches at a time ---- */
+/* As `*count` calls of site_scan, each with the next batch of `out`. */
+RT_CHECKED RT_BLOCKS enum rt_error site_scan_many(struct site *site, struct site_scan *scan,
+                                                  struct batch *out, uint32_t *count);
+/* As site_write for each in turn. After an error, any of them may have been written. */
+RT_CHECKED RT_BLOCKS enum rt_error site_write_many(struct site *site, struct batch *batches,
+                                                   uint32_t count);
+
 /* ---- site_filter.c ---- */
 enum rt_error site_filter_wrap(struct rt *rt, void *context, const struct storage_volume *volume,
                                rt_time deadline, struct place **place);

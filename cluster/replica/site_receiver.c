@@ -28,8 +28,10 @@ struct connection {
     struct relation *relation; /* of the last request that named one */
     struct site *site;         /* during a request; NULL if this node does not act for it */
     struct encoder body;
-    struct batch batch;
     char reason[REPLICA_REASON_BYTES]; /* of a verdict that is no constant */
+    uint64_t from, to;                 /* the positions before and after the chunks in `batches` */
+    uint32_t count;
+    struct batch batches[]; /* room for the depth of copies */
 };
 
 static bool is_accepted(struct verdict verdict)
@@ -190,13 +192,13 @@ RT_BLOCKS static enum rt_error gather_digests(struct connection *connection,
                                               struct replica_digests *out)
 {
     struct site *site = connection->site;
-    const struct batch *batch = &connection->batch;
+    const struct batch *batch = connection->batches;
     struct site_scan scan = {.at = connection->request.position, .end = site->relation->pages};
     rt_time until = rt_now(site->rt) + DIGESTS_NS;
     enum rt_error err = RT_OK;
     while (scan.at < scan.end && out->count + BATCH_PAGES <= REPLICA_DIGEST_PAGES &&
            rt_now(site->rt) < until && err == RT_OK) {
-        err = site_scan(site, &scan, &connection->batch);
+        err = site_scan(site, &scan, connection->batches);
         for (uint32_t i = 0; i < batch->count; i++) {
             RT_ASSERT(site->rt, out->count < REPLICA_DIGEST_PAGES);
             out->numbers[out->count] = batch->numbers[i];
@@ -329,12 +331,14 @@ RT_BLOCKS static struct verdict give_up_own_disks(struct site *site)
 RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
 {
     struct site *site = connection->site;
-    struct batch *batch = &connection->batch;
+    struct batch *batch = connection->batches;
     struct verdict verdict = site->receiver == connection
-                                 ? check_position(connection, connection->line->chunk.from)
+                                 ? check_position(connection, connection->from)
                                  : CONFLICT(REASON(OVERTAKEN, "a newer connection has taken over"));
-    for (uint32_t i = 0; i < batch->count && is_accepted(verdict); i++) {
-        verdict = check_page(connection, batch->numbers[i]);
+    for (uint32_t k = 0; k < connection->count; k++) {
+        for (uint32_t i = 0; i < batch[k].count && is_accepted(verdict); i++) {
+            verdict = check_page(connection, batch[k].numbers[i]);
+        }
     }
     if (!is_accepted(verdict)) {
         return verdict;
@@ -342,13 +346,16 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
     RT_ASSERT(site->rt, site_lock_is_held(&site->disks_lock));
     RT_ASSERT(site->rt, site->state.role == SITE_REPLICA);                     /* R5 */
     RT_ASSERT(site->rt, connection->request.base == site->state.in.latest.id); /* R4 */
-    drop_lacking_pages(site, batch);
+    RT_ASSERT(site->rt, connection->count == 1 || is_direct(site));
+    for (uint32_t k = 0; k < connection->count; k++) {
+        drop_lacking_pages(site, &batch[k]);
+    }
     enum rt_error err = RT_OK;
     if (is_direct(site) || batch->count >= BATCH_PAGES / 4) { /* else it is the last of a cycle */
         rt_copy_begin(site->rt);
     }
     if (is_direct(site) || RT_PLANTED(replica_applies_in_part)) {
-        err = site_write(site, batch);
+        err = site_write_many(site, batch, connection->count);
     } else if (batch->count > 0) {
         do {
             err = spool_append(&site->spool, &site->state.in.inbox, batch);
@@ -359,7 +366,7 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
         return give_up_own_disks(site);
     }
     if (err == RT_OK) {
-        site->position = connection->line->chunk.to;
+        site->position = connection->to;
     }
     return verdict_of(err);
 }
@@ -392,6 +399,22 @@ RT_BLOCKS static struct verdict locked(struct connection *connection,
     return verdict;
 }
 
+/* Several only of a first copy. Those before an error, or before the end (NOT_FOUND), count. */
+RT_BLOCKS static enum rt_error read_chunks(struct connection *connection)
+{
+    struct replica_line *line = connection->line;
+    const uint32_t depth = connection->request.base == 0 ? rt_copy_depth(line->rt, 1) : 1;
+    for (connection->count = 0; connection->count < depth; connection->count++) {
+        enum rt_error err = replica_line_read_chunk(line, &connection->batches[connection->count]);
+        if (err != RT_OK || (connection->count > 0 && line->chunk.from != connection->to)) {
+            return err != RT_OK ? err : RT_INVALID;
+        }
+        connection->from = connection->count == 0 ? line->chunk.from : connection->from;
+        connection->to = line->chunk.to;
+    }
+    return RT_OK;
+}
+
 RT_BLOCKS static struct verdict serve_changes(struct connection *connection)
 {
     struct verdict verdict = locked(connection, begin_transfer);
@@ -400,10 +423,11 @@ RT_BLOCKS static struct verdict serve_changes(struct connection *connection)
     }
     enum rt_error err = answer(connection, (struct verdict){REPLICA_HTTP_CONTINUE, "Continue"});
     while (err == RT_OK && is_accepted(verdict)) {
-        err = replica_line_read_chunk(connection->line, &connection->batch);
-        if (err == RT_OK) {
+        err = read_chunks(connection);
+        if (connection->count > 0) {
             verdict = locked(connection, store_chunk);
-        } else if (err != RT_NOT_FOUND) {
+        }
+        if (is_accepted(verdict) && err != RT_OK && err != RT_NOT_FOUND) {
             verdict =
                 (struct verdict){REPLICA_HTTP_GARBLED,
                                  err == RT_INVALID ? REASON(BAD_DATA, "a chunk arrived garbled")
@@ -580,7 +604,9 @@ RT_BLOCKS static bool serve_next(struct rt *rt, struct connection *connection)
         site_unref(connection->site);
         connection->site = NULL;
     }
-    batch_clear(rt, &connection->batch);
+    for (uint32_t i = 0; i < rt_copy_depth(rt, 1); i++) {
+        batch_clear(rt, &connection->batches[i]);
+    }
     rt_free(rt, connection->body.bytes);
     connection->body = (struct encoder){0};
     if (err == RT_OK && !is_accepted(verdict)) {
@@ -609,7 +635,8 @@ void site_accept(struct rt *rt, void *context)
     /* It waits for as long as the node runs. */
     while (rt_accept(rt, service->listener, RT_FOREVER, &stream, &peer) == RT_OK) {
         struct replica_line *line = replica_line_new(rt, stream, "");
-        struct connection *connection = rt_alloc(rt, sizeof *connection);
+        struct connection *connection =
+            rt_alloc(rt, sizeof *connection + rt_copy_depth(rt, 1) * sizeof *connection->batches);
         if (line != NULL && connection != NULL && service->connections < CONNECTIONS_MAX) {
             connection->service = service;
             connection->line = line;

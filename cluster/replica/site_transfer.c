@@ -25,7 +25,8 @@ struct upload {
     uint64_t position; /* up to which chunks were written */
     bool in_request;
     rt_time request_began, chunk_sent;
-    struct batch read, chunk;
+    struct batch chunk;
+    struct batch read[]; /* as many as the depth of copies */
 };
 
 /* ---- turns ---- */
@@ -193,7 +194,8 @@ RT_BLOCKS static enum rt_error run_upload(struct site_call *call, uint64_t posit
                                           enum rt_error (*send)(struct upload *upload))
 {
     struct rt *rt = call->site->rt;
-    struct upload *upload = rt_alloc(rt, sizeof *upload);
+    struct upload *upload =
+        rt_alloc(rt, sizeof *upload + rt_copy_depth(rt, 1) * sizeof *upload->read);
     if (upload == NULL) {
         return RT_NO_MEMORY;
     }
@@ -207,7 +209,9 @@ RT_BLOCKS static enum rt_error run_upload(struct site_call *call, uint64_t posit
     upload->turns->senders--;
     end_turn(upload);
     say_sent(upload);
-    batch_clear(rt, &upload->read);
+    for (uint32_t i = 0; i < rt_copy_depth(rt, 1); i++) {
+        batch_clear(rt, &upload->read[i]);
+    }
     batch_clear(rt, &upload->chunk);
     rt_free(rt, upload);
     return err;
@@ -258,19 +262,21 @@ RT_BLOCKS static enum rt_error send_differences(struct upload *upload,
                                                 const struct replica_digests *theirs)
 {
     struct site_scan scan = {.at = upload->position, .end = theirs->end};
-    const struct batch *ours = &upload->read;
     uint32_t next = 0;
     enum rt_error err = RT_OK;
     while (scan.at < scan.end && err == RT_OK) {
-        err = site_scan(upload->site, &scan, &upload->read);
-        for (uint32_t i = 0; i < ours->count && err == RT_OK; i++) {
-            uint64_t number = ours->numbers[i];
-            err = clear_surplus(upload, theirs, &next, number);
-            bool is_there = next < theirs->count && theirs->numbers[next] == number;
-            if (err == RT_OK && !(is_there && theirs->crcs[next] == ours->crcs[i])) {
-                err = add_page(upload, number, number, ours->data[i].page, ours->crcs[i]);
+        uint32_t count = 0;
+        err = site_scan_many(upload->site, &scan, upload->read, &count);
+        for (const struct batch *ours = upload->read; ours < upload->read + count; ours++) {
+            for (uint32_t i = 0; i < ours->count && err == RT_OK; i++) {
+                uint64_t number = ours->numbers[i];
+                err = clear_surplus(upload, theirs, &next, number);
+                bool is_there = next < theirs->count && theirs->numbers[next] == number;
+                if (err == RT_OK && !(is_there && theirs->crcs[next] == ours->crcs[i])) {
+                    err = add_page(upload, number, number, ours->data[i].page, ours->crcs[i]);
+                }
+                next += is_there;
             }
-            next += is_there;
         }
         err = err == RT_OK ? clear_surplus(upload, theirs, &next, scan.at) : err;
         err = err == RT_OK ? keep_alive(upload, scan.at) : err;
@@ -312,13 +318,13 @@ RT_BLOCKS static enum rt_error send_segment(struct upload *upload, struct spool_
                                             const struct spool_index *last, uint64_t *at)
 {
     struct site *site = upload->site;
-    const struct batch *read = &upload->read;
+    const struct batch *read = upload->read;
     struct spool_segment segment;
     enum rt_error err = spool_read_header(&site->spool, log, *at, &segment);
     if (err != RT_OK) {
         return after_reading_log(upload, err);
     }
-    batch_clear(site->rt, &upload->read);
+    batch_clear(site->rt, upload->read);
     for (uint32_t i = 0; i < segment.count && err == RT_OK; i++) {
         uint64_t in_log = *at + 1 + i, position = site->relation->pages + in_log;
         if (position < upload->position || spool_index_get(last, segment.numbers[i]) != in_log) {
@@ -326,7 +332,7 @@ RT_BLOCKS static enum rt_error send_segment(struct upload *upload, struct spool_
         }
         if (read->count == 0) {
             err = after_reading_log(upload,
-                                    spool_read_data(&site->spool, log, &segment, &upload->read));
+                                    spool_read_data(&site->spool, log, &segment, upload->read));
         }
         if (err == RT_OK) {
             err = add_page(upload, position, read->numbers[i], read->data[i].page, read->crcs[i]);

@@ -1,10 +1,12 @@
 /* testbed/report/report_copies.c - says when a long copy is limited by its depth, and not by its disk. */
 #include "san/disk/disk.h"
 #include "testbed/judge/judge_item.h"
+#include "testbed/judge/judge_replica.h"
 #include "testbed/language/action.h"
 #include "testbed/language/scale.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_places.h"
+#include "testbed/language/scenario_replica.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
@@ -65,7 +67,7 @@ static struct source source_of(const struct scenario *scenario, const struct sce
 }
 
 /* By the data sheet of the disk; 0 where that, the network or `rate` would not allow twice as much. */
-static int64_t limit_bps(const struct scenario *scenario, const struct scenario_item *item,
+static int64_t limit_bps(const struct scenario *scenario, int64_t rate_bps,
                          struct scenario_place place, const struct copy_kind *kind, int64_t depth)
 {
     const uint32_t index = scenario_place_is_mirror(place)
@@ -76,11 +78,11 @@ static int64_t limit_bps(const struct scenario *scenario, const struct scenario_
     }
     const struct scenario_disk *disk = scenario->disks[index];
     const int64_t bits = 8 * kind->piece_bytes / kind->requests;
-    const int64_t others[] = {
-        disk->throughput_bps > 0 ? disk->throughput_bps
-                                 : 8 * (int64_t)disk_models[disk->model].read_rate,
-        disk->iops > 0 ? disk->iops * bits : 0, place.is_remote ? scale_host_bps(scenario) : 0,
-        quantity_of(item, "rate")};
+    const int64_t others[] = {disk->throughput_bps > 0
+                                  ? disk->throughput_bps
+                                  : 8 * (int64_t)disk_models[disk->model].read_rate,
+                              disk->iops > 0 ? disk->iops * bits : 0,
+                              place.is_remote ? scale_host_bps(scenario) : 0, rate_bps};
     int64_t bps = depth * bits * SIM_S / disk->latency_ns;
     for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
         bps = others[i] > 0 && others[i] < 2 * bps ? 0 : bps;
@@ -98,7 +100,8 @@ static void tell_limit(const struct teller *teller, const struct scenario_item *
     const int64_t of_node = teller->scenario->nodes[source.node].copy_depth;
     const int64_t usual = of_node > 0 ? of_node : kind->usual_depth;
     const int64_t depth = quantity_of(item, "depth") > 0 ? quantity_of(item, "depth") : usual;
-    const int64_t bps = limit_bps(teller->scenario, item, source.place, kind, depth);
+    const int64_t bps =
+        limit_bps(teller->scenario, quantity_of(item, "rate"), source.place, kind, depth);
     if (bps > 0) {
         struct report_text text = {0};
         report_add(&text,
@@ -109,6 +112,34 @@ static void tell_limit(const struct teller *teller, const struct scenario_item *
                    (int)depth, (long long)(bps / 8000000));
         teller_say(teller, &text);
     }
+}
+
+/* A line may be slower than either disk, so it tells only of a copy that came near the limit. */
+static bool tell_first_copy(const struct teller *teller, uint32_t vm)
+{
+    static const struct copy_kind kind = {.piece_bytes = MIB, .requests = 1};
+    const struct scenario *scenario = teller->scenario;
+    const struct scenario_replica *replica = &scenario->vms[vm].replica;
+    const struct judge_leg *leg =
+        replica->site_count > 0 ? judge_replica(teller->judge, vm)->legs : NULL;
+    for (uint32_t site = 0; leg != NULL && leg->first_copy > LONG_NS && site < 2; site++) {
+        const struct scenario_vm *own = scenario_site_vm(scenario, replica->site_vms[site]);
+        const struct scenario_node *node = &scenario->nodes[own->node];
+        const int64_t depth = node->copy_depth > 0 ? node->copy_depth : 1;
+        const int64_t bps = limit_bps(scenario, replica->rate_bps,
+                                      scenario_place_of(scenario, own->disks), &kind, depth);
+        if (bps > 0 && 8 * (int64_t)leg->first_copy_bytes / (leg->first_copy / SIM_S) > bps / 3) {
+            struct report_text text = {0};
+            report_add(&text,
+                       "the first copy of %s waits for its requests: at `copy-depth: %d` on %s the "
+                       "latency of its disk allows at most %lld MB/s",
+                       scenario->vms[vm].label.shown, (int)depth, teller_node(teller, own->node),
+                       (long long)(bps / 8000000));
+            teller_say(teller, &text);
+            return true;
+        }
+    }
+    return false;
 }
 
 void report_tell_copies(const struct teller *teller)
@@ -132,5 +163,7 @@ void report_tell_copies(const struct teller *teller)
         if (longest != NULL) {
             tell_limit(teller, longest, kind);
         }
+    }
+    for (uint32_t vm = 0; vm < scenario->vm_count && !tell_first_copy(teller, vm); vm++) {
     }
 }

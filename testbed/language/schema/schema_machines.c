@@ -566,9 +566,8 @@ static const struct schema_key node_keys[] = {
      .min = 1,
      .max = 64,
      .derived = "4 for moved disks and saved memory, else 1",
-     .meaning = "How many pieces a backup, move, export, import, merge or saved memory has under "
-                "way, unless the order has "
-                "a `depth`."},
+     .meaning = "How many pieces a backup, move, export, import, merge, saved memory or first copy "
+                "of a replica has under way, unless the order has a `depth`."},
     {.name = "disks",
      LIST_AT(scenario_node, disks, disk_count),
      .type = SCHEMA_MAP_LIST,
