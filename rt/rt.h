@@ -458,6 +458,12 @@ static inline bool rt_is_calm(struct rt *rt)
 {
     return rt->copies != NULL && rt->copies->is_calm(rt);
 }
+/* In a scaled run, when the last fault or order began; else 0. Until then, the requests that the
+ * scale leaves out were answered. */
+static inline rt_time rt_struck_at(struct rt *rt)
+{
+    return rt->copies != NULL ? rt->copies->struck_at(rt) : 0;
+}
 
 /* ---- the node's small durable state ---------------------------------------------------------------------------------------------- */
 

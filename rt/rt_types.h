@@ -371,6 +371,7 @@ struct rt_copy_table {
     void (*serial)(struct rt *, struct rt_serial *, bool);
     bool (*is_calm)(struct rt *);
     rt_time (*stretched_now)(struct rt *);
+    rt_time (*struck_at)(struct rt *rt);
 };
 struct rt {
     const struct rt_node_table *node;

@@ -8,12 +8,14 @@
 
 #include <string.h>
 
-#define BLOCK_PAGES_MIN 16u
-#define BLOCKS_MAX      (UINT64_C(1) << 24) /* beyond 1 TiB, blocks grow instead of bitmaps */
-#define ROUNDS_MAX      5u                  /* before mirroring */
-#define SHORT_BLOCKS    2u
-#define SECOND_NS       INT64_C(1000000000)
-#define POLL_NS         (SECOND_NS / 10) /* for a cancellation */
+#define BLOCK_PAGES_MIN     16u
+#define BLOCKS_MAX          (UINT64_C(1) << 24) /* beyond 1 TiB, blocks grow instead of bitmaps */
+#define ROUNDS_MAX          5u                  /* before mirroring */
+#define FOLDER_FIRST_PIECES 4u                  /* its file system has about 1 MiB */
+#define FOLDER_EMPTY_PIECES 64u                 /* 16 MiB */
+#define SHORT_BLOCKS        2u
+#define SECOND_NS           INT64_C(1000000000)
+#define POLL_NS             (SECOND_NS / 10) /* for a cancellation */
 
 static uint64_t least(uint64_t a, uint64_t b)
 {
@@ -242,6 +244,10 @@ static void add_part(struct mirror *mirror, uint32_t number)
         .pages = bytes / RT_PAGE_BYTES,
         .block_pages = BLOCK_PAGES_MIN,
     };
+    if (rt_is_scaled(mirror->rt) && number >= mirror->move->vm->settings->disk_count) {
+        part->first_pieces_left = FOLDER_FIRST_PIECES;
+        part->empty_pieces_left = FOLDER_EMPTY_PIECES;
+    }
     while (part->pages > part->block_pages * BLOCKS_MAX) {
         part->block_pages *= 2;
     }

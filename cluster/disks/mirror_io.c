@@ -176,6 +176,8 @@ RT_BLOCKS static void read_extent(struct transfer *transfer, uint64_t pages)
                                    .sectors = pages * MOVE_PAGE_SECTORS};
     if (mirror_ask_source(transfer->part, &read)) {
         take_pages(mirror, &read.slices, &transfer->extent);
+        transfer->part->is_in_zeroes =
+            transfer->part->empty_pieces_left > 0 && is_zero(mirror->rt, &transfer->extent);
     }
     rt_release_all(mirror->rt, &read.slices);
 }
@@ -213,6 +215,17 @@ RT_BLOCKS static void rest(struct transfer *transfer, rt_time rest_ns)
     }
 }
 
+/* Of the next piece, which it counts. */
+static bool grows_with_data(struct mirrored_part *part)
+{
+    uint32_t *left = part->is_in_zeroes ? &part->empty_pieces_left : &part->first_pieces_left;
+    if (*left > 0) {
+        --*left;
+        return false;
+    }
+    return !part->is_short_round;
+}
+
 RT_BLOCKS static void transfer_run(struct rt *rt, void *context)
 {
     struct transfer *transfer = context;
@@ -223,7 +236,7 @@ RT_BLOCKS static void transfer_run(struct rt *rt, void *context)
     if (RT_PLANTED(no_storage_moves)) {
         transfer->part->mirror->error = RT_NO_SPACE;
     }
-    if (transfer->is_copy && !transfer->part->is_short_round) {
+    if (transfer->is_copy && grows_with_data(transfer->part)) {
         rt_copy_begin(rt);
     }
     while (extent->first_page < end && transfer->part->mirror->error == RT_OK) {

@@ -18,6 +18,9 @@ struct mirrored_part {
     bool mirrors;
     struct transfer *transfers; /* under way or waiting, the oldest first */
     bool is_short_round; /* it does not grow with the data, so it has no pieces for rt_copy_begin */
+    /* Nor do the first pieces of a folder, and the runs of zeroes in its journal and spare room. */
+    bool is_in_zeroes;
+    uint32_t first_pieces_left, empty_pieces_left;
 };
 
 struct mirror {

@@ -6,11 +6,12 @@
 
 #include <string.h>
 
-#define SECOND_NS      INT64_C(1000000000)
-#define STEP_BYTES_MAX (UINT64_C(1) << 30)
-#define FAST_GROWTH_NS (10 * SECOND_NS) /* a step that is used up sooner is doubled */
-#define GROWTH_NS      (5 * SECOND_NS)
-#define SETTLE_WAIT_NS (SECOND_NS / 10) /* for a growth that is under way */
+#define SECOND_NS          INT64_C(1000000000)
+#define STEP_BYTES_MAX     (UINT64_C(1) << 30)
+#define FAST_GROWTH_NS     (10 * SECOND_NS) /* a step that is used up sooner is doubled */
+#define SCALED_STEP_BLOCKS UINT64_C(4)
+#define GROWTH_NS          (5 * SECOND_NS)
+#define SETTLE_WAIT_NS     (SECOND_NS / 10) /* for a growth that is under way */
 
 static uint64_t least(uint64_t a, uint64_t b)
 {
@@ -52,7 +53,7 @@ RT_BLOCKS static enum rt_error grow(struct rt *rt, struct growing_file *growing,
     RT_ASSERT(rt, growing->growth == GROWTH_ASKING);
     bool is_fast = growing->grown_at != 0 && rt_now(rt) - growing->grown_at < FAST_GROWTH_NS;
     growing->step_bytes =
-        is_fast ? least(2 * growing->step_bytes, STEP_BYTES_MAX) : GROWING_STEP_BYTES_MIN;
+        is_fast ? least(2 * growing->step_bytes, STEP_BYTES_MAX) : growing->step_bytes_min;
     growing->grown_at = rt_now(rt);
     enum rt_error err = growing->file->kind->grow(
         growing->file, room_bytes + growing->trailer_bytes,
@@ -183,6 +184,15 @@ enum rt_error growing_file_mend(struct rt *rt, struct growing_file *growing, rt_
     return err == RT_NOT_FOUND ? vhd_find_old_footer(rt, &file, last, &at, deadline) : err;
 }
 
+/* In a scaled run spare room counts N times, in free space and in the time of a copy. */
+static uint64_t least_step(const struct rt *rt, const struct vhd *vhd)
+{
+    struct vhd_info info;
+    vhd_info(vhd, &info);
+    return rt_is_scaled(rt) ? least(SCALED_STEP_BLOCKS * info.block_bytes, GROWING_STEP_BYTES_MIN)
+                            : GROWING_STEP_BYTES_MIN;
+}
+
 enum rt_error growing_file_adopt(struct rt *rt, struct growing_file *growing, struct vhd *vhd)
 {
     struct vhd_room room;
@@ -191,7 +201,7 @@ enum rt_error growing_file_adopt(struct rt *rt, struct growing_file *growing, st
     growing->grows_ahead = true;
     growing->trailer_bytes = room.footer_bytes;
     growing->room_bytes = growing->file->bytes - room.footer_bytes;
-    growing->step_bytes = GROWING_STEP_BYTES_MIN;
+    growing->step_bytes = growing->step_bytes_min = least_step(rt, vhd);
     growing->used_bytes = room.used_bytes;
     growing->bytes_max = room.full_bytes + VHD_BLOCK_BYTES;
     return err;

@@ -23,7 +23,7 @@ struct growing_file {
     struct folder_file *file;
     bool settled; /* it does not grow; its user clears this before a request */
     bool grows_ahead, room_is_zero;
-    uint64_t used_bytes, room_bytes, step_bytes, bytes_max;
+    uint64_t used_bytes, room_bytes, step_bytes, step_bytes_min, bytes_max;
     rt_time grown_at;
     enum { GROWTH_IDLE, GROWTH_ASKING, GROWTH_WRITING } growth;
     struct rt_task *grower;

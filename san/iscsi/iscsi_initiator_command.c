@@ -215,11 +215,7 @@ RT_BLOCKS static enum rt_error send_command(struct rt *rt, struct iscsi_session 
         task->sent_at = rt_now(rt);
         RT_ASSERT(rt, task->connection == NULL); /* N2 */
         task->connection = connection;
-        if (rt_is_scaled(rt) && connection->task_count == 0 && !connection->pinged &&
-            task->in_length + task->out_length >= RT_PAGE_BYTES) {
-            initiator_heard(rt,
-                            connection); /* the requests that the scale leaves out were answered */
-        }
+        connection->carries_data |= task->in_length + task->out_length >= RT_PAGE_BYTES;
         connection->task_count++;
         initiator_move(rt, task, INITIATOR_SENT);
         initiator_add(rt, connection, task->header, &data, task);

@@ -103,6 +103,8 @@ struct initiator_connection {
     uint32_t task_count;
     rt_time heard_at, put_off_at;
     bool pinged;
+    bool carries_data,
+        is_credited; /* the second: `heard_at` stands for a request that a scale left out */
     struct rt_task *reader, *writer;
     struct rt_slices arrived;
     uint8_t header[ISCSI_HEADER_ROOM];

@@ -3,7 +3,8 @@
 #include <string.h>
 
 #define PUT_OFF_NS       INT64_C(1000000) /* a busy connection puts its watchdogs off no more often */
-#define PING_DELAY_SHARE 1024             /* of its interval */
+#define CALM_SILENCE_NS  INT64_C(20000000000) /* less than it takes a run to become calm */
+#define PING_DELAY_SHARE 1024                 /* of its interval */
 
 /* ---- output ----------------------------------------------------------------------------------------------------------------------------- */
 
@@ -124,7 +125,7 @@ void initiator_heard(struct rt *rt, struct initiator_connection *connection)
 {
     bool was_pinged = connection->pinged;
     connection->heard_at = rt_now(rt);
-    connection->pinged = false;
+    connection->pinged = connection->is_credited = false;
     if (!was_pinged && connection->heard_at - connection->put_off_at < PUT_OFF_NS) {
         return;
     }
@@ -148,6 +149,13 @@ RT_BLOCKS static void write_out_watched(struct rt *rt, struct initiator_connecti
     }
 }
 
+/* Whether it has been heard since anything last happened to storage. */
+static bool is_surely_well(struct rt *rt, const struct initiator_connection *connection)
+{
+    return rt_is_calm(rt) && connection->task_count == 0 &&
+           silence_max(connection) < CALM_SILENCE_NS;
+}
+
 /* Writes what there is to write, and pings when nothing comes. */
 static void write_on(struct rt *rt, void *context)
 {
@@ -163,6 +171,12 @@ static void write_on(struct rt *rt, void *context)
         if (connection->up && rt_now(rt) - connection->heard_at >= silence_max(connection)) {
             if (connection->pinged) {
                 initiator_break(rt, connection);
+            } else if (is_surely_well(rt, connection)) {
+                connection->heard_at = rt_now(rt);
+            } else if (rt_is_scaled(rt) && connection->carries_data && !connection->is_credited &&
+                       rt_struck_at(rt) > connection->heard_at) {
+                connection->heard_at = rt_struck_at(rt);
+                connection->is_credited = true;
             } else {
                 ping(rt, connection);
             }

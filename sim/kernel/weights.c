@@ -12,18 +12,20 @@
 #define SATURATED_NS       (2 * SIM_S)
 #define SATURATED_SERVICES 12
 #define CALM_AFTER_NS      (30 * SIM_S)
+#define RELIEFS_MAX        16U
 
 struct account {
     sim_time origin; /* where both axes meet: its start, plus its outages */
     sim_time covered_until, outages_ns, queued_ns;
-    sim_time locked_until; /* in stretched time */
+    sim_time locked_until, relief_at; /* in stretched time */
     bool open, saturated;
 };
 
 struct weights {
     struct sim *sim;
-    sim_time scale, disturbed_at;
-    uint32_t open_count;
+    sim_time scale, disturbed_at, struck_at;
+    sim_time reliefs[RELIEFS_MAX]; /* the latest that were announced */
+    uint32_t relief_count, open_count;
     uint16_t last;
     struct account accounts[UINT16_MAX + 1];
 };
@@ -31,6 +33,11 @@ struct weights {
 static sim_time later(sim_time a, sim_time b)
 {
     return a > b ? a : b;
+}
+
+static sim_time earlier(sim_time a, sim_time b)
+{
+    return a < b ? a : b;
 }
 
 void weights_open(struct sim *sim, uint32_t scale)
@@ -64,7 +71,31 @@ bool weights_are_calm(const struct weights *weights)
     return sim_now(weights->sim) - weights->disturbed_at > CALM_AFTER_NS;
 }
 
+void weights_strike(struct weights *weights)
+{
+    weights->struck_at = sim_now(weights->sim);
+}
+
+sim_time weights_since_struck(const struct weights *weights)
+{
+    return sim_now(weights->sim) - weights->struck_at;
+}
+
+void weights_expect_relief(struct weights *weights, sim_time at)
+{
+    weights->reliefs[weights->relief_count++ % RELIEFS_MAX] = at;
+}
+
 /* ---- tickets ---- */
+
+static sim_time next_relief(const struct weights *weights, sim_time now)
+{
+    sim_time next = SIM_NEVER;
+    for (uint32_t i = 0; i < weights->relief_count && i < RELIEFS_MAX; i++) {
+        next = weights->reliefs[i] > now ? earlier(next, weights->reliefs[i]) : next;
+    }
+    return next;
+}
 
 struct ticket ticket_open(struct weights *weights)
 {
@@ -76,8 +107,8 @@ struct ticket ticket_open(struct weights *weights)
     } while (weights->last == 0 || weights->accounts[weights->last].open);
     const sim_time now = sim_now(weights->sim);
     weights->open_count++;
-    weights->accounts[weights->last] =
-        (struct account){.origin = now, .covered_until = now, .open = true};
+    weights->accounts[weights->last] = (struct account){
+        .origin = now, .covered_until = now, .relief_at = next_relief(weights, now), .open = true};
     return (struct ticket){weights->last};
 }
 
@@ -104,7 +135,8 @@ static struct account *account_of(struct weights *weights, struct ticket ticket)
 
 static sim_time stretched(const struct weights *weights, const struct account *account, sim_time at)
 {
-    return account->origin + (later(at - account->origin, 0) * weights->scale);
+    return earlier(account->origin + (later(at - account->origin, 0) * weights->scale),
+                   later(account->relief_at, at));
 }
 
 void ticket_cover(struct weights *weights, struct ticket ticket, sim_time until)
@@ -130,7 +162,8 @@ void ticket_held_lock(struct weights *weights, struct booking held, sim_time *fr
 {
     struct account *account = account_of(weights, held.ticket);
     if (account != NULL && held.at >= account->origin && held.service_ns > 0) {
-        *free_at = later(*free_at, held.at) + (held.service_ns * weights->scale);
+        *free_at = earlier(later(*free_at, held.at) + (held.service_ns * weights->scale),
+                           later(account->relief_at, *free_at));
         account->locked_until = later(account->locked_until, *free_at);
     }
 }
@@ -179,6 +212,12 @@ static uint32_t first_reaching(const struct calendar *calendar, sim_time at)
     return i;
 }
 
+static sim_time free_from(const struct calendar *calendar, sim_time at)
+{
+    const uint32_t i = first_reaching(calendar, at);
+    return i < calendar->count && calendar->spans[i].from <= at ? calendar->spans[i].until : at;
+}
+
 /* Joins the two spans that are closest. The time that is booked stays the same. */
 static void close_a_gap(struct calendar *calendar)
 {
@@ -221,7 +260,9 @@ sim_time calendar_book(struct weights *weights, struct calendar *calendar, struc
     }
     splice(calendar, 0, first_reaching(calendar, sim_now(weights->sim)), 0);
     const sim_time from = stretched(weights, account, booking.at);
-    const sim_time length = booking.service_ns * weights->scale;
+    const sim_time begins = account->relief_at != SIM_NEVER ? free_from(calendar, from) : from;
+    const sim_time length =
+        earlier(booking.service_ns * weights->scale, later(account->relief_at - begins, 1));
     const struct calendar_span busy = take(calendar, (struct calendar_span){from, from + length});
     const sim_time waited_ns = (busy.until - from - length) / weights->scale;
     SIM_ASSERT(waited_ns >= 0); /* W2 */
@@ -238,8 +279,5 @@ sim_time calendar_wait(struct weights *weights, const struct calendar *calendar,
         return 0;
     }
     const sim_time from = stretched(weights, account, booking.at);
-    const uint32_t i = first_reaching(calendar, from);
-    return i < calendar->count && calendar->spans[i].from <= from
-               ? (calendar->spans[i].until - from) / weights->scale
-               : 0;
+    return (free_from(calendar, from) - from) / weights->scale;
 }

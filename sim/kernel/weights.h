@@ -14,7 +14,9 @@
  *  W3. A long wait outside of all resources is an outage, and is not stretched. After a second of
  *      such waits the request is single.
  *  W4. A ticket follows the work, through spawns, signals, streams and disks. No message holds it.
- *      Requests that overlap may get each other's tickets, which moves a booking and loses none. */
+ *      Requests that overlap may get each other's tickets, which moves a booking and loses none.
+ *  W5. A fault that slows storage for a while slows none of the requests after it. So what a ticket
+ *      books and rests is cut off at the next such end that was known when it was opened. */
 #ifndef ORRERY_SIM_WEIGHTS_H
 #define ORRERY_SIM_WEIGHTS_H
 
@@ -46,6 +48,11 @@ uint32_t weights_scale(const struct weights *weights);
 /* The run is calm from half a minute after its start, and after each disturbance. */
 void weights_disturb(struct weights *weights);
 bool weights_are_calm(const struct weights *weights);
+/* A fault or an order begins. */
+void weights_strike(struct weights *weights);
+sim_time weights_since_struck(const struct weights *weights);
+/* W5 */
+void weights_expect_relief(struct weights *weights, sim_time at);
 
 /* ---- for issuers ---- */
 

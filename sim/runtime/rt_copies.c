@@ -73,5 +73,11 @@ static rt_time copies_stretched_now(struct rt *rt)
     return rt_now(rt) + ticket_bill(weights, task_ticket(weights)).rest_ns;
 }
 
-const struct rt_copy_table rt_copies_table = {copies_begin,  copies_pass,    copies_rest,
-                                              copies_serial, copies_is_calm, copies_stretched_now};
+static rt_time copies_struck_at(struct rt *rt)
+{
+    return rt_now(rt) - weights_since_struck(rt_side_of(rt)->weights);
+}
+
+const struct rt_copy_table rt_copies_table = {copies_begin,    copies_pass,    copies_rest,
+                                              copies_serial,   copies_is_calm, copies_stretched_now,
+                                              copies_struck_at};

@@ -180,6 +180,15 @@ static struct expression_value resolve_unsaturated(void *judge,
     return value;
 }
 
+static struct expression_value resolve_estimated(void *judge,
+                                                 const struct expression_reference *reference)
+{
+    struct expression_value value = judge_estimate(judge, reference);
+    value.known = value.known && value.margin != EXPRESSION_NO_ESTIMATE;
+    value.margin = 0;
+    return value;
+}
+
 /* With `scale: auto`, what the margins leave open is unknown. With a number the estimate decides,
  * unless it is the latency of a saturated resource. */
 static void apply_margins(struct judge_expect_state *state)
@@ -195,9 +204,14 @@ static void apply_margins(struct judge_expect_state *state)
     state->is_close |= state->held == TRUTH_FALSE && is_near_deadline(state);
     state->is_close &= !state->is_clearly_broken;
     if (state->is_close) {
+        const bool lacks_estimate =
+            expect->holds != NULL && judge_evaluate(judge, expect->holds) != TRUTH_UNKNOWN &&
+            judge_evaluate_by(judge, expect->holds, resolve_estimated) == TRUTH_UNKNOWN;
         const size_t used = strlen(state->actual);
         snprintf(state->actual + used, sizeof state->actual - used, ": %s",
-                 is_saturated ? "its storage is saturated" : "too close to call");
+                 is_saturated     ? "its storage is saturated"
+                 : lacks_estimate ? "a scaled run cannot tell"
+                                  : "too close to call");
         state->held =
             is_saturated || judge->scenario->scale == SCALE_AUTO ? TRUTH_UNKNOWN : state->held;
     }

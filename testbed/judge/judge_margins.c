@@ -13,6 +13,8 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
+#define TIMED_NS_MIN (20 * SIM_S) /* of an outage: the margin of a stall is then the smaller one */
+
 /* The first pattern that fits decides. Without one, the unit does. */
 static const struct {
     const char *pattern;
@@ -125,6 +127,15 @@ static int64_t median_error(const struct judge *judge, struct scenario_part vm,
     return error;
 }
 
+/* In a planned failover the VM is off during the last cycle. */
+static bool has_failed_over(const struct judge *judge, struct scenario_part part)
+{
+    const struct judge_replica *replica =
+        part.kind == SCENARIO_VM ? judge_replica(judge, part.index) : NULL;
+    return replica != NULL && replica->failover != NULL &&
+           replica->failover->how == REPLICA_HOW_PLANNED;
+}
+
 /* No sample was among the writes that a failover has lost. */
 static bool is_hidden_loss(const struct judge *judge, struct scenario_part part,
                            const struct property_row *property)
@@ -165,6 +176,14 @@ static int64_t sampling_error(const struct judge *judge, struct scenario_part pa
         return 2 * (int64_t)(disks->read_bytes + disks->written_bytes) /
                root_of(disks->latency.count);
     }
+    if (property_is(property, "ledger.records")) { /* they come in batches */
+        const struct scenario_guest *guest = &judge->scenario->vms[part.index].guest;
+        int64_t records = 0;
+        for (uint32_t i = 0; i < guest->ledger_count; i++) {
+            records += guest->ledgers[i].batch * scale_of(judge->scenario);
+        }
+        return records;
+    }
     if (property_is(property, "io.done") && disks->saturated > 0) {
         /* The reads and writes of a mirror differ widely. */
         return (scenario_has_mirrors(judge->scenario) ? 2 : 1) * value /
@@ -173,10 +192,25 @@ static int64_t sampling_error(const struct judge *judge, struct scenario_part pa
     return figure_of(property) == FIGURE_MEDIAN ? median_error(judge, part, property, value) : 0;
 }
 
+static bool shows_pauses(const struct property_row *property)
+{
+    return fnmatch("io.*", property->name, 0) == 0 || property_is(property, "state") ||
+           (figure_of(property) == FIGURE_DOWNTIME && !property_is(property, "downtime"));
+}
+
 /* What scale_doubts.h adds to a margin. */
 static int64_t doubt_of(const struct judge *judge, struct scenario_part part,
                         const struct property_row *property)
 {
+    if (part.kind == SCENARIO_ACTION &&
+        (property_is(property, "duration") || property_is(property, "end")) &&
+        scale_doubts_merge(judge->scenario, &judge->scenario->timeline[part.index])) {
+        return EXPRESSION_NO_ESTIMATE;
+    }
+    if ((judge->margins.doubts & DOUBT_SPACE) != 0 && part.kind == SCENARIO_VM &&
+        shows_pauses(property) && scale_doubts_space(judge->scenario, part.index)) {
+        return EXPRESSION_NO_ESTIMATE;
+    }
     if (judge->margins.doubts == 0) {
         return 0;
     }
@@ -197,6 +231,64 @@ static int64_t doubt_of(const struct judge *judge, struct scenario_part part,
     return 0;
 }
 
+/* A duration or a downtime has the margin of what it has waited for. */
+static enum scale_figure figure_of_time(const struct judge *judge, struct scenario_part part,
+                                        const struct property_row *property, sim_time ns)
+{
+    const bool is_outage = part.kind == SCENARIO_VM && shows_pauses(property);
+    if (is_outage && has_failed_over(judge, part)) {
+        return FIGURE_CYCLE;
+    }
+    if (includes_copy(judge, part, property, ns)) {
+        return part.kind == SCENARIO_ACTION &&
+                       (action_of(&judge->scenario->timeline[part.index])->traits &
+                        ACTION_OF_REPLICA) != 0
+                   ? FIGURE_CYCLE
+                   : FIGURE_COPY;
+    }
+    /* Timers have decided it, from the instant at which a request or a heartbeat met the fault. */
+    return is_outage && !judge->margins.migrates && ns > TIMED_NS_MIN ? FIGURE_STALL
+                                                                      : figure_of(property);
+}
+
+/* A failover loses what follows the last cut that has arrived, and cuts are made on time. So this is
+ * off by a whole interval or hardly at all. 0 for other properties, and if the replica may lag more. */
+static sim_time loss_margin(const struct judge *judge, struct scenario_part part,
+                            const struct property_row *property)
+{
+    uint32_t vm =
+        part.kind == SCENARIO_VM && property_is(property, "replica.lost") ? part.index : SIM_NONE;
+    if (part.kind == SCENARIO_ACTION && property_is(property, "lost")) {
+        vm = scale_item_vm(judge->scenario, &judge->scenario->timeline[part.index]);
+    }
+    const struct judge_replica *replica = vm != SIM_NONE ? judge_replica(judge, vm) : NULL;
+    if (replica == NULL || replica->failover == NULL || replica->failover->earlier != NULL ||
+        replica->failover->to != 1 || !replica->failover->may_hide_loss ||
+        replica->legs[0].cycles == 0) {
+        return 0;
+    }
+    const sim_time every_ns = replica->sites[1].every_ns;
+    const sim_time lost_ns = replica->failover->lost;
+    const sim_time cycle_ns = replica->legs[0].latency_max;
+    const sim_time stall_ns = judge->margins.of[FIGURE_STALL].grains;
+    if (2 * cycle_ns > every_ns) {
+        return 0;
+    }
+    return lost_ns > (4 * cycle_ns) + stall_ns && lost_ns <= every_ns ? stall_ns : every_ns;
+}
+
+static struct scale_margin margin_of(const struct judge *judge, enum scale_figure figure)
+{
+    struct scale_margin margin = judge->margins.of[figure];
+    if (figure == FIGURE_REQUESTS && judge->scenario->end.kind != SCENARIO_END_AT &&
+        judge_may_include_copy(judge, judge->now)) {
+        /* They are counted until the copy has ended. */
+        margin.percent +=
+            scale_margin_of(judge->margins.of[FIGURE_COPY], judge->now) / (judge->now / 100);
+    }
+    return margin;
+}
+
 struct expression_value judge_estimate(void *context, const struct expression_reference *reference)
 {
     const struct judge *judge = context;
@@ -215,14 +307,12 @@ struct expression_value judge_estimate(void *context, const struct expression_re
     if (is_transfer && value.number == 0) {
         return value; /* it has not happened */
     }
-    if (is_transfer && includes_copy(judge, reference->part, property, value.number)) {
-        const bool is_cycle =
-            reference->part.kind == SCENARIO_ACTION &&
-            (action_of(&judge->scenario->timeline[reference->part.index])->traits &
-             ACTION_OF_REPLICA) != 0;
-        figure = is_cycle ? FIGURE_CYCLE : FIGURE_COPY;
+    if (is_transfer) {
+        figure = figure_of_time(judge, reference->part, property, value.number);
     }
-    const struct scale_margin margin = judge->margins.of[figure];
+    const sim_time loss_ns = loss_margin(judge, reference->part, property);
+    const struct scale_margin margin =
+        loss_ns > 0 ? (struct scale_margin){0, loss_ns} : margin_of(judge, figure);
     const int64_t error = sampling_error(judge, reference->part, property, value.number);
     if (figure == FIGURE_UNTOLD || error == EXPRESSION_NO_ESTIMATE ||
         (judge->margins.is_untold && figure != FIGURE_EXACT && figure != FIGURE_STALL)) {

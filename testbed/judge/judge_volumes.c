@@ -7,6 +7,7 @@
 #include "testbed/judge/judge_shares.h"
 #include "testbed/judge/values.h"
 #include "testbed/language/run_records.h"
+#include "testbed/language/scale.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_places.h"
@@ -34,7 +35,28 @@ struct state {
     uint32_t node, index;
     struct judge_volume *volume;
     struct judge_access *access;
+    /* For each volume, by how much a scale overstates these (testbed/language/scale_room.c). */
+    struct {
+        int64_t size, free;
+    } * added;
 };
+
+static uint64_t less(int64_t bytes, int64_t by)
+{
+    return bytes > by ? (uint64_t)(bytes - by) : 0;
+}
+
+static void find_added(struct state *state, const struct scenario *scenario, struct arena *arena)
+{
+    const int64_t scale = scale_of(scenario);
+    state->added = arena_alloc(arena, (scenario->volume_count + 1) * sizeof *state->added);
+    for (uint32_t i = 0; scale > 1 && i < scenario->volume_count; i++) {
+        const struct scale_room room =
+            scale_room(scenario, (struct scenario_part){SCENARIO_VOLUME, i});
+        state->added[i].size = scale * (room.fixed_bytes + room.spare_bytes);
+        state->added[i].free = scale * room.unused_bytes;
+    }
+}
 
 /* NULL if the node is in none. */
 static const struct scenario_cluster *cluster_of(const struct scenario *scenario, uint32_t node)
@@ -126,8 +148,8 @@ static void take_mounted(void *context, const struct record *record)
     volume->was_given_up = false;
     volume->coordinator = state->node;
     volume->epoch = said->epoch;
-    volume->bytes = (uint64_t)said->size;
-    volume->free_bytes = (uint64_t)said->free;
+    volume->bytes = less(said->size, state->added[state->index].size);
+    volume->free_bytes = less(said->free, state->added[state->index].free);
 }
 
 static void take_unmounted(void *context, const struct record *record)
@@ -147,8 +169,8 @@ static void take_changed(void *context, const struct record *record)
     if (said->epoch != state->volume->epoch) {
         return; /* old news of a coordinator that hung */
     }
-    state->volume->bytes = (uint64_t)said->size;
-    state->volume->free_bytes = (uint64_t)said->free;
+    state->volume->bytes = less(said->size, state->added[state->index].size);
+    state->volume->free_bytes = less(said->free, state->added[state->index].free);
 }
 
 static void account(struct judge_access *access, sim_time now)
@@ -595,6 +617,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         state->vms[i].since = SIM_NEVER;
     }
+    find_added(state, scenario, arena);
     return state;
 }
 

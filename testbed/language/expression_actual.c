@@ -104,10 +104,7 @@ static void print_value(const struct expression_node *node, const struct express
         snprintf(out, capacity, "%s", quantity_print_rounded(node->unit, value->number, text));
     }
     size_t used = strlen(out);
-    if (value->known && value->margin == EXPRESSION_NO_ESTIMATE) {
-        snprintf(out + used, capacity - used, "%s",
-                 node->type == EXPRESSION_WORD ? " or another" : " +- any amount");
-    } else if (value->known && value->margin > 0) {
+    if (value->known && value->margin > 0 && value->margin != EXPRESSION_NO_ESTIMATE) {
         snprintf(
             out + used, capacity - used, " +- %s",
             quantity_print_rounded(node->type == EXPRESSION_INSTANT ? QUANTITY_TIME : node->unit,

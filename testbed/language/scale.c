@@ -171,6 +171,8 @@ static int64_t divide_evenly(int64_t value, int64_t divisor)
 /* Requests keep their size, and become fewer. */
 static void divide_io(struct scenario_io *io, int64_t divisor)
 {
+    const bool is_even = io->requests_per_hour > 0 && io->phases.count == 0 && io->burst <= 1;
+    io->full_per_hour = is_even ? io->requests_per_hour : 0;
     io->requests_per_hour = divide_evenly(io->requests_per_hour, divisor);
     for (uint32_t i = 0; i < io->phases.count; i++) {
         io->phases.items[i].value = divide_evenly(io->phases.items[i].value, divisor);

@@ -38,6 +38,8 @@ int64_t scale_value(const struct schema_map *map, const struct schema_key *key, 
 /* What a place holds that is not divided, and whether its disks can outgrow it at full size. */
 struct scale_room {
     int64_t fixed_bytes;
+    int64_t spare_bytes;  /* by which its files grow ahead of need, besides */
+    int64_t unused_bytes; /* of both, about so much stays free */
     bool can_fill;
 };
 struct scale_room scale_room(const struct scenario *full, struct scenario_part part);
@@ -49,8 +51,10 @@ void scale_decided(struct scenario *small, const struct scenario *full);
 /* Processor time of a run at full size: what a scale divides, and what it leaves. */
 struct scale_work {
     int64_t divided_ms, fixed_ms;
+    int64_t seconds;              /* that it simulates */
     bool copies;                  /* its timeline copies data on storage */
     bool copies_vms, moves_disks; /* an order that is no repair; a `move-storage` */
+    bool moves_memory;
 };
 struct scale_work scale_work(const struct scenario *scenario);
 bool scale_item_copies(const struct scenario *scenario, const struct scenario_item *item);

@@ -141,6 +141,7 @@ struct scale_margins scale_margins(const struct scenario *scenario, int64_t scal
     const sim_time page_ns =
         scale * ((8 * SIM_S * PAGE_BYTES / slowest_bps(scenario)) + (6 * SIM_US));
     const sim_time piece_ns = scale * scale_piece_ns(scenario);
+    const struct scale_work work = scale_work(scenario);
     return (struct scale_margins){
         .of = {[FIGURE_MIGRATION] = {5, 16 * page_ns},
                [FIGURE_DOWNTIME] = {10, (4 * page_ns) + slowed_round_ns(scenario, scale)},
@@ -155,8 +156,9 @@ struct scale_margins scale_margins(const struct scenario *scenario, int64_t scal
                [FIGURE_SPACE] = {5, 128 * scale * MIB},
                [FIGURE_ROUNDS] = {20, 1},
                [FIGURE_RATE] = {10, 0}},
-        .copies = scale_work(scenario).copies,
-        .has_large_slabs = scale_work(scenario).copies_vms && scenario_has_mirrors(scenario),
+        .copies = work.copies,
+        .migrates = work.moves_memory,
+        .has_large_slabs = work.copies_vms && scenario_has_mirrors(scenario),
         .doubts = scale_doubts(scenario),
         .has_rare_errors = has_faults_of_requests(scenario),
         .is_untold = has_zipf_writers(scenario) || has_faults_of_frames(scenario),

@@ -40,6 +40,7 @@ static inline int64_t scale_margin_of(struct scale_margin margin, int64_t value)
 struct scale_margins {
     struct scale_margin of[SCALE_FIGURES];
     bool copies;          /* its timeline copies disks, or saves VMs */
+    bool migrates;        /* its timeline does */
     bool has_large_slabs; /* so the data of a pool lies on other drives than at full size */
     uint32_t doubts;      /* scale_doubts.h */
     bool has_rare_errors; /* a fault fails some requests, which the samples may all miss */

@@ -6,8 +6,10 @@
 #include "testbed/language/scale.h"
 
 #include "cluster/ext4/ext4.h"
+#include "cluster/storage/growing_file.h"
 #include "cluster/vms/saved_vm.h"
 #include "san/vhd/vhd.h"
+#include "testbed/language/scale_doubts.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_places.h"
@@ -18,6 +20,7 @@
 #include "testbed/language/schema_maps.h"
 
 #define VHDX_HEAD_BYTES (5 * MIB) /* headers, log, metadata and table */
+#define SPARE_BYTES     ((int64_t)GROWING_STEP_BYTES_MIN)
 #define DRIVE_SLABS_MIN 16
 #define STATE_BYTES     ((int64_t)SAVED_VM_STATE_MAX + MIB)
 
@@ -29,11 +32,26 @@ static int64_t fixed_bytes(const struct scenario_vm_disk *disk)
     return MIB + (scenario_as_grows(disk->as) ? VHD_BLOCK_BYTES : 0);
 }
 
+/* What its file takes beyond its data and its spare room. Half of the last block is empty. */
+static int64_t taken_bytes(const struct scenario_vm_disk *disk)
+{
+    const int64_t head_bytes = scenario_as_is_vhdx(disk->as) ? VHDX_HEAD_BYTES : MIB;
+    return head_bytes - MIB + ((fixed_bytes(disk) - head_bytes) / 2);
+}
+
+static int64_t spare_bytes(const struct scenario *full, const struct scenario_vm_disk *disk)
+{
+    const int64_t bytes =
+        scenario_as_grows(disk->as) ? disk->size_bytes / scale_of(full) / MIB * MIB : 0;
+    return bytes < SPARE_BYTES ? bytes : SPARE_BYTES;
+}
+
 struct scale_room scale_room(const struct scenario *full, struct scenario_part part)
 {
     const struct scenario_place place = scenario_place(full, part);
     struct scale_room room = {.fixed_bytes = place.holds_files ? (int64_t)EXT4_BYTES_MIN : 0};
     int64_t promised_bytes = 0;
+    int64_t taken = room.fixed_bytes / 2;
     for (uint32_t i = 0; i < scenario_site_vm_count(full); i++) {
         const struct scenario_vm *vm = scenario_site_vm(full, i);
         const struct scenario_vm_disk *disk = NULL;
@@ -47,6 +65,8 @@ struct scale_room scale_room(const struct scenario *full, struct scenario_part p
             }
             room.fixed_bytes += (fixed_bytes(disk) + (number == 0 ? STATE_BYTES : 0)) *
                                 (vm->folder.name != NULL ? 2 : 1);
+            room.spare_bytes += place.holds_files ? spare_bytes(full, disk) : 0;
+            taken += taken_bytes(disk);
             promised_bytes += disk->size_bytes;
         }
     }
@@ -55,7 +75,11 @@ struct scale_room scale_room(const struct scenario *full, struct scenario_part p
             room.fixed_bytes += full->clusters[i].nodes.count * MIB;
         }
     }
+    room.unused_bytes = room.fixed_bytes - taken;
     room.can_fill = promised_bytes > place.size_bytes;
+    if (room.can_fill && scale_may_fill(full, part)) {
+        room.spare_bytes = 0; /* guests would use it up, and so fill the place later */
+    }
     return room;
 }
 
@@ -81,7 +105,8 @@ static int64_t slab_bytes(const struct scenario *full, const struct scenario_poo
 static void add_room(struct scenario *small, const struct scenario *full, struct scenario_part part)
 {
     const struct scenario_place place = scenario_place(full, part);
-    const int64_t bytes = scale_room(full, part).fixed_bytes;
+    const struct scale_room room = scale_room(full, part);
+    const int64_t bytes = room.fixed_bytes + room.spare_bytes;
     if (part.kind == SCENARIO_VOLUME) {
         enlarge(&small->volumes[part.index]->size_bytes, bytes);
     } else if (part.kind == SCENARIO_SHARE) {

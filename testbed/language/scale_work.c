@@ -124,9 +124,12 @@ bool scale_item_copies(const struct scenario *scenario, const struct scenario_it
     if (scenario_action_moves_many(item->kind)) {
         return item->action.drain.takes_storage != 0;
     }
+    if (is(item, "patch")) {
+        const uint32_t *cluster = scale_item_argument(item, "cluster", SCHEMA_INDEX);
+        return scenario->clusters[*cluster].pool.source != NULL;
+    }
     return (action_of(item)->traits & traits) != 0 || is(item, "backup") ||
-           is(item, "move-storage") || is(item, "replace-disk") ||
-           (is(item, "patch") && scenario_has_mirrors(scenario));
+           is(item, "move-storage") || is(item, "replace-disk");
 }
 
 static struct job job_of(const struct scenario *scenario, const struct totals *all,
@@ -192,6 +195,7 @@ struct scale_work scale_work(const struct scenario *scenario)
                     (job.repaired_mib * REPAIRED_MIB_US)) /
                    1000;
         work.copies_vms |= job.copied_mib > 0 && (action_of(item)->traits & ACTION_OF_REPLICA) == 0;
+        work.moves_memory |= job.moved_mib > 0;
         work.moves_disks |= is(item, "move-storage");
         work.copies |= scale_item_copies(scenario, item);
     }
@@ -205,6 +209,7 @@ struct scale_work scale_work(const struct scenario *scenario)
         all.unsent_mib < seconds * disk_mib ? all.unsent_mib : seconds * disk_mib;
     work.divided_ms = (data_ms / larger(needed / seconds, 1)) + (sent_mib * COPIED_MIB_US / 1000) +
                       (all.requests_us / 100 * seconds / 10);
+    work.seconds = seconds;
     work.fixed_ms =
         scenario->cluster_count > 0 ? seconds * scenario->node_count * HOST_SECOND_US / 1000 : 0;
     return work;

@@ -87,6 +87,8 @@ struct scenario_io {
     int64_t start_bytes;
     int64_t span_bytes; /* QUANTITY_ABSENT: to the end */
     enum scenario_page_class page_class;
+    int64_t
+        full_per_hour; /* in a divided scenario: its requests at full size, if they come evenly */
 };
 
 struct scenario_ledger {

@@ -23,10 +23,23 @@ void scale_note_join(struct scale_note *all, struct scale_note one)
 
 static void add_doubts(struct report_text *text, uint32_t causes)
 {
-    report_add(text, "%s%s%s", (causes & DOUBT_PATH) != 0 ? "which VMs wait for a dead path" : "",
-               causes == (DOUBT_PATH | DOUBT_NFS) ? ", nor " : "",
-               (causes & DOUBT_NFS) != 0 ? "what stalls or times out while NFS files are cleared"
-                                         : "");
+    static const struct {
+        enum scale_doubt cause;
+        const char *what;
+    } doubts[] = {
+        {DOUBT_PATH, "which VMs wait for a dead path"},
+        {DOUBT_NFS, "what stalls or times out while NFS files are cleared"},
+        {DOUBT_POOL, "how long each VM waits for a part of a pool"},
+        {DOUBT_GROWTH, "how long growing disks wait for a new coordinator"},
+        {DOUBT_SPACE, "when growing disks fill their place"},
+    };
+    const char *joint = "";
+    for (size_t i = 0; i < sizeof doubts / sizeof *doubts; i++) {
+        if ((causes & doubts[i].cause) != 0) {
+            report_add(text, "%s%s", joint, doubts[i].what);
+            joint = ", or ";
+        }
+    }
 }
 
 static void add_margin(struct report_text *text, const char *figures, struct scale_margin margin)

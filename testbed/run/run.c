@@ -166,7 +166,7 @@ static bool open_recording(struct run *run, char *why, size_t capacity)
         return false;
     }
     recorder_write_to(run->world->recorder, run->writer);
-    run_parts_record(run->world, run_end_at_most(run));
+    run_parts_record(run->world, run->options.scenario, run_end_at_most(run));
     run->samples = run->driven == NULL ? run_samples_new(run->world) : NULL;
     if (run->options.record_frames) {
         recorder_want_frames(run->world->recorder);

@@ -120,11 +120,12 @@ static void say_vms(struct world *world)
     }
 }
 
-static void say_disks(struct world *world)
+static void say_disks(struct world *world, const struct scenario *full)
 {
     for (uint32_t i = 0; i < world->scenario->disk_count; i++) {
         const struct scenario_disk *disk = world->scenario->disks[i];
-        const int64_t values[] = {world_machine(world, disk->machine)->origin, disk->size_bytes};
+        const int64_t values[] = {world_machine(world, disk->machine)->origin,
+                                  full->disks[i]->size_bytes / world->scenario->divisor};
         say(world, RUN_PART_DISK, disk_origin(world->disks[i].disk), values,
             scenario_disk_has_sheet(disk) ? "data sheet" : disk_models[disk->model].name);
     }
@@ -265,7 +266,7 @@ static void say_labels(struct world *world)
     }
 }
 
-void run_parts_record(struct world *world, sim_time at_most)
+void run_parts_record(struct world *world, const struct scenario *full, sim_time at_most)
 {
     SIM_ASSERT(sim_now(world->sim) == 0);
     want(world, RUN_PART_RUN, RUN_PART_TRAFFIC);
@@ -288,7 +289,7 @@ void run_parts_record(struct world *world, sim_time at_most)
     say_networks(world);
     say_machines(world);
     say_vms(world);
-    say_disks(world);
+    say_disks(world, full);
     say_links(world);
     say_switches(world);
     say_lines(world);

@@ -18,14 +18,24 @@ static void on_omen(void *context, const struct record *record)
     disk_alarm_raise(world->alarm, OMEN_CHANGE);
 }
 
+static bool slows_for_a_while(const struct scenario_fault *fault)
+{
+    return fault->for_ns > 0 &&
+           (fault->value[FAULT_DISK_LATENCY] > 0 || fault->value[FAULT_DISK_THROTTLE] > 0 ||
+            fault->value[FAULT_DELAY] > 0 || fault->value[FAULT_RATE] > 0);
+}
+
 /* A VM that migrates live probes when it arrives, and concerns no other. */
 static void on_action(void *context, const struct record *record)
 {
     const struct world *world = context;
     const struct action_starts_fields *said = record_fields(record);
-    const enum scenario_action_kind kind = world->scenario->timeline[said->number - 1].kind;
-    if (kind != SCENARIO_MIGRATE && !scenario_action_moves_many(kind)) {
-        disk_alarm_raise(world->alarm, OMEN_FAULT);
+    const struct scenario_item *item = &world->scenario->timeline[said->number - 1];
+    if (item->kind == SCENARIO_FAULT && slows_for_a_while(&item->action.fault)) {
+        weights_expect_relief(weights_of(world->sim), record->time + item->action.fault.for_ns);
+    }
+    if (item->kind != SCENARIO_MIGRATE && !scenario_action_moves_many(item->kind)) {
+        disk_alarm_raise(world->alarm, OMEN_ORDER);
     }
 }
 

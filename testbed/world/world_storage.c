@@ -30,6 +30,7 @@ static void fill_load(struct guest_disk_load *out, const struct scenario_vm *vm,
     bool paced = io->requests_per_hour != QUANTITY_ABSENT;
     *out = (struct guest_disk_load){
         .disk = (uint32_t)io->disk - 1,
+        .full_per_hour = (uint64_t)io->full_per_hour,
         .places = {.first_page = (uint64_t)(io->start_bytes / step),
                    .page_count = (uint64_t)places,
                    .touches_per_hour = paced ? (uint64_t)io->requests_per_hour : 1,

@@ -90,7 +90,7 @@ vms:
   mail: {cluster: prod, node: hv3, memory: 10GiB}
 END
 expect_exit 0 "$orrery" run full.yaml --scale 8
-says 'db could not move away, because hv1 is paused, hv2 has only 6607 MiB free, hv3 has only 5583 MiB free'
+says 'db could not move away, because hv1 is paused, hv2 has only 6620 MiB free, hv3 has only 5596 MiB free'
 
 # With a version, no way to move a VM is without the blackout.
 expect_exit 0 "$orrery" run clinic.yaml --set 'timeline=[{at: 5s, quick-migrate: {vm: app1, to: hv3}, as: move}]' \

@@ -48,7 +48,7 @@ judged 1 'too close to call' '2 * sum(db*.io.done) > 25000'
 judged 0 'pass .*\+- [0-9]+$' 'db.io.done > 9000'
 judged 0 'too close to call' '{never: db.io.done > 12100}'
 judged 1 'fail .*, at' '{never: db.io.done > 6000}'
-judged 0 'any amount' 'db.io.latency.p99 < 1s'
+judged 0 'a scaled run cannot tell' 'db.io.latency.p99 < 1s'
 judged 4 'saturated' 'db.io.latency.p50 < 1s' --set sans.array.disks.0.iops=150 --set vms.db.guest.io.0.depth=32
 expect_exit 0 "$orrery" run "${long[@]}" --set end.at=100h --until 1ms
 expect_said "--scale auto gives"
@@ -106,6 +106,39 @@ for row in "1 >" "8 <"; do
         --set 'timeline=[{at: 1s, export: {vm: db, rate: 10Gbit/s}, as: job}]' --set "expect=[job.duration ${row#* } 25s]"
     [[ $row != 1* ]] || expect_said "the export of db waits for its requests"
 done
+for row in "1 >" "8 <"; do
+    expect_exit 0 "$orrery" run "$scratch/loss.yaml" --set 'timeline=[]' --set end.at=50s --set "nodes.node1..node2.copy-depth=${row% *}" \
+        --set 'nodes.node1..node2.disks=[{size: 1TiB, iops: 50000, latency: 200ms}]' --set 'vms.db.disks=[{size: 1GiB, used: 160MiB}]' \
+        --set 'vms.db.replica={to: node2, every: 30s}' --set "expect=[db.replica.first-copy.duration ${row#* } 20s]"
+    [[ $row != 1* ]] || expect_said "the first copy of db waits for its requests"
+done
+cat >"$scratch/deep.yaml" <<END
+networks: {line: {rate: 10Mbit/s, delay: 10ms}}
+nodes: {office: &node {memory: 256MiB, nics: [line], disks: [10GiB], copy-depth: 5}, branch: *node}
+vms:
+  db:
+    node: office
+    memory: 1MiB
+    disks: [{size: 21000KiB, used: 9000KiB, as: vhd}, {size: 64MiB, used: 7MiB}]
+    guest: {io: [{rate: 5/s, writes: 100%}]}
+    replica: {to: branch, every: 30s}
+end: {at: 40s}
+END
+expect_exit 0 "$orrery" fuzz "$scratch/deep.yaml" --runs 20 --jobs 1 --artifacts "$scratch/found"
+
+# A VM fits into a host at any scale if it does at full size.
+for scale in 1 2048; do
+    for row in "10340MiB succeeded" "10GiB refused"; do
+        expect_exit 0 "$orrery" run "$data/failover.yaml" --scale $scale --set "nodes.node1..node3.memory=${row% *}" \
+            --set 'vms={db1..db2: {cluster: office, node: node1..node2, memory: 5GiB, guest: {content: {zero: 100%}}}}' \
+            --set 'timeline=[{at: 1s, live-migrate: {vm: db1, to: node2}, as: move}]' --set "expect=[move.outcome == ${row#* }]"
+    done
+done
+
+# A migration that its processor limits runs in trains.
+expect_exit 0 "$orrery" run $data/idle.yaml --scale 32 --events --set networks.lan=25Gbit/s \
+    --set nodes.node1..node2.version=2019
+(($(awk '/frames of migrations/ {print $1}' "$scratch/out") < 10000)) || fail "a scaled migration has no trains"
 
 # A use that is unbound from a NIC keeps no other from running in trains.
 expect_exit 0 "$orrery" run $data/idle.yaml --events \

@@ -30,6 +30,11 @@ for file in "${shipped[@]}" "$scratch"/{transfers,routes}-*.yaml "$scratch"/gues
     compare "$file"
 done
 
+# In a scaled run, frames of storage and of the cluster pass the trains of their links.
+for world in clinic-rush shop-drive; do
+    compare tests/data/scale/$world.yaml --scale 128
+done
+
 # The time limit may come just after a step of the reader that a train has computed.
 cat >"$scratch/cut.yaml" <<END
 networks: {lan: {rate: 1Gbit/s, delay: 0us, mtu: 9000B, kind: cable, qos: {migration: {maximum: 100Mbit/s}}}}

@@ -1,13 +1,17 @@
 #include "vm/guest/disk_load.h"
 
+#include "vm/guest/stagger.h"
+
 #define PPB        UINT64_C(1000000000)
 #define HOUR_NS    (3600 * SIM_S)
 #define LOAD_SHIFT 41U
 #define BOOT_SHIFT 33U
 #define REST_NS                                                                                    \
     (100 * SIM_MS) /* after a failure, so that a disk that is gone is not asked without end */
-#define HANGS_NS    (250 * SIM_MS)
-#define WRITE_LOOKS 256U /* for the next write of a load */
+#define HANGS_NS         (250 * SIM_MS)
+#define QUIET_PER_HOUR   (UINT64_C(4) * 3600) /* vm/guest/disk_probe.h, B4 */
+#define SEARCHED_SAMPLES 32U
+#define WRITE_LOOKS      256U /* for the next write of a load */
 
 /* ---- requests --------------------------------------------------------------------------------------------------------- */
 
@@ -34,6 +38,12 @@ static void say_failed(const struct slot *slot, sim_time latency)
     const int64_t values[] = {slot->load->index, (int64_t)slot->request.sector, latency};
     recorder_record(place->recorder, place->record_base + IO_FAILED, machine_origin(place->machine),
                     0, values, why[slot->request.error]);
+}
+
+/* Between two requests at full size. */
+static sim_time real_step(const struct load *load)
+{
+    return load->spec->paced ? load->touch.step / weights_scale(load->disks->weights) : 0;
 }
 
 static void on_done(void *context, struct disk_request *request)
@@ -64,6 +74,9 @@ static void on_done(void *context, struct disk_request *request)
     } else {
         say_failed(slot, now - slot->began);
         load->rest_until = now + REST_NS;
+        if (load->probe != NULL && now - slot->began > real_step(load)) {
+            disk_probe_retry(load->probe);
+        }
     }
     disk_load_go_on(load);
 }
@@ -175,12 +188,6 @@ static sim_time follow_phases(struct load *load, sim_time now)
     return until != SIM_NEVER ? now + (until - run_time) : SIM_NEVER;
 }
 
-/* Between two requests at full size. */
-static sim_time real_step(const struct load *load)
-{
-    return load->spec->paced ? load->touch.step / weights_scale(load->disks->weights) : 0;
-}
-
 /* Of its oldest sample or first probe; SIM_NEVER if none is under way. */
 static sim_time waits_since(const struct load *load)
 {
@@ -229,6 +236,8 @@ void disk_load_go_on(struct load *load)
 
 /* ---- probes ---- */
 
+__extension__ typedef unsigned __int128 load_wide;
+
 static uint64_t next_write(const struct load *load, uint64_t from)
 {
     uint64_t number = from;
@@ -239,16 +248,43 @@ static uint64_t next_write(const struct load *load, uint64_t from)
     return number;
 }
 
-static bool aim_probe(const struct load *load, uint64_t number, struct disk_request *request,
-                      uint64_t ordinal)
+static bool is_quiet(const struct load *load)
+{
+    return load->spec->full_per_hour > 0 && load->spec->full_per_hour <= QUIET_PER_HOUR;
+}
+
+/* How many requests of a quiet load have been due by now at full size (vm/guest/guest_touch.h, H1). */
+static uint64_t count_at_full_size(const struct load *load)
+{
+    const sim_time ns =
+        machine_now(load->disks->place.machine) - load->start_ns + load->full_lead_ns;
+    return ns > 0 ? (uint64_t)((((load_wide)(ns + 1) * load->spec->full_per_hour) - 1) / HOUR_NS)
+                  : 0;
+}
+
+static sim_time next_at_full_size(void *context, bool writes)
+{
+    const struct load *load = context;
+    if (writes && load->spec->write_ppb == 0) {
+        return SIM_NEVER;
+    }
+    const uint64_t count = count_at_full_size(load);
+    const load_wide number = writes ? next_write(load, count) : count;
+    return load->start_ns - load->full_lead_ns +
+           (sim_time)((number + 1) * HOUR_NS / load->spec->full_per_hour);
+}
+
+/* The numbers of the requests whose places a probe takes. A write takes that of the next write from there. */
+struct models {
+    uint64_t read, write;
+};
+
+static bool aim_probe(const struct load *load, struct models models, struct disk_request *request)
 {
     const struct guest_disk_load *spec = load->spec;
-    if (request->op == DISK_WRITE && spec->write_ppb > 0) {
-        number = next_write(load, number);
-    } else {
-        request->op = DISK_READ;
-        number += ordinal;
-    }
+    request->op = spec->write_ppb > 0 ? request->op : DISK_READ;
+    const uint64_t number =
+        request->op == DISK_WRITE ? next_write(load, models.write) : models.read;
     request->sector = spec->step_sectors *
                       guest_touch_index(&load->touch, guest_touch_choice(&load->touch, number));
     uint64_t in_page = DISK_PAGE_SECTORS - (request->sector % DISK_PAGE_SECTORS);
@@ -256,19 +292,41 @@ static bool aim_probe(const struct load *load, uint64_t number, struct disk_requ
     return !load->lacks_room && !hangs(load, machine_now(load->disks->place.machine));
 }
 
+/* One of the last samples, or the next. */
+static uint64_t recent_sample(const struct load *load, uint64_t ordinal)
+{
+    const uint64_t done = load->touch.done;
+    return done - chance_below_uncounted(load->fua_chance, ordinal,
+                                         1 + (done < SEARCHED_SAMPLES ? done : SEARCHED_SAMPLES));
+}
+
 static bool aim_first(void *context, struct disk_request *request, uint64_t ordinal)
 {
     const struct load *load = context;
+    const uint64_t done = load->touch.done;
+    struct models models = {done + ordinal, done};
+    if (is_quiet(load)) {
+        models.read = count_at_full_size(load) - 1;
+        request->op = chance_hit(load->chance, models.read, load->spec->write_ppb, PPB) ? DISK_WRITE
+                                                                                        : DISK_READ;
+    }
+    if (disk_probe_searches(load->probe)) {
+        models.write = recent_sample(load, ordinal);
+    }
     call_second(load);
-    return aim_probe(load, load->touch.done, request, ordinal);
+    return aim_probe(load, models, request);
 }
 
 static bool aim_second(void *context, struct disk_request *request, uint64_t ordinal)
 {
     const struct load *load = context;
     /* A write to the place of the first probe would wait for that one. */
+    uint64_t write = next_write(load, load->touch.done) + 1;
+    if (disk_probe_searches(load->probe) && ordinal % 4 != 0) {
+        write = recent_sample(load, ordinal);
+    }
     return waits_since(load) != SIM_NEVER &&
-           aim_probe(load, next_write(load, load->touch.done) + 1, request, ordinal);
+           aim_probe(load, (struct models){write + ordinal, write}, request);
 }
 
 static void on_probed(void *context, sim_time took_ns)
@@ -283,6 +341,10 @@ void disk_load_begin_sampling(struct load *load)
 {
     const struct guest_disks *disks = load->disks;
     load->samples = disk_samples_new(&disks->place, load->spec->depth);
+    if (is_quiet(load) && disks->spec->staggered) {
+        load->full_lead_ns = stagger_lead(disks->place.machine, "guest.disk-phase", load->index,
+                                          HOUR_NS / (sim_time)load->spec->full_per_hour);
+    }
     struct disk_probe_options options = {
         .alarm = disks->spec->alarm,
         .guest = disks->place.machine,
@@ -291,11 +353,13 @@ void disk_load_begin_sampling(struct load *load)
         .content = owner_of(load),
         .gap_ns = real_step(load),
         .aim = aim_first,
+        .next = is_quiet(load) ? next_at_full_size : NULL,
         .answered = on_probed,
         .context = load,
     };
     load->probe = disk_probe_new(&options);
     options.is_on_call = true;
     options.aim = aim_second;
+    options.next = NULL;
     load->second = load->spec->depth > 1 ? disk_probe_new(&options) : NULL;
 }

@@ -7,13 +7,14 @@
 #include <stdlib.h>
 
 /* The gap between two probes grows from the first to the last, and an alarm lasts so long. */
-#define GAP_NS_FIRST (40 * SIM_MS)
-#define GAP_NS_LAST  (2 * SIM_S)
-#define GAP_GROWTH   4
-#define ALARM_NS     (6 * SIM_S)
-#define RETRY_NS     (100 * SIM_MS)
-#define SEARCH_READS 64U /* after a partial alarm: they reach nearly each drive of a pool */
-#define PROBE_BIT    (UINT64_C(1) << 32) /* of page numbers; those of samples stay below */
+#define GAP_NS_FIRST   (40 * SIM_MS)
+#define GAP_NS_LAST    (2 * SIM_S)
+#define GAP_GROWTH     4
+#define ALARM_NS       (6 * SIM_S)
+#define QUIET_ALARM_NS (30 * SIM_S)
+#define RETRY_NS       (100 * SIM_MS)
+#define SEARCH_READS   64U /* after a partial alarm: they reach nearly each drive of a pool */
+#define PROBE_BIT      (UINT64_C(1) << 32) /* of page numbers; those of samples stay below */
 
 struct disk_alarm {
     struct sim *sim;
@@ -28,7 +29,7 @@ struct disk_probe {
     struct disk_probe *next, **link;
     struct disk_request request;
     struct machine_timer timer;
-    bool busy;
+    bool busy, owes_write;
     uint32_t count, reads_left;
     sim_time began, gap_ns, until;
 };
@@ -37,7 +38,15 @@ static void plan(struct disk_probe *probe)
 {
     const sim_time now = machine_now(probe->with.guest);
     const sim_time gap_ns = probe->gap_ns > probe->with.gap_ns ? probe->gap_ns : probe->with.gap_ns;
-    if (!probe->busy && !probe->with.is_on_call && now < probe->until) {
+    if (probe->busy || probe->with.is_on_call) {
+        return;
+    }
+    if (probe->with.next != NULL && (now < probe->until || probe->owes_write)) {
+        const sim_time at = probe->with.next(probe->with.context, now >= probe->until);
+        if (at != SIM_NEVER) {
+            machine_timer_arm(&probe->timer, at);
+        }
+    } else if (now < probe->until) {
         /* Guests keep their phases, and do not all ask in the instant of an alarm. */
         machine_timer_arm(&probe->timer, now + gap_ns - ((now - probe->began) % gap_ns));
     }
@@ -49,9 +58,10 @@ static void on_done(void *context, struct disk_request *request)
     const sim_time now = machine_now(probe->with.guest);
     rope_drop(&request->data, probe->with.pages, request->data.bytes);
     probe->busy = false;
+    probe->owes_write &= request->op != DISK_WRITE;
     if (request->error != DISK_OK || now - probe->began > GAP_NS_LAST) { /* B3 */
         probe->gap_ns = RETRY_NS;
-        probe->until = now + ALARM_NS;
+        probe->until = now + ALARM_NS > probe->until ? now + ALARM_NS : probe->until;
     } else if (probe->reads_left > 0) {
         probe->reads_left--;
     } else {
@@ -59,6 +69,9 @@ static void on_done(void *context, struct disk_request *request)
         probe->gap_ns = probe->gap_ns < GAP_NS_LAST ? probe->gap_ns : GAP_NS_LAST;
     }
     plan(probe);
+    if (probe->with.next != NULL && now - probe->began > probe->with.gap_ns) {
+        disk_probe_retry(probe); /* the next request is overdue */
+    }
     if (probe->with.answered != NULL) {
         probe->with.answered(probe->with.context, now - probe->began);
     }
@@ -101,6 +114,7 @@ struct disk_probe *disk_probe_new(const struct disk_probe_options *options)
         .began = now - stagger_lead(options->guest, "guest.disk-probe", 0, GAP_NS_LAST),
         .gap_ns = GAP_NS_FIRST,
         .until = now + GAP_NS_FIRST,
+        .owes_write = true,
     };
     if (probe->next != NULL) {
         probe->next->link = &probe->next;
@@ -134,6 +148,18 @@ void disk_probe_call(struct disk_probe *probe)
     }
 }
 
+void disk_probe_retry(struct disk_probe *probe)
+{
+    if (!probe->busy) {
+        machine_timer_arm(&probe->timer, machine_now(probe->with.guest) + RETRY_NS);
+    }
+}
+
+bool disk_probe_searches(const struct disk_probe *probe)
+{
+    return probe->reads_left > 0;
+}
+
 sim_time disk_probe_waits_since(const struct disk_probe *probe)
 {
     return probe->busy ? probe->began : SIM_NEVER;
@@ -145,10 +171,16 @@ static void sound(void *context)
 {
     struct disk_alarm *alarm = context;
     weights_disturb(weights_of(alarm->sim));
+    if (alarm->omen != OMEN_CHANGE) {
+        weights_strike(weights_of(alarm->sim));
+    }
     for (struct disk_probe *probe = alarm->first; probe != NULL; probe = probe->next) {
         if (machine_is_on(probe->with.guest)) {
             const sim_time now = machine_now(probe->with.guest);
-            const sim_time until = now + (alarm->omen == OMEN_CHANGE ? GAP_NS_LAST : ALARM_NS);
+            const sim_time alarm_ns =
+                probe->with.next != NULL && alarm->omen >= OMEN_FAULT ? QUIET_ALARM_NS : ALARM_NS;
+            const sim_time until = now + (alarm->omen == OMEN_CHANGE ? GAP_NS_LAST : alarm_ns);
+            probe->owes_write |= alarm->omen != OMEN_CHANGE;
             probe->gap_ns = now < probe->until ? probe->gap_ns : GAP_NS_LAST;
             probe->gap_ns = alarm->omen == OMEN_CHANGE ? probe->gap_ns : GAP_NS_FIRST;
             probe->until = until > probe->until ? until : probe->until;

@@ -168,11 +168,11 @@ void guest_disks_start(struct guest_disks *disks)
     disks->started = true;
     for (uint32_t i = 0; i < disks->spec->load_count; i++) {
         struct load *load = &disks->loads[i];
-        if (disks->weights != NULL && load->probe == NULL) {
-            disk_load_begin_sampling(load);
-        }
         if (!disks->loaded) {
             load->start_ns = machine_now(disks->place.machine);
+        }
+        if (disks->weights != NULL && load->probe == NULL) {
+            disk_load_begin_sampling(load);
         }
         for (uint32_t slot = 0; slot < load->spec->depth; slot++) {
             if (load->slots[slot].busy) {

@@ -38,6 +38,8 @@ struct guest_disk_load {
     uint64_t write_ppb;
     uint64_t fua_ppb;     /* of the writes */
     uint32_t flush_every; /* writes; 0: never */
+    uint64_t
+        full_per_hour; /* in a scaled run: its requests at full size; 0 unless they come evenly */
 };
 
 struct guest_ledger_spec {

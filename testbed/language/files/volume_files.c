@@ -326,6 +326,9 @@ static bool add_growing(struct maker *maker, const struct lodger *lodger)
 {
     const struct scenario_vm_disk *disk = lodger->disk;
     uint64_t spare = volume_image_free_bytes(&maker->image) / (2 * (uint64_t)maker->disks_left + 1);
+    if (maker->scenario->divisor > 1 && spare < (uint64_t)disk->used_bytes) {
+        spare = 0; /* the data of the next disks may need the little room of a divided volume */
+    }
     spare = spare < SPARE_BYTES_MAX ? spare : SPARE_BYTES_MAX;
     spare = spare < (uint64_t)disk->size_bytes ? spare : (uint64_t)disk->size_bytes;
     return add_vhd(

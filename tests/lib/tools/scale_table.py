@@ -108,12 +108,14 @@ def check(orrery: str, world: World, scale: str, table: Tree) -> Iterator[str]:
     for (name, row), judged in zip(rows.items(), report["expectations"], strict=True):
         row[scale], exact = figure_of(report, name)[0], row["1"]
         wrong = complaint(world.figures[name], exact, row[scale], scale)
-        if scale != "1" and judged["verdict"] == "fail" and "too close" not in judged["actual"]:
+        is_untold = "cannot tell" in judged["actual"]
+        is_open = is_untold or "too close" in judged["actual"]
+        if scale != "1" and judged["verdict"] == "fail" and not is_open:
             wrong = wrong or "it is beyond its margin"
         if world.figures[name] == "doubted" and scale != "1":
             is_told = any("only --scale 1 can tell" in line for line in report["happened"])
             wrong = wrong if is_told else "the report does not say that it cannot tell"
-        elif "any amount" in judged["actual"] and not may_lack_estimate(world, name):
+        elif is_untold and not may_lack_estimate(world, name):
             wrong = wrong or "it has no estimate"
         if wrong is not None:
             yield f"{name} is {judged['actual']} instead of {exact}{row['unit']}: {wrong}"

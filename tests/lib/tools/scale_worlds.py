@@ -219,7 +219,7 @@ def dead_paths(storage: str) -> Iterator[World]:
         }
         world |= {"timeline": [{"at": "42s", "fault": fault}], "end": {"at": "100s"}}
         figures = harm("busy") | harm("quiet1") | harm("quiet2") | harm("quiet3")
-        if name != "controller" and storage != "pool":
+        if name != "controller" and storage in ("volume", "smb"):
             figures |= {key: "doubted" for key, kind in figures.items() if kind == "stall"}
         yield World(f"path-{storage}-{name}", world, figures)
 
@@ -236,7 +236,8 @@ def grown_file(storage: str) -> World:
 
 
 def deep(world: World) -> World:
-    world.scenario["nodes"]["n1..n3"]["copy-depth"] = 8
+    for node in world.scenario["nodes"].values():
+        node["copy-depth"] = 8
     return World(f"deep-{world.name}", world.scenario, world.figures)
 
 
@@ -252,6 +253,7 @@ def worlds() -> Iterator[World]:
     for storage in ("volume", "pool", "smb", "nfs"):
         yield from (*dead_paths(storage), grown_file(storage))
     yield from (deep(copies("volume", "latency")), deep(merge("volume", "latency")))
+    yield deep(replica("volume", "latency"))
     yield from map(repair, ("latency", "bandwidth", "iops"))
     yield from map(converged, ("volume", "pool", "smb"))
     for file in sorted(DATA.glob("*.yaml")):  # these name their figures in comments

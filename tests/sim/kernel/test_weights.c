@@ -127,3 +127,17 @@ Test(weights, a_resource_is_saturated_after_seconds_without_a_break)
         cr_assert_eq(ticket_close(weights, booking.ticket).saturated, at == 3 * SIM_S);
     }
 }
+
+Test(weights, nothing_is_stretched_beyond_the_end_of_a_slowing_fault) /* W5 */
+{
+    struct calendar calendar = {0};
+    weights_expect_relief(weights, 250);
+    const struct booking slow = {ticket_open(weights), 0, 100};
+    go_to(calendar_book(weights, &calendar, slow));
+    cr_expect_eq(ticket_close(weights, slow.ticket).rest_ns, 150);
+    go_to(250);
+    const struct booking next = {ticket_open(weights), 250, 10};
+    go_to(calendar_book(weights, &calendar, next));
+    cr_expect_eq(sim_now(sim), 260);
+    cr_expect_eq(ticket_close(weights, next.ticket).rest_ns, (SCALE - 1) * 10);
+}
