@@ -538,7 +538,7 @@ RT_BLOCKS static bool wait_for_target(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
     rt_time pause = m->service->settings.retry_ns;
-    if (!m->order.queue_when_busy) {
+    if (!m->order.queue_when_busy && m->disks_awaited_ns == 0) {
         return false;
     }
     record_waits(m);
