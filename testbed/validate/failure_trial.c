@@ -3,6 +3,7 @@
 #include "testbed/judge/excuses.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_health.h"
+#include "testbed/language/scenario_storage.h"
 #include "testbed/run/timeline_branch.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/spare/spare.h"
@@ -99,7 +100,7 @@ static char *write_items(const struct failures *all)
     (void)fputs("{" ON_CALL "before, checkup: {new-order: false}},"
                 "{" ON_CALL "without, checkup: {new-order: false, unharmed: true}},"
                 "{" ON_CALL "again, checkup: {new-order: false, unharmed: true}},"
-                "{" ON_CALL "back, checkup: {new-order: false}},"
+                "{" ON_CALL "plain, checkup: {new-order: false}},"
                 "{" ON_CALL "after, checkup: {new-order: false, unharmed: true}}]",
                 out);
     (void)fclose(out);
@@ -165,11 +166,16 @@ static void await_requests(struct failures *all, const bool *works, struct failu
 }
 
 /* Returns by VM whether it works without the part. */
-static const bool *do_without(struct failures *all, struct failure_harm *harm)
+static const bool *do_without(struct failures *all, struct scenario_part part,
+                              struct failure_harm *harm)
 {
     const struct trial *trial = &all->trial;
-    const sim_time until = trial->now + FAULT_NS_MIN;
-    check_up(all, "without", harm);
+    /* No failover brings back what lay on a drive outside of a pool, so a brief check awaits none. */
+    const bool is_lost = all->is_brief && part.kind == SCENARIO_DISK &&
+                         !trial->scenario->disks[part.index]->is_pooled;
+    check_up(all, is_lost ? "plain" : "without", harm);
+    const sim_time until = is_lost ? trial->now + (TRIAL_WRITE_GAP_S * SIM_S)
+                                   : judge_health(trial->judge)->fault_at + FAULT_NS_MIN;
     bool *works = list_working(trial);
     while (trial->now < until) {
         step(all, harm);
@@ -197,12 +203,13 @@ const struct failure_harm *failure_trial_try(struct failures *all, const struct 
     struct failure_harm *harm = arena_alloc(&all->v->validation->arena, failure_harm_bytes(all));
     const char *fault = WORDS(all->v, "fault%u", (uint32_t)(one - all->cases));
     call(trial, fault);
-    const bool *works = do_without(all, harm);
+    const bool *works = do_without(all, one->failure->part, harm);
     const bool all_work =
         memcmp(works, all->worked, trial->scenario->vm_count * sizeof *works) == 0;
     if (!all->is_brief && (all->tries_each || all_work)) {
         call(trial, fault); /* the event of a fault that acts ends it */
-        check_up(all, all_work ? "after" : "back", harm); /* VMs that were down are no bystanders */
+        check_up(all, all_work ? "after" : "plain",
+                 harm); /* VMs that were down are no bystanders */
         await_requests(all, works, harm);
         note_harm(trial, harm->vms);
     }
