@@ -216,6 +216,7 @@ uint64_t site_sizes(const struct site *site);
 struct site_scan {
     uint64_t at, end;
     uint64_t allocated_to;
+    uint32_t width; /* batches that site_scan_many would read next; 0 at first */
 };
 /* Moves on for at most about a second. `out` gets the pages on the way that are not zeroes. */
 RT_CHECKED RT_BLOCKS enum rt_error site_scan(struct site *site, struct site_scan *scan,

@@ -131,6 +131,9 @@ sim_time disk_book(struct disk *disk, const struct disk_request *request)
     const bool is_safe = model->loss == DISK_KEEPS_ALL;
     const bool reads = request->op == DISK_READ;
     const bool writes = request->op == DISK_WRITE || request->op == DISK_COMPARE_AND_WRITE;
+    if (disk_fault_value(disk, DISK_SLOW) > 0 || disk->medium.throttle_rate > 0) {
+        ticket_note_slowed(passage.weights, request->ticket);
+    }
     pass(&passage, &disk->calendars->controller, model->command_ns, 1);
     passage.at += disk_fault_value(disk, DISK_SLOW) +
                   (model->delay_ns > 0 ? model->delay_ns - model->command_ns : 0);

@@ -107,8 +107,8 @@ struct ticket ticket_open(struct weights *weights)
     } while (weights->last == 0 || weights->accounts[weights->last].open);
     const sim_time now = sim_now(weights->sim);
     weights->open_count++;
-    weights->accounts[weights->last] = (struct account){
-        .origin = now, .covered_until = now, .relief_at = next_relief(weights, now), .open = true};
+    weights->accounts[weights->last] =
+        (struct account){.origin = now, .covered_until = now, .relief_at = SIM_NEVER, .open = true};
     return (struct ticket){weights->last};
 }
 
@@ -150,6 +150,11 @@ void ticket_cover(struct weights *weights, struct ticket ticket, sim_time until)
 void ticket_note_saturated(struct weights *weights, struct ticket ticket)
 {
     weights->accounts[ticket.v].saturated = true;
+}
+
+void ticket_note_slowed(struct weights *weights, struct ticket ticket)
+{
+    weights->accounts[ticket.v].relief_at = next_relief(weights, sim_now(weights->sim));
 }
 
 void ticket_cover_past(struct weights *weights, struct ticket ticket)

@@ -15,8 +15,8 @@
  *      such waits the request is single.
  *  W4. A ticket follows the work, through spawns, signals, streams and disks. No message holds it.
  *      Requests that overlap may get each other's tickets, which moves a booking and loses none.
- *  W5. A fault that slows storage for a while slows none of the requests after it. So what a ticket
- *      books and rests is cut off at the next such end that was known when it was opened. */
+ *  W5. A fault that slows a disk for a while slows none of the requests after it. So what a ticket
+ *      that has met it books and rests is cut off at the next end of such a fault. */
 #ifndef ORRERY_SIM_WEIGHTS_H
 #define ORRERY_SIM_WEIGHTS_H
 
@@ -86,6 +86,8 @@ void ticket_held_lock(struct weights *weights, struct booking held, sim_time *fr
 void ticket_cover(struct weights *weights, struct ticket ticket, sim_time until);
 /* It has met a resource that others, which book nothing, keep busy. */
 void ticket_note_saturated(struct weights *weights, struct ticket ticket);
+/* W5 */
+void ticket_note_slowed(struct weights *weights, struct ticket ticket);
 /* It has been within one since it was last covered. */
 void ticket_cover_past(struct weights *weights, struct ticket ticket);
 

@@ -21,8 +21,7 @@ static void on_omen(void *context, const struct record *record)
 static bool slows_for_a_while(const struct scenario_fault *fault)
 {
     return fault->for_ns > 0 &&
-           (fault->value[FAULT_DISK_LATENCY] > 0 || fault->value[FAULT_DISK_THROTTLE] > 0 ||
-            fault->value[FAULT_DELAY] > 0 || fault->value[FAULT_RATE] > 0);
+           (fault->value[FAULT_DISK_LATENCY] > 0 || fault->value[FAULT_DISK_THROTTLE] > 0);
 }
 
 /* A VM that migrates live probes when it arrives, and concerns no other. */

@@ -171,7 +171,10 @@ static void sound(void *context)
 {
     struct disk_alarm *alarm = context;
     weights_disturb(weights_of(alarm->sim));
-    if (alarm->omen != OMEN_CHANGE) {
+    /* An order soon after a fault has rarely begun the outage. */
+    if (alarm->omen >= OMEN_FAULT ||
+        (alarm->omen == OMEN_ORDER &&
+         weights_since_struck(weights_of(alarm->sim)) > QUIET_ALARM_NS)) {
         weights_strike(weights_of(alarm->sim));
     }
     for (struct disk_probe *probe = alarm->first; probe != NULL; probe = probe->next) {

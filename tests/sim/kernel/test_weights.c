@@ -133,7 +133,10 @@ Test(weights, nothing_is_stretched_beyond_the_end_of_a_slowing_fault) /* W5 */
     struct calendar calendar = {0};
     weights_expect_relief(weights, 250);
     const struct booking slow = {ticket_open(weights), 0, 100};
+    const struct ticket other = ticket_open(weights);
+    ticket_note_slowed(weights, slow.ticket);
     go_to(calendar_book(weights, &calendar, slow));
+    cr_expect_eq(ticket_close(weights, other).rest_ns, (SCALE - 1) * 100);
     cr_expect_eq(ticket_close(weights, slow.ticket).rest_ns, 150);
     go_to(250);
     const struct booking next = {ticket_open(weights), 250, 10};
