@@ -39,6 +39,9 @@ RT_BLOCKS static void treat_vm(struct hold *hold, rt_time waited_ns)
     struct mount *mount = hold->mount;
     const struct share_settings *settings = mount->settings;
     struct vms_vm *vm = vms_find(mount->service->vms, hold->disk->vm);
+    /* The request may have queued behind those of a VM that has waited in vain. */
+    bool is_hopeless =
+        mount->overdue_at > mount->client->heard_at && hold->since >= mount->overdue_at;
     bool is_away = settings->protocol == SHARE_BY_SMB && waited_ns >= settings->timeout_ns &&
                    !hold->lacks_room;
     bool is_lost = hold->file != NULL && hold->file->is_lost;
@@ -46,8 +49,12 @@ RT_BLOCKS static void treat_vm(struct hold *hold, rt_time waited_ns)
         return;
     }
     pause_vm(hold, vm);
-    bool is_overdue = is_away && waited_ns - settings->timeout_ns >= settings->pause_limit_ns;
+    bool is_overdue =
+        is_away && (is_hopeless || waited_ns - settings->timeout_ns >= settings->pause_limit_ns);
     if (!vm_is_lone(mount->service, hold->disk->vm) && (is_overdue || is_lost)) {
+        if (is_overdue && mount->overdue_at <= mount->client->heard_at) {
+            mount->overdue_at = rt_now(mount->rt);
+        }
         give_up(mount, vm);
     }
 }

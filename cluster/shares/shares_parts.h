@@ -33,6 +33,7 @@ struct mount {
     struct remote_file *files;
     uint64_t barred[MEMBERS_MAX]; /* S3: up to that incarnation */
     bool has_lost_vms;            /* for mount_tend_vms */
+    rt_time overdue_at;           /* when a VM last outlasted the pause limit; 0: none has */
     struct rt_condition changed, has_work;
     /* S8 */
     struct paths paths;
