@@ -186,13 +186,17 @@ enum rt_error migration_source_await(struct migration_source *m, enum migration_
             memcpy(text, words, length);
             rt_free(rt, words);
         }
+        if (message.argument == MIGRATION_NO_DISKS) {
+            migration_source_discarded(m, message.argument);
+            *argument = message.argument;
+            return RT_INVALID;
+        }
         migration_source_result(m, OUTCOME_REFUSED, REASON(WRONG_STATE, "refused by the target: "),
                                 text);
         return message.argument == MIGRATION_TRY_AGAIN ? RT_IN_USE : RT_DENIED;
     }
     if (message.type == MIGRATION_DISCARDED && type != MIGRATION_DISCARDED) {
         migration_source_discarded(m, message.argument);
-        *argument = message.argument;
         return RT_INVALID;
     }
     if (message.type != type || message.id != m->id) {

@@ -16,8 +16,7 @@
 #define TURN_NS   INT64_C(2000000000) /* for other operations on the VM: less than the source waits */
 #define KNOWN_NS  INT64_C(1000000000) /* for so long an answer of the storage counts */
 
-/* No refusal: the source may wait for its storage, and ask again. */
-static const char no_disks[] = "";
+static const char no_disks[] = REASON(STORAGE_OFFLINE, "it does not reach the VM's disks");
 
 struct migration_incoming *migration_incoming_find(struct migration_service *service, uint64_t id)
 {
@@ -156,7 +155,9 @@ RT_BLOCKS static void refuse(struct rt *rt, struct rt_stream *stream, uint64_t i
     struct migration_message message = {
         .type = MIGRATION_REFUSED,
         .id = id,
-        .argument = try_again ? MIGRATION_TRY_AGAIN : 0,
+        .argument = try_again         ? MIGRATION_TRY_AGAIN
+                    : why == no_disks ? MIGRATION_NO_DISKS
+                                      : 0,
         .length = (uint32_t)strlen(why),
     };
     (void)!migration_send(rt, stream, &message, why, rt_now(rt) + MIGRATION_ASK_NS);
@@ -323,11 +324,6 @@ void migration_target_serve(struct rt *rt, struct migration_service *service,
         incoming = try_again ? NULL : reserve(rt, service, &configure, message, &why, words);
     }
     rt_free(rt, content);
-    if (why == no_disks) {
-        (void)!migration_say(rt, stream, MIGRATION_DISCARDED, id, MIGRATION_NO_DISKS,
-                             rt_now(rt) + MIGRATION_ASK_NS);
-        return;
-    }
     if (incoming == NULL) {
         refuse(rt, stream, id, try_again, why);
         return;

@@ -59,7 +59,7 @@
 #define MIGRATION_TRY_AGAIN       1u /* argument of REFUSED */
 #define MIGRATION_BAD_STATE       1u /* argument of DISCARDED */
 #define MIGRATION_STRANGER        2u /* likewise */
-#define MIGRATION_NO_DISKS        3u /* likewise */
+#define MIGRATION_NO_DISKS        3u /* of both */
 
 /* In the arguments of CONFIGURE, RESERVED and JOIN. */
 #define MIGRATION_BY_RDMA       1u /* JOIN */

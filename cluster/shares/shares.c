@@ -78,7 +78,9 @@ static enum rt_error reach(void *service, const struct storage_volume *disk, rt_
     struct mount *mount = mount_under(service, disk);
     struct share_wait wait = {.deadline = deadline};
     enum rt_error err = mount_connect(mount, &wait);
-    return err != RT_OK ? err : share_client_ping(mount->client, &wait);
+    return err != RT_OK || mount->settings->portal_count > 1
+               ? err
+               : share_client_ping(mount->client, &wait);
 }
 
 /* S3. On SMB the next open ends such a request. */

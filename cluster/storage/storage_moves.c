@@ -270,6 +270,9 @@ RT_BLOCKS static enum rt_error reach(const struct volume *volume, rt_time deadli
     }
     struct lun_record record;
     struct lun *lun = storage_lun(rt, volume->source);
+    if (lun != NULL && volume->source->settings->target.session.portal_count > 1) {
+        return lun_await_reachable(rt, lun, true, deadline);
+    }
     return lun != NULL ? lun_read_record(rt, lun, &record, deadline) : RT_NO_MEMORY;
 }
 

@@ -36,7 +36,8 @@ void storage_plan_departure(struct storage_service *service, const char *vm,
                             const uint16_t *locations);
 /* The VM may come: the node logs in to its LUNs, so that nobody has to wait for that later. Does not wait. */
 void storage_expect(struct storage_service *service, const char *vm);
-/* Whether each of its plain LUNs and shares answers this node. Errors of that request. */
+/* Whether each of its plain LUNs and shares answers this node. Errors of that request. With several paths
+ * a session is enough, because a request may have to wait for a change of path. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_reach(struct storage_service *service, const char *vm,
                                                  rt_time deadline);
 /* The VM runs here and is to go: its LUNs are this node's when it returns RT_OK, also where its guest has not used them yet. Errors of lun_take; DENIED: another
