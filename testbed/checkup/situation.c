@@ -366,6 +366,9 @@ static void read_vm(struct situation *s, uint32_t index)
         vm->doubt = situation_has_lied(s, disk->on) ? EXCUSE_DAMAGED : vm->doubt;
     }
     bool has_memory = vm->runs || seen->state == JUDGE_VM_PAUSED || seen->state == JUDGE_VM_FROZEN;
+    /* A cluster keeps the memory of a VM that waits for room on its storage. */
+    has_memory |= vm->at_site->cluster != SIM_NONE && s->health->vms[index].lacked_room &&
+                  !s->health->vms[index].is_left_off;
     s->tenants[index] = (struct spare_tenant){has_memory ? vm->node : SIM_NONE, bytes_of(s, index)};
 }
 

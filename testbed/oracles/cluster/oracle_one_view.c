@@ -56,7 +56,7 @@ static void end_calm(struct oracle_run *oracle, sim_time now)
     static const uint32_t all_bound[RAFT_NODES_MAX];
     struct state *state = oracle->state;
     bool is_calm = state->migrating == 0 && calm_has_healed(calm_of(oracle));
-    state->calm_since = calm_later(state->calm_since, calm_of(oracle)->disturbed_at);
+    state->calm_since = calm_later(state->calm_since, calm_of(oracle)->struck_at);
     for (uint32_t i = 0; i < oracle->scenario->cluster_count && is_calm; i++) {
         const struct scenario_cluster *cluster = &oracle->scenario->clusters[i];
         struct picture *picture = &state->clusters[i];

@@ -73,7 +73,7 @@ static void judge_vm_now(struct oracle_run *oracle, uint32_t index, sim_time now
     since = calm_later(since,
                        calm_of(oracle)->disturbed_at); /* a delayed write may still be under way */
     if (since == SIM_NEVER || vm->cluster == SIM_NONE || is_excused(oracle, index) ||
-        calm_of(oracle)->is_over || !calm_has_healed(calm_of(oracle))) {
+        calm_of(oracle)->is_over || !calm_lets_hosts_work(oracle)) {
         return;
     }
     const struct scenario_parts *nodes = &oracle->scenario->clusters[vm->cluster].nodes;

@@ -77,18 +77,28 @@ static void set_phase(const struct oracle_run *oracle, struct hand_over *h, enum
 
 /* ---- V1 ---- */
 
+/* Neither a full queue nor a fault that holds no host up is a trouble here. */
+static sim_time if_hindering(const struct oracle_run *oracle, sim_time last)
+{
+    sim_time struck_at = calm_of(oracle)->struck_at;
+    return last < struck_at || (last == SIM_NEVER && !calm_lets_hosts_work(oracle)) ? last
+                                                                                    : struck_at;
+}
+
 static sim_time last_at_hosts(const struct oracle_run *oracle, const struct hand_over *h)
 {
     uint32_t vm = h->migration->order->vm;
-    return calm_later(touches_last_on(oracle, vm, h->phase == OWNED ? h->target : h->source),
-                      touches_last_on(oracle, vm, h->phase == PAUSED ? h->source : h->target));
+    return if_hindering(
+        oracle,
+        calm_later(touches_last_on(oracle, vm, h->phase == OWNED ? h->target : h->source),
+                   touches_last_on(oracle, vm, h->phase == PAUSED ? h->source : h->target)));
 }
 
 /* Parts that are plainly down hold no source up, and may leave another path. */
 static sim_time last_on_path(const struct oracle_run *oracle, const struct hand_over *h)
 {
     const struct scenario_indices *over = &h->migration->order->over;
-    sim_time last = touches_last_between(oracle, h->source, h->target);
+    sim_time last = if_hindering(oracle, touches_last_between(oracle, h->source, h->target));
     struct spare_loss losses[CALM_LOSSES_MAX];
     struct spare spare = {.scenario = oracle->scenario, .losses = losses};
     const sim_time *up_at = ((const struct state *)oracle->state)->links_up_at;
@@ -104,7 +114,7 @@ static sim_time last_on_path(const struct oracle_run *oracle, const struct hand_
             spare_connects_over(&spare, (struct scenario_part){SCENARIO_NODE, h->source},
                                 (struct scenario_part){SCENARIO_NODE, h->target}, over->items[i]);
     }
-    return can_end ? calm_of(oracle)->disturbed_at : SIM_NEVER;
+    return can_end ? calm_of(oracle)->struck_at : SIM_NEVER;
 }
 
 static bool may_lack_storage(const struct oracle_run *oracle, const struct hand_over *h)

@@ -65,6 +65,34 @@ bool calm_has_healed(const struct calm *calm)
     return calm->faults == 0 && calm->stopped == 0 && calm->kept_offline_at != SIM_NEVER;
 }
 
+static bool hinders_hosts(const struct scenario_fault *fault)
+{
+    bool is_of_host = false, hinders = false;
+    for (uint32_t i = 0; i < fault->machines.count; i++) {
+        is_of_host |= fault->machines.items[i].kind != SCENARIO_VM;
+    }
+    for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
+        hinders |= fault->value[kind] != QUANTITY_ABSENT && kind != FAULT_MEMORY_PRESSURE &&
+                   !fault_kind_is(kind, FAULT_OF_TIME);
+    }
+    return fault->target != SCENARIO_FAULT_MACHINE || (is_of_host && hinders);
+}
+
+bool calm_lets_hosts_work(const struct oracle_run *oracle)
+{
+    const struct state *state = oracle_state_of(oracle, &calm_tracker);
+    bool lets = state->calm.kept_offline_at != SIM_NEVER;
+    for (const struct stopped *each = state->stopped; each != NULL; each = each->next) {
+        lets &= each->machine.kind == SCENARIO_VM;
+    }
+    for (uint32_t i = 0; i < oracle->scenario->item_count && lets && state->calm.faults > 0; i++) {
+        const struct scenario_item *item = &oracle->scenario->timeline[i];
+        lets =
+            !state->acts[i] || item->kind != SCENARIO_FAULT || !hinders_hosts(&item->action.fault);
+    }
+    return lets;
+}
+
 bool calm_is_stopped(const struct oracle_run *oracle, struct scenario_part machine)
 {
     const struct state *state = oracle_state_of(oracle, &calm_tracker);
@@ -106,7 +134,7 @@ bool calm_list_losses(const struct oracle_run *oracle, struct spare_loss *out, u
     bool are_losses = true;
     for (uint32_t i = 0; i < oracle->scenario->item_count && are_losses; i++) {
         const struct scenario_item *item = &oracle->scenario->timeline[i];
-        if (state->acts[i] && item->kind == SCENARIO_FAULT) {
+        if (state->acts[i] && item->kind == SCENARIO_FAULT && hinders_hosts(&item->action.fault)) {
             are_losses = spare_is_loss(&item->action.fault);
             spare_lost_parts(&item->action.fault, list_loss, &listing);
         }
@@ -308,6 +336,7 @@ bool calm_excuses_delay(struct oracle_run *oracle, uint32_t vm, sim_time since, 
 static void disturb_until(struct state *state, sim_time until)
 {
     state->calm.disturbed_at = calm_later(state->calm.disturbed_at, until);
+    state->calm.struck_at = calm_later(state->calm.struck_at, until);
 }
 
 static void set_acts(struct state *state, uint32_t item, bool acts, uint32_t *count)
@@ -429,7 +458,10 @@ static void take_health(void *context, const struct record *record)
 static void take_frame_lost(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
-    if (calm_is_disturbing_loss(record)) {
+    struct calm *calm = oracle->state;
+    if (record_says(record, NET_LOST_IN_QUEUE)) {
+        calm->disturbed_at = calm_later(calm->disturbed_at, record->time);
+    } else if (calm_is_disturbing_loss(record)) {
         disturb_until(oracle->state, record->time);
     }
 }
@@ -545,6 +577,7 @@ static void *open_state(struct oracle_run *oracle)
 {
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
     state->calm.disturbed_at = state->calm.ordered_at = state->calm.kept_offline_at = CALM_LONG_AGO;
+    state->calm.struck_at = CALM_LONG_AGO;
     state->quarantined =
         arena_alloc(oracle->arena, oracle->scenario->cluster_count * sizeof(uint64_t));
     state->is_offline = arena_alloc(oracle->arena, oracle->scenario->volume_count * sizeof(bool));

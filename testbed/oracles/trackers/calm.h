@@ -22,6 +22,7 @@ struct spare_loss;
 
 struct calm {
     sim_time disturbed_at;    /* lies ahead while something that a fault has delayed is under way */
+    sim_time struck_at;       /* the same without the frames that full queues lose */
     sim_time ordered_at;      /* an order started or ended */
     sim_time kept_offline_at; /* C2: when a mirror last was; SIM_NEVER while one is */
     uint32_t faults, stopped; /* that act, but for those of power; machines that do not run */
@@ -41,6 +42,8 @@ struct calm_span **calm_add_span(struct arena *arena, struct calm_span **at, sim
 
 const struct calm *calm_of(const struct oracle_run *oracle);
 bool calm_has_healed(const struct calm *calm);
+/* The same, but for faults that hold no host up: of guests, of clocks and speeds, and memory pressure. */
+bool calm_lets_hosts_work(const struct oracle_run *oracle);
 bool calm_is_stopped(const struct oracle_run *oracle, struct scenario_part machine);
 /* The parts that the faults of the moment take down. False if they do anything else, or are over CALM_LOSSES_MAX. */
 bool calm_list_losses(const struct oracle_run *oracle, struct spare_loss *out, uint32_t *count);

@@ -116,7 +116,7 @@ static void take_start(void *context, const struct record *record)
     if (item->kind == SCENARIO_FAULT) {
         state->spare.was_whole &= spare_is_loss(&item->action.fault);
         spare_lost_parts(&item->action.fault, add, state);
-    } else if (action_is(item, replace_disk)) {
+    } else if (action_is(item, replace_disk) || action_is(item, storage_maintenance)) {
         order_terms_parts(item, add, state);
     } else {
         state->spare.was_whole &= !order_terms_is_order(item) || order_terms_vm(item) != SIM_NONE ||

@@ -6,5 +6,7 @@ vms: {web: {cluster: all, node: node2, memory: 1MiB}}
 timeline:
   # A fault that only strikes once must not stop the oracle from judging.
   - {at: 5s, fault: {connection: {from: node1, to: node3, port: 6600}, tcp-reset: true}}
+  # Nor must one that lasts, and holds no host up.
+  - {at: 5s, fault: {machine: node3, clock-drift: 1ppm}}
   - {at: 10s, power: {machine: node2, do: reboot}}
 end: {at: 90s}

@@ -273,7 +273,7 @@ static const struct row {
      "12s third fault.starts 1 1000000000 : node1/a\n15s third fault.stops 1 : node1/a\nend 60s\n",
      ORACLE_LIVENESS, "25s", "web was given"},
     {"given, frames are lost to a full queue",
-     GIVEN "15s node1/a> net.frame_lost 100 0 0 0 : queue\nend 60s\n", ORACLE_LIVENESS, "25s",
+     GIVEN "15s node1/a> net.frame_lost 100 0 0 0 : queue\nend 60s\n", ORACLE_LIVENESS, "21s",
      "web"},
     {"given, and another network is left",
      "boot\n5s node1 migration.ordered 7 : web\n10s node1 migration.step 7 5 : stop-copy\n"
