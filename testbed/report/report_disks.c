@@ -136,14 +136,14 @@ static void tell_stalls(const struct teller *teller)
     char figure[REPORT_FIGURE_BYTES];
     const struct judge_disks *worst = NULL;
     const char *name = NULL;
-    const sim_time least = SIM_S;
-    uint32_t stalled = 0;
+    uint32_t stalled = 0, nearly = 0;
     uint64_t failed = 0;
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         const struct judge_disks *disks = judge_disks(teller->judge, i);
         sim_time stall = disks->stall_until - disks->stall_from;
+        nearly += stall > SIM_S / 2 && stall < SIM_S;
         /* The wait for an administrator is no part of a stall; the volume's sentence has both. */
-        if (stall < (disks->failed > 0 ? SIM_S : least) ||
+        if (stall < SIM_S ||
             (teller->scenario->volume_count > 0 && judge_held_vm(teller->judge, i)->left_ns > 0)) {
             continue;
         }
@@ -162,10 +162,12 @@ static void tell_stalls(const struct teller *teller)
                report_time(worst->stall_until - worst->stall_from, figure));
     report_add(&text, ", from %s%s", report_moment(worst->stall_from, figure),
                worst->stall_cut_off ? " until it stopped or the run ended" : "");
-    if (stalled > 1) {
-        report_add(&text, "; %s stalled %s",
-                   report_plural(stalled - 1, "other VM", "other VMs", figure),
-                   least == SIM_S ? "for a second or more" : "too");
+    /* A stall of about a second ends just below that for many of its VMs. */
+    nearly = worst->stall_until - worst->stall_from < 2 * SIM_S ? nearly : 0;
+    if (stalled + nearly > 1) {
+        report_add(&text, "; %s stalled for %s",
+                   report_plural(stalled + nearly - 1, "other VM", "other VMs", figure),
+                   nearly > 0 ? "over half a second" : "a second or more");
     }
     if (failed > 0) {
         report_add(&text, "; %s failed", report_plural(failed, "request", "requests", figure));
