@@ -128,7 +128,9 @@ void fuzz_output_subject(const struct fuzz_subject *subject)
         puts("no plan was run");
     } else if (subject->plans == 0 && !subject->out_of_time) {
         printf("not fuzzed, because it does not pass even without faults%s\n",
-               subject->findings->text != NULL ? " when it runs on for the recovery time" : "");
+               subject->findings->text != NULL && !subject->rules.has_servers
+                   ? " when it runs on for the recovery time"
+                   : "");
     } else if (subject->findings == NULL && status == COMMAND_UNKNOWN) {
         puts(why_unknown(subject));
     } else {

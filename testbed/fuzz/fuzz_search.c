@@ -258,7 +258,13 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
     bool boots_first =
         shares_boots(subject) && fuzz->subjects->next == NULL && fuzz->options.cpu_limit <= 0;
     double boots = boots_first ? booted_boot(&fuzz->runner, &subject->sketch) : 0;
-    take_control(&search, 0, &(struct trial){.verdict = measure_window(fuzz, subject)});
+    struct trial first = {.verdict = measure_window(fuzz, subject)};
+    /* Servers run with other disks and another checkup, so the user's file may not repeat a failure. */
+    if (subject->rules.has_servers && first.verdict.status != COMMAND_UNKNOWN &&
+        trial_failed(&first.verdict)) {
+        first.text = sketch_text(&subject->sketch);
+    }
+    take_control(&search, 0, &first);
     if (subject->findings == NULL && subject->rules.recovery_ns > 0) {
         fuzz->line.stage = FUZZ_WITHOUT_FAULTS;
         trial_run(&fuzz->runner, &(struct trial_batch){.sketch = &subject->sketch,

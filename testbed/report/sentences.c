@@ -211,7 +211,9 @@ uint32_t sentences_tell(struct sentences *all, uint32_t most,
                         void (*line)(void *context, const char *text), void *context)
 {
     uint32_t omitted = 0;
-    SIM_ASSERT(all->count > 0);
+    if (all->count == 0) {
+        return 0;
+    }
     qsort(all->items, all->count, sizeof *all->items, by_harm);
     if (most != SENTENCES_ALL) {
         join_all(all, all->count > most);

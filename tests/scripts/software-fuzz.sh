@@ -57,6 +57,12 @@ sed -i 's/w.invented/w.lost/' it.yaml && rm -rf findings
 expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 12 --faults machine --fail-fast
 ! grep -q 'differs' out || fail "after a workload was cut short: $(<out)"
 
+# What fails without faults is kept with the settings of the search, which the user's file lacks.
+write '{when: w.end, at-most: 20s}' 'w.lost == 1' && rm -rf findings
+expect_exit 1 "$orrery" fuzz it.yaml --jobs 1
+expect_exit 1 "$orrery" run findings/*-plan0/plan.yaml
+expect_exit 0 grep -q 'checkup: full' findings/*-plan0/plan.yaml
+
 # No time goes into servers that do not work without faults.
 write '{when: w.end, at-most: 20s}' 'w.lost == 0' && sed -i 's/"add {value}"/"exit {value}"/' it.yaml
 expect_exit 4 "$orrery" fuzz it.yaml --jobs 1
