@@ -29,7 +29,7 @@ control 60  zoo/race.yaml              bug=none-in-memory --faults=network,messa
 bug     600 etcd-14370.yaml            etcd=etcd-3.4.16
 control 600 etcd-14370.yaml            etcd=etcd
 bug     600 mariadb.yaml               level=repeatable-read
-control 600 mariadb.yaml               level=serializable
+control 600 mariadb.yaml               level=serializable --faults=network,message,machine,clock,admin
 bug     600 postgres-serializable.yaml release=postgresql-12.3
 control 600 postgres-serializable.yaml release=postgresql-13.2
 bug     600 postgres-fsync.yaml        release=postgresql-10.6
