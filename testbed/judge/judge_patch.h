@@ -8,10 +8,10 @@
 struct patched_node {
     struct patched_node *next; /* in their turn */
     uint32_t item, node;
-    enum patch_step step; /* the last */
-    sim_time since;       /* when that began */
-    sim_time waited;      /* in earlier steps, for the cluster to be able to let it go */
-    const char *why;      /* it last waited, has failed or was skipped; else NULL */
+    enum patch_step step;       /* the last */
+    sim_time since;             /* when that began */
+    sim_time waited;            /* in earlier steps, for the cluster to be able to let it go */
+    const char *why;            /* it last waited, has failed or was skipped; else NULL */
     sim_time spent[PATCH_DONE]; /* in each step, until `since` */
 };
 /* Of all items. */

@@ -15,7 +15,7 @@ struct virtual_disks {
     uint32_t taken;
     bool held;
     bool is_replaced; /* another instance of the VM has run since this one did */
-    bool queued; /* in the host's queue */
+    bool queued;      /* in the host's queue */
     struct virtual_disks *next;
     struct virtual_request *first, *last;    /* that wait */
     struct disk_request *ended, *ended_last; /* that the guest has not heard of */
