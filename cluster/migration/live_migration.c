@@ -261,11 +261,8 @@ RT_BLOCKS static enum rt_error send_configuration(struct migration_source *m)
     return err;
 }
 
-/* Longer than a change of path or controller takes. The VM runs meanwhile. */
-#define TARGET_DISKS_NS INT64_C(60000000000)
-
 /* Over SMB, silence is IN_USE: another attempt may find another network. So is a target without its
- * disks, for that time or as long as the policy waits for disks. */
+ * disks, for at least as long as the policy waits for disks. */
 RT_BLOCKS static enum rt_error await_reservation(struct migration_source *m)
 {
     uint64_t flags = 0;
@@ -273,9 +270,7 @@ RT_BLOCKS static enum rt_error await_reservation(struct migration_source *m)
     if (err == RT_INVALID && flags == MIGRATION_NO_DISKS && !m->cancel_asked) {
         const struct migration_policy *policy = &m->order.policy;
         m->disks_awaited_ns += policy->silence_timeout_ns / 5 * 4;
-        return m->disks_awaited_ns < TARGET_DISKS_NS || m->disks_awaited_ns < policy->disk_wait_ns
-                   ? RT_IN_USE
-                   : err;
+        return m->disks_awaited_ns < policy->disk_wait_ns ? RT_IN_USE : err;
     }
     m->target_takes_streams =
         err == RT_OK && (flags & configure_flags(m) & MIGRATION_WITH_STREAMS) != 0;
