@@ -426,6 +426,20 @@ RT_BLOCKS static inline void rt_copy_end(struct rt *rt)
     (void)rt_copy_pass(rt);
     rt_copy_rest(rt);
 }
+/* Around a request whose bytes grow with the data, so that they count N times. Outside of a piece it
+ * still takes its time once, as the last flush of a log must. */
+static inline void rt_data_begin(struct rt *rt)
+{
+    if (rt->copies != NULL) {
+        rt->copies->data(rt, true);
+    }
+}
+static inline void rt_data_end(struct rt *rt)
+{
+    if (rt->copies != NULL) {
+        rt->copies->data(rt, false);
+    }
+}
 /* From now on the stream has the real speed of its links, as those of storage protocols do. */
 static inline void rt_carry_requests(struct rt *rt, struct rt_stream *stream)
 {
@@ -459,7 +473,7 @@ static inline bool rt_is_calm(struct rt *rt)
     return rt->copies != NULL && rt->copies->is_calm(rt);
 }
 /* In a scaled run, when the last fault or order began; else 0. Until then, the requests that the
- * scale leaves out were answered. */
+ * scale leaves out were answered. Also 0 on a node whose guests make none. */
 static inline rt_time rt_struck_at(struct rt *rt)
 {
     return rt->copies != NULL ? rt->copies->struck_at(rt) : 0;

@@ -372,6 +372,7 @@ struct rt_copy_table {
     bool (*is_calm)(struct rt *);
     rt_time (*stretched_now)(struct rt *);
     rt_time (*struck_at)(struct rt *rt);
+    void (*data)(struct rt *, bool);
 };
 struct rt {
     const struct rt_node_table *node;

@@ -307,7 +307,9 @@ static inline void link_deliver(struct link *link, struct frame *frame)
     }
     link->digests_delivered += frame->digest;
     link->statistics.frames_delivered++;
-    link->statistics.bytes_of[frame->traffic] += frame->wire_bytes;
+    link->statistics.bytes_of[frame->traffic] += SIM_UNLIKELY(link->undivided != NULL)
+                                                     ? undivided_count(link->undivided, frame)
+                                                     : frame->wire_bytes;
     (void)sim_because(link->net->sim, frame->cause);
     link->sink.receive(link->sink.context, frame);
 }

@@ -166,6 +166,17 @@ static void arrive(void *context)
     link_arrive(lane->link, frame);
 }
 
+uint64_t undivided_count(struct undivided *lane, const struct frame *frame)
+{
+    const struct weights *weights = weights_of(lane->link->net->sim);
+    const bool is_single = frame->undivided ? frame->traffic == FRAME_OF_STORAGE &&
+                                                  !ticket_is_open(weights, frame->tcp.ticket)
+                                            : frame_is_undivided(frame);
+    return is_single ? weights_count_once(weights, &lane->uncounted_bytes[frame->traffic],
+                                          frame->wire_bytes)
+                     : frame->wire_bytes;
+}
+
 struct frame *undivided_cut(struct undivided *lane, sim_time sent_by)
 {
     struct frame **rest = &lane->first;

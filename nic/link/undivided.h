@@ -28,6 +28,7 @@ struct undivided {
     sim_time contends_until; /* it has lately sent full segments, for which a scheduler steps in */
     sim_time looked_at, looked_busy_ns;
     uint32_t rivalry; /* in thousandths: how busy the divided traffic has lately kept the link */
+    uint64_t uncounted_bytes[FRAME_TRAFFICS];
     struct calendar wire, maximum;
 };
 
@@ -46,6 +47,8 @@ struct undivided *undivided_new(struct link *link);
 void undivided_free(struct undivided *lane);
 /* The link is up, and has counted the frame as sent. */
 void undivided_send(struct undivided *lane, struct frame *frame);
+/* What any frame that is delivered adds to the link's bytes, which reports multiply. */
+uint64_t undivided_count(struct undivided *lane, const struct frame *frame);
 /* Takes out the frames whose last bit has not left at that time, and returns them as a list. */
 struct frame *undivided_cut(struct undivided *lane, sim_time sent_by);
 

@@ -54,12 +54,23 @@ static bool fails(const struct disk *disk, enum disk_fault fault, struct disk_re
     return true;
 }
 
+static void count_request(struct disk *disk, const struct disk_request *request, bool writes)
+{
+    const struct weights *weights = weights_of(disk->sim);
+    uint64_t count = 1, bytes = request->sectors * DISK_SECTOR_BYTES;
+    if (SIM_UNLIKELY(disk->calendars != NULL) && !ticket_is_open(weights, request->ticket)) {
+        count = weights_count_once(weights, &disk->calendars->uncounted[writes], count);
+        bytes = weights_count_once(weights, &disk->calendars->uncounted_bytes[writes], bytes);
+    }
+    *(writes ? &disk->statistics.writes : &disk->statistics.reads) += count;
+    *(writes ? &disk->statistics.written_bytes : &disk->statistics.read_bytes) += bytes;
+}
+
 static enum disk_error do_read(struct disk *disk, struct disk_request *request)
 {
     uint64_t ordinal = disk->read_count++;
     struct disk_range range = range_of(request);
-    disk->statistics.reads++;
-    disk->statistics.read_bytes += range.sectors * DISK_SECTOR_BYTES;
+    count_request(disk, request, false);
     if (SIM_UNLIKELY(disk->fault_kinds != 0)) {
         if (fails(disk, DISK_READ_ERROR, request, ordinal)) {
             return DISK_MEDIUM_ERROR;
@@ -125,8 +136,8 @@ static enum disk_error do_write(struct disk_job *job)
     struct disk *disk = job->disk;
     struct disk_request *request = job->request;
     struct disk_range range = range_of(request);
-    uint64_t ordinal = disk->statistics.writes++;
-    disk->statistics.written_bytes += range.sectors * DISK_SECTOR_BYTES;
+    uint64_t ordinal = disk->begun_writes++;
+    count_request(disk, request, true);
     if (fails(disk, DISK_WRITE_ERROR, request, ordinal)) {
         return DISK_MEDIUM_ERROR;
     }

@@ -89,9 +89,9 @@ struct disk {
     struct chance power_chance;
     struct disk_active_fault *faults;
     uint32_t fault_count, fault_capacity;
-    uint32_t fault_kinds;             /* a bit for each that is active */
-    uint64_t read_count, write_count; /* opportunities of faults */
-    uint64_t lost_pages;              /* by power losses: ordinals of draws */
+    uint32_t fault_kinds;                           /* a bit for each that is active */
+    uint64_t read_count, write_count, begun_writes; /* opportunities of faults */
+    uint64_t lost_pages;                            /* by power losses: ordinals of draws */
     uint64_t submitted;
     sim_time busy_since;              /* while it has requests */
     sim_time looked_at, busy_ns_then; /* for DISK_WAS_BUSY */
@@ -130,6 +130,7 @@ struct disk_calendars {
     sim_time busy_ns, busy_until; /* in stretched time */
     uint64_t ends[2];             /* the bytes behind the last weighted read and write */
     uint64_t head;                /* the byte behind the last weighted request */
+    uint64_t uncounted[2], uncounted_bytes[2]; /* of single reads and writes */
 };
 /* Returns the earliest time at which the request may end. */
 sim_time disk_book(struct disk *disk, const struct disk_request *request);

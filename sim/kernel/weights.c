@@ -86,6 +86,13 @@ void weights_expect_relief(struct weights *weights, sim_time at)
     weights->reliefs[weights->relief_count++ % RELIEFS_MAX] = at;
 }
 
+uint64_t weights_count_once(const struct weights *weights, uint64_t *rest, uint64_t amount)
+{
+    const uint64_t sum = *rest + amount;
+    *rest = sum % (uint64_t)weights->scale;
+    return sum / (uint64_t)weights->scale;
+}
+
 /* ---- tickets ---- */
 
 static sim_time next_relief(const struct weights *weights, sim_time now)
@@ -110,6 +117,13 @@ struct ticket ticket_open(struct weights *weights)
     weights->accounts[weights->last] =
         (struct account){.origin = now, .covered_until = now, .relief_at = SIM_NEVER, .open = true};
     return (struct ticket){weights->last};
+}
+
+struct ticket ticket_open_untimed(struct weights *weights)
+{
+    const struct ticket ticket = ticket_open(weights);
+    weights->accounts[ticket.v].outages_ns = OUTAGES_NS_MAX + 1; /* as after W3 */
+    return ticket;
 }
 
 bool ticket_is_open(const struct weights *weights, struct ticket ticket)

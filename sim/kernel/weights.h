@@ -54,6 +54,9 @@ sim_time weights_since_struck(const struct weights *weights);
 /* W5 */
 void weights_expect_relief(struct weights *weights, sim_time at);
 
+/* What a single request adds to a count that reports multiply by N. `rest` starts at 0. */
+uint64_t weights_count_once(const struct weights *weights, uint64_t *rest, uint64_t amount);
+
 /* ---- for issuers ---- */
 
 struct ticket_bill {
@@ -64,6 +67,8 @@ struct ticket_bill {
 };
 /* Gives 0 while 65,535 are open. */
 struct ticket ticket_open(struct weights *weights);
+/* Its bytes count N times, but it books nothing and has no rest. */
+struct ticket ticket_open_untimed(struct weights *weights);
 bool ticket_is_open(const struct weights *weights, struct ticket ticket);
 /* So far. */
 struct ticket_bill ticket_bill(struct weights *weights, struct ticket ticket);

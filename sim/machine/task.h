@@ -104,6 +104,7 @@ struct task_work {
     struct ticket own;    /* it has issued that one, or taken it from a guest */
     struct ticket handed; /* by whoever spawned or woke it, or by what it has read */
     uint32_t pieces;      /* of a copy that it has begun, one within the other */
+    bool is_untimed;      /* `own` is */
     sim_time rest_until;  /* of its last piece, on the run's clock */
     sim_time charged_ns;  /* by the end of that; later work of the processor prolongs the rest */
 };

@@ -49,6 +49,23 @@ static rt_time copies_pass(struct rt *rt)
     return rest_ns;
 }
 
+static void copies_data(struct rt *rt, bool begins)
+{
+    struct weights *weights = rt_side_of(rt)->weights;
+    struct task *task = task_running();
+    struct task_work *work = task_work(task);
+    if (begins && work->pieces++ == 0 && task_ticket(weights).v == 0) {
+        work->own = ticket_open_untimed(weights);
+        work->is_untimed = true;
+        task_on_kill(task, on_kill, task);
+    } else if (!begins && --work->pieces == 0 && work->is_untimed) {
+        task_off_kill(task, on_kill, task);
+        (void)ticket_close(weights, work->own);
+        work->own = (struct ticket){0};
+        work->is_untimed = false;
+    }
+}
+
 static void copies_serial(struct rt *rt, struct rt_serial *serial, bool enters)
 {
     const struct rt_side *side = rt_side_of(rt);
@@ -75,9 +92,10 @@ static rt_time copies_stretched_now(struct rt *rt)
 
 static rt_time copies_struck_at(struct rt *rt)
 {
-    return rt_now(rt) - weights_since_struck(rt_side_of(rt)->weights);
+    const struct rt_side *side = rt_side_of(rt);
+    return side->serves_guests ? rt_now(rt) - weights_since_struck(side->weights) : 0;
 }
 
-const struct rt_copy_table rt_copies_table = {copies_begin,    copies_pass,    copies_rest,
-                                              copies_serial,   copies_is_calm, copies_stretched_now,
-                                              copies_struck_at};
+const struct rt_copy_table rt_copies_table = {
+    copies_begin,   copies_pass,          copies_rest,      copies_serial,
+    copies_is_calm, copies_stretched_now, copies_struck_at, copies_data};

@@ -68,6 +68,7 @@ struct rt_side {
     /* The call that is being made hangs until this local time where it first pays; 0: it does not. */
     sim_time hangs_until;
     struct weights *weights; /* NULL at full size */
+    bool serves_guests;      /* in a scaled run: one has made a disk request */
     /* Of data that the scale divides and that has no ticket, such as the memory of VMs. */
     struct rt_costs divided_costs;
 };

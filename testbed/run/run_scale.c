@@ -27,7 +27,6 @@ static const struct {
     {"volume.carried", "requests", true},
     {"volume.carried", "time", true}, /* a sum over those requests */
     /* What was not divided. */
-    {"link.carried", "cluster", false},
     {"part.network", "mtu", false},
     /* A check says how much it really looked at. */
     {"io.witnessed", NULL, false},

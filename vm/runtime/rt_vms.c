@@ -712,6 +712,7 @@ static enum rt_error vms_disk_next(struct rt *rt, rt_time deadline, struct rt_vm
         if (err == RT_OK) {
             if (side->weights != NULL) {
                 *task_work(task_running()) = (struct task_work){.own = request->asked->ticket};
+                side->serves_guests = true;
             }
             *out = &request->shown;
             return RT_OK;

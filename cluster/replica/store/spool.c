@@ -226,7 +226,9 @@ RT_BLOCKS static enum rt_error run_in(struct spool *spool, struct spool_extent *
               request->sector + request->sectors <= extent_pages(spool) * BATCH_PAGE_SECTORS);
     request->sector += start_of(spool, extent) * BATCH_PAGE_SECTORS;
     extent->users++;
+    rt_data_begin(spool->rt);
     enum rt_error err = spool->run(spool->context, request);
+    rt_data_end(spool->rt);
     RT_ASSERT(spool->rt, extent->users > 0);
     extent->users--;
     return err;
