@@ -13,6 +13,7 @@
 #define ROUNDS_MAX          5u                  /* before mirroring */
 #define FOLDER_FIRST_PIECES 4u                  /* its file system has about 1 MiB */
 #define FOLDER_EMPTY_PIECES 64u                 /* 16 MiB */
+#define FIRST_QUESTIONS     2u /* for the data of a disk, and for the hole behind it */
 #define SHORT_BLOCKS        2u
 #define SECOND_NS           INT64_C(1000000000)
 #define POLL_NS             (SECOND_NS / 10) /* for a cancellation */
@@ -149,15 +150,32 @@ RT_BLOCKS static void copy_round(struct mirrored_part *part)
 
 /* ---- all rounds ---- */
 
+/* Each scattered write leaves a fragment, so all but the first questions grow with the data. */
+RT_BLOCKS static bool ask_for_status(struct mirrored_part *part, struct rt_disk_request *request,
+                                     uint64_t asked)
+{
+    struct rt *rt = part->mirror->rt;
+    if (asked >= FIRST_QUESTIONS + part->empty_pieces_left) {
+        rt_copy_begin(rt);
+    }
+    const bool answered = mirror_ask_source(part, request);
+    const rt_time rest_ns = rt_copy_pass(rt);
+    if (rest_ns > 0) {
+        (void)await_copies(part->mirror, 0, rt_now(rt) + rest_ns);
+    }
+    return answered;
+}
+
 RT_BLOCKS static void mark_allocated(struct mirrored_part *part)
 {
     uint64_t block = part->block_pages * MOVE_PAGE_SECTORS, end = part->pages * MOVE_PAGE_SECTORS;
     struct rt_disk_request request = {.op = RT_DISK_FLUSH};
     bool answered = goes_on(part->mirror) && mirror_ask_source(part, &request);
-    for (uint64_t sector = 0; answered && sector < end && goes_on(part->mirror);) {
+    for (uint64_t sector = 0, asked = 0; answered && sector < end && goes_on(part->mirror);
+         asked++) {
         request = (struct rt_disk_request){
             .op = RT_DISK_BLOCK_STATUS, .sector = sector, .sectors = end - sector};
-        answered = mirror_ask_source(part, &request);
+        answered = ask_for_status(part, &request, asked);
         uint64_t sectors = least(request.allocated_sectors, end - sector);
         RT_ASSERT(part->mirror->rt, !answered || sectors > 0);
         if (request.allocated) {

@@ -191,13 +191,13 @@ static bool extend_step(struct rt *rt, struct vhd *vhd, const struct vhd_moved *
     return false;
 }
 
-static enum rt_error move_blocks(struct rt *rt, struct vhd *vhd, struct vhd_moved *out,
-                                 rt_time deadline)
+static enum rt_error move_blocks(struct rt *rt, struct vhd *vhd, bool may_extend,
+                                 struct vhd_moved *out, rt_time deadline)
 {
     enum rt_error err;
     do {
         err = copy_block(rt, vhd, vhd->merge_at + vhd->moving - 1, out, deadline);
-    } while (err == RT_OK && extend_step(rt, vhd, out));
+    } while (err == RT_OK && may_extend && extend_step(rt, vhd, out));
     if (err == RT_OK && !RT_PLANTED(merge_drops_early)) {
         err = vhd_write_back(rt, vhd->parent, deadline);
     }
@@ -223,13 +223,15 @@ enum rt_error vhd_merge_block(struct rt *rt, struct vhd *vhd, struct vhd_moved *
     for (uint32_t i = 0; i < vhd->block_count && !vhd->driver->has_block(vhd, vhd->merge_at); i++) {
         vhd->merge_at = vhd->merge_at + 1 < vhd->block_count ? vhd->merge_at + 1 : 0;
     }
+    /* A scaled run counts the first step once, so that must not move much. */
+    const bool may_extend = vhd->merges || !rt_is_scaled(rt);
     vhd->merges = true;
     vhd->moving = vhd->driver->has_block(vhd, vhd->merge_at);
     vhd_leave_alone(rt, vhd);
     if (vhd->moving == 0) {
         return RT_NOT_FOUND;
     }
-    err = move_blocks(rt, vhd, out, deadline);
+    err = move_blocks(rt, vhd, may_extend, out, deadline);
     vhd->moving = 0;
     rt_signal_all(rt, &vhd->idle);
     /* To the caller NOT_FOUND means that all is merged, so a missing medium must not say it. */
