@@ -202,9 +202,12 @@ static sim_time waits_since(const struct load *load)
  * would that they have filled the depth by now. */
 static bool hangs(const struct load *load, sim_time now)
 {
-    sim_time since =
-        load->second != NULL ? disk_probe_waits_since(load->second) : waits_since(load);
-    return now - since > HANGS_NS + ((load->spec->depth - 1) * real_step(load));
+    if (load->second == NULL) {
+        return load->busy + disk_probe_under_way(load->probe) >= load->spec->depth &&
+               now - waits_since(load) > HANGS_NS;
+    }
+    return now - disk_probe_waits_since(load->second) >
+           HANGS_NS + ((load->spec->depth - 1) * real_step(load));
 }
 
 void disk_load_go_on(struct load *load)
@@ -313,6 +316,10 @@ static bool aim_first(void *context, struct disk_request *request, uint64_t ordi
     if (disk_probe_searches(load->probe)) {
         models.write = recent_sample(load, ordinal);
     }
+    /* A write to the place of one that hangs would wait for it. */
+    for (uint32_t i = 0; i < disk_probe_under_way(load->probe); i++) {
+        models.write = next_write(load, i == 0 ? done : models.write) + 1;
+    }
     call_second(load);
     return aim_probe(load, models, request);
 }
@@ -352,6 +359,7 @@ void disk_load_begin_sampling(struct load *load)
         .port = &disks->ports[load->spec->disk],
         .content = owner_of(load),
         .gap_ns = real_step(load),
+        .depth = is_quiet(load) ? load->spec->depth : 1,
         .aim = aim_first,
         .next = is_quiet(load) ? next_at_full_size : NULL,
         .answered = on_probed,
@@ -360,6 +368,5 @@ void disk_load_begin_sampling(struct load *load)
     load->probe = disk_probe_new(&options);
     options.is_on_call = true;
     options.aim = aim_second;
-    options.next = NULL;
-    load->second = load->spec->depth > 1 ? disk_probe_new(&options) : NULL;
+    load->second = load->spec->depth > options.depth ? disk_probe_new(&options) : NULL;
 }

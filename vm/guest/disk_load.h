@@ -29,8 +29,9 @@ struct load {
     struct machine_timer timer;
     struct disk_samples *samples; /* D9; both are NULL at full size */
     struct disk_probe *probe;
-    sim_time full_lead_ns;     /* of a quiet load: `lead_ns` at full size */
-    struct disk_probe *second; /* with a depth over 1: it probes while another request waits */
+    sim_time full_lead_ns; /* of a quiet load: `lead_ns` at full size */
+    struct disk_probe
+        *second; /* of another with a depth over 1: it probes while another request waits */
 };
 
 struct guest_disks {

@@ -24,29 +24,42 @@ struct disk_alarm {
     struct disk_probe *first;
 };
 
+struct probe_slot {
+    struct disk_probe *probe;
+    struct disk_request request;
+    sim_time began; /* SIM_NEVER: it is free */
+};
+
 struct disk_probe {
     struct disk_probe_options with;
     struct disk_probe *next, **link;
-    struct disk_request request;
     struct machine_timer timer;
-    bool busy, owes_write;
-    uint32_t count, reads_left;
+    bool owes_write;
+    uint32_t busy, count, reads_left;
     sim_time began, gap_ns, until;
+    struct probe_slot slots[];
 };
+
+static bool is_full(const struct disk_probe *probe)
+{
+    return probe->busy == probe->with.depth;
+}
 
 static void plan(struct disk_probe *probe)
 {
     const sim_time now = machine_now(probe->with.guest);
     const sim_time gap_ns = probe->gap_ns > probe->with.gap_ns ? probe->gap_ns : probe->with.gap_ns;
-    if (probe->busy || probe->with.is_on_call) {
+    if (is_full(probe) || probe->with.is_on_call) {
         return;
     }
-    if (probe->with.next != NULL && (now < probe->until || probe->owes_write)) {
-        const sim_time at = probe->with.next(probe->with.context, now >= probe->until);
+    const bool is_alarmed = now < probe->until || probe->busy > 0;
+    machine_timer_cancel(&probe->timer);
+    if (probe->with.next != NULL && (is_alarmed || probe->owes_write)) {
+        const sim_time at = probe->with.next(probe->with.context, !is_alarmed);
         if (at != SIM_NEVER) {
             machine_timer_arm(&probe->timer, at);
         }
-    } else if (now < probe->until) {
+    } else if (is_alarmed) {
         /* Guests keep their phases, and do not all ask in the instant of an alarm. */
         machine_timer_arm(&probe->timer, now + gap_ns - ((now - probe->began) % gap_ns));
     }
@@ -54,12 +67,16 @@ static void plan(struct disk_probe *probe)
 
 static void on_done(void *context, struct disk_request *request)
 {
-    struct disk_probe *probe = context;
+    struct probe_slot *slot = context;
+    struct disk_probe *probe = slot->probe;
     const sim_time now = machine_now(probe->with.guest);
+    const sim_time took_ns = now - slot->began;
+    const bool is_next_overdue = is_full(probe) && now - probe->began > probe->with.gap_ns;
     rope_drop(&request->data, probe->with.pages, request->data.bytes);
-    probe->busy = false;
+    slot->began = SIM_NEVER;
+    probe->busy--;
     probe->owes_write &= request->op != DISK_WRITE;
-    if (request->error != DISK_OK || now - probe->began > GAP_NS_LAST) { /* B3 */
+    if (request->error != DISK_OK || took_ns > GAP_NS_LAST) { /* B3 */
         probe->gap_ns = RETRY_NS;
         probe->until = now + ALARM_NS > probe->until ? now + ALARM_NS : probe->until;
     } else if (probe->reads_left > 0) {
@@ -69,11 +86,11 @@ static void on_done(void *context, struct disk_request *request)
         probe->gap_ns = probe->gap_ns < GAP_NS_LAST ? probe->gap_ns : GAP_NS_LAST;
     }
     plan(probe);
-    if (probe->with.next != NULL && now - probe->began > probe->with.gap_ns) {
-        disk_probe_retry(probe); /* the next request is overdue */
+    if (probe->with.next != NULL && is_next_overdue) {
+        disk_probe_retry(probe);
     }
     if (probe->with.answered != NULL) {
-        probe->with.answered(probe->with.context, now - probe->began);
+        probe->with.answered(probe->with.context, took_ns);
     }
 }
 
@@ -81,14 +98,19 @@ static void on_due(void *context)
 {
     sim_event_is("probes of the disks of model guests");
     struct disk_probe *probe = context;
-    struct disk_request *request = &probe->request;
+    struct probe_slot *slot = probe->slots;
+    SIM_ASSERT(!is_full(probe));
+    while (slot->began != SIM_NEVER) {
+        slot++;
+    }
+    struct disk_request *request = &slot->request;
     const uint32_t ordinal = probe->with.alarm->probes_made++;
     const bool is_third = probe->count++ % 3 == 0 && probe->gap_ns < GAP_NS_LAST;
     request->op = is_third == (probe->reads_left > 0) ? DISK_WRITE : DISK_READ;
     if (*probe->with.port->detached || !probe->with.aim(probe->with.context, request, ordinal)) {
         return;
     }
-    if (request->op == DISK_WRITE) {
+    if (request->op == DISK_WRITE && request->data.bytes == 0) {
         const struct page page =
             page_pattern(PAGE_RANDOM, probe->with.content | PROBE_BIT | ordinal);
         rope_push(&request->data, probe->with.pages,
@@ -96,21 +118,21 @@ static void on_due(void *context)
                       page, (uint32_t)(request->sector % DISK_PAGE_SECTORS) * DISK_SECTOR_BYTES,
                       (uint32_t)request->sectors * DISK_SECTOR_BYTES});
     }
-    probe->busy = true;
-    probe->began = machine_now(probe->with.guest);
+    probe->busy++;
+    probe->began = slot->began = machine_now(probe->with.guest);
+    plan(probe);
     probe->with.port->submit(probe->with.port->context, request);
 }
 
 struct disk_probe *disk_probe_new(const struct disk_probe_options *options)
 {
-    struct disk_probe *probe = malloc(sizeof *probe);
+    struct disk_probe *probe = malloc(sizeof *probe + (options->depth * sizeof *probe->slots));
     const sim_time now = machine_now(options->guest);
     SIM_ASSERT(probe != NULL);
     *probe = (struct disk_probe){
         .with = *options,
         .next = options->alarm->first,
         .link = &options->alarm->first,
-        .request = {.done = on_done, .context = probe},
         .began = now - stagger_lead(options->guest, "guest.disk-probe", 0, GAP_NS_LAST),
         .gap_ns = GAP_NS_FIRST,
         .until = now + GAP_NS_FIRST,
@@ -120,7 +142,10 @@ struct disk_probe *disk_probe_new(const struct disk_probe_options *options)
         probe->next->link = &probe->next;
     }
     *probe->link = probe;
-    rope_init(&probe->request.data);
+    for (struct probe_slot *slot = probe->slots; slot < probe->slots + options->depth; slot++) {
+        *slot = (struct probe_slot){probe, {.done = on_done, .context = slot}, SIM_NEVER};
+        rope_init(&slot->request.data);
+    }
     machine_timer_init(&probe->timer, options->guest, on_due, probe);
     plan(probe);
     return probe;
@@ -136,13 +161,15 @@ void disk_probe_free(struct disk_probe *probe)
         probe->next->link = probe->link;
     }
     machine_timer_close(&probe->timer);
-    rope_close(&probe->request.data, probe->with.pages);
+    for (uint32_t i = 0; i < probe->with.depth; i++) {
+        rope_close(&probe->slots[i].request.data, probe->with.pages);
+    }
     free(probe);
 }
 
 void disk_probe_call(struct disk_probe *probe)
 {
-    if (!probe->busy && !machine_timer_armed(&probe->timer)) {
+    if (!is_full(probe) && !machine_timer_armed(&probe->timer)) {
         probe->gap_ns = probe->with.gap_ns > RETRY_NS ? probe->with.gap_ns : RETRY_NS;
         machine_timer_arm(&probe->timer, machine_now(probe->with.guest) + probe->gap_ns);
     }
@@ -150,7 +177,7 @@ void disk_probe_call(struct disk_probe *probe)
 
 void disk_probe_retry(struct disk_probe *probe)
 {
-    if (!probe->busy) {
+    if (!is_full(probe)) {
         machine_timer_arm(&probe->timer, machine_now(probe->with.guest) + RETRY_NS);
     }
 }
@@ -162,7 +189,16 @@ bool disk_probe_searches(const struct disk_probe *probe)
 
 sim_time disk_probe_waits_since(const struct disk_probe *probe)
 {
-    return probe->busy ? probe->began : SIM_NEVER;
+    sim_time since = SIM_NEVER;
+    for (uint32_t i = 0; probe->busy > 0 && i < probe->with.depth; i++) {
+        since = probe->slots[i].began < since ? probe->slots[i].began : since;
+    }
+    return since;
+}
+
+uint32_t disk_probe_under_way(const struct disk_probe *probe)
+{
+    return probe->busy;
 }
 
 /* ---- the alarm ---- */

@@ -4,13 +4,13 @@
  * seconds. They are single (sim/kernel/weights.h), count in no figure but stalls and failures, and are
  * not saved with the guest.
  *
- *  B1. Probes come no more often than the load's own requests at full size, and one at a time.
+ *  B1. Probes come no more often than the load's own requests at full size.
  *  B2. A probe writes only where the load's samples have written or will write next. So dynamic disks, the logs of
- *      replicas and the marks of mirrors are at most two writes ahead.
+ *      replicas and the marks of mirrors are ahead by no more writes than have hung, and one.
  *  B3. A probe that fails is followed by another, until one succeeds.
  *  B4. Of a quiet load, each single request decides when a stall begins. So its probes are the very
- *      requests of the exact run: reads and writes at the same instants. After a fault or an order
- *      it makes them at least up to a write, and after a fault for half a minute. */
+ *      requests of the exact run: reads and writes at the same instants, and as many at once.
+ *      After a fault or an order it makes them at least up to a write, and after a fault for half a minute. */
 #ifndef ORRERY_VM_DISK_PROBE_H
 #define ORRERY_VM_DISK_PROBE_H
 
@@ -37,8 +37,9 @@ struct disk_probe_options {
     const struct disk_port *port;
     uint64_t content; /* the high bits of the pages that it writes */
     sim_time gap_ns;  /* B1 */
+    uint32_t depth;   /* 1, but for B4 */
     bool is_on_call;  /* it probes only after disk_probe_call, and not at its start or an alarm */
-    /* Sets the place of a read or write, and may change its `op`. `ordinal` differs each time. False:
+    /* Sets the place of a read or write, and may change its `op` and give its data. `ordinal` differs each time. False:
      * the load makes no requests now. */
     bool (*aim)(void *context, struct disk_request *request, uint64_t ordinal);
     /* B4; NULL for other loads. When it makes its next request, or write, after now; or SIM_NEVER. */
@@ -58,5 +59,6 @@ void disk_probe_retry(struct disk_probe *probe);
 bool disk_probe_searches(const struct disk_probe *probe);
 /* On the guest's clock; SIM_NEVER while none is under way. */
 sim_time disk_probe_waits_since(const struct disk_probe *probe);
+uint32_t disk_probe_under_way(const struct disk_probe *probe);
 
 #endif

@@ -41,6 +41,8 @@ struct guest_ledger {
     struct ticket ticket;
     struct disk_alarm *alarm;
     struct disk_probe *probe;
+    enum phase probed; /* last */
+    bool cannot_check; /* so at full size it would not get to its next batch */
 };
 
 /* ---- records ------------------------------------------------------------------------------------------------------------ */
@@ -142,15 +144,52 @@ static sim_time close_ticket(struct guest_ledger *ledger)
     return ticket.v != 0 ? ticket_close(ledger->weights, ticket).rest_ns : 0;
 }
 
-/* It flushes in place of a write, which would destroy a record. */
+static void aim_write(const struct guest_ledger *ledger, struct disk_request *request,
+                      uint64_t record)
+{
+    request->op = DISK_WRITE;
+    request->sector = (ledger->spec->first_page + place_of(ledger, record)) * DISK_PAGE_SECTORS;
+    request->sectors = DISK_PAGE_SECTORS;
+    rope_push(&request->data, ledger->place.pages,
+              (struct slice){page_of(ledger, record), 0, PAGE_BYTES});
+}
+
+/* Probes go through the phases of a batch. They write only its first record, and get no receipt (L3). */
 static bool aim_probe(void *context, struct disk_request *request, uint64_t ordinal)
 {
-    const struct guest_ledger *ledger = context;
+    struct guest_ledger *ledger = context;
+    struct guest_receipt *receipt = receipt_of(ledger);
     (void)ordinal;
-    request->op = request->op == DISK_WRITE ? DISK_FLUSH : DISK_READ;
-    request->sector = ledger->spec->first_page * DISK_PAGE_SECTORS;
-    request->sectors = request->op == DISK_READ ? DISK_PAGE_SECTORS : 0;
-    return ledger->phase == RESTS && ledger->position == WRITES;
+    if (ledger->phase != RESTS || ledger->position != WRITES ||
+        machine_now(ledger->place.machine) >= ledger->rest_until) {
+        return false;
+    }
+    ledger->cannot_check = ledger->probed == CHECKS && request->error != DISK_OK;
+    if (receipt->reads_again) {
+        ledger->probed = CHECKS;
+    } else if (request->error == DISK_OK) {
+        ledger->probed = ledger->probed == CHECKS ? WRITES : ledger->probed + 1;
+    } else if (ledger->probed == FLUSHES) {
+        ledger->probed = WRITES;
+    }
+    if (ledger->probed == WRITES) {
+        receipt->begun = ledger->next > receipt->begun ? ledger->next : receipt->begun;
+        aim_write(ledger, request, ledger->next);
+    } else {
+        request->op = ledger->probed == FLUSHES ? DISK_FLUSH : DISK_READ;
+        request->sector = ledger->spec->first_page * DISK_PAGE_SECTORS;
+        request->sectors = request->op == DISK_READ ? DISK_PAGE_SECTORS : 0;
+    }
+    return true;
+}
+
+static void on_probed(void *context, sim_time took_ns)
+{
+    const struct guest_ledger *ledger = context;
+    (void)took_ns;
+    if (ledger->probed != CHECKS) {
+        disk_probe_retry(ledger->probe);
+    }
 }
 
 /* After a failure the phase is tried again, a little later. */
@@ -165,12 +204,19 @@ static void rest(struct guest_ledger *ledger, enum phase phase, sim_time for_ns)
 static void on_rested(void *context)
 {
     struct guest_ledger *ledger = context;
+    if (ledger->probe != NULL && disk_probe_under_way(ledger->probe) > 0) {
+        /* Or the probe might land on a later record. */
+        machine_timer_arm(&ledger->timer, machine_now(ledger->place.machine) + REST_NS);
+        return;
+    }
     if (receipt_of(ledger)->reads_again) {
         ledger->position = 0;
         enter(ledger, READS);
         return;
     }
-    enter(ledger, (enum phase)ledger->position);
+    const enum phase next = ledger->cannot_check ? CHECKS : (enum phase)ledger->position;
+    ledger->cannot_check = false;
+    enter(ledger, next);
 }
 
 static void on_written(void *context, struct disk_request *request)
@@ -201,14 +247,9 @@ static void write_batch(struct guest_ledger *ledger)
         if ((ledger->under_way >> i & 1) == 0) {
             continue;
         }
-        uint64_t page = ledger->spec->first_page + place_of(ledger, record);
-        request->op = DISK_WRITE;
-        request->sector = page * DISK_PAGE_SECTORS;
-        request->sectors = DISK_PAGE_SECTORS;
         request->done = on_written;
         request->context = &ledger->writes[i];
-        rope_push(&request->data, ledger->place.pages,
-                  (struct slice){page_of(ledger, record), 0, PAGE_BYTES});
+        aim_write(ledger, request, record);
         submit(ledger, request);
     }
 }
@@ -398,7 +439,9 @@ void guest_ledger_start(struct guest_ledger *ledger)
             .pages = ledger->place.pages,
             .port = &ledger->place.ports[ledger->spec->disk],
             .gap_ns = ledger->spec->every_ns / weights_scale(ledger->weights),
+            .depth = 1,
             .aim = aim_probe,
+            .answered = on_probed,
             .context = ledger,
         });
     }
