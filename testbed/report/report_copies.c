@@ -84,8 +84,10 @@ static int64_t limit_bps(const struct scenario *scenario, int64_t rate_bps,
                               disk->iops > 0 ? disk->iops * bits : 0,
                               place.is_remote ? scale_host_bps(scenario) : 0, rate_bps};
     int64_t bps = depth * bits * SIM_S / disk->latency_ns;
+    const sim_time wire_ns = place.is_remote ? bits * SIM_S / scale_host_bps(scenario) : 0;
+    const int64_t reached_bps = depth * bits * SIM_S / (disk->latency_ns + wire_ns);
     for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
-        bps = others[i] > 0 && others[i] < 2 * bps ? 0 : bps;
+        bps = others[i] > 0 && others[i] < 2 * reached_bps ? 0 : bps;
     }
     return bps;
 }

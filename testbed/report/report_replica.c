@@ -205,7 +205,9 @@ static void show(struct report_page *page)
     /* The worst ones, and as many more that had to be resynchronised. */
     shown = 0;
     for (struct way way = {0}; shown < 2 * PARAGRAPHS_MAX && next_way(page->result, &way);) {
-        if (shown < PARAGRAPHS_MAX || way.leg->resyncs > 0) {
+        const bool has_story = way.leg->first_copy > 0 || !way.leg->is_usable ||
+                               way.leg->cycles > 0 || way.replica->errors > 0;
+        if ((shown < PARAGRAPHS_MAX && has_story) || way.leg->resyncs > 0) {
             struct report_text text = {0};
             add_story(&text, page->result->scenario, &way);
             page->paragraph(page, &text);

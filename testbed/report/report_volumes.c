@@ -194,7 +194,10 @@ static void show_redirection(struct report_page *page)
             }
             report_cell(listing.table, "%s", part_shown(scenario, members->items[m]));
             report_cell(listing.table, "%s", scenario->volumes[v]->given);
-            report_cell(listing.table, "%s", scenario->nodes[access->through].label.shown);
+            report_cell(listing.table, "%s",
+                        access->through != members->items[m].index
+                            ? scenario->nodes[access->through].label.shown
+                            : "itself");
             report_cell(listing.table, "%s",
                         access->network != SIM_NONE
                             ? scenario->networks[access->network].label.shown
