@@ -158,6 +158,10 @@ struct judge *judge_new(const struct scenario *scenario, struct recorder *record
 void judge_free(struct judge *judge);
 /* The scenario has grown by the items from `first` on. */
 void judge_add_items(struct judge *judge, uint32_t first);
+/* The margins of a scaled run depend on its timeline. */
+void judge_renew_margins(struct judge *judge);
+/* False if those of a longer one might have left open what it has judged so far. */
+bool judge_stands_by_past(const struct judge *judge, const struct scenario *longer);
 /* The run stands still at `now`: values that grow with time are those of that instant. */
 void judge_advance(struct judge *judge, sim_time now);
 /* The part that the path of an origin names. */

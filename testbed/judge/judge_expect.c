@@ -123,11 +123,29 @@ static void on_deadline(void *context)
     judge_decide(state, TRUTH_FALSE);
 }
 
-void judge_expect(struct judge *judge)
+void judge_renew_margins(struct judge *judge)
 {
     if (scale_of(judge->scenario) > 1) {
         judge->margins = scale_margins(judge->scenario, scale_of(judge->scenario));
     }
+}
+
+bool judge_stands_by_past(const struct judge *judge, const struct scenario *longer)
+{
+    bool has_watched = false;
+    for (uint32_t i = 0; i < judge->scenario->expect_count; i++) {
+        has_watched |= judge->scenario->expect[i].kind != SCENARIO_EXPECT_THAT;
+    }
+    if (!has_watched || scale_of(judge->scenario) == 1) {
+        return true;
+    }
+    const struct scale_margins margins = scale_margins(longer, scale_of(judge->scenario));
+    return scale_margins_cover(&judge->margins, &margins);
+}
+
+void judge_expect(struct judge *judge)
+{
+    judge_renew_margins(judge);
     for (uint32_t i = 0; i < judge->scenario->expect_count; i++) {
         const struct scenario_expect *expect = &judge->scenario->expect[i];
         struct judge_expect_state *state = &judge->expectations[i];

@@ -12,6 +12,7 @@
 
 #include <fnmatch.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define TIMED_NS_MIN (20 * SIM_S) /* of an outage: the margin of a stall is then the smaller one */
 
@@ -24,7 +25,6 @@ static const struct {
     {"disk-size", FIGURE_EXACT},
     {"io.longest-stall", FIGURE_STALL},
     {"io.latency.p50", FIGURE_MEDIAN},
-    {"io.latency.min", FIGURE_MEDIAN},
     {"io.latency.*", FIGURE_UNTOLD},
     {"io.done", FIGURE_REQUESTS},
     {"ledger.records", FIGURE_REQUESTS},
@@ -34,6 +34,8 @@ static const struct {
     {"replica.*age*", FIGURE_COPY},
     {"replica.lost", FIGURE_COPY},
     {"snapshots.merge-time", FIGURE_COPY},
+    {"repair.time", FIGURE_COPY},
+    {"longest-takeover", FIGURE_STALL},
     {"storage.hold-time", FIGURE_STALL},
     {"*downtime", FIGURE_DOWNTIME},
     {"paused-for", FIGURE_DOWNTIME},
@@ -48,6 +50,7 @@ static const struct {
     {"size", FIGURE_SPACE},
     {"free", FIGURE_SPACE},
     {"snapshots.space*", FIGURE_SPACE},
+    {"pool-allocated", FIGURE_UNTOLD},
     {"*.storage", FIGURE_UNTOLD},
     {"*.cluster", FIGURE_UNTOLD},
     {"frames", FIGURE_UNTOLD},
@@ -60,6 +63,11 @@ static const struct {
 /* Counts of which a scaled run tells only whether they are 0. */
 static const char *const sampled[] = {"io.failed", "hits", "*lost-records", "ledger.missing",
                                       "ledger.damaged"};
+
+static int64_t larger(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
 
 static enum scale_figure figure_of(const struct property_row *property)
 {
@@ -118,11 +126,11 @@ static int64_t median_error(const struct judge *judge, struct scenario_part vm,
     if (judge_is_saturated(judge, vm, property) || reach_ppm > 500000) {
         return EXPRESSION_NO_ESTIMATE;
     }
-    for (int64_t side = -1; side <= 1 && property->percentile_ppm > 0; side += 2) {
+    for (int64_t side = -1; side <= 1; side += 2) {
         struct property_row rank = *property;
         rank.percentile_ppm = (uint32_t)(500000 + (side * (reach_ppm - 1)));
         const int64_t off = llabs(judge_value(judge, vm, &rank).number - value);
-        error = off > error ? off : error;
+        error = larger(error, off);
     }
     return error;
 }
@@ -136,21 +144,37 @@ static bool has_failed_over(const struct judge *judge, struct scenario_part part
            replica->failover->how == REPLICA_HOW_PLANNED;
 }
 
+/* The part itself, or the one that an action names; or SIM_NONE. */
+static uint32_t vm_of(const struct scenario *scenario, struct scenario_part part)
+{
+    if (part.kind == SCENARIO_ACTION) {
+        return scale_item_vm(scenario, &scenario->timeline[part.index]);
+    }
+    return part.kind == SCENARIO_VM ? part.index : SIM_NONE;
+}
+
 /* No sample was among the writes that a failover has lost. */
 static bool is_hidden_loss(const struct judge *judge, struct scenario_part part,
                            const struct property_row *property)
 {
-    const struct judge_replica *replica =
-        part.kind == SCENARIO_VM ? judge_replica(judge, part.index) : NULL;
+    const uint32_t vm = vm_of(judge->scenario, part);
+    const struct judge_replica *replica = vm != SIM_NONE ? judge_replica(judge, vm) : NULL;
     if (replica == NULL || replica->failover == NULL || !replica->failover->may_hide_loss) {
         return false;
     }
     if (property_is(property, "replica.lost")) {
         return replica->failover->lost_bytes == 0;
     }
-    return (property_is(property, "replica.lost-records") ||
+    return (fnmatch("*lost-records", property->name, 0) == 0 ||
             property_is(property, "ledger.missing")) &&
-           replica->lost_records == 0 && judge->scenario->vms[part.index].guest.ledger_count > 0;
+           replica->lost_records == 0 && judge->scenario->vms[vm].guest.ledger_count > 0;
+}
+
+static bool depends_on_slabs(struct scenario_part part, const struct property_row *property)
+{
+    return fnmatch("repair*", property->name, 0) == 0 ||
+           ((part.kind == SCENARIO_LINK || part.kind == SCENARIO_NETWORK) &&
+            property_is(property, "bytes"));
 }
 
 /* What comes from having few samples, beyond the margin of its figure. */
@@ -167,7 +191,7 @@ static int64_t sampling_error(const struct judge *judge, struct scenario_part pa
         }
     }
     if (part.kind != SCENARIO_VM) {
-        return judge->margins.has_large_slabs && fnmatch("repair*", property->name, 0) == 0
+        return judge->margins.has_large_slabs && depends_on_slabs(part, property)
                    ? EXPRESSION_NO_ESTIMATE
                    : 0;
     }
@@ -182,7 +206,7 @@ static int64_t sampling_error(const struct judge *judge, struct scenario_part pa
         for (uint32_t i = 0; i < guest->ledger_count; i++) {
             records += guest->ledgers[i].batch * scale_of(judge->scenario);
         }
-        return records;
+        return 2 * records; /* one comes at the start, whatever the scale */
     }
     if (property_is(property, "io.done") && disks->saturated > 0) {
         /* The reads and writes of a mirror differ widely. */
@@ -198,35 +222,74 @@ static bool shows_pauses(const struct property_row *property)
            (figure_of(property) == FIGURE_DOWNTIME && !property_is(property, "downtime"));
 }
 
+static bool measures_merge(const struct scenario *scenario, struct scenario_part part,
+                           const struct property_row *property)
+{
+    return part.kind == SCENARIO_ACTION
+               ? strcmp(action_of(&scenario->timeline[part.index])->word, "delete-snapshot") == 0 &&
+                     (property_is(property, "duration") || property_is(property, "end"))
+               : property_is(property, "snapshots.merge-time");
+}
+
+static bool is_decided_by_race(const struct scenario *scenario, const struct property_row *property)
+{
+    return (fnmatch("coordinat*", property->name, 0) == 0 ||
+            fnmatch("*takeover*", property->name, 0) == 0) &&
+           scale_may_lose_an_array(scenario);
+}
+
+static int64_t number_of(const struct judge *judge, struct scenario_part vm, const char *name)
+{
+    return judge_value(judge, vm, property_find(PROPERTY_CLASS(SCENARIO_VM), name)).number;
+}
+
+static int64_t doubt_of_stall(const struct judge *judge, struct scenario_part vm, sim_time ns)
+{
+    const struct scale_doubts doubts = scale_doubts_of_vm(judge->scenario, vm.index);
+    const sim_time short_ns = judge->margins.of[FIGURE_STALL].grains;
+    sim_time missed_ns = ns < short_ns ? doubts.missed_ns : 0;
+    if (number_of(judge, vm, "away") > short_ns) {
+        missed_ns = larger(missed_ns, scale_longest_freeze(judge->scenario));
+    }
+    return doubts.stall_ns == SIM_NEVER || missed_ns == SIM_NEVER
+               ? EXPRESSION_NO_ESTIMATE
+               : larger(doubts.stall_ns, missed_ns - ns) +
+                     (ns < doubts.unnoticed_ns ? ns : doubts.unnoticed_ns);
+}
+
 /* What scale_doubts.h adds to a margin. */
 static int64_t doubt_of(const struct judge *judge, struct scenario_part part,
-                        const struct property_row *property)
+                        const struct property_row *property, int64_t value)
 {
-    if (part.kind == SCENARIO_ACTION &&
-        (property_is(property, "duration") || property_is(property, "end")) &&
-        scale_doubts_merge(judge->scenario, &judge->scenario->timeline[part.index])) {
+    const uint32_t vm = vm_of(judge->scenario, part);
+    if (is_decided_by_race(judge->scenario, property) ||
+        (part.kind == SCENARIO_ACTION && !property_is(property, "start") &&
+         scale_doubts_order(judge->scenario, &judge->scenario->timeline[part.index]))) {
         return EXPRESSION_NO_ESTIMATE;
+    }
+    if ((judge->margins.doubts & DOUBT_SCAN) != 0 && value > 0 &&
+        fnmatch("replica.*.duration", property->name, 0) == 0 &&
+        (scale_doubts_of_vm(judge->scenario, vm).causes & DOUBT_SCAN) != 0) {
+        return EXPRESSION_NO_ESTIMATE;
+    }
+    if (vm != SIM_NONE && value > 0 && measures_merge(judge->scenario, part, property)) {
+        const sim_time ns = scale_doubts_merge(judge->scenario, vm, value);
+        return ns != SIM_NEVER ? ns : EXPRESSION_NO_ESTIMATE;
     }
     if ((judge->margins.doubts & DOUBT_SPACE) != 0 && part.kind == SCENARIO_VM &&
         shows_pauses(property) && scale_doubts_space(judge->scenario, part.index)) {
         return EXPRESSION_NO_ESTIMATE;
     }
-    if (judge->margins.doubts == 0) {
-        return 0;
+    if (part.kind == SCENARIO_VM && figure_of(property) == FIGURE_STALL) {
+        return doubt_of_stall(judge, part, value);
     }
-    if (part.kind == SCENARIO_ACTION) {
-        return !property_is(property, "start") &&
-                       scale_doubts_order(judge->scenario, &judge->scenario->timeline[part.index])
-                   ? EXPRESSION_NO_ESTIMATE
-                   : 0;
+    if (judge->margins.migrates && value > 0 && figure_of(property) == FIGURE_DOWNTIME) {
+        return scale_doubts_flush(judge->scenario, vm);
     }
-    if (part.kind == SCENARIO_VM && property_is(property, "io.failed")) {
+    if (judge->margins.doubts != 0 && part.kind == SCENARIO_VM &&
+        property_is(property, "io.failed")) {
         return scale_doubts_of_vm(judge->scenario, part.index).may_fail ? EXPRESSION_NO_ESTIMATE
                                                                         : 0;
-    }
-    if (part.kind == SCENARIO_VM && figure_of(property) == FIGURE_STALL) {
-        const sim_time ns = scale_doubts_of_vm(judge->scenario, part.index).stall_ns;
-        return ns != SIM_NEVER ? ns : EXPRESSION_NO_ESTIMATE;
     }
     return 0;
 }
@@ -246,6 +309,9 @@ static enum scale_figure figure_of_time(const struct judge *judge, struct scenar
                    ? FIGURE_CYCLE
                    : FIGURE_COPY;
     }
+    if (is_outage && number_of(judge, part, "io.pauses") > 0) {
+        return FIGURE_OUTAGE;
+    }
     /* Timers have decided it, from the instant at which a request or a heartbeat met the fault. */
     return is_outage && !judge->margins.migrates && ns > TIMED_NS_MIN ? FIGURE_STALL
                                                                       : figure_of(property);
@@ -256,11 +322,8 @@ static enum scale_figure figure_of_time(const struct judge *judge, struct scenar
 static sim_time loss_margin(const struct judge *judge, struct scenario_part part,
                             const struct property_row *property)
 {
-    uint32_t vm =
-        part.kind == SCENARIO_VM && property_is(property, "replica.lost") ? part.index : SIM_NONE;
-    if (part.kind == SCENARIO_ACTION && property_is(property, "lost")) {
-        vm = scale_item_vm(judge->scenario, &judge->scenario->timeline[part.index]);
-    }
+    const bool is_loss = property_is(property, "replica.lost") || property_is(property, "lost");
+    const uint32_t vm = is_loss ? vm_of(judge->scenario, part) : SIM_NONE;
     const struct judge_replica *replica = vm != SIM_NONE ? judge_replica(judge, vm) : NULL;
     if (replica == NULL || replica->failover == NULL || replica->failover->earlier != NULL ||
         replica->failover->to != 1 || !replica->failover->may_hide_loss ||
@@ -277,10 +340,14 @@ static sim_time loss_margin(const struct judge *judge, struct scenario_part part
     return lost_ns > (4 * cycle_ns) + stall_ns && lost_ns <= every_ns ? stall_ns : every_ns;
 }
 
-static struct scale_margin margin_of(const struct judge *judge, enum scale_figure figure)
+static struct scale_margin margin_of(const struct judge *judge, struct scenario_part part,
+                                     enum scale_figure figure)
 {
     struct scale_margin margin = judge->margins.of[figure];
-    if (figure == FIGURE_REQUESTS && judge->scenario->end.kind != SCENARIO_END_AT &&
+    const bool is_sum =
+        part.kind != SCENARIO_ACTION &&
+        (figure == FIGURE_REQUESTS || figure == FIGURE_PAGES || figure == FIGURE_DISK_BYTES);
+    if (is_sum && judge->scenario->end.kind != SCENARIO_END_AT &&
         judge_may_include_copy(judge, judge->now)) {
         /* They are counted until the copy has ended. */
         margin.percent +=
@@ -297,10 +364,14 @@ struct expression_value judge_estimate(void *context, const struct expression_re
     if (scale_of(judge->scenario) == 1 || !value.known) {
         return value;
     }
-    value.margin = doubt_of(judge, reference->part, property);
+    value.margin = doubt_of(judge, reference->part, property, value.number);
     if (value.margin == EXPRESSION_NO_ESTIMATE ||
         (property->type != PROPERTY_QUANTITY && property->type != PROPERTY_INSTANT)) {
         return value;
+    }
+    if (value.number > 0 && property_is(property, "io.failed")) {
+        /* Each stands for up to N, so this is the middle of their range. */
+        value.number = (value.number * scale_of(judge->scenario) / 2) + 1;
     }
     enum scale_figure figure = figure_of(property);
     const bool is_transfer = figure == FIGURE_MIGRATION || figure == FIGURE_DOWNTIME;
@@ -309,13 +380,16 @@ struct expression_value judge_estimate(void *context, const struct expression_re
     }
     if (is_transfer) {
         figure = figure_of_time(judge, reference->part, property, value.number);
+    } else if (figure == FIGURE_STALL && value.number > judge->margins.of[figure].grains) {
+        figure = FIGURE_OUTAGE;
     }
     const sim_time loss_ns = loss_margin(judge, reference->part, property);
     const struct scale_margin margin =
-        loss_ns > 0 ? (struct scale_margin){0, loss_ns} : margin_of(judge, figure);
+        loss_ns > 0 ? (struct scale_margin){0, loss_ns} : margin_of(judge, reference->part, figure);
     const int64_t error = sampling_error(judge, reference->part, property, value.number);
     if (figure == FIGURE_UNTOLD || error == EXPRESSION_NO_ESTIMATE ||
-        (judge->margins.is_untold && figure != FIGURE_EXACT && figure != FIGURE_STALL)) {
+        (judge->margins.is_untold && figure != FIGURE_EXACT && figure != FIGURE_STALL &&
+         figure != FIGURE_OUTAGE)) {
         value.margin = EXPRESSION_NO_ESTIMATE;
     } else {
         value.margin += scale_margin_of(margin, llabs(value.number)) + error;

@@ -104,7 +104,11 @@ static void print_value(const struct expression_node *node, const struct express
         snprintf(out, capacity, "%s", quantity_print_rounded(node->unit, value->number, text));
     }
     size_t used = strlen(out);
-    if (value->known && value->margin > 0 && value->margin != EXPRESSION_NO_ESTIMATE) {
+    if (value->known && node->unit == QUANTITY_COUNT && value->margin > 0 && value->number > 0 &&
+        value->number < INT64_MAX / 2 && value->margin == value->number - 1) {
+        snprintf(out, capacity, "1 to %s",
+                 quantity_print_rounded(QUANTITY_COUNT, value->number + value->margin, text));
+    } else if (value->known && value->margin > 0 && value->margin != EXPRESSION_NO_ESTIMATE) {
         snprintf(
             out + used, capacity - used, " +- %s",
             quantity_print_rounded(node->type == EXPRESSION_INSTANT ? QUANTITY_TIME : node->unit,

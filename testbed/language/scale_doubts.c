@@ -16,12 +16,54 @@
 
 #define UNPACED_PER_HOUR (INT64_C(10000) * 3600)
 #define POOL_WAIT_NS     (15 * SIM_S) /* after that a pool does without a drive */
+#define REDIRECTED_NS    (60 * SIM_S) /* after that a node gives a redirected request up */
 #define UNTOLD_NS        (2 * SIM_S)  /* no shorter stall is promised */
-#define POOL_WRITES      4            /* in a row, with marks and tables, for one of a guest */
+#define FLUSHED_PIECES   32 /* the new blocks of a VHD whose entries may wait for a flush */
+#define POOL_WRITES      4  /* in a row, with marks and tables, for one of a guest */
 
 static int64_t least(int64_t a, int64_t b)
 {
     return a < b ? a : b;
+}
+
+static int64_t larger(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+static void add_doubt(struct scale_doubts *doubts, enum scale_doubt cause, sim_time stall_ns)
+{
+    doubts->causes |= stall_ns > 0 ? (uint32_t)cause : 0U;
+    doubts->stall_ns = larger(doubts->stall_ns, stall_ns);
+}
+
+/* The next fault of the timeline from `*at` on, or NULL. */
+static const struct scenario_fault *next_fault(const struct scenario *scenario, uint32_t *at)
+{
+    while (*at < scenario->item_count) {
+        const struct scenario_item *item = &scenario->timeline[*at];
+        *at = scenario_next_listed(scenario, *at);
+        if (item->kind == SCENARIO_FAULT && !item->of_checkup) {
+            return &item->action.fault;
+        }
+    }
+    return NULL;
+}
+
+static sim_time length_of(const struct scenario_fault *fault)
+{
+    return fault->for_ns > 0 ? fault->for_ns : SIM_NEVER;
+}
+
+static bool silences(const struct scenario_fault *fault)
+{
+    static const enum fault_kind kinds[] = {FAULT_CRASH, FAULT_FREEZE, FAULT_REBOOT,
+                                            FAULT_PARTITION, FAULT_SERVICE_CRASH};
+    bool does = false;
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        does |= fault->value[kinds[i]] > 0;
+    }
+    return does;
 }
 
 static int64_t writes_per_hour(const struct scenario_io *io)
@@ -38,6 +80,24 @@ static int64_t all_writes_per_hour(const struct scenario_guest *guest)
         writes += writes_per_hour(&guest->io[i]);
     }
     return writes;
+}
+
+static bool scatters(const struct scenario_guest *guest)
+{
+    bool does = false;
+    for (uint32_t i = 0; i < guest->io_count; i++) {
+        does |= guest->io[i].writes_ppb > 0 && guest->io[i].order != SCENARIO_SEQUENTIAL;
+    }
+    return does;
+}
+
+static bool has_growing_disk(const struct scenario_vm *vm)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        has |= scenario_as_grows(vm->disks[i].as);
+    }
+    return has;
 }
 
 /* ---- dead paths ---- */
@@ -87,12 +147,88 @@ static bool may_cut_a_path(const struct scenario *scenario, const struct scenari
 
 static bool may_lose_a_path(const struct scenario *scenario, const struct scenario_san *san)
 {
+    const struct scenario_fault *fault = NULL;
     bool may = false;
-    for (uint32_t i = 0; i < scenario->item_count && san->portals.count > 1; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        may |= item->kind == SCENARIO_FAULT && may_cut_a_path(scenario, &item->action.fault, san);
+    for (uint32_t at = 0; (fault = next_fault(scenario, &at)) != NULL;) {
+        may |= san->portals.count > 1 && may_cut_a_path(scenario, fault, san);
     }
     return may;
+}
+
+/* ---- broken connections ---- */
+
+static bool breaks_connections(const struct scenario_fault *fault)
+{
+    return fault->target == SCENARIO_FAULT_CONNECTION || fault->value[FAULT_DOWN] > 0 ||
+           fault->value[FAULT_FLAP] > 0 || (silences(fault) && fault->machine.kind != SCENARIO_VM);
+}
+
+bool scale_may_break_connections(const struct scenario *scenario)
+{
+    const struct scenario_fault *fault = NULL;
+    bool may = false;
+    for (uint32_t at = 0; (fault = next_fault(scenario, &at)) != NULL;) {
+        may |= breaks_connections(fault);
+    }
+    return may;
+}
+
+bool scale_may_lose_an_array(const struct scenario *scenario)
+{
+    const struct scenario_fault *fault = NULL;
+    bool may = false;
+    for (uint32_t at = 0; (fault = next_fault(scenario, &at)) != NULL;) {
+        for (uint32_t i = 0; i < scenario->san_count && breaks_connections(fault); i++) {
+            may |=
+                is_of_storage(fault->machine) ||
+                (fault->target == SCENARIO_FAULT_SWITCH && scenario->sans[i].portals.count == 1 &&
+                 leads_to(scenario, fault->network, &scenario->sans[i]));
+        }
+    }
+    return may;
+}
+
+sim_time scale_longest_freeze(const struct scenario *scenario)
+{
+    const struct scenario_fault *fault = NULL;
+    sim_time longest = 0;
+    for (uint32_t at = 0; (fault = next_fault(scenario, &at)) != NULL;) {
+        longest = larger(longest, fault->value[FAULT_FREEZE] > 0 ? length_of(fault) : 0);
+    }
+    return longest;
+}
+
+/* By an order, or by a fault other than `but`. */
+static bool may_redirect(const struct scenario *scenario, uint32_t volume,
+                         const struct scenario_san *san, const struct scenario_fault *but)
+{
+    bool may = false;
+    for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const char *word = action_of(item)->word;
+        if (item->kind == SCENARIO_FAULT) {
+            may |= &item->action.fault != but && may_cut_a_path(scenario, &item->action.fault, san);
+        } else if (strcmp(word, "redirect") == 0 || strcmp(word, "backup") == 0) {
+            const uint32_t *own = scale_item_argument(item, "volume", SCHEMA_INDEX);
+            may |= own != NULL && *own == volume;
+        }
+    }
+    return may;
+}
+
+/* TCP doubles its time-out, so it may stay silent after a fault for as long again. */
+static sim_time redirected_doubt_ns(const struct scenario *scenario, uint32_t volume,
+                                    const struct scenario_san *san)
+{
+    const struct scenario_fault *fault = NULL;
+    sim_time longest = 0;
+    for (uint32_t at = 0; (fault = next_fault(scenario, &at)) != NULL;) {
+        if (breaks_connections(fault) && fault->for_ns > 0 && !is_of_storage(fault->machine) &&
+            may_redirect(scenario, volume, san, fault)) {
+            longest = larger(longest, 2 * least(fault->for_ns, REDIRECTED_NS / 2));
+        }
+    }
+    return longest > UNTOLD_NS ? longest : 0;
 }
 
 /* ---- NFS ---- */
@@ -125,8 +261,13 @@ bool scale_doubts_order(const struct scenario *scenario, const struct scenario_i
 {
     const uint32_t clears = ACTION_CHANGES_SNAPSHOTS | ACTION_REVERTS_DISKS | ACTION_COPIES_VM;
     const uint32_t vm = scale_item_vm(scenario, item);
-    return vm != SIM_NONE && (action_of(item)->traits & clears) != 0 &&
-           uses_nfs(scenario, &scenario->vms[vm]);
+    if (vm == SIM_NONE || !uses_nfs(scenario, &scenario->vms[vm])) {
+        return false;
+    }
+    /* NFS knows no holes, so a move reads each block of a growing file whole. */
+    return (action_of(item)->traits & clears) != 0 ||
+           (strcmp(action_of(item)->word, "move-storage") == 0 &&
+            has_growing_disk(&scenario->vms[vm]));
 }
 
 /* A host that opens a growing file clears its spare room (cluster/storage/growing_file.h). */
@@ -159,15 +300,9 @@ static uint32_t count_common(const struct scenario_parts *all, const struct scen
 static bool silences_a_node(const struct scenario_fault *fault,
                             const struct scenario_cluster *cluster)
 {
-    static const enum fault_kind kinds[] = {FAULT_CRASH, FAULT_FREEZE, FAULT_REBOOT,
-                                            FAULT_PARTITION, FAULT_SERVICE_CRASH};
-    bool silences = false;
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        silences |= fault->value[kinds[i]] > 0;
-    }
     const uint32_t count = count_common(&cluster->nodes, &fault->machines) +
                            count_common(&cluster->nodes, &fault->between);
-    return silences && count > 0 && count < cluster->nodes.count;
+    return silences(fault) && count > 0 && count < cluster->nodes.count;
 }
 
 /* Whether it takes as many links down as the nodes have networks for heartbeats. */
@@ -187,37 +322,39 @@ static bool may_cut_off_a_node(const struct scenario *scenario, const struct sce
            fault->links.count >= networks;
 }
 
-/* Until a write has met one of so many parts, in 19 of 20 runs. */
-static sim_time search_ns(const struct scenario_vm *vm, int64_t parts, int64_t copies)
+/* Whether a write meets one of so many parts within the margin of stalls, in 19 of 20 runs. */
+static bool meets_soon(const struct scenario_vm *vm, int64_t parts, int64_t copies)
 {
-    const int64_t writes = all_writes_per_hour(&vm->guest) + 1;
-    return parts > copies ? least(3 * QUANTITY_HOUR_NS / writes * parts / copies, POOL_WAIT_NS) : 0;
+    return 3 * QUANTITY_HOUR_NS / (all_writes_per_hour(&vm->guest) + 1) * parts / copies <=
+           UNTOLD_NS;
 }
 
-static sim_time pool_doubt_ns(const struct scenario *scenario, const struct scenario_vm *vm,
-                              const struct scenario_volume *volume)
+static void doubt_pool(struct scale_doubts *doubts, const struct scenario *scenario,
+                       const struct scenario_vm *vm, const struct scenario_volume *volume)
 {
     const struct scenario_cluster *cluster = &scenario->clusters[volume->cluster];
-    sim_time longest = 0;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_fault *fault = &scenario->timeline[i].action.fault;
-        sim_time ns = 0;
-        if (scenario->timeline[i].kind != SCENARIO_FAULT || scenario->timeline[i].of_checkup) {
-            continue;
-        }
+    const struct scenario_fault *fault = NULL;
+    int64_t hung = 0;
+    for (uint32_t at = 0; (fault = next_fault(scenario, &at)) != NULL;) {
+        const sim_time wait_ns = least(length_of(fault), POOL_WAIT_NS);
+        int64_t parts = 0;
         if (count_common(&cluster->pool.disks, &fault->disks) > 0) {
-            ns = fault->value[FAULT_DISK_STALL] > 0
-                     ? search_ns(vm, cluster->pool.disks.count, volume->copies)
-                 : fault->value[FAULT_DISK_LATENCY] > 0
-                     ? POOL_WRITES * fault->value[FAULT_DISK_LATENCY]
-                     : 0;
+            const sim_time slowed_ns = POOL_WRITES * larger(fault->value[FAULT_DISK_LATENCY], 0);
+            add_doubt(doubts, DOUBT_POOL, slowed_ns > UNTOLD_NS ? slowed_ns : 0);
+            parts = fault->value[FAULT_DISK_STALL] > 0 ? cluster->pool.disks.count : 0;
         } else if (silences_a_node(fault, cluster) ||
                    may_cut_off_a_node(scenario, fault, cluster)) {
-            ns = search_ns(vm, cluster->nodes.count, volume->copies);
+            parts = cluster->nodes.count;
         }
-        longest = ns > longest ? ns : longest;
+        if (parts > volume->copies && wait_ns > UNTOLD_NS) {
+            hung += larger(fault->machines.count, 1);
+            doubts->causes |= DOUBT_POOL;
+            doubts->missed_ns = larger(doubts->missed_ns, wait_ns);
+            add_doubt(doubts, DOUBT_POOL, meets_soon(vm, parts, volume->copies) ? 0 : wait_ns);
+        }
     }
-    return longest > UNTOLD_NS ? longest : 0;
+    /* Some slabs may then have no copy left. */
+    add_doubt(doubts, DOUBT_POOL, hung >= volume->copies ? SIM_NEVER : 0);
 }
 
 /* ---- growing disks ---- */
@@ -260,15 +397,47 @@ static sim_time growth_doubt_ns(const struct scenario *scenario, const struct sc
         &scenario->clusters[scenario->volumes[disk->on.index]->cluster];
     const sim_time ns = cluster->heartbeat.interval_ns * cluster->heartbeat.lease_threshold;
     bool is_lost = false;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        is_lost |= item->kind == SCENARIO_FAULT && !item->of_checkup &&
-                   (silences_a_node(&item->action.fault, cluster) ||
-                    may_cut_off_a_node(scenario, &item->action.fault, cluster));
+    const struct scenario_fault *fault = NULL;
+    for (uint32_t at = 0; (fault = next_fault(scenario, &at)) != NULL;) {
+        is_lost |= silences_a_node(fault, cluster) || may_cut_off_a_node(scenario, fault, cluster);
     }
     return is_lost && growth_bytes(vm, number, ns / SIM_S) >= (int64_t)GROWING_STEP_BYTES_MIN / 2
                ? ns
                : 0;
+}
+
+/* Reads of the empty part of a growing disk need no storage, and a divided one has few empty blocks.
+ * So at full size an outage may go unnoticed until a write, which takes this long in 19 of 20 runs. */
+static sim_time unnoticed_ns(const struct scenario *scenario, const struct scenario_vm *vm)
+{
+    const struct scenario_fault *fault = NULL;
+    bool reads_holes = false;
+    bool may_stall = false;
+    for (uint32_t i = 0; i < vm->guest.io_count; i++) {
+        const struct scenario_io *io = &vm->guest.io[i];
+        const struct scenario_vm_disk *disk =
+            io->disk <= vm->disk_count ? &vm->disks[io->disk - 1] : NULL;
+        reads_holes |= disk != NULL && scenario_as_grows(disk->as) &&
+                       io->start_bytes < disk->size_bytes - larger(disk->used_bytes, 0);
+    }
+    for (uint32_t at = 0; reads_holes && (fault = next_fault(scenario, &at)) != NULL;) {
+        may_stall |= fault->value[FAULT_DISK_STALL] > 0 ||
+                     (breaks_connections(fault) && fault->machine.kind != SCENARIO_NODE);
+    }
+    const sim_time ns = 3 * QUANTITY_HOUR_NS / (all_writes_per_hour(&vm->guest) + 1);
+    return may_stall && ns > UNTOLD_NS ? ns : 0;
+}
+
+sim_time scale_doubts_flush(const struct scenario *scenario, uint32_t vm)
+{
+    for (uint32_t i = vm != SIM_NONE ? vm : 0; i < scenario->vm_count && i <= vm; i++) {
+        const struct scenario_vm *own = &scenario->vms[i];
+        if ((has_growing_disk(own) || own->folder.name != NULL || own->replica.site_count > 0) &&
+            scale_thins_writes(scenario, i)) {
+            return FLUSHED_PIECES * scale_piece_ns(scenario);
+        }
+    }
+    return 0;
 }
 
 bool scale_may_fill(const struct scenario *scenario, struct scenario_part place)
@@ -309,13 +478,15 @@ static bool may_fill_any(const struct scenario *scenario)
 
 /* ---- the whole ---- */
 
-bool scale_doubts_merge(const struct scenario *scenario, const struct scenario_item *item)
+sim_time scale_doubts_merge(const struct scenario *scenario, uint32_t vm, sim_time took_ns)
 {
-    const uint32_t vm = scale_item_vm(scenario, item);
+    const struct scenario_guest *guest = &scenario->vms[vm].guest;
     /* A write then comes during most of its pieces. */
-    return vm != SIM_NONE && strcmp(action_of(item)->word, "delete-snapshot") == 0 &&
-           all_writes_per_hour(&scenario->vms[vm].guest) >
-               QUANTITY_HOUR_NS / 2 / scale_piece_ns(scenario);
+    if (all_writes_per_hour(guest) > QUANTITY_HOUR_NS / 2 / scale_piece_ns(scenario)) {
+        return SIM_NEVER;
+    }
+    /* A step gathers scattered blocks until a request of the guest comes. */
+    return scatters(guest) ? took_ns / 2 : 0;
 }
 
 /* NFS, and a policy that keeps to one path, send all requests of a node the same way. */
@@ -327,10 +498,15 @@ static bool spreads_requests(const struct scenario *scenario, const struct scena
                : scenario->sans[array].paths != SCENARIO_PATHS_FAILOVER_ONLY;
 }
 
-static void add_doubt(struct scale_doubts *doubts, enum scale_doubt cause, sim_time stall_ns)
+/* For a late first copy, or to resynchronise after the crash of a host. */
+static bool may_scan_fragments(const struct scenario *scenario, const struct scenario_vm *vm)
 {
-    doubts->causes |= stall_ns > 0 ? (uint32_t)cause : 0U;
-    doubts->stall_ns = stall_ns > doubts->stall_ns ? stall_ns : doubts->stall_ns;
+    const struct scenario_fault *fault = NULL;
+    bool scans = vm->replica.first_copy.at_ns > 0;
+    for (uint32_t at = 0; (fault = next_fault(scenario, &at)) != NULL;) {
+        scans |= silences(fault) && fault->machine.kind == SCENARIO_NODE;
+    }
+    return scans && vm->replica.site_count > 0 && scatters(&vm->guest);
 }
 
 struct scale_doubts scale_doubts_of_vm(const struct scenario *scenario, uint32_t vm)
@@ -348,9 +524,14 @@ struct scale_doubts scale_doubts_of_vm(const struct scenario *scenario, uint32_t
             add_doubt(&doubts, DOUBT_NFS, SIM_NEVER);
             doubts.may_fail |= share->mount == SCENARIO_MOUNT_SOFT;
         }
+        if (share == NULL && disk->on.kind == SCENARIO_SHARE && may_scan_fragments(scenario, own)) {
+            doubts.causes |= DOUBT_SCAN;
+        }
         if (scenario_place_is_mirror(scenario_place_of(scenario, disk))) {
-            add_doubt(&doubts, DOUBT_POOL,
-                      pool_doubt_ns(scenario, own, scenario->volumes[disk->on.index]));
+            doubt_pool(&doubts, scenario, own, scenario->volumes[disk->on.index]);
+        } else if (disk->on.kind == SCENARIO_VOLUME && array != SIM_NONE) {
+            add_doubt(&doubts, DOUBT_REDIRECTED,
+                      redirected_doubt_ns(scenario, disk->on.index, &scenario->sans[array]));
         }
         if (array != SIM_NONE && spreads_requests(scenario, disk, array) &&
             may_lose_a_path(scenario, &scenario->sans[array])) {
@@ -364,6 +545,8 @@ struct scale_doubts scale_doubts_of_vm(const struct scenario *scenario, uint32_t
     for (uint32_t i = 0; i < own->disk_count; i++) {
         add_doubt(&doubts, DOUBT_GROWTH, growth_doubt_ns(scenario, own, i));
     }
+    doubts.unnoticed_ns = unnoticed_ns(scenario, own);
+    doubts.causes |= doubts.unnoticed_ns > 0 ? DOUBT_HOLES : 0U;
     return doubts;
 }
 

@@ -49,27 +49,10 @@ static bool has_faults_of_requests(const struct scenario *scenario)
         const struct scenario_item *item = &scenario->timeline[i];
         found |= item->kind == SCENARIO_FAULT &&
                  (item->action.fault.value[FAULT_READ_ERRORS] != QUANTITY_ABSENT ||
+                  item->action.fault.value[FAULT_FLUSH_ERRORS] != QUANTITY_ABSENT ||
                   item->action.fault.value[FAULT_WRITE_ERRORS] != QUANTITY_ABSENT);
     }
     return found;
-}
-
-/* Which channel first misses a file server decides whether a node tries one more dead portal. */
-static bool may_try_dead_portals(const struct scenario *scenario)
-{
-    bool has_channels = false;
-    bool fails = false;
-    for (uint32_t i = 0; i < scenario->share_count; i++) {
-        const struct scenario_file_share *share = scenario->shares[i];
-        has_channels |=
-            share->protocol == SCENARIO_SMB && scenario->sans[share->server].portals.count > 1;
-    }
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        fails |=
-            item->kind == SCENARIO_FAULT && item->action.fault.machine.kind == SCENARIO_CONTROLLER;
-    }
-    return has_channels && fails;
 }
 
 /* Of the networks that migrations prefer. */
@@ -135,6 +118,16 @@ static int64_t copy_percent(const struct scenario *scenario)
     return percent;
 }
 
+/* A storage move on SMB takes some 30 requests to find a fragment, which a single sample leaves. */
+static int64_t copy_pieces(const struct scenario *scenario, bool moves_disks)
+{
+    bool has_smb = false;
+    for (uint32_t i = 0; i < scenario->share_count; i++) {
+        has_smb |= scenario->shares[i]->protocol == SCENARIO_SMB;
+    }
+    return has_smb && moves_disks ? 32 : 16;
+}
+
 struct scale_margins scale_margins(const struct scenario *scenario, int64_t scale)
 {
     /* A page on the link, and in the hands of both hosts. */
@@ -145,9 +138,12 @@ struct scale_margins scale_margins(const struct scenario *scenario, int64_t scal
     return (struct scale_margins){
         .of = {[FIGURE_MIGRATION] = {5, 16 * page_ns},
                [FIGURE_DOWNTIME] = {10, (4 * page_ns) + slowed_round_ns(scenario, scale)},
-               [FIGURE_COPY] = {copy_percent(scenario), 16 * piece_ns},
+               [FIGURE_COPY] = {copy_percent(scenario),
+                                copy_pieces(scenario, work.moves_disks) * piece_ns},
                [FIGURE_CYCLE] = {60, 16 * piece_ns},
-               [FIGURE_STALL] = {0, (may_try_dead_portals(scenario) ? 5 : 2) * SIM_S},
+               [FIGURE_STALL] = {0, 2 * SIM_S},
+               [FIGURE_OUTAGE] = {0, scale_may_break_connections(scenario) ? SCALE_RETRY_NS
+                                                                           : 2 * SIM_S},
                [FIGURE_MEDIAN] = {10, 0},
                [FIGURE_PAGES] = {5, 4 * scale},
                [FIGURE_MEMORY_BYTES] = {5, 4 * scale * PAGE_BYTES},
@@ -163,4 +159,16 @@ struct scale_margins scale_margins(const struct scenario *scenario, int64_t scal
         .has_rare_errors = has_faults_of_requests(scenario),
         .is_untold = has_zipf_writers(scenario) || has_faults_of_frames(scenario),
     };
+}
+
+bool scale_margins_cover(const struct scale_margins *wide, const struct scale_margins *other)
+{
+    bool cover = wide->copies >= other->copies && wide->migrates >= other->migrates &&
+                 wide->has_rare_errors >= other->has_rare_errors &&
+                 wide->is_untold >= other->is_untold && (other->doubts & ~wide->doubts) == 0;
+    for (uint32_t i = 0; i < SCALE_FIGURES; i++) {
+        cover &= wide->of[i].percent >= other->of[i].percent &&
+                 wide->of[i].grains >= other->of[i].grains;
+    }
+    return cover;
 }

@@ -16,6 +16,7 @@ enum scale_figure {
     FIGURE_COPY,
     FIGURE_CYCLE, /* of a replica */
     FIGURE_STALL,
+    FIGURE_OUTAGE, /* a stall or pause that is longer than the margin of stalls */
     FIGURE_MEDIAN,
     FIGURE_PAGES,
     FIGURE_MEMORY_BYTES,
@@ -35,6 +36,8 @@ static inline int64_t scale_margin_of(struct scale_margin margin, int64_t value)
     return (value / 100 * margin.percent) + (value % 100 * margin.percent / 100) + margin.grains;
 }
 
+/* An outage that has broken connections ends at a retry, and may miss one more or less. */
+#define SCALE_RETRY_NS    (5 * SIM_S)
 #define SCALE_COPY_NS_MIN (2 * SIM_S) /* a shorter time is taken to include no copy */
 
 struct scale_margins {
@@ -48,5 +51,6 @@ struct scale_margins {
 };
 /* Of a scenario at full size, for a run at that scale. */
 struct scale_margins scale_margins(const struct scenario *scenario, int64_t scale);
+bool scale_margins_cover(const struct scale_margins *wide, const struct scale_margins *other);
 
 #endif

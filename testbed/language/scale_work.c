@@ -25,7 +25,7 @@
 
 /* Sums over the VMs, in MiB and for each second. */
 struct totals {
-    int64_t memory_mib, data_mib, pooled_mib, unsent_mib;
+    int64_t memory_mib, data_mib, pooled_mib, unsent_mib, replicated_mib;
     int64_t requests_us, mirrored_writes;
 };
 
@@ -68,12 +68,15 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
                    const struct scenario_vm *vm)
 {
     bool is_pooled = false;
+    bool grows = false;
     totals->memory_mib += vm->startup_bytes / MIB;
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const int64_t mib = larger(vm->disks[i].used_bytes, 0) / MIB;
         is_pooled = scenario_place_is_mirror(scenario_place_of(scenario, &vm->disks[i]));
+        grows |= scenario_as_grows(vm->disks[i].as);
         totals->data_mib += mib;
         totals->pooled_mib += is_pooled ? mib : 0;
+        totals->replicated_mib += vm->replica.site_count > 0 ? mib : 0;
         totals->unsent_mib +=
             vm->replica.site_count > 0 && vm->replica.first_copy.by != REPLICA_SEED_DONE ? mib : 0;
     }
@@ -82,7 +85,8 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
         const int64_t rate =
             io->requests_per_hour != QUANTITY_ABSENT ? io->requests_per_hour / 3600 : UNPACED_IOPS;
         const int64_t writes = rate * (io->writes_ppb / 1000) / 1000000;
-        const int64_t further = writes * ((is_pooled ? 4 : 0) + (vm->replica.site_count > 0));
+        const int64_t further =
+            writes * ((is_pooled ? 4 : 0) + (grows ? 3 : 0) + (vm->replica.site_count > 0));
         totals->requests_us +=
             (rate + further) * (REQUEST_US + (io->size_bytes / KIB / REQUEST_KIB_US));
         totals->mirrored_writes += is_pooled ? writes : 0;
@@ -169,6 +173,13 @@ static struct job job_of(const struct scenario *scenario, const struct totals *a
     return job;
 }
 
+static bool crashes_a_host(const struct scenario_item *item)
+{
+    const struct scenario_fault *fault = &item->action.fault;
+    return item->kind == SCENARIO_FAULT && fault->machine.kind == SCENARIO_NODE &&
+           fault->site == SIM_NONE && fault->value[FAULT_CRASH] > 0;
+}
+
 struct scale_work scale_work(const struct scenario *scenario)
 {
     struct totals all = {0};
@@ -194,6 +205,9 @@ struct scale_work scale_work(const struct scenario *scenario)
         data_ms += ((job.moved_mib * MOVED_MIB_US) + (job.copied_mib * COPIED_MIB_US) +
                     (job.repaired_mib * REPAIRED_MIB_US)) /
                    1000;
+        if (crashes_a_host(item)) { /* the replicas of its VMs are resynchronised */
+            all.unsent_mib += all.replicated_mib / scenario->node_count;
+        }
         work.copies_vms |= job.copied_mib > 0 && (action_of(item)->traits & ACTION_OF_REPLICA) == 0;
         work.moves_memory |= job.moved_mib > 0;
         work.moves_disks |= is(item, "move-storage");

@@ -512,7 +512,7 @@ static void print_exact_command(FILE *out, const struct run_result *result)
     for (uint32_t i = 0; i < result->scenario->expect_count && !expectation.is_close; i++) {
         judge_expectation(result->judge, i, &expectation);
     }
-    if (expectation.is_close) {
+    if (expectation.is_close && result->repeat[0] != '#') { /* an unsaved session has no command */
         const char *option = strstr(result->repeat, " --scale ");
         const char *rest = option != NULL ? strchr(option + strlen(" --scale "), ' ') : NULL;
         fprintf(out, "exact   %.*s%s --scale 1\n",

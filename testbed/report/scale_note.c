@@ -31,6 +31,9 @@ static void add_doubts(struct report_text *text, uint32_t causes)
         {DOUBT_NFS, "what stalls or times out while NFS files are cleared"},
         {DOUBT_POOL, "how long each VM waits for a part of a pool"},
         {DOUBT_GROWTH, "how long growing disks wait for a new coordinator"},
+        {DOUBT_REDIRECTED, "how long redirected I/O waits for a broken connection"},
+        {DOUBT_HOLES, "when quiet VMs on growing disks notice an outage"},
+        {DOUBT_SCAN, "how long replicas take to read fragmented disks on SMB"},
         {DOUBT_SPACE, "when growing disks fill their place"},
     };
     const char *joint = "";
@@ -60,6 +63,9 @@ static void add_margins(struct report_text *text, const struct scenario *scenari
     add_margin(text, margins.is_untold ? " Other margins: durations" : " Margins: durations",
                margins.of[FIGURE_MIGRATION]);
     add_margin(text, ", downtimes and latencies of clients", margins.of[FIGURE_DOWNTIME]);
+    if (margins.migrates && scale_doubts_flush(scenario, SIM_NONE) > 0) {
+        report_add(text, " or more");
+    }
     if (margins.copies || scenario_has_mirrors(scenario)) {
         add_margin(text, ", copies on storage", margins.of[FIGURE_COPY]);
     }
@@ -69,7 +75,7 @@ static void add_margins(struct report_text *text, const struct scenario *scenari
     if (scenario->disk_count > 0) {
         report_add(text, ", %sstalls %d s, median disk latencies %d%% or more",
                    margins.doubts != 0 ? "other " : "",
-                   (int)(margins.of[FIGURE_STALL].grains / SIM_S),
+                   (int)(margins.of[FIGURE_OUTAGE].grains / SIM_S),
                    (int)margins.of[FIGURE_MEDIAN].percent);
     }
     report_add(text, ". Tails of latencies, saturated queues and counts of frames need --scale 1.");

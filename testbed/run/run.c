@@ -416,6 +416,7 @@ static bool can_grow(const struct run *run, const struct scenario *load, uint32_
                      enum scenario_growth growth)
 {
     return scenario_can_grow(run->options.scenario, load, first_new, growth) &&
+           judge_stands_by_past(run->judge, load) &&
            load->item_count - first_new <= sim_origin_room(run->world->sim);
 }
 
@@ -435,6 +436,7 @@ static bool grow(struct run *run, struct scenario *scenario, struct scenario *lo
     scenario_grow(scenario, load, first_new, is_needed, run->judge);
     world_add_items(run->world, first);
     judge_add_items(run->judge, first);
+    judge_renew_margins(run->judge);
     oracles_add_items(run->oracles, first);
     timeline_add_items(run->timeline, first);
     return true;

@@ -234,7 +234,7 @@ static const char *note_of(const struct failures *all)
         report_add(
             &note,
             "At the scale %lld times may be off by %s%s, and more VMs may wait than are counted.",
-            (long long)scale, time_words(v, scale_margins(scenario, scale).of[FIGURE_STALL].grains),
+            (long long)scale, time_words(v, SCALE_RETRY_NS),
             (scale_doubts(scenario) & DOUBT_NFS) != 0 ? " (on NFS by any amount)" : "");
     } else {
         report_add(&note, "The trials are at full size; at another instant a failure may hit other "

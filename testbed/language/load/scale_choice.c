@@ -9,9 +9,13 @@
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/schema_maps.h"
 
-#define EXACT_MS   2000 /* a run that is guessed to take less is not scaled */
-#define DIVIDED_MS 500  /* else this much is left of what can be divided, which then costs double */
-#define DOUBTED_MS 60000 /* nor one of up to this much, if a scale could not tell its stalls */
+/* A run is not scaled if it is guessed to take less than this; */
+#define EXACT_MS   2000
+#define BROKEN_MS  10000 /* if its faults break connections; */
+#define DOUBTED_MS 60000 /* if a scale could not tell its stalls. */
+/* Else this much is left of what can be divided, which then costs double; */
+#define DIVIDED_MS 500
+#define COPYING_MS 1500 /* if its orders copy data, whose margins grow fastest. */
 #define CHOSEN_MIN 8
 #define CHOSEN_MAX 1024 /* the largest in the table of exact against scaled runs */
 /* A full frame then takes less than TCP's shortest time-out. */
@@ -66,16 +70,23 @@ int64_t scale_at_most(const struct scenario *scenario, int64_t most)
     return 1;
 }
 
+static int64_t exact_ms_max(const struct scenario *scenario)
+{
+    if (scale_doubts(scenario) != 0) {
+        return DOUBTED_MS;
+    }
+    return scale_may_break_connections(scenario) ? BROKEN_MS : EXACT_MS;
+}
+
 int64_t scale_choose(const struct scenario *scenario)
 {
     const struct scale_work work = scale_work(scenario);
     int64_t scale = CHOSEN_MIN;
-    while (scale < CHOSEN_MAX && work.divided_ms / scale > DIVIDED_MS) {
+    while (scale < CHOSEN_MAX &&
+           work.divided_ms / scale > (work.copies ? COPYING_MS : DIVIDED_MS)) {
         scale *= 2;
     }
-    return work.divided_ms > (scale_doubts(scenario) != 0 ? DOUBTED_MS : EXACT_MS)
-               ? scale_at_most(scenario, scale)
-               : 1;
+    return work.divided_ms > exact_ms_max(scenario) ? scale_at_most(scenario, scale) : 1;
 }
 
 int64_t scale_largest(const struct scenario *scenario)

@@ -34,6 +34,7 @@ KINDS = {
     "downtime": "Its downtime",
     "long": "Duration of a copy of 32 GiB",
     "copy": "Of 4 to 8 GiB",
+    "scattered": "Of 6,000 scattered writes",
     "cycle": "Planned failover to a replica",
     "bytes": "Bytes sent or repaired",
     "throughput": "Throughput of a saturated disk",

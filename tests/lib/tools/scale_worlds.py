@@ -235,6 +235,78 @@ def grown_file(storage: str) -> World:
     return World(f"grown-{storage}", world, harm("db") | doubted)
 
 
+def scattered() -> Iterator[World]:
+    """Random writes have left thousands of fragments, which cost a copy more than their bytes."""
+    for name in ("move", "merge", "resync"):
+        world, places = cluster("smb", "latency")
+        writes = {"rate": "20/s", "writes": "100%", "depth": 4}
+        db = vm(world, places[0], writes, "1GiB")
+        world["vms"] = {"db": db}
+        figure = "copy.duration"
+        if name == "move":
+            world["timeline"] = [{"at": "5min", **orders("smb", places)[name], "as": "copy"}]
+        elif name == "merge":
+            world["timeline"] = [
+                {"at": "1s", "snapshot": {"vm": "db", "memory": False}},
+                {"at": "5min", "delete-snapshot": "db", "as": "copy"},
+            ]
+        else:
+            world["nodes"]["dr"] = {"memory": "64GiB", "nics": ["lan"], "disks": ["2TiB"]}
+            db["replica"] = {"to": "dr", "first-copy": "done"}
+            world["timeline"] = [{"at": "5min", "fault": {"machine": "n1", "crash": True}}]
+            world["end"] = {"at": "30min"}
+            figure = "db.replica.resync.duration"
+        kind = "doubted" if name == "resync" else "scattered"
+        yield World(f"scattered-{name}", world, {figure: kind})
+
+
+def lost_array() -> World:
+    """A coordinator without guests notices first. Probes and heartbeats add no bytes to speak of."""
+    world, places = cluster("volume", "flash")
+    world["networks"]["a"] = "10Gbit/s"
+    world["nodes"]["n1..n3"]["nics"] = ["lan", "a"]
+    world["sans"]["s"]["portals"] = ["a"]
+    world["vms"] = {
+        "busy": {**vm(world, places[0], LIGHT, "1GiB"), "node": "n3"},
+        "quiet1..quiet7": {**vm(world, places[1], {"rate": "4/s"}, "1GiB"), "node": "n2"},
+    }
+    world["timeline"] = [{"at": "35s", "fault": {"switch": "a", "crash": True, "for": "18s"}}]
+    world["end"] = {"at": "100s"}
+    return World("lost-array", world, harm("busy") | harm("quiet1") | {"a.bytes": "other"})
+
+
+def ledgers() -> Iterator[World]:
+    """Faults that only one kind of request meets. Only writes wait for a node of a pool."""
+    disk = {"disk": "n1/disk1", "for": "20s"}
+    faults: dict[str, Tree] = {
+        "pool": {"machine": "n3", "crash": True},
+        "applied": {**disk, "stuck": True},
+        **{kind: {**disk, f"{kind}-errors": "100%"} for kind in ("read", "write", "flush")},
+    }
+    for name, fault in faults.items():
+        world, places = cluster("pool" if name == "pool" else "local", "flash")
+        till = {**vm(world, places[0], {}), "guest": {"ledgers": [{"every": "1s"}]}}
+        world |= {"vms": {"till": till | {"memory": "2GiB"}}, "end": {"at": "130s"}}
+        world["timeline"] = [{"at": "90s", "fault": fault}]
+        if name == "pool":
+            volumes = {"A": {"size": "300GiB", "mirror": 3}}
+            world["clusters"]["c"] |= {"version": 2016, "volumes": volumes}
+        if name == "applied":
+            world["timeline"] += [
+                {"at": "5s", "snapshot": "till"},
+                {"at": "40s", "apply-snapshot": "till"},
+            ]
+        yield World(f"ledger-{name}", world, harm("till"))
+
+
+def empty_file() -> World:
+    world, places = cluster("volume", "flash")
+    world["vms"] = {"quiet": vm(world, places[0], {"rate": "1/s", "writes": "5%"}, "0B")}
+    world["vms"]["quiet"]["disks"][0] |= {"as": "vhdx", "size": "8GiB"}
+    world["timeline"] = [{"at": "60s", "fault": {"disk": "s/disk1", "stuck": True, "for": "18s"}}]
+    return World("empty-file", world, {"quiet.io.longest-stall": "doubted"})
+
+
 def deep(world: World) -> World:
     for node in world.scenario["nodes"].values():
         node["copy-depth"] = 8
@@ -254,6 +326,7 @@ def worlds() -> Iterator[World]:
         yield from (*dead_paths(storage), grown_file(storage))
     yield from (deep(copies("volume", "latency")), deep(merge("volume", "latency")))
     yield deep(replica("volume", "latency"))
+    yield from (*scattered(), lost_array(), *ledgers(), empty_file())
     yield from map(repair, ("latency", "bandwidth", "iops"))
     yield from map(converged, ("volume", "pool", "smb"))
     for file in sorted(DATA.glob("*.yaml")):  # these name their figures in comments

@@ -103,7 +103,7 @@ static uint32_t drive(struct rig *rig, uint64_t dice, uint32_t steps)
     return in_place;
 }
 
-/* The report without its last line, which names the file. The caller frees it. */
+/* The report without its last lines, which name the file. The caller frees it. */
 static char *report_of_file(const char *path, char hash[17])
 {
     char why[512] = "";
@@ -118,7 +118,8 @@ static char *report_of_file(const char *path, char hash[17])
     size_t length = 0;
     FILE *out = open_memstream(&report, &length);
     cr_assert(report_print(out, run_result_of(run), false) && fclose(out) == 0);
-    *strstr(report, "\nrepeat ") = '\0';
+    char *exact = strstr(report, "\nexact ");
+    *(exact != NULL ? exact : strstr(report, "\nrepeat ")) = '\0';
     memcpy(hash, run_result_of(run)->hash_text, 17);
     run_free(run);
     scenario_free(scenario);
