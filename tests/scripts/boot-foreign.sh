@@ -45,7 +45,7 @@ no shift key|mov $0x12,%ah; int $0x16; test $0xff0f,%ax
 a stored key|mov $5,%ah; mov $0x1e61,%cx; int $0x16; mov $0,%ah; int $0x16; cmp %ax,%cx
 reserved low memory|movw $600,0x413; int $0x12; cmp $600,%ax
 a wait|mov 0x46c,%si; mov $0x86,%ah; mov $2,%cx; xor %dx,%dx; int $0x15; jc bad; cmp 0x46c,%si; je bad; xor %ax,%ax
-a hook on the timer|jmp 2f; 1: inc %si; iret; 2: xor %si,%si; movl $1b,0x70; mov $7,%ax; sti; 3: hlt; cmp $2,%si; jb 3b; cmp $7,%ax
+a hook on the timer|jmp 2f; 1: incw %cs:0x7d00; iret; 2: movl $1b,0x70; mov $7,%ax; sti; 3: hlt; cmpw $2,0x7d00; jb 3b; cmp $7,%ax
 a block move|jmp 2f; 1: .quad 0,0,0x93007dfeffff,0x93100000ffff,0,0; 2: mov $1b,%si; mov $1,%cx; mov $0x87,%ah; int $0x15; push $-1; pop %ds; cmpw $0xaa55,0x10
 the PCI BIOS|mov $0xb102,%ax; mov $0x1001,%cx; mov $0x1af4,%dx; xor %si,%si; int $0x1a; mov $0xb109,%ax; xor %di,%di; int $0x1a; cmp %cx,%dx
 serial status|mov $0x300,%ax; xor %dx,%dx; int $0x14; cmp $0x60,%ah
