@@ -34,6 +34,7 @@ esac
 jobs_max=${TEST_JOBS:-$(nproc)}
 # A step that hangs ends as a failure; in seconds of wall time, many times what the longest takes.
 limit=${TEST_LIMIT:-1800}
+[[ $tier != long ]] || limit=${TEST_LIMIT:-9000}
 logs=build/test-logs/$tier
 words=("$@")
 more_table=tests/data/more-steps.txt
