@@ -43,7 +43,7 @@ struct scale_room {
     bool can_fill;
 };
 struct scale_room scale_room(const struct scenario *full, struct scenario_part part);
-/* Before the rules: enlarges each place by that. */
+/* Before the rules: enlarges each place by that, and fits the ranges of loads to their requests. */
 void scale_make_room(struct scenario *small, const struct scenario *full);
 /* After the rules: divides what they decided, and what depends on several keys. */
 void scale_decided(struct scenario *small, const struct scenario *full);

@@ -132,8 +132,25 @@ static void add_room(struct scenario *small, const struct scenario *full, struct
     }
 }
 
+/* Requests keep their size. The range of a load begins at the next whole one. */
+static void fit_requests(struct scenario_io *io)
+{
+    const int64_t step = io->align_bytes > 0 ? io->align_bytes : io->size_bytes;
+    const int64_t skipped = (step - (io->start_bytes % step)) % step;
+    io->start_bytes += skipped;
+    if (io->span_bytes >= io->size_bytes) {
+        io->span_bytes =
+            io->span_bytes - skipped > io->size_bytes ? io->span_bytes - skipped : io->size_bytes;
+    }
+}
+
 void scale_make_room(struct scenario *small, const struct scenario *full)
 {
+    for (uint32_t i = 0; i < small->vm_count; i++) {
+        for (uint32_t k = 0; k < small->vms[i].guest.io_count; k++) {
+            fit_requests(&small->vms[i].guest.io[k]);
+        }
+    }
     for (uint32_t kinds = scenario_place_kinds(); kinds != 0; kinds &= kinds - 1) {
         const enum scenario_part_kind kind = (enum scenario_part_kind)__builtin_ctz(kinds);
         for (uint32_t i = 0; i < scenario_part_count(full, kind); i++) {

@@ -235,3 +235,12 @@ expect: [{within: 80s, after: slow.start, holds: slow.end}]
 END
 expect_exit 0 "$orrery" run "$scratch/calm-pool.yaml" --scale 128
 ! grep -q 'too close' "$scratch/out" || fail '60 s are too close to 80 s'
+
+# A divided range need not be whole requests.
+cat >"$scratch/range.yaml" <<END
+nodes: {node1: {memory: 4GiB, disks: [100GiB]}}
+vms: {db: {node: node1, memory: 1GiB, disks: [8GiB], guest: {io: [{size: 1MiB, start: 100MiB, span: 1GiB, rate: 100/s}]}}}
+end: {at: 20s}
+expect: [db.io.done > 0]
+END
+expect_exit 0 "$orrery" run "$scratch/range.yaml" --scale 256
