@@ -99,12 +99,14 @@ static void join(struct sentences *all, uint32_t first, bool is_crowded, const c
     const struct sentence *greatest = &all->items[first];
     uint32_t count = 0;
     bool sizes_differ = false;
+    bool names_differ = false;
     for (const struct sentence *each = greatest; each < all->items + all->count; each++) {
         if (each > all->items + first && strcmp(each->text, all->items[first].text) == 0 &&
             strcmp(each->traits.name, all->items[first].traits.name) == 0) {
             all->items[each - all->items].is_joined = true; /* it says nothing new */
         } else if (are_alike(each, greatest)) {
             names[count++] = each->traits.name;
+            names_differ |= strcmp(each->traits.name, names[0]) != 0;
             sizes_differ |= each->traits.size != greatest->traits.size;
             greatest = each->traits.size > greatest->traits.size ? each : greatest;
         }
@@ -123,7 +125,11 @@ static void join(struct sentences *all, uint32_t first, bool is_crowded, const c
                    rank_of(greatest) == HARM_LOST_DATA ? "lost the most among"
                    : rank_of(greatest) != HARM_NONE    ? "is the worst of"
                                                        : "is the longest of");
-        name_list_add(text, names, count, NAMES_TOLD);
+        if (names_differ) {
+            name_list_add(text, names, count, NAMES_TOLD);
+        } else {
+            report_add(text, "%u such events", count);
+        }
     } else {
         report_add(text, "%s; likewise ", greatest->text);
         name_list_add(text, names + 1, count - 1, NAMES_TOLD);
