@@ -447,6 +447,8 @@ bool scale_may_fill(const struct scenario *scenario, struct scenario_part place)
     int64_t bytes = 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
+        bytes +=
+            scenario_same_part(vm->saved.on, place) ? scenario_state_file_bytes(scenario, vm) : 0;
         for (uint32_t k = 0; k < vm->disk_count; k++) {
             bytes += scenario_same_part(vm->disks[k].on, place) ? final_bytes(vm, k, seconds) : 0;
         }

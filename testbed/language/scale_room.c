@@ -56,6 +56,8 @@ struct scale_room scale_room(const struct scenario *full, struct scenario_part p
         const struct scenario_vm *vm = scenario_site_vm(full, i);
         const struct scenario_vm_disk *disk = NULL;
         uint32_t number = 0;
+        promised_bytes +=
+            scenario_same_part(vm->saved.on, part) ? scenario_state_file_bytes(full, vm) : 0;
         for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, &number)) != NULL;) {
             if (!scenario_same_part(disk->on, part)) {
                 continue;

@@ -7,7 +7,13 @@ is_quiet() { # FILE --scale N
     (($? != 2)) || return 0 # it cannot be scaled so far
     runs=$((runs + 1))
     grep -q '^PASS' "$scratch/out" || fail "$*: $(head -n 3 "$scratch/out")"
-    ! sed '/^$/q' "$scratch/out" | grep -E 'no disk|stalled|paused|down|redirected' || fail "$* reports harm"
+    sed -i '/^$/q' "$scratch/out"
+    # Slow disks stall for half a second at full size too, and a scale cannot tell that from under 2 s.
+    if [[ $3 != 1 ]] && grep -q 'no disk for 1\...\? s' "$scratch/out" &&
+        "$orrery" run "$1" --set 'timeline=[]' --set 'expect=[max(vms/*.io.longest-stall) > 400ms]' --set 'end={at: 8s}' &>/dev/null; then
+        sed -i '/no disk for 1\./d' "$scratch/out"
+    fi
+    ! grep -E 'no disk|stalled|paused|down|redirected' "$scratch/out" || fail "$* reports harm"
 }
 
 runs=0
@@ -15,7 +21,7 @@ expect_exit 0 "$PYTHON" scripts/draw-worlds.py "$scratch/worlds" --count "${ORRE
 for world in "$scratch"/worlds/*.yaml; do
     # Its VMs are too small to be scaled, and larger ones need room for their state files.
     sed -Ei 's/(memory|minimum|maximum): ([0-9]+)MiB/\1: \2GiB/g; s/(memory|minimum|maximum): ([0-9]+)KiB/\1: \2MiB/g' "$world"
-    sed -Ei 's/(one|two): 1GiB/\1: 16GiB/g; s/size: 8GiB/size: 64GiB/g' "$world"
+    sed -Ei 's/(one|two): 1GiB/\1: 16GiB/g; s/size: 8GiB/size: 64GiB/g; s/size: 1GiB, mirror/size: 16GiB, mirror/g' "$world"
     for scale in 1 4 16; do
         is_quiet "$world" --scale "$scale"
     done

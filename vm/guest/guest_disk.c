@@ -198,6 +198,9 @@ void guest_disks_begin_now(struct guest_disks *disks)
                 load->slots[slot].request.ticket = ticket_open(disks->weights);
             }
         }
+        if (load->samples != NULL) {
+            load->samples->answered_at = now; /* nor has a probe waited so far */
+        }
         if (load->spec->paced && disk_load_due_at(load) < now) {
             load->start_ns = now;
         }
