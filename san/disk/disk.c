@@ -709,7 +709,7 @@ bool disk_is_on(const struct disk *disk)
 struct disk_statistics disk_statistics(const struct disk *disk)
 {
     struct disk_statistics statistics = disk->statistics;
-    statistics.busy_ns += disk->jobs_busy > 0 ? sim_now(disk->sim) - disk->busy_since : 0;
+    statistics.busy_ns += disk_busy_for(disk);
     if (disk->calendars != NULL) {
         const sim_time ahead_ns = disk->calendars->busy_until - sim_now(disk->sim);
         const sim_time booked_ns = disk->calendars->busy_ns - (ahead_ns > 0 ? ahead_ns : 0);
@@ -718,6 +718,11 @@ struct disk_statistics disk_statistics(const struct disk *disk)
     statistics.unflushed_pages = disk->content.live;
     statistics.used_pages = disk->content.medium.used;
     return statistics;
+}
+
+sim_time disk_busy_for(const struct disk *disk)
+{
+    return disk->jobs_busy > 0 ? sim_now(disk->sim) - disk->busy_since : 0;
 }
 
 void disk_fill(struct disk *disk, uint64_t sector, const struct rope *data)

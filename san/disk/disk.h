@@ -125,6 +125,8 @@ struct disk_statistics {
     uint64_t used_pages;
 };
 struct disk_statistics disk_statistics(const struct disk *disk);
+/* For so long it has had requests without a break. */
+sim_time disk_busy_for(const struct disk *disk);
 
 /* ---- what breaks ------------------------------------------------------------------------------------------------------------------ */
 

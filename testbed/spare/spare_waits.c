@@ -109,9 +109,26 @@ static int64_t burst_bps(const struct scenario *scenario, sim_time delay_ns)
     return bps;
 }
 
+/* The lowest limit that a policy or a host sets to any copy. */
+static int64_t capped_bps(const struct scenario *scenario)
+{
+    int64_t bps = INT64_MAX;
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        const struct scenario_qos *qos = &scenario->networks[i].qos;
+        bps = slower(slower(bps, qos->migration.maximum_bps), qos->storage.maximum_bps);
+        bps = slower(slower(bps, qos->replica.maximum_bps), qos->other.maximum_bps);
+    }
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_migration_rules *rules = &scenario->nodes[i].migration;
+        bps = slower(slower(bps, rules->bandwidth_bps), rules->compress_bps);
+        bps = slower(bps, rules->page_cost_ns > 0 ? 8 * SIM_S * 4096 / rules->page_cost_ns : 0);
+    }
+    return bps;
+}
+
 sim_time spare_time_to_write(const struct scenario *scenario, int64_t kibibytes, int64_t rate_bps)
 {
-    int64_t bps = slower(SLOW_DISK_BPS / scenario->divisor, rate_bps);
+    int64_t bps = slower(slower(SLOW_DISK_BPS / scenario->divisor, rate_bps), capped_bps(scenario));
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         bps = slower(bps, scenario->networks[i].rate_bps);
         bps = slower(bps, burst_bps(scenario, scenario->networks[i].delay_ns));

@@ -1,3 +1,4 @@
+#include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
 #include "testbed/world/world_private.h"
 
@@ -260,7 +261,14 @@ void world_tell_witnesses(struct world *world, struct scenario_part part)
 void world_record_luns(struct world *world)
 {
     for (uint32_t i = 0; i < world->scenario->lun_count; i++) {
-        if (lun_witness_left_behind(world->luns[i].witness) > 0) {
+        /* Not even an abort ends a command that a stuck disk still has. */
+        const struct disk *disk =
+            world
+                ->disks[scenario_place(world->scenario, (struct scenario_part){SCENARIO_LUN, i})
+                            .disk]
+                .disk;
+        if (lun_witness_left_behind(world->luns[i].witness) > 0 &&
+            disk_busy_for(disk) < LUN_PATIENCE_NS) {
             say_wrong(world, i, false, "a command has no end, and later ones have");
         }
         struct lun_totals totals = lun_witness_totals(world->luns[i].witness);

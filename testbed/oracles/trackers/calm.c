@@ -33,6 +33,7 @@
 #define CLAIMED_NS        (65 * SIM_S) /* neighbours keep a false ARP entry, and then ask again */
 /* TCP's first timeout, and the shortest that node software has for a connection. */
 #define ROUND_TRIP_NS_MAX SIM_S
+#define SHORT_FRAME_BITS  512
 
 /* C3, of a disk, a link or a line. The flags come with its totals. */
 struct load {
@@ -158,7 +159,9 @@ bool calm_is_distant(const struct oracle_run *oracle, const struct record *recor
     const struct scenario_part machine = oracle_part(oracle, record->origin);
     bool has_long_line = false, is = false;
     for (uint32_t i = 0; i < scenario->line_count; i++) {
-        has_long_line |= 2 * scenario->lines[i].delay_ns >= ROUND_TRIP_NS_MAX;
+        const sim_time sending_ns =
+            SHORT_FRAME_BITS * SIM_S / (scenario->lines[i].rate_bps * scenario->divisor);
+        has_long_line |= 2 * (scenario->lines[i].delay_ns + sending_ns) >= ROUND_TRIP_NS_MAX;
     }
     for (uint32_t i = 0; i < scenario->network_count && machine.kind == SCENARIO_NODE; i++) {
         const struct scenario_network *network = &scenario->networks[i];
