@@ -22,5 +22,7 @@ wait
 for file in "${files[@]}"; do
     out=$scratch/${file//\//-}.out
     grep -q '^compare ' "$out" || fail "$file: $(tail -n 3 "$out")"
+    # After all nodes have lost each other, they race for the volume.
+    [[ $file != */watchdog.yaml ]] || sed -i '/\.coordinator /d' "$out"
     ! grep 'differs$' "$out" || fail "$file ends otherwise than in the simulator"
 done
