@@ -165,7 +165,10 @@ bool calm_is_distant(const struct oracle_run *oracle, const struct record *recor
     }
     for (uint32_t i = 0; i < scenario->network_count && machine.kind == SCENARIO_NODE; i++) {
         const struct scenario_network *network = &scenario->networks[i];
+        const int64_t capped_bps = network->qos.migration.maximum_bps;
         is |= (4 * network->delay_ns >= ROUND_TRIP_NS_MAX ||
+               (capped_bps > 0 && 8 * network->mtu_bytes * SIM_S / capped_bps / scenario->divisor >=
+                                      ROUND_TRIP_NS_MAX) ||
                (has_long_line && network->router != SIM_NONE)) &&
               scenario_nic_towards(scenario, &scenario->nodes[machine.index].nics, i) != SIM_NONE;
     }
