@@ -19,14 +19,23 @@ jobs:
           apt-get update
           apt-get install --yes --no-install-recommends ca-certificates git make
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
+          post-cleanup: none
+      # This step fails if a tool is missing, so that a hosted run never skips its tests.
+      - name: Install PowerShell and actionlint
+        run: .ci/conda-tools
       - name: Test
         run: ${{ inputs.command }}
       - name: Keep the logs
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-logs
           path: build/test-logs

@@ -1,7 +1,12 @@
 #!/usr/bin/env bash
-# The hosted workflows are valid.
+# The hosted workflows are valid, and the manual uses the same versions of actions as they do.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
+
+grep -oE 'uses: [^ ]+@v[0-9]+' docs/ci.md | while read -r action; do
+    grep -qF "$action" .github/workflows/*.yml || fail "docs/ci.md has '$action', but no workflow has"
+done
+
 PATH=$PATH:$root/build/actionlint/bin
 type -P actionlint >/dev/null || skip 'there is no actionlint; conda-forge has it'
 
