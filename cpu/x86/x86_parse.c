@@ -267,9 +267,14 @@ static const struct x86_row *take_opcode(struct reader *reader, uint8_t first,
                                          struct prefixes *prefixes, struct x86_instruction *out)
 {
     out->opcode = first;
-    if (first == 0x90 && prefixes->repeat == 0xf3 && (reader->features & X86_HAS_APIC) != 0) {
-        out->opcode = prefixes->repeat; /* no fast form takes it for a NOP */
-        return &x86_row_pause;
+    if (first == 0x90 && prefixes->repeat == 0xf3) {
+        /* F3 90 is PAUSE and changes no register (Intel SDM Vol. 2, "PAUSE - Spin Loop Hint").
+         * On Intel's processors, REX.B does not turn it into XCHG with R8. */
+        prefixes->rex &= (uint8_t)~REX_B;
+        if ((reader->features & X86_HAS_APIC) != 0) {
+            out->opcode = prefixes->repeat; /* no fast form takes it for a NOP */
+            return &x86_row_pause;
+        }
     }
     if (first != 0x0f) {
         uint64_t extension = announced(reader, first);

@@ -80,6 +80,8 @@ LONG_PROGRAM(table_astray, ASTRAY "mov %rbp, 0x20002; lidt 0x20000");
 LONG_PROGRAM(flush_astray, ASTRAY "invlpg (%rbp); inc %eax");
 LONG_PROGRAM(whole_status_word, "dec %rax; smsw %rax; mov %cr0, %rbx; sub %rbx, %rax");
 LONG_PROGRAM(tzcnt_is_bsf, "mov $5, %eax; xor %ebx, %ebx; tzcnt %ebx, %eax");
+LONG_PROGRAM(pause_ignores_rex, "mov $5, %eax; mov $6, %r8d; .byte 0xf3, 0x41, 0x90");
+LONG_PROGRAM(nop_with_rex_exchanges, "mov $5, %eax; mov $6, %r8d; .byte 0x41, 0x90");
 
 /* With x86-64-v3. */
 #define XCR0(value) "xor %ecx, %ecx; xor %edx, %edx; mov $" #value ", %eax; xsetbv;"
@@ -158,6 +160,8 @@ static const struct row {
     ROW(flush_astray, X86_UD, 0, 1, STACK - 8 - FRAME),
     ROW(whole_status_word, X86_UD, 0, 0, STACK - 8 - FRAME),
     ROW(tzcnt_is_bsf, X86_UD, 0, 5, STACK - 8 - FRAME),
+    ROW(pause_ignores_rex, X86_UD, 0, 5, STACK - 8 - FRAME),
+    ROW(nop_with_rex_exchanges, X86_UD, 0, 6, STACK - 8 - FRAME),
     V3(upper_half_stays, X86_UD, 0, 0xffff0000, STACK - 8 - FRAME),
     V3(avx_is_off, X86_UD, 0, 6, STACK - 8 - FRAME),
     V3(xsave_is_off, X86_UD, 0, 0, STACK - 8 - FRAME),
