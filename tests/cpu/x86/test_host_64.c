@@ -137,6 +137,7 @@ static bool is_left_out(uint32_t opcode, uint8_t prefix, uint8_t modrm)
 
 struct instruction {
     uint32_t opcode, bytes;
+    uint8_t modrm; /* as it was drawn; `parsed` lacks it if the opcode is undefined */
     struct x86_instruction parsed;
 };
 
@@ -165,6 +166,7 @@ static struct instruction write_instruction(uint8_t *code, const char *opcodes, 
         prefix = prefixes[draw(opcodes == vector_opcodes ? 6 : COUNT(prefixes))];
         modrm = (uint8_t)(bits() | (draw(3) == 0 ? 0xc0 : 0));
     } while (!is_in(opcodes, i.opcode) || is_left_out(i.opcode, prefix, modrm));
+    i.modrm = modrm;
     const uint8_t parts[] = {segment, prefix, draw(3) != 0 ? (uint8_t)(0x40 + draw(16)) : 0,
                              i.opcode >= 0x100 ? 0x0f : 0,
                              i.opcode >= 0x300   ? 0x3a
@@ -270,8 +272,20 @@ static void complain(const char *what, uint32_t bytes, const struct case_64 *con
 
 /* ---- against the host ---- */
 
+/* Returns whether the instruction is AND, OR, XOR or TEST. */
+static bool is_logical(const struct instruction *i)
+{
+    uint32_t digit = i->modrm >> 3 & 7;
+    return is_in("8-d 20-25 30-35 84-85 a8-a9", i->opcode) ||
+           (is_in("80-83", i->opcode) && (digit == 1 || digit == 4 || digit == 6)) ||
+           (is_in("f6-f7", i->opcode) && digit <= 1);
+}
+
 static uint32_t undefined_flags(const struct instruction *i)
 {
+    if (is_logical(i)) {
+        return X86_AF;
+    }
     x86_execute *plain = i->parsed.row != NULL ? i->parsed.row->execute : NULL;
     if (plain == x86_bmi && x86_bmi_flags(x86_variant(&i->parsed.op)) != 0) {
         return X86_ARITHMETIC &
@@ -342,6 +356,24 @@ static bool is_comparable(const struct instruction *i, const struct case_64 *own
             !is_in("a4-a7 aa-af c8 1f7 22e-22f 28e 290-293 2c8-2cd 31d 340-341 3cc", i->opcode));
 }
 
+/* Returns whether the bytes at `code` are an encoding that processors are free to treat differently. */
+static bool is_reserved(const struct instruction *i, const uint8_t *code)
+{
+    /* With a VEX prefix, 0F AE is defined only for /2 and /3. A Skylake Xeon also executes /6. */
+    if (i->parsed.opcode == (X86_OPCODE_VEX | 0x1ae)) {
+        return (i->modrm >> 3 & 7) == 6;
+    }
+    if ((code[0] != 0xf2 && code[0] != 0xf3) || !is_in(general_opcodes, i->opcode)) {
+        return false;
+    }
+    /* With REX.B between them, F3 and 90 are PAUSE on an Intel Xeon and XCHG on an AMD EPYC. */
+    if (i->opcode == 0x90) {
+        return code[0] != 0xf3 || code[1] != 0x90;
+    }
+    /* F2 and F3 have a meaning only before string instructions, or as a part of the opcode. */
+    return !is_in(code[0] == 0xf3 ? "a4-a7 aa-af 1b8 1bc-1bd" : "a6-a7 ae-af 2f0-2f1", i->opcode);
+}
+
 /* What a test has done so far. */
 static struct {
     struct machine machine;
@@ -368,7 +400,7 @@ static bool compare_case(const struct case_64 *given, const struct instruction *
     static struct case_64 own, host;
     own = host = *given;
     (void)run(&so_far.machine, &own, 600);
-    if (!is_comparable(i, &own)) {
+    if (is_reserved(i, given->code + START) || !is_comparable(i, &own)) {
         return false;
     }
     host_64_run(&host);
@@ -444,7 +476,8 @@ static bool write_vex(uint8_t text[24], uint32_t opcode, uint32_t fields, struct
     }
     text[length++] = (uint8_t)(fields | (is_short ? inverted & 0x80 : 0));
     text[length++] = (uint8_t)opcode;
-    length += write_operands(text + length, (uint8_t)(draw(4) == 0 ? (modrm & ~7u) | 4 : modrm));
+    i->modrm = (uint8_t)(draw(4) == 0 ? (modrm & ~7u) | 4 : modrm);
+    length += write_operands(text + length, i->modrm);
     text[length++] = (uint8_t)(draw(2) == 0 ? bits() : draw(34));
     bool is_defined = x86_parse(text, length, X86_MODE_64 | X86_MODE_CODE32,
                                 so_far.machine.cpu->features, &i->parsed) == X86_PARSED;
