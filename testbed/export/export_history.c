@@ -177,19 +177,39 @@ static void print_event(FILE *out, const struct op_history *history,
     fputs("}\n", out);
 }
 
+/* Completes each open operation with :info, at the time of the last event. Elle learns who wrote
+ * a value only from completions. */
+static void complete_open_operations(struct op_history *history)
+{
+    sim_time end = 0;
+    for (uint32_t i = 0; i < history->count; i++) {
+        const struct operation *each = &history->operations[i];
+        sim_time last = each->completed != HISTORY_NEVER ? each->completed_at : each->is.at;
+        end = last > end ? last : end;
+    }
+    for (uint32_t i = 0; i < history->count; i++) {
+        struct operation *each = &history->operations[i];
+        if (each->completed == HISTORY_NEVER) {
+            each->completed = history->events++;
+            each->completed_at = end;
+        }
+    }
+}
+
 void export_for_elle(FILE *out, struct recording *recording, const struct export_options *options,
                      struct export_count *count)
 {
     struct op_history *history = &(struct op_history){0};
     read_history(recording, options->workload, history);
     count->records = history->events;
+    complete_open_operations(history);
     renumber_processes(history);
     uint32_t *owners = calloc(history->events + 1, sizeof *owners);
     SIM_ASSERT(owners != NULL);
     for (uint32_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         owners[operation->invoked] = i;
-        owners[operation->completed != HISTORY_NEVER ? operation->completed : history->events] = i;
+        owners[operation->completed] = i;
     }
     for (uint32_t index = 0; index < history->events; index++) {
         print_event(out, history, &history->operations[owners[index]], index);

@@ -117,6 +117,9 @@ expect_said 'T1: read k1 [9 8], append 1 to k2'
 expect_exit 0 "$orrery" export skew.orr --elle - --porcupine skew.json
 expect_said ':type :ok, :f :txn, :value [[:r, 1, [9, 8]], [:append, 2, 1]]}'
 expect_exit 0 jq -e '.[1].Output[0] == ["r", 1, [9, 8]]' skew.json
+expect_run 0 "$(client "$(event 1 invoke txn '[["append", 1, 7]]')" "$(txn '[["r", 1, [7]], ["append", 2, 1]]')")" c.isolated --record open.orr
+expect_exit 0 "$orrery" export open.orr --elle -
+expect_said ':process 1, :type :info, :f :txn, :value [[:append, 1, 7]]}'
 for steps in 7 '[["w", 1, 1]]' '[["r", "x", []]]' '[["r", 1, [1.5]]]' '[["append", 1, 1], ["append", 1, 1], ["r", 1, [1, 1]]]'; do
     expect_run 4 "$(client "$(txn "$steps")")" c.isolated
     expect_said 'so nothing was checked'
