@@ -35,6 +35,7 @@ struct walk {
     FILE *out;
     const struct gdb_registers *of;
     bool is_64, has_avx, describes;
+    enum gdb_register_set set;
     bool is_known; /* the next one */
 };
 
@@ -136,6 +137,9 @@ static void put_all(struct walk *walk, uint64_t features)
         put(walk, name, "vector", walk->of->floats + XMM_AT + (size_t)16 * i, 16);
     }
     put(walk, "mxcsr", "int", walk->of->floats + MXCSR_AT, 4);
+    if (walk->set == GDB_BASIC_REGISTERS) {
+        return;
+    }
     say(walk, walk->has_avx ? "</feature><feature name='org.gnu.gdb.i386.avx'>" : "");
     for (uint32_t i = 0; walk->has_avx && i < 2 * width; i++) {
         (void)snprintf(name, sizeof name, "ymm%uh", i);
@@ -166,7 +170,8 @@ void gdb_registers_describe(FILE *out, uint64_t features, bool is_linux)
     (void)fputs("</target>", out);
 }
 
-void gdb_registers_print(FILE *out, uint64_t features, const struct gdb_registers *registers)
+void gdb_registers_print(FILE *out, uint64_t features, enum gdb_register_set set,
+                         const struct gdb_registers *registers)
 {
-    put_all(&(struct walk){.out = out, .of = registers}, features);
+    put_all(&(struct walk){.out = out, .of = registers, .set = set}, features);
 }

@@ -14,10 +14,16 @@ struct gdb_registers {
     uint32_t known;
 };
 
+enum gdb_register_set {
+    GDB_DESCRIBED_REGISTERS, /* All registers of target.xml. */
+    GDB_BASIC_REGISTERS,     /* The general, x87 and SSE registers, which GDB knows without XML. */
+};
+
 /* The document target.xml. */
 void gdb_registers_describe(FILE *out, uint64_t features, bool is_linux);
 /* The answer to `g`. */
-void gdb_registers_print(FILE *out, uint64_t features, const struct gdb_registers *registers);
+void gdb_registers_print(FILE *out, uint64_t features, enum gdb_register_set set,
+                         const struct gdb_registers *registers);
 /* Two digits for each byte. */
 void gdb_print_hex(FILE *out, const void *bytes, size_t length);
 

@@ -21,11 +21,13 @@
 struct gdb_server {
     struct gdb_link link;
     const struct gdb_target *target;
-    uint32_t thread;        /* whose registers and memory are asked for */
-    uint32_t mover;         /* that GDB has chosen for steps; 0: the same */
-    bool has_switched;      /* to another thread, since the last stop */
-    bool is_asking;         /* which thread is to step back */
-    uint64_t module_symbol; /* GDB_LINUX_MODULE_SYMBOL */
+    uint32_t thread;         /* whose registers and memory are asked for */
+    uint32_t mover;          /* that GDB has chosen for steps; 0: the same */
+    bool has_switched;       /* to another thread, since the last stop */
+    bool is_asking;          /* which thread is to step back */
+    uint64_t module_symbol;  /* GDB_LINUX_MODULE_SYMBOL */
+    uint32_t listed_threads; /* The number of threads sent since qfThreadInfo. */
+    enum gdb_register_set register_set;
     struct gdb_stop stop;
     struct gdb_points points;
     int files[FILES_MAX]; /* -1: free */
@@ -186,7 +188,7 @@ static const char *tell_registers(struct gdb_server *server, const char *at, FIL
         return GDB_MALFORMED;
     }
     server->target->registers(server->target->context, server->thread, &registers);
-    gdb_registers_print(out, server->target->features, &registers);
+    gdb_registers_print(out, server->target->features, server->register_set, &registers);
     return "";
 }
 
@@ -280,7 +282,14 @@ static const char *remove_point(struct gdb_server *server, const char *at, FILE 
 
 static const char *tell_features(struct gdb_server *server, const char *at, FILE *out)
 {
-    (void)at;
+    server->register_set =
+        strstr(at, "xmlRegisters=") != NULL ? GDB_DESCRIBED_REGISTERS : GDB_BASIC_REGISTERS;
+    if (server->register_set == GDB_BASIC_REGISTERS && server->target->program == NULL) {
+        (void)fprintf(stderr,
+                      "This GDB reads no XML. Unless it has a program file, it needs "
+                      "`set architecture %s` before it connects.\n",
+                      (server->target->features & X86_HAS_64) != 0 ? "i386:x86-64" : "i386");
+    }
     (void)fprintf(out,
                   "PacketSize=%x;QStartNoAckMode+;swbreak+;qXfer:features:read+;qXfer:threads:read+"
                   ";ReverseStep+;ReverseContinue+",
@@ -304,6 +313,42 @@ static void print_threads(const struct gdb_target *target, FILE *out)
         (void)fputs("</thread>", out);
     }
     (void)fputs("</threads>", out);
+}
+
+/* Answers qsThreadInfo, with which a GDB without XML lists the threads. */
+static const char *list_next_thread(struct gdb_server *server, const char *at, FILE *out)
+{
+    uint32_t id = server->target->thread_at(server->target->context, server->listed_threads);
+    (void)at;
+    if (id == 0) {
+        return "l";
+    }
+    server->listed_threads++;
+    (void)fprintf(out, "m%x", id);
+    return "";
+}
+
+static const char *list_first_thread(struct gdb_server *server, const char *at, FILE *out)
+{
+    server->listed_threads = 0;
+    return list_next_thread(server, at, out);
+}
+
+static const char *describe_thread(struct gdb_server *server, const char *at, FILE *out)
+{
+    const struct gdb_target *target = server->target;
+    uint32_t wanted = 0;
+    if (!take_thread(server, &at, &wanted)) {
+        return GDB_MALFORMED;
+    }
+    for (uint32_t i = 0, id; (id = target->thread_at(target->context, i)) != 0; i++) {
+        if (id == wanted) {
+            struct report_text text = {0};
+            target->describe(target->context, i, &text);
+            gdb_print_hex(out, text.bytes, text.length);
+        }
+    }
+    return "";
 }
 
 /* A piece of a document. */
@@ -487,6 +532,9 @@ static const struct {
     {"b", go_back, NULL},
     {"qSupported", tell_features, NULL},
     {"qXfer:", transfer, NULL},
+    {"qfThreadInfo", list_first_thread, NULL},
+    {"qsThreadInfo", list_next_thread, NULL},
+    {"qThreadExtraInfo,", describe_thread, NULL},
     {"qRcmd,", monitor, NULL},
     {"QPassSignals:", pass_signals, NULL},
     {"qSymbol:", ask_symbol, NULL},

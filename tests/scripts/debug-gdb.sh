@@ -78,6 +78,10 @@ under_gdb '' 'four.yaml --vm web --at 20ms' 'info threads' 'thread 3' 'set $was 
     'print $eip == $was' 'print $_thread' 'watch -l *(int *)$esp' continue reverse-continue delete 'awatch -l *(int *)$esp' continue 'monitor hash'
 expect_lines 'processor 0' 'processor 3' '= 1' '= 3' "$(hash_of four.yaml)"
 
+# A GDB without XML offers no xmlRegisters, knows 308 bytes of registers, and lists threads with older packets.
+under_gdb '' 'four.yaml --vm web --at 20ms' 'maint packet '{qSupported:swbreak+,g,qfThreadInfo,qsThreadInfo,'qThreadExtraInfo,2'}
+expect_lines '"[0-9a-f]{616}"' '"m1"' '"m2"' "$(printf 'processor 1' | od -An -tx1 | tr -d ' ')"
+
 # ---- node software ----
 under_gdb '' "$root/scenarios/live-migration.yaml --at when:move.rounds==1 --node node1" 'info threads' 'thread apply all bt'
 expect_lines 'node1: ' ' in migration_' 'fiber_main'
