@@ -49,3 +49,12 @@ for image in cpuid efer brand later; do
 done
 headline 'program: dirtier' '{at: 0s, console: {vm: web, wait-for: "login:"}, as: booted}'
 expect_said "booted (console) still waited for web to print 'login:'"
+
+# Each VM of a range has its own console file.
+cat >range.yaml <<'END'
+nodes: {node1: {memory: 1GiB}}
+vms: {pc1..pc2: {node: node1, memory: 16MiB, guest: {machine: pc, boot: {program: dirtier}, console: "{name}-{name}.log"}}}
+end: {at: 10ms}
+END
+expect_exit 0 "$orrery" run range.yaml
+expect_exit 0 ls pc1-pc1.log pc2-pc2.log

@@ -7,6 +7,7 @@
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_vms.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -179,10 +180,23 @@ static void check_item(const struct scenario *scenario, const struct scenario_it
     }
 }
 
-void pc_rules_check(const struct scenario *scenario, struct diagnostics *diagnostics)
+/* Fills `{name}` into the path of the console file, so that each VM of a range can have its own. */
+static void name_console_file(struct arena *arena, struct scenario_vm *vm)
+{
+    static const char placeholder[] = "{name}";
+    const char *path = vm->guest.console, *at = NULL;
+    while (path != NULL && strlen(path) < PATH_MAX && (at = strstr(path, placeholder)) != NULL) {
+        path = arena_print(arena, "%.*s%s%s", (int)(at - path), path, vm->name,
+                           at + strlen(placeholder));
+    }
+    vm->guest.console = path;
+}
+
+void pc_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         if (scenario->vms[i].guest.machine == SCENARIO_PC) {
+            name_console_file(&scenario->arena, &scenario->vms[i]);
             check_vm(&scenario->vms[i], diagnostics);
             check_node(scenario, &scenario->vms[i], diagnostics);
         }

@@ -11,6 +11,6 @@
 /* The first feature that the guest was shown and the processor lacks; NULL: it runs there. */
 const char *pc_rules_lacks(const struct scenario_guest *guest, const struct scenario_node *node);
 
-void pc_rules_check(const struct scenario *scenario, struct diagnostics *diagnostics);
+void pc_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);
 
 #endif

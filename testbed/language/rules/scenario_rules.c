@@ -508,7 +508,7 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
     cluster_rules_check_storage(scenario, diagnostics);
     share_rules_check(scenario, diagnostics);
     software_rules_apply(scenario, diagnostics);
-    pc_rules_check(scenario, diagnostics);
+    pc_rules_apply(scenario, diagnostics);
     group_rules_apply(scenario, diagnostics);
     qos_rules_apply(scenario, diagnostics);
     check_bursts(scenario, diagnostics);

@@ -331,8 +331,10 @@ static const struct schema_key guest_keys[] = {
      .type = SCHEMA_TEXT,
      .derived = "none",
      .after = "machine",
-     .meaning = "A file for the output of its serial ports and port E9, relative to the working "
-                "directory. Not written in sweeps, tables of cells or `orrery test`."},
+     .meaning =
+         "A file for the output of its serial ports and port E9, relative to the working "
+         "directory. `{name}` is the VM's name, which gives each VM of a range its own file. "
+         "Not written in sweeps, tables of cells or `orrery test`."},
     {.name = "like",
      AT(scenario_guest, like),
      .type = SCHEMA_CHOICE,
