@@ -88,8 +88,7 @@ static void add_env_file(struct item item)
 {
     json_t *file = long_form(item, "path");
     json_object_set_nocheck(
-        item.map, host_folder_join(item.reader->arena, item.folder, compose_member(file, "path")),
-        file);
+        item.map, compose_host_path(item.reader, item.folder, compose_member(file, "path")), file);
 }
 
 /* By its path in the container. An override replaces it as a whole. */

@@ -119,12 +119,10 @@ static void resolve_contents(struct source source, json_t *all)
     json_t *each = NULL;
     json_object_foreach(all, name, each)
     {
-        const char *file = compose_member(each, "file"),
-                   *home = compose_member(source.variables, "HOME");
+        const char *file = compose_member(each, "file");
         if (file[0] != '\0') {
-            file =
-                file[0] == '~' ? arena_print(source.reader->arena, "%s/%s", home, file + 1) : file;
-            json_object_set_new(each, "file", json_string_nocheck(path_in(source, file)));
+            file = compose_host_path(source.reader, source.folder, file);
+            json_object_set_new(each, "file", json_string_nocheck(file));
         }
         json_object_set_new(
             each, "content",
@@ -341,6 +339,7 @@ json_t *compose_read_project(struct compose_reader *reader, const struct compose
         json_object_set_new(source.variables, variable, json_string(value));
     }
     source.variables = with_env_files(source, list_of(reader, request->env_files));
+    reader->home = compose_member(source.variables, "HOME");
     json_t *files = with_override(source, request->files), *own_name = name_of(source, files);
     json_object_set(source.variables, "COMPOSE_PROJECT_NAME", own_name);
     json_t *project = read_files(source, files), *services = json_object_get(project, "services"),

@@ -1,6 +1,7 @@
 #include "testbed/compose/compose_reader.h"
 
 #include "sim/assert.h"
+#include "words/host_folder.h"
 #include "words/text_file.h"
 
 #include <fnmatch.h>
@@ -69,6 +70,14 @@ const char *compose_read_file(struct compose_reader *reader, const char *path)
     const char *copy = compose_spend(reader, length) ? arena_copy(reader->arena, text, length) : "";
     free(text);
     return copy;
+}
+
+const char *compose_host_path(struct compose_reader *reader, const char *folder, const char *path)
+{
+    if (path[0] == '~') {
+        path = arena_print(reader->arena, "%s/%s", reader->home, path + 1);
+    }
+    return host_folder_join(reader->arena, folder, path);
 }
 
 void compose_text_open(struct compose_text *text)

@@ -21,6 +21,7 @@ struct compose_reader {
     json_t *asked;      /* as keys: variables that were used */
     json_t *left_out;   /* what, and why */
     const char *folder; /* of the project; absolute */
+    const char *home;   /* The user's home folder. */
     const char *place;  /* for an error */
     const char *error;
     size_t bytes; /* that were read, copied and filled in */
@@ -49,6 +50,8 @@ void compose_fail(struct compose_reader *reader, const char *format, ...)
 bool compose_spend(struct compose_reader *reader, size_t bytes);
 /* "" after an error. */
 const char *compose_read_file(struct compose_reader *reader, const char *path);
+/* Returns the absolute form of a path that is relative to `folder` or begins with `~`. */
+const char *compose_host_path(struct compose_reader *reader, const char *folder, const char *path);
 void compose_text_open(struct compose_text *text);
 const char *compose_text_close(struct arena *arena, struct compose_text *text);
 /* These two give "" for what is no string. */

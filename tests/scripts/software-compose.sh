@@ -54,6 +54,9 @@ expect_import 'odd.yaml more.yaml --env-file other.env --profile site' 'two.tar 
 echo "services: {a: {image: 'x\`id\`'}}" >name.yaml
 expect_import name.yaml 'a.tar "IMAGE-OF-a"'
 
+echo 'services: {a: {image: a, env_file: ~/other.env}}' >folder/home.yaml
+expect_import folder/home.yaml '"TAG": "6"'
+
 printf 'A=1\nB="open\n' >open.env
 while IFS='|' read -r services words; do
     printf 'services: %b\n' "$services" >bad.yaml
