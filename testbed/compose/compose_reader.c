@@ -7,6 +7,7 @@
 #include <fnmatch.h>
 #include <limits.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define FILE_BYTES_MAX ((size_t)1 << 20)
 #define FILE_COST      4096U
@@ -53,18 +54,21 @@ bool compose_spend(struct compose_reader *reader, size_t bytes)
     return reader->error == NULL;
 }
 
-const char *compose_read_file(struct compose_reader *reader, const char *path)
+const char *compose_read_file(struct compose_reader *reader, const char *path, enum text_mode mode)
 {
     struct text_error error;
     size_t length = 0;
     if (!compose_spend(reader, FILE_COST)) {
         return "";
     }
-    char *text = text_file_read(path, FILE_BYTES_MAX, TEXT_STRICT, &length, &error);
+    char *text = text_file_read(path, FILE_BYTES_MAX, mode, &length, &error);
     if (text == NULL) {
         reader->error =
             text_file_explain(path, &error, arena_alloc(reader->arena, PATH_MAX), PATH_MAX);
         return "";
+    }
+    if (strlen(text) < length) {
+        compose_fail(reader, "%s is not a text file: it has a zero byte", path);
     }
     json_object_set_nocheck(reader->files, path, json_null());
     const char *copy = compose_spend(reader, length) ? arena_copy(reader->arena, text, length) : "";

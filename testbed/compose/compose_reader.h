@@ -8,6 +8,7 @@
 #define ORRERY_TESTBED_COMPOSE_READER_H
 
 #include "testbed/compose/compose.h"
+#include "words/text_decoder.h"
 
 #include <jansson.h>
 
@@ -49,7 +50,7 @@ void compose_fail(struct compose_reader *reader, const char *format, ...)
 /* False after an error, as when the project has grown too large. */
 bool compose_spend(struct compose_reader *reader, size_t bytes);
 /* "" after an error. */
-const char *compose_read_file(struct compose_reader *reader, const char *path);
+const char *compose_read_file(struct compose_reader *reader, const char *path, enum text_mode mode);
 /* Returns the absolute form of a path that is relative to `folder` or begins with `~`. */
 const char *compose_host_path(struct compose_reader *reader, const char *folder, const char *path);
 void compose_text_open(struct compose_text *text);

@@ -231,7 +231,7 @@ static json_t *read_value(struct tree *tree, const char *key, uint32_t depth)
 
 json_t *compose_read_documents(struct compose_reader *reader, const char *path, json_t *variables)
 {
-    const char *text = compose_read_file(reader, path);
+    const char *text = compose_read_file(reader, path, TEXT_STRICT);
     json_t *documents = compose_own(reader, json_array());
     struct tree tree = {
         reader, {{variables}}, path, .anchors = compose_own(reader, json_object()), .text = text};

@@ -1,6 +1,8 @@
 /* testbed/compose/compose_variables.c - `$NAME` and `${NAME...}`, and files of variables. */
 #include "testbed/compose/compose_reader.h"
 
+#include "words/utf8.h"
+
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -99,12 +101,50 @@ const char *compose_interpolate(struct compose_reader *reader, const struct comp
 
 /* ---- files ---- */
 
+/* Returns whether Compose skips the character before a value. */
+static bool is_blank(uint32_t code)
+{
+    return code == ' ' || (code >= '\t' && code <= '\r' && code != '\n') || code == 0x85 ||
+           code == 0xa0;
+}
+
+/* Returns whether the character has Unicode's property White_Space. Compose drops these around a
+ * name and after a value. */
+static bool is_space(uint32_t code)
+{
+    return is_blank(code) || code == '\n' || code == 0x1680 || (code >= 0x2000 && code <= 0x200a) ||
+           code == 0x2028 || code == 0x2029 || code == 0x202f || code == 0x205f || code == 0x3000;
+}
+
+/* Rejects the signs of ASCII that Compose rejects, and what gets into pasted text unnoticed:
+ * soft hyphens, byte order marks and Unicode's block General Punctuation. */
+static bool is_name_character(uint32_t code)
+{
+    if (code < 0x80) {
+        return strchr(COMPOSE_LETTERS ".:-[]", (int)code) != NULL;
+    }
+    return code != UTF8_INVALID && code != 0xad && code != 0xfeff &&
+           (code < 0x2000 || code > 0x206f);
+}
+
+static const char *skip_while(const char *at, bool (*matches)(uint32_t code))
+{
+    size_t taken = 0;
+    while (*at != '\0' && matches(utf8_decode(at, strnlen(at, UTF8_BYTES), &taken))) {
+        at += taken;
+    }
+    return at;
+}
+
 static char *trimmed(struct arena *arena, const char *text, size_t length)
 {
-    while (length > 0 && strchr(BLANKS, text[length - 1]) != NULL) {
-        length--;
+    size_t kept = 0;
+    for (size_t at = 0, taken = 0; at < length; at += taken) {
+        if (!is_space(utf8_decode(text + at, length - at, &taken))) {
+            kept = at + taken;
+        }
     }
-    return arena_copy(arena, text, length);
+    return arena_copy(arena, text, kept);
 }
 
 /* `at` is behind a backslash. Returns the last byte of the escape. */
@@ -128,7 +168,7 @@ static const char *unescape(const char *at, char quote, FILE *out)
 static const char *read_value(struct compose_reader *reader, const struct compose_scope *scope,
                               const char **text)
 {
-    const char *at = *text + strspn(*text, BLANKS), quote = *at;
+    const char *at = skip_while(*text, is_blank), quote = *at;
     if (quote != '"' && quote != '\'') {
         *text = strchrnul(at, '\n');
         const char *comment = memmem(at, (size_t)(*text - at), " #", 2);
@@ -159,11 +199,16 @@ static const char *read_assignment(struct compose_reader *reader, const struct c
 {
     size_t length = strlen("export");
     if (!is_raw && strncmp(at, "export", length) == 0 && strspn(at + length, BLANKS) > 0) {
-        at += length + strspn(at + length, BLANKS);
+        at = skip_while(at + length, is_blank);
     }
     length = strcspn(at, is_raw ? "=\n" : "=:\n");
     const char *name = trimmed(reader->arena, at, length), *value = NULL;
-    if (name[0] == '\0' || strpbrk(name, BLANKS "!\"#$%&'()*+,/;<>?@\\^`{|}~") != NULL) {
+    const char *wrong = skip_while(name, is_name_character);
+    if (!isascii(*wrong)) {
+        compose_fail(reader,
+                     "the name has an invisible or invalid character at byte %td; type it again",
+                     wrong - name + 1);
+    } else if (name[0] == '\0' || *wrong != '\0') {
         compose_fail(reader, "expected NAME=VALUE");
     }
     at += length;
@@ -185,9 +230,10 @@ static const char *read_assignment(struct compose_reader *reader, const struct c
 void compose_read_env_file(struct compose_reader *reader, const struct compose_scope *scope,
                            const char *path, bool is_raw)
 {
-    const char *at = compose_read_file(reader, path), *counted = at, *before = reader->place;
+    const char *at = compose_read_file(reader, path, TEXT_LENIENT), *counted = at,
+               *before = reader->place;
     for (uint32_t line = 1;
-         *(at += strspn(at, BLANKS "\n")) != '\0' && compose_spend(reader, strlen(path));) {
+         *(at = skip_while(at, is_space)) != '\0' && compose_spend(reader, strlen(path));) {
         for (; counted < at; counted++) {
             line += *counted == '\n';
         }

@@ -6,6 +6,12 @@
 #include <fnmatch.h>
 #include <string.h>
 
+/* Returns whether an editor shows the character as a plain space, or not at all. */
+static bool is_invisible(uint32_t code)
+{
+    return code == 0xa0 || code == 0xad || (code >= 0x2000 && code <= 0x200f) || code == 0x202f;
+}
+
 const char *compose_quoted(struct compose_writer *writer, const char *text)
 {
     struct compose_text quoted;
@@ -16,7 +22,7 @@ const char *compose_quoted(struct compose_writer *writer, const char *text)
         uint32_t code = utf8_decode(text + at, length - at, &taken);
         if (code == '\n') {
             fputs("\\n", quoted.out);
-        } else if (code == UTF8_INVALID || utf8_is_control(code) ||
+        } else if (code == UTF8_INVALID || utf8_is_control(code) || is_invisible(code) ||
                    (code >= 0xfeff && code <= 0xffff)) {
             fprintf(quoted.out, "\\u%04x", code <= 0xffff ? code : UTF8_REPLACEMENT);
         } else {

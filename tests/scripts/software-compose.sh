@@ -57,6 +57,15 @@ expect_import name.yaml 'a.tar "IMAGE-OF-a"'
 echo 'services: {a: {image: a, env_file: ~/other.env}}' >folder/home.yaml
 expect_import folder/home.yaml '"TAG": "6"'
 
+printf '# caf\xe9\n\xe2\x80\x83A\xc2\xa0=\xc2\xa0"x"\xc2\xa0\nB=y\xc2\xa0z\xe3\x80\x80 # \xe9\n' >pasted.env
+echo 'services: {a: {image: a, env_file: pasted.env}}' >pasted.yaml
+expect_import pasted.yaml '"A": "x"' '"B": "y\u00a0z"'
+for line in '\xe2\x80\x8bA=1' 'A=\xe9' 'NAME=1\0'; do
+    printf '%b\n' "$line" >pasted.env
+    expect_exit 2 isolated "$orrery" new --from pasted.yaml
+    expect_said pasted.env
+done
+
 printf 'A=1\nB="open\n' >open.env
 while IFS='|' read -r services words; do
     printf 'services: %b\n' "$services" >bad.yaml
