@@ -14,6 +14,15 @@
 #define NUMBER_BYTES 64U
 #define DATE         "[0-9][0-9][0-9][0-9]-[01][0-9]-[0-3][0-9]"
 
+/* The characters that Compose allows in the name of an anchor and libyaml does not. */
+#define ANCHOR_SIGNS "!#$%&()*+./;<=>?@^`|~"
+
+/* A position in a text. It only moves forwards. */
+struct cursor {
+    const char *at;
+    size_t index; /* The number of characters before `at`, which is how libyaml counts. */
+};
+
 struct tree {
     struct compose_reader *reader;
     struct compose_scope scope;
@@ -24,7 +33,63 @@ struct tree {
     json_t *anchors; /* by name: the value, its size and its height */
     uint32_t deepest;
     const char *text;
+    struct cursor cursor;
 };
+
+/* ---- anchors: libyaml gets simplified names, and the real ones are read from the text ---- */
+
+static const char *move_to(struct cursor *cursor, yaml_mark_t mark)
+{
+    for (; cursor->index < mark.index && *cursor->at != '\0'; cursor->index++) {
+        do {
+            cursor->at++;
+        } while ((*cursor->at & 0xc0) == 0x80);
+    }
+    return cursor->at;
+}
+
+static size_t anchor_length(const char *name)
+{
+    return strspn(name, COMPOSE_LETTERS "-" ANCHOR_SIGNS);
+}
+
+/* Returns a copy of the text in which the names of anchors and aliases consist of underscores.
+ * To tell them from parts of values, libyaml scans a draft in which every candidate is replaced. */
+static const char *simplify_anchors(struct arena *arena, const char *text)
+{
+    size_t length = strlen(text);
+    char *draft = arena_copy(arena, text, length), *result = arena_copy(arena, text, length);
+    for (char *at = draft; (at = strpbrk(at, "&*")) != NULL; at++) {
+        memset(at + 1, '_', anchor_length(at + 1));
+    }
+    yaml_parser_t scanner;
+    yaml_token_t token;
+    struct cursor cursor = {text, 0};
+    int is_ready = yaml_parser_initialize(&scanner);
+    SIM_ASSERT(is_ready);
+    yaml_parser_set_input_string(&scanner, (const unsigned char *)draft, length);
+    for (bool has_more = true; has_more && yaml_parser_scan(&scanner, &token);) {
+        if (token.type == YAML_ANCHOR_TOKEN || token.type == YAML_ALIAS_TOKEN) {
+            const char *name = move_to(&cursor, token.start_mark) + 1;
+            memset(result + (name - text), '_', anchor_length(name));
+        }
+        /* Deep nesting is slow to scan, and the parser refuses it. */
+        has_more =
+            token.type != YAML_STREAM_END_TOKEN && scanner.flow_level <= (int)COMPOSE_DEPTH_MAX;
+        yaml_token_delete(&token);
+    }
+    yaml_parser_delete(&scanner);
+    return result;
+}
+
+/* Returns the name of the present event's anchor or alias, as the file spells it. */
+static const char *anchor_name(struct tree *tree)
+{
+    const char *sign = strpbrk(move_to(&tree->cursor, tree->event.start_mark), "&*");
+    return sign != NULL ? arena_copy(tree->reader->arena, sign + 1, anchor_length(sign + 1)) : "";
+}
+
+/* ---- events ---- */
 
 /* A cause of a syntax error that an editor does not show. It may lie in the line before. */
 static const char *hint_at(const char *text, size_t line)
@@ -180,8 +245,8 @@ static json_t *read_alias(struct tree *tree, uint32_t depth)
 {
     json_t *value = NULL;
     int bytes = 0, height = 0;
-    if (json_unpack(json_object_get(tree->anchors, (const char *)tree->event.data.alias.anchor),
-                    "[oii]", &value, &bytes, &height) != 0) {
+    if (json_unpack(json_object_get(tree->anchors, anchor_name(tree)), "[oii]", &value, &bytes,
+                    &height) != 0) {
         compose_fail(tree->reader, "this alias has no anchor before it");
     }
     return reach(tree, depth + (uint32_t)height, (size_t)bytes)
@@ -204,10 +269,11 @@ static json_t *read_value(struct tree *tree, const char *key, uint32_t depth)
     if (type == YAML_ALIAS_EVENT) {
         return read_alias(tree, depth);
     }
-    json_t *anchor = json_string(
-        (const char *)(type == YAML_SCALAR_EVENT          ? event->data.scalar.anchor
-                       : type == YAML_MAPPING_START_EVENT ? event->data.mapping_start.anchor
-                                                          : event->data.sequence_start.anchor));
+    const yaml_char_t *simplified = type == YAML_SCALAR_EVENT ? event->data.scalar.anchor
+                                    : type == YAML_MAPPING_START_EVENT
+                                        ? event->data.mapping_start.anchor
+                                        : event->data.sequence_start.anchor;
+    const char *anchor = simplified != NULL ? anchor_name(tree) : NULL;
     json_t *value = compose_own(reader, type == YAML_SCALAR_EVENT          ? read_scalar(tree, key)
                                         : type == YAML_MAPPING_START_EVENT ? json_object()
                                                                            : json_array());
@@ -220,11 +286,10 @@ static json_t *read_value(struct tree *tree, const char *key, uint32_t depth)
         json_array_append(value, read_value(tree, "-", depth + 1));
     }
     if (anchor != NULL) {
-        json_object_set_new(tree->anchors, json_string_value(anchor),
+        json_object_set_new(tree->anchors, anchor,
                             json_pack("[Oii]", value, (int)(reader->bytes - bytes_before),
                                       (int)(tree->deepest - depth)));
     }
-    json_decref(anchor);
     (void)reach(tree, deepest_before, 0);
     return value;
 }
@@ -233,11 +298,13 @@ json_t *compose_read_documents(struct compose_reader *reader, const char *path, 
 {
     const char *text = compose_read_file(reader, path, TEXT_STRICT);
     json_t *documents = compose_own(reader, json_array());
-    struct tree tree = {
-        reader, {{variables}}, path, .anchors = compose_own(reader, json_object()), .text = text};
+    struct tree tree = {reader,       {{variables}},
+                        path,         .anchors = compose_own(reader, json_object()),
+                        .text = text, .cursor = {text, 0}};
     int is_ready = yaml_parser_initialize(&tree.parser);
     SIM_ASSERT(is_ready);
-    yaml_parser_set_input_string(&tree.parser, (const unsigned char *)text, strlen(text));
+    yaml_parser_set_input_string(
+        &tree.parser, (const unsigned char *)simplify_anchors(reader->arena, text), strlen(text));
     reader->place = tree.place;
     while (advance(&tree) && tree.event.type != YAML_STREAM_END_EVENT) {
         if (tree.event.type == YAML_DOCUMENT_START_EVENT && advance(&tree)) {

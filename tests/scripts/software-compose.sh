@@ -66,6 +66,12 @@ for line in '\xe2\x80\x8bA=1' 'A=\xe9' 'NAME=1\0'; do
     expect_said pasted.env
 done
 
+cat >anchors.yaml <<'END'
+x-all: [é, &db.env {A: "x &y.z *.c"}, !!map &db/env {B: b}, &db_env {C: c}]
+services: {a: {image: a, environment: {<<: [*db.env, *db/env, *db_env]}}}
+END
+expect_import anchors.yaml '"A": "x &y.z *.c"' '"B": "b"' '"C": "c"'
+
 printf 'A=1\nB="open\n' >open.env
 while IFS='|' read -r services words; do
     printf 'services: %b\n' "$services" >bad.yaml
