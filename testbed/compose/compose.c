@@ -50,6 +50,23 @@ static void mark_rest_of_project(struct compose_writer *writer)
     compose_leave_rest(writer, "", writer->project);
 }
 
+/* Returns the end of the scenario. `ready` is the condition that all VMs are ready. */
+static const char *write_timeline(struct compose_writer *writer, const char *ready)
+{
+    const char *all_up = compose_new_name(writer, "all-up");
+    const char *writes = compose_new_name(writer, "writes");
+    return arena_print(
+        writer->arena,
+        "end: {after-last: 0s, at-most: 2min}\ntimeline:\n"
+        "  - {when: %s, as: %s, exec: {vm: \"%.*s\", run: \"true\"}}\n"
+        "  # - when: %s.end\n"
+        "  #   as: %s\n"
+        "  #   workload: {vm: VM, servers: VM, every: 100ms, for: 3s, add: COMMAND, list: "
+        "COMMAND}\n"
+        "expect:\n  - %s.end\n  # - %s.lost == 0\n",
+        ready, all_up, (int)strcspn(ready, "."), ready, all_up, writes, all_up, writes);
+}
+
 static const char *write_scenario(struct compose_writer *writer,
                                   const struct compose_request *request)
 {
@@ -60,6 +77,8 @@ static const char *write_scenario(struct compose_writer *writer,
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         compose_text_open(parts[i]);
     }
+    compose_reserve_names(writer);
+    writer->network = compose_new_name(writer, "compose-net");
     write_head(writer, request->environment);
     json_object_foreach(writer->services, name, service)
     {
@@ -76,15 +95,8 @@ static const char *write_scenario(struct compose_writer *writer,
         writer->arena,
         "# Made of a Compose project. Save the images as the comments say, and build them with\n"
         "# `orrery image`. Then write the workload at the end (docs/containers.md).\n"
-        "%snetworks: {compose-net: 1Gbit/s}\nnodes:\n%simages:\n%svms:\n%s"
-        "end: {after-last: 0s, at-most: 2min}\ntimeline:\n"
-        "  - {when: %s, as: all-up, exec: {vm: \"%.*s\", run: \"true\"}}\n"
-        "  # - when: all-up.end\n"
-        "  #   as: writes\n"
-        "  #   workload: {vm: VM, servers: VM, every: 100ms, for: 3s, add: COMMAND, list: "
-        "COMMAND}\n"
-        "expect:\n  - all-up.end\n  # - writes.lost == 0\n",
-        texts[0], texts[1], texts[2], texts[3], texts[4], (int)strcspn(texts[4], "."), texts[4]);
+        "%snetworks: {%s: 1Gbit/s}\nnodes:\n%simages:\n%svms:\n%s%s",
+        texts[0], writer->network, texts[1], texts[2], texts[3], write_timeline(writer, texts[4]));
 }
 
 /* C2 */

@@ -1,8 +1,6 @@
 /* testbed/compose/compose_service.c - a service of Compose becomes VMs that each run one container. */
 #include "testbed/compose/compose_writer.h"
 
-#include "testbed/language/yaml/name_range.h"
-
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -90,14 +88,7 @@ static uint32_t replicas_of(struct compose_writer *writer, const char *name)
 /* Replicas count from 1; 0 stands for the service as a whole. */
 static const char *vm_name(struct compose_writer *writer, const char *given, uint32_t replica)
 {
-    bool is_good = isalpha((unsigned char)given[0]) && !name_is_reserved(given);
-    char *name = arena_print(writer->arena, "%s%.50s", is_good ? "" : "vm-", given);
-    for (char *at = name; *(at += strspn(at, COMPOSE_LETTERS "-")) != '\0';) {
-        *at = '-';
-    }
-    return replica > 0 && replicas_of(writer, given) > 1
-               ? arena_print(writer->arena, "%s-%u", name, replica)
-               : name;
+    return compose_vm_name(writer, given, replicas_of(writer, given) > 1 ? replica : 0);
 }
 
 static void add_alias(struct compose_writer *writer, json_t *aliases, const char *alias)
@@ -367,13 +358,12 @@ static void write_vm(struct compose_writer *writer, const char *name, uint32_t r
     json_object_del(service, "scale");
     json_object_del(json_object_get(service, "deploy"), "replicas");
     compose_leave_rest(writer, "", service);
-    fprintf(writer->nodes.out,
-            "  %s-host: {memory: %uMiB, cpu: " CPU ", nics: [compose-net], disks: [20GiB]}\n", vm,
-            memory + HOST_MIB);
+    const char *host = compose_new_name(writer, arena_print(writer->arena, "%s-host", vm));
+    fprintf(writer->nodes.out, "  %s: {memory: %uMiB, cpu: " CPU ", nics: [%s], disks: [20GiB]}\n",
+            host, memory + HOST_MIB, writer->network);
     fprintf(writer->vms.out,
-            "    node: %s-host\n    memory: %uMiB\n    nics: [compose-net]\n    disks: [4GiB]\n    "
-            "guest:\n%s",
-            vm, memory, text);
+            "    node: %s\n    memory: %uMiB\n    nics: [%s]\n    disks: [4GiB]\n    guest:\n%s",
+            host, memory, writer->network, text);
     fprintf(writer->ready.out, "%s%s.ready", ftell(writer->ready.out) > 0 ? " and " : "", vm);
 }
 

@@ -14,7 +14,10 @@ struct compose_writer {
     uint32_t left_out, vm_count;
     json_t *volumes;  /* those that can be written, each with the first VM that has it */
     json_t *archives; /* the same for images */
-    const char *vm;   /* the present one, or NULL */
+    json_t *names; /* The names in use. A host name that the user chose has its service as value. */
+    json_t *vm_names;    /* The names made up for VMs, by "REPLICA SERVICE". */
+    const char *network; /* The name of the one network. */
+    const char *vm;      /* the present one, or NULL */
 };
 
 /* ---- compose_writer.c ---- */
@@ -26,6 +29,15 @@ const char *compose_quoted_path(struct compose_writer *writer, const char *path)
 void compose_leave_out(struct compose_writer *writer, const char *what, const char *why);
 /* Marks the keys that a map still has. */
 void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_t *map);
+
+/* ---- compose_names.c ---- */
+
+/* Reserves the names and host names of all services. It comes before the other two calls. */
+void compose_reserve_names(struct compose_writer *writer);
+/* Reserves and returns `wanted`, with a number appended if that name is in use. */
+const char *compose_new_name(struct compose_writer *writer, const char *wanted);
+/* Returns the name of a replica's VM. Replicas count from 1; 0 stands for the whole service. */
+const char *compose_vm_name(struct compose_writer *writer, const char *service, uint32_t replica);
 
 /* ---- compose_mounts.c ---- */
 

@@ -72,6 +72,14 @@ services: {a: {image: a, environment: {<<: [*db.env, *db/env, *db_env]}}}
 END
 expect_import anchors.yaml '"A": "x &y.z *.c"' '"B": "b"' '"C": "c"'
 
+{
+    echo 'services:'
+    echo '  db: {image: a, scale: 2, depends_on: [a.b]}'
+    echo '  other: {image: a, container_name: db-2}'
+    printf '  %s: {image: a}\n' app app-host a.b a-b db-1 compose-net all-up writes max vm-max "$(printf 'x%060d' 0)"{a,b}
+} >names.yaml
+expect_import names.yaml 'node: app-host-2' '{vm: "a-b-2"' 'as: writes-2' ' '{a-b,db-1,app-host,db-2-2}.ready
+
 printf 'A=1\nB="open\n' >open.env
 while IFS='|' read -r services words; do
     printf 'services: %b\n' "$services" >bad.yaml
@@ -85,7 +93,6 @@ done <<'END'
 5|a map of `services`
 {a: &a {x: *a}}|no anchor
 {a: {image: a, image: b}}|given twice
-{a.b: {}, a-b: {}}|no valid scenario
 {a: {image: "${A:?say which}"}}|bad.yaml:1:23: the variable A needs a value: say which
 {a: {image: "${A/x/y}"}}|cannot fill in
 {a: {image: "${A"}}|closing brace
