@@ -247,6 +247,34 @@ struct mount {
     size_t order;
 };
 
+/* Ends a command with the arguments OWNER and MODE, which are empty for NULL. */
+static void print_permissions(const char *owner, const char *mode, FILE *out)
+{
+    fprintf(out, " '%s' '%s'\n", owner != NULL ? owner : "", mode != NULL ? mode : "");
+}
+
+/* Prints commands that copy a folder to the disk at the first boot, and apply its `entries`.
+ * The copy gets its final name last, so the next boot completes what a power cut interrupts. */
+static void print_copy_with_entries(const struct scenario_image_file *file, uint32_t number,
+                                    const char *source, FILE *out)
+{
+    fprintf(out, "if [ ! -e $kept/file-%u ]; then\nkeep draft %s", number, source);
+    print_permissions(file->owner, file->mode, out);
+    fputs("entry() {\n"
+          "local path=\"$kept/draft/$1\"\n"
+          "[ -e \"$path\" ] || [ -L \"$path\" ] || return 0\n"
+          "[ -z \"$2\" ] || chown -Rh \"$2\" \"$path\"\n"
+          "[ -z \"$3\" ] || [ -L \"$path\" ] || chmod \"$3\" \"$path\"\n"
+          "}\n",
+          out);
+    for (uint32_t i = 0; i < file->entry_count; i++) {
+        fputs("entry ", out);
+        agent_print_quoted(out, file->entries[i].path);
+        print_permissions(file->entries[i].owner, file->entries[i].mode, out);
+    }
+    fprintf(out, "sync\nmv $kept/draft $kept/file-%u\nsync\nfi\n", number);
+}
+
 static struct mount print_file(struct arena *arena, const struct scenario_image_file *file,
                                uint32_t number, uint32_t stored, FILE *out)
 {
@@ -258,11 +286,15 @@ static struct mount print_file(struct arena *arena, const struct scenario_image_
         agent_print_quoted(out, file->text);
         fprintf(out, " >%s\n", mount.source);
     }
-    if (file->is_writable || file->owner != NULL || file->mode != NULL) {
-        fprintf(out, "keep file-%u %s '%s' '%s'\n", number, mount.source,
-                file->owner != NULL ? file->owner : "", file->mode != NULL ? file->mode : "");
-        mount.source = arena_print(arena, "$kept/file-%u", number);
+    if (file->entry_count > 0) {
+        print_copy_with_entries(file, number, mount.source, out);
+    } else if (file->is_writable || file->owner != NULL || file->mode != NULL) {
+        fprintf(out, "keep file-%u %s", number, mount.source);
+        print_permissions(file->owner, file->mode, out);
+    } else {
+        return mount;
     }
+    mount.source = arena_print(arena, "$kept/file-%u", number);
     return mount;
 }
 

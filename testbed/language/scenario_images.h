@@ -17,10 +17,23 @@ struct scenario_word {
     const char *text;
 };
 
+/* The entries of an image have to fit into a guest's settings. Each takes the length of its path
+ * plus SCENARIO_ENTRY_BYTES. */
+#define SCENARIO_ENTRIES_BYTES_MAX 32768U
+#define SCENARIO_ENTRY_BYTES       40U
+
+/* The owner and mode of a path within a folder of `files`. Either may be NULL. */
+struct scenario_folder_entry {
+    const struct yaml_node *source;
+    const char *path, *owner, *mode;
+};
+
 struct scenario_image_file {
     const struct yaml_node *source;
     const char *from, *text, *to;
     const char *owner, *mode; /* may be NULL */
+    struct scenario_folder_entry *entries;
+    uint32_t entry_count;
     bool is_writable;
 };
 

@@ -53,7 +53,10 @@ images:
   it:
     oci: layout
     tag: app
-    files: [{text: "it's", to: /run/secrets/key, owner: 999, mode: 400}, {from: conf, to: /conf, writable: true, owner: 999}]
+    files:
+      - {text: "it's", to: /run/secrets/key, owner: 999, mode: 400}
+      - {from: conf, to: /conf, writable: true, owner: 999}
+      - {from: conf, to: /private, entries: [{path: file, owner: 7, mode: 600}, {path: gone, mode: 600}]}
 vms:
   box:
     node: node1
@@ -74,7 +77,7 @@ vms:
           command: [1000]
           env: {WHO: "{name} {{name}}"}
           directory: /volume
-          ready: test "$$WHO" = "box {"name} -a -e new && grep -q 1000 /proc/1/cmdline
+          ready: test "$$WHO" = "box {"name} -a -e new -a $$(stat -c %u-%a /private/file) = 7-600 && grep -q 1000 /proc/1/cmdline
           waits-for: [{vm: box, service: job, until: finished}]
   plain:
     node: node1

@@ -63,6 +63,44 @@ static bool is_unlike(const char *text, const char *pattern)
            (strlen(text) > ALIAS_BYTES_MAX || fnmatch(pattern, text, FNM_EXTMATCH) != 0);
 }
 
+static void check_permissions(const struct yaml_node *source, const char *owner, const char *mode,
+                              struct diagnostics *diagnostics)
+{
+    if (is_unlike(owner, "+([0-9])?(:+([0-9]))")) {
+        diagnostics_error(diagnostics, loader_place(source, "owner"),
+                          "owner: expected numbers, as in 999 or \"999:999\"");
+    }
+    if (is_unlike(mode, "?([0-7])[0-7][0-7][0-7]")) {
+        diagnostics_error(diagnostics, loader_place(source, "mode"),
+                          "mode: expected three or four octal digits, as in 640");
+    }
+}
+
+static bool stays_in_folder(const char *path)
+{
+    return path != NULL && path[0] != '\0' && path[0] != '/' &&
+           fnmatch("..", path, FNM_LEADING_DIR) != 0 && fnmatch("*/..", path, FNM_LEADING_DIR) != 0;
+}
+
+/* Returns how much of SCENARIO_ENTRIES_BYTES_MAX the file's entries take. */
+static size_t check_entries(const struct scenario_image_file *file, struct diagnostics *diagnostics)
+{
+    size_t bytes = 0;
+    for (uint32_t i = 0; i < file->entry_count; i++) {
+        const struct scenario_folder_entry *entry = &file->entries[i];
+        check_permissions(entry->source, entry->owner, entry->mode, diagnostics);
+        if (file->text == NULL && stays_in_folder(entry->path)) {
+            bytes += strlen(entry->path) + SCENARIO_ENTRY_BYTES;
+        } else {
+            diagnostics_error(diagnostics,
+                              entry->source != NULL ? entry->source->place
+                                                    : loader_place(file->source, "entries"),
+                              "entries: expected a 'path' within the folder 'from', as in tls/key");
+        }
+    }
+    return bytes;
+}
+
 static void check_file(const struct scenario_image *image, const struct scenario_image_file *file,
                        struct diagnostics *diagnostics)
 {
@@ -76,14 +114,7 @@ static void check_file(const struct scenario_image *image, const struct scenario
                                                : loader_place(image->source, "files"),
                           "each of the files needs 'to', and either 'from' or 'text'");
     }
-    if (is_unlike(file->owner, "+([0-9])?(:+([0-9]))")) {
-        diagnostics_error(diagnostics, loader_place(file->source, "owner"),
-                          "owner: expected numbers, as in 999 or \"999:999\"");
-    }
-    if (is_unlike(file->mode, "?([0-7])[0-7][0-7][0-7]")) {
-        diagnostics_error(diagnostics, loader_place(file->source, "mode"),
-                          "mode: expected three or four octal digits, as in 640");
-    }
+    check_permissions(file->source, file->owner, file->mode, diagnostics);
     check_guest_path(file->to, loader_place(file->source, "to"), diagnostics);
 }
 
@@ -109,10 +140,16 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
                 diagnostics_quote(package->text != NULL ? package->text : "", quoted));
         }
     }
-    size_t text_bytes = 0;
+    size_t text_bytes = 0, entry_bytes = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
         check_file(image, &image->files[i], diagnostics);
+        entry_bytes += check_entries(&image->files[i], diagnostics);
         text_bytes += image->files[i].text != NULL ? strlen(image->files[i].text) : 0;
+    }
+    if (entry_bytes > SCENARIO_ENTRIES_BYTES_MAX) {
+        diagnostics_error(diagnostics, loader_place(image->source, "files"),
+                          "files: their entries take more than %u bytes; list fewer",
+                          SCENARIO_ENTRIES_BYTES_MAX);
     }
     if (text_bytes > TEXT_BYTES_MAX) {
         diagnostics_error(diagnostics, loader_place(image->source, "files"),

@@ -17,6 +17,30 @@ static const struct schema_map package_map = {
     .meaning = "A package of Debian 12.",
 };
 
+static const struct schema_key entry_keys[] = {
+    {.name = "path",
+     AT(scenario_folder_entry, path),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "Its path, relative to the folder. It is skipped if it does not exist."},
+    {.name = "owner",
+     AT(scenario_folder_entry, owner),
+     .type = SCHEMA_TEXT,
+     .derived = "that of its folder",
+     .meaning = "`UID` or `UID:GID`, also of all that it holds."},
+    {.name = "mode",
+     AT(scenario_folder_entry, mode),
+     .type = SCHEMA_TEXT,
+     .derived = "everybody may read it",
+     .meaning = "Its permissions in octal, as in 600."},
+};
+static const struct schema_map entry_map = {
+    .name = "images.NAME.files.entries",
+    .bytes = sizeof(struct scenario_folder_entry),
+    KEYS(entry_keys),
+    .meaning = "A file or folder within a folder of `files`.",
+};
+
 static const struct schema_key file_keys[] = {
     {.name = "from",
      AT(scenario_image_file, from),
@@ -46,6 +70,11 @@ static const struct schema_key file_keys[] = {
      .type = SCHEMA_TEXT,
      .derived = "everybody may read it",
      .meaning = "Its permissions in octal, as in 600."},
+    {.name = "entries",
+     LIST_AT(scenario_image_file, entries, entry_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &entry_map,
+     .meaning = "Owners and modes within a folder, which are set in this order."},
 };
 static const struct schema_map file_map = {
     .name = "images.NAME.files",
