@@ -12,6 +12,7 @@ struct mounts {
     struct compose_writer *writer;
     struct compose_text files;
     json_t *writable, *tmpfs;
+    size_t entry_bytes;
 };
 
 static bool can_mount(struct compose_writer *writer, const char *target)
@@ -42,7 +43,7 @@ static void note_use(struct compose_writer *writer, const char *source, const ch
 static void add_host_file(struct mounts *mounts, const char *path, const char *target, bool writes)
 {
     struct compose_writer *writer = mounts->writer;
-    struct stat file = {.st_mode = S_IFREG | S_IROTH};
+    struct stat file;
     FILE *out = mounts->files.out;
     if (stat(path, &file) == 0 && !S_ISREG(file.st_mode) && !S_ISDIR(file.st_mode)) {
         compose_leave_out(writer, target, "a guest has none of the host's sockets and devices");
@@ -53,16 +54,9 @@ static void add_host_file(struct mounts *mounts, const char *path, const char *t
               "they change the image.\n",
               out);
     }
-    bool is_private = (file.st_mode & S_IROTH) == 0;
-    fprintf(out, "      - {from: %s, to: %s%s", compose_quoted_path(writer, path),
-            compose_quoted(writer, target), writes ? ", writable: true" : "");
-    if ((writes || is_private) && (file.st_uid != 0 || file.st_gid != 0)) {
-        fprintf(out, ", owner: \"%u:%u\"", file.st_uid, file.st_gid);
-    }
-    if (is_private || (writes && (file.st_mode & (S_IWGRP | S_IWOTH)) != 0)) {
-        fprintf(out, ", mode: \"%03o\"", file.st_mode & ALLPERMS);
-    }
-    fputs("}\n", out);
+    fprintf(out, "      - {from: %s, to: %s%s%s}\n", compose_quoted_path(writer, path),
+            compose_quoted(writer, target), writes ? ", writable: true" : "",
+            compose_permissions(writer, path, writes, &mounts->entry_bytes));
 }
 
 static void add_volume(struct mounts *mounts, const char *target, json_t *volume)

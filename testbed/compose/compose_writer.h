@@ -39,6 +39,13 @@ const char *compose_new_name(struct compose_writer *writer, const char *wanted);
 /* Returns the name of a replica's VM. Replicas count from 1; 0 stands for the whole service. */
 const char *compose_vm_name(struct compose_writer *writer, const char *service, uint32_t replica);
 
+/* ---- compose_host_files.c ---- */
+
+/* Returns the keys `owner`, `mode` and `entries` that give a mount the host's permissions, each
+ * after a comma. `entry_bytes` sums up the size of the entries of one image. */
+const char *compose_permissions(struct compose_writer *writer, const char *path, bool writes,
+                                size_t *entry_bytes);
+
 /* ---- compose_mounts.c ---- */
 
 /* Takes volumes, secrets and configs. Writes the `files` of the image, and adds to the two lists of folders. */

@@ -80,6 +80,14 @@ expect_import anchors.yaml '"A": "x &y.z *.c"' '"B": "b"' '"C": "c"'
 } >names.yaml
 expect_import names.yaml 'node: app-host-2' '{vm: "a-b-2"' 'as: writes-2' ' '{a-b,db-1,app-host,db-2-2}.ready
 
+install -d -m 777 site/uploads && install -m 600 key site/uploads/key && install -m 664 key site/page
+echo 'services: {a: {image: a}, b: {image: a, volumes: [./site:/site]}}' >site.yaml
+expect_import site.yaml '{path: "uploads", mode: "777"}' '{path: "uploads/key", mode: "600"}' '{path: "page", mode: "664"}'
+(umask 002 && touch site/{1..1000})
+expect_import site.yaml '{path: "uploads/key", mode: "600"}' 'too many files'
+chmod 600 site/{1..1000}
+expect_import site.yaml 'more files in it'
+
 printf 'A=1\nB="open\n' >open.env
 while IFS='|' read -r services words; do
     printf 'services: %b\n' "$services" >bad.yaml
