@@ -79,6 +79,7 @@ static const char *write_scenario(struct compose_writer *writer,
     }
     compose_reserve_names(writer);
     writer->network = compose_new_name(writer, "compose-net");
+    writer->date = compose_date(writer);
     write_head(writer, request->environment);
     json_object_foreach(writer->services, name, service)
     {
@@ -95,6 +96,8 @@ static const char *write_scenario(struct compose_writer *writer,
         writer->arena,
         "# Made of a Compose project. Save the images as the comments say, and build them with\n"
         "# `orrery image`. Then write the workload at the end (docs/containers.md).\n"
+        "# Clocks start at `date`, after the project's last change. Newer certificates need a "
+        "later date.\n"
         "%snetworks: {%s: 1Gbit/s}\nnodes:\n%simages:\n%svms:\n%s%s",
         texts[0], writer->network, texts[1], texts[2], texts[3], write_timeline(writer, texts[4]));
 }

@@ -7,6 +7,11 @@
 #include <fts.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
+
+#define DAY_SECONDS 86400
+#define FIRST_DATE  INT64_C(1767225600) /* 2026-01-01, the default of `date`. */
+#define LAST_DATE   INT64_C(4102358400) /* 2099-12-31, the last day that `date` allows. */
 
 static int by_name(const FTSENT **a, const FTSENT **b)
 {
@@ -120,4 +125,55 @@ const char *compose_permissions(struct compose_writer *writer, const char *path,
         arena, &file, is_copied && (file.st_uid != 0 || file.st_gid != 0), has_mode);
     return list.bytes > 0 ? arena_print(arena, "%s, entries: [\n%s        ]", keys, list.text)
                           : keys;
+}
+
+/* ---- the date ---- */
+
+/* Raises `date` to a day after the last change of each regular file at or below `path`. */
+static void raise_date(struct arena *arena, const char *path, time_t *date)
+{
+    if (path[0] == '\0') {
+        return;
+    }
+    FTS *walk = open_walk(arena, path);
+    for (const FTSENT *entry; (entry = next_file(walk)) != NULL;) {
+        time_t changed = entry->fts_statp->st_mtime;
+        if (entry->fts_info == FTS_F && changed < LAST_DATE && changed + DAY_SECONDS > *date) {
+            *date = changed + DAY_SECONDS;
+        }
+    }
+    fts_close(walk);
+}
+
+/* Does the same for the host's files in a map of volumes, secrets or configs. */
+static void raise_date_for_mounts(struct arena *arena, json_t *mounts, time_t *date)
+{
+    const char *key = NULL;
+    const json_t *mount = NULL;
+    json_object_foreach(mounts, key, mount)
+    {
+        bool is_bind = strcmp(compose_member(mount, "type"), "bind") == 0;
+        raise_date(arena, compose_member(mount, is_bind ? "source" : "file"), date);
+    }
+}
+
+const char *compose_date(struct compose_writer *writer)
+{
+    struct arena *arena = writer->arena;
+    time_t date = FIRST_DATE;
+    const char *key = NULL;
+    const json_t *value = NULL;
+    json_object_foreach(writer->reader->files, key, value)
+    {
+        raise_date(arena, key, &date);
+    }
+    json_object_foreach(writer->services, key, value)
+    {
+        raise_date_for_mounts(arena, json_object_get(value, "volumes"), &date);
+    }
+    raise_date_for_mounts(arena, json_object_get(writer->project, "secrets"), &date);
+    raise_date_for_mounts(arena, json_object_get(writer->project, "configs"), &date);
+    struct tm day;
+    gmtime_r(&date, &day);
+    return arena_print(arena, "%d-%02d-%02d", day.tm_year + 1900, day.tm_mon + 1, day.tm_mday);
 }

@@ -344,6 +344,7 @@ static void write_vm(struct compose_writer *writer, const char *name, uint32_t r
     compose_text_open(&guest);
     print_text(writer, guest.out, GUEST "image", vm);
     fputs(GUEST "cpu: " CPU "-v3\n", guest.out);
+    print_text(writer, guest.out, GUEST "date", writer->date);
     print_text(writer, guest.out, GUEST "hostname", take_text(writer, service, "hostname"));
     print_list(writer, guest.out, GUEST "aliases", aliases_of(writer, name, replica, service));
     print_list(writer, guest.out, GUEST "writable", writable);

@@ -17,6 +17,7 @@ struct compose_writer {
     json_t *names; /* The names in use. A host name that the user chose has its service as value. */
     json_t *vm_names;    /* The names made up for VMs, by "REPLICA SERVICE". */
     const char *network; /* The name of the one network. */
+    const char *date;    /* The day on which the clocks of all guests start. */
     const char *vm;      /* the present one, or NULL */
 };
 
@@ -45,6 +46,9 @@ const char *compose_vm_name(struct compose_writer *writer, const char *service, 
  * after a comma. `entry_bytes` sums up the size of the entries of one image. */
 const char *compose_permissions(struct compose_writer *writer, const char *path, bool writes,
                                 size_t *entry_bytes);
+/* Returns the day after the last change of a file that the project reads or mounts. A guest's
+ * clock starts at midnight, so on the day of the change a new certificate would not be valid yet. */
+const char *compose_date(struct compose_writer *writer);
 
 /* ---- compose_mounts.c ---- */
 

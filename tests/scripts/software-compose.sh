@@ -88,6 +88,12 @@ expect_import site.yaml '{path: "uploads/key", mode: "600"}' 'too many files'
 chmod 600 site/{1..1000}
 expect_import site.yaml 'more files in it'
 
+find site site.yaml -exec touch -d 2020-01-01 {} +
+expect_import site.yaml 'date: "2026-01-01"'
+touch -d 2031-02-28T15:00Z site/uploads/key
+expect_import site.yaml
+[[ $(grep -c 'date: "2031-03-01"' out) == 2 ]] || fail 'a clock starts before the newest file'
+
 printf 'A=1\nB="open\n' >open.env
 while IFS='|' read -r services words; do
     printf 'services: %b\n' "$services" >bad.yaml

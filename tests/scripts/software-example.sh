@@ -63,6 +63,7 @@ jq -n --arg layer "sha256:$(sha256sum <layer.tar | cut -c 1-64)" '{architecture:
 echo '[{"Config": "config.json", "Layers": ["layer.tar"]}]' >manifest.json
 tar -cf db.tar manifest.json config.json layer.tar
 echo 'services: {db: {image: it, environment: {B: b}, healthcheck: {test: grep -x "ab seed" /data/own/new}}}' >compose.yaml
+touch -d 2020-01-01 compose.yaml # The import takes the guest's date from the file.
 expect_exit 0 "$orrery" new --from compose.yaml
 expect_exit 0 "$orrery" image compose-orrery.yaml
 expect_exit 0 "$orrery" run compose-orrery.yaml --until 5s

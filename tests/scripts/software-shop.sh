@@ -23,6 +23,7 @@ save db postgresql '{User: "postgres", Env: ["PATH=/usr/lib/postgresql/15/bin:/u
 save queue redis-server '{User: "999", WorkingDir: "/data", Volumes: {"/data": {}}, Entrypoint: ["redis-server"], Healthcheck: {Test: ["CMD", "redis-cli", "-e", "ping"]}}'
 save web python3 '{Cmd: ["python3"]}'
 
+touch -d 2020-01-01 ./* .env # The import takes the guests' date from the files.
 expect_exit 0 "$orrery" new --from compose.yaml -o shop.yaml
 sed -i 's/^  # /  /; s|vm: VM.*|vm: web, servers: web, every: 100ms, for: 3s, add: "wget -qO- {server}/{value}", list: "wget -qO- {server}/"}|' shop.yaml
 expect_exit 0 "$orrery" image shop.yaml
