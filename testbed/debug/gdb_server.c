@@ -291,9 +291,11 @@ static const char *tell_features(struct gdb_server *server, const char *at, FILE
                       (server->target->features & X86_HAS_64) != 0 ? "i386:x86-64" : "i386");
     }
     (void)fprintf(out,
-                  "PacketSize=%x;QStartNoAckMode+;swbreak+;qXfer:features:read+;qXfer:threads:read+"
+                  "PacketSize=%x;QStartNoAckMode+;swbreak+;qXfer:features:read+"
                   ";ReverseStep+;ReverseContinue+",
                   GDB_PACKET_BYTES);
+    /* GDB does not ask for qThreadExtraInfo if it is offered this list, even if it cannot read XML. */
+    (void)fputs(server->register_set == GDB_DESCRIBED_REGISTERS ? ";qXfer:threads:read+" : "", out);
     (void)fputs(server->target->is_static ? ";qXfer:libraries-svr4:read+" : "", out);
     return server->target->program != NULL
                ? ";qXfer:auxv:read+;qXfer:exec-file:read+;qXfer:siginfo:read+;QPassSignals+"
