@@ -173,12 +173,13 @@ static void check_shape(struct compose_reader *reader, const json_t *value, unsi
                         const char *where)
 {
     if ((shapes >> json_typeof(value) & 1U) == 0) {
-        compose_fail(reader, "Compose takes no %s %s",
+        bool has_no_break_space = strstr(compose_string(value), "\xc2\xa0") != NULL;
+        compose_fail(reader, "Compose takes no %s %s%s",
                      json_is_object(value)  ? "map"
                      : json_is_array(value) ? "list"
                      : json_is_null(value)  ? "empty value"
                                             : "single value",
-                     where);
+                     where, has_no_break_space ? "; replace the no-break space by a space" : "");
     }
 }
 

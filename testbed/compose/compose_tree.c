@@ -98,6 +98,9 @@ static const char *hint_at(const char *text, size_t line)
         if (at + 1 >= line && strncmp(text, "\xc2\xa0", 2) == 0) {
             return "; replace the no-break space by a space";
         }
+        if (at == line && strncmp(text, "```", 3) == 0) {
+            return "; remove Markdown's ``` lines";
+        }
         if (at == line && *text == '\t') {
             return "; indent with spaces, not with tabs";
         }

@@ -104,6 +104,8 @@ done <<'END'
 [|bad.yaml:2:1
 \n\ta: {image: a}|not with tabs
 \n  a:\n    image:\xc2\xa0a\n    user: b|no-break space
+\n  a:\n    image:\xc2\xa0a|no-break space
+\n```|Markdown
 5|a map of `services`
 {a: &a {x: *a}}|no anchor
 {a: {image: a, image: b}}|given twice
