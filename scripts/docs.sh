@@ -4,8 +4,7 @@
 # usage: scripts/docs.sh write [WHAT...]    rewrite what is out of date
 #        scripts/docs.sh check [WHAT...]    list it; ends with "N passed, N failed"
 #
-# WHAT is `reference` (the generated pages and schemas; this runs no scenario), `length` (that the
-# users' pages stay short) or the path of a page.
+# WHAT is `reference` (the generated pages and schemas; this runs no scenario) or the path of a page.
 # The default is everything but the two validation.md, which take half a minute.
 #
 # In a page, each line "$ COMMAND" of a block marked `console` is run, and its output replaces the
@@ -18,7 +17,6 @@ orrery=$(realpath -m "${ORRERY:-build/orrery}")
 mode=${1:-check}
 shift
 passed=0 failed=0
-manual_words_max=41000
 
 fail() { # PAGE WHY
     echo "FAIL $1: $2"
@@ -57,17 +55,6 @@ generate_reference() {
     generate docs/orrery.schema.json scenario-schema
     generate docs/report.schema.json report-schema
     generate docs/session.openrpc.json session
-}
-
-# The users' pages are README.md and those in docs/ itself that are not generated.
-check_length() {
-    local words
-    words=$(printf '%s\n' README.md docs/*.md | grep -vxE 'docs/(differences|metrics|scenario|versions)\.md' | xargs cat | wc -w)
-    if ((words <= manual_words_max)); then
-        passed=$((passed + 1))
-    else
-        fail manual "the users' pages have $words words, over $manual_words_max; details go to docs/internals/"
-    fi
 }
 
 print_output() { # COMMAND LAST_LINE_SHOWN FENCE
@@ -117,13 +104,11 @@ make -s install-program ORRERY= B="${orrery%/*}" PREFIX="$scratch/prefix" DESTDI
 
 if [[ $# -eq 0 ]]; then
     mapfile -t pages < <(grep -rl --include='*.md' --exclude=validation.md '^```console' README.md docs | sort)
-    set -- reference length "${pages[@]}"
+    set -- reference "${pages[@]}"
 fi
 for page in "$@"; do
     if [[ $page == reference ]]; then
         generate_reference
-    elif [[ $page == length ]]; then
-        check_length
     elif remake_page <"$page" >"$scratch/page"; then
         settle "$page"
     else

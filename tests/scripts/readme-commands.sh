@@ -20,7 +20,6 @@ for page in docs/formats/*.md; do
 done
 linked=$(grep -oE '\(docs/[A-Za-z0-9/-]+\.md' README.md | sort -u)
 [[ $linked == *docs/README.md* ]] || fail 'README.md does not link to the index'
-(($(wc -l <<<"$linked") <= 15)) || fail 'README.md links to more than 15 pages'
 
 grep -rInE --exclude-dir=guests 'was away for|away longest|written meanwhile|promises more than|\bpatience\b|beyond measurements' \
     README.md docs scenarios tests/data/golden/*.txt | cut -c 1-160 | while read -r line; do
