@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-/* Where the next `length` bytes go; NULL if they are only measured, or do not fit. */
+/* Reserves the next `length` bytes and returns their address. Returns NULL if the encoder only
+ * measures, or if the bytes do not fit. */
 static uint8_t *reserve(struct encoder *out, uint32_t length)
 {
     uint32_t capacity = out->bytes != NULL ? out->capacity : UINT32_MAX;

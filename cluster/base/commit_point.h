@@ -1,4 +1,5 @@
-/* cluster/base/commit_point.h - where an operation on a VM lets its order outlive the node.
+/* cluster/base/commit_point.h - the point at which an operation on a VM stores its order, so
+ * that the order survives the loss of the node.
  *
  *     begins ──► prepares ──► reach ──► the one write that commits it ──► the rest
  *
@@ -9,18 +10,20 @@
 
 #include "rt/rt.h"
 
-/* The numbers of both are stored. */
+/* What the committing write changes. The values of this enum and of commit_rest are stored. */
 enum commit_subject { COMMIT_LAYOUT, COMMIT_SNAPSHOTS, COMMIT_SUBJECTS };
 /* What is left to do after the write. */
 enum commit_rest { REST_NONE, REST_MERGE, REST_MEMORY, REST_BOOT, COMMIT_RESTS };
 
 struct commit_point {
-    /* The operation has the subject to itself from now on, and finds it with this digest. */
+    /* Called once the operation has exclusive use of `subject`, whose current digest is
+     * `digest`. */
     void (*begins)(struct commit_point *point, enum commit_subject subject, uint32_t digest);
-    /* Returns NULL, or a constant sentence why the write must not be made. */
+    /* Called just before the committing write. Returns NULL, or a constant sentence that says
+     * why the write must not be made. */
     RT_BLOCKS const char *(*reach)(struct commit_point *point, uint32_t digest,
                                    enum commit_rest rest);
-    bool is_unknown; /* the operation sets it: the write has failed, and may count all the same */
+    bool is_unknown; /* set by the operation if the write failed but may have taken effect */
 };
 
 #endif

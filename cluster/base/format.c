@@ -40,7 +40,7 @@ static void put_signed(struct output *out, long long value, int width)
     }
 }
 
-/* Makes a reason of the text in `out`. */
+/* Turns the text in `out` into a reason by prefixing the mark of `cause`. Returns `out`. */
 static char *mark(char *out, size_t capacity, uint32_t cause)
 {
     char bytes[REASON_MARK_BYTES];

@@ -17,12 +17,12 @@ __attribute__((format(printf, 3, 4))) char *format_text(char *out, size_t capaci
 __attribute__((format(printf, 3, 0))) char *format_text_list(char *out, size_t capacity,
                                                              const char *format, va_list arguments);
 
-/* "the deadline passed" */
+/* Returns the description of an error, such as "the deadline passed". */
 const char *format_error(enum rt_error error);
 
-/* The same as a reason. */
+/* Returns the text of format_error as a reason, which also carries a cause. */
 const char *format_error_reason(enum rt_error error);
-/* A reason whose cause is no constant. Returns `out`. */
+/* Builds a reason from a sentence and a cause that is known only at run time. Returns `out`. */
 char *format_reason(char *out, size_t capacity, uint32_t cause, const char *sentence);
 
 #endif

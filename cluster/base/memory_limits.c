@@ -1,4 +1,4 @@
-/* cluster/base/memory_limits.c - the range of a VM that is on can only grow. */
+/* cluster/base/memory_limits.c - changes, encodes and decodes the limits of dynamic memory. */
 #include "cluster/base/memory_limits.h"
 
 #include "rt/reason.h"

@@ -1,4 +1,5 @@
-/* cluster/base/memory_limits.h - changes to the limits of a VM's dynamic memory, and their bytes. */
+/* cluster/base/memory_limits.h - changes, encodes and decodes the limits of a VM's dynamic
+ * memory. */
 #ifndef ORRERY_CLUSTER_BASE_MEMORY_LIMITS_H
 #define ORRERY_CLUSTER_BASE_MEMORY_LIMITS_H
 
@@ -10,7 +11,8 @@
 #define MEMORY_LIMITS_KEPT                                                                         \
     ((struct rt_memory_limits){UINT64_MAX, UINT64_MAX, UINT32_MAX, UINT32_MAX})
 
-/* Returns NULL, or the reason why it has changed nothing. */
+/* Applies `change` to `limits`. While the VM is on, the range can only grow. Returns NULL on
+ * success, or else the reason for the refusal, with `limits` unchanged. */
 const char *memory_limits_change(struct rt_memory_limits *limits,
                                  const struct rt_memory_limits *change, bool is_on);
 void memory_limits_encode(const struct rt_memory_limits *limits, struct encoder *out);

@@ -11,7 +11,7 @@ struct mutex {
     struct rt_serial serial;
 };
 
-/* TIMED_OUT, CANCELLED. */
+/* Waits until the mutex is free and takes it. Errors: TIMED_OUT, CANCELLED. */
 RT_CHECKED RT_BLOCKS static inline enum rt_error mutex_take(struct rt *rt, struct mutex *mutex,
                                                             rt_time deadline)
 {

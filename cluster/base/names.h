@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <string.h>
 
-/* Its index, or `count` if it is not there. */
+/* Returns the index of `name` in the list, or `count` if the name is not there. */
 static inline uint32_t names_find(const void *list, uint32_t count,
                                   const char *(*name_at)(const void *list, uint32_t index),
                                   const char *name)

@@ -1,4 +1,4 @@
-/* cluster/base/paths.c - chooses among the ways to one peer. */
+/* cluster/base/paths.c - chooses among the network paths to one peer. */
 #include "cluster/base/paths.h"
 
 #include "rt/require.h"
@@ -10,7 +10,8 @@ void paths_add(struct paths *paths, uint32_t ip4, uint32_t rank)
     }
 }
 
-/* Of those that rest, the one that failed first is the least bad, so that each gets its attempt. */
+/* Returns a path's score; lower is better. Among recently failed paths the earliest failure
+ * scores best, so that each path gets an attempt. */
 static uint64_t badness(const struct path *path, rt_time now)
 {
     const uint64_t silence = path->is_silent ? UINT64_C(1) << 63 : 0;

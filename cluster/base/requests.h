@@ -4,7 +4,8 @@
 
 #include "rt/rt.h"
 
-/* It writes or clears blocks. Without `fua` a cache may lose the one like the other. */
+/* Returns whether the request writes or clears blocks. Without `fua`, a cache may lose either
+ * kind of change. */
 static inline bool request_changes_blocks(const struct rt_disk_request *request)
 {
     return request->op == RT_DISK_WRITE || request->op == RT_DISK_UNMAP ||

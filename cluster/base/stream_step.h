@@ -4,8 +4,9 @@
 
 #include "rt/rt.h"
 
-/* After a read of at most `step_bytes`. True if that was too long and has to be repeated; the step
- * is then a page, which every buffer holds, and the error is cleared. */
+/* Checks the result of a read of at most `step_bytes`. If the read was too long, reduces the
+ * step to a page, which every buffer holds, clears the error and returns true: the caller then
+ * repeats the read. */
 static inline bool stream_step_shrinks(uint32_t *step_bytes, enum rt_error *err)
 {
     if (*err != RT_INVALID || *step_bytes <= RT_PAGE_BYTES) {

@@ -4,7 +4,7 @@
 
 #include "rt/rt.h"
 
-/* As rt_spawn and rt_detach. False: the node has no memory for it. */
+/* Spawns a task and detaches it. Returns false if the node has no memory for the task. */
 static inline bool spawn_detached(struct rt *rt, const char *name,
                                   void (*body)(struct rt *, void *), void *context)
 {
@@ -22,7 +22,8 @@ RT_BLOCKS static inline bool wait_for_memory(struct rt *rt)
     return rt_sleep_until(rt, rt_now(rt) + INT64_C(100000000)) == RT_OK;
 }
 
-/* For what a service cannot do without: both try until they succeed or the task is cancelled. */
+/* Spawns a detached task that a service cannot do without, retrying until there is memory.
+ * Returns false if the calling task is cancelled. */
 RT_BLOCKS static inline bool spawn_eventually(struct rt *rt, const char *name,
                                               void (*body)(struct rt *, void *), void *context)
 {
@@ -34,6 +35,7 @@ RT_BLOCKS static inline bool spawn_eventually(struct rt *rt, const char *name,
     return true;
 }
 
+/* Allocates memory, retrying until it succeeds. Returns NULL if the task is cancelled. */
 RT_BLOCKS static inline void *alloc_eventually(struct rt *rt, size_t bytes)
 {
     void *memory = rt_alloc(rt, bytes);

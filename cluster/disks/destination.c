@@ -4,7 +4,8 @@
 #include "cluster/disks/disks_records.h"
 #include "cluster/storage/storage_service.h"
 
-#define ERASE_NS INT64_C(5000000000) /* then a stale copy stays until the next move there */
+/* after this timeout a stale copy stays until the next move there */
+#define ERASE_NS INT64_C(5000000000)
 
 bool move_copies_any(const struct move *move)
 {
@@ -16,6 +17,7 @@ bool move_copies_any(const struct move *move)
     return false;
 }
 
+/* Claims a location, revokes its permits, and erases and flushes it. */
 RT_BLOCKS static enum rt_error make_empty(const struct move *move, uint32_t location,
                                           uint64_t incarnation)
 {

@@ -25,6 +25,7 @@ struct move_extent {
     struct rt_page pages[MOVE_EXTENT_PAGES];
 };
 
+/* Returns whether the move copies a part: its location changes, and it is not the scratch part. */
 static inline bool move_copies(const struct move *move, uint32_t part)
 {
     return move->from->locations[part] != move->to->locations[part] &&
@@ -37,19 +38,22 @@ bool move_copies_any(const struct move *move);
 RT_CHECKED RT_BLOCKS enum rt_error destination_prepare(const struct move *move,
                                                        uint64_t incarnation,
                                                        char why[DISKS_WHY_BYTES]);
-/* The pages are durable after RT_OK: a cache that loses power later would not report their loss. */
+/* Writes an extent to its part's new location. The pages are durable after RT_OK, because a
+ * cache that loses power later would not report their loss. */
 RT_CHECKED RT_BLOCKS enum rt_error destination_write(const struct move *move,
                                                      const struct move_extent *extent,
                                                      char why[DISKS_WHY_BYTES]);
+/* Calls location_settle for the new location of every copied part. */
 RT_CHECKED RT_BLOCKS enum rt_error destination_settle(const struct move *move,
                                                       char why[DISKS_WHY_BYTES]);
 
-/* Releases the locations of one of the two layouts where they differ. Those that are not current
- * are erased first, as long as `incarnation` lasts. After a move between nodes only those on this node's
- * own disks are: the other node may have the VM, and may have moved it to a shared one meanwhile. */
+/* Releases the locations of `side`, one of the move's two layouts, where the layouts differ.
+ * Locations that are not current are erased first, as long as `incarnation` lasts. After a move
+ * between nodes, only locations on this node's own disks are erased: the other node may have the
+ * VM, and may have moved it to a shared location meanwhile. */
 RT_BLOCKS void move_clean_up(const struct move *move, const struct layout *side,
                              uint64_t incarnation);
-/* Records that the locations are equal. */
+/* Records, for each copied part, that its old and new locations have the same content. */
 void move_record_equal(const struct move *move);
 
 #endif

@@ -21,10 +21,10 @@
 struct disk_order {
     struct vm_layout *vm;
     struct vms_operation operation;
-    struct commit_point *point; /* NULL once it is passed, and in a part of a migration */
-    bool refused;               /* it failed before it touched anything */
+    struct commit_point *point; /* NULL once the point is passed, or within a migration */
+    bool refused;               /* the order failed before it changed anything */
     char why[DISKS_WHY_BYTES];
-    /* From disk_order_begin to disk_order_end. */
+    /* These fields are valid from disk_order_begin to disk_order_end. */
     struct vms_vm *record;
     struct layout *next;
     uint64_t incarnation;
@@ -35,51 +35,56 @@ struct disk_order {
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_begin(struct disk_order *order,
                                                     struct vms_service *vms);
 void disk_order_end(struct disk_order *order);
-/* Returns RT_DENIED. */
+/* Marks the order as refused and formats the reason into `why`. Returns RT_DENIED. */
 __attribute__((format(printf, 2, 3))) enum rt_error disk_order_refuse(struct disk_order *order,
                                                                       const char *format, ...);
 
 /* Puts a SCSI disk into the first free slot of a controller, or of DISKS_ANY. */
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_add(struct disk_order *order, uint32_t disk,
                                                   uint32_t controller);
-/* After RT_OK all that the guest wrote to the disk is durable, and it gets no further request. */
+/* Detaches a SCSI disk. After RT_OK all that the guest wrote to the disk is durable, and the
+ * disk gets no further request. */
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_remove(struct disk_order *order, uint32_t disk);
-/* Only while the VM is off. */
+/* Sets the number of SCSI controllers. The order is refused unless the VM is off. */
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_set_controllers(struct disk_order *order,
                                                               uint32_t count);
-/* Enlarges a disk that can grow, within an operation VMS_RESIZE. */
+/* Which disks may grow while their VM is on. */
 enum resize_online {
     RESIZE_ONLINE_NONE,
-    RESIZE_ONLINE_VHDX, /* on a SCSI controller; a raw extent counts as one */
+    RESIZE_ONLINE_VHDX, /* a VHDX or a raw extent on a SCSI controller */
     RESIZE_ONLINE_SCSI,
 };
 struct resize_options {
     uint32_t disk;
     uint64_t bytes;
     enum resize_online online; /* which disks may grow while the VM is on */
-    bool is_replicated;        /* from this site */
-    bool has_copies;           /* at other sites, whose sizes it has to be able to follow */
+    bool is_replicated;        /* the VM is replicated from this site */
+    bool has_copies; /* the disk must be able to follow the sizes of copies at other sites */
 };
+/* Enlarges a disk that can grow. The order's operation must be VMS_RESIZE. */
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_resize(struct disk_order *order,
                                                      const struct resize_options *options);
-/* Moves the parts to the locations that the caller has put into `next`. */
+/* The options of a storage move. */
 struct move_options {
-    uint64_t request;      /* by which records name it */
-    uint64_t rate_bps;     /* of copying; 0: no limit */
+    uint64_t request;      /* the number that identifies the move in records */
+    uint64_t rate_bps;     /* the limit on the copy rate; 0: no limit */
     uint32_t depth;        /* extents at a time; 0: as RT_THRESHOLD_MOVE_COPIES */
-    uint32_t at_once;      /* so many moves on this node, and others wait; 0: no limit */
+    uint32_t at_once;      /* the most concurrent moves on this node; others wait; 0: no limit */
     const bool *cancelled; /* the move ends soon after this has become true */
 };
+/* Moves the parts to the locations that the caller has put into `next`. */
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_move(struct disk_order *order,
                                                    const struct move_options *options);
 
-/* Of the VM's layout, as its commit points have it. False if it has none. */
+/* Computes the digest of the VM's layout, as used at commit points. Returns false if the VM has
+ * no layout. */
 bool disks_digest(const struct storage_service *storage, const char *vm, uint32_t *out);
 
 /* ---- for the files of this folder ---- */
 
 /* Passes the commit point before disk_order_commit would. `next` does not change after that. */
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_announce(struct disk_order *order);
+/* Passes the commit point, unless that is done already, and commits `next` as the VM's layout. */
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_commit(struct disk_order *order);
 /* Refuses the order if another node has the LUN of that location. */
 RT_CHECKED RT_BLOCKS enum rt_error disk_order_check_place(struct disk_order *order,

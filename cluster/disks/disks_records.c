@@ -1,4 +1,4 @@
-/* cluster/disks/disks_records.c - their names, fields and meanings. */
+/* cluster/disks/disks_records.c - the table of record kinds for disk changes and storage moves. */
 #include "cluster/disks/disks_records.h"
 
 __extension__ const struct rt_record_kind disks_record_kinds[DISKS_RECORDS] = {

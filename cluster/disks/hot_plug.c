@@ -19,6 +19,7 @@ static void record(const struct disk_order *order, enum disks_record kind, uint3
 
 /* ---- adding ---- */
 
+/* Assigns the disk the first free slot of `controller` in the next layout, or refuses the order. */
 static enum rt_error choose_slot(struct disk_order *order, uint32_t disk, uint32_t controller)
 {
     struct layout *next = order->next;
@@ -94,6 +95,7 @@ enum rt_error disk_order_add(struct disk_order *order, uint32_t disk, uint32_t c
 
 /* ---- removing ---- */
 
+/* Waits until the guest's outstanding requests to the disk have ended. */
 RT_BLOCKS static enum rt_error drain(struct disk_order *order, uint32_t disk)
 {
     struct vm_layout *vm = order->vm;

@@ -1,4 +1,5 @@
-/* cluster/disks/mirror.c - the rounds of a storage move: which blocks go, and when it is enough. */
+/* cluster/disks/mirror.c - the rounds of a storage move: which blocks to copy, and when to start
+ * mirroring. */
 #include "cluster/disks/mirror_parts.h"
 
 #include "cluster/disks/disks_records.h"
@@ -10,13 +11,13 @@
 
 #define BLOCK_PAGES_MIN     16u
 #define BLOCKS_MAX          (UINT64_C(1) << 24) /* beyond 1 TiB, blocks grow instead of bitmaps */
-#define ROUNDS_MAX          5u                  /* before mirroring */
-#define FOLDER_FIRST_PIECES 4u                  /* its file system has about 1 MiB */
+#define ROUNDS_MAX          5u                  /* the most rounds before mirroring begins */
+#define FOLDER_FIRST_PIECES 4u                  /* a folder's file system has about 1 MiB */
 #define FOLDER_EMPTY_PIECES 64u                 /* 16 MiB */
-#define FIRST_QUESTIONS     2u /* for the data of a disk, and for the hole behind it */
+#define FIRST_QUESTIONS     2u /* one status query for a disk's data, one for the hole after it */
 #define SHORT_BLOCKS        2u
 #define SECOND_NS           INT64_C(1000000000)
-#define POLL_NS             (SECOND_NS / 10) /* for a cancellation */
+#define POLL_NS             (SECOND_NS / 10) /* how often a wait checks for cancellation */
 
 static uint64_t least(uint64_t a, uint64_t b)
 {
@@ -33,6 +34,8 @@ static uint64_t changed_bytes(const struct mirrored_part *part)
     return least(part->changed_count * part->block_pages, part->pages) * RT_PAGE_BYTES;
 }
 
+/* Fails the mirror if the move was cancelled or the VM's disks are closing. Returns whether the
+ * move continues. */
 static bool goes_on(struct mirror *mirror)
 {
     if (*mirror->options.cancelled) {
@@ -43,7 +46,8 @@ static bool goes_on(struct mirror *mirror)
     return mirror->error == RT_OK;
 }
 
-/* Often at first, and once a second in a long move. */
+/* Records the move's progress and schedules the next record: often at first, and once a second
+ * in a long move. */
 static void record_progress(struct mirror *mirror)
 {
     rt_time now = rt_now(mirror->rt);
@@ -61,7 +65,8 @@ static void record_progress(struct mirror *mirror)
 
 /* ---- one round ---- */
 
-/* Waits until at most `copies` are under way and `until` has come. */
+/* Waits until at most `copies` copies are in progress and the time `until` has come. Returns
+ * false if the move has failed. */
 RT_BLOCKS static bool await_copies(struct mirror *mirror, uint32_t copies, rt_time until)
 {
     struct rt *rt = mirror->rt;
@@ -75,6 +80,7 @@ RT_BLOCKS static bool await_copies(struct mirror *mirror, uint32_t copies, rt_ti
     return mirror->error == RT_OK;
 }
 
+/* Starts copies of the pages in [first, end), within the move's limits on rate and depth. */
 RT_BLOCKS static void copy_pages(struct mirrored_part *part, uint64_t first, uint64_t end)
 {
     struct mirror *mirror = part->mirror;
@@ -111,6 +117,7 @@ static uint64_t find_block(const struct mirrored_part *part, uint64_t block, boo
     return part->block_count;
 }
 
+/* Runs one round: copies the blocks that are marked as changed, and waits for the copies. */
 RT_BLOCKS static void copy_round(struct mirrored_part *part)
 {
     struct mirror *mirror = part->mirror;
@@ -150,7 +157,8 @@ RT_BLOCKS static void copy_round(struct mirrored_part *part)
 
 /* ---- all rounds ---- */
 
-/* Each scattered write leaves a fragment, so all but the first questions grow with the data. */
+/* Sends a block status query to the source, and returns whether it succeeded. Each scattered
+ * write leaves a fragment, so all but the first queries count as work that grows with the data. */
 RT_BLOCKS static bool ask_for_status(struct mirrored_part *part, struct rt_disk_request *request,
                                      uint64_t asked)
 {
@@ -166,6 +174,7 @@ RT_BLOCKS static bool ask_for_status(struct mirrored_part *part, struct rt_disk_
     return answered;
 }
 
+/* Marks all allocated blocks of the source as changed, for the first round. */
 RT_BLOCKS static void mark_allocated(struct mirrored_part *part)
 {
     uint64_t block = part->block_pages * MOVE_PAGE_SECTORS, end = part->pages * MOVE_PAGE_SECTORS;
@@ -187,7 +196,8 @@ RT_BLOCKS static void mark_allocated(struct mirrored_part *part)
     }
 }
 
-/* M2 */
+/* Runs rounds until few blocks remain, a round fails to halve them, or ROUNDS_MAX is reached
+ * (M2). */
 RT_BLOCKS static void copy_while_shrinking(struct mirrored_part *part)
 {
     uint64_t blocks = 0;
@@ -211,7 +221,8 @@ enum rt_error mirror_converge(struct mirror *mirror)
     for (uint32_t i = 0; i < mirror->part_count; i++) {
         mirror->parts[i].mirrors = true;
         copy_round(&mirror->parts[i]);
-        copy_round(&mirror->parts[i]); /* the writes that were under way when mirroring began */
+        /* for the writes that were in progress when mirroring began */
+        copy_round(&mirror->parts[i]);
     }
     if (mirror->error == RT_OK) {
         record_progress(mirror);
@@ -237,12 +248,12 @@ enum rt_error mirror_complete(struct mirror *mirror)
             mirror_fail(mirror, disks_blame(vm, part->source, err, why), why);
         }
     }
-    /* Or the copies would not stay equal. */
+    /* With a request still in progress, the copies would not stay equal. */
     RT_ASSERT(mirror->rt, mirror->error != RT_OK || vm->requests == 0);
     return mirror->error;
 }
 
-/* ---- life ---- */
+/* ---- creating and freeing ---- */
 
 static void add_part(struct mirror *mirror, uint32_t number)
 {
@@ -323,9 +334,9 @@ void mirror_free(struct mirror *mirror)
     struct rt *rt = mirror->rt;
     RT_ASSERT(rt, mirror->error != RT_OK);
     while (mirror->users > 0) {
-        /* Until each task that uses it has seen its error. */
+        /* The wait ends when every task that uses the mirror has seen its error. */
         if (rt_wait(rt, &mirror->changed, RT_FOREVER) != RT_OK) {
-            return; /* tasks still refer to it: it ends with the node */
+            return; /* tasks still refer to the mirror, so it is freed with the node */
         }
     }
     for (uint32_t i = 0; i < mirror->part_count; i++) {

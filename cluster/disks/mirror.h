@@ -15,24 +15,27 @@
 
 #include "cluster/disks/destination.h"
 
-/* As destination_write, wherever the destination is. Several tasks may be in it at once. */
+/* Writes an extent like destination_write, to a local or remote destination. Several tasks may
+ * call the function at once. */
 typedef enum rt_error mirror_write(const struct move *move, const struct move_extent *extent,
                                    char why[DISKS_WHY_BYTES]);
 
 struct mirror;
 
-/* Begins to track writes. The destinations are empty. `move` is borrowed. NULL without memory. */
+/* Creates a mirror and begins to track writes. The destinations must be empty. `move` is
+ * borrowed. Returns NULL if out of memory. */
 struct mirror *mirror_new(const struct move *move, const struct move_options *options,
                           mirror_write *write);
 /* Copies until all parts are mirrored. */
 RT_CHECKED RT_BLOCKS enum rt_error mirror_converge(struct mirror *mirror);
 /* Holds the VM's requests until mirror_stop, and makes the copies equal to the settled sources. */
 RT_CHECKED RT_BLOCKS enum rt_error mirror_complete(struct mirror *mirror);
-/* Why it has failed. */
+/* Returns the reason for the mirror's failure. */
 const char *mirror_why(const struct mirror *mirror);
 /* Stops copying, and lets requests go to the current locations. Call it once. */
 void mirror_stop(struct mirror *mirror);
-/* After mirror_stop, and when mirror_converge has returned. Waits for transfers under way. */
+/* Waits for transfers in progress and frees the mirror. Call it after mirror_stop, once
+ * mirror_converge has returned. */
 RT_BLOCKS void mirror_free(struct mirror *mirror);
 
 #endif

@@ -8,14 +8,14 @@
 #include "rt/reason.h"
 #include "san/scsi/scsi_device.h"
 
-#define GUEST_WAIT_NS INT64_C(5000000000) /* for the copy of a write; then the move fails */
+#define GUEST_WAIT_NS INT64_C(5000000000) /* a mirrored write that takes longer fails the move */
 
 struct transfer {
     struct mirrored_part *part;
     struct transfer *next;
     uint64_t first_page, pages;
-    uint32_t holders;          /* its task, and the guest's request */
-    bool is_copy;              /* else it is a guest's write */
+    uint32_t holders;          /* references: the transfer's task, and the guest's request */
+    bool is_copy;              /* a copy for a round, as opposed to a guest's write */
     struct move_extent extent; /* owns its pages; if it has none, the source is read */
 };
 
@@ -55,7 +55,8 @@ static void fail_for_memory(struct mirror *mirror)
 
 /* ---- pages ---- */
 
-/* Whole pages stay the handles that they are. */
+/* Turns `slices` into the pages of `extent`. A slice that is a whole page keeps its handle and
+ * is not copied. */
 static void take_pages(struct mirror *mirror, const struct rt_slices *slices,
                        struct move_extent *extent)
 {
@@ -141,7 +142,7 @@ static void transfer_release(struct transfer *transfer)
     rt_free(mirror->rt, transfer);
 }
 
-/* M3 */
+/* Returns whether the transfer may run, which it may if no older transfer overlaps it (M3). */
 static bool has_turn(const struct transfer *transfer)
 {
     const struct transfer *older = transfer->part->transfers;
@@ -157,7 +158,7 @@ static bool has_ended(const struct transfer *transfer)
     return transfer->holders == 1;
 }
 
-/* Also returns when the move has failed. */
+/* Waits until `holds` is true of the transfer or the move has failed. A timeout fails the move. */
 RT_BLOCKS static void await(const struct transfer *transfer, bool (*holds)(const struct transfer *),
                             rt_time deadline)
 {
@@ -182,6 +183,8 @@ RT_BLOCKS static void read_extent(struct transfer *transfer, uint64_t pages)
     rt_release_all(mirror->rt, &read.slices);
 }
 
+/* Writes the transfer's extent to the destination. The first round skips extents of zeroes
+ * unless mirroring has begun. */
 RT_BLOCKS static void write_extent(struct transfer *transfer)
 {
     struct mirror *mirror = transfer->part->mirror;
@@ -201,7 +204,8 @@ RT_BLOCKS static void write_extent(struct transfer *transfer)
     }
 }
 
-/* A piece of a copy counts as under way while it rests, but no write waits for its pages. */
+/* Pauses a transfer for `rest_ns`. It still counts as in progress, but no write waits for its
+ * pages. */
 RT_BLOCKS static void rest(struct transfer *transfer, rt_time rest_ns)
 {
     struct mirror *mirror = transfer->part->mirror;
@@ -215,7 +219,8 @@ RT_BLOCKS static void rest(struct transfer *transfer, rt_time rest_ns)
     }
 }
 
-/* Of the next piece, which it counts. */
+/* Counts the part's next piece, and returns whether the piece is work that grows with the amount
+ * of data. */
 static bool grows_with_data(struct mirrored_part *part)
 {
     uint32_t *left = part->is_in_zeroes ? &part->empty_pieces_left : &part->first_pieces_left;
@@ -231,7 +236,8 @@ RT_BLOCKS static void transfer_run(struct rt *rt, void *context)
     struct transfer *transfer = context;
     struct move_extent *extent = &transfer->extent;
     uint64_t end = transfer->first_page + transfer->pages;
-    /* Until the older transfers of these pages have ended, or the mirror has failed. */
+    /* The wait ends when the older transfers of these pages have ended, or the mirror has
+     * failed. */
     await(transfer, has_turn, RT_FOREVER);
     if (RT_PLANTED(no_storage_moves)) {
         transfer->part->mirror->error = RT_NO_SPACE;
@@ -275,7 +281,8 @@ void mirror_start_copy(struct mirrored_part *part, uint64_t first_page, uint64_t
 
 /* ---- the guest's requests ---- */
 
-/* Whole pages go to both sides at once. Anything else is read back from the source and copied. */
+/* Mirrors a guest's write. Whole pages go to both sides at once. Any other write is read back
+ * from the source and copied. */
 RT_BLOCKS static enum rt_error write_both(struct transfer *transfer,
                                           struct rt_disk_request *request, rt_time deadline)
 {
@@ -302,7 +309,7 @@ RT_BLOCKS static enum rt_error write_both(struct transfer *transfer,
     return err;
 }
 
-/* M1 */
+/* Marks the blocks that a finished request has changed (M1). */
 static void track(struct layout_tap *tap, const struct rt_disk_request *request)
 {
     if (request->op != RT_DISK_READ && request->op != RT_DISK_FLUSH &&
@@ -312,6 +319,7 @@ static void track(struct layout_tap *tap, const struct rt_disk_request *request)
     }
 }
 
+/* Runs a guest's request on a part that is being moved, and mirrors or tracks its changes. */
 static enum rt_error run(struct layout_tap *tap, struct rt_disk_request *request, rt_time deadline)
 {
     struct mirrored_part *part = (struct mirrored_part *)tap;

@@ -8,17 +8,18 @@
 struct transfer;
 
 struct mirrored_part {
-    struct layout_tap tap; /* first */
+    struct layout_tap tap; /* must be first: the tap is cast to the part */
     struct mirror *mirror;
     uint32_t number, source; /* the part, and its location */
     uint64_t pages, block_pages, block_count;
-    uint64_t *changed, *round; /* a bit for each block: to copy in the next round; in this one */
+    uint64_t *changed, *round; /* bitmaps of the blocks to copy in the next and the current round */
     uint64_t changed_count;
     uint32_t rounds;
     bool mirrors;
-    struct transfer *transfers; /* under way or waiting, the oldest first */
-    bool is_short_round; /* it does not grow with the data, so it has no pieces for rt_copy_begin */
-    /* Nor do the first pieces of a folder, and the runs of zeroes in its journal and spare room. */
+    struct transfer *transfers; /* in progress or waiting, the oldest first */
+    bool is_short_round; /* the round does not grow with the data, so it skips rt_copy_begin */
+    /* The first pieces of a folder, and the runs of zeroes in its journal and spare room, also
+     * skip rt_copy_begin. */
     bool is_in_zeroes;
     uint32_t first_pieces_left, empty_pieces_left;
 };
@@ -30,7 +31,7 @@ struct mirror {
     mirror_write *write;
     enum rt_error error;
     char why[DISKS_WHY_BYTES];
-    uint32_t users;  /* tasks that refer to it */
+    uint32_t users;  /* the number of tasks that refer to the mirror */
     uint32_t copies; /* transfers of the round that have not ended */
     struct rt_condition changed;
     uint64_t copied_bytes, again_bytes, mirrored_bytes, round_left_bytes;
@@ -41,12 +42,14 @@ struct mirror {
 
 extern const struct layout_tap mirror_tap;
 
-/* The first failure counts. */
+/* Fails the move with `err` and `why`, unless `err` is RT_OK or the move has failed already. */
 void mirror_fail(struct mirror *mirror, enum rt_error err, const char *why);
-/* A request of the mirror's own. False after a failure, which ends the move. */
+/* Runs one of the mirror's own requests on the source. Returns false after a failure, which ends
+ * the move. */
 RT_BLOCKS bool mirror_ask_source(struct mirrored_part *part, struct rt_disk_request *request);
+/* Marks the blocks that overlap the sectors, so that the next round copies them. */
 void mirror_mark(struct mirrored_part *part, uint64_t sector, uint64_t sectors);
-/* Starts to copy some pages, as one of `copies`. */
+/* Starts a task that copies the pages. It counts in `copies` until it ends. */
 void mirror_start_copy(struct mirrored_part *part, uint64_t first_page, uint64_t pages);
 
 #endif

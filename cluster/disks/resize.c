@@ -12,7 +12,8 @@
 #include "cluster/storage/storage_service.h"
 #include "rt/reason.h"
 
-/* A fixed disk gets all its new space at once. */
+/* The timeout for enlarging a file. It is long because a fixed disk gets all its new space at
+ * once. */
 #define ENLARGE_NS (20 * DISKS_STEP_NS)
 
 static void record(const struct disk_order *order, enum disks_record kind, uint32_t disk)
@@ -21,6 +22,7 @@ static void record(const struct disk_order *order, enum disks_record kind, uint3
     rt_record(order->vm->rt, &disks_record_kinds[kind], values, order->vm->settings->volumes[disk]);
 }
 
+/* Refuses the order if the disk cannot be given the new size now. */
 static enum rt_error check(struct disk_order *order, const struct resize_options *options)
 {
     const struct layout *layout = order->vm->current;
@@ -55,14 +57,16 @@ static enum rt_error check(struct disk_order *order, const struct resize_options
     return why != NULL && !vms_is_off(order->record) ? disk_order_refuse(order, "%s", why) : RT_OK;
 }
 
-/* What is opened after the node was fenced would not know of it. */
+/* Returns RT_DENIED if the order's incarnation has ended or the disks are closing. A file opened
+ * after the node was fenced would not notice the fencing. */
 static enum rt_error check_incarnation(const struct disk_order *order)
 {
     bool holds = order->incarnation != 0 && layout_incarnation(order->vm) == order->incarnation;
     return holds && !layout_is_closing(order->vm) ? RT_OK : RT_DENIED;
 }
 
-/* The VM's requests are held. */
+/* Closes the disk's file and opens it again with the new size. The caller holds the VM's
+ * requests. */
 RT_BLOCKS static enum rt_error reopen(struct disk_order *order, uint32_t disk, uint32_t location)
 {
     struct vm_layout *vm = order->vm;
@@ -85,7 +89,7 @@ RT_BLOCKS static enum rt_error enlarge_file(struct disk_order *order, uint32_t d
     struct vm_layout *vm = order->vm;
     uint32_t location = vm->current->locations[disk];
     if (layout_lacks(vm, vm->settings->volumes[disk])) {
-        return RT_OK; /* it grows when it is next opened */
+        return RT_OK; /* the file grows when it is next opened */
     }
     enum rt_error err = layout_hold(vm, disks_deadline(vm));
     err = err != RT_OK ? err : reopen(order, disk, location);

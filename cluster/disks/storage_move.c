@@ -38,6 +38,8 @@ RT_BLOCKS static enum rt_error copy_and_switch(struct disk_order *order, const s
     return err;
 }
 
+/* Refuses the move if nothing has to be copied, or a location is out of reach or reserved by
+ * another node. */
 RT_BLOCKS static enum rt_error check(struct disk_order *order, const struct move *move)
 {
     if (move->from == NULL) {
@@ -61,7 +63,8 @@ RT_BLOCKS static enum rt_error check(struct disk_order *order, const struct move
     return err;
 }
 
-/* The order keeps the VM's disks open, so it ends when they are to be closed. */
+/* Waits until the node's limit on concurrent moves admits this move. The order keeps the VM's
+ * disks open, so it gives up when they are to be closed. */
 RT_BLOCKS static enum rt_error await_turn(struct disk_order *order,
                                           const struct move_options *options)
 {

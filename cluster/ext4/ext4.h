@@ -9,12 +9,12 @@
  *      MEDIUM until it is mounted again.
  *  E2. Allocated blocks are initialised extents within the file's size, and were zero on the medium
  *      before a transaction named them.
- *  E3. Freed blocks are given out again only after the free is committed, with revoke records for
- *      metadata, and no write to them is under way. That no other node still uses them is for the
- *      caller to ensure, before it truncates or deletes.
+ *  E3. Freed blocks are given out again only after the free is committed, with revoke records
+ *      for metadata, and no write to them is in progress. Before it truncates or deletes, the
+ *      caller must ensure that no other node still uses the blocks.
  *  E4. Calls of several tasks take turns.
- *  E5. After a crash, the names and sizes of files are those from before the call that was under
- *      way, or those from after it.
+ *  E5. After a crash, the names and sizes of files are either as before or as after the
+ *      interrupted call.
  *  E6. A call that meets damage returns INVALID and makes the file system read-only: changes are
  *      DENIED from then on.
  *
@@ -26,7 +26,7 @@
 #include "san/scsi/scsi.h"
 
 #define EXT4_WHY_BYTES 256u
-#define EXT4_BYTES_MIN (UINT64_C(8) << 20) /* to format with blocks of 4 KiB */
+#define EXT4_BYTES_MIN (UINT64_C(8) << 20) /* the smallest medium for blocks of 4 KiB */
 #define EXT4_BYTES_MAX (UINT64_C(256) << 40)
 
 struct ext4;
@@ -48,9 +48,9 @@ RT_CHECKED RT_BLOCKS enum rt_error ext4_mount(struct rt *rt, const struct scsi_m
                                               rt_time deadline);
 /* Empties the journal and marks the file system clean. Only ext4_free may follow. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_unmount(struct ext4 *fs, rt_time deadline);
-/* Writes nothing. No call is under way. */
+/* Frees the file system's memory without writing anything. No call may be in progress. */
 void ext4_free(struct ext4 *fs);
-/* What the last call that returned INVALID has found. */
+/* Returns the description of the problem that the last call to return INVALID found. */
 const char *ext4_why(const struct ext4 *fs);
 /* Reads all metadata. INVALID: something is damaged, a block has two owners, or a block that is in
  * use is marked as free. */
@@ -60,7 +60,7 @@ struct ext4_info {
     uint32_t block_bytes;
     uint64_t bytes, free_bytes;
     bool read_only;
-    bool failed; /* E1: it must be mounted again */
+    bool failed; /* a write has failed, and a new mount is needed (E1) */
     uint8_t uuid[16];
     char label[17];
 };
@@ -72,7 +72,7 @@ struct ext4_file {
     enum ext4_type type;
     uint64_t bytes;
 };
-/* NOT_FOUND. */
+/* Looks up the file at `path`. Returns NOT_FOUND if there is none. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_lookup(struct ext4 *fs, const char *path,
                                                struct ext4_file *out, rt_time deadline);
 /* Calls `found`, which must not block, for each entry of a directory except "." and "..". */
@@ -80,14 +80,14 @@ RT_CHECKED RT_BLOCKS enum rt_error ext4_list(struct ext4 *fs, const char *path,
                                              void (*found)(void *context, const char *name,
                                                            const struct ext4_file *file),
                                              void *context, rt_time deadline);
-/* An empty file or directory. IN_USE, NOT_FOUND, NO_SPACE. */
+/* Creates an empty file or directory. Errors: IN_USE, NOT_FOUND, NO_SPACE. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_create(struct ext4 *fs, const char *path,
                                                enum ext4_type type, struct ext4_file *out,
                                                rt_time deadline);
-/* IN_USE: `to` exists. */
+/* Renames `from` to `to`. Returns IN_USE if `to` exists. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_rename(struct ext4 *fs, const char *from, const char *to,
                                                rt_time deadline);
-/* A file, or an empty directory. IN_USE: the directory is not empty. */
+/* Deletes a file or an empty directory. Returns IN_USE if the directory is not empty. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_delete(struct ext4 *fs, const char *path, rt_time deadline);
 /* Makes the file at least `bytes` long, and fills its holes and unwritten extents (E2). Blocks
  * that it has stay where they are. NO_SPACE. */
@@ -96,15 +96,16 @@ RT_CHECKED RT_BLOCKS enum rt_error ext4_allocate(struct ext4 *fs, uint32_t inode
 /* Sets the size. A file that becomes longer gets a hole. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_truncate(struct ext4 *fs, uint32_t inode, uint64_t bytes,
                                                  rt_time deadline);
-/* The medium has grown to so many sectors, and the file system follows it. */
+/* Grows the file system after its medium has grown to `sectors`. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_grow(struct ext4 *fs, uint64_t sectors, rt_time deadline);
 
-/* In sectors of 512 bytes. */
+/* A contiguous range of a file and its place on the medium, in sectors of 512 bytes. */
 struct ext4_extent {
     uint64_t file_sector, medium_sector, sectors;
 };
-/* The initialised extents of a file from `file_sector` to its end, in order, with neighbours joined.
- * What lies between them reads as zeroes. If there are `capacity` of them, more may follow. */
+/* Lists the initialised extents of a file from `file_sector` to its end, in order, with
+ * neighbours joined. The gaps between them read as zeroes. If `capacity` extents are returned,
+ * more may follow. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_map(struct ext4 *fs, uint32_t inode, uint64_t file_sector,
                                             struct ext4_extent *out, uint32_t capacity,
                                             uint32_t *count, rt_time deadline);

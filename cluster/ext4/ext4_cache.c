@@ -45,6 +45,8 @@ static void evict(struct ext4 *fs, struct ext4_block **slot)
     }
 }
 
+/* Returns a block from the cache, or NULL on failure. On a miss, reads `count` blocks from
+ * `number` on. */
 static struct ext4_block *load(struct ext4 *fs, uint64_t number, uint32_t count)
 {
     struct ext4_block *block = *slot_of(fs, number);
@@ -79,6 +81,8 @@ const uint8_t *ext4_block_read(struct ext4 *fs, uint64_t number)
     return ext4_block_read_ahead(fs, number, 1);
 }
 
+/* Adds a block to the running transaction and returns its bytes for changing, or NULL on
+ * failure. */
 static uint8_t *join_transaction(struct ext4 *fs, struct ext4_block *block, bool unreferenced)
 {
     if (block == NULL) {
@@ -109,6 +113,7 @@ uint8_t *ext4_block_change(struct ext4 *fs, uint64_t number)
     return join_transaction(fs, load(fs, number, 1), false);
 }
 
+/* Adds a block to the transaction without reading it, and returns its zeroed bytes. */
 static uint8_t *renew(struct ext4 *fs, uint64_t number, bool unreferenced)
 {
     uint8_t *bytes = join_transaction(fs, find_or_add(fs, number), unreferenced);
@@ -134,7 +139,8 @@ bool ext4_block_revoke(struct ext4 *fs, uint64_t number)
                          (struct ext4_run){.start = number, .count = 1});
 }
 
-/* In the order of their numbers, so that neighbours share a request. */
+/* Writes the listed blocks to their home locations, in ascending order so that neighbours share
+ * a request. */
 static bool write_home(struct ext4 *fs, struct ext4_runs *numbers)
 {
     ext4_runs_sort(numbers);
@@ -205,7 +211,7 @@ void ext4_cache_commit(struct ext4 *fs)
         struct ext4_block *block = fs->transaction.changed;
         leave_transaction(fs, block);
         block->logged = !block->unreferenced;
-        /* Nobody looks at the bitmap of a full group again soon. */
+        /* The bitmap of a full group will not be needed again soon. */
         if (block->unreferenced && ext4_is_filled(block->bytes, fs->block_bytes, 0xff)) {
             evict(fs, slot_of(fs, block->number));
         }

@@ -1,4 +1,5 @@
-/* cluster/ext4/ext4_calls.c - what every call needs: its turn, its error, memory and checksums. */
+/* cluster/ext4/ext4_calls.c - what every call needs: mutual exclusion, error reporting, memory
+ * and checksums. */
 #include "cluster/ext4/ext4_parts.h"
 
 struct ext4 *ext4_new(struct rt *rt, const struct scsi_medium *medium, rt_time deadline)

@@ -13,7 +13,7 @@ struct check {
     struct ext4_runs claims;
     /* The tables of neighbouring groups are neighbours, so each kind makes few runs. */
     struct ext4_runs block_bitmaps, inode_bitmaps, inode_tables;
-    uint32_t group; /* whose block bitmap `bits` is */
+    uint32_t group; /* the group whose block bitmap is in `bits` */
     uint8_t bits[BLOCK_BYTES_MAX];
 };
 
@@ -109,6 +109,7 @@ static const char *owner_text(uint32_t owner, char text[OWNER_TEXT_BYTES])
     }
 }
 
+/* Checks that a claimed run is within the file system and marked as used in the bitmaps. */
 static bool check_marked(struct check *check, const struct ext4_run *run)
 {
     struct ext4 *fs = check->fs;
@@ -137,6 +138,8 @@ static bool check_marked(struct check *check, const struct ext4_run *run)
     return true;
 }
 
+/* Checks that two consecutive claims do not overlap. Only blocks of extended attributes may be
+ * shared. */
 static bool check_apart(struct ext4 *fs, const struct ext4_run *a, const struct ext4_run *b)
 {
     char first[OWNER_TEXT_BYTES], second[OWNER_TEXT_BYTES];

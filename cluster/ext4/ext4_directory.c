@@ -11,10 +11,10 @@ struct cursor {
     const struct ext4_inode *directory;
     struct ext4_tree tree;
     uint32_t extent, next_in_extent;
-    uint64_t number; /* of the block */
+    uint64_t number; /* the number of the current block */
     const uint8_t *block;
-    uint32_t end;                  /* of the block's records */
-    uint32_t previous, at, length; /* of the record */
+    uint32_t end;                  /* the offset at which the block's records end */
+    uint32_t previous, at, length; /* offsets of the last and current record; the latter's length */
     struct ext4_entry entry;
 };
 
@@ -53,7 +53,7 @@ static bool open_cursor(struct cursor *cursor, struct ext4 *fs, const struct ext
     return ext4_tree_read(fs, directory, &cursor->tree);
 }
 
-/* Returns whether the call is still without an error. */
+/* Frees the cursor. Returns whether the current call is still without an error. */
 static bool close_cursor(struct cursor *cursor)
 {
     ext4_tree_free(cursor->fs, &cursor->tree);
@@ -102,7 +102,7 @@ static bool is_valid(const struct cursor *cursor)
             memchr(entry->name, '/', entry->name_length) == NULL);
 }
 
-/* False at the end of the directory too. */
+/* Advances to the next record. Returns false on an error or at the end of the directory. */
 static bool next_record(struct cursor *cursor)
 {
     if (cursor->at + cursor->length == cursor->end && !next_block(cursor)) {
@@ -189,6 +189,7 @@ static void put_record(uint8_t *record, uint32_t length, const struct ext4_entry
     memcpy(record + ENTRY_NAME_AT, entry->name, entry->name_length);
 }
 
+/* Writes the tail record of a directory block, with the block's checksum. */
 static void seal(const struct cursor *cursor, uint8_t *block)
 {
     uint8_t *tail = block + tail_offset(cursor->fs);
@@ -196,6 +197,7 @@ static void seal(const struct cursor *cursor, uint8_t *block)
     ext4_set(tail, ENTRY_TAIL_CHECKSUM, checksum(cursor, block));
 }
 
+/* Converts a directory with a hash index into a linear directory. */
 static bool drop_index(struct ext4 *fs, struct ext4_inode *directory)
 {
     struct cursor cursor;

@@ -11,7 +11,7 @@ static uint32_t capacity_of(uint32_t node_bytes)
     return node_bytes / NODE_ENTRY_BYTES - 1;
 }
 
-/* The checksum lies where the entry behind the last possible one would. */
+/* Returns the offset of an entry in a node. The node's checksum follows the last possible entry. */
 static size_t entry_offset(uint32_t index)
 {
     return (size_t)(index + 1) * NODE_ENTRY_BYTES;
@@ -31,7 +31,7 @@ struct walk {
     uint64_t from;
     uint32_t count_max;
     bool with_unwritten;
-    uint64_t end; /* in the file, of what was seen so far: this also stops cycles */
+    uint64_t end; /* the file block that the walk has reached; this also stops cycles */
     struct level levels[NODE_DEPTH_MAX + 1];
     struct ext4_runs *extents;
     struct ext4_runs nodes[NODE_DEPTH_MAX];
@@ -120,7 +120,8 @@ static bool step(struct walk *walk, uint32_t *depth)
     return enter_node(walk, --*depth, child);
 }
 
-/* e2fsck converts the blocks of files, but not those of the journal. */
+/* Refuses an inode that has indirect blocks, with advice on converting it. e2fsck converts the
+ * blocks of files, but not those of the journal. */
 static bool refuse_indirect_blocks(struct ext4 *fs, uint32_t inode)
 {
     if (inode == ext4_get(fs->super, SUPER_JOURNAL_INODE)) {

@@ -15,8 +15,8 @@ static bool read_file(struct ext4 *fs, uint32_t number, struct ext4_inode *out)
             EXT4_REFUSE(fs, "inode %u is not a regular file", number));
 }
 
-/* The rest of the last block may hold what a truncation has cut off. Other nodes may be writing the
- * file, so the sectors before its end are left alone. */
+/* Zeroes the last block beyond the end of the file, where a truncation may have left old data.
+ * Other nodes may be writing the file, so the sectors before its end are left alone. */
 static bool zero_behind_end(struct ext4 *fs, const struct ext4_inode *inode)
 {
     uint64_t size = ext4_get(inode->bytes, INODE_SIZE), logical = size / fs->block_bytes;
@@ -99,7 +99,8 @@ static bool copy_extent(struct pass *pass, struct ext4_run run)
     return ext4_extents_add(pass->fs, &pass->extents, run);
 }
 
-/* E2: the flush before the commit block makes the zeroes durable. */
+/* Allocates and zeroes as many of the file's first `blocks` blocks as fit into one transaction.
+ * The flush before the commit block makes the zeroes durable (E2). */
 static bool fill_some(struct ext4 *fs, struct ext4_tree *tree, uint64_t blocks, bool *complete)
 {
     struct pass pass = {.fs = fs, .end = blocks};
@@ -127,7 +128,8 @@ static uint64_t count_blocks(const struct ext4_runs *extents, uint64_t end, bool
     return count;
 }
 
-/* The file is an orphan of its old size until the last transaction, so a crash undoes the growth. */
+/* Allocates the file up to `bytes`, in as many transactions as needed. The file is an orphan of
+ * its old size until the last transaction, so a crash undoes the growth. */
 static bool fill_tree(struct ext4 *fs, struct ext4_inode *inode, struct ext4_tree *tree,
                       uint64_t bytes)
 {
@@ -217,7 +219,8 @@ struct map {
     uint32_t count, capacity;
 };
 
-/* Returns whether the map can take more. */
+/* Appends a run to the map, joining it to the last extent if they are adjacent. Returns whether
+ * the map can take more. */
 static bool add_to_map(const struct ext4 *fs, struct map *map, const struct ext4_run *run)
 {
     uint64_t first = ext4_sectors(fs, run->logical), from = first > map->next ? first : map->next;

@@ -109,7 +109,8 @@ static bool make_inodes(struct ext4 *fs)
     return ext4_make(fs, "lost+found", MODE_DIRECTORY | 0700, &file);
 }
 
-/* Its second sector goes first, so that a torn write leaves a blank medium or a whole superblock. */
+/* Writes the new superblock. Its second sector goes first, so that a torn write leaves a blank
+ * medium or a whole superblock. */
 static bool write_super(struct ext4 *fs)
 {
     uint8_t block[BLOCK_BYTES_MAX] = {0};

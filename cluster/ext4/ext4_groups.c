@@ -70,6 +70,7 @@ static uint32_t descriptor_offset(const struct ext4 *fs, uint32_t group)
     return group % fs->descriptors_per_block * fs->descriptor_bytes;
 }
 
+/* Updates the checksum of a group descriptor. */
 static void seal(const struct ext4 *fs, struct ext4_group *group)
 {
     uint32_t seed = ext4_crc_number(fs, fs->seed, group->number, 4);
@@ -77,7 +78,8 @@ static void seal(const struct ext4 *fs, struct ext4_group *group)
     ext4_set(group->bytes, GROUP_CHECKSUM, ext4_crc(fs, seed, group->bytes, fs->descriptor_bytes));
 }
 
-/* Before a replay, the descriptor may know of a growth that the superblock does not. */
+/* Returns whether a descriptor's numbers are in range. The bounds are loose because, before a
+ * replay, the descriptor may reflect a growth that the superblock does not. */
 static bool is_plausible(const struct ext4 *fs, const struct ext4_group *group)
 {
     const uint8_t *bytes = group->bytes;
@@ -215,7 +217,8 @@ static void mark_if_inside(const struct bitmap *bitmap, uint8_t *bits, uint64_t 
     }
 }
 
-/* In an uninitialised group everything is free but the group's own metadata. */
+/* Computes the bitmap of an uninitialised group, in which everything is free but the group's own
+ * metadata. */
 static void compute(const struct ext4 *fs, const struct ext4_group *group,
                     const struct bitmap *bitmap, uint8_t *bits)
 {

@@ -7,7 +7,7 @@
 
 #define GROUP_DATA_BLOCKS_MIN 64u
 
-/* Two bitmaps and an inode table. */
+/* Returns the number of blocks that a group's two bitmaps and inode table take. */
 static uint32_t table_blocks_per_group(const struct ext4 *fs)
 {
     return 2 + fs->inode_table_blocks;
@@ -45,6 +45,7 @@ struct flex {
     uint64_t block_bitmaps, inode_bitmaps, inode_tables;
 };
 
+/* Writes the descriptor of the new, uninitialised group at `index` in `flex`. */
 static bool describe_group(struct ext4 *fs, const struct flex *flex, uint32_t index)
 {
     struct ext4_group group = {.number = flex->first + index};
@@ -70,7 +71,8 @@ static bool describe_group(struct ext4 *fs, const struct flex *flex, uint32_t in
                                           : ext4_group_write(fs, &group);
 }
 
-/* Marks one kind of table, of all groups but the first, whose own are marked from the start. */
+/* Marks the blocks of one kind of table as used, for all groups of `flex` but the first, whose
+ * tables are marked from the start. */
 static bool mark_tables(struct ext4 *fs, const struct flex *flex, uint64_t start,
                         uint32_t blocks_each)
 {
@@ -138,7 +140,7 @@ bool ext4_back_up_super(struct ext4 *fs)
     uint8_t block[BLOCK_BYTES_MAX] = {0};
     memcpy(block, fs->super, SUPER_BYTES);
     ext4_clear_flags(block, SUPER_INCOMPAT, INCOMPAT_RECOVER);
-    ext4_clear_flags(block, SUPER_STATE, STATE_CLEAN); /* whoever needs it must check everything */
+    ext4_clear_flags(block, SUPER_STATE, STATE_CLEAN); /* using a backup must force a full check */
     for (uint32_t group = ext4_next_backup(fs, 0); group < fs->groups;
          group = ext4_next_backup(fs, group)) {
         ext4_set(block, SUPER_GROUP_NUMBER, ext4_min(group, UINT16_MAX));
@@ -152,7 +154,8 @@ bool ext4_back_up_super(struct ext4 *fs)
 
 /* ---- growing ---- */
 
-/* meta_bg excludes resize_inode, so the blocks that it has reserved for descriptors become free. */
+/* Turns on the feature meta_bg. It excludes resize_inode, so the blocks that the resize inode
+ * has reserved for descriptors become free. */
 static bool switch_to_meta_groups(struct ext4 *fs)
 {
     uint32_t reserved = ext4_get32(fs->super, SUPER_RESERVED_TABLE);

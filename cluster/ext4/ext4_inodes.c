@@ -3,7 +3,7 @@
 
 struct place {
     struct ext4_group group;
-    uint32_t index; /* in the group */
+    uint32_t index; /* the inode's index in the group */
     uint64_t block;
     uint32_t offset;
 };
@@ -41,6 +41,7 @@ uint32_t ext4_inode_seed(const struct ext4 *fs, const struct ext4_inode *inode)
     return ext4_crc_number(fs, crc, ext4_get(inode->bytes, INODE_GENERATION), 4);
 }
 
+/* Updates the inode's checksum. */
 static void seal(const struct ext4 *fs, struct ext4_inode *inode)
 {
     bool is_long = fs->inode_bytes > INODE_BYTES_MIN && ext4_get(inode->bytes, INODE_EXTRA) >= 4;
@@ -154,7 +155,8 @@ static uint32_t attributes_checksum(const struct ext4 *fs, uint64_t number, cons
                            ATTRIBUTES_CHECKSUM.at);
 }
 
-/* Several inodes may share a block of extended attributes. */
+/* Drops the inode's reference to its block of extended attributes, which several inodes may
+ * share. The last reference frees the block. */
 static bool release_attributes(struct ext4 *fs, const struct ext4_inode *inode)
 {
     uint64_t number = ext4_get(inode->bytes, INODE_ATTRIBUTES);

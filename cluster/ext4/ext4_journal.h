@@ -53,7 +53,8 @@ enum { TAG_V2_CHECKSUM = 4, TAG_FLAGS = 6, TAG_HIGH = 8, TAG_V3_CHECKSUM = 12, T
 enum { REVOKE_USED = 12, REVOKE_RECORDS = 16 };
 enum { COMMIT_CHECKSUM = 0x10, COMMIT_SECONDS = 0x30 };
 
-/* Of a block that the transaction fs->journal.sequence logs, as the block lies in the log. */
+/* Returns the checksum of a block that the transaction fs->journal.sequence logs. `bytes` is the
+ * block as stored in the log. */
 static inline uint32_t journal_data_checksum(const struct ext4 *fs, const uint8_t *bytes)
 {
     uint8_t sequence[4];
@@ -62,7 +63,7 @@ static inline uint32_t journal_data_checksum(const struct ext4 *fs, const uint8_
                     fs->block_bytes);
 }
 
-/* Of one of the journal's own blocks, which keeps it at `offset`. */
+/* Returns the checksum of one of the journal's own blocks, whose checksum field is at `offset`. */
 static inline uint32_t journal_block_checksum(const struct ext4 *fs, const uint8_t *bytes,
                                               uint32_t offset)
 {
