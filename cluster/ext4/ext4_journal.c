@@ -9,7 +9,7 @@
 
 #include "rt/thresholds.h"
 
-/* Long operations commit after so many blocks. */
+/* A long operation commits once it has this many unreferenced blocks. */
 #define STEP_UNREFERENCED_BLOCKS 1024u
 
 #define CHECKSUM_CRC32C 4u
@@ -124,6 +124,7 @@ bool ext4_journal_open(struct ext4 *fs)
 
 /* ---- checkpoints ---- */
 
+/* Writes all logged blocks to their home locations, flushes, and empties the log. */
 static bool checkpoint(struct ext4 *fs, bool in_use)
 {
     RT_REACHED("the journal is checkpointed");
@@ -169,6 +170,7 @@ static uint32_t revokes_per_block(const struct ext4 *fs)
     return (fs->block_bytes - REVOKE_RECORDS - TAIL_BYTES) / journal_revoke_bytes(fs);
 }
 
+/* Writes the header and the checksum of a journal block. */
 static void seal(const struct ext4 *fs, uint8_t *block, enum journal_block_type type)
 {
     uint32_t offset = type == JOURNAL_COMMIT ? COMMIT_CHECKSUM : fs->block_bytes - TAIL_BYTES;
@@ -198,7 +200,8 @@ static uint8_t *put_block(const struct ext4 *fs, const struct ext4_block *block,
     return tag + UUID_BYTES;
 }
 
-/* Both return the end of what they have put at `out`. */
+/* Writes the transaction's descriptor blocks and changed blocks to `out`. Returns the end of
+ * what it wrote. */
 static uint8_t *put_changed(const struct ext4 *fs, uint8_t *out)
 {
     const struct ext4_block *block = fs->transaction.changed;
@@ -221,6 +224,7 @@ static uint8_t *put_changed(const struct ext4 *fs, uint8_t *out)
     return out;
 }
 
+/* Writes the transaction's revoke blocks to `out`. Returns the end of what it wrote. */
 static uint8_t *put_revoked(const struct ext4 *fs, uint8_t *out)
 {
     const struct ext4_runs *revoked = &fs->transaction.revoked;
@@ -240,8 +244,8 @@ static uint8_t *put_revoked(const struct ext4 *fs, uint8_t *out)
     return out;
 }
 
-/* The commit block is written as zeroes with the rest. Only its first sector changes afterwards, so
- * it cannot tear. */
+/* Writes the transaction to the log, flushes, and writes the commit block. That block is first
+ * written as zeroes with the rest. Only its first sector changes afterwards, so it cannot tear. */
 static bool write_log(struct ext4 *fs, uint8_t *log, uint32_t blocks)
 {
     struct ext4_journal *journal = &fs->journal;
@@ -270,7 +274,7 @@ static bool log_transaction(struct ext4 *fs)
 {
     const struct ext4_journal *journal = &fs->journal;
     uint32_t changed = fs->transaction.journaled_count;
-    RT_ASSERT(fs->rt, changed > 0); /* the superblock is among them */
+    RT_ASSERT(fs->rt, changed > 0); /* the superblock is always among the changed blocks */
     uint64_t blocks = changed + ext4_divide_up(changed, tags_per_block(fs)) +
                       ext4_divide_up(fs->transaction.revoked.count, revokes_per_block(fs)) + 1;
     if (blocks >= journal->end - journal->first) {

@@ -7,7 +7,7 @@ struct target {
     struct ext4_entry entry;
 };
 
-/* Takes the next name off a path; false if there is none. */
+/* Takes the next name off a path. Returns false if no name is left. */
 static bool next_name(const char **path, struct ext4_entry *out)
 {
     const char *name = *path;
@@ -21,7 +21,8 @@ static bool next_name(const char **path, struct ext4_entry *out)
     return length > 0;
 }
 
-/* The path must not lead through the directory `moved`, unless that is 0. */
+/* Resolves a path, whose last name need not exist. The path must not lead through the directory
+ * with inode `moved`, unless `moved` is 0. */
 static bool resolve(struct ext4 *fs, const char *path, uint32_t moved, struct target *out)
 {
     out->entry = (struct ext4_entry){.name = "", .inode = ROOT_INODE};
@@ -123,7 +124,8 @@ enum rt_error ext4_list(struct ext4 *fs, const char *path,
 
 /* ---- changing ---- */
 
-/* The ".." of a subdirectory is a link to its parent. A count of 1 means "too many to count". */
+/* Returns whether the target counts among its parent's links, as the ".." of a subdirectory
+ * does. A link count of 1 means "too many to count". */
 static bool counts_in_parent(const struct target *target)
 {
     return ext4_inode_type(&target->inode) == EXT4_DIRECTORY &&

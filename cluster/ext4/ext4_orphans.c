@@ -55,6 +55,7 @@ static bool read_orphan(struct ext4 *fs, uint32_t number, struct ext4_inode *out
                 : EXT4_DAMAGED(fs, "inode %u is listed as an orphan, but is not a file", number);
 }
 
+/* Truncates or deletes the first orphan, and takes it off the list. */
 static bool finish_first(struct ext4 *fs)
 {
     struct ext4_inode inode = {0};

@@ -26,12 +26,12 @@
 struct ext4_run {
     uint64_t start, count;
     union {
-        uint32_t logical; /* of an extent: its first block in the file */
-        uint32_t owner;   /* for ext4_check */
+        uint32_t logical; /* for an extent, its first block in the file */
+        uint32_t owner;   /* for ext4_check, what the blocks belong to */
     };
     bool unwritten;
 };
-/* Start with {0}. */
+/* A growable list of runs. Start with {0}. */
 struct ext4_runs {
     struct ext4_run *items;
     uint32_t count, capacity;
@@ -40,11 +40,12 @@ struct ext4_runs {
 struct ext4_block {
     struct ext4_block *next_in_bucket, *next_changed;
     uint64_t number;
-    bool changed; /* by the running transaction */
+    bool changed; /* the running transaction has changed the block */
     bool logged;  /* its committed content is in the journal, and not at home yet */
-    /* Nothing that is committed refers to it, so it goes home at once and not into the journal. */
+    /* Nothing committed refers to the block, so it is written straight to its home location,
+     * bypassing the journal. */
     bool unreferenced;
-    uint8_t *committed; /* of a block that is both logged and changed */
+    uint8_t *committed; /* the committed content, if the block is both logged and changed */
     uint8_t bytes[];
 };
 
@@ -64,7 +65,7 @@ struct ext4_journal {
     struct ext4_runs extents;
     uint8_t super[BLOCK_BYTES_MAX];
     uint32_t first, end, head; /* blocks of the journal: the log is [first, head) */
-    uint32_t sequence;         /* of the next transaction */
+    uint32_t sequence;         /* the sequence number of the next transaction */
     uint32_t features, seed;
     bool started;
 };
@@ -82,7 +83,7 @@ struct ext4 {
     struct ext4_queue queue;
     struct rt_page ones; /* the bitmap of every full group is this one page */
 
-    /* The call that has its turn. */
+    /* The state of the call in progress. */
     bool busy;
     struct rt_condition idle;
     rt_time deadline;
@@ -95,7 +96,7 @@ struct ext4 {
     uint64_t blocks;
     uint32_t block_bytes, first_block, groups, group_blocks, group_inodes;
     uint32_t inode_bytes, inode_table_blocks, descriptor_bytes, descriptors_per_block, seed;
-    uint32_t table_blocks; /* of descriptors, right behind the superblock; meta_bg has the rest */
+    uint32_t table_blocks; /* descriptor blocks right after the superblock; meta_bg has the rest */
 
     struct ext4_cache cache;
     struct ext4_transaction transaction;
@@ -132,9 +133,13 @@ static inline bool ext4_contains(const struct ext4 *fs, uint64_t start, uint64_t
 
 struct ext4 *ext4_new(struct rt *rt, const struct scsi_medium *medium, rt_time deadline);
 enum ext4_access { EXT4_READS, EXT4_CHANGES };
-/* Waits for the call's turn. After RT_OK, ext4_leave follows; `done` is false if it has failed. */
+/* Begins a call, waiting until no other call is in progress. After RT_OK, the caller must call
+ * ext4_leave. */
 RT_CHECKED enum rt_error ext4_enter(struct ext4 *fs, enum ext4_access access, rt_time deadline);
+/* Ends a call: commits its changes if `done`, and otherwise rolls them back. Returns the call's
+ * first error, or RT_OK. */
 RT_CHECKED enum rt_error ext4_leave(struct ext4 *fs, bool done);
+/* Sets the call's error, unless it has one already. Returns false. */
 static inline bool ext4_fail(struct ext4 *fs, enum rt_error error)
 {
     fs->error = fs->error == RT_OK ? error : fs->error;
@@ -147,36 +152,41 @@ __attribute__((format(printf, 2, 3))) void ext4_explain(struct ext4 *fs, const c
     ((fs)->read_only = true, EXT4_REFUSE(fs, "the file system is damaged: " __VA_ARGS__))
 void *ext4_alloc(struct ext4 *fs, size_t bytes);
 uint32_t ext4_now_seconds(const struct ext4 *fs);
-/* CRC32C without the final inversion: of bytes, of a little-endian number of 4 or 8 bytes, and of
- * bytes of which the four at `skip` count as zero. */
+/* Continues a CRC32C over `bytes`, without the final inversion. */
 uint32_t ext4_crc(const struct ext4 *fs, uint32_t crc, const void *bytes, size_t length);
+/* Continues ext4_crc over a little-endian number of 4 or 8 bytes. */
 uint32_t ext4_crc_number(const struct ext4 *fs, uint32_t crc, uint64_t number, uint16_t bytes);
+/* Continues ext4_crc over `bytes`, treating the four bytes at `skip` as zero. */
 uint32_t ext4_crc_around(const struct ext4 *fs, uint32_t crc, const uint8_t *bytes, size_t length,
                          size_t skip);
 
 /* ---- ext4_runs.c ---- */
 
 RT_CHECKED bool ext4_runs_add(struct ext4 *fs, struct ext4_runs *runs, struct ext4_run run);
-/* The same, but blocks right before or behind the last run become a part of it. */
+/* Appends blocks to the list. Blocks right before or after the last run are merged into that
+ * run. */
 RT_CHECKED bool ext4_runs_join(struct ext4 *fs, struct ext4_runs *runs, uint64_t start,
                                uint64_t count);
 void ext4_runs_sort(struct ext4_runs *runs);
-/* What is left, from a block of the file on, of the extent that holds it. Empty in a hole. */
+/* Returns the rest of the extent that holds file block `logical`, from that block on. Returns an
+ * empty run in a hole. */
 struct ext4_run ext4_runs_at(const struct ext4_runs *extents, uint64_t logical);
 void ext4_runs_free(const struct ext4 *fs, struct ext4_runs *runs);
 
 /* ---- ext4_medium.c ---- */
 
 bool ext4_is_filled(const uint8_t *bytes, size_t length, uint8_t value);
-/* Offsets and lengths are bytes, and whole blocks of the medium. */
+/* Reads from the medium. `offset` and `length` are in bytes, and must be multiples of the
+ * medium's block size. */
 RT_CHECKED bool ext4_read(struct ext4 *fs, uint64_t offset, void *bytes, uint32_t length);
-/* The caller releases `out`, also after a failure. */
+/* Reads like ext4_read, but into slices. The caller releases `out`, also after a failure. */
 RT_CHECKED bool ext4_read_slices(struct ext4 *fs, uint64_t offset, uint32_t length,
                                  struct rt_slices *out);
 RT_CHECKED bool ext4_write_durably(struct ext4 *fs, uint64_t offset, const void *bytes,
                                    uint32_t length);
-/* Borrows the block's bytes until ext4_send, ext4_flush or a failure. */
+/* Queues the write of a block. `bytes` is borrowed until ext4_send, ext4_flush or a failure. */
 RT_CHECKED bool ext4_queue(struct ext4 *fs, uint64_t block, const uint8_t *bytes);
+/* Writes the queued blocks, without a flush. */
 RT_CHECKED bool ext4_send(struct ext4 *fs);
 RT_CHECKED bool ext4_flush(struct ext4 *fs);
 RT_CHECKED bool ext4_zero(struct ext4 *fs, uint64_t start, uint64_t count);
@@ -185,28 +195,33 @@ RT_CHECKED bool ext4_zero_runs(struct ext4 *fs, const struct ext4_runs *runs);
 /* ---- ext4_cache.c: pointers are good until the transaction ends or the cache is trimmed ---- */
 
 const uint8_t *ext4_block_read(struct ext4 *fs, uint64_t number);
-/* If it is not in the cache, `count` blocks from it on are read. They are never file data. */
+/* Returns a block's bytes. On a cache miss, reads `count` blocks from `number` on, which must
+ * not be file data. */
 const uint8_t *ext4_block_read_ahead(struct ext4 *fs, uint64_t number, uint32_t count);
+/* Adds a block to the running transaction and returns its bytes for changing. */
 uint8_t *ext4_block_change(struct ext4 *fs, uint64_t number);
-/* Both fill the block with zeroes instead of reading it. */
+/* These two work like ext4_block_change, but fill the block with zeroes instead of reading it. */
 uint8_t *ext4_block_new(struct ext4 *fs, uint64_t number);
 uint8_t *ext4_block_new_unreferenced(struct ext4 *fs, uint64_t number);
 RT_CHECKED bool ext4_block_revoke(struct ext4 *fs, uint64_t number);
 RT_CHECKED bool ext4_cache_write_unreferenced(struct ext4 *fs);
 /* Writes the committed content of logged blocks home, without a flush. */
 RT_CHECKED bool ext4_cache_write_logged(struct ext4 *fs);
-/* The two ends of a transaction. */
+/* Ends the running transaction in the cache, keeping its changes. */
 void ext4_cache_commit(struct ext4 *fs);
+/* Ends the running transaction in the cache, discarding its changes. */
 void ext4_cache_abort(struct ext4 *fs);
-/* Forgets the blocks that the medium has too: always, or only if they are many. */
+/* Evicts all blocks that are neither changed nor logged. */
 void ext4_cache_drop_clean(struct ext4 *fs);
+/* Evicts the clean blocks if the cache has grown too much since they were last evicted. */
 void ext4_cache_trim(struct ext4 *fs);
 void ext4_cache_free(struct ext4 *fs);
 
 /* ---- ext4_journal.c, ext4_replay.c ---- */
 
-/* These two want fs->journal.extents. */
+/* Writes the superblock of a new journal. fs->journal.extents must be set. */
 RT_CHECKED bool ext4_journal_create(struct ext4 *fs, uint32_t blocks);
+/* Reads and checks the journal's superblock. fs->journal.extents must be set. */
 RT_CHECKED bool ext4_journal_open(struct ext4 *fs);
 /* Takes the committed transactions of the log into the cache. Writes nothing. */
 RT_CHECKED bool ext4_journal_replay(struct ext4 *fs);
@@ -221,12 +236,13 @@ void ext4_abort(struct ext4 *fs);
 
 /* Takes a superblock, if its features and its geometry are acceptable. */
 RT_CHECKED bool ext4_super_load(struct ext4 *fs, const uint8_t *bytes);
+/* Checks the superblock's checksum. */
 RT_CHECKED bool ext4_super_verify(struct ext4 *fs);
 void ext4_super_derive(struct ext4 *fs);
 void ext4_super_seal(const struct ext4 *fs, uint8_t *super);
-/* Puts it into the running transaction. */
+/* Puts the superblock into the running transaction. */
 RT_CHECKED bool ext4_super_stage(struct ext4 *fs);
-/* Writes it home, past a journal that is empty. */
+/* Writes the superblock to its home location, bypassing the journal, which must be empty. */
 RT_CHECKED bool ext4_super_write(struct ext4 *fs);
 
 /* ---- ext4_groups.c ---- */
@@ -243,7 +259,8 @@ uint32_t ext4_group_of(const struct ext4 *fs, uint64_t block);
 /* The next group that has a backup of the superblock, or would if it existed; or UINT32_MAX. */
 uint32_t ext4_next_backup(const struct ext4 *fs, uint32_t group);
 bool ext4_group_has_super(const struct ext4 *fs, uint32_t group);
-/* The blocks at its start that hold a superblock and descriptors, or are reserved for them. */
+/* Returns how many blocks at the start of a group hold a superblock and descriptors, or are
+ * reserved for them. */
 uint32_t ext4_group_overhead(const struct ext4 *fs, uint32_t group);
 uint64_t ext4_descriptor_block(const struct ext4 *fs, uint32_t group);
 RT_CHECKED bool ext4_group_read(struct ext4 *fs, uint32_t number, struct ext4_group *out);
@@ -276,7 +293,7 @@ struct ext4_inode {
     uint8_t bytes[INODE_BYTES_MAX];
 };
 enum ext4_type ext4_inode_type(const struct ext4_inode *inode);
-/* What the checksums of the inode and of its blocks begin with. */
+/* Returns the seed for the checksums of the inode and of its blocks. */
 uint32_t ext4_inode_seed(const struct ext4 *fs, const struct ext4_inode *inode);
 /* Whether a number may be that of a user's file. */
 bool ext4_inode_is_ordinary(const struct ext4 *fs, uint32_t number);
@@ -285,7 +302,7 @@ RT_CHECKED bool ext4_inode_read(struct ext4 *fs, uint32_t number, struct ext4_in
 RT_CHECKED bool ext4_inode_write(struct ext4 *fs, struct ext4_inode *inode);
 /* Takes the first free inode, and makes `out` an empty file with one link, not yet written. */
 RT_CHECKED bool ext4_inode_take(struct ext4 *fs, uint32_t mode, struct ext4_inode *out);
-/* It has no extents any more. */
+/* Frees an inode, which must have no extents left. */
 RT_CHECKED bool ext4_inode_release(struct ext4 *fs, struct ext4_inode *inode);
 
 /* ---- ext4_extents.c ---- */
@@ -297,7 +314,7 @@ struct ext4_tree {
 };
 RT_CHECKED bool ext4_tree_read(struct ext4 *fs, const struct ext4_inode *inode,
                                struct ext4_tree *out);
-/* Only the first `count` initialised extents that end behind block `from` of the file. */
+/* Reads the first `count` initialised extents that end after block `from` of the file. */
 RT_CHECKED bool ext4_extents_read(struct ext4 *fs, const struct ext4_inode *inode, uint64_t from,
                                   uint32_t count, struct ext4_runs *out);
 /* Appends an extent, as a part of the last one as far as that is possible. */
@@ -333,7 +350,8 @@ RT_CHECKED bool ext4_directory_each(struct ext4 *fs, const struct ext4_inode *di
 /* Fills in inode and type of the entry with that name; inode 0 if there is none. */
 RT_CHECKED bool ext4_directory_find(struct ext4 *fs, const struct ext4_inode *directory,
                                     struct ext4_entry *entry);
-/* These three write the directory's inode. */
+/* Gives a new directory its "." and "..". This function and the next two also write the
+ * directory's inode. */
 RT_CHECKED bool ext4_directory_init(struct ext4 *fs, struct ext4_inode *directory, uint32_t parent);
 RT_CHECKED bool ext4_directory_add(struct ext4 *fs, struct ext4_inode *directory,
                                    const struct ext4_entry *entry);
@@ -347,7 +365,7 @@ RT_CHECKED bool ext4_directory_set(struct ext4 *fs, struct ext4_inode *directory
 
 RT_CHECKED bool ext4_make(struct ext4 *fs, const char *path, uint32_t mode, struct ext4_file *out);
 RT_CHECKED bool ext4_fill(struct ext4 *fs, struct ext4_inode *inode, uint64_t bytes);
-/* `blocks`, less a last group that would be too small to be of use. */
+/* Returns `blocks`, less a last group that would be too small to be of use. */
 uint64_t ext4_usable_blocks(const struct ext4 *fs, uint64_t blocks);
 void ext4_set_size(struct ext4 *fs, uint64_t blocks);
 /* How many groups from `first` on can keep their bitmaps and inode tables in that group. */

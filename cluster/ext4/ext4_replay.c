@@ -16,7 +16,7 @@ struct replay {
     /* A block of this transaction that is wrong, or 0. It is damage only if a commit follows. */
     uint32_t wrong;
     uint32_t window_first, window_count;
-    struct rt_slices window; /* most of it lies behind the end of the log, and is never copied */
+    struct rt_slices window; /* read ahead; mostly beyond the log's end, and never copied */
     uint8_t descriptor[BLOCK_BYTES_MAX], block[BLOCK_BYTES_MAX];
 };
 
@@ -25,7 +25,8 @@ static bool has(const struct ext4 *fs, uint32_t feature)
     return (fs->journal.features & feature) != 0;
 }
 
-/* Borrowed until the next call. NULL at the end of the ring too. */
+/* Returns the next block of the log, valid until the next call. Returns NULL on an error or at
+ * the end of the ring. */
 static const uint8_t *next_block(struct replay *replay)
 {
     struct ext4 *fs = replay->fs;
@@ -53,6 +54,8 @@ static const uint8_t *next_block(struct replay *replay)
     return replay->block;
 }
 
+/* Unless `holds`, notes the current block as wrong, if it is the first such block. Returns
+ * `holds`. */
 static bool expect(struct replay *replay, bool holds)
 {
     if (!holds && replay->wrong == 0) {
@@ -72,7 +75,7 @@ static uint32_t bytes_before_tail(const struct ext4 *fs)
     return fs->block_bytes - (has(fs, JOURNAL_HAS_CHECKSUMS) ? TAIL_BYTES : 0);
 }
 
-/* Tags of version 2 are two bytes longer than their fields. */
+/* Returns the size of a tag. Tags of version 2 are two bytes longer than their fields. */
 static uint32_t tag_bytes(const struct ext4 *fs)
 {
     if (has(fs, JOURNAL_HAS_CSUM_V3)) {
@@ -90,7 +93,8 @@ static bool tag_matches(const struct ext4 *fs, const uint8_t *tag, const uint8_t
            get_be16(tag + TAG_V2_CHECKSUM) == (uint16_t)journal_data_checksum(fs, data);
 }
 
-/* The functions that take a block return whether the log goes on. */
+/* Replays the data block that `tag` describes. Like the other take_ functions, returns whether
+ * the log continues. */
 static bool take_data(struct replay *replay, const uint8_t *tag)
 {
     struct ext4 *fs = replay->fs;

@@ -9,11 +9,12 @@
 
 struct search {
     uint64_t count_min, count_max;
-    uint32_t alignment, remainder; /* of the first block */
+    uint32_t alignment, remainder; /* the first block modulo `alignment` must be `remainder` */
     uint64_t at;                   /* if not 0, the run must begin here */
 };
 
-/* Leaves out->count at 0 if the group has no such run. */
+/* Allocates a run that matches `search` in one group. Leaves out->count at 0 if the group has no
+ * such run. */
 static bool take_in_group(struct ext4 *fs, uint32_t number, const struct search *search,
                           struct ext4_run *out)
 {
@@ -57,7 +58,7 @@ static bool take_in_group(struct ext4 *fs, uint32_t number, const struct search 
     return true;
 }
 
-/* Goes once around the groups, unless `out` has blocks already. */
+/* Tries take_in_group on each group from `*cursor` on, until `out` has blocks. */
 static bool take_anywhere(struct ext4 *fs, uint32_t *cursor, const struct search *search,
                           struct ext4_run *out)
 {

@@ -69,7 +69,7 @@ static bool check_features(struct ext4 *fs)
                                       ext4_get32(fs->super, SUPER_RO_COMPAT)};
     char refused[EXT4_WHY_BYTES] = "", missing[EXT4_WHY_BYTES] = "";
     if ((unknown[RO_COMPAT] & RO_COMPAT_METADATA_CSUM) == 0) {
-        unknown[RO_COMPAT] &= ~RO_COMPAT_UNINIT_BG; /* it goes when the other comes */
+        unknown[RO_COMPAT] &= ~RO_COMPAT_UNINIT_BG; /* adding metadata_csum removes this feature */
     }
     for (size_t i = 0; i < sizeof features / sizeof *features; i++) {
         const struct feature *feature = &features[i];
@@ -114,7 +114,7 @@ static bool check_range(struct ext4 *fs, struct ext4_field field, uint64_t low, 
     return (value >= low && value <= high) || wrong_field(fs, field, name);
 }
 
-/* Everything that ext4_super_derive shifts or divides by. */
+/* Checks every field that ext4_super_derive shifts or divides by. */
 static bool check_units(struct ext4 *fs)
 {
     if (!check_range(fs, SUPER_LOG_BLOCK_KIB, 0, 6, "the logarithm of the block size")) {

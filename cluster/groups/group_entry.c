@@ -4,9 +4,9 @@
 #include "cluster/base/codec.h"
 
 #define FORMAT       1u
-#define FORMAT_SAVED 2u /* the same fields, of a group that is `saved` */
-#define FORMAT_ORDER 2u /* of a power entry: the first has neither `is_order` nor `order_id` */
-#define FORMAT_START 3u /* ... and names the request of a failover */
+#define FORMAT_SAVED 2u /* the same fields as FORMAT, for a group that is `saved` */
+#define FORMAT_ORDER 2u /* a power entry with `is_order` and `order_id` */
+#define FORMAT_START 3u /* a power entry that also names the request of a failover */
 #define NO_MEMBER    0xffu
 
 void group_entry_encode(const struct group_entry *entry, uint8_t out[GROUP_ENTRY_BYTES])

@@ -14,22 +14,22 @@
 #define MEMORY_PREFIX     "memory/" /* groups_memory.c */
 #define GROUP_ENTRY_BYTES 52u
 #define HOST_ENTRY_BYTES  18u
-#define POWER_ENTRY_BYTES 24u /* at most */
+#define POWER_ENTRY_BYTES 24u /* the largest encoding */
 
 enum group_state {
     GROUP_ONLINE,
     GROUP_OFFLINE,    /* its guest is asked to shut down */
-    GROUP_TURNED_OFF, /* ... or is not asked */
-    GROUP_FAILED,     /* too often: it stays off until an administrator starts it */
-    GROUP_PARKED,     /* it was shut down with its owner, and waits for it */
+    GROUP_TURNED_OFF, /* off without asking the guest to shut down */
+    GROUP_FAILED,     /* failed too often; stays off until an administrator starts it */
+    GROUP_PARKED,     /* shut down with its owner, and waiting for the owner's return */
     GROUP_YIELDING,   /* its owner has to give it up, for a VM of higher priority */
     GROUP_STATES
 };
 
 struct group_entry {
     enum group_state state;
-    uint32_t owner;       /* or MEMBER_NONE */
-    uint64_t incarnation; /* of the owner; 0 until the first owner has claimed it */
+    uint32_t owner;       /* the owning member, or MEMBER_NONE */
+    uint64_t incarnation; /* the owner's incarnation; 0 until the first owner's claim */
     uint64_t epoch;
     enum group_reason reason; /* why this epoch began */
     /* The other end of its migration, else the previous owner; or MEMBER_NONE. */
@@ -53,21 +53,22 @@ struct host_entry {
 
 /* The last request for a VM's power that was committed. */
 struct power_entry {
-    uint32_t member; /* on which it was made */
+    uint32_t member; /* the member on which the request was made */
     bool had_lease;
     rt_time made_at;      /* rt_wall_clock */
-    bool is_order;        /* an administrator's */
-    uint64_t order_id;    /* of the last request that was one; 0: none was */
-    uint32_t started_for; /* vms_start_for */
+    bool is_order;        /* the request was an administrator's order */
+    uint64_t order_id;    /* the id of the last administrator's order; 0: none */
+    uint32_t started_for; /* the request given to vms_start_for */
 };
 
 void group_entry_encode(const struct group_entry *entry, uint8_t out[GROUP_ENTRY_BYTES]);
-/* False, with `out` unchanged, unless it is an entry of a cluster of so many members. */
+/* Decodes an entry. Returns false, with `out` unchanged, unless it is valid for a cluster of
+ * `members` members. */
 bool group_entry_decode(const uint8_t *bytes, uint32_t length, uint32_t members,
                         struct group_entry *out);
 void host_entry_encode(const struct host_entry *entry, uint8_t out[HOST_ENTRY_BYTES]);
 bool host_entry_decode(const uint8_t *bytes, uint32_t length, struct host_entry *out);
-/* Returns the length: that of the oldest format which holds it. */
+/* Encodes the entry in the oldest format that can hold it, and returns the length. */
 uint32_t power_entry_encode(const struct power_entry *entry, uint8_t out[POWER_ENTRY_BYTES]);
 bool power_entry_decode(const uint8_t *bytes, uint32_t length, struct power_entry *out);
 

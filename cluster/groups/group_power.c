@@ -1,7 +1,7 @@
 /* cluster/groups/group_power.c - commits a request for a VM's power, from any member (G5).
  *
- * It has a task of its own, for the worker may wait for its disks for minutes. The group's entry and
- * its power entry change together. */
+ * The request has a task of its own, because the worker may wait for the VM's disks for minutes.
+ * The group's entry and its power entry change together. */
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/format.h"
@@ -19,7 +19,8 @@ uint64_t group_power_version(const struct group *group)
     return last != NULL ? last->version : 0;
 }
 
-/* False, with zeroes, if there is none. */
+/* Reads the group's last committed power request. Returns false, with `out` zeroed, if there is
+ * none. */
 static bool read_last(const struct group *group, struct power_entry *out)
 {
     char key[DB_KEY_BYTES];
@@ -53,7 +54,8 @@ void group_request_power(struct group *group, enum vms_power power, struct vms_o
     bool has_lease = groups_have_lease(group->groups);
     if (request->state == REQUEST_OPEN && order != NULL && order->id != 0 &&
         order->id < request->id) {
-        /* It was first given to another member. It ends as if it had come here in its turn. */
+        /* This older order was first given to another member. It ends as if it had arrived here
+         * in sequence. */
         order->next = request->orders;
         request->orders = order;
         return;
@@ -74,7 +76,7 @@ void group_request_power(struct group *group, enum vms_power power, struct vms_o
         request->orders = order;
         request->id = order->id;
     }
-    if (order != NULL && order->patience_ns > 0) { /* it may have waited for other operations */
+    if (order != NULL && order->patience_ns > 0) { /* the order may have been queued */
         request->deadline = (has_lease ? rt_uptime(rt) : order->given_at) + order->patience_ns;
     }
     group_wake(group);
@@ -101,9 +103,10 @@ void group_close_request(struct group *group, enum request_state state)
     }
 }
 
-/* Between two orders their ids decide. Of other requests, a node without a lease may commit an old one
- * late, or not know of one that is older than its own. So the order of the commits decides only if
- * both had a lease, and otherwise the clocks do. */
+/* Returns whether the committed request `last` supersedes this node's open request. Between two
+ * orders, the ids decide. For other requests, a node without a lease may commit an old request
+ * late, or not know of a request older than its own. So the order of the commits decides only if
+ * both nodes had a lease, and otherwise the clocks do. */
 static bool is_overtaken(const struct group *group, const struct power_entry *last)
 {
     const struct power_request *request = &group->request;
@@ -115,6 +118,7 @@ static bool is_overtaken(const struct group *group, const struct power_entry *la
            ((last->had_lease && request->had_lease) || last->made_at > request->made_at);
 }
 
+/* Returns whether the request was made as the VM's owner and that ownership has ended. */
 static bool has_lost_vm(const struct group *group)
 {
     uint64_t incarnation = group->request.incarnation;
@@ -125,7 +129,8 @@ static bool has_lost_vm(const struct group *group)
                             : !group_is_mine(group) || group->entry.incarnation != incarnation;
 }
 
-/* The entry's version guards both keys. */
+/* Commits the request to the group's entry and its power entry, and returns whether that
+ * succeeded. The version of the group's entry guards both keys. */
 RT_BLOCKS static bool commit_request(const struct group *group, const struct power_entry *last)
 {
     const struct power_request *request = &group->request;
@@ -156,7 +161,9 @@ RT_BLOCKS static bool commit_request(const struct group *group, const struct pow
     return transaction_commit(&transaction);
 }
 
-/* Each request does the same when it is committed. One that is online may itself be waiting. */
+/* Requests the start of the groups that this group needs and that are off. Each such request
+ * does the same once it is committed. A needed group that is online may itself be waiting, so
+ * its needs are followed too. */
 static void start_needed(const struct group *group)
 {
     struct groups *groups = group->groups;
@@ -207,7 +214,7 @@ void group_request_task(struct rt *rt, void *context)
             group_close_request(group, REQUEST_DONE);
         }
     }
-    request->had_lease = false; /* if it is still open, it has outlived that lease */
+    request->had_lease = false; /* a request that is still open has outlived its lease */
     group->requesting = false;
     group_wake(group);
     groups_notify(group->groups);

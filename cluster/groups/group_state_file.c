@@ -23,7 +23,8 @@ bool group_lacks_state_file(const struct group *group)
             reason == REASON_ADMINISTRATOR);
 }
 
-/* Any other failure is one of the volume, and the VM meets that as it would without a state file. */
+/* Only a lack of space delays the start. Any other failure is the volume's, and affects the VM
+ * as it would without a state file. */
 void group_hold_state_file(struct group *group)
 {
     struct groups *groups = group->groups;

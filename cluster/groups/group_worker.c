@@ -9,8 +9,8 @@
 #include "cluster/storage/storage_moves.h"
 #include "rt/reason.h"
 
-#define SHUT_DOWN_NS (30 * GROUPS_S) /* then the VM is turned off */
-#define LEAVE_NS     (5 * GROUPS_S)  /* then the next owner takes the LUNs by force */
+#define SHUT_DOWN_NS (30 * GROUPS_S) /* the guest's time to shut down before it is turned off */
+#define LEAVE_NS     (5 * GROUPS_S)  /* after this timeout the next owner takes the LUNs by force */
 
 typedef void step(struct group *group);
 
@@ -21,8 +21,8 @@ static rt_time in(const struct group *group, rt_time ns)
 
 /* ---- stopping ---- */
 
-/* The entry has moved on: nothing of this instance may run or be written any more. A VM that has
- * run since the cluster began has opened its disks without taking them. */
+/* Destroys an instance that the entry no longer allows to run or write. A VM that has run since
+ * the cluster began has opened its disks without taking them, so they are closed here. */
 RT_BLOCKS static void discard_vm(struct group *group)
 {
     group_record(group, GROUPS_STOPS, REASON_OWNER_LOST);
@@ -33,8 +33,8 @@ RT_BLOCKS static void discard_vm(struct group *group)
     }
 }
 
-/* It needs no quorum. The VM boots again when there is one, here or elsewhere; after a hang that
- * counts as a failure. */
+/* Turns off an instance that is marked `doomed`, which needs no quorum. The VM boots again, here
+ * or elsewhere, when there is quorum. A hang counts as a failure of the VM. */
 RT_BLOCKS static void turn_off_doomed(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group->vm != NULL && group->hold.ticket == 0);
@@ -64,12 +64,14 @@ void group_close_disks(struct group *group)
         return;
     }
     if (group_is_mine(group) && reason_to_stop(group) != REASON_STORAGE_LOST) {
-        /* If it fails, what the guest has not flushed is lost, as in a crash. */
+        /* If settling fails, what the guest has not flushed is lost, as in a crash. */
         (void)!storage_settle(storage, group->settings->name, in(group, GROUPS_DISK_NS));
     }
     storage_abandon(storage, group->settings->name);
 }
 
+/* Saves, shuts down or turns off the VM, as its settings and the reason require, and closes its
+ * disks. */
 RT_BLOCKS static void stop_vm(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group_vm_is_current(group) && group->hold.ticket == 0); /* G5 */
@@ -87,7 +89,8 @@ RT_BLOCKS static void stop_vm(struct group *group)
     group_close_disks(group);
 }
 
-/* G3: storage_leave waits until no request of the VM is under way. */
+/* Closes the VM's disks and gives up its LUNs. storage_leave waits until no request of the VM is
+ * in progress (G3). */
 RT_BLOCKS static void release_disks(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group->vm == NULL && !group->disks_in_transit); /* G3 */
@@ -126,8 +129,8 @@ static void yield(struct group *group)
     bundle_leave(group, MEMBER_NONE, REASON_PREEMPTED);
 }
 
-/* Its target was chosen before the VM stopped, and may have filled up since. The source of a
- * migration still has the VM's memory. */
+/* Returns whether the member in `leave.to` can still take the group. It was chosen before the VM
+ * stopped, and may have filled up since. The source of a migration still has the VM's memory. */
 static bool target_still_suits(const struct group *group)
 {
     char why[PLACEMENT_WHY_BYTES];
@@ -144,7 +147,7 @@ RT_BLOCKS static void give_away(struct group *group)
                       group->leave.reason);
 }
 
-/* It has come while the node shuts down. */
+/* Gives away a group that has arrived while this node shuts down. */
 static void pass_on(struct group *group)
 {
     bundle_leave(group, MEMBER_NONE, REASON_HOST_SHUT_DOWN);
@@ -161,7 +164,8 @@ RT_BLOCKS static void park(struct group *group)
 
 /* ---- failures and orders ---- */
 
-/* Counts one more in a period that begins with the first. Returns whether that is allowed. */
+/* Counts an event in a period that begins with the first event. Returns whether the count is
+ * within `limit`. */
 static bool count_within(uint32_t *count, rt_time *since, rt_time now, rt_time period_ns,
                          uint32_t limit)
 {
@@ -172,7 +176,8 @@ static bool count_within(uint32_t *count, rt_time *since, rt_time now, rt_time p
     return (*count)++ < limit;
 }
 
-/* The database has the epoch that a failure began, even if its commit has seemed to fail. */
+/* Applies the consequences of a guest's failure once the database has the epoch that the failure
+ * began, even if the commit seemed to fail. */
 static void follow_failure(struct group *group)
 {
     group->failure.epoch = 0;
@@ -182,7 +187,8 @@ static void follow_failure(struct group *group)
     }
 }
 
-/* The guest has ended by itself: it stays off, restarts here, moves, or has failed for good. */
+/* Handles a guest that has ended by itself. The VM stays off, restarts here, moves, or is marked
+ * as failed. */
 RT_BLOCKS static void handle_end(struct group *group)
 {
     const struct group_settings *own = group->settings;
@@ -212,7 +218,8 @@ RT_BLOCKS static void handle_end(struct group *group)
     }
 }
 
-/* Its moves still count, so within their period it only restarts in place. */
+/* Brings a failed VM online again. Its earlier failovers still count, so within their period it
+ * only restarts in place. */
 RT_BLOCKS static void try_again(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group->entry.state == GROUP_FAILED && group->vm == NULL);
@@ -224,7 +231,8 @@ RT_BLOCKS static void try_again(struct group *group)
     }
 }
 
-/* Starting a VM that has just ended here is a reset, and counts as no failure. */
+/* Clears an instance that has just ended here, after a request to start it. Such a reset does
+ * not count as a failure. */
 static void reset(struct group *group)
 {
     group->request.resets = false;
@@ -239,7 +247,8 @@ static void reset(struct group *group)
 
 /* ---- migrations that have ended half-way ---- */
 
-/* The migration finds its instance gone, or its ticket void, and gives up. */
+/* Takes the group away from a migration, which then finds its instance gone or its ticket void,
+ * and gives up. */
 static void revoke_hold(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group->hold.ticket != 0 && !group->hold.pinned);
@@ -257,18 +266,20 @@ static bool bundle_is_untouched(const struct group *first)
     return group == NULL;
 }
 
+/* Resolves an entry that is still `moving` although no migration holds the group here. */
 RT_BLOCKS static void close_migration(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group->entry.moving && group->hold.ticket == 0); /* A1 */
     struct group_entry entry = group->entry;
     bool lacks_memory = entry.epoch != group->vm_epoch && bundle_is_untouched(group);
-    if (lacks_memory && entry.reason == REASON_MIGRATED) { /* the source has it */
+    if (lacks_memory && entry.reason == REASON_MIGRATED) { /* the source has the memory */
         bundle_leave(group, entry.peer, REASON_GIVEN_BACK);
         return;
     }
     if (lacks_memory && entry.reason == REASON_OWNER_LOST &&
         group->groups->hosts[entry.owner].available_since == 0) {
-        /* It is paused or shuts down, and got the VM only for the memory that it might have had. */
+        /* This node is paused or shutting down, and got the VM only because it might have had
+         * the VM's memory. */
         bundle_leave(group, MEMBER_NONE, REASON_OWNER_LOST);
         return;
     }
@@ -312,7 +323,7 @@ RT_BLOCKS static void take_disks(struct group *group)
     }
 }
 
-/* G1: each run has an epoch of its own. */
+/* Commits a new epoch, because each run of the VM has its own (G1). */
 RT_BLOCKS static void begin_epoch(struct group *group)
 {
     struct group_entry entry = group->entry;
@@ -320,7 +331,8 @@ RT_BLOCKS static void begin_epoch(struct group *group)
     (void)group_commit(group, &entry);
 }
 
-/* Enough VMs of this node are starting, or another is about to start first or to free its memory. */
+/* Returns whether the VM's start has to wait: enough VMs of this node are starting, or another
+ * VM is about to start first or to free its memory. */
 static bool gives_way(const struct group *group)
 {
     const struct groups *groups = group->groups;
@@ -347,7 +359,7 @@ RT_BLOCKS static void wait_for_turn(struct group *group)
     (void)groups_wait(group->groups, in(group, GROUPS_S));
 }
 
-/* No VM of the bundle has memory here that a move would cost. */
+/* Returns whether all other VMs of the bundle are off, so that a move would lose no memory. */
 static bool bundle_is_down(const struct group *first)
 {
     const struct group *group = bundle_next(first, first);
@@ -367,7 +379,8 @@ void group_fail_start(struct group *group, const char *why)
     }
 }
 
-/* The instance is attached when it is admitted (groups_authority.c). */
+/* Boots the VM and handles a failed boot. The instance is attached when it is admitted
+ * (groups_authority.c). */
 RT_BLOCKS static void boot_vm(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group_is_mine(group) && group->holds_disks); /* G2 */
@@ -432,14 +445,15 @@ bool bundle_is_busy(const struct group *first)
     return group != NULL;
 }
 
-/* A LUN that is kept would count as owned when the VM comes back, though others have had it since. */
+/* Returns whether this node holds disks or LUNs of the group. A LUN that is kept would count as
+ * owned when the VM comes back, though other nodes have had it since. */
 static bool has_to_release(const struct group *group)
 {
     return group->holds_disks || group->holds_luns;
 }
 
-/* G3. A VM that has run here before the cluster began has opened its disks without taking them, and
- * its requests may outlast it. */
+/* Returns whether disks must be released before the group leaves (G3). A VM that ran here before
+ * the cluster began has opened its disks without taking them, and its requests may outlast it. */
 static bool has_to_release_to_leave(const struct group *group)
 {
     return has_to_release(group) || group->disks_incarnation == 0;
@@ -464,7 +478,8 @@ static bool bundle_is_released(const struct group *first)
     return group == NULL;
 }
 
-/* Whether something that it needs is missing, which is then recorded. */
+/* Returns whether the VM's start waits for a domain controller, its storage or another VM, and
+ * records why. */
 static bool has_to_wait(struct group *group)
 {
     char why[PLACEMENT_WHY_BYTES];
@@ -490,7 +505,8 @@ static bool has_to_wait(struct group *group)
     return false;
 }
 
-/* A member that has rebooted or hung may know nothing of the cluster's shutdown. */
+/* Returns whether an online VM is expected to stop with its owner's shutdown. A member that has
+ * rebooted or hung may know nothing of the cluster's shutdown. */
 static bool is_about_to_stop(const struct group *group)
 {
     const struct group_entry *entry = &group->entry;
@@ -499,6 +515,7 @@ static bool is_about_to_stop(const struct group *group)
             group->groups->hosts[entry->owner].entry.stopping == entry->incarnation);
 }
 
+/* Returns whether a VM that needs this group has yet to stop. */
 static bool is_still_needed(const struct group *group)
 {
     const struct groups *groups = group->groups;
@@ -520,13 +537,15 @@ static bool should_run(const struct group *group)
            (parking == PARKING_NONE || (parking == PARKING_CLUSTER && is_still_needed(group)));
 }
 
-/* One that is to shut down has to run for that. One that is turned off must not. */
+/* Returns whether a VM that was paused for its lease may run again. A VM that is to shut down
+ * has to run for that, but a VM that is turned off must not. */
 static bool may_resume(const struct group *group)
 {
     return groups_have_lease(group->groups) && (vms_pauses(group->record) & VMS_FOR_LEASE) != 0 &&
            group->entry.state != GROUP_TURNED_OFF && !RT_PLANTED(never_resumes);
 }
 
+/* Returns the next step for a group that a migration holds, or NULL. */
 static step *step_while_held(const struct group *group)
 {
     if (group->hold.pinned) {
@@ -563,7 +582,7 @@ static step *step_with_vm(const struct group *group)
 
 static step *step_without_vm(struct group *group)
 {
-    /* Also in a shutdown, for the other node of the migration waits for it. */
+    /* This applies during a shutdown too, because the migration's other node is waiting. */
     if (group->entry.moving && !group->leave.wanted && !bundle_migrates(group)) {
         return close_migration;
     }
@@ -607,6 +626,8 @@ static step *step_without_vm(struct group *group)
     return gives_way(group) ? wait_for_turn : boot_vm;
 }
 
+/* Returns the next step that brings the VM into line with its entry, or NULL if there is nothing
+ * to do now. */
 static step *next_step(struct group *group)
 {
     bool mine = group_is_mine(group);

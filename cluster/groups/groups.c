@@ -1,4 +1,4 @@
-/* cluster/groups/groups.c - starts the service, renews leases, and hears what happens to VMs. */
+/* cluster/groups/groups.c - starts the service, renews leases, and handles the events of VMs. */
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/storage/lun_keys.h"
@@ -114,7 +114,9 @@ void group_set_holds_disks(struct group *group, bool holds)
     }
 }
 
-/* The worker stops an instance that runs. But it may itself be waiting for one that does not run yet. */
+/* Returns whether the instance gets no lease because the VM is turned off and not running. The
+ * worker stops a running instance, but may itself be waiting for an instance that does not run
+ * yet. */
 static bool stays_still(const struct group *group)
 {
     struct rt_vm_info info;
@@ -281,9 +283,10 @@ static bool leads_bundle(const struct group *group)
     return group->settings->next_in_bundle <= group_index(group);
 }
 
-/* An instance that has waited for its claim since the cluster began may go on, unless quorum was
- * forced: the database may then have lost that the VM ran elsewhere. Nor may it once the node has been
- * fenced, for that has closed its files. */
+/* Returns whether claiming the group must begin a new epoch. An instance that has waited for its
+ * claim since the cluster began may continue, with two exceptions. After a forced quorum, the
+ * database may have lost that the VM ran elsewhere. After the node was fenced, the VM's files
+ * are closed. */
 static bool needs_new_run(const struct group *group)
 {
     if (group->vm != NULL) {
@@ -297,7 +300,8 @@ static bool needs_new_run(const struct group *group)
     return group->entry.state == GROUP_ONLINE;
 }
 
-/* Writes this node's incarnation into the groups that start here. False if it has to try again. */
+/* Writes this node's incarnation into the groups that start here. Returns false if the caller
+ * has to try again. */
 RT_BLOCKS static bool claim_first_groups(struct groups *groups)
 {
     struct transaction transaction = {.groups = groups};
@@ -319,6 +323,7 @@ RT_BLOCKS static bool claim_first_groups(struct groups *groups)
     return transaction_commit(&transaction);
 }
 
+/* The manager task: claims this node's first groups and, on the leader, runs failover. */
 RT_BLOCKS static void manage(struct rt *rt, void *context)
 {
     struct groups *groups = context;
@@ -332,7 +337,7 @@ RT_BLOCKS static void manage(struct rt *rt, void *context)
         if (groups->status.leads && groups_have_lease(groups)) {
             again = groups_fail_over(groups) || again;
         }
-        if (!groups->news) { /* it is idle until groups_notify */
+        if (!groups->news) { /* the task is idle until groups_notify */
             (void)groups_wait(groups,
                               again || groups->lacks_worker ? rt_now(rt) + GROUPS_S : RT_FOREVER);
         }

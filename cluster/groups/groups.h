@@ -6,16 +6,17 @@
  *      the VM, has a new epoch.
  *  G2. A node renews a VM's lease only while the database names it as the owner, in its present
  *      incarnation and in the epoch in which it started that instance.
- *  G3. A group leaves a living member only by that member's own transaction, after it has stopped
- *      the VM and settled its disks, and none of their requests is in doubt. Otherwise the leader
- *      waits until the member is fenced.
+ *  G3. A group leaves a live member only by that member's own transaction, after the member has
+ *      stopped the VM and settled its disks, and no disk request is in doubt. Otherwise the
+ *      leader waits until the member is fenced.
  *  G4. A group that is offline has an owner, too, and fails over like any other. Its owner may use
  *      its disks: that is how a cluster holds a replica.
- *  G5. The service is the authority over its VMs (cluster/vms/vms.h V5). A request for their power is
- *      committed, from any member, and whoever owns them then carries it out. One that a node could
- *      not commit is void once a later one of another member is. An administrator's order ends only
- *      with that commit, and counts once however many members get it. What a service requests as
- *      the owner ends with its ownership, for the next owner may have decided otherwise.
+ *  G5. The service is the authority over its VMs (cluster/vms/vms.h V5). A request for a VM's
+ *      power is committed from any member, and the VM's owner then carries it out. A request
+ *      that a node could not commit is void once another member has committed a later request.
+ *      An administrator's order ends only with its commit, and counts once however many members
+ *      get it. What a service requests as the owner ends with its ownership, because the next
+ *      owner may have decided otherwise.
  *  G6. Once its owner knows that a VM is turned off, no boot, restore or migration makes it run. */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUPS_H
 #define ORRERY_CLUSTER_GROUPS_GROUPS_H
@@ -28,15 +29,16 @@ struct group_info {
     uint32_t owner; /* MEMBER_NONE while it has none */
     uint64_t epoch;
     bool online;         /* its VM should run */
-    uint32_t lost_owner; /* whose loss has begun this epoch; or MEMBER_NONE */
+    uint32_t lost_owner; /* the member whose loss began this epoch, or MEMBER_NONE */
     rt_time unplaced_ns; /* on the leader: for how long no node has been suitable */
 };
-/* As this node has applied it. False where the VM is no group of this cluster. */
+/* Describes a VM's group from this node's copy of the database. Returns false if the VM is no
+ * group of this cluster. */
 bool groups_info(const struct groups *groups, const char *vm, struct group_info *out);
-/* A VM that has to run before this one starts, and is left off; or NULL. */
+/* Returns the name of a VM that has to run before `vm` starts but is left off, or NULL. */
 const char *groups_needed_off(const struct groups *groups, const char *vm);
-/* Whether this node may use the VM's disks now: it is the owner, holds a lease, has the VM's LUNs,
- * and is not giving it away. To be asked again after each blocking call. */
+/* Returns whether this node may use the VM's disks now: the node is the owner, holds a lease,
+ * has the VM's LUNs, and is not giving the VM away. Ask again after each blocking call. */
 bool groups_owns(const struct groups *groups, const char *vm);
 
 #endif

@@ -31,7 +31,8 @@ static bool is_at_rest(const struct group *first)
            groups_have_lease(first->groups);
 }
 
-/* G6: a hand-over has ended without letting the VM go on. It may have been switched on again since. */
+/* Returns whether a hand-over has ended without letting the VM continue (G6). The VM may have
+ * been switched on again since. */
 static bool is_given_up(const struct group *group)
 {
     return group->hold.pinned && group->end == GUEST_LIVES &&
@@ -39,6 +40,7 @@ static bool is_given_up(const struct group *group)
             (vms_pauses(group->record) & VMS_FOR_MIGRATION) != 0);
 }
 
+/* Ends the hold of the migration `ticket` on the group, and wakes the bundle's workers. */
 static void end(struct group *first, uint64_t ticket)
 {
     if (first->hold.ticket == ticket) {
@@ -68,6 +70,8 @@ static void end(struct group *first, uint64_t ticket)
     groups_notify(first->groups);
 }
 
+/* At the source, commits the start of a migration to `target`. Returns false, with the reason in
+ * `why`, if it cannot. */
 RT_BLOCKS static bool depart(struct group *group, uint64_t ticket, const char *target, char *why)
 {
     struct groups *groups = group->groups;
@@ -116,6 +120,8 @@ static bool is_expected(const struct group *group, uint64_t ticket)
            group->hold.ticket == 0 && group->vm == NULL;
 }
 
+/* At the target, waits until the database shows the migration, and then holds the group for it.
+ * Returns false with the reason in `why`. */
 RT_BLOCKS static bool expect(struct group *group, uint64_t ticket, char *why)
 {
     struct groups *groups = group->groups;
@@ -156,7 +162,8 @@ static bool pin(struct group *group, uint64_t ticket)
     return true;
 }
 
-/* Each VM of the bundle is paused and prepared at the same target, or is off. */
+/* Returns whether the bundle may be given to the migration's target: each VM is paused and
+ * prepared at that target, or is off. */
 static bool may_change_hands(const struct group *first)
 {
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
@@ -234,7 +241,7 @@ RT_BLOCKS static bool claim(struct group *group, uint64_t ticket, struct rt_vm *
     group_attach(group, vm);
     if (info.state == RT_VM_FAILED) {
         RT_REACHED("a guest crashes during its migration");
-        group->end = GUEST_DIED; /* it crashed on its way */
+        group->end = GUEST_DIED; /* the guest crashed during the migration */
     }
     return true;
 }

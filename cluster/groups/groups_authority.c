@@ -26,7 +26,8 @@ static void take_order(void *context, struct vms_order *order)
     group_request_power(context, order->verb == VMS_ORDER_ON ? VMS_START : VMS_TURN_OFF, order);
 }
 
-/* Whether the entry asks for the opposite, by a later request or because the VM has failed. */
+/* Returns whether the entry asks for the opposite of `power`, after a later request or a failure
+ * of the VM. */
 static bool is_overruled(const struct group *group, enum vms_power power)
 {
     enum group_state state = group->entry.state;
@@ -48,8 +49,9 @@ static bool is_under_way(const struct group *group, enum vms_power power)
             (group->vm != NULL) != (power == VMS_START));
 }
 
-/* On the owner it returns when the VM runs, or is gone and its disks are settled; elsewhere when
- * the database has the request. Whoever stops waiting takes an open one back. */
+/* Waits for a power request, and returns NULL or why it failed. The owner waits until the VM
+ * runs, or is gone and its disks are settled. Other members wait until the database has the
+ * request. A request that is still open at the end is withdrawn. */
 RT_BLOCKS static const char *await_power(void *context, enum vms_power power, rt_time deadline)
 {
     struct group *group = context;
@@ -83,7 +85,8 @@ RT_BLOCKS static enum rt_error await_commit(void *context, rt_time deadline)
     return group->request.state == REQUEST_VOID ? RT_DENIED : RT_OK;
 }
 
-/* G2: the entry may have changed while the instance was created. */
+/* Attaches a new instance, or returns false if the entry has changed while the instance was
+ * created (G2). */
 static bool admit(void *context, struct rt_vm *instance)
 {
     struct group *group = context;
@@ -104,6 +107,7 @@ static bool admit(void *context, struct rt_vm *instance)
 
 /* ---- an operation in the place of the worker: the node only renews the VM's lease ---- */
 
+/* Lends the group to an operation. Returns false if the bundle is busy or the VM is saved. */
 static bool lend(void *context)
 {
     struct group *group = context;
@@ -114,7 +118,8 @@ static bool lend(void *context)
     return true;
 }
 
-/* G1: the new instance runs in an epoch of its own. */
+/* Replaces the VM's instance with `instance`, which runs in a new epoch (G1). Returns whether
+ * that succeeded. */
 RT_BLOCKS static bool replace(void *context, struct rt_vm *instance)
 {
     struct group *group = context;
@@ -132,7 +137,7 @@ RT_BLOCKS static bool replace(void *context, struct rt_vm *instance)
     return true;
 }
 
-/* A VM that has no instance then boots if it is online. */
+/* Returns a lent group to its worker. A VM that has no instance then boots if it is online. */
 static void take_back(void *context)
 {
     struct group *group = context;

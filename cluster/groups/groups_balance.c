@@ -16,7 +16,7 @@
 #define SAMPLES 10
 #define HISTORY 60u
 #define WHOLE   1000
-#define TURN_NS (GROUPS_S / 10) /* between the decisions of two nodes */
+#define TURN_NS (GROUPS_S / 10) /* the delay between the decisions of two nodes */
 
 struct load {
     int64_t processor, memory; /* thousandths */
@@ -47,7 +47,8 @@ static int64_t level(struct load load)
     return higher(load.processor, load.memory);
 }
 
-/* With so many more thousandths of a core, and so many more pages. */
+/* Returns the load that a member would have with `work` more thousandths of a core and `pages`
+ * more pages in use. */
 static struct load load_of(const struct balance *balance, uint32_t member, int64_t work,
                            int64_t pages)
 {
@@ -64,7 +65,7 @@ static rt_time busy_ns_of(const struct group *group)
     return info.busy_ns;
 }
 
-/* Changes with each entry of a group; 0 while a VM migrates. */
+/* Returns a number that changes whenever a group's entry does, or 0 while a VM migrates. */
 static uint64_t fingerprint(const struct groups *groups)
 {
     uint64_t sum = 1;
@@ -77,13 +78,14 @@ static uint64_t fingerprint(const struct groups *groups)
     return sum;
 }
 
-/* Measures for a period. False, and early, if it is disturbed (B1). */
+/* Measures all members' processor use for one period. Returns false, possibly early, if an entry
+ * changes (B1) or this node has no lease. */
 RT_BLOCKS static bool measure(struct balance *balance)
 {
     struct groups *groups = balance->groups;
     int64_t sums[MEMBERS_MAX] = {0};
     uint64_t before = fingerprint(groups);
-    groups_sleep(groups, 2 * GROUPS_S); /* heartbeats tell of the time before them */
+    groups_sleep(groups, 2 * GROUPS_S); /* heartbeats report past load */
     balance->since = rt_now(groups->rt);
     for (struct group *group = groups->residents; group != NULL && before != 0;
          group = group->next_resident) {
@@ -110,7 +112,7 @@ static bool may_move(const struct group *group)
                groups->settings->balance.cool_down_ns;
 }
 
-/* Improves on `best`, if this VM can. */
+/* Replaces `best` if a move of this VM gives a better balance. */
 static void consider(const struct balance *balance, struct group *group, struct move *best)
 {
     const struct groups *groups = balance->groups;
@@ -158,7 +160,8 @@ static struct move choose(const struct balance *balance)
     return best;
 }
 
-/* Both kinds begin with the same four fields. */
+/* Records a move as GROUPS_BALANCE or GROUPS_BALANCED. Both kinds begin with the same four
+ * fields. */
 static void record(const struct balance *balance, enum groups_record kind, const struct move *move)
 {
     const struct groups *groups = balance->groups;
@@ -192,7 +195,8 @@ static bool has_joined_since(const struct groups *groups, rt_time instant)
     return false;
 }
 
-/* B5. Those that have joined up to `joined_at` do not count. */
+/* Waits for `rest_ns`, or until a member joins after `joined_at` (B5). Samples this node's
+ * processor use meanwhile. */
 RT_BLOCKS static void rest(struct balance *balance, rt_time joined_at)
 {
     struct groups *groups = balance->groups;
@@ -214,11 +218,11 @@ void groups_balance(struct rt *rt, void *context)
 {
     struct balance balance = {.groups = context};
     enum balance_mode mode = balance.groups->settings->balance.mode;
-    struct move last = {0}; /* made, or proposed */
+    struct move last = {0}; /* the last move that was made or proposed */
     if (mode == BALANCE_OFF) {
         return;
     }
-    rest(&balance, rt_now(rt) + balance.groups->settings->lease_ns); /* the founders */
+    rest(&balance, rt_now(rt) + balance.groups->settings->lease_ns); /* ignores the founders */
     for (;;) {
         balance.placement = measure(&balance) ? groups_placement(balance.groups) : NULL;
         if (balance.placement == NULL) {

@@ -75,7 +75,8 @@ void groups_follow_settings(struct groups *groups)
     }
 }
 
-/* All settings as they would be. */
+/* Computes the VM's complete settings after `change`. Returns NULL, or why the change is
+ * refused. */
 static const char *merge(const struct group *group, const struct vm_settings_change *change,
                          struct vm_settings_change *out)
 {

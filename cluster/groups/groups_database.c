@@ -7,7 +7,7 @@
 #include "rt/reason.h"
 
 #define COMMIT_NS (2 * GROUPS_S)
-/* A batch, one more bundle, and the groups that it preempts. */
+/* Room for a batch, one more bundle, and the groups that the bundle preempts. */
 #define CHANGES_MAX (2 * TRANSACTION_BATCH + GROUPS_BUNDLE_MAX)
 
 /* ---- reading ---- */
@@ -22,7 +22,8 @@ static const char *host_key(uint32_t member, char key[DB_KEY_BYTES])
     return format_text(key, DB_KEY_BYTES, HOST_PREFIX "%u", member);
 }
 
-/* A group without an entry is as the settings have it. One that cannot be read has no owner here. */
+/* Decodes a group's entry from `object`, or takes the initial state from the settings if there
+ * is none. An entry that cannot be decoded has no owner here. */
 static void read_group(struct group *group, const struct db_object *object)
 {
     const struct group_settings *own = group->settings;
@@ -87,7 +88,7 @@ static void on_group(void *context, const char *key)
         group->owned_since = rt_now(groups->rt);
     }
     if (group_vm_is_current(group)) {
-        group_renew_lease(group); /* it may be newly claimed, or turned off */
+        group_renew_lease(group); /* the VM may be newly claimed, or turned off */
     }
     if (group->settings->is_needed || groups->parking == PARKING_CLUSTER) {
         groups_wake_all(groups);
@@ -114,7 +115,8 @@ static void on_hosts(void *context, const char *changed)
     groups_notify(groups);
 }
 
-/* A group that fitted nowhere may fit now. */
+/* Wakes the manager when published memory changes, since a group that fitted nowhere may fit
+ * now. */
 static void on_memory(void *context, const char *key)
 {
     (void)key;
@@ -146,6 +148,7 @@ struct member_info groups_member(const struct groups *groups, uint32_t member)
     return info;
 }
 
+/* Returns why a member can take no VMs now, or OBSTACLE_NONE. */
 static enum obstacle unavailable(const struct groups *groups, uint32_t member)
 {
     struct member_info info = groups_member(groups, member);
@@ -192,6 +195,7 @@ bool group_owner_lives(const struct group *group)
            (owner.incarnation == group->entry.incarnation || group->entry.incarnation == 0);
 }
 
+/* Adds a group and its memory use to `placement`. */
 static void picture_group(struct placement *placement, const struct group *group)
 {
     const struct group_entry *entry = &group->entry;
@@ -287,7 +291,7 @@ void transaction_put(struct transaction *transaction, const struct group *group,
     RT_ASSERT(rt, entry->epoch > group->entry.epoch || entry->owner == group->entry.owner);
     RT_ASSERT(rt, entry->epoch >= group->entry.epoch); /* G1 */
     RT_ASSERT(rt, entry->owner == MEMBER_NONE || entry->owner < group->groups->status.count);
-    RT_ASSERT(rt, !entry->moving || entry->peer != MEMBER_NONE); /* or nobody could decode it */
+    RT_ASSERT(rt, !entry->moving || entry->peer != MEMBER_NONE); /* decoding requires a peer */
     group_entry_encode(entry, space->values[at]);
     space->changes[at] = (struct db_change){
         .operation = DB_PUT,
@@ -309,7 +313,8 @@ void transaction_add(struct transaction *transaction, struct db_change change)
     }
 }
 
-/* A failure that may have come at once is waited out here, so that callers can simply try again. */
+/* Commits the changes and returns whether that succeeded. A failure may be immediate, so the
+ * function then sleeps briefly, and callers can simply try again. */
 RT_BLOCKS static bool commit(struct groups *groups, const struct db_change *changes, uint32_t count)
 {
     enum rt_error err = changes == NULL

@@ -6,7 +6,7 @@
 #include "cluster/storage/lun_keys.h"
 #include "rt/reason.h"
 
-/* One look at all groups, the highest priority first. It does not block before it commits. */
+/* One pass over all groups, the highest priority first. It does not block before it commits. */
 struct pass {
     struct groups *groups;
     struct placement *placement;
@@ -14,7 +14,8 @@ struct pass {
     bool again; /* something waits for time to pass */
 };
 
-/* G3: its owner gave it up, or can neither run it nor write to its disks any more. */
+/* Returns whether the group needs a new owner: its owner gave it up, or can neither run it nor
+ * write to its disks any more (G3). */
 static bool is_orphan(const struct group *group)
 {
     const struct group_entry *entry = &group->entry;
@@ -33,7 +34,8 @@ static bool is_orphan(const struct group *group)
            !RT_PLANTED(reboot_unnoticed);
 }
 
-/* Whoever forces quorum vouches that the silent nodes are gone. */
+/* Returns whether an unreachable owner is still within the VM's longer isolation period. A
+ * forced quorum ends the period, since whoever forces it vouches that the silent nodes are gone. */
 static bool is_still_isolated(const struct group *group, const struct member_info *owner)
 {
     const struct groups *groups = group->groups;
@@ -43,7 +45,8 @@ static bool is_still_isolated(const struct group *group, const struct member_inf
                groups->status.incarnation >> FENCE_ERA_SHIFT;
 }
 
-/* The whole cluster has been down, and this node has not met the owner since. */
+/* Returns whether the whole cluster has been down and this node has not seen the group's owner
+ * since. */
 static bool is_late_for_start(const struct group *group)
 {
     const struct groups *groups = group->groups;
@@ -68,7 +71,7 @@ static bool is_owner_expected(const struct group *group, const struct member_inf
             now - group->orphan_since < groups->settings->reboot_wait_ns);
 }
 
-/* Whether it is left for its old owner a little longer. */
+/* Returns whether an orphaned group is left for its old owner a little longer. */
 static bool waits_for_owner(struct group *group)
 {
     struct groups *groups = group->groups;
@@ -95,11 +98,13 @@ static bool waits_for_owner(struct group *group)
                                owner.name));
         return true;
     }
-    /* It is about to be admitted again. After a power cut the first node back would get all VMs. */
+    /* An owner in view is about to be admitted again. Without this wait, the first node back
+     * after a power cut would get all VMs. */
     return owner.in_view && !owner.has_resigned && now - group->orphan_since < grace_ns / 4;
 }
 
-/* Its neighbours on a LUN would take it along. */
+/* Returns whether any group of the bundle waits for its owner. Placing its neighbours on the LUN
+ * would take that group along. */
 static bool bundle_waits_for_owner(struct group *first)
 {
     bool waits = false;
@@ -109,7 +114,8 @@ static bool bundle_waits_for_owner(struct group *first)
     return waits;
 }
 
-/* Nobody reaches a LUN on which its old owner could not be fenced, so it would boot without disks. */
+/* Returns whether the bundle uses a LUN on which its old owner could not be fenced, and records
+ * that. No node reaches such a LUN, so the VM would boot without disks. */
 static bool waits_for_fence(struct group *first)
 {
     struct groups *groups = first->groups;
@@ -162,6 +168,8 @@ static void assign(struct pass *pass, const struct group *first, uint32_t member
     }
 }
 
+/* Makes VMs of lower priority yield their memory to the request. Returns the member that gains
+ * room, or MEMBER_NONE. */
 static uint32_t preempt(struct pass *pass, const struct placement_request *request)
 {
     RT_REACHED("a failover looks for VMs to preempt");
@@ -183,10 +191,11 @@ static uint32_t preempt(struct pass *pass, const struct placement_request *reque
     return plan.member;
 }
 
-/* The other end of an open migration may hold the VM's memory, and then waits for the verdict
- * (cluster/migration/migration_arbiter.h A2). So it is a candidate even if it is paused or shuts
- * down, as the source of an evacuation is. And it gets a VM that fits nowhere: what it holds may
- * have been promised to others, who would wait for it in vain. */
+/* Chooses the new owner of an orphan, or MEMBER_NONE. The other end of an open migration may
+ * hold the VM's memory, and then waits for the verdict (cluster/migration/migration_arbiter.h
+ * A2). So that node is a candidate even if it is paused or shutting down, as the source of an
+ * evacuation is. It also gets a VM that fits nowhere: the memory that it holds may have been
+ * promised to other VMs, which would wait in vain. */
 static uint32_t choose(struct pass *pass, const struct group *group,
                        const struct placement_request *request)
 {

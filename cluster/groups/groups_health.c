@@ -4,9 +4,10 @@
 #include "cluster/groups/groups_parts.h"
 
 #define LOOK_NS (5 * GROUPS_S)
-/* The hypervisor is the first to act on a lease, and says so. */
+/* A delay that lets the hypervisor act on an expired lease, and report it, first. */
 #define AFTER_LEASE_NS (GROUPS_S / 1000)
 
+/* Marks the instance to be turned off at once, and wakes the worker. */
 static void doom(struct group *group, enum group_reason reason)
 {
     RT_ASSERT(group->groups->rt, group->vm != NULL);

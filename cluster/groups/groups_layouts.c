@@ -9,6 +9,7 @@
 
 #define LAYOUT_PREFIX "layout/"
 
+/* Returns the incarnation in which this node owns the group and holds its disks, or 0. */
 static uint64_t incarnation_of(void *context)
 {
     const struct group *group = context;
@@ -24,8 +25,9 @@ static uint64_t version_of(const struct groups *groups, const char *key)
     return object != NULL ? object->version : 0;
 }
 
-/* A proposal that timed out may still take effect. So it is repeated until the layout has changed,
- * or the group's entry, on which it depends, names another owner. */
+/* Commits a VM's layout. A proposal that timed out may still take effect, so it is repeated
+ * until the layout has changed or the group's entry names another owner. Returns RT_DENIED
+ * unless this layout was stored. */
 RT_BLOCKS static enum rt_error commit(void *context, uint64_t incarnation, const uint8_t *bytes,
                                       uint32_t length)
 {

@@ -1,4 +1,4 @@
-/* cluster/groups/groups_monitor.c - what an owner looks after unasked: failback, protected networks,
+/* cluster/groups/groups_monitor.c - an owner's periodic checks: failback, protected networks,
  * the sites of volumes, the LUNs under its VMs, and memory that is not the cluster's. */
 #include "cluster/groups/groups_parts.h"
 
@@ -11,7 +11,8 @@
 #define LDAP_PORT     389u
 #define DAY_NS        (86400 * GROUPS_S)
 
-/* A reset is an answer, too: the machine is up. */
+/* Tries the domain controllers, and lets VMs start once one answers. A refused connection also
+ * shows that the machine is up. */
 RT_BLOCKS static void find_domain(struct groups *groups)
 {
     struct rt *rt = groups->rt;
@@ -64,8 +65,9 @@ RT_BLOCKS static void publish_foreign_memory(struct groups *groups)
 
 /* ---- LUNs ---- */
 
-/* Nobody can carry I/O to a LUN that is no shared volume. If the owner cannot use it for as long as
- * its guests wait, they have failed, and another node may do better. */
+/* Checks that the owner can use the group's LUN. No other node can carry I/O to a LUN that is no
+ * shared volume. If the LUN is unusable for as long as guests wait, they have failed, and the
+ * bundle is given away. */
 RT_BLOCKS static void probe_lun(struct rt *rt, void *context)
 {
     struct group *group = context;
@@ -110,8 +112,9 @@ static bool is_time_to_fail_back(const struct group *group)
     return (since_opening + DAY_NS) % DAY_NS < own->failback_for_ns;
 }
 
-/* The members that it prefers to this one, and that have come back since it is here. So a VM that an
- * administrator has moved stays where it was put. */
+/* Returns the set of members to fail back to: those that the group prefers to this node and that
+ * have come back since the group arrived. So a VM that an administrator has moved stays where it
+ * was put. */
 static uint32_t failback_targets(const struct group *group)
 {
     const struct groups *groups = group->groups;
@@ -141,8 +144,9 @@ uint32_t group_volume_site(const struct group *group)
     return site;
 }
 
-/* The members at the site of its volume, once it has been elsewhere for long enough. It leaves a
- * preferred owner only for another one, or failback would bring it back. */
+/* Returns the set of members at the site of the VM's volume, once the VM has been at another
+ * site for long enough. A VM leaves a preferred owner only for another preferred owner, or
+ * failback would bring it back. */
 static uint32_t volume_targets(struct group *group)
 {
     const struct groups *groups = group->groups;
@@ -167,14 +171,15 @@ static bool in_quarantine(const struct groups *groups)
     return groups_member(groups, groups->status.self).quarantined;
 }
 
-/* Such a VM cannot be migrated yet. Without any reason, it is just being resumed. */
+/* Returns whether the VM is paused only for its storage, and so cannot be migrated yet. A VM
+ * that is paused without any reason is just being resumed. */
 static bool waits_for_storage(const struct group *group)
 {
     return vms_state(group->record) == VMS_PAUSED &&
            (vms_pauses(group->record) & ~(uint32_t)VMS_FOR_STORAGE) == 0;
 }
 
-/* The members that it should leave this one for, and why. */
+/* Returns the set of members that the group should move to, and sets `reason`. */
 static uint32_t targets_of(struct group *group, bool checks_networks, enum group_reason *reason)
 {
     bool is_cut_off = checks_networks && group_lost_network(group) != NULL;
@@ -215,7 +220,7 @@ static bool needs_looking_after(const struct group_settings *own)
 RT_BLOCKS static void look_after_groups(struct groups *groups)
 {
     bool checks_networks = rt_now(groups->rt) >= groups->networks_check_at;
-    if (checks_networks) { /* at the look that comes closest */
+    if (checks_networks) { /* the next check is at the poll closest to its time */
         groups->networks_check_at =
             rt_now(groups->rt) + groups->settings->network_check_ns - LOOK_NS / 2;
     }
@@ -224,7 +229,7 @@ RT_BLOCKS static void look_after_groups(struct groups *groups)
         if (!group_vm_is_current(group) || bundle_is_busy(group)) {
             continue;
         }
-        /* A move waits for the answer of its LUN, for it would end the probe. */
+        /* A move would end the probe of the LUN, so it waits for the probe's result. */
         bool is_check_due = checks_networks || group->has_missed_check;
         group->has_missed_check = is_check_due && group->probing;
         if (group->probing) {

@@ -5,9 +5,9 @@
 #include "cluster/migration/migration_service.h"
 #include "rt/reason.h"
 
-#define ANNOUNCE_NS (20 * GROUPS_S)   /* for all members to say that they shut down */
-#define STOP_NS     (300 * GROUPS_S)  /* for VMs to shut down and give up their disks */
-#define SAVE_NS     (3600 * GROUPS_S) /* and so much longer while some are being saved */
+#define ANNOUNCE_NS (20 * GROUPS_S)   /* the time for all members to announce their shutdown */
+#define STOP_NS     (300 * GROUPS_S)  /* the time for VMs to shut down and give up their disks */
+#define SAVE_NS     (3600 * GROUPS_S) /* the extra time allowed while VMs are being saved */
 
 /* ---- pause ---- */
 
@@ -52,7 +52,7 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
         return MEMBER_NONE;
     }
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
-        if (group->entry.moving) { /* what it has reserved there is not needed twice */
+        if (group->entry.moving) { /* memory reserved at the migration's peer counts only once */
             placement->members[group->entry.peer].free_pages +=
                 placement_brings(placement, group_index(group));
         }
@@ -73,7 +73,8 @@ bool bundle_refuses(const struct group *first, uint32_t member, bool migrates,
     return bundle_choose(first, ~(1u << member), migrates, why) == MEMBER_NONE;
 }
 
-/* The target of a migration owns the VM before it has its instance. That VM is not off. */
+/* Returns whether the VM is migrating to this node. The target owns the VM before it has the
+ * instance, and the VM is not off then. */
 static bool arrives(const struct group *group)
 {
     return group->hold.ticket != 0 && group->hold.incoming;
@@ -88,7 +89,8 @@ static bool bundle_arrives(const struct group *first)
     return group != NULL;
 }
 
-/* Waits up to one lease for this node to be the owner. NULL, and why, if it is not. */
+/* Waits up to one lease for this node to own the VM, and returns its group. Otherwise returns
+ * NULL with the reason in `why`. */
 RT_BLOCKS static struct group *own_group(struct groups *groups, const char *vm,
                                          char why[PLACEMENT_WHY_BYTES])
 {
@@ -135,7 +137,7 @@ static void order_migration(const struct group *group, uint32_t to, enum group_r
 {
     struct groups *groups = group->groups;
     struct migration_order order = {
-        /* Unique in the cluster: the index of the entry, and the group. */
+        /* The entry's version and the group's index make the number unique in the cluster. */
         .request =
             GROUPS_FIRST_REQUEST + group->version * groups->settings->count + group_index(group),
         .policy = groups->settings->policy,
@@ -155,7 +157,9 @@ static void order_migration(const struct group *group, uint32_t to, enum group_r
     (void)!migration_service_order(groups->with.migration, &order);
 }
 
-/* Several VMs on one LUN can only go together by quick migration. */
+/* Migrates a bundle to `to`, and returns whether it has left. If no VM runs, only starts giving
+ * the bundle away and returns true. Several VMs on one LUN can only go together by quick
+ * migration. */
 RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reason reason,
                               bool quick)
 {
@@ -205,7 +209,7 @@ bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WH
     }
     rt_time deadline = rt_now(groups->rt) + STOP_NS;
     while (group_is_mine(group) && groups_wait(groups, deadline)) {
-        /* One that is off leaves when its disks are settled. */
+        /* A VM that is off leaves when its disks are settled. */
     }
     return true;
 }
@@ -224,7 +228,7 @@ static bool moves_quickly(const struct group *group, bool saves_all)
 void groups_migrate_to(struct groups *groups, const char *vm, uint32_t member, bool drains)
 {
     struct group *group = groups_find(groups, vm);
-    migration_service_await(groups->with.migration, vm); /* another of its LUN may take it along */
+    migration_service_await(groups->with.migration, vm); /* a VM on its LUN may take it along */
     if (group_is_mine(group) && !group->leave.wanted) {
         (void)migrate(group, member, drains ? REASON_DRAIN : REASON_ADMINISTRATOR,
                       moves_quickly(group, false));
@@ -233,7 +237,8 @@ void groups_migrate_to(struct groups *groups, const char *vm, uint32_t member, b
 
 /* ---- evacuation ---- */
 
-/* Some tasks share it, and each takes the next group: by priority, then by name. */
+/* The state that the tasks of an evacuation share. Each task takes the next group, by priority
+ * and then by name. */
 struct evacuation {
     struct groups *groups;
     uint32_t excluded;
@@ -294,7 +299,7 @@ RT_BLOCKS static bool evacuate(struct evacuation evacuation)
     }
     evacuate_in_turn(&evacuation);
     while (evacuation.helpers > 0) {
-        (void)groups_wait(groups, RT_FOREVER); /* each ends with its migrations */
+        (void)groups_wait(groups, RT_FOREVER); /* each helper ends with its migrations */
     }
     return evacuation.empty;
 }
@@ -312,7 +317,8 @@ bool groups_evacuate(struct groups *groups, uint32_t excluded)
 
 /* ---- shutdown ---- */
 
-/* A commit whose answer was lost with the lease counts too: the others now wait for this node's VMs. */
+/* Returns whether the database shows this node's shutdown. A commit whose answer was lost with
+ * the lease counts too, since the other members now wait for this node's VMs. */
 static bool is_announced(const struct groups *groups)
 {
     uint64_t incarnation = groups->status.incarnation;
@@ -376,7 +382,7 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
     rt_time deadline = rt_now(groups->rt) + STOP_NS, last_deadline = deadline + SAVE_NS;
     while (!is_quiet(groups)) {
         if (groups_have_lease(groups) && !is_announced(groups)) {
-            (void)announce_shutdown(groups); /* it was removed, and has joined again */
+            (void)announce_shutdown(groups); /* the node was removed, and has joined again */
             continue;
         }
         bool saves = groups->saving > 0 && rt_now(groups->rt) < last_deadline;

@@ -18,7 +18,7 @@ struct groups_watchdog {
     void *context;
 };
 
-/* Who coordinates the shared volume of a VM's first disk that is on one; or MEMBER_NONE. */
+/* Finds the coordinator of the first shared volume among a VM's disks, or MEMBER_NONE. */
 struct groups_volumes {
     uint32_t (*coordinator)(void *context, const char *vm); /* may be NULL */
     void *context;
@@ -28,27 +28,29 @@ struct groups_services {
     struct members *members;
     struct vms_service *vms;
     struct migration_service *migration;
-    struct storage_service *storage; /* or NULL */
+    struct storage_service *storage; /* may be NULL */
     struct groups_watchdog watchdog;
     struct groups_volumes volumes;
 };
-/* Does not block. NULL if the node has no memory for it. */
+/* Starts the service without blocking. Returns NULL if the node has no memory for it. */
 struct groups *groups_start(struct rt *rt, const struct groups_settings *settings,
                             const struct groups_services *services);
 /* When a cluster is first switched on, all nodes at once: takes charge of the VMs that already run
  * here. They have one lease's time to be confirmed by the database. */
 void groups_adopt(struct groups *groups);
 
-/* The cluster as this node sees it, for a plan; rt_free it. NULL if there is no memory. */
+/* Returns this node's view of the cluster for planning placements, or NULL if out of memory. The
+ * caller frees it with rt_free. */
 struct placement *groups_placement(const struct groups *groups);
 
-/* The place of a VM among the groups, of which it is one. */
+/* Returns the index of a VM's group. The VM must be a group of this cluster. */
 uint32_t groups_index(const struct groups *groups, const char *vm);
 /* Whether this node is a member with quorum. */
 bool groups_have_lease(const struct groups *groups);
 
-/* Pauses a member, so that it gets no VMs, or resumes it, in one transaction with two other changes. It
- * stays so over reboots. After false, which takes a moment, it may still take effect. */
+/* Pauses a member, so that it gets no VMs, or resumes it, in one transaction with two other
+ * changes. The setting survives reboots. On failure, returns false after a short delay; the
+ * change may still take effect. */
 RT_BLOCKS bool groups_pause(struct groups *groups, uint32_t member, bool paused,
                             const struct db_change with[2]);
 bool groups_is_paused(const struct groups *groups, uint32_t member);
@@ -58,11 +60,12 @@ void groups_record_pause(const struct groups *groups, uint32_t member, bool paus
  * MEMBER_NONE to the best one. After false `why` says why not. */
 RT_BLOCKS bool groups_move(struct groups *groups, const char *vm, uint32_t member,
                            char why[PLACEMENT_WHY_BYTES]);
-/* The same by migration, to the best member. It returns when the VM is there, or if one that is off
- * takes minutes to leave; that still does. */
+/* On the owner, migrates the VM to the best member, or returns false with the reason in `why`.
+ * Waits until the VM is there. If a VM that is off takes minutes to leave, the call returns and
+ * the VM leaves later. */
 RT_BLOCKS bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WHY_BYTES]);
-/* The same to a given member, as a part of a drain or of its undoing. It returns when the migration has
- * ended, or at once if the VM is not this node's. */
+/* Migrates the VM to `member`, as a part of a drain or of its undoing. Returns when the
+ * migration has ended, or at once if this node does not own the VM. */
 RT_BLOCKS void groups_migrate_to(struct groups *groups, const char *vm, uint32_t member,
                                  bool drains);
 /* Migrates this node's VMs to members that are not excluded, the highest priority first, and tries
@@ -72,13 +75,14 @@ RT_BLOCKS bool groups_evacuate(struct groups *groups, uint32_t excluded);
 /* Prepares the node for losing its power. Except with SHUTDOWN_CLUSTER it also leaves the cluster.
  * False if that could not be done in order, as without quorum. */
 RT_BLOCKS bool groups_shut_down(struct groups *groups, enum groups_shutdown how);
-/* Whether the member has begun that in its present incarnation. */
+/* Returns whether the member has announced its shutdown in its present incarnation. */
 bool groups_is_stopping(const struct groups *groups, uint32_t member);
 
-/* NULL, or why the settings of a VM cannot be changed so now. */
+/* Returns why `change` cannot be applied to the VM's settings now, or NULL if it can. */
 const char *groups_check_change(const struct groups *groups, const char *vm,
                                 const struct vm_settings_change *change);
-/* Changes them, in one transaction with two other changes. As db_commit. */
+/* Changes a VM's settings, in one transaction with two other changes. Returns the results of
+ * db_commit. */
 RT_CHECKED RT_BLOCKS enum rt_error groups_commit_change(struct groups *groups, const char *vm,
                                                         const struct vm_settings_change *change,
                                                         const struct db_change with[2],

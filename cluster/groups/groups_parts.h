@@ -36,13 +36,13 @@ struct power_request {
     enum request_state state;
     enum vms_power power;
     uint32_t serial;
-    bool resets; /* the worker has yet to take an instance that has just ended for no failure */
+    bool resets; /* the worker has yet to clear a just-ended instance, counting no failure */
     bool as_owner;
-    uint64_t id;              /* of an administrator's order; else 0 */
+    uint64_t id;              /* the id of an administrator's order, or 0 */
     rt_time deadline;         /* rt_uptime */
-    struct vms_order *orders; /* they end with it: its own, and those that it has replaced */
-    uint64_t incarnation;     /* of the owner when it was made; 0 before the first claim */
-    uint64_t follows;         /* group_power_version at that time */
+    struct vms_order *orders; /* the orders that end with the request, including replaced ones */
+    uint64_t incarnation;     /* the owner's incarnation when requested; 0 before the first claim */
+    uint64_t follows;         /* group_power_version when requested */
     bool had_lease;
     rt_time made_at; /* rt_wall_clock */
 };
@@ -54,24 +54,24 @@ struct group {
     const struct group_settings *settings;
     struct vms_vm *record;
     struct group_entry entry;
-    uint64_t version; /* of `entry` */
+    uint64_t version; /* the database version of `entry` */
 
     struct rt_vm *vm; /* its instance here, or NULL */
     struct group *next_resident;
-    uint64_t vm_epoch;   /* in which the last instance here was started */
-    uint64_t boot_epoch; /* for which the worker last began a boot */
-    rt_time ready_at;    /* by `start_delay_ns` */
+    uint64_t vm_epoch;   /* the epoch in which the last instance here was started */
+    uint64_t boot_epoch; /* the epoch for which the worker last began a boot */
+    rt_time ready_at;    /* when the VM counts as ready: `start_delay_ns` after its boot began */
     enum { STATE_FILE_UNKNOWN, STATE_FILE_HELD, STATE_FILE_GONE } state_file;
     enum guest_end end;
-    bool doomed; /* the instance is to be turned off at once, for `doom` */
+    bool doomed; /* the instance is to be turned off at once; `doom` is the reason */
     enum group_reason doom;
-    rt_time failed_since; /* when this owner first saw GROUP_FAILED; 0: it is not */
+    rt_time failed_since; /* when this owner first saw GROUP_FAILED; 0: not failed */
     bool holds_disks;
-    bool holds_luns;            /* some, perhaps: a take of its disks has not ended well */
-    bool disks_in_transit;      /* they are being taken or released */
-    uint64_t disks_incarnation; /* in which it took them; 0 before the first claim */
-    bool working;               /* it has a worker, or is lent to an operation */
-    uint64_t told_epoch;        /* the last that GROUPS_OWNED was recorded for */
+    bool holds_luns;       /* an unfinished attempt to take the disks may have left LUNs held */
+    bool disks_in_transit; /* the disks are being taken or released */
+    uint64_t disks_incarnation; /* the incarnation that took the disks; 0 before the first claim */
+    bool working;               /* the group has a worker, or is lent to an operation */
+    uint64_t told_epoch;        /* the last epoch for which GROUPS_OWNED was recorded */
     enum group_state told_state;
     uint32_t told_wait; /* a checksum of the last GROUPS_WAITS */
     uint32_t restarts;
@@ -85,31 +85,31 @@ struct group {
 
     struct power_request request;
     bool requesting;        /* the request has a task */
-    rt_time unplaced_since; /* as the leader has found; 0: it is not */
-    bool cannot_start;      /* its last start here has failed, so others do not wait for it */
-    bool awaits_guest;      /* the worker waits for it to shut down */
+    rt_time unplaced_since; /* since when the leader has found no suitable node, or 0 */
+    bool cannot_start;      /* the last start here failed, so other VMs do not wait for this one */
+    bool awaits_guest;      /* the worker is waiting for the guest to shut down */
     /* The VM is to stop here, and the group to go to a member, or to whom the leader chooses. */
     struct {
         bool wanted;
         uint32_t to;
         enum group_reason reason;
-        bool stays_off; /* at its next owner, unless a request has come since `power_version` */
+        bool stays_off; /* the next owner leaves the VM off, unless `power_version` has changed */
         uint64_t power_version;
     } leave;
-    /* A migration is at work on it. The worker may take it away until it is pinned. */
+    /* A migration's hold on the group. The worker may revoke the hold until it is pinned. */
     struct {
         uint64_t ticket; /* 0: none */
         bool incoming, pinned;
     } hold;
 
-    rt_time orphan_since; /* as the leader saw it; 0: it has an owner */
+    rt_time orphan_since; /* since when the leader has seen the group orphaned, or 0 */
     struct group *next_orphan;
     rt_time move_not_before;
-    rt_time astray_since; /* it runs at another site than its volume's; 0: it does not */
+    rt_time astray_since; /* since when the VM has run away from its volume's site, or 0 */
     rt_time owned_since;
-    rt_time busy_ns;       /* of the VM, when balance last looked */
+    rt_time busy_ns;       /* the VM's busy time at the start of the balancing period */
     bool probing;          /* its LUN is being read */
-    bool has_missed_check; /* of its networks, meanwhile */
+    bool has_missed_check; /* a check of the networks was skipped during the probe */
 };
 
 struct groups {
@@ -120,30 +120,31 @@ struct groups {
     struct members_status status;
     rt_time lease_until, vm_lease_until;
     bool has_failed; /* false: no group waits for another try */
-    /* When it first had a lease after a reboot; 0: not yet, or it has run since the cluster began. */
+    /* When this node first had a lease after a reboot. It is 0 before then, and if the node has
+     * run since the cluster began. */
     rt_time started_at;
     bool has_rebooted;
-    uint32_t met; /* a bit for each member that has been IN and in its view since it booted */
-    bool has_met_survivor; /* one of those has run since before that */
+    uint32_t met;          /* a bit for each member seen IN and in view since this node booted */
+    bool has_met_survivor; /* a member in `met` has been running since before that boot */
     struct group *all;
-    struct group *residents; /* those with an instance here */
+    struct group *residents; /* the list of groups with an instance here */
     struct host {
         struct host_entry entry;
         uint64_t version;
-        rt_time available_since; /* 0: it is not */
+        rt_time available_since; /* 0 while the host is unavailable */
     } hosts[MEMBERS_MAX];
     bool awaits_domain;
-    uint32_t booting;          /* VMs */
-    uint32_t saving;           /* VMs */
+    uint32_t booting;          /* the number of VMs that are booting */
+    uint32_t saving;           /* the number of VMs that are being saved */
     bool parks_saved;          /* this shutdown saves the VMs that it stops */
     bool expects_stops;        /* other members may be about to announce their shutdown */
-    bool parks_here;           /* ... and keeps them for this node's return */
-    rt_time networks_check_at; /* the next look at protected networks */
+    bool parks_here;           /* this shutdown keeps the VMs for this node's return */
+    rt_time networks_check_at; /* when protected networks are next checked */
     bool lacks_worker;         /* a group has work, and there was no memory for its task */
     enum groups_parking { PARKING_NONE, PARKING_NODE, PARKING_CLUSTER } parking;
     int64_t spare_seen;    /* free pages when foreign VMs were last counted */
-    uint64_t foreign_seen; /* what that count came to */
-    bool news;             /* for the manager's task */
+    uint64_t foreign_seen; /* the foreign pages found by that count */
+    bool news;             /* something has changed since the manager task began its pass */
     struct rt_condition changed;
     struct vms_watch vms_watch;
     struct members_watch members_watch;
@@ -156,7 +157,7 @@ static inline uint32_t group_index(const struct group *group)
 {
     return (uint32_t)(group - group->groups->all);
 }
-/* Walks the bundle of `first`; NULL after its last group. */
+/* Returns the group after `group` in the bundle of `first`, or NULL after the last. */
 static inline struct group *bundle_next(const struct group *first, const struct group *group)
 {
     struct group *next = &group->groups->all[group->settings->next_in_bundle];
@@ -166,22 +167,22 @@ static inline struct group *bundle_next(const struct group *first, const struct 
 /* ---- groups.c ---- */
 
 struct group *groups_find(const struct groups *groups, const char *vm);
-/* The entry names this node as its first owner, which has not claimed it yet. */
+/* Returns whether this node is the group's first owner and has not claimed it yet. */
 bool group_is_unclaimed_here(const struct group *group);
-/* The entry names this node, in its present incarnation. */
+/* Returns whether the entry names this node, in its present incarnation, as the owner. */
 bool group_is_mine(const struct group *group);
-/* As groups_owns. */
+/* Returns whether this node may use the VM's disks now; see groups_owns. */
 bool group_is_owned(const struct group *group);
-/* G2: the instance here is the one that may run. */
+/* Returns whether this node has an instance of the VM that is allowed to run (G2). */
 bool group_vm_is_current(const struct group *group);
 /* G2, G6: passes this node's lease on to the instance. */
 void group_renew_lease(const struct group *group);
 /* Makes `vm` the instance of the present epoch, under this node's lease. */
 void group_attach(struct group *group, struct rt_vm *vm);
 void group_destroy_vm(struct group *group);
-/* Tells the watchers of the VM when it gets them. */
+/* Sets whether this node holds the VM's disks. Notifies the VM's watchers if it does. */
 void group_set_holds_disks(struct group *group, bool holds);
-/* Something has changed: wakes all who wait. */
+/* Wakes all tasks that wait for a change. */
 void groups_notify(struct groups *groups);
 void groups_wake_all(struct groups *groups);
 RT_BLOCKS void groups_sleep(struct groups *groups, rt_time ns);
@@ -189,7 +190,7 @@ RT_BLOCKS void groups_sleep(struct groups *groups, rt_time ns);
 RT_BLOCKS bool groups_wait(struct groups *groups, rt_time deadline);
 /* Records a kind that has one field after `vm`. */
 void group_record(const struct group *group, enum groups_record kind, int64_t value);
-/* Records why it cannot start, unless that was the last thing said. */
+/* Records why the VM cannot start, unless the same reason was the last recorded in this epoch. */
 void group_record_wait(struct group *group, const char *why);
 
 /* ---- groups_database.c ---- */
@@ -200,9 +201,9 @@ void group_record_news(struct group *group);
 /* Updates `available_since` of all hosts. */
 void groups_note_availability(struct groups *groups);
 struct member_info groups_member(const struct groups *groups, uint32_t member);
-/* The owner is a member, in the incarnation that the entry names. */
+/* Returns whether the owner is a member, in the incarnation that the entry names. */
 bool group_owner_lives(const struct group *group);
-/* Gives an entry to a member or to MEMBER_NONE, in a new epoch. A migration that is under way stays
+/* Gives an entry to a member or to MEMBER_NONE, in a new epoch. A migration in progress stays
  * valid if that member is its other end. */
 void group_entry_give(const struct groups *groups, struct group_entry *entry, uint32_t member,
                       enum group_reason reason);
@@ -218,23 +219,29 @@ struct transaction {
 #define TRANSACTION_BATCH 32u /* beyond so many changes, add no further bundle */
 void transaction_put(struct transaction *transaction, const struct group *group,
                      const struct group_entry *entry);
-/* A change of another key, after transaction_put. It is borrowed until the commit. */
+/* Adds a change of another key, after transaction_put. Its key and bytes are borrowed until the
+ * commit. */
 void transaction_add(struct transaction *transaction, struct db_change change);
-/* True if it took effect, or was empty. After false it still may: callers look at the entries. */
+/* Commits and frees the transaction. Returns true if it took effect or was empty. After false it
+ * may still take effect, so callers check the entries. */
 RT_BLOCKS bool transaction_commit(struct transaction *transaction);
 RT_BLOCKS bool group_commit(const struct group *group, const struct group_entry *entry);
+/* Commits `member` as the owner of the whole bundle. Returns false if disk requests are in doubt
+ * (G3) or the commit fails. */
 RT_BLOCKS bool bundle_give(struct group *first, uint32_t member, enum group_reason reason);
-/* `with` is NULL, or two changes of other keys. */
+/* Commits a member's host entry. `with` is NULL, or two changes of other keys for the same
+ * transaction. */
 RT_BLOCKS bool host_commit(struct groups *groups, uint32_t member, const struct host_entry *entry,
                            const struct db_change with[2]);
 
 /* ---- group_power.c ---- */
 
-/* Replaces the request. Without `order` it is that of a service on the owner. */
+/* Replaces the group's power request. If `order` is NULL, the request comes from a service on
+ * the owner. */
 void group_request_power(struct group *group, enum vms_power power, struct vms_order *order);
-/* Of a request that is open. It ends its orders. */
+/* Closes the open power request with the result `state`, and ends its orders. */
 void group_close_request(struct group *group, enum request_state state);
-/* Changes with each request for the group that is committed, from whichever member. */
+/* Returns a version that changes whenever any member commits a power request for the group. */
 uint64_t group_power_version(const struct group *group);
 /* Whether the request needs its task. The worker begins no step meanwhile. */
 bool group_request_is_due(const struct group *group);
@@ -248,31 +255,36 @@ RT_BLOCKS void group_request_task(struct rt *rt, void *context);
 void group_wake(struct group *group);
 /* Settles and closes the disks of a VM that has no instance here. */
 RT_BLOCKS void group_close_disks(struct group *group);
-/* This node cannot start the VM. After a while another may try, unless it has neighbours here. */
+/* Records that this node cannot start the VM. After a delay, lets another node try, unless other
+ * VMs of the bundle are on. */
 RT_BLOCKS void group_fail_start(struct group *group, const char *why);
-/* Has the bundle stopped here and given away. */
+/* Asks the workers to stop the bundle's VMs and give them to `to`, or for MEMBER_NONE to the
+ * leader's choice. */
 void bundle_leave(struct group *first, uint32_t to, enum group_reason reason);
 /* Whether any group of the bundle is leaving, migrating or being worked on. */
 bool bundle_is_busy(const struct group *first);
 
 /* ---- the other files ---- */
 
-/* One pass of the leader. True if it has to look again later, even if nothing changes. */
+/* Runs one failover pass on the leader. Returns true if another pass is needed later, even if
+ * nothing changes. */
 RT_BLOCKS bool groups_fail_over(struct groups *groups);
 void groups_take_authority(struct groups *groups);
 void groups_keep_layouts(struct groups *groups);
 void groups_arbitrate(struct groups *groups);
-/* Where the bundle would go from this node, by placement_choose. If nowhere, `why` says why. */
+/* Returns the member that placement_choose picks for the bundle to move to, or MEMBER_NONE with
+ * the reason in `why`. */
 uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrates,
                        char why[PLACEMENT_WHY_BYTES]);
-/* Whether it cannot go to that member; then `why` has reason and remedy. */
+/* Returns true, with reason and remedy in `why`, if the bundle cannot go to `member`. */
 bool bundle_refuses(const struct group *first, uint32_t member, bool migrates,
                     char why[PLACEMENT_WHY_BYTES]);
 /* Migrates the bundle's VMs, and returns whether they have left. */
 RT_BLOCKS bool bundle_migrate(struct group *first, uint32_t to, enum group_reason reason);
-/* The first of its protected networks that has no carrier on this node, or NULL. */
+/* Returns the first of the VM's protected networks that has no carrier on this node, or NULL. */
 const char *group_lost_network(const struct group *group);
-/* As in a placement_request. */
+/* Returns the set of members at the site of the VM's volume, for a placement_request. Returns 0
+ * if the VM follows no volume. */
 uint32_t group_volume_site(const struct group *group);
 RT_BLOCKS void groups_monitor(struct rt *rt, void *context);
 RT_BLOCKS void groups_balance(struct rt *rt, void *context);
@@ -281,10 +293,11 @@ RT_BLOCKS void groups_balance(struct rt *rt, void *context);
 
 /* Tells cluster/vms whether this node owns a VM that is saved. */
 void group_follow_mark(const struct group *group);
-/* If its settings and the reason call for it. After true the instance is paused for good, and has
- * to be destroyed; after false it runs as before. */
+/* Saves the VM if its settings and `reason` call for it. After true the instance is paused
+ * permanently and has to be destroyed. After false it runs as before. */
 RT_BLOCKS bool group_save(struct group *group, enum group_reason reason);
-/* Of an entry that is `saved`: runs the VM from there, or drops the mark so that it boots. */
+/* Runs a VM from its saved state or, if the state is unusable, clears `saved` so that the VM
+ * boots. */
 RT_BLOCKS void group_restore(struct group *group);
 
 /* ---- group_state_file.c: steps of the worker, and whether they are due ---- */
@@ -299,25 +312,28 @@ RT_BLOCKS void group_drop_state_file(struct group *group);
 /* Whether the settings give groups_watch_health anything to do. */
 bool groups_need_health(const struct groups_settings *settings);
 RT_BLOCKS void groups_watch_health(struct rt *rt, void *context);
-/* Dooms the instances here if the lease is over and the settings say so. Precedes each renewal. */
+/* Marks this node's instances to be turned off, if the lease is over and the settings say so.
+ * Call it before each renewal. */
 void groups_check_lease(struct groups *groups);
-/* Follows each change of the lease or of the residents. */
+/* Sets the watchdog to the end of the lease, if the settings ask for a reset. Call it after each
+ * change of the lease or of the residents. */
 void groups_set_watchdog(const struct groups *groups);
-/* It has failed for good, and for long enough to be tried again. */
+/* Returns whether the group has been in GROUP_FAILED for long enough to be tried again. */
 bool group_retry_is_due(const struct group *group);
 
 /* ---- groups_memory.c ---- */
 
-/* What cannot be reclaimed of a VM. */
+/* Returns how many of a VM's pages cannot be reclaimed. */
 uint64_t groups_committed_pages(struct rt_vm_memory memory);
-/* Fills in what its owner has published of its present run, if anything. */
+/* Fills in the memory use that the owner has published for the VM's present run, if any. */
 void group_picture_memory(const struct group *group, struct placement_group *out);
 RT_BLOCKS void groups_publish_memory(struct groups *groups);
 
 /* ---- groups_configure.c ---- */
 
 void groups_follow_settings(struct groups *groups);
-/* For vms_authority. */
+/* Overwrites `limits` with the memory limits in the database, if it has any. This is a callback
+ * of vms_authority. */
 void group_read_limits(void *context, struct rt_memory_limits *limits);
 
 #endif

@@ -1,4 +1,4 @@
-/* cluster/groups/groups_records.h - what nodes say of the VMs of their cluster.
+/* cluster/groups/groups_records.h - the records that nodes write about their cluster's VMs.
  *
  * `vm` is group_settings.number. Members are given by number, and none as -1. */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUPS_RECORDS_H
@@ -23,12 +23,12 @@ enum group_reason {
     REASON_BALANCE,
     REASON_NETWORK_LOST,
     REASON_QUARANTINE,
-    REASON_QUORUM_LOST, /* this and the following are in no entry */
+    REASON_QUORUM_LOST, /* this reason and the following are never stored in an entry */
     REASON_GUEST_HUNG,
     REASON_VOLUME_SITE,
     GROUP_REASONS
 };
-/* For each a clause that can follow "because", and then NULL. */
+/* For each reason, a clause that can follow "because". The array ends with NULL. */
 extern const char *const group_reason_words[GROUP_REASONS + 1];
 
 /* clang-format off */

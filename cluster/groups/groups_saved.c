@@ -21,7 +21,8 @@
 
 #define ID_ERA_SHIFT 56u
 
-/* One that yields is saved again, or stays so. */
+/* Returns whether the VM's memory is worth keeping. A VM that yields is saved again, or stays
+ * saved. */
 static bool is_wanted(const struct group *group)
 {
     return group->entry.state == GROUP_ONLINE || group->entry.state == GROUP_YIELDING;
@@ -57,6 +58,7 @@ RT_BLOCKS static bool write_state(struct group *group, uint64_t id)
            vms_save(group->record, group->vm, &options, &saved) == RT_OK;
 }
 
+/* Commits the mark `saved` with the state's id, retrying while this node may do so. */
 RT_BLOCKS static void mark(struct group *group, uint64_t id)
 {
     while (!group->entry.saved && !group->entry.moving && group_vm_is_current(group) &&
@@ -99,6 +101,8 @@ bool group_save(struct group *group, enum group_reason reason)
 
 /* ---- restoring ---- */
 
+/* Returns whether this node can use the saved state: its era is current and the processor is
+ * compatible. */
 static bool suits_this_node(const struct group *group)
 {
     const struct groups_settings *settings = group->groups->settings;
@@ -120,8 +124,9 @@ RT_BLOCKS static enum rt_error read_state(struct group *group, struct rt_vm **in
     return vms_load(group->record, &saved, instance, why);
 }
 
-/* G1, S2: the run gets an epoch of its own. False if the entry has changed in another way. A commit
- * that has timed out may still land, so only the entry tells. */
+/* Clears `saved` and begins a new epoch for the run (G1, S2). Returns false if the entry has
+ * changed in another way. A commit that has timed out may still land, so the result is read from
+ * the entry. */
 RT_BLOCKS static bool drop_mark(struct group *group, uint64_t epoch, bool keeps_processor)
 {
     while (group->entry.saved && group->entry.epoch == epoch && group_is_mine(group)) {
@@ -133,7 +138,8 @@ RT_BLOCKS static bool drop_mark(struct group *group, uint64_t epoch, bool keeps_
     return !group->entry.saved && group->entry.epoch == epoch + 1 && group_is_mine(group);
 }
 
-/* G2. A commit may be heard of before the lease that follows it. */
+/* Waits for a lease, and returns whether this node still owns the group (G2). A commit may
+ * arrive before the lease that follows it. */
 RT_BLOCKS static bool await_lease(const struct group *group)
 {
     struct groups *groups = group->groups;
