@@ -8,7 +8,7 @@
 #include <string.h>
 
 #define LARGE_PAGE_PAGES 512u
-#define NAMED_MAX        3 /* members with one obstacle; more are counted */
+#define NAMED_MAX        3 /* if more members share an obstacle, a message only counts them */
 #define RANKS            8u
 
 static const struct {
@@ -61,7 +61,8 @@ static const struct group_settings *settings_of(const struct placement *placemen
     return &placement->settings->groups[group];
 }
 
-/* Of the group with so many pages; 0 stands for its startup memory. */
+/* Returns the host memory that the group takes with `pages` pages, where 0 stands for its
+ * startup memory. An offline group takes none. */
 static int64_t footprint_of(const struct placement *placement, uint32_t group, uint64_t pages)
 {
     return placement->groups[group].online
@@ -153,7 +154,7 @@ enum obstacle placement_obstacle(const struct placement *placement,
                                                                     : OBSTACLE_NONE;
 }
 
-/* In the list of P4, which may have gaps. */
+/* Returns a member's position in the list of P4. The positions may have gaps. */
 static uint32_t position_of(const struct preferred_owners *own, uint32_t member)
 {
     const uint8_t *found = memchr(own->members, (int)member, own->count);
@@ -175,7 +176,7 @@ static int64_t count_groups(const struct placement *placement, uint32_t member)
     return count;
 }
 
-/* Lower is better, and the first difference decides. */
+/* Computes a member's scores under P1 to P6. Lower is better, and the first difference decides. */
 static void rank(const struct placement *placement, const struct placement_request *request,
                  uint32_t member, int64_t out[RANKS])
 {
@@ -243,10 +244,10 @@ uint32_t placement_choose(const struct placement *placement,
     return best;
 }
 
-/* The members that were asked for and have that obstacle. */
+/* A summary of the members that a request allows and that share one obstacle. */
 struct barred {
     uint32_t first, count;
-    int64_t free_pages; /* the most of any */
+    int64_t free_pages; /* the most free pages on any of these members */
 };
 
 static struct barred barred_by(const struct placement *placement,
@@ -264,7 +265,8 @@ static struct barred barred_by(const struct placement *placement,
     return barred;
 }
 
-/* False for a member that has been counted with an earlier one. */
+/* Writes the clause that explains a member's obstacle. Returns false if an earlier member's
+ * clause has counted this member already. */
 static bool describe(const struct placement *placement, const struct placement_request *request,
                      uint32_t member, enum obstacle obstacle, char out[PLACEMENT_WHY_BYTES])
 {
@@ -347,7 +349,8 @@ void placement_assign(struct placement *placement, uint32_t group, uint32_t memb
     } while (group != first);
 }
 
-/* Only bundles of one are preempted: a larger one may hold VMs of any priority. */
+/* Picks victims on `plan->member` until the bundle fits, and returns whether it does. Only
+ * bundles of one group are preempted, since a larger bundle may hold VMs of any priority. */
 static bool make_room(const struct placement *placement, uint32_t group, struct preemption *plan)
 {
     const uint32_t victims_max = sizeof plan->victims / sizeof *plan->victims;

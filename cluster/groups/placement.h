@@ -20,7 +20,7 @@
 
 #define PLACEMENT_WHY_BYTES 256u
 
-/* A picture of the cluster, which a plan changes as it goes. */
+/* A model of the cluster's members and groups, which planning updates as it assigns groups. */
 struct placement {
     const struct groups_settings *settings;
     uint32_t member_count;
@@ -30,39 +30,41 @@ struct placement {
         int64_t pages, free_pages; /* free, or reclaimable */
     } members[MEMBERS_MAX];
     struct placement_group {
-        uint32_t member; /* or MEMBER_NONE */
+        uint32_t member; /* the owner, or MEMBER_NONE */
         uint32_t booted_on;
         const struct preferred_owners *preferred;
-        bool online; /* it needs memory */
-        /* Of a running VM with dynamic memory: what it has, and what of that cannot be reclaimed.
-         * 0: its startup memory. */
+        bool online; /* the VM should run, and so needs memory */
+        /* For a running VM with dynamic memory, the pages that it has and the pages that cannot
+         * be reclaimed. 0 stands for its startup memory. */
         uint64_t assigned_pages, committed_pages;
     } groups[];
 };
 
 struct placement_request {
     uint32_t group;
-    uint32_t from, favourite; /* or MEMBER_NONE */
+    uint32_t from, favourite; /* the members meant by P2 and P1, or MEMBER_NONE */
     uint32_t excluded;        /* a bit for each member that is out of the question */
-    bool walks;               /* P4 */
-    bool migrates;            /* it keeps running, so the processor has to suit it */
-    uint32_t volume_site;     /* P5: a bit for each member there; 0: it follows no volume */
+    bool walks;               /* take the next member after `from` in the list of P4 */
+    bool migrates;            /* the VM keeps running, so the processor has to be compatible */
+    uint32_t volume_site; /* the set of members at the volume's site (P5); 0: no volume to follow */
 };
 
 /* The memory that a host gives to a VM of so many pages: large pages, and tables for them. */
 int64_t placement_footprint(uint64_t pages);
-/* The same at the cluster's scale: the hosts of a scaled run count single pages. */
+/* Returns placement_footprint, except in a scaled run, whose hosts count single pages. */
 int64_t placement_charge(const struct groups_settings *settings, uint64_t pages);
-/* What a host of so many pages cannot give to VMs: its own, and the rest that is no large page. */
+/* Returns how many of a host's pages VMs cannot use: the withheld pages, and the remainder that
+ * fills no large page. */
 uint64_t placement_unusable(const struct groups_settings *settings, uint64_t pages,
                             uint64_t withheld_pages);
-/* What the group keeps from others on its member, and what it needs on one that it migrates to. */
+/* Returns the pages that the group keeps from other VMs on its member. */
 int64_t placement_holds(const struct placement *placement, uint32_t group);
+/* Returns the pages that the group needs on a member that it migrates to. */
 int64_t placement_brings(const struct placement *placement, uint32_t group);
-/* Why the member is no candidate. */
+/* Returns why the member is no candidate, or OBSTACLE_NONE. */
 enum obstacle placement_obstacle(const struct placement *placement,
                                  const struct placement_request *request, uint32_t member);
-/* MEMBER_NONE if there is no candidate. */
+/* Returns the best candidate by P1 to P6, or MEMBER_NONE if there is no candidate. */
 uint32_t placement_choose(const struct placement *placement,
                           const struct placement_request *request);
 /* Says why the members are no candidates: "node1 is down, node2 has only 512 MiB free". If only one
@@ -72,18 +74,19 @@ void placement_explain(const struct placement *placement, const struct placement
 /* Whether some member is no candidate only for its lack of memory. */
 bool placement_lacks_memory(const struct placement *placement,
                             const struct placement_request *request);
-/* Whether the group is at least as well off there as where it is, by P3 to P5. */
+/* Returns whether `member` is at least as good for the group as its present member, by P3 to P5. */
 bool placement_suits(const struct placement *placement, uint32_t group, uint32_t member);
-/* Moves the group's bundle in the picture, to a member or to MEMBER_NONE. */
+/* Moves the group's bundle within the model, to a member or to MEMBER_NONE. */
 void placement_assign(struct placement *placement, uint32_t group, uint32_t member);
 
 /* The groups of lower priority, the lowest first, that have to stop so that the bundle fits. */
 struct preemption {
     uint32_t member, count;
-    enum group_priority highest; /* of the victims */
+    enum group_priority highest; /* the highest priority among the victims */
     uint32_t victims[32];
 };
-/* Takes the member with the least important victims, then the fewest; false if it fits nowhere even so. */
+/* Plans a preemption on the member with the least important victims, and then the fewest.
+ * Returns false if the bundle fits nowhere even with preemption. */
 bool placement_preempt(const struct placement *placement, const struct placement_request *request,
                        struct preemption *out);
 

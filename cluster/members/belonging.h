@@ -4,14 +4,16 @@
 
 #include "cluster/members/members.h"
 
-/* Whether no voter would be left without it. */
+/* Returns whether the cluster would have no voter left without `member`. */
 bool members_has_last_vote(const struct members *members, uint32_t member);
-/* One transaction, with two other changes. DENIED: it has the last vote. Errors of db_commit. */
+/* Adds or evicts a member, in one transaction with two other changes. Returns DENIED if the
+ * member to evict has the last vote, and otherwise the result of db_commit. */
 RT_CHECKED RT_BLOCKS enum rt_error members_set_belonging(struct members *members, uint32_t member,
                                                          bool belongs,
                                                          const struct db_change with[2],
                                                          rt_time deadline);
-/* Whether it is up if it belongs to the cluster, and fenced if it does not. */
+/* Returns whether a join or eviction is complete: the member is up if it belongs to the cluster,
+ * and fenced if it does not. */
 bool members_has_settled(const struct members *members, uint32_t member);
 
 #endif

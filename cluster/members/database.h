@@ -19,14 +19,14 @@
 
 struct database;
 
-/* Borrowed until the caller next blocks. */
+/* An object of the database. Pointers to it are valid until the caller next blocks. */
 struct db_object {
     const char *key;
     uint64_t version;
     const uint8_t *bytes;
     uint32_t length;
 };
-/* NULL if it is absent. */
+/* Returns the object with that key, or NULL if it is absent. */
 const struct db_object *db_get(const struct database *db, const char *key);
 /* The first object with `prefix` whose key sorts after `after` ("" for the first of all); NULL past the last. */
 const struct db_object *db_next(const struct database *db, const char *prefix, const char *after);
@@ -35,7 +35,7 @@ enum db_operation { DB_CHECK, DB_PUT, DB_REMOVE };
 struct db_change {
     enum db_operation operation;
     const char *key;
-    uint64_t expected; /* D2 */
+    uint64_t expected; /* the version that the object must have (D2), or DB_ANY_VERSION */
     const void *bytes;
     uint32_t length;
 };
@@ -44,8 +44,9 @@ struct db_change {
 RT_CHECKED RT_BLOCKS enum rt_error db_commit(struct database *db, const struct db_change *changes,
                                              uint32_t count, rt_time deadline);
 
-/* The caller's storage, for as long as the node runs. `changed` is called for each object with the prefix that was written or removed, also by
- * a snapshot, after the whole transaction is applied. It must not block. */
+/* A subscription to changes, which the caller keeps allocated for as long as the node runs.
+ * `changed` is called for each object with the prefix that was written or removed, also by a
+ * snapshot, after the whole transaction is applied. It must not block. */
 struct db_watch {
     const char *prefix;
     void (*changed)(void *context, const char *key);

@@ -5,7 +5,7 @@
 
 struct db_item {
     struct db_object object;
-    struct db_item *next; /* while it waits to be put in */
+    struct db_item *next; /* links items that are prepared but not yet inserted */
     uint32_t digest;
     char data[]; /* the value, then the key */
 };

@@ -6,8 +6,9 @@
  *     transaction:  count 2 | change ...
  *     change:       operation 1 | key | expected version 8 | length 4 | value
  *
- *  S1. A member has one batch under way at a time, and numbers them upwards, across reboots. A batch
- *      is applied only if its number is higher than the last one. So a retry has no second effect.
+ *  S1. A member has one batch in progress at a time, and numbers its batches upwards, across
+ *      reboots. A batch is applied only if its number is higher than the last. So a retry has no
+ *      second effect.
  *  S2. The outcomes of each member's last batch are part of the state. So a member learns them even
  *      if it gets a snapshot in place of the entry. */
 #ifndef ORRERY_CLUSTER_MEMBERS_DATABASE_STATE_H
@@ -18,7 +19,7 @@
 
 #define DB_BATCH_HEADER_BYTES     9u
 #define DB_BATCH_TRANSACTIONS_MAX 64u
-/* In place of a member: the leader has put the batch into its own log, and never repeats it. */
+/* The `member` of a batch that the leader has put directly into its own log, and never repeats. */
 #define DB_FROM_LEADER RAFT_NODES_MAX
 
 struct db_batch {
@@ -36,10 +37,10 @@ struct database {
     struct db_item **items; /* sorted by key */
     uint32_t count, capacity;
     uint64_t applied;
-    uint32_t digest; /* of all objects: equal copies have the same */
+    uint32_t digest; /* a checksum of all objects, the same for equal copies */
     struct db_session sessions[RAFT_NODES_MAX];
     struct db_watch *watches;
-    struct members *members; /* who carries out db_commit */
+    struct members *members; /* the service that carries out db_commit */
 };
 void db_close(struct database *db);
 
@@ -47,12 +48,14 @@ void db_encode_batch(struct encoder *out, struct db_batch batch);
 void db_encode_transaction(struct encoder *out, const struct db_change *changes, uint32_t count);
 /* Whether all of a batch is well-formed. */
 bool db_check_batch(struct decoder in, struct db_batch *out);
-/* Applies an entry; one that is no batch changes no object. False: no memory, and nothing changed. */
+/* Applies a log entry. An entry that is no batch changes no object. Returns false, with nothing
+ * changed, if out of memory. */
 bool db_apply(struct database *db, uint64_t index, struct decoder in);
 
-/* The whole state, in memory of rt_alloc. False if there is none. */
+/* Encodes the whole state into a buffer from rt_alloc. Returns false if out of memory. */
 bool db_snapshot(const struct database *db, struct raft_buffer *out);
-/* Replaces the state. False: no memory or a damaged snapshot, and nothing changed. */
+/* Replaces the state with a snapshot. Returns false, with nothing changed, if out of memory or
+ * the snapshot is damaged. */
 bool db_restore(struct database *db, uint64_t index, struct decoder in);
 
 #endif

@@ -1,8 +1,8 @@
 /* cluster/members/fencing.c - preempts the keys of members whose leases have expired, LUN by LUN.
  *
- * The leader does it at once; the others try too if a member is still not fenced after a while. A
- * LUN that is out of reach holds nobody up. The transaction that declares the member FENCED then
- * also writes
+ * The leader fences at once; the other members try too if a member is still not fenced after a
+ * while. A LUN that is out of reach holds nobody up. The transaction that declares the member
+ * FENCED then also writes
  *
  *     unfenced/MEMBER    its incarnation, 8 bytes; then a bit for each LUN that is left, by number
  *
@@ -42,11 +42,13 @@ static bool is_left(const struct db_object *object, uint32_t lun)
            (object->bytes[BITS_AT + lun / 8] >> lun % 8 & 1) != 0;
 }
 
+/* Sets the bit that marks a LUN as not yet fenced. */
 static void leave(uint8_t *bytes, uint32_t lun)
 {
     bytes[BITS_AT + lun / 8] |= (uint8_t)(1u << lun % 8);
 }
 
+/* Returns the member's incarnation that has yet to be fenced on the LUN, or 0. */
 static uint64_t unfenced(void *context, uint32_t lun, uint32_t member)
 {
     const struct db_object *object = unfenced_object(context, member);
@@ -71,7 +73,7 @@ void fencing_load(struct members *m)
     m->has_changed = true;
 }
 
-/* As roster_record. */
+/* As in roster_record, only the leader writes the records. */
 void fencing_record(struct members *m)
 {
     bool leads = supervisor_leads(m);
@@ -92,7 +94,7 @@ void fencing_record(struct members *m)
     }
 }
 
-/* Clears the bits of the LUNs on which this node has fenced the member since. */
+/* Clears, in the database, the bits of the LUNs on which this node has now fenced the member. */
 RT_BLOCKS static enum rt_error publish_progress(struct members *m, uint32_t member)
 {
     RT_ASSERT(m->rt, m->storage != NULL);
@@ -134,6 +136,8 @@ static uint64_t open_incarnation(const struct members *m)
     return phase_is_in(entry->phase) ? entry->incarnation : entry->incarnation + 1;
 }
 
+/* Confirms by a transaction that the cluster has not decided to fence this node's `incarnation`.
+ * Returns RT_DENIED if it has. */
 RT_BLOCKS static enum rt_error confirm(void *context, uint64_t incarnation, rt_time deadline)
 {
     struct members *m = context;
@@ -163,7 +167,8 @@ void fencing_admit(struct members *m, uint64_t incarnation)
     }
 }
 
-/* After a power cut nobody is IN, so a node that waits to come in fences with its next keys. */
+/* Returns whether this node may fence others now. After a power cut nobody is IN, so a node that
+ * waits to come in fences with its next keys. */
 static bool may_fence(const struct members *m)
 {
     const struct raft *raft = &m->raft;
@@ -223,7 +228,7 @@ RT_BLOCKS static enum rt_error fence_one(struct members *m, uint32_t member,
     if (bytes == NULL) {
         return RT_NO_MEMORY;
     }
-    put_be64(bytes, entry.incarnation); /* its fence covers what is left of an earlier one */
+    put_be64(bytes, entry.incarnation); /* this fence covers earlier incarnations too */
     for (uint32_t lun = verdict->reach; lun < m->settings->lun_count; lun++) {
         leave(bytes, lun);
     }
@@ -233,8 +238,9 @@ RT_BLOCKS static enum rt_error fence_one(struct members *m, uint32_t member,
     return RT_OK;
 }
 
-/* Fences all that have expired, and commits that in one transaction: after a power cut the nodes
- * then come in together. `failed` has those whose failure is recorded. */
+/* Fences all members whose leases have expired, and commits that in one transaction, so that
+ * after a power cut the nodes come in together. `failed` is the set of members whose failed
+ * fencing is already recorded. */
 RT_BLOCKS static enum rt_error fence_expired(struct members *m, uint32_t *failed)
 {
     struct verdict verdict = {.reach = m->storage != NULL ? m->settings->lun_count : 0};

@@ -1,4 +1,5 @@
-/* cluster/members/heartbeats.c - who hears whom on which network: the view and the routes. */
+/* cluster/members/heartbeats.c - exchanges heartbeats on each network, and derives the view and
+ * the routes from them. */
 #include "cluster/members/members_private.h"
 
 #include "cluster/base/paths.h"
@@ -41,7 +42,8 @@ uint32_t heartbeats_best_route(const struct members *m, uint32_t member)
     return best == NO_NETWORK ? peer->shared : set_of(best);
 }
 
-/* The networks on which the member is heard, the best first. Returns how many there are. */
+/* Lists the networks on which the member's heartbeats arrive, the best first. Returns how many
+ * there are. */
 static uint32_t list_routes(const struct members *m, uint32_t member,
                             uint32_t out[MEMBERS_NETWORKS_MAX])
 {
@@ -72,7 +74,8 @@ void members_paths(const struct members *members, uint32_t member, struct paths 
     }
 }
 
-/* One that has lost a heartbeat lately may be losing other frames too. It stays out while an equal one works. */
+/* Returns the set `good` without the networks that have lost a heartbeat lately, and so may be
+ * losing other frames too. Such a network stays out only while another of equal rank works. */
 static uint32_t without_doubted(const struct members *m, struct peer *peer, uint32_t good,
                                 rt_time now)
 {
@@ -94,8 +97,9 @@ static uint32_t without_doubted(const struct members *m, struct peer *peer, uint
     return good;
 }
 
-/* A heartbeat arrives on `network`. Only one that follows its predecessor in time says anything of the
- * others, so the silence of a whole node changes no path. */
+/* Updates the peer's late networks when a heartbeat arrives on `network`. Only a heartbeat that
+ * follows its predecessor in time says anything about the other networks, so the silence of a
+ * whole node changes no path. */
 static void find_late_networks(struct members *m, struct peer *peer, uint32_t network, rt_time now)
 {
     const rt_time since = now - m->interval_ns - (m->interval_ns / 2);
@@ -186,7 +190,8 @@ void heartbeats_take(struct members *m, const struct members_datagram *datagram,
     }
     rt_time now = rt_uptime(m->rt);
     if (datagram->boot > peer->boot || !set_has(peer->up, network)) {
-        /* Its heartbeats on the other networks are about to arrive: one look covers them all. */
+        /* The sender's heartbeats on the other networks are about to arrive, so a slightly
+         * delayed check covers them all. */
         m->view_check_at = time_min(m->view_check_at, now + m->interval_ns / 2000);
         m->newcomers |= set_of(datagram->from);
         members_wake(m);
@@ -287,7 +292,7 @@ void heartbeats_send(struct members *m, uint32_t member, bool everywhere)
 {
     RT_ASSERT(m->rt, member != m->self);
     const struct peer *peer = &m->peers[member];
-    /* An evicted node may still lead, and has to hear the others to find a successor. */
+    /* An evicted node may still lead, and needs the others' heartbeats to find a successor. */
     if (!(peer->entry.belongs || member == m->raft.leader) ||
         !(m->peers[m->self].entry.belongs || m->raft.role == RAFT_LEADER)) {
         return;

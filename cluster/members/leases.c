@@ -10,7 +10,7 @@
 #define MILLION 1000000
 /* Clocks are compared over so many heartbeats at most, so that a recent drift is not averaged away. */
 #define CLOCK_WINDOW 30
-/* The slowest clock of a scenario against the fastest. */
+/* The largest lag: that of a scenario's slowest possible clock against its fastest. */
 #define LAG_PPM_MAX INT64_C(2000000)
 
 /* The most that a fast clock shows while a slow one shows `ns`: ns (1 + r) / (1 - r), rounded up. */
@@ -34,7 +34,8 @@ void leases_measure_lag(struct members *m, const struct members_datagram *heartb
     }
 }
 
-/* The median, so that one late heartbeat does not count. 0 for a clock that keeps its promise. */
+/* Returns by how much a member's clock lags, or 0 if that is within the allowed error. It takes
+ * the median of three samples, so that one late heartbeat does not count. */
 static rt_time lag_ppm(const struct members *m, uint32_t member)
 {
     const rt_time *ppm = m->peers[member].lag.ppm;
@@ -44,7 +45,8 @@ static rt_time lag_ppm(const struct members *m, uint32_t member)
 
 /* ---- the leader ---- */
 
-/* Delays only widen the bounds, so a slow network is never taken for a bad clock. */
+/* Records if a member's clock rate differs from the leader's by more than is allowed. Delays
+ * only widen the bounds, so a slow network is never taken for a bad clock. */
 static void compare_clocks(struct members *m, uint32_t member)
 {
     struct supervision *s = &m->peers[member].supervision;
@@ -136,7 +138,8 @@ bool leases_have_quorum(const struct members *m)
     return m->lease.incarnation != 0 && rt_uptime(m->rt) < m->lease.quorum_until;
 }
 
-/* A stamp from before a reboot would lie far in the future of the new clock. */
+/* Returns whether `boot` is this node's current boot. A stamp from before a reboot would be far
+ * in the future of the new clock. */
 static bool is_this_boot(const struct members *m, uint32_t boot)
 {
     RT_SOMETIMES(boot != 0 && boot != m->boot, "a stamp from before a reboot comes back");
@@ -176,8 +179,9 @@ static void set_quorum(struct members *m, bool quorum, rt_time now)
     }
 }
 
-/* A leader whose renewals are late is doubted (raft.h A6) when as much is left of the lease as a leader
- * that dies leaves at least, and no more than an election needs. */
+/* Returns how much of the lease is left when a leader with late renewals comes into doubt
+ * (raft.h A6). That is the least that remains when a leader dies, and no more than an election
+ * needs. */
 static rt_time reserve_ns(const struct members *m)
 {
     return time_min(m->lease_ns - m->interval_ns - m->raft.options.election_ns,
@@ -223,7 +227,7 @@ void leases_turn(struct members *m)
         lease->incarnation = 0;
         lease->quorum_until = 0;
         raft_doubt(&m->raft, RT_FOREVER);
-        /* At once: the watchers must hear of the end before a new incarnation begins. */
+        /* The watchers must learn of the end now, before a new incarnation begins. */
         members_notify(m, MEMBERS_CHANGED);
         orders_acknowledge_eviction(m);
     }

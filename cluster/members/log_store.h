@@ -21,9 +21,11 @@ struct log_store {
     bool has_garbage; /* there may be entries that the snapshot includes */
 };
 
-/* Counts this start durably. The first is 1. Errors of rt_store_put. */
+/* Increments the durable count of starts and puts it in `boot`; the first start is 1. Returns
+ * the errors of rt_store_put. */
 RT_CHECKED RT_BLOCKS enum rt_error log_store_count_boot(struct rt *rt, uint32_t *boot);
-/* Fills a Raft that is fresh from raft_init. NO_MEMORY; INVALID or NOT_FOUND: the store is damaged. */
+/* Loads the stored state into a Raft that is fresh from raft_init. Fails with NO_MEMORY, or with
+ * INVALID or NOT_FOUND if the store is damaged. */
 RT_CHECKED enum rt_error log_store_load(struct rt *rt, struct log_store *store, struct raft *raft);
 /* Writes what has changed, and calls raft_stored. Nobody may change `raft` meanwhile. After an error
  * of rt_store_put no message of Raft may be sent until a later call has succeeded. */

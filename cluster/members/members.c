@@ -88,7 +88,8 @@ static bool apply_up_to(struct members *m, uint64_t index)
     return true;
 }
 
-/* A leader waits a while for followers that are a little behind, or they would need the snapshot. */
+/* Replaces the applied entries with a snapshot once there are enough. A leader waits a while for
+ * followers that are a little behind, or they would need the snapshot. */
 static void compact(struct members *m)
 {
     struct raft *raft = &m->raft;
@@ -108,7 +109,8 @@ static void compact(struct members *m)
     }
 }
 
-/* Any entry of the log may have been committed, so all of them count. */
+/* Forces quorum from this node's whole log, since any of its entries may have been committed.
+ * Returns false if out of memory. */
 static bool force_quorum(struct members *m)
 {
     struct raft_buffer state;

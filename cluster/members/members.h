@@ -4,7 +4,8 @@
  *                         ▲                                                           │
  *                         └───────────── heard again: a new incarnation ──────────────┘
  *
- *  M1. These states are objects of the cluster database. The view, whom this node hears, is local.
+ *  M1. These states are objects of the cluster database. The view, the set of members whose
+ *      heartbeats this node receives, is local.
  *  M2. A lease is reported only after the database has applied all that was committed when the
  *      leader granted it.
  *  M3. A FENCED member holds no lease, and nothing that it has sent can change a LUN after another
@@ -28,7 +29,8 @@ struct members_settings; /* cluster/members/members_settings.h */
 struct paths;            /* cluster/base/paths.h */
 struct storage_service;
 
-/* `storage` has the cluster's LUNs, or is NULL. Does not block. NULL if the node has no memory for it. */
+/* Starts the cluster service without blocking. `storage` has the cluster's LUNs, or is NULL.
+ * Returns NULL if out of memory. */
 struct members *members_start(struct rt *rt, const struct members_settings *settings,
                               struct storage_service *storage);
 struct database *members_database(struct members *members);
@@ -38,13 +40,15 @@ struct members_status {
     uint32_t leader;      /* MEMBER_NONE if none is known */
     uint64_t term;
     bool quorum;         /* a leader with a majority has renewed its lease in time */
-    bool leads;          /* it is the leader, and has applied an entry of its own term */
+    bool leads;          /* this node is the leader, and has applied an entry of its own term */
     bool stopped;        /* the cluster service is dead */
-    bool gives_up_lease; /* it was evicted: before a watcher returns, no VM may run under it */
+    bool gives_up_lease; /* the node was evicted: a watcher must stop all VMs before it returns */
     rt_time lease_until; /* in the time of rt_uptime (M2); 0 if it has none */
-    /* Of this node in this boot, for which the lease holds; 0 while it is not IN. */
+    /* This node's incarnation in this boot, for which the lease holds; 0 while the node is not
+     * IN. */
     uint64_t incarnation;
-    /* Since its boot; 0: none yet. It may have used its storage in that one without ever having a lease. */
+    /* This node's first incarnation since its boot, or 0. The node may have used its storage in
+     * that incarnation without ever having a lease. */
     uint64_t first_incarnation;
 };
 void members_status(const struct members *members, struct members_status *out);
@@ -59,12 +63,12 @@ struct member_info {
     bool is_evicted;
     bool has_resigned; /* it was evicted and has said so: it may be in view, but will not return */
     bool has_run_on;   /* it is known to have been running since before this node booted */
-    /* From its last heartbeat. */
+    /* The member's load, from its last heartbeat. */
     uint32_t cores, busy_permille;
     uint64_t pages, pages_free;
 };
 void members_info(const struct members *members, uint32_t member, struct member_info *out);
-/* The last incarnation of a member that is fenced, or 0. */
+/* Returns the member's latest incarnation that is fenced, or 0. */
 static inline uint64_t members_fenced_up_to(const struct members *members, uint32_t member)
 {
     struct member_info info;
@@ -74,18 +78,21 @@ static inline uint64_t members_fenced_up_to(const struct members *members, uint3
 }
 /* A condition for db_commit: state and incarnation of the member are still what members_info says now. */
 struct db_change members_unchanged(const struct members *members, uint32_t member);
-/* Brings the paths to a member up to date: one for each cluster network on which it is heard. One is silent
- * if a heartbeat was missed there, in either direction, and came on another. */
+/* Updates `paths` with a path for each cluster network on which the member's heartbeats arrive.
+ * A path is silent if a heartbeat was missed there, in either direction, but arrived on another
+ * network. */
 void members_paths(const struct members *members, uint32_t member, struct paths *paths);
-/* Its addresses on those that a migration may take, in the order in which it tries them. Returns how many there are. */
+/* Lists the member's addresses on the networks that a migration may use, in the order in which
+ * to try them. Returns how many there are. */
 uint32_t members_migration_routes(const struct members *members, uint32_t member,
                                   uint32_t ip4[MEMBERS_NETWORKS_MAX]);
 
 enum members_event {
-    MEMBERS_LEASE,   /* renewed; about once for each heartbeat */
-    MEMBERS_CHANGED, /* leader, quorum, view, routes, or the state of a member */
+    MEMBERS_LEASE,   /* the lease was renewed, about once for each heartbeat */
+    MEMBERS_CHANGED, /* leader, quorum, view, routes, or a member's state has changed */
 };
-/* The caller's storage, for as long as the node runs. `happened` must not block. */
+/* A subscription to events, which the caller keeps allocated for as long as the node runs.
+ * `happened` must not block. */
 struct members_watch {
     void (*happened)(void *context, enum members_event event);
     void *context;
@@ -96,20 +103,22 @@ void members_watch(struct members *members, struct members_watch *watch);
 /* Leaves in order, before a shutdown: hands over leadership and vote, and gives up the lease. No VM of the cluster runs here any more. */
 RT_CHECKED RT_BLOCKS enum rt_error members_leave(struct members *members, rt_time deadline);
 
-/* The service dies, or starts again. The hypervisor and the other services of the node go on. */
+/* Makes the cluster service die or start again. The hypervisor and the other services of the
+ * node continue. */
 void members_set_running(struct members *members, bool runs);
 
 /* ---- what an administrator orders ---- */
 
-/* Until it has joined a cluster that others have formed, or quorum is forced on it, this node
- * neither votes nor stands for election. False: it has quorum. Does not block. */
+/* Keeps this node from voting and standing for election until it has joined a cluster that
+ * others have formed, or quorum is forced on it. Returns false if the node has quorum. Does not
+ * block. */
 RT_CHECKED bool members_prevent_quorum(struct members *members);
 /* Starts the cluster from this node's copy of the database without a majority, and returns when all
  * others are fenced and this node has a lease. WRONG_STATE: it has quorum. DENIED: it is no member,
  * or quorum was forced 127 times. UNREACHABLE: its service is dead. TIMED_OUT, CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error members_force_quorum(struct members *members, rt_time deadline);
-/* Whether this node sends and accepts the cluster's messages on a network, until it next starts.
- * NOT_FOUND: that is none of the cluster's networks, or the node has no NIC there. */
+/* Sets whether this node sends and accepts the cluster's messages on a network, until it next
+ * starts. Returns NOT_FOUND if the network is not the cluster's, or the node has no NIC there. */
 RT_CHECKED enum rt_error members_use_network(struct members *members, const char *network,
                                              bool used);
 

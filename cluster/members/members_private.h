@@ -32,9 +32,9 @@ struct roster_entry {
     enum out_reason reason;
     bool belongs;
     bool released; /* it has left, and the cluster no longer needs it as leader or voter */
-    uint32_t boot; /* in which it came in */
+    uint32_t boot; /* the boot in which the member came in */
     uint64_t incarnation;
-    /* In cluster time, the latest first. */
+    /* When the member last failed, in cluster time, the latest first. */
     rt_time failed_at[MEMBERS_QUARANTINE_THRESHOLD_MAX];
 };
 #define ROSTER_ENTRY_BYTES (16 + 8 * MEMBERS_QUARANTINE_THRESHOLD_MAX)
@@ -48,17 +48,18 @@ struct clock_sample {
 /* What the leader keeps about a member during one term. */
 struct supervision {
     rt_time contact_at; /* when it last answered, and had kept up with the log */
-    uint64_t owed;      /* the entry that it must have for the next contact */
+    uint64_t owed;      /* the log index that the member must reach for its next contact to count */
     uint32_t contact_boot;
     struct clock_sample latest, reference;
     struct lease_grant grant;
-    rt_time granted_from; /* no lease of it, from any leader, is counted from a later instant */
-    uint64_t proposed;    /* its last batch in this leader's log */
+    /* the latest instant from which any leader has counted the member's lease */
+    rt_time granted_from;
+    uint64_t proposed; /* its last batch in this leader's log */
     bool clock_reported;
     bool fell_with_all; /* it was silent while no member was still running */
 };
 
-/* How much longer than a member's clock says its last three heartbeat intervals took here. */
+/* The lag of a member's clock behind this node's, over its last three heartbeat intervals. */
 struct clock_lag {
     rt_time stamp, heard_at;
     rt_time ppm[3];
@@ -70,13 +71,14 @@ struct peer {
     uint64_t recorded_version;
     uint64_t recorded_unfenced; /* the version of its object under UNFENCED_PREFIX */
     uint32_t boot;
-    uint32_t inherited_boot; /* its boot by the log that this node has booted with */
-    /* Sets of networks: both have a NIC; it is heard; its loss is recorded; it hears this node. */
+    uint32_t inherited_boot; /* the peer's boot according to the log that this node booted with */
+    /* Sets of networks. On `shared` both nodes have a NIC, on `up` the peer's heartbeats arrive,
+     * on `lost` their loss is recorded, and on `hears` the peer receives this node's heartbeats. */
     uint32_t shared, up, lost, hears;
-    uint32_t late;   /* the silent ones of members_paths */
-    uint32_t proven; /* they have worked in both directions since it was last silent on all */
+    uint32_t late;   /* the networks that members_paths reports as silent */
+    uint32_t proven; /* networks that have worked both ways since the peer was last silent on all */
     rt_time doubted_until[MEMBERS_NETWORKS_MAX];
-    rt_time silence_ns; /* after which it counts as lost */
+    rt_time silence_ns; /* the silence after which the peer counts as lost */
     rt_time heard_at[MEMBERS_NETWORKS_MAX];
     struct member_load load;
     struct clock_lag lag;
@@ -84,16 +86,16 @@ struct peer {
 };
 
 struct lease {
-    struct lease_grant offered; /* waits for the database (M2) */
+    struct lease_grant offered; /* a grant that waits for the database to catch up (M2) */
     uint64_t incarnation;
     rt_time quorum_until;
-    bool quorum, overdue; /* as recorded */
+    bool quorum, overdue; /* the states that were last recorded */
     bool given_up;
 };
 
 struct proposals {
     struct proposal *first;
-    uint64_t number; /* of the last batch */
+    uint64_t number; /* the number of the last batch */
     uint32_t length;
     uint64_t sent_in_term;
     rt_time retry_at;
@@ -116,10 +118,10 @@ struct members {
 
     struct raft raft;
     struct log_store store;
-    uint64_t inherited; /* the last entry of the log that it has booted with */
+    uint64_t inherited; /* the last index of the log that this node booted with */
     struct database db;
     struct db_watch db_watch;
-    char first_written[DB_KEY_BYTES]; /* by the entry that is being applied */
+    char first_written[DB_KEY_BYTES]; /* the first key written by the entry being applied */
     struct peer peers[MEMBERS_MAX];
     struct lease lease;
     struct witness_disk *disk;
@@ -128,7 +130,7 @@ struct members {
         bool stopped, only_joins;
     } service;
     uint32_t unfenced; /* the members that have an object under UNFENCED_PREFIX */
-    bool catches_up;   /* a task works on those, and on revocations */
+    bool catches_up;   /* a task is working on unfenced LUNs and on revocations */
     uint64_t admitted; /* the incarnation whose keys this node uses on LUNs */
     uint64_t first_incarnation;
 
@@ -148,10 +150,10 @@ struct members {
     uint32_t newcomers; /* members that get a heartbeat out of turn */
     rt_time heartbeat_at, view_check_at, measured_at, busy_ns;
 
-    /* Of a leader, during one term. */
+    /* The state of a leader during one term. */
     struct leadership {
         uint64_t term;
-        uint64_t awaited; /* its last decision; it makes the next when that is applied */
+        uint64_t awaited; /* the index of the last decision; the next waits until it is applied */
         rt_time attentive_since, looked_at;
         uint32_t recorded_voters;
         bool recorded_forced, witness_recorded, witness_online;
@@ -185,8 +187,9 @@ static inline void end_quarantine(struct roster_entry *entry)
     memset(entry->failed_at, 0, sizeof entry->failed_at);
 }
 
-/* Cluster time measures quarantines. Unlike a wall clock it never steps, and unlike rt_uptime it
- * outlasts a leader: each node sets it forward to the latest that it hears or reads of. */
+/* Returns the cluster time, which measures quarantines. Unlike a wall clock it never steps, and
+ * unlike rt_uptime it outlasts a leader: each node advances it to the latest value in a
+ * heartbeat or in the database. */
 static inline rt_time cluster_time(const struct members *m)
 {
     return m->raft.now + m->time_offset_ns;
@@ -205,17 +208,21 @@ void service_only_joins(struct members *m, bool only);
 void service_turn(struct members *m);
 
 /* orders.c */
-/* Whether this node has learnt of its eviction, and spares the leader the time of isolation. */
+/* Returns whether this node has learnt of its eviction and gives up its lease, so that the
+ * leader need not wait out the isolation period. */
 bool orders_cut_lease_short(const struct members *m);
-/* Tells the cluster so, once the watchers have heard. */
+/* Reports to the cluster that this evicted node has given up its lease. Call it after notifying
+ * the watchers. */
 void orders_acknowledge_eviction(struct members *m);
 
 /* transport.c */
 RT_BLOCKS void transport_receive(struct rt *rt, void *context);
-/* Fills in the header, except for kind and receiver. `everywhere`: on all networks, else the best. */
+/* Fills in the header, except for kind and receiver, and sends the datagram: on all networks if
+ * `everywhere`, else on the best. */
 void transport_send(struct members *m, struct members_datagram *datagram, bool everywhere);
-/* Copies it to the inbox, or drops it if that is full. */
+/* Copies a datagram to the inbox, or drops it if the inbox is full. */
 void transport_enqueue(struct members *m, const struct members_datagram *datagram);
+/* Counts a refused datagram, and records it if the count for its reason is a power of two. */
 void transport_refuse(struct rt *rt, uint64_t counts[REFUSALS], enum refusal refusal, uint32_t ip4);
 
 /* heartbeats.c */
@@ -233,7 +240,8 @@ rt_time heartbeats_last_heard(const struct members *m, uint32_t member);
 /* Reads the entries of all members from the database. */
 void roster_load(struct members *m);
 void roster_record(struct members *m);
-/* Writes `entry` on the condition that the present one has not changed. */
+/* Returns a change that writes `entry`, on the condition that the stored entry still has its
+ * version. */
 struct db_change roster_put(const struct members *m, uint32_t member,
                             const struct roster_entry *entry, uint8_t bytes[ROSTER_ENTRY_BYTES]);
 RT_CHECKED RT_BLOCKS enum rt_error roster_commit(struct members *m, uint32_t member,
@@ -246,12 +254,14 @@ uint32_t roster_members(const struct members *m);
 void leases_take_sample(struct members *m, const struct members_datagram *reply);
 void leases_measure_lag(struct members *m, const struct members_datagram *heartbeat, rt_time now);
 void leases_grant(struct members *m, uint32_t member);
-/* When the leader is sure that the member's lease has ended, if it grants no more. */
+/* Returns the instant from which the leader is sure that the member's lease has ended, if it
+ * grants no more. */
 rt_time leases_safe_after(const struct members *m, uint32_t member);
-/* For how long the leader leaves that member its VMs when it is silent. */
+/* Returns how long the leader lets the member keep its VMs while it is silent. */
 rt_time leases_isolation(const struct members *m, uint32_t member);
 void leases_take_offer(struct members *m, const struct lease_grant *grant);
-/* Ends the lease for good, and at once: no message that says so may leave before. */
+/* Ends the lease at once and permanently. Call it before sending any message that announces
+ * this. */
 void leases_give_up(struct members *m);
 void leases_turn(struct members *m);
 bool leases_have_quorum(const struct members *m);
@@ -269,18 +279,21 @@ bool proposals_take(struct members *m, struct decoder batch);
 /* fencing.c */
 #define UNFENCED_PREFIX "unfenced/"
 void fencing_init(struct members *m);
-/* Tells the storage service what the database has under that prefix. */
+/* Reads which members have an object under UNFENCED_PREFIX, and passes the set to the storage
+ * service. */
 void fencing_load(struct members *m);
+/* On the leader, records each change in the LUNs on which a member is not yet fenced. */
 void fencing_record(struct members *m);
 void fencing_admit(struct members *m, uint64_t incarnation);
 RT_BLOCKS void fencing_run(struct rt *rt, void *context);
 
 /* revocations.c */
 #define REVOKE_PREFIX "revoke/"
-/* The `revoke` of a fence_authority. */
+/* Asks the members to preempt `key` on a LUN, and waits until one has. This is the `revoke` of a
+ * fence_authority. */
 RT_BLOCKS enum rt_error revocations_ask(void *context, uint32_t lun, uint64_t key,
                                         rt_time deadline);
-/* Makes one attempt at each request. */
+/* Makes one attempt at each revocation request in the database. */
 RT_BLOCKS void revocations_serve(struct members *m);
 
 /* witness_disk.c */

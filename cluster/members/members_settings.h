@@ -22,11 +22,11 @@ enum network_role {
 struct members_network {
     const char *name;
     enum network_role role;
-    uint32_t metric; /* the working network with the lowest one carries the cluster's traffic */
+    uint32_t metric; /* the working network with the lowest metric carries cluster traffic */
     uint32_t migration_rank; /* the lowest is tried first; 0: migrations never take it */
-    uint32_t
-        storage_rank; /* as `metric`, but the same for networks that share the requests to volumes */
-    bool is_wide;     /* one connection cannot fill it, so it counts as two paths */
+    /* like `metric`, but equal for networks that share the I/O to volumes */
+    uint32_t storage_rank;
+    bool is_wide; /* one connection cannot fill it, so it counts as two paths */
 };
 
 struct members_node {
@@ -35,14 +35,14 @@ struct members_node {
     bool no_vote;                       /* its node weight is 0 */
     bool joins_later;                   /* it is ABSENT until an administrator adds it */
     bool loses_ties;                    /* dynamic quorum takes its vote first */
-    uint32_t
-        threshold; /* this node gives it up after so many missed heartbeats; 0: heartbeat_threshold */
+    /* missed heartbeats until it counts as lost here; 0: heartbeat_threshold */
+    uint32_t threshold;
 };
 
 enum witness_kind { WITNESS_NONE, WITNESS_DISK, WITNESS_FILE_SHARE };
 struct members_witness {
     enum witness_kind kind;
-    const char *name;                   /* of the LUN or the file server */
+    const char *name;                   /* the name of the LUN or the file server */
     uint32_t ip4[MEMBERS_NETWORKS_MAX]; /* all addresses of the file server; the rest is 0 */
 };
 
@@ -68,19 +68,22 @@ struct members_settings {
      * threshold of a node is higher. */
     rt_time heartbeat_interval_ns;
     uint32_t heartbeat_threshold;
-    bool reports_crash; /* the others learn at once that its service has died */
-    /* A silent member stays IN for so much longer, and all leases are so much longer. */
+    bool reports_crash; /* other members learn at once when a cluster service dies */
+    /* The isolation period: the extra time for which a silent member stays IN. All leases are
+     * longer by this time. */
     rt_time isolation_ns;
-    /* The same for a member that is silent when all others have rebooted. It may be shorter if no VM
-     * has a lease for longer (groups_settings.lease_cut_ns); 0 stands for `isolation_ns`. */
+    /* The isolation period for a member that is silent when all others have rebooted. It may be
+     * shorter than `isolation_ns` if no VM has a lease for longer
+     * (groups_settings.lease_cut_ns). 0 stands for `isolation_ns`. */
     rt_time cold_isolation_ns;
     /* The largest error of a clock's rate for which leases are safe. */
     uint32_t clock_error_ppm;
     /* A member that fails so often within an hour stays out for `quarantine_ns`. 0: never. */
     uint32_t quarantine_threshold;
     rt_time quarantine_ns;
-    bool quarantine_takes_vote; /* also of a member that is still IN */
-    /* For simulations; may be NULL. Hears the term and the vote before the node sends messages. */
+    bool quarantine_takes_vote; /* a quarantined member loses its vote even while it is IN */
+    /* An optional hook for simulations. It receives the term and the vote before the node sends
+     * messages. */
     void (*observe_vote)(void *observer, uint64_t term, uint32_t vote);
     void *observer;
 };

@@ -42,7 +42,7 @@ struct members_datagram {
     uint32_t from, to;
     uint32_t cluster;
     uint32_t boot; /* how often the sender has started */
-    rt_time stamp; /* its clock */
+    rt_time stamp; /* the sender's clock */
     union {
         struct heartbeat heartbeat;
         struct raft_message raft;
@@ -65,14 +65,15 @@ const char *refusal_text(enum refusal refusal);
 
 /* The number that stands for a cluster's name in its messages and on its witness. */
 uint32_t members_cluster_id(struct rt *rt, const char *name);
-/* Returns the length. */
+/* Encodes a datagram with its checksum, and returns the length. */
 uint32_t members_wire_encode(struct rt *rt, const struct members_datagram *datagram,
                              uint8_t bytes[MEMBERS_DATAGRAM_BYTES_MAX]);
-/* `out` points into `bytes`. */
+/* Checks and decodes a datagram. Returns REFUSAL_NONE, or why it is refused. `out` points into
+ * `bytes`. */
 enum refusal members_wire_decode(struct rt *rt, const uint8_t *bytes, uint32_t length,
                                  struct members_datagram *out);
 
-/* The state of a witness, as both kinds store it. */
+/* Encodes the state of a witness, in the form that both disk and file-share witnesses store. */
 void witness_state_encode(struct encoder *out, const struct raft_witness *witness);
 void witness_state_decode(struct decoder *in, struct raft_witness *out);
 

@@ -22,7 +22,8 @@ RT_BLOCKS static enum rt_error update(struct members *m, uint32_t member,
     return err;
 }
 
-/* The node has given up its lease, so nobody has to wait for that to expire. */
+/* Marks a member as having left. The node has given up its lease, so nobody has to wait for the
+ * lease to expire. */
 static void mark_left(struct roster_entry *entry)
 {
     entry->phase = phase_is_in(entry->phase) ? PHASE_EXPIRED : entry->phase;
@@ -65,7 +66,7 @@ static void mark_welcome(struct roster_entry *entry)
     }
 }
 
-/* The first voter but this member, or MEMBER_NONE. */
+/* Returns the first voter other than `member`, or MEMBER_NONE. */
 static uint32_t other_voter(const struct members *m, uint32_t member)
 {
     uint32_t others = roster_members(m) & ~set_of(member);
@@ -115,8 +116,8 @@ bool orders_cut_lease_short(const struct members *m)
            entry->phase == PHASE_OUT && entry->reason == OUT_EVICTED && entry->boot == m->boot;
 }
 
-/* If it fails, the leader waits for the lease to end by itself. The node may never hear that it has
- * succeeded, because it gets the log no longer. */
+/* Commits that this evicted node's lease has ended. If the commit fails, the leader waits for
+ * the lease to expire. The node may never learn of a success, because it no longer gets the log. */
 RT_BLOCKS static void acknowledge_eviction(struct rt *rt, void *context)
 {
     struct members *m = context;

@@ -1,18 +1,18 @@
 /* cluster/members/proposals.c - db_commit: collects transactions, and gets them to the leader.
  *
- * What the tasks of a node propose while a batch is under way forms the next batch. A batch is sent
- * again until it is applied (database_state.h S1), or until nobody waits for it. */
+ * What the tasks of a node propose while a batch is in progress forms the next batch. A batch is
+ * sent again until it is applied (database_state.h S1), or until nobody waits for it. */
 #include "cluster/members/members_private.h"
 
 #include "rt/thresholds.h"
 
 #include <string.h>
 
-/* Lies on the stack of the task that waits. */
+/* A proposed transaction, stored on the stack of the task that waits for it. */
 struct proposal {
     struct proposal *next;
     struct encoder transaction;
-    uint64_t bit; /* its place in the batch that is under way; 0 while it waits for the next */
+    uint64_t bit; /* its bit in the current batch; 0 while it waits for the next */
     bool done, succeeded;
     struct rt_condition finished;
 };

@@ -59,8 +59,8 @@ void revocations_serve(struct members *m)
             .operation = DB_REMOVE, .key = name, .expected = DB_ANY_VERSION};
         if (preempt(m, each)) {
             RT_REACHED("a member revokes a key on request");
-            (void)!db_commit(&m->db, &done, 1,
-                             rt_now(m->rt) + m->silence_ns); /* else it is done again */
+            /* retried on failure */
+            (void)!db_commit(&m->db, &done, 1, rt_now(m->rt) + m->silence_ns);
         }
     }
 }

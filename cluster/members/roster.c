@@ -80,7 +80,7 @@ void roster_load(struct members *m)
         }
         if (raft_generation(entry->version) < generation) {
             *entry = after_forced_quorum(entry, generation);
-            entry->belongs |= i == generation % MEMBERS_MAX; /* it has forced the quorum */
+            entry->belongs |= i == generation % MEMBERS_MAX; /* this member forced the quorum */
         }
         departing |= entry->phase == PHASE_OUT ? set_of(i) : 0;
     }
@@ -98,7 +98,8 @@ uint32_t roster_members(const struct members *m)
     return set;
 }
 
-/* The leader speaks for all. What a follower applies, its leader has recorded. */
+/* Only the leader records the states of members. What a follower applies, its leader has
+ * recorded. */
 void roster_record(struct members *m)
 {
     bool leads = supervisor_leads(m);

@@ -1,8 +1,8 @@
 /* cluster/members/service.c - a cluster service that is dead, or that may only join.
  *
- * A dead service is deaf and mute, and has no quorum from that instant. It keeps its boot number:
- * the VMs of its host may outlive it, so the leader has to wait for the lease as for any silent
- * node. In both states the node abstains from elections.
+ * A dead service neither sends nor receives, and has no quorum from that instant. It keeps its
+ * boot number: the VMs of its host may outlive it, so the leader has to wait for the lease as
+ * for any silent node. In both states the node abstains from elections.
  *
  * Where nodes keep connections, the host closes those of a service that dies. With `reports_crash`
  * one last datagram stands for that. */

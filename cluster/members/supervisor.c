@@ -10,7 +10,7 @@
 #include <string.h>
 
 #define QUARANTINE_WINDOW_NS INT64_C(3600000000000)
-/* Is written when enough nodes have joined a forced quorum. Only its version counts. */
+/* This key is written when enough nodes have joined a forced quorum. Only its version counts. */
 #define MAJORITY_KEY "cluster/majority"
 
 bool supervisor_leads(const struct members *m)
@@ -48,7 +48,8 @@ static void decide(struct members *m, const struct db_change *changes, uint32_t 
 
 /* ---- contact ---- */
 
-/* A member that answers but falls behind the log cannot use its lease (M2), so it counts as silent. */
+/* Notes a member's latest answer and renews its lease. A member that answers but falls behind
+ * the log cannot use its lease (M2), so it counts as silent. */
 static void note_contact(struct members *m, uint32_t member)
 {
     const struct raft *raft = &m->raft;
@@ -66,7 +67,8 @@ static void note_contact(struct members *m, uint32_t member)
     }
 }
 
-/* A leader that is new, or has stood still, first gives everybody two heartbeats to answer. */
+/* Returns the instant from which a member counts as silent. A leader that is new, or has stood
+ * still, first gives every member two heartbeats to answer. */
 static rt_time silent_from(const struct members *m, const struct peer *peer, rt_time contact_at)
 {
     return time_max(contact_at + peer->silence_ns,
@@ -96,8 +98,8 @@ static uint32_t members_in_quarantine(const struct members *m)
     return set;
 }
 
-/* The nodes of a new cluster come in together, or all VMs would start on the first. After a forced
- * quorum nobody comes in before all are fenced. */
+/* Returns whether admissions are on hold. The nodes of a new cluster come in together, or all
+ * VMs would start on the first. After a forced quorum nobody comes in before all are fenced. */
 static bool admissions_wait(const struct members *m)
 {
     bool is_new = m->raft.now - m->leadership.attentive_since < m->interval_ns / 4;
@@ -111,7 +113,8 @@ static bool admissions_wait(const struct members *m)
     return false;
 }
 
-/* `quarantined` has those that are: at most a quarter of the nodes, or one. */
+/* Returns whether a member has failed often enough to be quarantined. `quarantined` is the set
+ * already in quarantine, which is limited to a quarter of the nodes, or one node. */
 static bool deserves_quarantine(const struct members *m, const struct roster_entry *entry,
                                 uint32_t quarantined)
 {
@@ -123,7 +126,8 @@ static bool deserves_quarantine(const struct members *m, const struct roster_ent
            (quarantined == 0 || set_size(quarantined) < nodes / 4);
 }
 
-/* If none is, the whole cluster was down, and that is the failure of no single member. */
+/* Returns whether some member still answers in the boot in which it came in. If none does, the
+ * whole cluster was down, which counts as no single member's failure. */
 static bool one_is_still_running(const struct members *m)
 {
     for (uint32_t i = 0; i < m->settings->node_count; i++) {
@@ -207,7 +211,7 @@ static void judge_member(struct members *m, uint32_t member, struct roster_entry
     }
 }
 
-/* What the leader may make of an entry: the arrows of members.h. */
+/* Asserts that the leader's change of an entry follows the state diagram in members.h. */
 static void assert_legal(const struct members *m, const struct roster_entry *from,
                          const struct roster_entry *to)
 {
@@ -220,7 +224,8 @@ static void assert_legal(const struct members *m, const struct roster_entry *fro
     RT_ASSERT(m->rt, comes_in || to->boot == from->boot);
 }
 
-/* `settled`: votes and leadership are where they should be. */
+/* Decides the next state of every member, and proposes the changes. `settled` says that votes
+ * and leadership are where they should be. */
 static void judge_members(struct members *m, bool settled)
 {
     struct db_change changes[MEMBERS_MAX];
@@ -272,6 +277,7 @@ static bool watch_witness(struct members *m)
     return online;
 }
 
+/* Returns the present electorate, and puts the set of peers that answer in `answering`. */
 static struct electorate survey(struct members *m, uint32_t *answering)
 {
     struct electorate now = {
@@ -314,7 +320,8 @@ bool members_can_spare(struct members *members, uint32_t member)
            set_is_majority(then.alive, votes_wanted(members->settings, &then));
 }
 
-/* A leader that leaves, or has no vote, hands over to a node that suits better. */
+/* Starts a transfer of leadership if the leader is leaving or has no vote. Returns whether there
+ * is a better leader. */
 static bool hand_over(struct members *m, const struct electorate *now, uint32_t answering)
 {
     uint32_t able = now->alive & answering & ~set_of(RAFT_WITNESS);
@@ -350,7 +357,7 @@ static uint32_t steady_members(const struct members *m)
     return set;
 }
 
-/* Takes one step. Returns whether there was none to take. */
+/* Takes one step towards the wanted voters and leader. Returns true if no step was needed. */
 static bool adjust_votes(struct members *m)
 {
     uint32_t answering = 0;

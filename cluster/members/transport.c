@@ -30,7 +30,7 @@ void transport_send(struct members *m, struct members_datagram *datagram, bool e
                                    .length = members_wire_encode(m->rt, datagram, m->outgoing)};
     for (uint32_t i = 0; i < MEMBERS_NETWORKS_MAX; i++) {
         if (set_has(networks, i) && ip4[i] != 0) {
-            /* A datagram that cannot leave is one more that is lost. */
+            /* A failure to send is treated like any other loss of a datagram. */
             struct rt_address to = {ip4[i], to_witness ? MEMBERS_SHARE_PORT : MEMBERS_PORT};
             (void)!rt_send(m->rt, m->socket, to, &slice, 1);
         }
@@ -68,7 +68,8 @@ void transport_refuse(struct rt *rt, uint64_t counts[REFUSALS], enum refusal ref
     }
 }
 
-/* Which of the sender's addresses this is; MEMBERS_NETWORKS_MAX if none. */
+/* Returns the network on which the sender has the address `ip4`, or MEMBERS_NETWORKS_MAX if
+ * there is none. */
 static uint32_t network_of(const struct members *m, uint32_t sender, uint32_t ip4)
 {
     const uint32_t *own =
@@ -80,8 +81,9 @@ static uint32_t network_of(const struct members *m, uint32_t sender, uint32_t ip
     return network;
 }
 
-/* Without quorum this node's roster may be out of date: the sender may have been added again.
- * A node that has forced quorum is heard in any case, or two clusters would stay. */
+/* Returns whether to refuse a datagram because its sender was evicted. Without quorum this
+ * node's roster may be out of date: the sender may have been added again. A node that has forced
+ * quorum is always accepted, or two clusters would remain. */
 static bool is_evicted(const struct members *m, const struct members_datagram *datagram)
 {
     uint32_t sender = datagram->from;
@@ -133,7 +135,7 @@ void transport_receive(struct rt *rt, void *context)
     struct rt_slices slices = {0};
     struct rt_address from = {0};
     enum rt_error err;
-    /* It listens for as long as the node runs. */
+    /* The task listens for as long as the node runs. */
     while ((err = rt_receive(rt, m->socket, RT_FOREVER, &from, &slices)) != RT_CANCELLED) {
         struct members_datagram datagram;
         uint32_t length = slices_take(rt, &slices, m->incoming, sizeof m->incoming);

@@ -28,8 +28,8 @@ uint32_t votes_initial(const struct members_settings *settings)
                                              votes_configured(settings, founders), RAFT_NOBODY});
 }
 
-/* The tie-breaker takes the vote of a node that the administrator named, else of one that has none
- * at present, else of the last one that does not lead. */
+/* Returns the node that loses its vote to break a tie: preferably a node that the administrator
+ * named, else a node without a vote, else the last node that does not lead. */
 static uint32_t tie_loser(const struct members_settings *settings, const struct electorate *now,
                           uint32_t nodes)
 {

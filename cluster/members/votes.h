@@ -10,20 +10,22 @@
 
 struct electorate {
     uint32_t members; /* the nodes that belong to the cluster, and the witness if there is one */
-    uint32_t alive;   /* those of them that take part */
-    uint32_t voters;  /* at present */
+    uint32_t alive;   /* the members that take part */
+    uint32_t voters;  /* the present voters */
     uint32_t leader;
 };
 
-/* The members of a new cluster, and its voters. */
+/* Returns the set of members of a new cluster, including the witness. */
 uint32_t votes_founders(const struct members_settings *settings);
+/* Returns the set of voters of a new cluster. */
 uint32_t votes_initial(const struct members_settings *settings);
 /* Those of `members` that have a vote by the settings. */
 uint32_t votes_configured(const struct members_settings *settings, uint32_t members);
 uint32_t votes_wanted(const struct members_settings *settings, const struct electorate *now);
-/* Whose vote to give or take next on the way to `wanted`, so that those who answer stay a majority.
- * RAFT_NOBODY if there is no such step. The `steady` get their votes first and lose them last: of two
- * voters both are needed, and one that has just come back is the most likely to fail again. */
+/* Returns the peer whose vote to give or take next on the way to `wanted`, such that `answering`
+ * stays a majority, or RAFT_NOBODY if there is no such step. Peers in `steady` get their votes
+ * first and lose them last: of two voters both are needed, and a node that has just come back is
+ * the most likely to fail again. */
 uint32_t votes_next_change(uint32_t voters, uint32_t wanted, uint32_t answering, uint32_t steady);
 
 /* Whether members that are down lose their votes. */

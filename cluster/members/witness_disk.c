@@ -29,7 +29,7 @@
 
 struct header {
     struct raft_witness state;
-    uint64_t number; /* of this write; 0 on a blank disk */
+    uint64_t number; /* the number of this write; 0 on a blank disk */
     uint32_t writer;
     uint32_t slot, copy_bytes, copy_crc;
 };
@@ -37,12 +37,12 @@ struct header {
 struct witness_disk {
     struct members *m;
     struct lun *lun;
-    struct raft_message request; /* the next to be carried out */
+    struct raft_message request; /* the next request to carry out */
     struct rt_condition asked;
     rt_time deadline;
-    uint8_t sector[SECTOR_BYTES]; /* as last read */
+    uint8_t sector[SECTOR_BYTES]; /* the header's sector as last read */
     uint64_t seen_number;
-    rt_time seen_at; /* when this node first saw the last change by another */
+    rt_time seen_at; /* when this node first saw the last change by another node */
     /* A newer log, on its way to the task that may change Raft. */
     struct raft_log copy;
     uint64_t copy_term;
@@ -153,7 +153,8 @@ RT_BLOCKS static bool swap_header(struct witness_disk *disk, const struct header
 
 /* ---- copies of the log ---- */
 
-/* W3. Takes the log as it is before it first blocks. */
+/* Writes the log to a free slot of this node, and names the slot in `header` (W3). The log is
+ * encoded before the function first blocks. */
 RT_BLOCKS static bool write_copy(struct witness_disk *disk, struct header *header)
 {
     struct members *m = disk->m;
@@ -241,8 +242,9 @@ RT_BLOCKS static void carry_out(struct witness_disk *disk, struct raft_message r
     if (has_grown && !write_copy(disk, &header)) {
         return;
     }
-    /* A leader that has no majority even with the disk leaves it to others. They would take any write
-     * for a defence (W4), and a heartbeat needs none: it asks only that no later term has begun. */
+    /* A leader that has no majority even with the disk leaves the disk to other nodes, which
+     * would take any write for a defence (W4). A heartbeat needs no write: it only checks that
+     * no later term has begun. */
     bool defends = result.defended && request.overdue_ns < m->interval_ns;
     bool writes = defends || (request.type == RAFT_APPEND ? has_grown : result.changed);
     if (!writes || swap_header(disk, &header)) {

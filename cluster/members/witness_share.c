@@ -12,9 +12,9 @@ struct share {
     uint32_t cluster_id;
     char key[32];
     struct raft_witness state;
-    bool is_unreadable; /* it may have voted, so it stays silent */
-    uint64_t tenure;    /* in which it was read */
-    bool was_put;       /* since */
+    bool is_unreadable; /* the unread state may hold a vote, so the share does not answer */
+    uint64_t tenure;    /* the tenure in which the state was read */
+    bool was_put;       /* the state has been written in that tenure */
     uint32_t defender;
     rt_time election_ns, defended_at;
 };
@@ -129,7 +129,7 @@ RT_BLOCKS static void run(struct rt *rt, void *context)
     struct witness_share *server = context;
     struct rt_slices slices = {0};
     struct rt_address from = {0};
-    /* It listens for as long as the machine runs. */
+    /* The task listens for as long as the machine runs. */
     while (rt_receive(rt, server->socket, RT_FOREVER, &from, &slices) != RT_CANCELLED) {
         uint32_t length = slices_take(rt, &slices, server->bytes, sizeof server->bytes);
         enum refusal refusal = serve(rt, server, length, from);

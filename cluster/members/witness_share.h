@@ -7,24 +7,27 @@
 
 #include "cluster/members/members_settings.h"
 
-/* Borrowed for as long as the machine runs. */
+/* The clusters that the witness serves, borrowed for as long as the machine runs. */
 struct witness_share_settings {
     const struct members_settings *clusters;
     uint32_t count;
 };
 
-/* For a server with two controllers, in place of the machine's store. */
+/* Storage for the witness's state on a server with two controllers, in place of the machine's
+ * store. */
 struct witness_store {
-    /* 0 while this controller does not serve. Another number: the state has to be read again. */
+    /* Returns 0 while this controller does not serve. When the number changes, the state has to
+     * be read again. */
     uint64_t (*tenure)(void *context);
-    /* Of exactly `*length` bytes. */
+    /* Reads a value of exactly `*length` bytes. */
     enum rt_error (*get)(void *context, const char *key, void *bytes, uint32_t *length);
     RT_BLOCKS enum rt_error (*put)(void *context, const char *key, const void *bytes,
                                    uint32_t length, bool is_first_of_tenure);
     void *context;
 };
 
-/* `store` may be NULL. Does not block. NULL if the machine has no memory for it, or the port is in use. */
+/* Starts the witness without blocking. `store` may be NULL. Returns NULL if the machine has no
+ * memory for it, or the port is in use. */
 struct witness_share *witness_share_start(struct rt *rt,
                                           const struct witness_share_settings *settings,
                                           const struct witness_store *store);

@@ -6,7 +6,7 @@
 
 #define ROUND_NS        INT64_C(1000000000)
 #define URGENT_ROUND_NS (ROUND_NS / 10)
-#define RESERVE_PART    256u /* of the host's memory */
+#define RESERVE_PART    256u /* the reserve is the host's memory divided by this (M3) */
 
 struct balancer {
     struct rt *rt;
@@ -26,7 +26,8 @@ static uint64_t smaller(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
-/* Without memory for a longer list, the VMs beyond it keep what they have. */
+/* Refreshes the list of VMs. If there is no memory for a longer list, the VMs beyond its end
+ * keep what they have. */
 static void list_vms(struct balancer *balancer)
 {
     struct rt *rt = balancer->rt;
@@ -63,7 +64,8 @@ static uint64_t plan(struct balancer *balancer, const struct rt_host_memory *hos
     return less(pool, needs);
 }
 
-/* A guest that refuses stays asked for what it does not demand, in case it recovers. */
+/* Lowers the balloon targets of VMs that have more than their share. A guest that refuses is
+ * still asked for what it does not demand, in case it recovers. */
 static void take(const struct balancer *balancer)
 {
     for (uint32_t i = 0; i < balancer->count; i++) {
@@ -103,7 +105,7 @@ static bool give(const struct balancer *balancer, enum share_level level)
     return enough;
 }
 
-/* Returns the time until the next round. */
+/* Runs one round, and returns the time until the next. */
 static rt_time balance(struct balancer *balancer)
 {
     struct rt_host_memory host;

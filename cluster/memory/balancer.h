@@ -14,7 +14,7 @@
 
 struct balancer;
 
-/* It runs until the node stops. NULL without memory. */
+/* Starts the balancer, which runs until the node stops. Returns NULL if out of memory. */
 struct balancer *balancer_start(struct rt *rt);
 
 #endif

@@ -39,7 +39,7 @@ uint64_t shares_sum(const struct share *shares, uint32_t count, enum share_level
     return sum;
 }
 
-/* What is left of the level `upper`, but at least the level below it. */
+/* Returns what `squeeze` leaves of the level `upper`, but at least the level below it. */
 static uint64_t squeezed(const struct share *share, enum share_level upper, uint64_t squeeze)
 {
     RT_REQUIRE(share->priority <= SHARES_PRIORITY_MAX);

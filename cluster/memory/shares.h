@@ -21,16 +21,18 @@
 
 enum share_level { SHARE_FLOOR, SHARE_NEED, SHARE_WISH, SHARE_LEVELS };
 
-/* In pages, each at most 2^32. */
+/* A VM's levels and its resulting share, in pages. Each is at most 2^32. */
 struct share {
     uint64_t levels[SHARE_LEVELS];
     uint32_t priority;
     uint64_t pages; /* the result */
 };
 
-/* The levels of a VM. One that cannot give memory back has what it is assigned as its floor. */
+/* Computes the levels of a VM. For a VM that cannot give memory back, the floor is its assigned
+ * memory. */
 struct share share_of(const struct rt_vm_memory *vm);
 uint64_t shares_sum(const struct share *shares, uint32_t count, enum share_level level);
+/* Divides `budget` pages by S1 to S4, setting each share's `pages`. */
 void shares_divide(struct share *shares, uint32_t count, uint64_t budget);
 
 #endif

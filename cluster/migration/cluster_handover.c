@@ -5,7 +5,8 @@
 #include "cluster/storage/storage_moves.h"
 #include "rt/reason.h"
 
-#define LOOK_NS      INT64_C(100000000) /* at the verdict, while waiting for a message */
+/* how often the verdict is polled while waiting for a message */
+#define LOOK_NS      INT64_C(100000000)
 #define TAKE_BACK_NS INT64_C(60000000000)
 
 void migration_service_set_arbiter(struct migration_service *service,
@@ -45,6 +46,7 @@ bool cluster_handover_pin(struct migration_source *m)
     return info.state == RT_VM_PAUSED && m->service->arbiter->pin(m->group, m->id);
 }
 
+/* Gives up the LUNs and sends GO, once the database names the target as the owner. */
 RT_BLOCKS static void let_go(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
@@ -60,14 +62,15 @@ RT_BLOCKS static void let_go(struct migration_source *m)
     }
 }
 
-/* A1 */
+/* Takes back the disks, claims the VM and resumes it at the source (A1). Returns false if that
+ * is not possible now. */
 RT_BLOCKS static bool keep(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
     RT_ASSERT(rt, m->paused && m->released); /* A1 */
     struct storage_service *storage = m->service->settings.storage;
     if (!m->left && storage != NULL && m->service->arbiter->was_away(m->group)) {
-        /* What it has open is of the old epoch, and the node may have been fenced since. */
+        /* The open disks belong to the old epoch, and the node may have been fenced since. */
         RT_REACHED("a source gets back a VM that it never saw leave");
         (void)!storage_leave(storage, m->order.vm, rt_now(rt) + TAKE_BACK_NS);
         m->left = true;
@@ -195,7 +198,8 @@ RT_BLOCKS static bool claim(struct migration_incoming *incoming)
     return true;
 }
 
-/* A lease that ends between the claim and the first instruction is waited for. */
+/* Claims the VM and runs it at the target. If the lease ends between the claim and the first
+ * instruction, waits for a new lease. */
 RT_BLOCKS static bool resume(struct migration_incoming *incoming)
 {
     struct rt *rt = incoming->service->rt;

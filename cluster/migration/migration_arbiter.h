@@ -30,18 +30,21 @@ enum arbiter_verdict {
     ARBITER_THERE,   /* the ticket is open, and the other end is the owner */
     ARBITER_TAKEN,   /* the other end has claimed the VM */
     ARBITER_VOID,    /* the memory is of no use any more */
-    ARBITER_OFF,     /* the same, because the VM was turned off */
+    ARBITER_OFF,     /* like ARBITER_VOID, because the VM was turned off */
 };
 
 struct migration_arbiter {
     void *context;
     struct rt_condition *changed; /* signalled when a verdict may have changed */
-    /* NULL if the VM is not the cluster's: then it moves as between single nodes. */
+    /* Returns the VM's group, or NULL if the VM is not the cluster's and so moves as between
+     * single nodes. */
     struct group *(*find)(void *context, const char *vm);
-    /* Both block. After false, `why` has reason and remedy. After true, `end` has to follow. */
+    /* These two register a migration at its source and at its target. Both block. After false,
+     * `why` has reason and remedy. After true, `end` has to follow. */
     bool (*depart)(struct group *group, uint64_t ticket, const char *target, char *why);
     bool (*expect)(struct group *group, uint64_t ticket, char *why);
-    /* From now on only the migration touches the VM here. False: the cluster has taken it away. */
+    /* Gives the migration exclusive use of the VM on this node. Returns false if the cluster has
+     * taken the VM away. */
     bool (*pin)(struct group *group, uint64_t ticket);
     /* Proposes the other end as the owner; on the target, this end. Blocks. */
     void (*give)(struct group *group);
@@ -50,12 +53,14 @@ struct migration_arbiter {
     rt_time (*unmount_ns)(const struct group *group);
     /* After ARBITER_HERE, at the source: whether the VM has had another owner meanwhile. */
     bool (*was_away)(const struct group *group);
-    /* After ARBITER_HERE. True: the instance has a lease and may be resumed. Blocks. */
+    /* Claims the VM after ARBITER_HERE. Returns true if the instance has a lease and may be
+     * resumed. Blocks. */
     bool (*claim)(struct group *group, uint64_t ticket, struct rt_vm *vm);
     void (*end)(struct group *group, uint64_t ticket);
 };
 
-/* Before the service first blocks. The table is borrowed for as long as the node runs. */
+/* Sets the arbiter. Call it before the service first blocks. The table is borrowed for as long
+ * as the node runs. */
 void migration_service_set_arbiter(struct migration_service *service,
                                    const struct migration_arbiter *arbiter);
 

@@ -1,6 +1,6 @@
-/* cluster/migration/migration_disks.c - the source's side.
+/* cluster/migration/migration_disks.c - the source's side of migration_disks.h.
  *
- * The stream has a patience, so the target's silence ends each wait on it. */
+ * The stream has a timeout, so the target's silence ends each wait on it. */
 #include "cluster/migration/migration_disks.h"
 
 #include "cluster/base/format.h"
@@ -11,7 +11,7 @@
 #include <string.h>
 
 struct migration_disks {
-    struct move move; /* first */
+    struct move move; /* must be first: the move is cast to this struct */
     struct migration_source *source;
     struct layout *from, *to;
     struct rt_stream *stream;
@@ -21,7 +21,7 @@ struct migration_disks {
     /* Several tasks ask at once. They send, and then read their answers, in the same order. */
     uint64_t asked, sent, answered;
     struct rt_condition turn;
-    enum rt_error error; /* the first */
+    enum rt_error error; /* the first error */
     char why[DISKS_WHY_BYTES];
 };
 
@@ -43,7 +43,8 @@ static void check_stream(struct migration_disks *disks, enum rt_error err)
 
 /* ---- the connection ---- */
 
-/* The target's next answer. As long as there is no error, the migration has the VM. */
+/* Receives the target's next answer, and replies to any CONFIRM that comes before mirroring. As
+ * long as there is no error, the migration has the VM. */
 RT_BLOCKS static void receive(struct migration_disks *disks, struct migration_message *answer)
 {
     struct rt *rt = disks->move.vm->rt;
@@ -57,6 +58,7 @@ RT_BLOCKS static void receive(struct migration_disks *disks, struct migration_me
     }
 }
 
+/* Receives the next answer, and fails the copy unless it has the expected type. */
 RT_BLOCKS static void hear(struct migration_disks *disks, enum migration_message_type expected)
 {
     struct rt *rt = disks->move.vm->rt;
@@ -134,7 +136,8 @@ RT_BLOCKS static void send_layouts(struct migration_disks *disks)
 
 /* ---- the steps ---- */
 
-/* On a task of its own, so that the migration keeps its main connection alive. */
+/* Sends the layouts and copies the disks until they are mirrored. It runs on a task of its own,
+ * so that the migration keeps its main connection alive. */
 RT_BLOCKS static void copy(struct rt *rt, void *context)
 {
     struct migration_disks *disks = context;
@@ -157,7 +160,8 @@ RT_BLOCKS static void copy(struct rt *rt, void *context)
     rt_signal_all(rt, &m->service->changed);
 }
 
-/* Instead of `copy`, in a cluster. The migration holds the VM's lock. */
+/* Runs an ordinary storage move, which replaces `copy` in a cluster. The migration holds the
+ * VM's lock. */
 RT_BLOCKS static void move_at_source(struct rt *rt, void *context)
 {
     struct migration_disks *disks = context;
@@ -305,7 +309,7 @@ void migration_disks_end(struct migration_source *m, bool has_left)
     disks->stopped = true;
     /* The copier ends, for its stream is closed and its mirror is stopped. */
     if (disks->copier != NULL && rt_join(rt, disks->copier, RT_FOREVER) != RT_OK) {
-        return; /* the copier still refers to it: it ends with the node */
+        return; /* the copier still refers to `disks`, so it is freed with the node */
     }
     if (disks->mirror != NULL) {
         uint64_t incarnation = layout_incarnation(disks->move.vm);

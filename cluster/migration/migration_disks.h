@@ -26,12 +26,15 @@
 
 #define MIGRATION_PART_SHIFT 40u
 
-/* Returns when the disks are mirrored. migration_disks_end follows, whatever the result. Both this
- * and the next say the reason of a failure. */
+/* Copies the disks to the target, and returns when they are mirrored. migration_disks_end
+ * follows, whatever the result. On failure, this function and the next set the migration's
+ * reason. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_disks_begin(struct migration_source *m);
-/* The VM's disks are released. After RT_OK the target has all of them. */
+/* Finishes the copy once the VM is paused and its disks are released. After RT_OK the target has
+ * all of the disks. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_disks_complete(struct migration_source *m);
-/* `has_left`: the VM runs at the target. */
+/* Stops the copy and frees its state. If `has_left`, the VM runs at the target, and the source's
+ * old locations are cleaned up. */
 RT_BLOCKS void migration_disks_end(struct migration_source *m, bool has_left);
 
 /* At the target: serves a connection whose first message was DISKS. */

@@ -36,8 +36,8 @@ RT_BLOCKS static enum rt_error say(const struct session *session, enum migration
                          rt_now(session->rt) + DISKS_STEP_NS);
 }
 
-/* The source says nothing while its guest writes nothing, so the main connection decides whether
- * it is still there. */
+/* Waits for the source's next message. The source sends nothing while its guest writes nothing,
+ * so the main connection decides whether the source is still there. */
 RT_BLOCKS static enum rt_error next_message(const struct session *session,
                                             struct migration_message *message)
 {
@@ -53,7 +53,7 @@ RT_BLOCKS static enum rt_error next_message(const struct session *session,
     return RT_CANCELLED;
 }
 
-/* lun_permit.h K2 */
+/* Asks the source to confirm that the migration still has the VM (lun_permit.h K2). */
 RT_BLOCKS static enum rt_error confirm(void *context, rt_time deadline)
 {
     const struct session *session = context;
@@ -65,7 +65,8 @@ RT_BLOCKS static enum rt_error confirm(void *context, rt_time deadline)
     return err == RT_OK && answer.type != MIGRATION_CONFIRM ? RT_INVALID : err;
 }
 
-/* False unless the batch has neighbouring pages of a part that moves. */
+/* Turns the received batch into an extent. Returns false unless the batch has consecutive pages
+ * of a part that moves. */
 static bool extent_of(const struct session *session, struct move_extent *extent)
 {
     const struct migration_batch *batch = &session->batch;
@@ -89,7 +90,7 @@ RT_BLOCKS static enum rt_error take_pages(struct session *session,
 {
     struct move_extent extent = {0};
     rt_set_patience(session->rt, session->stream, 2 * session->silence_ns);
-    /* The stream's patience ends this wait. */
+    /* The stream's timeout ends this wait. */
     enum rt_error err = migration_receive_pages(session->rt, session->stream, message,
                                                 &session->batch, &session->slices, RT_FOREVER);
     if (err != RT_OK) {
@@ -120,7 +121,8 @@ RT_BLOCKS static enum rt_error fill(struct session *session)
     return err != RT_OK ? err : say(session, MIGRATION_ROUND_OK);
 }
 
-/* Within the operation. */
+/* Prepares the new locations, stores the new layout and receives the pages. The disk order must
+ * have begun. */
 RT_BLOCKS static enum rt_error take_disks(struct session *session)
 {
     const struct move *move = &session->move;
@@ -145,7 +147,8 @@ RT_BLOCKS static enum rt_error take_disks(struct session *session)
     return err;
 }
 
-/* An earlier migration of the VM, to or from this node, may still be cleaning up. */
+/* Begins the disk order. It may wait for an earlier migration of the VM, to or from this node,
+ * that is still cleaning up. */
 RT_BLOCKS static enum rt_error begin(struct session *session)
 {
     session->order.operation = (struct vms_operation){
@@ -200,7 +203,8 @@ RT_BLOCKS static enum rt_error serve(struct session *session, const uint8_t *con
     return err;
 }
 
-/* Closing with unread pages would reset the connection before the source has read the reason. */
+/* Sends REFUSED and discards further input. Closing with unread pages would reset the connection
+ * before the source has read the reason. */
 RT_BLOCKS static void refuse(struct session *session, const char *why)
 {
     struct rt *rt = session->rt;
@@ -224,7 +228,7 @@ void migration_disks_serve(struct migration_service *service, struct rt_stream *
                               .id = first->id,
                               .silence_ns = MIGRATION_ASK_NS};
     uint8_t *content = NULL;
-    /* The patience that the service gave the stream ends this wait. */
+    /* The timeout that the service gave the stream ends this wait. */
     if (migration_receive_content(rt, stream, first, &content, RT_FOREVER) != RT_OK) {
         return;
     }

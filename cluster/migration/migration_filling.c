@@ -1,23 +1,24 @@
 /* cluster/migration/migration_filling.c - receives pages and state, and stores them.
  *
- * Each connection has a patience, so the source's silence ends every wait on one. */
+ * Each connection has a timeout, so the source's silence ends every wait on it. */
 #include "cluster/migration/migration_filling.h"
 
 #include "cluster/migration/migration_rounds.h"
 
 #define WORD_BITS 64U
-#define REJOIN_NS INT64_C(500000000) /* for a stream to come back, when the last one has broken */
+/* how long to wait for a new stream after the last has broken */
+#define REJOIN_NS INT64_C(500000000)
 
-/* Freed by the last of its receivers. */
+/* The state that all connections of one incoming migration share. The last receiver frees it. */
 struct migration_filling {
     struct migration_service *service;
-    struct migration_incoming *incoming; /* NULL once it has ended (F2) */
+    struct migration_incoming *incoming; /* NULL once the filling has ended (F2) */
     struct receiver *receivers;
     bool has_streams, state_loaded;
-    bool is_over; /* it is decided, and will end */
+    bool is_over; /* the result is decided, and the filling will end */
     struct migration_filled result;
     uint64_t pass;
-    bool is_loading; /* the state; that blocks */
+    bool is_loading; /* a task is blocked loading the VM's state */
     struct rt_condition loaded;
     struct migration_packer_totals packed; /* what came compressed */
 };
@@ -28,7 +29,7 @@ struct receiver {
     struct migration_filling *filling;
     struct receiver *next;
     struct rt_stream *stream;
-    bool has_decided; /* so it ends the filling */
+    bool has_decided; /* this receiver decided the result, so it ends the filling */
     uint64_t pass, entries;
     rt_time page_cost_ns;
     uint32_t workers;
@@ -116,7 +117,8 @@ static enum rt_error store_batch(struct rt *rt, struct migration_incoming *incom
     return RT_OK;
 }
 
-/* Pages in the balloon are not sent; the loaded state says which they are. */
+/* Returns whether any page is still missing. Pages in the balloon are not sent; the loaded state
+ * says which they are. */
 static bool lacks_pages(struct rt *rt, struct migration_incoming *incoming)
 {
     return incoming->pages_present != incoming->pages &&
@@ -125,7 +127,7 @@ static bool lacks_pages(struct rt *rt, struct migration_incoming *incoming)
 
 /* ---- messages ---- */
 
-/* F2. The first to decide counts. */
+/* Sets the result of the filling, unless a receiver has done so already (F2). */
 static void decide(struct receiver *receiver, struct migration_filled result)
 {
     if (!receiver->filling->is_over) {
@@ -148,7 +150,8 @@ static void read_meter(struct receiver *receiver)
     }
 }
 
-/* The receiver's batch is checked. It came in `message`, and took `busy_ns` to expand. */
+/* Counts, stores and releases the receiver's checked batch, which came in `message` and took
+ * `busy_ns` to expand. */
 static void use_batch(struct receiver *receiver, const struct migration_message *message,
                       rt_time busy_ns)
 {
@@ -188,7 +191,8 @@ static bool is_expanding(const struct receiver *receiver)
     return receiver->packer != NULL && migration_packer_count(receiver->packer) > 0;
 }
 
-/* A message of whole pages alone, or of zeroes alone, goes to them only to keep its place. */
+/* Returns whether a message goes to the workers for expansion. A message of only uncompressed
+ * pages, or only zeroes, goes to them just to keep its place in the order. */
 static bool is_for_workers(const struct receiver *receiver, const struct migration_message *message)
 {
     return message->type == MIGRATION_PACKED && receiver->workers > 0 &&
@@ -247,7 +251,8 @@ RT_BLOCKS static void await_loading(struct rt *rt, struct migration_filling *fil
     }
 }
 
-/* Streams repeat it if a connection breaks before it is confirmed. */
+/* Receives and loads the VM's state. Streams repeat the state if a connection breaks before it
+ * is confirmed, so a second copy is ignored. */
 RT_BLOCKS static enum rt_error load_state(struct receiver *receiver,
                                           const struct migration_message *message)
 {
@@ -274,7 +279,8 @@ RT_BLOCKS static enum rt_error load_state(struct receiver *receiver,
     return err;
 }
 
-/* Streams may have sent a batch twice. */
+/* Returns whether the state and all `sent` entries have arrived. Streams may have sent a batch
+ * twice. */
 static bool has_everything(struct rt *rt, const struct migration_filling *filling, uint64_t sent)
 {
     uint64_t received = filling->incoming->entries_received;
@@ -315,8 +321,8 @@ RT_BLOCKS static enum rt_error fill_with(struct receiver *receiver,
 
 /* ---- a connection ---- */
 
-/* Reads until the filling is decided or the connection fails. The source may be busy with a harvest or
- * waiting for a store: twice its patience. */
+/* Reads until the filling is decided or the connection fails. The timeout is twice the source's,
+ * because the source may be collecting dirty pages or waiting for a store. */
 RT_BLOCKS static void receive(struct receiver *receiver, struct migration_timeouts timeouts)
 {
     struct rt *rt = receiver->rt;
@@ -350,7 +356,8 @@ static void record_receiver(struct receiver *receiver)
     }
 }
 
-/* F2. The other receivers leave by themselves. */
+/* Ends the filling and detaches it from the incoming migration (F2). The other receivers leave
+ * by themselves. */
 RT_BLOCKS static void end_filling(struct rt *rt, struct migration_filling *filling)
 {
     await_loading(rt, filling);
@@ -363,7 +370,8 @@ RT_BLOCKS static void end_filling(struct rt *rt, struct migration_filling *filli
     filling->incoming = NULL;
 }
 
-/* NULL without memory. */
+/* Adds a receiver for a new connection; CONFIGURE also creates the filling. Returns NULL if out
+ * of memory. */
 static struct receiver *add_receiver(struct migration_incoming *incoming,
                                      const struct migration_message *first)
 {

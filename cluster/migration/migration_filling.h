@@ -20,7 +20,8 @@ struct migration_filled {
 };
 
 /* Serves a connection from its `first` message on: CONFIGURE, or else JOIN or CANCEL while
- * incoming->filling is set. True: it has ended the filling. False: the entry may be gone. */
+ * incoming->filling is set. Returns true, with the result in `out`, if this call ended the
+ * filling. After false, `incoming` may have been freed. */
 RT_CHECKED RT_BLOCKS bool migration_fill(struct migration_incoming *incoming,
                                          struct rt_stream *stream,
                                          const struct migration_message *first,

@@ -11,8 +11,8 @@ static void count_taken(struct migration_cores *cores, rt_time now)
     cores->counted_at = now;
 }
 
-/* Full cores do not show how much more the guests want. So the workers then lose a core at each
- * look, until some time is left over. */
+/* Fully busy cores do not show how much more the guests want. So the workers then lose a core at
+ * each sample, until some time is left over. */
 void migration_cores_look(struct rt *rt, struct migration_cores *cores)
 {
     const rt_time now = rt_now(rt);

@@ -8,14 +8,14 @@
 struct migration_cores {
     uint32_t idle, taken;
     rt_time full_ns;            /* for how long no core was free, in all */
-    rt_time looked_at, busy_ns; /* the last look at the load */
+    rt_time looked_at, busy_ns; /* the last sample of the load: its time and the cores' busy time */
     rt_time counted_at;
-    rt_time taken_ns; /* summed over the workers, from that look to `counted_at` */
+    rt_time taken_ns; /* the workers' total core time from that sample to `counted_at` */
 };
 
 /* Brings `idle` and `full_ns` up to date, unless that was done a moment ago. */
 void migration_cores_look(struct rt *rt, struct migration_cores *cores);
-/* False if no core is idle. */
+/* Takes an idle core for a worker. Returns false if no core is idle. */
 bool migration_cores_take(struct rt *rt, struct migration_cores *cores);
 void migration_cores_give_back(struct rt *rt, struct migration_cores *cores);
 
@@ -27,15 +27,16 @@ struct migration_usage {
 
 /* One end of a connection that carries pages. */
 struct migration_meter {
-    uint32_t number; /* of its stream, from 1 */
-    uint32_t ip4;    /* of the target; 0 there */
+    uint32_t number; /* the stream's number, from 1 */
+    uint32_t ip4;    /* the target's address; 0 in the target's own meter */
     uint64_t bytes;
     bool broke;
     struct migration_usage from, until;
 };
 
-/* Records it with the limit that was used most, unless it has nothing to tell, and starts it anew.
- * `end` is PACKED_AT_SOURCE or PACKED_AT_TARGET. */
+/* Records the connection's traffic and the limit that was used most, and resets the meter.
+ * Nothing is recorded if the connection carried nothing and did not break. `end` is
+ * PACKED_AT_SOURCE or PACKED_AT_TARGET. */
 void migration_meter_record(struct rt *rt, struct migration_meter *meter, uint64_t request,
                             const char *end);
 

@@ -44,7 +44,7 @@ enum rt_error migration_sender_wait(struct migration_source *m, rt_time until)
 
 /* ---- pace ---- */
 
-/* A time limit ends the wait: then the caller sees it. */
+/* Waits until `turn`, or until the migration's time limit, which the caller then checks. */
 RT_BLOCKS static enum rt_error wait_for_turn(struct migration_source *m, rt_time turn)
 {
     struct rt *rt = m->service->rt;
@@ -61,7 +61,7 @@ enum rt_error migration_sender_keep_pace(struct migration_source *m)
     return m->rate_bps > 0 ? wait_for_turn(m, m->pace_at) : RT_OK;
 }
 
-/* Bytes are on their way, from `began` on. */
+/* Counts bytes whose sending started at `began` against the policy's rate. */
 static void count_pace(struct migration_source *m, uint64_t bytes, rt_time began)
 {
     rt_time takes_ns = migration_policy_pace_ns(m->rate_bps, bytes);
@@ -195,7 +195,7 @@ struct migration_usage migration_sender_usage(const struct migration_source *m)
         migration_packer_totals(m->packer, &totals);
         usage.used_ns[MIGRATION_LIMIT_WORKERS] = totals.busy_ns / m->order.compress_workers;
     }
-    /* A rate that is lifted at the pause was no less of a limit for that. */
+    /* A rate limit that is lifted at the pause still counts as the limit during the pause. */
     bool is_lifted = m->paused && m->rate_bps == 0 && m->paced_ns > 0;
     usage.used_ns[MIGRATION_LIMIT_POLICY] = m->paced_ns + (is_lifted ? usage.at - m->paused_at : 0);
     usage.used_ns[m->streams != NULL ? MIGRATION_LIMIT_READER : MIGRATION_LIMIT_THREAD] =

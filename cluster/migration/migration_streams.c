@@ -1,6 +1,6 @@
 /* cluster/migration/migration_streams.c - the tasks of the streams, and the queue that feeds them.
  *
- * Each connection has a patience, so the target's silence ends every wait on one. */
+ * Each connection has a timeout, so the target's silence ends every wait on it. */
 #include "cluster/migration/migration_streams.h"
 
 #include "cluster/base/format.h"
@@ -8,21 +8,23 @@
 #include "cluster/migration/migration_sender.h"
 
 #define QUEUED_PER_STREAM 2U
-/* A stream asks for a confirmation after so many batches, and waits for one when it holds so many. */
+/* A stream asks for a confirmation after ASK_BATCHES batches, and waits for one when it holds
+ * HELD_BATCHES_MAX. */
 #define ASK_BATCHES      32U
 #define HELD_BATCHES_MAX 1024U
 /* An idle stream asks so often within the time-out, so that the target keeps its connection. */
 #define ASKS_PER_TIMEOUT 4
-/* T4: in a row, beyond one for each path. */
+/* The failures in a row that a stream is allowed, beyond one for each path (T4). */
 #define FAILURES_MAX 2U
-#define LOOK_NS      INT64_C(100000000) /* whether the migration is still wanted */
-/* While another path is idle, a stream may be silent for so long, and for a turn of each stream on its link. */
+#define LOOK_NS      INT64_C(100000000) /* how often to check that the migration is still wanted */
+/* While another path is idle, a stream's timeout is LAG_NS plus the time for every stream to
+ * send TURN_BYTES on its link. */
 #define LAG_NS     INT64_C(1000000000)
 #define TURN_BYTES UINT64_C(65536)
 
 struct job {
     struct job *next;
-    void *state; /* in place of the batch */
+    void *state; /* the VM's state, sent in place of the batch; or NULL */
     uint32_t state_length;
     bool is_repeated;
     bool is_followed_by_ask;
@@ -40,13 +42,13 @@ struct stream {
     uint32_t path, failures;
     rt_time busy_ns;
     struct migration_meter meter;
-    /* Of its present connection. */
+    /* The remaining fields describe the stream's present connection. */
     struct rt_stream *connection;
     bool has_joined;
-    rt_time known_rest; /* of its path, at the last answer */
+    rt_time known_rest; /* the path's `rests_until` at the last answer */
     uint64_t pass, entries_confirmed;
     struct jobs held;
-    uint32_t unasked; /* the last of those */
+    uint32_t unasked; /* the held jobs sent since the last request for confirmation */
 };
 
 struct migration_streams {
@@ -56,12 +58,12 @@ struct migration_streams {
     struct paths paths;      /* numbered as the target's addresses */
     struct migration_nic nics[MIGRATION_ADDRESSES_MAX];
     uint32_t usable_paths, failed_paths;
-    uint32_t heard_path; /* of the last answer */
+    uint32_t heard_path; /* the path on which the last answer came */
     struct jobs queue, spare;
     uint32_t unconfirmed;
     uint64_t pass;
     enum { STREAMS_SEND, STREAMS_CONFIRM, STREAMS_CHOOSE, STREAMS_STOP } phase;
-    enum rt_error last_error; /* of a connection */
+    enum rt_error last_error; /* the last error of any connection */
     bool has_failed;
     struct migration_message refusal; /* DISCARDED, if the target has said why */
     struct rt_condition work, done;
@@ -120,7 +122,8 @@ RT_BLOCKS static enum rt_error say(struct stream *stream, enum migration_message
                          RT_FOREVER);
 }
 
-/* DENIED if the target has given the migration up. */
+/* Receives an answer, which must have this type and argument. Returns DENIED if the target has
+ * given the migration up. */
 RT_BLOCKS static enum rt_error hear(struct stream *stream, enum migration_message_type type,
                                     uint64_t argument)
 {
@@ -150,7 +153,8 @@ RT_BLOCKS static enum rt_error ask(struct stream *stream)
     return say(stream, MIGRATION_ROUND_END, stream->pass);
 }
 
-/* Takes the answer to its oldest question. */
+/* Receives the answer to the stream's oldest request for confirmation, and finishes the jobs
+ * that it covers. */
 RT_BLOCKS static enum rt_error take_confirmation(struct stream *stream)
 {
     uint32_t count = 0;
@@ -241,7 +245,8 @@ RT_BLOCKS static enum rt_error offer_connection(struct stream *stream)
     return err;
 }
 
-/* Its path has failed another stream since it last heard the target. It asks before it takes more. */
+/* Returns whether another stream has failed on this stream's path since the last answer. The
+ * stream then asks for a confirmation before it takes more jobs. */
 static bool is_in_doubt(const struct stream *stream)
 {
     return stream->all->paths.each[stream->path].rests_until != stream->known_rest;
@@ -299,7 +304,7 @@ RT_BLOCKS static enum rt_error join(struct stream *stream)
     return err;
 }
 
-/* T1 */
+/* Closes the stream's connection, and queues its unconfirmed jobs to be sent again (T1). */
 static void leave(struct stream *stream)
 {
     struct migration_streams *all = stream->all;
@@ -324,7 +329,8 @@ static void leave(struct stream *stream)
     paths_give_back(&all->paths, stream->path);
 }
 
-/* T4. Returns whether the stream tries again. A reset says nothing against its path. */
+/* Counts a stream's failure, and fails the migration if T4 says so. Returns whether the stream
+ * tries again. A reset does not count against the path. */
 static bool note_failure(struct stream *stream, enum rt_error err)
 {
     struct migration_streams *all = stream->all;
@@ -387,8 +393,8 @@ static void find_paths(struct migration_streams *all)
     }
 }
 
-/* Gives each NIC of the best paths as many streams. Those of a path follow each other, and so do
- * their ports, by which a team deals them out. */
+/* Spreads the streams evenly over the NICs of the best paths. The streams of a path are
+ * consecutive, and so are their ports, by which a team distributes them. */
 static void place_streams(struct migration_streams *all)
 {
     const uint32_t best = paths_best(&all->paths, rt_now(all->rt));
@@ -465,7 +471,8 @@ RT_BLOCKS static enum rt_error await_streams(struct migration_streams *all)
     return check(all);
 }
 
-/* The caller fills it in before it blocks. */
+/* Queues an empty job, which the caller must fill in before it blocks. Returns NULL if out of
+ * memory. */
 static struct job *queue_job(struct migration_streams *all)
 {
     struct job *job = all->spare.count > 0 ? pop(&all->spare) : rt_alloc(all->rt, sizeof *job);
@@ -491,7 +498,8 @@ enum rt_error migration_streams_put(struct migration_streams *all, struct migrat
     return err;
 }
 
-/* A round need not wait for the whole time-out of a path whose pages another could carry. */
+/* Sets each connection's timeout. It is shorter if an idle path could carry the connection's
+ * pages, so that the round need not wait for the whole timeout. */
 static void set_patience(struct migration_streams *all)
 {
     const rt_time silence_ns = all->m->order.policy.silence_timeout_ns;
@@ -574,7 +582,7 @@ void migration_streams_stop(struct migration_source *m)
     for (uint32_t i = 0; i < all->count; i++) {
         if (all->each[i].task != NULL) {
             rt_cancel(rt, all->each[i].task);
-            /* It is cancelled, so it ends. */
+            /* The task is cancelled, so this wait ends. */
             enum rt_error err = rt_join(rt, all->each[i].task, RT_FOREVER);
             RT_ASSERT(rt, err == RT_OK); /* nobody cancels a migration's task */
         }

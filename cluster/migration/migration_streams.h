@@ -16,13 +16,15 @@
  *  T4. The migration fails when no stream is connected and every path has failed since the last
  *      confirmation, or when every stream has failed again and again without one.
  *
- * The calls are for the migration's task. Those that fail say the reason. */
+ * Only the migration's task calls these functions. A call that fails sets the migration's reason
+ * for the failure. */
 #ifndef ORRERY_CLUSTER_MIGRATION_STREAMS_H
 #define ORRERY_CLUSTER_MIGRATION_STREAMS_H
 
 #include "cluster/migration/migration_internal.h"
 
-/* Takes m->stream, and sets m->streams. migration_streams_stop follows, whatever the result. */
+/* Starts the streams, taking over m->stream and setting m->streams. migration_streams_stop
+ * follows, whatever the result. */
 RT_CHECKED enum rt_error migration_streams_start(struct migration_source *m);
 uint32_t migration_streams_count(const struct migration_streams *all);
 /* Moves a batch in, and waits while the queue is full. */

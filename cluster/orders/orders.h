@@ -7,23 +7,23 @@
  *      transaction, which stores it with its plan, and makes it the last order for its subject. So it is
  *      taken once, and never after a later one. That transaction also pauses or resumes a host.
  *      A refusal makes it the last order too, so that no other member takes it afterwards.
- *  O2. A member that has not committed an order within its patience drops it.
- *  O3. A move is committed as under way before its migration begins, so all members together keep the
- *      limits. Moves begin in the order of the plan, but one that has to wait lets later ones go.
- *      Quick ones of VMs that share a LUN begin together.
+ *  O2. A member that has not committed an order within the order's timeout drops it.
+ *  O3. A move is committed as in progress before its migration begins, so all members together
+ *      keep the limits. Moves begin in the order of the plan, but a move that has to wait lets
+ *      later moves go. Quick migrations of VMs that share a LUN begin together.
  *  O4. No order waits for a member that has been removed. The leader fails the moves from there, and
  *      ends the order in its place.
  *  O5. In a cluster the end is recorded before the entry is removed: at least once.
  *  O6. Any other order about a host is in the store of its node, which fails it after a loss of power. Hosts
  *      outside a cluster know nothing of each other, so such an order names the targets.
- *  O7. A change of a VM is stored before the write that commits it (cluster/base/commit_point.h), in
- *      the database or else in the node's store. If its node is lost after that, whoever has the VM
- *      next tells whether it has taken effect.
+ *  O7. A change of a VM is stored before the write that commits it
+ *      (cluster/base/commit_point.h), in the database or else in the node's store. If its node
+ *      is lost after that, the VM's next owner reports whether the change has taken effect.
  *  O8. A cluster carries out one patch at a time. It takes a host out only while it can do without it.
  *  O9. Nodes share no clock, so a deadline is stored as a span. Each member with quorum counts it from
  *      the last change of the entry. After it, moves that have not begun fail.
- * O10. A failover or a move is begun by the VM's owner, and by no later one. If that owner is lost,
- *      whoever has the VM next tells how it came there.
+ * O10. A failover or a move is begun by the VM's owner, and by no later owner. If that owner is
+ *      lost, the next owner reports how the VM came there.
  * O11. An eviction or a join takes effect with the transaction that takes it.
  * O12. The orders for the files of a volume are carried out one after the other. If the member that has one
  *      is fenced, the leader repeats it.
@@ -53,10 +53,11 @@ struct orders_host {
 
 struct orders_vm {
     const char *name;
-    uint32_t company; /* the same for VMs that share a LUN with one owner */
+    uint32_t company; /* the LUN group: equal for VMs that share a single-owner LUN */
 };
 
-/* Borrowed, with all that it points to, for as long as the node runs. */
+/* The hosts and VMs that orders refer to. The struct and all that it points to are borrowed for
+ * as long as the node runs. */
 struct orders_settings {
     const struct orders_host *hosts;
     const struct orders_vm *vms;
@@ -67,13 +68,13 @@ struct orders_settings {
 
 struct orders_services {
     struct vms_service *vms;
-    struct migration_service *migration; /* or NULL */
-    struct storage_service *storage;     /* or NULL */
-    struct snapshots *snapshots;         /* or NULL */
+    struct migration_service *migration; /* may be NULL */
+    struct storage_service *storage;     /* may be NULL */
+    struct snapshots *snapshots;         /* may be NULL */
     struct members *members;             /* these two are NULL outside a cluster */
     struct groups *groups;
-    struct csv_service *volumes; /* or NULL */
-    struct pool_service *pool;   /* or NULL */
+    struct csv_service *volumes; /* may be NULL */
+    struct pool_service *pool;   /* may be NULL */
     /* Fills in the policy and the networks that the administrator has chosen for a request. Returns
      * NULL, or why there can be no such migration. */
     const char *(*describe)(void *context, uint64_t request, uint16_t target,
@@ -81,26 +82,30 @@ struct orders_services {
     void *context;
 };
 
-/* As cluster/vms, it starts in memory that was set aside for it, and does not block. */
+/* Returns how much memory orders_start needs. */
 size_t orders_bytes(void);
+/* Starts the service without blocking. Like cluster/vms, it uses `memory` that was set aside for
+ * it. */
 struct orders *orders_start(struct rt *rt, const struct orders_settings *settings,
                             const struct orders_services *services, void *memory);
 
-/* What an order comes with that is not stored. */
+/* The parameters of an order that are not stored with it. */
 struct order_terms {
-    rt_time patience_ns;                 /* O2 */
-    int64_t promised_pages[MEMBERS_MAX]; /* to VMs that are not the cluster's */
+    rt_time patience_ns;                 /* the timeout for committing the order (O2) */
+    int64_t promised_pages[MEMBERS_MAX]; /* memory promised to VMs that are not the cluster's */
 };
-/* Copies both, and does not block. Records tell the rest (orders_records.h). */
+/* Gives an order to this node, without blocking. `order` and `terms` are copied. Progress and
+ * result are reported in records (orders_records.h). */
 void orders_give(struct orders *orders, const struct stored_order *order,
                  const struct order_terms *terms);
 /* Whether this node is at work on the order, or follows it. */
 bool orders_has(const struct orders *orders, uint64_t id);
 
-/* O7. The caller's storage. Start with the fields from `request` to `context`. */
+/* A change of a VM that survives the loss of its node (O7). The caller allocates it and sets the
+ * fields from `request` to `context`. */
 struct vm_change {
-    struct commit_point point; /* for the operation */
-    uint32_t request;          /* by which records name it; no two changes have the same */
+    struct commit_point point; /* the commit point to pass to the operation */
+    uint32_t request;          /* the unique number that identifies the change in records */
     uint16_t vm;
     bool (*is_wanted)(void *context); /* false: whoever gave the order has given it up */
     void *context;
@@ -109,7 +114,8 @@ struct vm_change {
     struct job *job;
     enum commit_subject subject;
 };
-/* Around the operation. Unless `point.is_unknown`, its result is that of the order. */
+/* Call these two before and after the operation. Unless `point.is_unknown`, the operation's
+ * result is that of the order. */
 void orders_begin_change(struct orders *orders, struct vm_change *change);
 void orders_end_change(struct vm_change *change);
 

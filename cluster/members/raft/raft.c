@@ -45,7 +45,8 @@ uint32_t raft_responsive(const struct raft *raft)
     return set;
 }
 
-/* The arrows of the diagram in raft.h. A candidate begins its term as a follower. */
+/* Returns whether a change of role follows the diagram in raft.h. A candidate begins its term as
+ * a follower. */
 static bool may_become(enum raft_role from, enum raft_role to)
 {
     switch (to) {
@@ -154,7 +155,8 @@ void raft_queue_reply(struct raft *raft, const struct raft_message *reply)
     }
 }
 
-/* A pre-vote, and the consent to one, name a term that has not begun. */
+/* Returns whether the message carries its sender's current term. A pre-vote, and the consent to
+ * one, name a term that has not begun. */
 static bool has_senders_term(const struct raft_message *message)
 {
     return message->type > RAFT_PRE_VOTE_REPLY ||

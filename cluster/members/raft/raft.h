@@ -56,7 +56,7 @@ enum raft_message_type {
     RAFT_VOTE_REPLY,
     RAFT_APPEND,
     RAFT_SNAPSHOT,
-    RAFT_APPEND_REPLY, /* to both of the above */
+    RAFT_APPEND_REPLY, /* answers RAFT_APPEND and RAFT_SNAPSHOT */
     RAFT_TAKE_OVER,
     RAFT_MESSAGE_TYPES
 };
@@ -76,15 +76,15 @@ struct raft_message {
     /* How long the answer of a majority is overdue. Followers count that as silence, so a leader
      * that can send but not receive is replaced as soon as a dead one. */
     rt_time overdue_ns;
-    uint32_t voters, offset, total; /* of a snapshot; a reply has the offset that it wants next */
+    uint32_t voters, offset, total; /* describe a snapshot; a reply has the offset wanted next */
     uint32_t length;
     const uint8_t *bytes;
 };
 
 struct raft_options {
     uint32_t self;
-    uint32_t voters;        /* of a new cluster */
-    uint32_t message_bytes; /* of entries or snapshot; a single entry may be longer */
+    uint32_t voters;        /* the voters of a new cluster */
+    uint32_t message_bytes; /* the most data in one message, unless a single entry is longer */
     rt_time heartbeat_ns, election_ns, quorum_ns;
     uint64_t seed;
     struct raft_memory memory;
@@ -104,7 +104,8 @@ struct raft_progress {
 
 struct raft {
     struct raft_options options;
-    /* On stable storage. The caller restores them after raft_init, and then calls raft_stored. */
+    /* The next three fields are kept on stable storage. The caller restores them after
+     * raft_init, and then calls raft_stored. */
     uint64_t term;
     uint32_t vote;
     struct raft_log log;
@@ -118,7 +119,7 @@ struct raft {
     uint64_t commit;
     rt_time now, wake_at; /* the next step of its role is due at `wake_at` */
     rt_time role_since, leader_heard_at, heard_at[RAFT_PEERS];
-    rt_time doubts_at, polls_at, polled_at; /* A6 */
+    rt_time doubts_at, polls_at, polled_at; /* when doubt begins; the next and last poll (A6) */
     uint32_t due; /* who is to be sent the request that goes with the role */
     uint32_t replies_due;
     struct raft_message replies[RAFT_NODES_MAX];
@@ -126,13 +127,13 @@ struct raft {
     struct raft_buffer incoming; /* the part of a snapshot that has arrived */
     uint64_t incoming_index;
 
-    /* Of a leader. */
+    /* The remaining fields are used by a leader. */
     struct raft_progress progress[RAFT_PEERS];
     uint64_t serial, first_index;
     rt_time round_at;      /* when the last round of heartbeats began */
     rt_time confirmed_at;  /* when the newest message that a majority has answered was sent */
     rt_time majority_at;   /* when that answer came */
-    rt_time waiting_since; /* for the next entry to be committed */
+    rt_time waiting_since; /* when the wait for the next commit began */
     uint32_t successor;
     rt_time transfer_until;
     bool take_over_due;
@@ -142,37 +143,44 @@ void raft_init(struct raft *raft, const struct raft_options *options, rt_time no
 void raft_close(struct raft *raft);
 void raft_tick(struct raft *raft, rt_time now);
 void raft_step(struct raft *raft, const struct raft_message *message);
-/* While it abstains, a node only follows: it does not lead, stand or vote. */
+/* Sets whether the node abstains. While it abstains, a node only follows: it does not lead,
+ * stand or vote. */
 void raft_abstain(struct raft *raft, bool abstains);
-/* A6. From `at` on this node doubts the leader of the present term. RT_FOREVER: it does not. */
+/* Makes this node doubt the leader of the present term from `at` on (A6). RT_FOREVER ends the
+ * doubt. */
 void raft_doubt(struct raft *raft, rt_time at);
 /* When raft_tick has something to do next. */
 rt_time raft_next_tick(const struct raft *raft);
-/* Term, vote, snapshot and all entries are on stable storage. */
+/* Reports that term, vote, snapshot and all entries are on stable storage. */
 void raft_stored(struct raft *raft);
-/* False if there is none. Its bytes are borrowed until the log changes. */
+/* Takes the next message to send, or returns false if there is none. The message's bytes are
+ * valid until the log changes. */
 bool raft_next_message(struct raft *raft, struct raft_message *out);
 
 uint32_t raft_voters(const struct raft *raft);
 /* Whether this node leads and has committed an entry of its own term. */
 bool raft_leads(const struct raft *raft);
-/* This node, and those that it has heard within an election time-out. */
+/* Returns the set of this node and the peers that have replied within an election time-out. */
 uint32_t raft_responsive(const struct raft *raft);
 
-/* These return false where they cannot be done now, for instance on a follower. */
+/* Appends an entry to the leader's log. Like the next two functions, returns false if that
+ * cannot be done now, for instance on a follower. */
 bool raft_propose(struct raft *raft, const void *bytes, uint32_t length);
 /* Gives `peer` a vote, or takes it away (A2). */
 bool raft_toggle_voter(struct raft *raft, uint32_t peer);
-/* Proposals are refused until `successor` has taken over, or for one heartbeat interval. */
+/* Starts to hand leadership to `successor`. Proposals are refused until it has taken over, or
+ * for one heartbeat interval. */
 bool raft_transfer(struct raft *raft, uint32_t successor);
 
-/* Replaces the entries up to `index`, which are applied and stored, with `state`. Takes it over. */
+/* Replaces the entries up to `index`, which are applied and stored, with the snapshot `state`.
+ * Takes ownership of `state`. */
 void raft_compact(struct raft *raft, uint64_t index, struct raft_buffer *state);
 /* Takes the log of a disk witness together with its term, if it is newer. May empty `copy`. */
 bool raft_adopt(struct raft *raft, struct raft_log *copy, uint64_t term);
 /* The index at which the next generation of this node would begin. No two nodes get the same. */
 uint64_t raft_forced_index(const struct raft *raft);
-/* Begins that generation from `state`, with this node as the only voter (A5). Takes it over. */
+/* Begins a new generation at raft_forced_index from `state`, with this node as the only voter
+ * (A5). Takes ownership of `state`. */
 void raft_force(struct raft *raft, struct raft_buffer *state);
 
 /* All that a witness keeps. Start with {.vote = RAFT_NOBODY}. */
@@ -186,7 +194,8 @@ struct raft_witness_result {
     bool changed;  /* the state must be stored before the reply is sent */
     bool defended; /* a leader or an elected candidate has shown that it is alive */
 };
-/* `quiet`: nobody else has defended the witness for an election time-out. */
+/* Applies a request to a witness's state, and returns the reply. `quiet` says that no other node
+ * has defended the witness for an election time-out. */
 struct raft_witness_result raft_witness_step(struct raft_witness *witness,
                                              const struct raft_message *request, bool quiet);
 

@@ -19,7 +19,8 @@ static void retry_later(struct raft *raft)
     raft->wake_at = raft->now + half + half * (rt_time)(raft->options.seed >> 56) / 256;
 }
 
-/* The witness is slow to ask, so the first attempt leaves it out unless it is known to be needed. */
+/* Takes the role of pre-candidate or candidate, and schedules the requests for votes. The
+ * witness is slow to ask, so the first attempt leaves it out unless it is known to be needed. */
 static void canvass(struct raft *raft, enum raft_role role)
 {
     uint32_t voters = raft_voters(raft);
@@ -55,7 +56,8 @@ void raft_stand(struct raft *raft)
     count_votes(raft);
 }
 
-/* Until the loss of its vote is committed, a node may be the only one whose log is new enough. */
+/* Returns whether this node may stand for election. A node may do so until the loss of its vote
+ * is committed, since no other node's log may be new enough. */
 static bool may_stand(const struct raft *raft)
 {
     uint64_t commit = raft->commit > raft->log.base.index ? raft->commit : raft->log.base.index;
@@ -142,7 +144,7 @@ bool raft_election_message(struct raft *raft, struct raft_message *out)
     return true;
 }
 
-/* The rule by which both nodes and witnesses vote. */
+/* Answers a request for a vote or pre-vote. Nodes and witnesses use the same rule. */
 static struct raft_message decide(struct raft_witness *voter, const struct raft_message *request,
                                   bool quiet)
 {
@@ -168,8 +170,9 @@ static struct raft_message decide(struct raft_witness *voter, const struct raft_
     return reply;
 }
 
-/* Whether this node has no leader to protect. A vote counts as one, except against the candidate that
- * got it: if that asks anew, the votes were split. */
+/* Returns whether this node has no leader to protect. A vote that it has cast is protected like
+ * a leader, except against the candidate that got it: if that candidate asks again, the votes
+ * were split. */
 static bool is_quiet(const struct raft *raft, uint32_t asker)
 {
     rt_time soon = raft->now + raft_retry_ns(raft);

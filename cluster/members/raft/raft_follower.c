@@ -47,7 +47,7 @@ static void take_entries(struct raft *raft, const struct raft_message *request,
     reply->position.index = match;
 }
 
-/* Returns whether the snapshot is complete. */
+/* Adds a piece to the incoming snapshot. Returns whether the snapshot is complete. */
 static bool collect(struct raft *raft, const struct raft_message *request)
 {
     if (raft->incoming_index != request->position.index) {

@@ -1,7 +1,8 @@
 /* cluster/members/raft/raft_leader.c - replicates the log, commits entries and changes the voters.
  *
- * One message with data is under way to a follower at a time. Heartbeats carry none, so they get
- * through where large datagrams do not; the reply to one shows what has to be sent again. */
+ * One message with data is in flight to a follower at a time. Heartbeats carry no data, so they
+ * get through where large datagrams do not; the reply to a heartbeat shows what has to be sent
+ * again. */
 #include "cluster/members/raft/raft_private.h"
 
 #define UNCOMMITTED_MAX 64u
@@ -174,7 +175,8 @@ void raft_count_answers(struct raft *raft)
     }
 }
 
-/* A4. How far the log would be committed if the witness had it all. */
+/* Returns how far the log would be committed if the witness had all of it, or 0 if not into this
+ * term (A4). */
 static uint64_t index_for_witness(const struct raft *raft)
 {
     int64_t matches[RAFT_PEERS];
@@ -186,7 +188,8 @@ static uint64_t index_for_witness(const struct raft *raft)
     return index >= raft->first_index ? index : 0;
 }
 
-/* A4. A node that answers heartbeats but takes no entries is not waited for without end. */
+/* Returns whether a commit needs the witness (A4). A node that answers heartbeats but takes no
+ * entries is waited for only for an election time-out. */
 static bool witness_needs_entries(const struct raft *raft)
 {
     return raft->commit < last_index(raft) && raft->commit < index_for_witness(raft) &&

@@ -51,7 +51,7 @@ struct raft_buffer {
     uint8_t *bytes;
     uint32_t length, capacity;
 };
-/* False if there is no memory; the buffer is then unchanged. */
+/* Appends bytes to a buffer. Returns false, with the buffer unchanged, if out of memory. */
 bool raft_buffer_add(const struct raft_memory *memory, struct raft_buffer *buffer,
                      const void *bytes, uint32_t length);
 void raft_buffer_close(const struct raft_memory *memory, struct raft_buffer *buffer);
@@ -71,7 +71,7 @@ struct raft_entry {
     uint32_t length; /* 0 in a leader's first entry, and in a change of the voters */
     const uint8_t *bytes;
 };
-/* False at the end of the input, and after a failure. */
+/* Decodes the next entry. Returns false at the end of the input, and after a failure. */
 bool raft_entry_decode(struct decoder *in, struct raft_entry *out);
 
 /* Start with {.memory, .base_voters}. */
@@ -85,20 +85,22 @@ struct raft_log {
 };
 void raft_log_close(struct raft_log *log);
 struct raft_position raft_log_last(const struct raft_log *log);
-/* From the base, which has no bytes, to the last entry. Borrowed until the log changes. */
+/* Returns the entry at `index`, which may range from the base, which has no bytes, to the last
+ * entry. The bytes are valid until the log changes. */
 struct raft_entry raft_log_get(const struct raft_log *log, uint64_t index);
 bool raft_log_has(const struct raft_log *log, struct raft_position position);
 /* The encoded entries from `first` on that fit into `bytes_max`, but at least one. */
 struct decoder raft_log_span(const struct raft_log *log, uint64_t first, uint32_t bytes_max);
-/* False if there is no memory. */
+/* Appends a copy of the entry. Returns false if out of memory. */
 bool raft_log_append(struct raft_log *log, const struct raft_entry *entry);
 void raft_log_truncate(struct raft_log *log, uint64_t last_kept);
 /* Takes over `snapshot`. The entries after `base` stay if the log has `base`; all others go. */
 void raft_log_rebase(struct raft_log *log, struct raft_position base, uint32_t voters,
                      struct raft_buffer *snapshot);
 
-/* The whole log as bytes, which is what a disk witness keeps. `log` is empty before decoding. */
+/* Encodes the whole log, in the form that a disk witness keeps. */
 void raft_log_encode(const struct raft_log *log, struct encoder *out);
+/* Decodes the output of raft_log_encode into `log`, which must be empty. */
 bool raft_log_decode(struct raft_log *log, struct decoder *in);
 
 #endif
