@@ -9,7 +9,8 @@
 
 /* ---- the kinds ---- */
 
-/* What is left, as when a target has crashed or a VM is off, unless a migration was cancelled. */
+/* Concludes a drain by evacuating the VMs that are left, as when a target has crashed or a VM is
+ * off. Does nothing if a migration was cancelled. Returns NULL. */
 RT_BLOCKS static const char *move_the_rest(struct job *job)
 {
     const struct stored_order *order = &job->order;
@@ -176,7 +177,7 @@ RT_BLOCKS static void run_job(struct rt *rt, void *context)
         order_kinds[job->order.kind].carry_out(job);
     }
     while (job->tasks > 0) {
-        orders_wait(orders, RT_FOREVER); /* each ends with its migration */
+        orders_wait(orders, RT_FOREVER); /* each task ends with its migration */
     }
     struct job **link = &orders->jobs;
     while (*link != job) {

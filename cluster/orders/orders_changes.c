@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-#define ID_OF_REQUEST_0 (UINT64_C(1) << 62) /* beyond those of orders about hosts */
+#define ID_OF_REQUEST_0 (UINT64_C(1) << 62) /* above the ids of orders about hosts */
 #define TAKE_NS         (60 * ORDERS_S)
 
 static const char *const rests[COMMIT_RESTS] = {
@@ -32,6 +32,8 @@ static const char *vm_name(const struct job *job)
 
 /* ---- on the node that has the VM next ---- */
 
+/* Records whether an interrupted change has taken effect, judging by its subject's present
+ * `digest`. */
 static void settle(struct job *job, uint32_t digest)
 {
     const struct stored_change *change = &job->order.change;
@@ -80,7 +82,8 @@ void job_follow_change(struct job *job)
     }
 }
 
-/* After a boot, a lone host takes every VM for its own whose change it has stored. */
+/* The stored changes have to go because, after a boot, a lone host treats every VM with a stored
+ * change as its own. */
 enum rt_error orders_part_with_vm(void *context, const char *vm, rt_time deadline)
 {
     struct orders *orders = context;
@@ -90,7 +93,7 @@ enum rt_error orders_part_with_vm(void *context, const char *vm, rt_time deadlin
     }
     for (struct job *job = orders->jobs; job != NULL; job = job->next) {
         if (job->order.kind == ORDER_VM_CHANGE && job->is_stored && strcmp(vm_name(job), vm) == 0) {
-            job->tasks++; /* keeps it in the list */
+            job->tasks++; /* keeps the job in the list */
             bool is_removed = job_remove_stored(job);
             job->tasks--;
             orders_notify(orders);
@@ -102,9 +105,10 @@ enum rt_error orders_part_with_vm(void *context, const char *vm, rt_time deadlin
     return RT_OK;
 }
 
-/* ---- on the node that carries it out ---- */
+/* ---- on the node that carries out the change ---- */
 
-/* The digest would soon say nothing about earlier orders. */
+/* Settles earlier interrupted changes of the same subject, before this operation alters the
+ * digest that reveals their result. */
 static void begins(struct commit_point *point, enum commit_subject subject, uint32_t digest)
 {
     struct vm_change *change = (struct vm_change *)point;
@@ -117,7 +121,7 @@ static void begins(struct commit_point *point, enum commit_subject subject, uint
     }
 }
 
-/* NULL once the database has the order. */
+/* Stores the order in the cluster database. Returns NULL on success, or else the reason. */
 RT_BLOCKS static const char *store_in_cluster(const struct vm_change *change)
 {
     struct job *job = change->job;
@@ -140,8 +144,10 @@ RT_BLOCKS static const char *store_in_cluster(const struct vm_change *change)
     return REASON(VM_LOST, "the VM failed over meanwhile");
 }
 
-/* With a store that fails, the order goes on. That costs only its result if the node is then lost.
- * Without a job it does not, for nobody would find out the result of a commit that fails. */
+/* Stores the order at its commit point. Returns NULL, or why the operation must not commit. If
+ * the node's store fails, the order continues, and only its result is lost if the node then is.
+ * Without memory for a job the order stops, since nobody would find out the result of a failed
+ * commit. */
 RT_BLOCKS static const char *reach(struct commit_point *point, uint32_t digest,
                                    enum commit_rest rest)
 {

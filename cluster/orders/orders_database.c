@@ -53,7 +53,7 @@ uint32_t orders_member_of(const struct orders *orders, uint16_t host)
     return MEMBER_NONE;
 }
 
-/* 0 if it is not IN. */
+/* Returns the member's incarnation, or 0 if the member is not IN. */
 static uint64_t incarnation_of(const struct orders *orders, uint32_t member)
 {
     const struct member_info info = orders_member(orders, member);
@@ -79,6 +79,7 @@ struct last_order {
     uint64_t id, version;
 };
 
+/* Looks up the last order that the cluster has taken for the same subject as `order`. */
 static struct last_order last_order_like(const struct orders *orders,
                                          const struct stored_order *order)
 {
@@ -134,7 +135,8 @@ uint64_t orders_last_id(const struct orders *orders, const struct stored_order *
     return last_order_like(orders, order).id;
 }
 
-/* The member that has committed the order may have been lost before it could say so. */
+/* Records that the order was taken. Several members may do so, since the member that committed
+ * the order may have been lost before recording it. */
 static void record_taken(struct job *job)
 {
     const struct stored_order *order = &job->order;
@@ -166,7 +168,7 @@ bool job_read(struct job *job)
     if (!stored_order_decode_moves(&in, settings->host_count, settings->vm_count, &job->order)) {
         return false;
     }
-    /* Without a lease, as after a boot, its copy of the database may lack later orders. */
+    /* Without a lease, as after a boot, this node's copy of the database may lack later orders. */
     if (job->owes_answer && orders_have_lease(job->orders)) {
         record_taken(job);
     }
@@ -276,7 +278,8 @@ static struct db_change make_last(const struct job *job, const struct last_order
     return (struct db_change){DB_PUT, last->key, last->version, bytes, LAST_BYTES};
 }
 
-/* O1. Another member may hold the order too, and would take it once the reason has passed. */
+/* Commits a refused order as the last for its subject (O1). Another member may hold the order
+ * too, and would otherwise take it once the reason has passed. */
 RT_BLOCKS static bool commit_refusal(const struct job *job, const struct last_order *last)
 {
     uint8_t bytes[LAST_BYTES];
@@ -336,8 +339,9 @@ RT_BLOCKS static void propose(struct job *job, const struct last_order *last)
     job->has_planned = commit_order(job, last);
 }
 
-/* Orders with one subject that this node was given are taken in their order. Those of a volume
- * also wait until the earlier ones have ended (O12). */
+/* Returns whether no earlier order holds this order up. Orders with the same subject that this
+ * node was given are taken in sequence. Orders for a volume's files also wait until the earlier
+ * orders have ended (O12). */
 static bool has_turn(const struct job *job, const struct last_order *last)
 {
     const struct job *other = job->orders->jobs;
@@ -349,7 +353,7 @@ static bool has_turn(const struct job *job, const struct last_order *last)
     return other == NULL;
 }
 
-/* NULL, or why the cluster does not take it now. */
+/* Returns why the cluster does not take the order now, or NULL. */
 static const char *refusal(const struct job *job, const struct last_order *last)
 {
     char key[ORDER_KEY_BYTES];
@@ -375,7 +379,7 @@ bool job_take_in_cluster(struct job *job)
         const struct last_order last = last_order_of(job);
         const char *objection = kind->refuse != NULL ? kind->refuse(job) : NULL;
         if (!orders_have_lease(orders) || !has_turn(job, &last)) {
-            orders_wait(orders, RT_FOREVER); /* until a lease; whoever gave it has a deadline */
+            orders_wait(orders, RT_FOREVER); /* until a lease; the order's sender has a deadline */
         } else if (last.id == job->order.id) {
             RT_REACHED("a member gets an order that has ended");
             record_taken(job);
@@ -424,7 +428,8 @@ bool job_read_with_lease(struct job *job)
     return false;
 }
 
-/* `pauses` is NULL if the host stays as it is. */
+/* Commits the order's entry, and pauses or resumes its host as `*pauses` says. If `pauses` is
+ * NULL, the host stays as it is. */
 RT_BLOCKS static bool write_entry(struct job *job, const bool *pauses)
 {
     struct orders *orders = job->orders;

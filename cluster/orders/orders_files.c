@@ -3,8 +3,9 @@
  *     taken ──► the coordinator has the name ──► begun ──► the request ──► answered ──► ended
  *                                                  └──► repeated ──┘
  *
- * Only the finisher asks the coordinator. When it is fenced, the leader becomes the finisher. The
- * answer is stored before it is told, so no request is repeated after its order has ended. */
+ * Only the finisher asks the coordinator. When the finisher is fenced, the leader takes its
+ * place. The answer is stored before it is reported, so no request is repeated after its order
+ * has ended. */
 #include "cluster/orders/orders_parts.h"
 
 #include "cluster/base/format.h"
@@ -17,7 +18,8 @@ static bool removes_name(const struct file_order *file)
     return file->verb == FILE_DELETE || file->verb == FILE_RENAME;
 }
 
-/* It changes nothing. */
+/* Checks that the coordinator answers and, for a delete or rename, that the file exists. Changes
+ * nothing. */
 RT_BLOCKS static enum rt_error check(const struct job *job)
 {
     const struct file_order *file = &job->order.file;
@@ -27,7 +29,8 @@ RT_BLOCKS static enum rt_error check(const struct job *job)
                               : csv_extend(volumes, file->volume, 0, deadline);
 }
 
-/* A put that is refused may have been admitted the first time. */
+/* Asks the coordinator to put the file. A repeated put that is refused may have been admitted
+ * the first time, so it returns RT_RESET (in doubt). */
 RT_BLOCKS static enum rt_error put(const struct job *job, rt_time deadline)
 {
     const struct file_order *file = &job->order.file;
@@ -37,7 +40,8 @@ RT_BLOCKS static enum rt_error put(const struct job *job, rt_time deadline)
     return err == RT_IN_USE && (is_repeated || file->stage == FILE_REPEATED) ? RT_RESET : err;
 }
 
-/* If the name has gone since `check`, an earlier attempt has removed it. */
+/* Sends the order's request to the coordinator. If the name has gone since `check`, an earlier
+ * attempt has removed it. */
 RT_BLOCKS static enum rt_error request(const struct job *job)
 {
     const struct file_order *file = &job->order.file;
@@ -55,6 +59,7 @@ RT_BLOCKS static enum rt_error request(const struct job *job)
     return err == RT_NOT_FOUND ? csv_find_file(volumes, file->volume, file->to, deadline) : err;
 }
 
+/* Ends the order with the outcome that its stored answer implies. */
 RT_BLOCKS static void tell_answer(struct job *job)
 {
     const struct file_order *file = &job->order.file;
@@ -103,7 +108,8 @@ static bool is_finisher(const struct job *job)
            job_member_lives(job, job->order.finisher);
 }
 
-/* It is dropped if another member may have taken the order over. */
+/* Stores the coordinator's answer in the order. The answer is dropped if another member may have
+ * taken the order over. */
 RT_BLOCKS static void store_answer(struct job *job, enum rt_error answer)
 {
     struct file_order *file = &job->order.file;
@@ -114,6 +120,7 @@ RT_BLOCKS static void store_answer(struct job *job, enum rt_error answer)
     }
 }
 
+/* On the finisher, advances the order by one stage. */
 RT_BLOCKS static void go_on(struct job *job)
 {
     struct file_order *file = &job->order.file;
@@ -135,7 +142,8 @@ RT_BLOCKS static void go_on(struct job *job)
     }
 }
 
-/* None of its requests can reach the coordinator any more. */
+/* Returns whether the finisher is fenced, so that none of its requests can reach the coordinator
+ * any more. */
 static bool finisher_is_fenced(const struct job *job)
 {
     const struct member_info info = orders_member(job->orders, job->order.finisher);

@@ -32,7 +32,9 @@ bool job_commit_belonging(struct job *job, const struct db_change with[2])
                                                             rt_now(orders->rt) + ORDERS_COMMIT_NS));
 }
 
-/* The member that took the order has the news that whoever gave it will rely on. */
+/* Returns whether this node reports the order's result. Normally the member that took the order
+ * does, because the order's sender will rely on that member's view. The leader does if that
+ * member is lost or late. */
 static bool tells_result(const struct job *job)
 {
     const struct members_status status = orders_status(job->orders);

@@ -22,7 +22,7 @@ void job_plan_mode(struct job *job)
     mode->ends_at = rt_wall_clock(job->orders->rt) + mode->for_ns - age_of(job);
 }
 
-/* A later order without a time has the last word. */
+/* Returns whether a later order without a duration has overridden this order. */
 static bool is_replaced(const struct job *job)
 {
     struct stored_order lasting = job->order;
@@ -30,7 +30,8 @@ static bool is_replaced(const struct job *job)
     return orders_last_id(job->orders, &lasting) > job->order.id;
 }
 
-/* The id of an order is the administrator's time, so these can be compared. */
+/* Returns when a timed order ends. The id of an order is the administrator's time, so the ends
+ * of different orders can be compared. */
 static uint64_t end_of(const struct job *job)
 {
     RT_ASSERT(job->orders->rt, job->order.mode.for_ns > 0);
@@ -51,7 +52,8 @@ static bool is_outlasted(const struct job *job)
     return false;
 }
 
-/* False if the order has to be read again first. */
+/* Turns the volume's mode on or off, unless the order was overridden. Returns false if the
+ * commit failed, and the order has to be read again. */
 RT_BLOCKS static bool turn(const struct job *job, bool on)
 {
     const struct orders *orders = job->orders;
@@ -62,7 +64,8 @@ RT_BLOCKS static bool turn(const struct job *job, bool on)
                                                    on, rt_now(orders->rt) + ORDERS_COMMIT_NS));
 }
 
-/* A member that has booted since the order was taken has only the wall clock to go by. */
+/* Returns the time until a timed mode ends. A member that has booted since the order was taken
+ * has only the wall clock to go by. */
 static rt_time time_left(const struct job *job)
 {
     const struct mode_order *mode = &job->order.mode;

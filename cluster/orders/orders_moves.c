@@ -1,7 +1,7 @@
 /* cluster/orders/orders_moves.c - begins each move from this node when the limits allow it (O3).
  *
- * Each look compares the order as it is stored with what goes on here. So no step has to foresee
- * what other members change meanwhile, or whether its own commit has taken effect. */
+ * Each pass compares the stored order with what is happening on this node. So no step has to
+ * foresee what other members change meanwhile, or whether its own commit has taken effect. */
 #include "cluster/orders/orders_parts.h"
 
 #include "cluster/base/tasks.h"
@@ -11,7 +11,8 @@
 #include "rt/reason.h"
 
 #define ANNOUNCE_NS 1000
-/* So many times its limit the last step may take. Then the leader ends the order (O9). */
+/* The last step may take this multiple of the order's limit. Then the leader ends the order
+ * (O9). */
 #define LAST_STEP_LIMITS 12
 
 static void record_move(const struct job *job, enum orders_record kind,
@@ -24,7 +25,7 @@ static void record_move(const struct job *job, enum orders_record kind,
 
 /* ---- one move ---- */
 
-/* NULL, or why it has not begun. */
+/* Runs a move's migration to its end. Returns NULL, or why the migration could not begin. */
 RT_BLOCKS static const char *migrate(const struct job *job, const struct order_move *move,
                                      bool *was_cancelled)
 {
@@ -78,7 +79,8 @@ static bool touches(const struct order_move *move, uint16_t host)
     return move->source == host || move->target == host;
 }
 
-/* Hosts limit only their live migrations. */
+/* Returns whether the limits of the order and of both hosts let the move begin. Hosts limit only
+ * their live migrations. */
 static bool may_begin(const struct job *job, const struct order_move *move)
 {
     const struct orders_settings *settings = job->orders->settings;
@@ -109,7 +111,7 @@ static bool may_begin(const struct job *job, const struct order_move *move)
            is_below(count.at_target, target->max_at_once);
 }
 
-/* ---- one look ---- */
+/* ---- one pass ---- */
 
 static bool is_open(const struct order_move *move)
 {
@@ -127,7 +129,8 @@ static bool is_from_here(const struct job *job, const struct order_move *move)
     return is_open(move) && move->source == job->orders->settings->self && source_lives(job, move);
 }
 
-/* Somebody else may have taken it away or switched it off. */
+/* Returns whether the move's VM is still on at this node. Somebody else may have taken it away
+ * or switched it off. */
 static bool has_vm(const struct job *job, const struct order_move *move)
 {
     const struct orders *orders = job->orders;
@@ -138,7 +141,7 @@ static bool has_vm(const struct job *job, const struct order_move *move)
                                        info.owner == orders_status(orders).self));
 }
 
-/* Begins what is stored as under way. */
+/* Starts a task for each move from this node that is stored as in progress and has not begun. */
 static void spawn_moves(struct job *job)
 {
     for (uint32_t i = 0; i < job->order.move_count; i++) {
@@ -153,7 +156,8 @@ static void spawn_moves(struct job *job)
     }
 }
 
-/* The four return whether they have changed the order. */
+/* Copies the results of this node's finished moves into the order. Like the next three
+ * functions, returns whether it changed the order. */
 static bool note_ends(struct job *job)
 {
     bool has_changed = false;
@@ -167,7 +171,7 @@ static bool note_ends(struct job *job)
     return has_changed;
 }
 
-/* O4 */
+/* On the leader, fails the open moves whose source was removed from the cluster (O4). */
 static bool note_losses(struct job *job)
 {
     bool has_changed = false;
@@ -185,7 +189,8 @@ static bool note_losses(struct job *job)
     return has_changed;
 }
 
-/* O9. A migration that has begun ends by its own time-outs. */
+/* Fails the moves that have not begun by the order's deadline (O9). A migration that has begun
+ * ends by its own time-outs. */
 static bool note_standstill(struct job *job)
 {
     struct stored_order *order = &job->order;
@@ -226,6 +231,7 @@ static bool choose_next(struct job *job)
     return has_changed;
 }
 
+/* Returns whether all moves are over and it falls to this node to end the order. */
 static bool has_to_end(const struct job *job)
 {
     const struct stored_order *order = &job->order;

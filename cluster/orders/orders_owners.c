@@ -1,7 +1,7 @@
 /* cluster/orders/orders_owners.c - orders that give a VM of a cluster another owner (O10).
  *
- * The order's host is the VM's owner when it is taken, and gives the VM away. Every member has a job
- * for it, so whoever owns the VM next can tell the result. */
+ * The order's host is the VM's owner when the order is taken, and gives the VM away. Every
+ * member has a job for the order, so the VM's next owner can report the result. */
 #include "cluster/orders/orders_parts.h"
 
 #include "cluster/base/format.h"
@@ -10,7 +10,7 @@
 #include "rt/reason.h"
 
 #define LOOK_NS     (ORDERS_S / 100)
-#define HOPELESS_NS (20 * ORDERS_S) /* other VMs may be about to make room, or to start */
+#define HOPELESS_NS (20 * ORDERS_S) /* a grace period, as other VMs may yet make room or start */
 
 static const char *vm_name(const struct job *job)
 {
@@ -40,7 +40,8 @@ void job_plan_hand_over(struct job *job)
     job->order.hand_over.epoch = group.epoch;
 }
 
-/* On the host. A migration has ended when this returns, but a failover has only begun. */
+/* On the order's host, gives the VM away, or returns false with the reason in `why`. A migration
+ * has ended when this returns, but a failover has only begun. */
 RT_BLOCKS static bool give_away(const struct job *job, char why[PLACEMENT_WHY_BYTES])
 {
     const struct stored_order *order = &job->order;
@@ -54,7 +55,8 @@ RT_BLOCKS static bool give_away(const struct job *job, char why[PLACEMENT_WHY_BY
                        why);
 }
 
-/* It has the VM in a later epoch than the order's, and runs it if it should. */
+/* Returns whether this node owns the VM in a later epoch than the order's, and runs it if it
+ * should run. */
 static bool has_arrived(const struct job *job)
 {
     const struct orders_services *with = &job->orders->with;
@@ -63,7 +65,8 @@ static bool has_arrived(const struct job *job)
            (!group.online || vms_state(vms_find(with->vms, vm_name(job))) == VMS_RUNNING);
 }
 
-/* The first owner of a VM keeps its epoch, also if it joins only after the order was taken. */
+/* Returns whether this node is the VM's first owner and joined only after the order was taken.
+ * Such an owner keeps the VM's epoch. */
 static bool has_joined_late(const struct job *job)
 {
     return !job_member_lives(job, job->order.finisher) &&
@@ -71,7 +74,8 @@ static bool has_joined_late(const struct job *job)
            groups_owns(job->orders->with.groups, vm_name(job));
 }
 
-/* Whether it has the VM, and waits for another that nobody starts. Then it says which. */
+/* Returns whether this node has the VM, but the VM waits for another VM that nobody starts.
+ * `why` then names that VM. */
 static bool waits_in_vain(const struct job *job, char why[PLACEMENT_WHY_BYTES])
 {
     const struct orders_services *with = &job->orders->with;
@@ -87,7 +91,8 @@ static bool waits_in_vain(const struct job *job, char why[PLACEMENT_WHY_BYTES])
     return needed != NULL;
 }
 
-/* On the next owner. */
+/* On the VM's next owner, ends the order. The order has failed if its host was lost or the VM
+ * went to the wrong node. */
 RT_BLOCKS static void tell_arrival(struct job *job)
 {
     const struct stored_order *order = &job->order;
@@ -107,7 +112,8 @@ RT_BLOCKS static void tell_arrival(struct job *job)
     job_end_in_cluster(job, why[0] != 0 ? OUTCOME_FAILED : OUTCOME_SUCCEEDED, why);
 }
 
-/* O9 */
+/* Ends an order whose deadline has passed (O9): in doubt if its host may still give the VM away,
+ * and otherwise as failed. */
 RT_BLOCKS static void tell_lateness(struct job *job)
 {
     char why[PLACEMENT_WHY_BYTES];
@@ -121,7 +127,8 @@ RT_BLOCKS static void tell_lateness(struct job *job)
     }
 }
 
-/* On the host. A VM that is off may still be waiting for its disks. */
+/* On the order's host, ends the order after the migration. A VM that is off may still be waiting
+ * for its disks, which leaves the order in doubt. */
 RT_BLOCKS static void tell_move(struct job *job)
 {
     if (group_of(job).owner == job->order.finisher) {
@@ -131,8 +138,8 @@ RT_BLOCKS static void tell_move(struct job *job)
     }
 }
 
-/* What the host has found counts only if it has been a member all along: one that was cut off also sees
- * the VM go. */
+/* The host's result counts only if the host has been a member all along: a host that was cut off
+ * also sees the VM go. */
 void job_hand_over(struct job *job)
 {
     struct orders *orders = job->orders;

@@ -24,35 +24,36 @@
 #define ORDERS_S             INT64_C(1000000000)
 #define ORDERS_RETRY_NS      (ORDERS_S / 4)
 #define ORDERS_COMMIT_NS     (2 * ORDERS_S)
-#define ORDERS_SETTLE_NS     (ORDERS_S / 10) /* until the other members have applied a commit */
+#define ORDERS_SETTLE_NS     (ORDERS_S / 10) /* the time for the other members to apply a commit */
 #define ORDERS_STANDSTILL_NS (300 * ORDERS_S)
-#define ORDER_PREFIX         "order/" /* and its id, in the database and in the store */
-#define ORDER_KEY_BYTES      32U
-#define ORDERS_NO_MEMORY     REASON(NO_MEMORY, "the node has no memory for the order")
+/* with the id, an order's key in the database and in the store */
+#define ORDER_PREFIX     "order/"
+#define ORDER_KEY_BYTES  32U
+#define ORDERS_NO_MEMORY REASON(NO_MEMORY, "the node has no memory for the order")
 
-/* This node's part in one order. It has a task, which frees it. */
+/* This node's part in one order. Each job has a task, which frees the job. */
 struct job {
     struct orders *orders;
     struct job *next;
-    struct stored_order order; /* as it was given, and once it is taken as it was last read */
+    struct stored_order order; /* the order as given or, once taken, as last read */
     struct order_terms terms;
-    rt_time deadline; /* rt_uptime, for taking it */
-    uint64_t version; /* of its entry */
+    rt_time deadline; /* the deadline for taking the order, in rt_uptime */
+    uint64_t version; /* the version of the order's database entry */
     bool is_taken;
-    bool is_stored;      /* the node's store may have it */
-    bool owes_answer;    /* it was given here, and ORDERS_TAKEN has not been recorded since */
-    bool has_planned;    /* the plan is this node's, which has said why VMs stay */
+    bool is_stored;      /* the node's store may hold the order */
+    bool owes_answer;    /* the order was given here, and ORDERS_TAKEN is yet to be recorded */
+    bool has_planned;    /* this node made the plan, and has recorded why VMs stay */
     rt_time moves_from;  /* no move begins earlier */
-    rt_time known_since; /* rt_uptime */
-    rt_time changed_at;  /* O9 */
-    bool is_at_work, has_result; /* of a change: an operation here has it; its result was told */
-    uint32_t phase;              /* of a patch: which one `moves` belongs to */
-    uint32_t told_resumed; /* of a patch: a bit for each place whose refill this node has begun */
+    rt_time known_since; /* when the job was created, in rt_uptime */
+    rt_time changed_at;  /* the order's last change, from which its deadline counts (O9) */
+    bool is_at_work, has_result; /* for a change: its operation runs here; its result is reported */
+    uint32_t phase;              /* for a patch, the host and phase that `moves` belongs to */
+    uint32_t told_resumed;       /* for a patch, a bit for each host whose refill this node began */
     const char *told_obstacle;
-    uint32_t tasks; /* others than its own that use it, such as those of moves */
+    uint32_t tasks; /* the number of other tasks that use the job, such as its moves */
     struct move_job {
         struct job *job;
-        enum move_state state; /* of a move from here, which the entry follows */
+        enum move_state state; /* the local state of a move from here; the entry follows it */
     } * moves;
 };
 
@@ -61,15 +62,15 @@ struct orders {
     const struct orders_settings *settings;
     struct orders_services with;
     struct job *jobs;
-    bool lacks_job; /* there was no memory for that of an entry */
-    enum { RECALL_DUE, RECALL_UNDER_WAY, RECALL_DONE } recall; /* of the orders in the store */
+    bool lacks_job; /* an entry has no job yet, for lack of memory */
+    enum { RECALL_DUE, RECALL_UNDER_WAY, RECALL_DONE } recall; /* reading of stored orders */
     struct rt_condition changed;
     struct db_watch db_watch;
     struct members_watch members_watch;
     struct storage_parting parting;
 };
 
-/* Of what a cluster keeps the last order (O1). */
+/* The subjects for each of which a cluster remembers the last order (O1). */
 enum order_subject {
     OF_HOST,
     OF_PATCHES,
@@ -84,13 +85,14 @@ enum order_subject {
 struct order_kind {
     RT_BLOCKS void (*carry_out)(struct job *job); /* this node's part, once the order is taken */
     enum order_subject subject;
-    /* How a cluster takes it; each may be NULL. The first returns why the order is refused. The second
-     * fills in what is stored. The third commits these changes with those of its own. */
+    /* Optional hooks for when a cluster takes the order. `refuse` returns why the order is
+     * refused, or NULL. `plan` fills in what is stored. `commit` commits the changes in `with`
+     * together with its own. */
     const char *(*refuse)(const struct job *job);
     void (*plan)(struct job *job);
     RT_BLOCKS bool (*commit)(struct job *job, const struct db_change with[2]);
-    bool pauses;       /* in a cluster it pauses its host; else it resumes it */
-    rt_time settle_ns; /* in a cluster, until the other members have applied that */
+    bool pauses;       /* in a cluster, the order pauses its host instead of resuming it */
+    rt_time settle_ns; /* in a cluster, the wait for the other members to apply the commit */
     /* The last step, on the node that ends the order; may be NULL. Returns why it failed. */
     RT_BLOCKS const char *(*conclude)(struct job *job);
 };
@@ -100,25 +102,27 @@ extern const struct order_kind order_kinds[ORDER_KINDS];
 
 const char *order_key(uint64_t id, char key[ORDER_KEY_BYTES]);
 struct job *orders_find_job(const struct orders *orders, uint64_t id);
-/* With a copy of the order, and of its moves unless they are NULL. NULL if there is no memory. */
+/* Starts a job with a copy of the order, and of its moves unless they are NULL. Returns NULL if
+ * out of memory. */
 struct job *orders_add_job(struct orders *orders, const struct stored_order *order);
-/* In memory of rt_alloc; `bytes` is NULL if there is none. */
+/* Encodes an order into a buffer from rt_alloc. The result's `bytes` is NULL if out of memory. */
 struct encoder orders_encode(const struct orders *orders, const struct stored_order *order);
-/* Until the database, the membership or a job has changed, or the deadline. */
+/* Waits until the database, the membership or a job has changed, or until the deadline. */
 RT_BLOCKS void orders_wait(struct orders *orders, rt_time deadline);
 void orders_notify(struct orders *orders);
-/* As orders_wait, for a second. */
+/* Waits like orders_wait, for at most a second. */
 RT_BLOCKS void job_idle(const struct job *job);
 /* An order_kind.carry_out: makes the moves, if it has any, and ends the order. */
 RT_BLOCKS void job_move_and_conclude(struct job *job);
-/* O9 */
+/* Returns whether the order has been unchanged for its whole time limit (O9). */
 bool job_is_late(const struct job *job);
-/* Whether its moves lead away from its host, which it pauses. */
+/* Returns whether the order pauses its host and moves VMs away from it. */
 bool job_drains(const struct job *job);
 /* Stops the node's VMs, and leaves the cluster if the order says so. Returns why it failed. */
 RT_BLOCKS const char *job_shut_down(struct job *job);
-/* NULL, or a constant sentence why the cluster must not lose a host now. Then a drain is refused, and
- * a patch waits: without a limit while `is_mending`. */
+/* Returns a constant sentence that says why the cluster must not lose a host now, or NULL. With
+ * such a reason a drain is refused and a patch waits. The wait has no limit while `*is_mending`
+ * says that a repair only needs time. */
 const char *orders_keep_host(const struct orders *orders, bool *is_mending);
 /* Records a kind that has at most one field between the order and the cause. */
 void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
@@ -130,38 +134,43 @@ void orders_follow_database(struct orders *orders);
 struct members_status orders_status(const struct orders *orders);
 bool orders_have_lease(const struct orders *orders);
 struct member_info orders_member(const struct orders *orders, uint32_t member);
-/* MEMBER_NONE if the host is not of this cluster. */
+/* Returns a host's member number, or MEMBER_NONE if the host is not in this cluster. */
 uint32_t orders_member_of(const struct orders *orders, uint16_t host);
-/* It has been a member since the order was taken. */
+/* Returns whether `member` has been IN, in one incarnation, since the order was taken. */
 bool job_member_lives(const struct job *job, uint32_t member);
 /* Fills in `incarnations` and `finisher`. */
 void job_note_members(struct job *job);
-/* Whether a commit has succeeded. After a failure that may have come at once it takes a moment. */
+/* Returns whether `err`, the result of a commit, is RT_OK. After a failure other than a version
+ * conflict, sleeps briefly first, since the failure may have been immediate. */
 RT_BLOCKS bool orders_note_commit(const struct orders *orders, enum rt_error err);
 /* An order_kind.commit that pauses or resumes the host. */
 RT_BLOCKS bool job_commit_pause(struct job *job, const struct db_change with[2]);
 /* The id of the last order that the cluster has taken for the subject of this one; or 0. */
 uint64_t orders_last_id(const struct orders *orders, const struct stored_order *order);
-/* O1, O2. False if the order was dropped, or has ended. */
+/* Commits the order to the cluster database, unless another member has (O1, O2). Returns false
+ * if the order was dropped, or has ended. */
 RT_BLOCKS bool job_take_in_cluster(struct job *job);
 /* Reads the entry. False if it is gone. */
 bool job_read(struct job *job);
-/* The same, when this node has a lease. The time without one does not count (O9). */
+/* Like job_read, but waits until this node has a lease. Time without a lease does not count
+ * towards the deadline (O9). */
 RT_BLOCKS bool job_read_with_lease(struct job *job);
-/* Proposes `job->order` as the entry. After false only job_read tells what has become of that. */
+/* Proposes `job->order` as the entry. After false, only job_read shows whether the proposal took
+ * effect. */
 RT_BLOCKS bool job_write(struct job *job);
-/* The same, and pauses or resumes its host. */
+/* Like job_write, but also pauses or resumes the order's host. */
 RT_BLOCKS bool job_write_with_pause(struct job *job, bool pauses);
 RT_BLOCKS void job_remove_entry(struct job *job);
-/* O5 */
+/* Records the order's result, and then removes its entry (O5). */
 RT_BLOCKS void job_end_in_cluster(struct job *job, enum order_outcome result, const char *why);
 
 /* ---- orders_store.c (O6) ---- */
 
-/* Sees to it that the orders of earlier boots get jobs or end. True when that is done. */
+/* Starts reading the orders that earlier boots left in the store, so that each gets a job or
+ * ends. Returns true once that is done. */
 bool orders_recall_store(struct orders *orders);
 RT_BLOCKS bool job_store(struct job *job);
-/* False if the store may still have it. */
+/* Removes the order from the node's store. Returns false if the store may still have it. */
 RT_BLOCKS bool job_remove_stored(struct job *job);
 RT_BLOCKS void job_take_here(struct job *job);
 RT_BLOCKS void job_end_here(struct job *job, enum order_outcome result, const char *why);
@@ -169,11 +178,13 @@ RT_BLOCKS void job_end_here(struct job *job, enum order_outcome result, const ch
 /* ---- orders_plan.c ---- */
 
 struct placement;
-/* The cluster as the order will leave it; rt_free it. NULL if there is no memory. */
+/* Returns a placement model of the cluster with the order's host paused or resumed, or NULL if
+ * out of memory. The caller frees it with rt_free. */
 struct placement *job_picture(const struct job *job);
-/* Gives each move its source, target and state; of a patch, each that is not MOVE_SKIPPED. It uses the picture up. */
+/* Gives each move its source, target and state. In a patch, moves that are MOVE_SKIPPED stay so.
+ * Planning modifies `picture`. */
 void job_plan(struct job *job, struct placement *picture);
-/* Given an equal picture, records why VMs stay. */
+/* Records why VMs stay. `picture` must equal the model that job_plan started from. */
 void job_explain_plan(const struct job *job, struct placement *picture);
 /* Names a VM that is still on the drained host and fits nowhere, and says why. False if there is none. */
 bool job_explain_rest(const struct job *job, char *out, size_t capacity);
@@ -188,7 +199,7 @@ RT_BLOCKS bool job_look_at_moves(struct job *job);
 
 RT_BLOCKS void job_patch(struct job *job);
 RT_BLOCKS void job_follow_change(struct job *job);
-/* For storage_part. */
+/* Removes the stored changes of a VM that leaves this node. This is a callback for storage_part. */
 RT_BLOCKS enum rt_error orders_part_with_vm(void *context, const char *vm, rt_time deadline);
 void job_plan_hand_over(struct job *job);
 RT_BLOCKS void job_hand_over(struct job *job);

@@ -16,7 +16,7 @@
 #include <string.h>
 
 #define REBOOTED_KEY                                                                               \
-    "rebooted" /* in the node's store: the id of the last order that it did so for */
+    "rebooted" /* the store's key for the id of the last order that rebooted the node */
 #define NO_MEMBER REASON(WRONG_STATE, "it does not belong to the cluster")
 
 static uint32_t member_of(const struct job *job)
@@ -24,7 +24,7 @@ static uint32_t member_of(const struct job *job)
     return orders_member_of(job->orders, job->order.host);
 }
 
-/* `at` is the place of a host in the order. */
+/* Records a step of the patch for the host at index `at` in the order. */
 static void record_step(const struct job *job, uint32_t at, enum patch_step step, const char *why)
 {
     const struct stored_order *order = &job->order;
@@ -37,7 +37,7 @@ static void record_step(const struct job *job, uint32_t at, enum patch_step step
               why != NULL ? why : info.name);
 }
 
-/* ---- the arrows: each returns whether it is known to have been made ---- */
+/* ---- transitions: each returns whether its commit is known to have succeeded ---- */
 
 static void set_phase(struct job *job, enum patch_phase phase)
 {
@@ -87,7 +87,8 @@ RT_BLOCKS static bool next_host(struct job *job)
     return job_write(job);
 }
 
-/* The host gets back what it had. */
+/* Marks the current host as failed. If its drain had begun, the patch goes on to refill the
+ * host. */
 RT_BLOCKS static void fail_host(struct job *job, const char *why)
 {
     struct patch_state *patch = &job->order.patch;
@@ -100,7 +101,7 @@ RT_BLOCKS static void fail_host(struct job *job, const char *why)
 
 /* ---- the phases ---- */
 
-/* NULL, or why the cluster cannot let the host go now. */
+/* Returns why the cluster cannot let the host go now, or NULL. */
 static const char *obstacle(const struct job *job, bool *is_mending)
 {
     const struct orders *orders = job->orders;
@@ -115,6 +116,8 @@ static const char *obstacle(const struct job *job, bool *is_mending)
     return job->order.patch.is_heedless ? NULL : orders_keep_host(orders, is_mending);
 }
 
+/* Returns whether the cluster can let the host go. If not, waits a moment, or fails the host
+ * after the deadline. */
 RT_BLOCKS static bool may_go_on(struct job *job)
 {
     bool is_mending = false;
@@ -168,7 +171,8 @@ RT_BLOCKS static void draining(struct job *job)
     }
 }
 
-/* Another member may have been lost during the drain. */
+/* On the leader, checks again that the host can go, and begins its reboot. Another member may
+ * have been lost during the drain. */
 RT_BLOCKS static void before_reboot(struct job *job)
 {
     if (!orders_status(job->orders).leads) {
@@ -190,7 +194,8 @@ static bool has_rebooted(const struct job *job, const uint8_t id[sizeof(uint64_t
            (memcmp(stored, id, sizeof stored) == 0 || RT_PLANTED(old_reboot_counts));
 }
 
-/* A host that has merely crashed meanwhile begins again. */
+/* On the host, shuts down and reboots, and afterwards begins the refill. A host that has merely
+ * crashed meanwhile begins again. The leader fails a host that is late. */
 RT_BLOCKS static void rebooting(struct job *job)
 {
     struct orders *orders = job->orders;
@@ -216,7 +221,9 @@ RT_BLOCKS static void rebooting(struct job *job)
     }
 }
 
-/* The member that has resumed the host may have been lost, or not have learnt that it has. */
+/* Moves VMs back to the host, and goes on to the next host. The host's pause state is recorded
+ * here too, since the member that resumed the host may have been lost, or not have learnt of its
+ * success. */
 RT_BLOCKS static void refilling(struct job *job)
 {
     struct groups *groups = job->orders->with.groups;
@@ -232,9 +239,9 @@ RT_BLOCKS static void refilling(struct job *job)
     }
 }
 
-/* ---- the whole ---- */
+/* ---- the patch as a whole ---- */
 
-/* NULL, or why no further host is begun. */
+/* Returns why the patch begins no further host, or NULL. */
 static const char *reason_to_stop(const struct job *job)
 {
     const struct patch_state *patch = &job->order.patch;
@@ -249,7 +256,8 @@ static const char *reason_to_stop(const struct job *job)
                                                             : NULL;
 }
 
-/* The member that made a step may have been lost before it could say so. */
+/* Records every host's result and ends the order. The member that made a step may have been lost
+ * before it could record the step. */
 RT_BLOCKS static void end_patch(struct job *job)
 {
     const struct patch_state *patch = &job->order.patch;
@@ -269,7 +277,8 @@ RT_BLOCKS static void end_patch(struct job *job)
                        failure != NULL ? failure : "");
 }
 
-/* What this node knows of its moves belongs to one phase. False while it still has some. */
+/* Resets this node's state of the moves when the patch enters another phase. Returns false while
+ * moves of the old phase are still running. */
 static bool follow_phase(struct job *job)
 {
     const struct patch_state *patch = &job->order.patch;

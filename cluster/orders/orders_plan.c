@@ -43,7 +43,8 @@ static bool follows_another(const struct job *job, const struct order_move *move
     return other < move;
 }
 
-/* The member, or MEMBER_NONE and why. */
+/* Chooses a member for the move's VM and assigns the VM to it in `picture`. Returns the member,
+ * or MEMBER_NONE with the reason in `why`. */
 static uint32_t place(const struct job *job, struct placement *picture,
                       const struct order_move *move, char why[PLACEMENT_WHY_BYTES])
 {
@@ -64,7 +65,8 @@ static uint32_t place(const struct job *job, struct placement *picture,
     return member;
 }
 
-/* HOST_NONE if it does not run, or is where it should be. */
+/* Returns the host that the VM has to leave, or HOST_NONE if the VM does not run or is where it
+ * should be. */
 static uint16_t source_of(const struct job *job, const struct placement *picture,
                           const struct order_move *move)
 {

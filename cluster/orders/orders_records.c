@@ -1,4 +1,4 @@
-/* cluster/orders/orders_records.c - their names, fields and meanings. */
+/* cluster/orders/orders_records.c - the table of record kinds for orders. */
 #include "cluster/orders/orders_records.h"
 
 __extension__ const struct rt_record_kind orders_record_kinds[ORDERS_RECORDS] = {

@@ -1,4 +1,5 @@
-/* cluster/orders/orders_records.h - what nodes say of orders. Each may be said more than once.
+/* cluster/orders/orders_records.h - the records that nodes write about orders. A record may be
+ * written more than once.
  *
  * The field `order` is stored_order.id. Results, outcomes and causes are those of rt/reason.h. */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_RECORDS_H

@@ -1,7 +1,7 @@
 /* cluster/orders/orders_store.c - orders in the node's store (O6).
  *
- * A store that fails keeps no order from being carried out. It costs only what the next boot would
- * have said about it. */
+ * An order is carried out even if the store fails. Only the next boot's report about the order
+ * is lost. */
 #include "cluster/orders/orders_parts.h"
 
 #include "cluster/base/format.h"
@@ -13,7 +13,8 @@
 
 #define STORE_NS ORDERS_S
 
-/* A shutdown with nothing to stop or to leave is over as it begins. */
+/* Returns whether the order lasts long enough to be stored. A shutdown with nothing to stop or
+ * to leave ends at once. */
 static bool takes_time(const struct job *job)
 {
     return job->order.kind != ORDER_SHUT_DOWN || job->order.leaves_cluster ||
@@ -53,7 +54,7 @@ void job_take_here(struct job *job)
     }
 }
 
-/* The power may go as soon as the end is recorded. */
+/* The order is removed first, because the power may go as soon as the end is recorded. */
 void job_end_here(struct job *job, enum order_outcome result, const char *why)
 {
     RT_ASSERT(job->orders->rt, !job->order.in_cluster && job->is_taken); /* O6 */
@@ -73,7 +74,8 @@ static bool has_job(const struct orders *orders, const char *key)
     return job != NULL;
 }
 
-/* RT_INVALID if what is under that key is no order. Its moves are not read. */
+/* Reads an order, without its moves, from the store. Returns RT_INVALID if the value is no
+ * order. */
 static enum rt_error read_stored(const struct orders *orders, const char *key,
                                  struct stored_order *out)
 {
@@ -91,12 +93,14 @@ static enum rt_error read_stored(const struct orders *orders, const char *key,
     return err;
 }
 
+/* Returns whether an error may be temporary. */
 static bool may_pass(enum rt_error err)
 {
     return err == RT_MEDIUM || err == RT_NO_MEMORY;
 }
 
-/* A change gets a job, which finds out its result (O7). Any other order has failed. */
+/* Handles an order that an earlier boot has stored. A change gets a job, which finds out its
+ * result (O7). Any other order has failed. */
 RT_BLOCKS static enum rt_error recall(struct orders *orders, const char *key)
 {
     struct stored_order order;
@@ -121,7 +125,8 @@ RT_BLOCKS static enum rt_error recall(struct orders *orders, const char *key)
     return RT_OK;
 }
 
-/* Somebody waits for each of them, so a store that fails is asked again. */
+/* Recalls all orders in the store. Somebody waits for each result, so a store that fails is
+ * tried again. */
 RT_BLOCKS static void recall_all(struct rt *rt, void *context)
 {
     struct orders *orders = context;

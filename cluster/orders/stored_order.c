@@ -1,11 +1,12 @@
-/* cluster/orders/stored_order.c - an order as bytes. The first is the format. */
+/* cluster/orders/stored_order.c - encodes and decodes orders. The first byte is the format's
+ * version. */
 #include "cluster/orders/stored_order.h"
 
 #include "cluster/groups/groups_orders.h"
 
 #define FORMAT 2U
 
-enum { FLAG_REFILLS = 1, FLAG_HEEDLESS = 2 }; /* of a patch */
+enum { FLAG_REFILLS = 1, FLAG_HEEDLESS = 2 }; /* the flags of a patch */
 
 static void encode_patch(const struct patch_state *patch, struct encoder *out)
 {

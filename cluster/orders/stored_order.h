@@ -12,25 +12,26 @@
 
 #define HOST_NONE        UINT16_MAX
 #define ORDER_MOVE_BYTES 8U
-#define ORDER_MOVES_MAX  3000U /* in a cluster: they have to fit into one transaction */
+/* the limit in a cluster, where all moves must fit one transaction */
+#define ORDER_MOVES_MAX 3000U
 
-/* The numbers of both are stored. */
+/* The values of this enum and of move_state are stored. */
 enum stored_order_kind {
     ORDER_DRAIN,  /* pauses the host, and moves VMs away */
-    ORDER_RETURN, /* resumes it, and moves VMs to it */
+    ORDER_RETURN, /* resumes the host, and moves VMs to it */
     ORDER_PAUSE,
     ORDER_RESUME,
-    ORDER_SHUT_DOWN, /* prepares it for the loss of its power */
+    ORDER_SHUT_DOWN, /* prepares the host for the loss of its power */
     ORDER_PATCH,     /* drains, reboots and refills each host in turn */
-    ORDER_VM_CHANGE, /* of the disks or snapshots of a VM, from its commit point on */
+    ORDER_VM_CHANGE, /* a change of a VM's disks or snapshots, from its commit point on */
     ORDER_FAIL_OVER, /* a VM shuts down, and boots on another member */
-    ORDER_MOVE_VM,   /* it migrates to the best member */
+    ORDER_MOVE_VM,   /* a VM migrates to the best member */
     ORDER_EVICT,
     ORDER_JOIN,
-    ORDER_FILE,     /* of a shared volume */
-    ORDER_SETTINGS, /* of a VM */
-    ORDER_MODE,     /* of a shared volume */
-    ORDER_POOL,     /* for drives of the cluster's pool */
+    ORDER_FILE,     /* changes a file or the size of a shared volume */
+    ORDER_SETTINGS, /* changes the settings of a VM */
+    ORDER_MODE,     /* sets a mode of a shared volume */
+    ORDER_POOL,     /* adds drives to the cluster's pool, or sets their maintenance */
     ORDER_KINDS
 };
 
@@ -39,11 +40,11 @@ enum stored_order_kind {
 enum move_state {
     MOVE_WAITING,
     MOVE_UNDER_WAY,
-    MOVE_OVER, /* the records of the migration say how */
+    MOVE_OVER, /* the migration's records have the result */
     MOVE_CANCELLED,
     MOVE_SKIPPED, /* the VM was no longer there, or was off */
     MOVE_LOST,    /* its source was removed from the cluster, or stood still */
-    MOVE_STAYS,   /* it fits nowhere */
+    MOVE_STAYS,   /* the VM fits nowhere */
     MOVE_STATES
 };
 
@@ -54,7 +55,7 @@ struct order_move {
     bool is_quick;
 };
 
-/* orders_patch.c draws them. The numbers are stored. */
+/* The phases of patching one host; orders_patch.c has the diagram. The values are stored. */
 enum patch_phase {
     PATCH_BEFORE_DRAIN,
     PATCH_DRAINING,
@@ -65,44 +66,45 @@ enum patch_phase {
 };
 
 struct patch_state {
-    uint16_t hosts[MEMBERS_MAX]; /* in their turn */
+    uint16_t hosts[MEMBERS_MAX]; /* the hosts, in the order in which they are patched */
     uint8_t count;
-    uint8_t failed_max; /* it stops when more hosts have failed */
+    uint8_t failed_max; /* the patch stops when more hosts than this have failed */
     bool refills;
-    bool is_heedless;  /* it does not ask whether a service keeps the host */
-    rt_time wait_ns;   /* until the cluster can let a host go */
-    rt_time reboot_ns; /* until a host has rejoined */
-    /* It begins with no host after this; or RT_FOREVER. It is given as a span, and stored in the time of rt_wall_clock. */
+    bool is_heedless;  /* the patch does not ask whether a service needs the host */
+    rt_time wait_ns;   /* the longest wait until the cluster can let a host go */
+    rt_time reboot_ns; /* the longest wait until a host has rejoined */
+    /* The time after which the patch begins no further host, or RT_FOREVER. It is given as a
+     * span, and stored in the time of rt_wall_clock. */
     rt_time stop_at;
-    /* How far it is. */
+    /* The remaining fields are the patch's progress. */
     uint8_t at; /* the place of the order's `host` in `hosts`; `count` after the last */
     enum patch_phase phase;
-    bool was_paused;          /* that host before its turn, and so it stays */
-    uint16_t patched, failed; /* a bit for each place */
+    bool was_paused;          /* the current host was paused before its turn, and stays paused */
+    uint16_t patched, failed; /* a bit for each index in `hosts` */
 };
 
 struct stored_change {
     enum commit_subject subject;
     enum commit_rest rest;
-    uint32_t digest; /* of the subject if the order has taken effect */
+    uint32_t digest; /* the subject's digest if the order has taken effect */
 };
 
 struct hand_over {
-    uint16_t to;    /* of a failover; HOST_NONE: the best member */
-    uint64_t epoch; /* of the VM when the order was taken */
+    uint16_t to;    /* the target of a failover; HOST_NONE: the best member */
+    uint64_t epoch; /* the VM's epoch when the order was taken */
 };
 
-/* The numbers are stored. */
+/* What a file order does. The values are stored. */
 enum file_verb { FILE_PUT, FILE_DELETE, FILE_RENAME, FILE_EXTEND_VOLUME, FILE_VERBS };
 
-/* orders_files.c draws them. The numbers are stored. */
+/* The stages of a file order; orders_files.c has the diagram. The values are stored. */
 enum file_stage { FILE_TAKEN, FILE_BEGUN, FILE_REPEATED, FILE_ANSWERED, FILE_STAGES };
 
 struct file_order {
     enum file_verb verb;
     uint8_t volume; /* its number in the cluster */
     enum file_stage stage;
-    enum rt_error answer; /* once it is answered; RESET: it is in doubt */
+    enum rt_error answer; /* the result, valid in FILE_ANSWERED; RESET: in doubt */
     uint64_t bytes;
     char path[CSV_PATH_BYTES], to[CSV_PATH_BYTES];
 };
@@ -111,48 +113,50 @@ struct mode_order {
     uint8_t volume; /* its number in the cluster */
     uint8_t mode;   /* enum csv_mode */
     bool enables;
-    bool is_set;     /* that has been done */
-    rt_time for_ns;  /* until the cluster turns it off again; 0: it stays */
-    rt_time ends_at; /* the same in the time of rt_wall_clock */
+    bool is_set;     /* the timed mode has been turned on */
+    rt_time for_ns;  /* the time until the cluster turns the mode off again; 0: never */
+    rt_time ends_at; /* when a timed mode ends, in the time of rt_wall_clock */
 };
 
 struct stored_order {
-    uint64_t id; /* a later order has a higher one */
+    uint64_t id; /* a later order has a higher id */
     enum stored_order_kind kind;
     uint16_t host;
-    uint16_t vm;      /* of an order about one */
-    bool in_cluster;  /* it is kept in the database; else in the store of the node that gets it */
-    rt_time limit_ns; /* its deadline: so long it may stand still (orders.h O9) */
+    uint16_t vm;      /* the VM, if the order is about a single VM */
+    bool in_cluster;  /* kept in the cluster database, not in the receiving node's store */
+    rt_time limit_ns; /* how long the order may go without progress (orders.h O9) */
 
-    struct patch_state patch;    /* of a patch, whose `first_request` is its own number */
-    struct stored_change change; /* of a change, likewise */
-    struct hand_over hand_over;  /* of a failover or a move */
+    struct patch_state patch;    /* for a patch, whose own number is in `first_request` */
+    struct stored_change change; /* for a change, whose own number is in `first_request` */
+    struct hand_over hand_over;  /* for a failover or a move */
     struct file_order file;
     struct vm_settings_change settings;
     struct mode_order mode;
     struct pool_change pool;
 
-    /* ---- of a shutdown ---- */
+    /* ---- for a shutdown ---- */
     bool leaves_cluster;
     enum groups_shutdown how;
 
-    /* ---- of a drain or a return ---- */
-    uint32_t first_request; /* the migration of a VM is this request, plus the VM's number */
-    uint32_t parallel;      /* 0: as many as the hosts allow */
+    /* ---- for a drain or a return ---- */
+    uint32_t first_request; /* a migration's request number is this plus the VM's number */
+    uint32_t parallel;      /* the most moves at once; 0: as many as the hosts allow */
     uint32_t excluded;      /* a bit for each member that is no target */
     bool moves_the_rest;    /* a drained member then migrates what it still has, as it sees fit */
     uint32_t move_count;
     struct order_move *moves; /* in the order in which they should begin */
 
-    /* ---- filled in by the member that commits it ---- */
-    uint32_t finisher;                  /* the member that ends it */
-    uint64_t incarnations[MEMBERS_MAX]; /* of the members then; 0: it was not IN */
+    /* ---- filled in by the member that commits the order ---- */
+    uint32_t finisher;                  /* the member that ends the order */
+    uint64_t incarnations[MEMBERS_MAX]; /* each member's incarnation at the commit; 0: not IN */
 };
 
 void stored_order_encode(const struct stored_order *order, struct encoder *out);
-/* Reads all but the moves, of which it sets the count. False if it is no order. */
+/* Decodes an order up to its moves, and sets `move_count`. Returns false if the bytes are no
+ * order. */
 bool stored_order_decode(struct decoder *in, struct stored_order *out);
-/* Then reads those into `order->moves`. False unless the order names only such hosts and VMs. */
+/* After stored_order_decode, decodes the moves into `order->moves`. Returns false unless all
+ * host and VM numbers are below `hosts` and `vms`. */
 bool stored_order_decode_moves(struct decoder *in, uint32_t hosts, uint32_t vms,
                                struct stored_order *order);
 

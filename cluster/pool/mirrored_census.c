@@ -1,9 +1,11 @@
-/* cluster/pool/mirrored_census.c - what the drives are to a mirror, and what health follows from that. */
+/* cluster/pool/mirrored_census.c - the state of each drive for a mirror, and the health that
+ * follows. */
 #include "cluster/pool/pool_parts.h"
 
-#define STUCK_PASSES 3U /* after which a repair that cannot read is no longer taken to end */
+#define STUCK_PASSES 3U /* after this many failures in a row, a repair counts as stuck */
 
-/* A drive that comes later belongs to the mirror once it has answered. */
+/* Returns whether the drive belongs to the mirror. A drive that is added later does once it has
+ * answered. */
 static bool is_added(const struct drive_link *link)
 {
     const struct mirrored *mirror = link->mirror;
@@ -45,7 +47,7 @@ static bool may_yet_come(const struct drive_link *link)
                                     : link->state == LINK_ADMITTED && link->has_label;
 }
 
-/* What a drive with copies means for the health. */
+/* Returns the mirror's health as far as it depends on this drive, which holds copies. */
 static enum pool_health health_by(const struct drive_link *link, bool is_usable)
 {
     const struct mirrored *mirror = link->mirror;
@@ -99,8 +101,8 @@ struct census census_take(const struct mirrored *mirror)
     return census;
 }
 
-/* A repaired drive counts only when the database names it, for the next coordinator knows no more. And a
- * proposal to drop one may still be committed. */
+/* A repaired drive counts only when the database names it, because the next coordinator knows no
+ * more. A proposal to drop a drive may still be committed. */
 enum pool_answer pool_can_spare(const struct pool_service *service, uint32_t number, uint32_t drive,
                                 const struct drive_set *suspect)
 {
@@ -158,7 +160,8 @@ void census_record(struct mirrored *mirror, const struct census *census)
 
 /* ---- maintenance and retirement ---- */
 
-/* P13. A drive that rests stays attached, so it counts for the quorum while its node is up. */
+/* Decides which drives in maintenance get no requests (P13). Such a drive stays attached, so it
+ * counts for the quorum while its node is up. */
 static void choose_resting(struct mirrored *mirror)
 {
     const struct drive_set *resting = &mirror->service->resting;
@@ -184,7 +187,8 @@ static void choose_resting(struct mirrored *mirror)
     }
 }
 
-/* The drives of a node that is merely down are expected back. */
+/* Returns whether the drive has failed or its node was evicted. The drives of a node that is
+ * merely down are expected back. */
 static bool is_dead(const struct drive_link *link)
 {
     const struct pool_service *service = link->mirror->service;

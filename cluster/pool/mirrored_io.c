@@ -8,7 +8,8 @@
 
 /* ---- claims ---- */
 
-/* By an earlier claim, or by any if this one is not listed. */
+/* Returns whether an earlier claim conflicts with `claim`. If `claim` is not in the list, all
+ * claims count as earlier. */
 static bool is_held_up(const struct mirrored *mirror, const struct claim *claim)
 {
     for (const struct claim *other = mirror->claims; other != NULL && other != claim;
@@ -37,7 +38,7 @@ bool mirrored_claim(struct mirrored *mirror, struct claim *claim)
     bool goes_on = !mirror->is_over;
     while (goes_on && is_held_up(mirror, claim)) {
         RT_REACHED("changes of the same sectors of a mirror take turns");
-        /* Until the earlier change has its answers, or the epoch ends. */
+        /* The wait lasts until the earlier change has its answers, or the epoch ends. */
         goes_on = mirrored_wait(mirror, &mirror->released, RT_FOREVER);
     }
     return goes_on;
@@ -57,7 +58,8 @@ void mirrored_release(struct mirrored *mirror, const struct claim *claim)
 
 /* ---- all copies, or one ---- */
 
-/* One round to the targets that are ready and not yet reached. False if there is none. */
+/* Sends the request to the targets that are ready and not yet in `reached`, and waits for the
+ * replies. Returns false if there is no such target. */
 RT_BLOCKS static bool put_to_ready(struct mirrored *mirror, const struct rt_disk_request *request,
                                    const struct target *targets, uint32_t count, uint32_t *reached)
 {
@@ -100,7 +102,7 @@ bool mirrored_put(struct mirrored *mirror, const struct rt_disk_request *request
             return true;
         }
         RT_REACHED("a write to a mirror waits until a drive is dropped");
-        (void)mirrored_wait(mirror, &mirror->changed, RT_FOREVER); /* or the epoch ends */
+        (void)mirrored_wait(mirror, &mirror->changed, RT_FOREVER); /* also ends with the epoch */
     }
     return false;
 }
@@ -112,17 +114,19 @@ bool mirrored_miss(struct mirrored *mirror, uint64_t sector, uint32_t copies)
             link_miss(&mirror->links[mirrored_copies(mirror, sector)[i].drive]);
         }
     }
-    return mirrored_wait(mirror, &mirror->changed, RT_FOREVER); /* or the epoch ends */
+    return mirrored_wait(mirror, &mirror->changed, RT_FOREVER); /* also ends with the epoch */
 }
 
-/* The way to another node counts as much as a few requests in the queue. */
+/* Returns the cost of reading from a drive: its queued requests, plus a few if it is on another
+ * node. */
 static uint32_t cost_of_read(const struct drive_link *link)
 {
     return link_load(link) + (link->session->local != NULL ? 0 : REMOTE_COST);
 }
 
-/* The cheapest, and among equals another for each region. `copies` if none is ready. `missing` gets a bit
- * for each that would do if it were. */
+/* Returns the cheapest current, ready copy that is not in `shunned`; ties rotate by region.
+ * Returns the number of copies if none is ready. `missing` gets a bit for each copy that would
+ * do if it were ready. */
 static uint32_t choose_copy(const struct mirrored *mirror, uint64_t sector, uint32_t shunned,
                             uint32_t *missing)
 {
@@ -171,7 +175,7 @@ enum rt_error mirrored_get(struct mirrored *mirror, struct rt_disk_request *requ
         request->sector = sector;
         if (request->op == RT_DISK_BLOCK_STATUS &&
             mirrored_copies(mirror, sector)[*source].drive != copy.drive) {
-            continue; /* it has no claim, and the copy has moved */
+            continue; /* a status request holds no claim, and the copy has moved */
         }
         if (err == RT_OK) {
             return RT_OK;
@@ -224,7 +228,7 @@ RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_dis
     return true;
 }
 
-/* P8 */
+/* Reads within one slab, after any earlier write that overlaps has ended (P8). */
 RT_BLOCKS static enum rt_error read_piece(struct mirrored *mirror, struct rt_disk_request *piece)
 {
     const uint64_t end = RT_PLANTED(pool_reads_unanswered) ? 0 : piece->sector + piece->sectors;
@@ -241,7 +245,7 @@ RT_BLOCKS static enum rt_error read_piece(struct mirrored *mirror, struct rt_dis
     return err;
 }
 
-/* Within one slab. */
+/* Runs a request that stays within one slab. */
 RT_BLOCKS static enum rt_error run_piece(struct mirrored *mirror, struct rt_disk_request *piece)
 {
     const uint64_t end = piece->sector + piece->sectors;
@@ -263,7 +267,8 @@ RT_BLOCKS static enum rt_error run_piece(struct mirrored *mirror, struct rt_disk
     return err != RT_OK ? err : mirrored_get(mirror, piece, 0, &source);
 }
 
-/* The part of a request that begins `done` sectors into it, and ends with its slab. */
+/* Runs the part of a request from `*done` sectors into it up to the end of that slab, and
+ * advances `*done`. */
 RT_BLOCKS static enum rt_error run_part(struct mirrored *mirror, struct rt_disk_request *request,
                                         uint64_t *done)
 {
@@ -282,7 +287,7 @@ RT_BLOCKS static enum rt_error run_part(struct mirrored *mirror, struct rt_disk_
     }
     enum rt_error err = run_piece(mirror, &piece);
     if (request->op == RT_DISK_WRITE) {
-        piece.slices.count = 0; /* they are borrowed */
+        piece.slices.count = 0; /* the slices are borrowed */
     } else if (err == RT_OK && !iscsi_slices_move(rt, &request->slices, &piece.slices)) {
         err = RT_NO_MEMORY;
     }

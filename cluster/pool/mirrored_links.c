@@ -12,7 +12,7 @@
 #include "cluster/base/requests.h"
 
 #define FAILED_RETRY_NS (5 * POOL_SECOND_NS)
-#define PREPARERS_MAX   4U /* of a session */
+#define PREPARERS_MAX   4U /* the most drives that one session prepares at once */
 
 static void leave_lane(struct drive_call *call)
 {
@@ -74,7 +74,7 @@ void link_break(struct drive_link *link)
     }
 }
 
-/* Only by its label is a drive known to be the same afterwards. */
+/* A drive without a label cannot be recognised as the same afterwards, so its link is broken. */
 void link_reroute(struct drive_link *link)
 {
     if (link->state == LINK_DOWN || !link->has_label) {
@@ -159,7 +159,8 @@ enum rt_error link_await(struct drive_call *call)
 {
     while (!call->is_over) {
         if (is_unsent(call)) {
-            /* Its caller may have been waiting for another drive meanwhile. */
+            /* The deadline starts again once, because the caller may have been waiting for
+             * another drive meanwhile. */
             call->deadline = call->was_repeated ? call->deadline
                                                 : rt_now(call->link->mirror->rt) + POOL_DRIVE_NS;
             call->was_repeated = true;
@@ -221,7 +222,8 @@ void links_void_proofs(struct mirrored *mirror)
     }
 }
 
-/* Takes the data of a reply. False: the drive has failed a write, or sent the link away. */
+/* Completes the call that a reply answers, taking the reply's data. Returns false if the drive
+ * has failed a write or dismissed the link. */
 static bool deliver(struct drive_link *link, struct csv_message *reply)
 {
     struct drive_call **at = &link->calls;
@@ -230,7 +232,7 @@ static bool deliver(struct drive_link *link, struct csv_message *reply)
     }
     struct drive_call *call = *at;
     if (call == NULL) {
-        return true; /* it was given up */
+        return true; /* the call was given up */
     }
     struct rt_disk_request *request = call->request;
     bool has_data = request->op == RT_DISK_READ && reply->error == RT_OK;
@@ -252,7 +254,8 @@ static bool deliver(struct drive_link *link, struct csv_message *reply)
     return true;
 }
 
-/* P9 */
+/* Handles the reply to a rerouted link's ATTACH: wakes the calls to be sent again (P9), or
+ * breaks the link. */
 static void end_reroute(struct drive_link *link, const struct csv_message *reply)
 {
     link->has_failed = reply->error != RT_OK;
@@ -291,8 +294,9 @@ void link_take_reply(struct drive_link *link, struct csv_message *reply)
 
 /* ---- from ADMITTED to READY ---- */
 
-/* A blank drive has no fence but this link, so it gets its label before anything else. It has
- * no epoch to refuse an old coordinator with, whose label would pass it off as merely stale (P7). */
+/* Confirms the epoch and labels a blank drive; returns whether that succeeded. A blank drive has
+ * no fence but this link, so it gets its label before anything else. It has no epoch with which
+ * to refuse an old coordinator, whose label would pass it off as merely stale (P7). */
 RT_BLOCKS static bool give_label(struct drive_link *link)
 {
     struct mirrored *mirror = link->mirror;

@@ -40,7 +40,7 @@ void marks_set_owed(struct mirrored *mirror, uint64_t region, uint32_t copies)
     *state = (uint8_t)((*state & ~ALL_OWED) | copies * REGION_OWED);
 }
 
-/* In memory only. False: the epoch is over. */
+/* Marks a region in memory only. Returns false if the epoch is over. */
 RT_BLOCKS static bool mark(struct mirrored *mirror, uint64_t region, uint8_t flags)
 {
     struct mark_chunk **chunk = &mirror->chunks[region / POOL_MARKS_PER_SECTOR];
@@ -58,11 +58,11 @@ RT_BLOCKS static bool mark(struct mirrored *mirror, uint64_t region, uint8_t fla
 
 /* ---- storing ---- */
 
-/* False: there is no such chunk, or the epoch is over. */
+/* Locks a chunk for storing. Returns false if there is no such chunk, or the epoch is over. */
 RT_BLOCKS static bool lock(struct mirrored *mirror, uint64_t number)
 {
     while (mirror->chunks[number] != NULL && mirror->chunks[number]->is_storing) {
-        /* Until that store has its answers, or the epoch ends. */
+        /* The wait lasts until the other task's store has its answers, or the epoch ends. */
         if (!mirrored_wait(mirror, &mirror->released, RT_FOREVER)) {
             return false;
         }
@@ -139,7 +139,8 @@ bool marks_set(struct mirrored *mirror, uint64_t first, uint64_t end)
 
 /* ---- clearing ---- */
 
-/* Adds the drives that have the region, if its mark is cleared. */
+/* Clears a region's mark in memory if the region is idle and its copies are equal, and then adds
+ * its drives to `drives`. */
 static void clear_if_idle(struct mirrored *mirror, uint64_t region, bool all,
                           struct drive_set *drives)
 {
@@ -194,9 +195,10 @@ void marks_sweep(struct mirrored *mirror, bool all)
     }
 }
 
-/* ---- a drive that comes ---- */
+/* ---- a newly attached drive ---- */
 
-/* After a coordinator that did not leave in order, no copy of a marked region is known to be the good one. */
+/* Takes over a mark from a drive, and notes which copies need repair. After a coordinator that
+ * did not leave in order, no copy of a marked region is known to be good. */
 RT_BLOCKS static bool load_region(const struct drive_link *link, uint64_t region)
 {
     struct mirrored *mirror = link->mirror;
@@ -218,7 +220,8 @@ RT_BLOCKS static bool load_region(const struct drive_link *link, uint64_t region
     return true;
 }
 
-/* To take a sector that cannot be read for all ones costs only time. False: the link is broken. */
+/* Reads one sector of marks. An unreadable sector counts as all ones, which costs only time.
+ * Returns false if the link is broken. */
 RT_BLOCKS static bool read_marks(struct drive_link *link, uint64_t sector,
                                  uint8_t bits[POOL_SECTOR_BYTES])
 {

@@ -6,9 +6,9 @@
  * Once the epoch is over the node may follow a later plan, so the list of moves is not looked at then. */
 #include "cluster/pool/pool_parts.h"
 
-#define BATCH_NS (10 * POOL_SECOND_NS)  /* after which it takes no further move */
-#define ATTEMPTS 5U                     /* at a batch, each a second later than the last, ... */
-#define PAUSE_NS (120 * POOL_SECOND_NS) /* ... before the mirror is left out of plans for so long */
+#define BATCH_NS (10 * POOL_SECOND_NS) /* after this time a batch takes no further move */
+#define ATTEMPTS 5U /* the attempts at a batch; each pause is a second longer than the last */
+#define PAUSE_NS (120 * POOL_SECOND_NS) /* how long plans omit a mirror after its last attempt */
 
 uint32_t moves_left(const struct mirrored *mirror)
 {
@@ -23,7 +23,8 @@ static bool is_usable(const struct mirrored *mirror, uint32_t drive)
     return mirrored_is_current(mirror, drive) && mirror->links[drive].state == LINK_READY;
 }
 
-/* The new drive may have died unnoticed, so a copy that stays has to be usable too. */
+/* Returns whether a move is safe now. The new drive may have died unnoticed, so a copy that
+ * stays has to be usable too. */
 static bool may_make(const struct mirrored *mirror, struct pool_move move)
 {
     const struct pool_copy *copies =
@@ -97,6 +98,8 @@ RT_BLOCKS static void fill(struct rt *rt, void *context)
 
 /* ---- switching ---- */
 
+/* Claims the batch's slabs, gives their marks to the new drives, and waits for the keeper to
+ * commit the batch. */
 RT_BLOCKS static void switch_over(struct mirrored *mirror)
 {
     const struct pool_volume *volume = mirrored_volume(mirror);
@@ -113,7 +116,7 @@ RT_BLOCKS static void switch_over(struct mirrored *mirror)
     }
     batch->step = is_sound(mirror) ? BATCH_IS_FULL : BATCH_NONE;
     mirrored_changed(mirror);
-    /* Until the keeper knows the outcome, or the epoch ends. */
+    /* The wait lasts until the keeper knows the outcome, or the epoch ends. */
     while (batch->step != BATCH_NONE && mirrored_wait(mirror, &mirror->changed, RT_FOREVER)) {
     }
     while (count > 0) {

@@ -1,4 +1,5 @@
-/* cluster/pool/mirrored_repair.c - copies regions that a drive owes, and all slabs of a blank one (P5).
+/* cluster/pool/mirrored_repair.c - copies the regions that are stale on a drive, and all slabs
+ * of a blank drive (P5).
  *
  * A repair is made of passes. In each, a few workers take one region or slab after the other, regions first. Their
  * requests share the sessions with those of guests. A drive that is being repaired gets all new
@@ -8,7 +9,7 @@
 #include "cluster/base/codec.h"
 #include "san/scsi/scsi_device.h"
 
-#define EMPTY_COPY   (1U << POOL_COPIES_MAX) /* in a set of copies: one that is being filled */
+#define EMPTY_COPY   (1U << POOL_COPIES_MAX) /* in a set of copies, the copy that is being filled */
 #define PASS_GAP_NS  POOL_SECOND_NS
 #define STUCK_GAP_NS (10 * POOL_SECOND_NS) /* after a pass that could not read all */
 
@@ -25,7 +26,8 @@ bool repair_is_done(const struct drive_link *link)
     return link->has_marks && link->owed_regions == 0 && !is_filling(link) && link->fills == NULL;
 }
 
-/* A bit for each copy of that sector whose drive is current, or else ready. */
+/* Returns the set of a sector's copies whose drives are current or, if `current` is false,
+ * ready. */
 static uint32_t copies_that_are(const struct mirrored *mirror, uint64_t sector, bool current)
 {
     uint32_t copies = 0;
@@ -66,7 +68,7 @@ RT_BLOCKS static bool give_to(struct mirrored *mirror, const struct rt_disk_requ
             link_run(&mirror->links[copy.drive], &change) == RT_OK);
 }
 
-/* Returns a bit for each of the copies that has got it. */
+/* Applies a change to the set `copies`. Returns the set of copies that received it. */
 RT_BLOCKS static uint32_t give(struct mirrored *mirror, const struct rt_disk_request *request,
                                uint32_t copies, struct pool_copy empty)
 {
@@ -83,13 +85,14 @@ RT_BLOCKS static uint32_t give(struct mirrored *mirror, const struct rt_disk_req
 
 /* Sectors on their way from a good copy to the others. Sets of copies have a bit for each. */
 struct transfer {
-    uint32_t shunned;       /* are not read */
-    uint32_t targets;       /* at the end, those that have all of it */
-    uint64_t bytes;         /* of data that has reached a copy */
-    struct pool_copy empty; /* where EMPTY_COPY lies */
+    uint32_t shunned;       /* the copies that must not be read */
+    uint32_t targets;       /* the copies to write; at the end, those that have all sectors */
+    uint64_t bytes;         /* the amount of data that has reached a copy */
+    struct pool_copy empty; /* the location of EMPTY_COPY */
 };
 
-/* The sectors are claimed. Where no copy can give all at once, each may still have a part. MEDIUM, RESET. */
+/* Copies claimed sectors to the transfer's targets. If no copy can read the whole range, tries
+ * smaller pieces, since each copy may have a part. Errors: MEDIUM, RESET. */
 RT_BLOCKS static enum rt_error transfer(struct mirrored *mirror, struct transfer *transfer,
                                         uint64_t first, uint64_t end)
 {
@@ -117,8 +120,9 @@ RT_BLOCKS static enum rt_error transfer(struct mirrored *mirror, struct transfer
     return RT_OK;
 }
 
-/* Makes sectors of one region equal. If all current copies owe it, they differ only by writes that were
- * never answered, and any is good. `out->targets` gets the copies that owed it and have them now. */
+/* Makes sectors of one region equal. If all current copies need repair, they differ only by
+ * writes that were never answered, and any of them is good. `out->targets` gets the copies that
+ * were repaired. */
 RT_BLOCKS static enum rt_error make_equal(struct mirrored *mirror, uint64_t first, uint64_t end,
                                           struct transfer *out)
 {
@@ -132,7 +136,7 @@ RT_BLOCKS static enum rt_error make_equal(struct mirrored *mirror, uint64_t firs
     const uint32_t owed = marks_owed(mirror, region);
     *out = (struct transfer){.shunned = has_good ? owed : 0, .targets = owed & ready};
     if (out->targets == 0 || (out->targets == current && (current & (current - 1)) == 0)) {
-        return RT_OK; /* there is nobody to give it to */
+        return RT_OK; /* there is no other copy to write */
     }
     RT_SOMETIMES(!has_good, "a region of a mirror is made equal after a coordinator has gone");
     const enum rt_error err = transfer(mirror, out, first, end);
@@ -142,7 +146,8 @@ RT_BLOCKS static enum rt_error make_equal(struct mirrored *mirror, uint64_t firs
     return err == RT_MEDIUM && has_lost_good ? RT_OK : err;
 }
 
-/* The part of a region from `first` to `end`. Only a whole one is no longer owed afterwards. */
+/* Claims and repairs the part of a region from `first` to `end`. The region counts as repaired
+ * only if the part is all of it. */
 RT_BLOCKS static enum rt_error copy_part(struct mirrored *mirror, uint64_t first, uint64_t end,
                                          struct transfer *out)
 {
@@ -194,7 +199,7 @@ enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first, uint64
 
 /* ---- workers ---- */
 
-/* Ends a piece of the copy. */
+/* Ends a piece of the copy, counts its bytes, and sleeps as the repair rate requires. */
 RT_BLOCKS static void pace(struct mirrored *mirror, uint64_t bytes)
 {
     struct repair *repair = &mirror->repair;
@@ -212,8 +217,8 @@ RT_BLOCKS static void pace(struct mirrored *mirror, uint64_t bytes)
     }
 }
 
-/* Copies one hole, or at most a region of data, from `*at` on. Where the current copies differ, the
- * blank one owes the region, too, and gets it later. */
+/* Copies one hole, or at most a region of data, from `*at` on, and advances `*at`. Where the
+ * current copies differ, the blank copy needs repair too, and gets the region again later. */
 RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, uint64_t *at,
                                 uint64_t end)
 {
@@ -221,7 +226,8 @@ RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, ui
         .op = RT_DISK_BLOCK_STATUS, .sector = *at, .sectors = end - *at};
     struct transfer done = {.targets = EMPTY_COPY, .empty = to};
     uint32_t source = 0;
-    /* A scaled pool has as many slabs, so a run of empty ones is no piece of a copy. */
+    /* A scaled pool has as many slabs as at full size, so a run of empty slabs does not count as
+     * pieces of a copy. */
     if (!mirror->repair.is_in_hole || *at % mirror->layout->slab_sectors != 0) {
         rt_copy_begin(mirror->rt);
     }
@@ -235,7 +241,7 @@ RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, ui
     struct claim claim = {.first = *at, .end = *at + request.sectors};
     bool goes_on = mirrored_claim(mirror, &claim);
     if (goes_on && is_hole) {
-        /* It may have been written meanwhile. */
+        /* The hole may have been written before it was claimed. */
         goes_on = mirrored_get(mirror, &request, 0, &source) == RT_OK;
         request.sectors = request.allocated ? 0 : request.allocated_sectors;
         request.op = RT_DISK_UNMAP;
@@ -263,8 +269,9 @@ bool repair_fill_slab(struct mirrored *mirror, uint64_t slab, struct pool_copy t
     return goes_on;
 }
 
-/* Behind its label a blank drive has the number of slabs that are filled, and its inverse. So the next
- * coordinator goes on there; what the drive has missed of them since is marked. */
+/* The sector after a blank drive's label holds the number of filled slabs, and its inverse. The
+ * next coordinator continues there; writes to those slabs that the drive has missed since are
+ * marked. */
 bool repair_store_progress(struct drive_link *link)
 {
     uint8_t bytes[POOL_SECTOR_BYTES] = {0};
@@ -297,7 +304,8 @@ void repair_load_progress(struct drive_link *link)
     link->fill_slab = decode_u64(&in) == ~slabs ? slabs : 0;
 }
 
-/* Returns false if it has to be tried again. */
+/* Fills the next slab of a blank drive and stores the progress. Returns false if that has to be
+ * tried again. */
 RT_BLOCKS static bool fill_next_slab(struct drive_link *link)
 {
     struct mirrored *mirror = link->mirror;
@@ -321,7 +329,7 @@ RT_BLOCKS static bool fill_next_slab(struct drive_link *link)
     return goes_on && link->state == LINK_READY && repair_store_progress(link);
 }
 
-/* The next region of this pass that a ready drive owes. False at the end. */
+/* Finds this pass's next region that needs repair on a ready drive. Returns false at the end. */
 static bool next_region(struct mirrored *mirror, uint64_t *out)
 {
     uint64_t *region = &mirror->repair.region;
@@ -345,7 +353,7 @@ RT_BLOCKS static void copy_regions(struct mirrored *mirror)
     struct transfer done;
     for (uint64_t region = 0; !mirror->is_over && next_region(mirror, &region);) {
         rt_copy_begin(mirror->rt);
-        /* The next pass tries it again. */
+        /* The next pass tries a failed region again. */
         const bool has_failed = copy_region(mirror, region, &done) == RT_MEDIUM;
         mirror->repair.has_failed |= has_failed;
         pace(mirror, done.bytes);
@@ -381,7 +389,8 @@ RT_BLOCKS static void work(struct rt *rt, void *context)
     mirrored_task_ends(mirror);
 }
 
-/* What ready drives still lack. Of a blank one that is its share of the mirror, holes included. */
+/* Returns how many bytes the ready drives still lack. For a blank drive that is its share of the
+ * unfilled slabs, holes included. */
 static uint64_t bytes_left(const struct mirrored *mirror)
 {
     const struct pool_layout *layout = mirror->layout;

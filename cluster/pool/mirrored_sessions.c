@@ -38,7 +38,7 @@ void session_doubt(struct node_session *session)
     session_break(session);
 }
 
-/* A failure that only follows from a reroute is none. */
+/* Breaks the session, unless the failure only follows from a reroute. */
 static void fail(struct node_session *session)
 {
     if (!session->is_rerouted) {
@@ -117,7 +117,7 @@ RT_BLOCKS static void read_replies(struct rt *rt, void *context)
 {
     struct node_session *session = context;
     struct csv_message reply;
-    /* Until the lanes are closed. */
+    /* The loop ends when the lanes are closed. */
     while (csv_receive(rt, csv_first_lane(&session->lanes), &reply, RT_FOREVER) == RT_OK) {
         session_take_reply(session, &reply);
     }
@@ -126,7 +126,7 @@ RT_BLOCKS static void read_replies(struct rt *rt, void *context)
     mirrored_task_ends(session->mirror);
 }
 
-/* ---- its life ---- */
+/* ---- opening and running a session ---- */
 
 static bool can_open(const struct node_session *session)
 {
@@ -179,7 +179,7 @@ void session_task(struct rt *rt, void *context)
         .rt = rt, .members = mirror->service->members, .kind = &kind, .context = session};
     while (!mirror->is_over) {
         if (!can_open(session)) {
-            /* Until its node is heard. */
+            /* The wait lasts until the session's node is reachable. */
             (void)mirrored_wait(mirror, &mirror->changed, RT_FOREVER);
             continue;
         }

@@ -1,4 +1,5 @@
-/* cluster/pool/mirrored_state.c - the life of a mirror on its coordinator, and which drives are current.
+/* cluster/pool/mirrored_state.c - starts and ends a mirror on its coordinator, and decides which
+ * drives are current.
  *
  *     enter the epoch ──► wait for drives ──► enough are fenced ─► online ──► over
  *                          ▲ │ no copy of a slab, or no quorum       │ the same
@@ -9,9 +10,10 @@
 
 #include "cluster/volumes/csv_medium.h"
 
-#define GATHER_NS   (3 * POOL_SECOND_NS) /* a new epoch waits so long for drives that may yet come */
-#define START_NS    (45 * POOL_SECOND_NS) /* ... and for nodes that stopped with the cluster (P14) */
-#define PATIENCE_NS (30 * POOL_SECOND_NS) /* for the database */
+#define GATHER_NS (3 * POOL_SECOND_NS) /* a new epoch waits so long for drives that may yet come */
+/* the wait for nodes that stopped with the cluster (P14) */
+#define START_NS    (45 * POOL_SECOND_NS)
+#define PATIENCE_NS (30 * POOL_SECOND_NS) /* the timeout for the database */
 #define SWEEP_NS    (10 * POOL_SECOND_NS)
 
 /* ---- tasks ---- */
@@ -76,7 +78,8 @@ void mirrored_stop(struct mirrored *mirror)
 
 /* ---- the keeper ---- */
 
-/* P4. Until the drives have been seen, a coordinator that did not leave in order is taken for a missing one. */
+/* Commits this coordinator's epoch to the mirror's entry (P4). If the last coordinator did not
+ * leave in order, the mirror counts as degraded until the drives have been seen. */
 RT_BLOCKS static enum rt_error enter(struct mirrored *mirror)
 {
     struct mirror_entry next = mirrored_volume(mirror)->entry;
@@ -98,7 +101,8 @@ RT_BLOCKS static enum rt_error enter(struct mirrored *mirror)
     return err;
 }
 
-/* P1: it is written to as a current drive before the database can say that it is one. */
+/* Makes repaired drives current in memory. A drive is written to as a current drive before the
+ * database can say that it is one (P1). */
 static void promote_repaired(struct mirrored *mirror)
 {
     for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
@@ -110,7 +114,8 @@ static void promote_repaired(struct mirrored *mirror)
     }
 }
 
-/* A drive is dropped only by a commit that succeeds: that also ends each proposal that is still about. */
+/* Commits `next` as the mirror's entry and adopts its sets of drives. A drive is dropped only by
+ * a commit that succeeds, which also voids every proposal that is still in flight. */
 RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirror_entry *next)
 {
     if (RT_PLANTED(pool_drops_uncommitted)) {
@@ -130,7 +135,8 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
         struct drive_link *link = &mirror->links[i];
         if (mirrored_is_current(mirror, i) && !drive_set_has(&next->current, i) &&
             link->has_label && !(link->rests && link->state == LINK_ADMITTED && link->users == 0)) {
-            link_break(link); /* it may have come meanwhile, and been taken for current */
+            /* the drive may have returned meanwhile, and been taken for current */
+            link_break(link);
         }
     }
     if (err == RT_OK) {
@@ -145,8 +151,9 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
     return err;
 }
 
-/* P3. The drives that stay may have died since they last answered, and one that is dropped then would
- * take the last copy with it. WRONG_STATE: too few have answered yet. NO_MEMORY. */
+/* Checks that the missed drives may be dropped (P3). The drives that stay may have died since
+ * they last answered, and a drop would then lose the last copy. Returns WRONG_STATE if too few
+ * have answered yet, or NO_MEMORY. */
 static enum rt_error check_drop(struct mirrored *mirror, const struct census *census)
 {
     struct drive_set proven = {0};
@@ -217,8 +224,8 @@ static bool awaits_drives(struct mirrored *mirror, const struct census *census, 
 {
     const rt_time now = rt_now(mirror->rt);
     if (mirror->is_online) {
-        return census->health == POOL_NO_COPY &&
-               census->is_preparing; /* P13: it is ready at once */
+        /* P13: the drive is ready at once */
+        return census->health == POOL_NO_COPY && census->is_preparing;
     }
     if (census->awaits_start && now < mirror->began + START_NS) {
         mirror->gathers_until = now + GATHER_NS;
@@ -232,7 +239,7 @@ static bool awaits_drives(struct mirrored *mirror, const struct census *census, 
     return false;
 }
 
-/* The entry says what is so. */
+/* Advances repairs, moves and plans. The mirror's entry must be up to date. */
 RT_BLOCKS static enum rt_error tend_work(struct mirrored *mirror, rt_time *next_look)
 {
     const rt_time due = mirror->is_online ? repair_tend(mirror) : RT_FOREVER;
@@ -246,7 +253,8 @@ RT_BLOCKS static enum rt_error tend_work(struct mirrored *mirror, rt_time *next_
     return mirror->number == 0 ? pool_tend_plans(mirror->service) : RT_OK;
 }
 
-/* One step towards an entry that says what is so. `next_look` is when to come again at the latest. */
+/* Takes one step to bring the mirror's entry into line with the state of the drives. `next_look`
+ * gets the latest time for the next call. */
 RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_look)
 {
     if (mirror->batch.step == BATCH_IS_PROPOSED) {
@@ -264,7 +272,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
         return RT_OK;
     }
     if (census.health != POOL_HEALTHY) {
-        census_record(mirror, &census); /* bad news does not wait for the database */
+        census_record(mirror, &census); /* a loss of health is recorded before the commit */
     }
     if (mirror->is_online && !can_serve) {
         RT_REACHED("a mirror goes offline");
@@ -273,7 +281,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
     }
     const enum rt_error err = can_serve ? check_drop(mirror, &census) : RT_OK;
     if (err != RT_OK) {
-        return err == RT_WRONG_STATE ? RT_OK : err; /* each answer is a change */
+        return err == RT_WRONG_STATE ? RT_OK : err; /* each answer wakes the keeper */
     }
     const struct mirror_entry next = wanted_entry(mirror, &census);
     if (!is_committed(mirror, &next)) {
@@ -396,7 +404,7 @@ void mirrored_end(struct mirrored *mirror)
     bool is_in_order = mirror->is_online && !mirror->is_over;
     mirrored_stop(mirror);
     while (mirror->tasks > 0) {
-        /* All their waits have been ended. */
+        /* mirrored_stop has woken all tasks, so this wait ends. */
         enum rt_error err = rt_wait(rt, &mirror->changed, RT_FOREVER);
         RT_ASSERT(rt, err == RT_OK);
     }
@@ -404,8 +412,8 @@ void mirrored_end(struct mirrored *mirror)
     if (is_in_order && are_current_copies_equal(mirror) && volume->entry.epoch == mirror->epoch) {
         struct mirror_entry next = volume->entry;
         next.is_clean = true;
-        (void)!pool_commit(volume,
-                           &next); /* or the next coordinator compares more than it has to */
+        /* a failure only makes the next coordinator compare more */
+        (void)!pool_commit(volume, &next);
     } else if (!mirror->is_entered) {
         (void)wait_for_memory(rt);
     }

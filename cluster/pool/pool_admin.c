@@ -8,8 +8,10 @@
 
 #define DRIVES_KEY     POOL_DB_PREFIX "drives"
 #define DRIVES_VERSION 1U
-#define STOP_NS        (3600 * POOL_SECOND_NS) /* for the other members to save their VMs */
-#define JOIN_IN_NS     (20 * POOL_SECOND_NS)   /* ... and to begin, as in cluster/groups */
+/* the time for the other members to save their VMs */
+#define STOP_NS (3600 * POOL_SECOND_NS)
+/* the time for members to begin, as in cluster/groups */
+#define JOIN_IN_NS (20 * POOL_SECOND_NS)
 
 /* ---- drives ---- */
 
@@ -106,12 +108,13 @@ RT_BLOCKS static void announce(const struct pool_service *service, uint64_t inca
     encode_u64(&out, incarnation);
     const struct db_change change = {DB_PUT, stop_key(service->self, key), DB_ANY_VERSION, bytes,
                                      out.length};
-    /* The caller looks whether it has. */
+    /* The caller checks whether the commit took effect. */
     (void)!db_commit(members_database(service->members), &change, 1,
                      rt_now(service->rt) + POOL_STEP_NS);
 }
 
-/* Returns true when all members that this one hears have stopped their VMs. */
+/* Waits until all members in this node's view have stopped their VMs. Returns false if it gives
+ * up. */
 RT_BLOCKS static bool await_members(struct pool_service *service,
                                     bool (*takes_part)(void *context, uint32_t member),
                                     void *context)

@@ -4,11 +4,11 @@
 #include <string.h>
 
 #define NODES_MAX      16U
-#define TURNS_PER_SLAB 3U                           /* only stirs the ties */
+#define TURNS_PER_SLAB 3U                           /* only affects how ties are broken */
 #define LABEL_MAGIC    UINT64_C(0x4f525259504f4f4c) /* "ORRYPOOL" */
 #define LABEL_VERSION  1U
 
-/* Words that are zero to its end are left out. */
+/* Trailing words of zeroes are left out. */
 void drive_set_encode(struct encoder *out, const struct drive_set *set)
 {
     uint8_t count = sizeof set->words / sizeof *set->words;
@@ -99,11 +99,12 @@ uint32_t pool_copy_on(const struct pool_mirror *mirror, const struct pool_copy *
     return copy;
 }
 
-/* No slab has fewer copies on the drives, since a member has at most one. */
+/* Returns a lower bound on the copies that each slab has on `drives`. It relies on a member
+ * having at most one copy of a slab. */
 static uint32_t sure_copies(const struct pool_layout *layout, const struct pool_mirror *mirror,
                             const struct drive_set *drives)
 {
-    uint32_t lacking = 0; /* members, whose drives follow one another */
+    uint32_t lacking = 0; /* counts members; a member's drives are consecutive */
     for (uint32_t i = 0, last = UINT32_MAX; i < layout->drive_count; i++) {
         if (mirror->held[i] > 0 && !drive_set_has(drives, i) && layout->drives[i].member != last) {
             last = layout->drives[i].member;
@@ -197,7 +198,7 @@ void pool_apply_move(struct pool_mirror *mirror, struct pool_move move)
 
 struct domain {
     uint64_t free_slots;
-    uint32_t nodes; /* a bit for each */
+    uint32_t nodes; /* a bit for each node in the domain */
 };
 
 struct node {
@@ -237,11 +238,12 @@ static bool is_emptier(const struct node *a, const struct node *b)
                                   : a->free_slots > b->free_slots;
 }
 
-/* `nodes` are the `count` that have drives. */
+/* Places all copies of a slab among the `count` nodes that have drives. Returns false if the
+ * copies do not fit. */
 static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t count,
                        struct pool_mirror *mirror, uint64_t slab)
 {
-    uint32_t taken = 0, served = 0; /* nodes; those whose domain has had its turn in this round */
+    uint32_t taken = 0, served = 0; /* nodes with a copy; nodes whose domain has had its turn */
     for (uint32_t copy = 0; copy < mirror->copies; copy++) {
         const uint64_t turn = (((mirror->volume * POOL_SLABS_MAX) + slab) * TURNS_PER_SLAB) + copy;
         uint32_t best = count;
@@ -306,7 +308,8 @@ const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fit
 
 /* ---- labels ---- */
 
-/* The epoch stands twice, the second time inverted, so that damage is not taken for a later one. */
+/* The epoch is stored twice, the second time inverted, so that damage is not taken for a later
+ * epoch. */
 void pool_label_encode(struct pool_label label, uint8_t out[POOL_SECTOR_BYTES])
 {
     struct encoder encoder = {.bytes = memset(out, 0, POOL_SECTOR_BYTES),

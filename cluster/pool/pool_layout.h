@@ -16,10 +16,10 @@
 #define POOL_MARKS_PER_SECTOR 4096U
 #define POOL_COPIES_MAX       4U
 #define POOL_DRIVES_MAX       512U
-#define POOL_SLABS_MAX        (UINT64_C(1) << 21) /* of all mirrors of a pool */
-#define POOL_REGIONS_MAX      (UINT64_C(1) << 28) /* of one mirror */
+#define POOL_SLABS_MAX        (UINT64_C(1) << 21) /* the limit for all mirrors of a pool together */
+#define POOL_REGIONS_MAX      (UINT64_C(1) << 28) /* the limit for one mirror */
 
-#define DRIVE_SET_BYTES ((POOL_DRIVES_MAX / 8) + 1) /* encoded, at most */
+#define DRIVE_SET_BYTES ((POOL_DRIVES_MAX / 8) + 1) /* the largest encoding of a drive_set */
 
 struct drive_set {
     uint64_t words[POOL_DRIVES_MAX / 64];
@@ -38,7 +38,7 @@ static inline void drive_set_put(struct drive_set *set, uint32_t drive, bool is_
 
 void drive_set_encode(struct encoder *out, const struct drive_set *set);
 struct drive_set drive_set_decode(struct decoder *in);
-/* POOL_DRIVES_MAX if it is empty. */
+/* Returns the lowest drive in the set, or POOL_DRIVES_MAX if the set is empty. */
 uint32_t drive_set_first(const struct drive_set *set);
 bool drive_sets_equal(const struct drive_set *a, const struct drive_set *b);
 bool drive_set_includes(const struct drive_set *whole, const struct drive_set *part);
@@ -51,8 +51,8 @@ struct pool_drive {
     const char *name; /* "hv1/disk2" */
     uint32_t member;
     uint64_t sectors;
-    uint32_t slots, used_slots; /* by pool_lay_out */
-    uint32_t domain;            /* P12: the number of a member that stands for it */
+    uint32_t slots, used_slots; /* set by pool_lay_out */
+    uint32_t domain; /* the fault domain, as the number of a member that stands for it (P12) */
     enum { POOL_FROM_START, POOL_WITH_NODE, POOL_BY_ORDER } joins;
 };
 
@@ -71,35 +71,36 @@ struct pool_mirror {
     uint32_t volume;  /* its number in the cluster */
     uint32_t copies;
     uint64_t sectors;
-    /* By pool_lay_out. */
-    struct pool_copy *table;        /* by slab, then by copy; the caller gives it room */
+    /* pool_lay_out sets the remaining fields. */
+    struct pool_copy *table;        /* indexed by slab, then by copy; the caller allocates it */
     uint64_t label_sector;          /* its marks begin a page later */
-    struct drive_set drives;        /* that have a copy */
-    uint32_t held[POOL_DRIVES_MAX]; /* how many */
+    struct drive_set drives;        /* the drives that have a copy of some slab */
+    uint32_t held[POOL_DRIVES_MAX]; /* the number of copies on each drive */
 };
 
 struct pool_layout {
-    struct pool_drive *drives; /* those of a member follow each other */
+    struct pool_drive *drives; /* the drives of a member are consecutive */
     struct pool_mirror *mirrors;
     uint32_t drive_count, mirror_count;
-    uint64_t region_sectors, slab_sectors; /* whole pages; whole regions */
-    uint64_t slot_sector;                  /* by pool_lay_out: where slot 0 begins */
+    uint64_t region_sectors, slab_sectors; /* a region is whole pages, and a slab whole regions */
+    uint64_t slot_sector;                  /* where slot 0 begins; set by pool_lay_out */
 };
 
 /* Gives each slab the fault domains, nodes and drives with the most free slots; ties are
  * broken at random, so that a repair reads from all. Returns the first mirror that does not fit, and
  * how many of its slabs did; or NULL. */
 const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fitted_slabs);
-/* Those that the pool has from the start. */
+/* Returns the drives that the pool has from the start. */
 struct drive_set pool_first_drives(const struct pool_layout *layout);
-/* No slot beyond so many is ever used. */
+/* Returns how many of the drive's first slots can ever be used. */
 uint32_t pool_slot_limit(const struct pool_layout *layout, uint32_t drive);
-/* Those that all mirrors have on the drive now. */
+/* Returns how many slots all mirrors together use on the drive now. */
 uint32_t pool_held_slots(const struct pool_layout *layout, uint32_t drive);
-/* P12: whether that copy of a slab may go to the drive. */
+/* Returns whether a move keeps the slab's copies on different nodes and spread over the fault
+ * domains (P12). */
 bool pool_may_move(const struct pool_layout *layout, const struct pool_mirror *mirror,
                    struct pool_move move);
-/* The table has to be the caller's own. */
+/* Applies a move to the mirror's table, which must be the caller's own copy. */
 void pool_apply_move(struct pool_mirror *mirror, struct pool_move move);
 
 static inline uint64_t pool_slab_count(const struct pool_layout *layout,
@@ -114,7 +115,7 @@ static inline uint64_t pool_region_count(const struct pool_layout *layout,
     return (mirror->sectors + layout->region_sectors - 1) / layout->region_sectors;
 }
 
-/* In whole pages. */
+/* Returns how many sectors the mirror's marks take, rounded up to whole pages. */
 uint64_t pool_mark_sectors(const struct pool_layout *layout, const struct pool_mirror *mirror);
 
 static inline uint64_t pool_first_mark_sector(const struct pool_mirror *mirror)
@@ -130,7 +131,7 @@ static inline const struct pool_copy *pool_copies_at(const struct pool_layout *l
     return &mirror->table[sector / layout->slab_sectors * mirror->copies];
 }
 
-/* Where one of those has that sector. */
+/* Returns the sector of the drive at which `copy` stores the mirror's `sector`. */
 static inline uint64_t pool_drive_sector(const struct pool_layout *layout, struct pool_copy copy,
                                          uint64_t sector)
 {
@@ -138,10 +139,10 @@ static inline uint64_t pool_drive_sector(const struct pool_layout *layout, struc
            (sector % layout->slab_sectors);
 }
 
-/* The end of that slab, or of the mirror. */
+/* Returns the end of the slab that holds `sector`, or the end of the mirror if that comes first. */
 uint64_t pool_slab_end(const struct pool_layout *layout, const struct pool_mirror *mirror,
                        uint64_t sector);
-/* Which of its copies is on the drive; `mirror->copies` if none is. */
+/* Returns which of a slab's `copies` is on the drive, or `mirror->copies` if none is. */
 uint32_t pool_copy_on(const struct pool_mirror *mirror, const struct pool_copy *copies,
                       uint32_t drive);
 /* The fewest copies that a slab has on the drives. */
@@ -158,7 +159,8 @@ struct pool_label {
 };
 
 void pool_label_encode(struct pool_label label, uint8_t out[POOL_SECTOR_BYTES]);
-/* Fills in the epoch. False: the sector is not the label of that mirror and drive. */
+/* Reads the epoch into `label`. Returns false if the sector is not the label of the mirror and
+ * drive that `label` names. */
 bool pool_label_decode(const uint8_t bytes[POOL_SECTOR_BYTES], struct pool_label *label);
 
 #endif

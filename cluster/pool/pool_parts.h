@@ -27,10 +27,11 @@
 #include "cluster/volumes/csv_lanes.h"
 
 #define POOL_SECOND_NS INT64_C(1000000000)
-#define POOL_STEP_NS   (5 * POOL_SECOND_NS)  /* a commit, a connection */
-#define POOL_DRIVE_NS  (15 * POOL_SECOND_NS) /* a request to a drive */
+#define POOL_STEP_NS   (5 * POOL_SECOND_NS)  /* the timeout of a commit or a connection attempt */
+#define POOL_DRIVE_NS  (15 * POOL_SECOND_NS) /* the timeout of a request to a drive */
 #define POOL_RETRY_NS  (POOL_SECOND_NS / 2)
-/* Before TCP probes a session. The cluster misses a node much sooner, and a node its drive. */
+/* The idle time before TCP probes a session. The cluster detects a lost node much sooner, and so
+ * does a node a lost drive. */
 #define POOL_IDLE_NS (600 * POOL_SECOND_NS)
 
 #define POOL_TAG_COUNT_MAX (UINT32_MAX / POOL_DRIVES_MAX)
@@ -52,18 +53,18 @@ struct mirror_entry {
     bool is_clean; /* its last coordinator has left the current copies equal */
     struct drive_set current, blank;
     struct drive_set holders, retired;
-    struct drive_set
-        attached;         /* and not in maintenance; while it is online, only the current ones */
-    uint32_t plan, moved; /* so many of its moves in that plan have been made */
-    bool is_settled;      /* and no more will be */
-    bool
-        cannot_move; /* it is offline, or its moves keep failing; the other mirrors go on without it */
+    /* attached drives not in maintenance; while online, only current ones */
+    struct drive_set attached;
+    uint32_t plan, moved; /* the plan's number, and how many of its moves the mirror has made */
+    bool is_settled;      /* the mirror makes no more moves of that plan */
+    /* the mirror is offline or its moves keep failing, so plans omit it */
+    bool cannot_move;
 };
 
 enum link_state {
     LINK_DOWN,
     LINK_ADMITTED, /* the drive takes this epoch's requests */
-    LINK_READY,    /* it gets all writes */
+    LINK_READY,    /* the drive gets all writes */
 };
 
 /* The coordinator's session with one node. */
@@ -74,50 +75,50 @@ struct node_session {
     uint32_t link_count; /* 0: the node has no drives */
     uint64_t incarnation;
     struct csv_lanes lanes;
-    struct session *local; /* in their place, with the coordinator's own node */
+    struct session *local; /* replaces the lanes if the node is the coordinator's own */
     bool is_up, is_read;
-    bool is_rerouted; /* it was closed for want of a network, and its links wait for the next */
+    bool is_rerouted; /* closed after losing a network; the links wait for a new connection */
     uint32_t senders;
     uint32_t preparers;
 };
 
 #define LINK_STRETCHED_CALLS 32U
 
-/* Its link to one drive. */
+/* The coordinator's link to one drive. */
 struct drive_link {
     struct mirrored *mirror;
     struct node_session *session;
     uint32_t drive;
     enum link_state state;
-    bool has_label, has_marks; /* the latter: all that a current drive would have */
-    bool has_failed;           /* the drive has, and not the way to it */
+    bool has_label, has_marks; /* has_marks: it has all marks that a current drive would have */
+    bool has_failed;           /* the drive itself has failed, not the path to it */
     bool is_missed;            /* a request has had to wait for it since it was last ready */
-    /* P3: that the drive still works. */
+    /* The state of the test read that proves that the drive still works (P3). */
     enum { PROOF_NONE, PROOF_ASKED, PROOF_ASKED_TOO_EARLY, PROOF_GIVEN } proof;
-    uint64_t serial;     /* of the last ATTACH */
-    uint32_t attach_tag; /* while that has no reply; else 0 */
+    uint64_t serial;     /* the serial number of the last ATTACH */
+    uint32_t attach_tag; /* the tag of an unanswered ATTACH, or 0 */
     bool is_rerouted;    /* P9: it keeps its state, and its calls wait for the next ATTACH */
-    bool rests;          /* P13 */
-    rt_time retires_at;  /* 0 while it is not dead */
-    rt_time due;         /* of that reply, or of the next ATTACH */
+    bool rests;          /* the drive is in maintenance and gets no requests (P13) */
+    rt_time retires_at;  /* when the dead drive is retired; 0 while it is not dead */
+    rt_time due;         /* the deadline for the ATTACH's reply, or the time of the next ATTACH */
     struct drive_call *calls;
     uint32_t call_count, last_count;
-    rt_time stretched_ends[LINK_STRETCHED_CALLS]; /* of its last calls, in a scaled run */
-    uint32_t users;                               /* tasks that prepare it */
+    rt_time stretched_ends[LINK_STRETCHED_CALLS]; /* when its last calls end, in a scaled run */
+    uint32_t users;                               /* the number of tasks that prepare the drive */
 
     uint64_t owed_regions;
-    uint64_t fill_slab;  /* of a blank drive: those before it are copied, or being copied */
+    uint64_t fill_slab;  /* on a blank drive, the first slab whose copying has not begun */
     struct claim *fills; /* the slabs that are being copied to it */
     enum pool_drive_state recorded;
 };
 
-/* One request to one drive. It lies on the stack of its caller, and starts with {0}. */
+/* One request to one drive. It is stored on its caller's stack, and starts with {0}. */
 struct drive_call {
     struct drive_call *next;
     struct drive_link *link;
     struct rt_disk_request *request;
     uint32_t tag, lane;
-    uint64_t serial; /* of the attachment in which it was sent; 0: none yet */
+    uint64_t serial; /* the attachment in which the request was sent; 0: not sent yet */
     bool is_over, was_repeated;
     enum rt_error error;
     rt_time deadline;
@@ -129,7 +130,7 @@ enum {
     REGION_MARKED = 1,
     REGION_STORED = 2, /* the mark is on all copies that get writes */
     REGION_RECENT = 4, /* it was written since the last sweep */
-    REGION_OWED = 8,   /* shifted by the number of a copy: that one may differ from a good one */
+    REGION_OWED = 8,   /* shifted by a copy's number: that copy may differ from a good copy */
 };
 
 /* The regions of one sector of marks. */
@@ -148,14 +149,14 @@ struct claim {
 
 struct repair {
     uint32_t workers;
-    uint64_t region;    /* the next that a worker looks at */
-    rt_time not_before; /* of the next pass */
-    rt_time next_copy;  /* by the rate */
+    uint64_t region;    /* the next region that a worker checks */
+    rt_time not_before; /* the earliest start of the next pass */
+    rt_time next_copy;  /* when the rate limit allows the next copy */
     rt_time recorded_at;
     uint64_t done_bytes;
-    bool is_recorded;       /* as running */
-    bool has_failed;        /* to read something, in this pass */
-    uint32_t failed_passes; /* in a row */
+    bool is_recorded;       /* the last record showed the repair as running */
+    bool has_failed;        /* a read has failed in this pass */
+    uint32_t failed_passes; /* the number of consecutive passes with a failed read */
     bool is_in_hole;        /* the last step of a fill found no data */
 };
 
@@ -165,7 +166,7 @@ struct batch {
     uint32_t end;
     struct drive_set targets;
     bool is_spoiled;         /* a new copy may lack something */
-    uint32_t fillers, users; /* the latter: all tasks that write to the new copies */
+    uint32_t fillers, users; /* tasks that fill the new copies; all tasks that write to them */
     rt_time closes_at;
 };
 
@@ -179,28 +180,29 @@ struct mirrored {
     uint64_t epoch;
     rt_time began, gathers_until;
     bool is_entered, is_online, is_over;
-    bool has_open_drop; /* one was proposed, and no commit has succeeded since */
+    bool has_open_drop; /* a drop was proposed, and no commit has succeeded since */
     bool was_clean;
-    struct drive_set current, blank; /* P1: `current` has all that the database may say */
-    struct drive_set enough;         /* known to have a copy of each slab */
+    /* `current` includes every drive that the database may name (P1) */
+    struct drive_set current, blank;
+    struct drive_set enough; /* drives that together are known to have a copy of each slab */
     enum pool_health recorded;
 
     struct mark_chunk **chunks; /* NULL where nothing is marked */
     uint64_t chunk_count;
     struct claim *claims;         /* the oldest first */
-    struct rt_condition released; /* a claim or a chunk */
+    struct rt_condition released; /* signalled when a claim or a chunk is released */
     struct repair repair;
     struct drive_set retired;
     struct batch batch;
     bool has_mover;
-    uint32_t ended_plan;      /* it begins no more moves of this one */
-    uint32_t spoiled_batches; /* in a row */
-    rt_time moves_again_at;   /* after too many of them */
+    uint32_t ended_plan;      /* the plan of which the mirror begins no more moves */
+    uint32_t spoiled_batches; /* the number of consecutive spoiled batches */
+    rt_time moves_again_at;   /* when moves resume after too many spoiled batches */
 
     struct rt_task *keeper;
     uint32_t tasks;
     struct rt_condition stopped;
-    struct rt_condition changed; /* a link, the sets, or the number of tasks */
+    struct rt_condition changed; /* signalled when a link, a set or the task count changes */
     uint64_t changes;
     struct node_session sessions[MEMBERS_MAX];
     struct drive_link links[];
@@ -214,19 +216,20 @@ struct pool_volume {
     uint64_t key;
     uint32_t key_count;
     struct mirrored *mirror; /* NULL unless this node coordinates it */
-    struct pool_moves moves; /* of the service's plan */
-    uint32_t moved;          /* so many of them are in its layout */
+    struct pool_moves moves; /* this mirror's moves in the service's plan */
+    uint32_t moved;          /* how many of `moves` are applied to the layout */
 };
 
 struct pool_service {
     struct rt *rt;
     const struct pool_settings *settings;
-    /* As of `plan`. Only coordinators keep both up to date, and the tables are shared until they change. */
+    /* The layout as of `plan`. Only coordinators keep the two up to date. The tables are shared
+     * with the settings until they change. */
     struct pool_layout *layout;
     struct pool_plan plan;
-    struct pool_plan idle_plan;      /* the last that was found to have no moves */
-    struct drive_set added, resting; /* by an administrator */
-    struct rt_condition changed;     /* the database */
+    struct pool_plan idle_plan;      /* the last plan that was found to have no moves */
+    struct drive_set added, resting; /* drives that an administrator added or put in maintenance */
+    struct rt_condition changed;     /* signalled when the pool's database objects change */
     struct members *members;
     struct csv_service *csv;
     uint32_t self;
@@ -247,6 +250,7 @@ static inline bool pool_has_drive(const struct pool_service *service, uint32_t d
            drive_set_has(&service->added, drive);
 }
 
+/* Reports an event to the pool's observer, if there is one. */
 static inline void pool_show(const struct pool_service *service, struct pool_sight sight)
 {
     if (service->settings->see != NULL) {
@@ -283,21 +287,23 @@ static inline struct pool_volume *mirrored_volume(const struct mirrored *mirror)
 
 #define POOL_DB_PREFIX "pool/"
 
-/* Replaces the entry, if it still has the version of `next`. Errors of db_commit. */
+/* Replaces the mirror's entry, if the entry still has the version of `next`. Returns the errors
+ * of db_commit. */
 RT_CHECKED RT_BLOCKS enum rt_error pool_commit(struct pool_volume *volume,
                                                const struct mirror_entry *next);
-/* P7. False: there may be a later epoch, and this one is over. */
+/* Confirms through the database that this epoch is the latest (P7). After false there may be a
+ * later epoch, and this epoch is over. */
 RT_CHECKED RT_BLOCKS bool mirrored_confirm(struct mirrored *mirror);
-/* The member is in, and this node hears it. */
+/* Returns whether the member is IN and in this node's view. */
 bool pool_hears(const struct pool_service *service, uint32_t member);
-/* The epoch is over, and the key with it. Requests end with RESET. */
+/* Ends the epoch and gives up the key. Requests end with RESET. */
 void mirrored_fail(struct mirrored *mirror);
 
 /* ---- pool_admin.c ---- */
 
 /* Reads `added` and `resting`. */
 void pool_load_orders(struct pool_service *service);
-/* The member has stopped with the whole cluster, and has not joined since. */
+/* Returns whether the member has stopped with the whole cluster, and has not joined since. */
 bool pool_has_stopped(const struct pool_service *service, uint32_t member);
 
 /* ---- pool_plans.c ---- */
@@ -313,25 +319,26 @@ RT_CHECKED RT_BLOCKS enum rt_error pool_tend_plans(struct pool_service *service)
 
 /* ---- pool_server.c ---- */
 
-/* False: no memory. */
+/* Starts serving this node's drives. Returns false if out of memory. */
 bool pool_start_server(struct pool_service *service);
-/* A session with this node's own drives. It calls session_take_reply, and session_break if it ends by
- * itself. NULL: no memory. */
+/* Opens a session with this node's own drives, or returns NULL if out of memory. The session
+ * calls session_take_reply, and session_break if it ends by itself. */
 struct session *pool_open_local(struct pool_service *service, struct node_session *owner);
-/* Borrows the message only for the call. False: the session has to end. */
+/* Sends a message, which is borrowed only for the call, on a local session. Returns false if the
+ * session has to end. */
 RT_CHECKED bool pool_send_local(struct session *session, const struct csv_message *message);
 void pool_close_local(struct session *session);
 
 /* ---- mirrored_census.c ---- */
 
 struct census {
-    struct drive_set usable; /* current, and ready */
-    struct drive_set kept;   /* those, and the current ones that nobody has missed */
+    struct drive_set usable; /* the drives that are current and ready */
+    struct drive_set kept;   /* the usable drives, and current drives that no request has missed */
     struct drive_set blank, answering;
-    uint32_t present, expected; /* P6 */
-    bool awaits;                /* a current drive that may yet come */
-    bool is_preparing;          /* one that has come */
-    bool awaits_start;          /* one whose node has stopped with the cluster */
+    uint32_t present, expected; /* the drives reached and expected, for the quorum (P6) */
+    bool awaits;                /* a current drive may yet be attached */
+    bool is_preparing;          /* a current drive is attached but not yet ready */
+    bool awaits_start;          /* a missing drive's node has stopped with the cluster */
     enum pool_health health;
 };
 
@@ -342,18 +349,20 @@ rt_time census_tend_drives(struct mirrored *mirror);
 
 /* ---- mirrored_state.c ---- */
 
-/* NULL: no memory. */
+/* Starts coordinating a mirror in `epoch`. Returns NULL if out of memory. */
 struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch);
-/* Leaves the marks as few as they can be, if it still may, and frees it. No request is under way. */
+/* Clears as many marks as it can, if the epoch is not over, and frees the mirror. No request may
+ * be in progress. */
 RT_BLOCKS void mirrored_end(struct mirrored *mirror);
 /* Ends all sessions, and wakes all who wait. */
 void mirrored_stop(struct mirrored *mirror);
 void mirrored_changed(struct mirrored *mirror);
-/* False: the epoch is over. */
+/* Waits for `condition` or the deadline. Returns false if the epoch is over. */
 RT_BLOCKS bool mirrored_wait(struct mirrored *mirror, struct rt_condition *condition,
                              rt_time deadline);
 RT_BLOCKS bool mirrored_sleep(struct mirrored *mirror, rt_time until);
-/* A task that mirrored_end waits for; its last act is mirrored_task_ends. `out` may be NULL. */
+/* Spawns a task that mirrored_end waits for. The task must end by calling mirrored_task_ends.
+ * `out` may be NULL. Returns false if the spawn fails. */
 RT_CHECKED bool mirrored_spawn(struct mirrored *mirror, const char *name,
                                void (*body)(struct rt *, void *), void *context,
                                struct rt_task **out);
@@ -362,54 +371,63 @@ void mirrored_task_ends(struct mirrored *mirror);
 /* ---- mirrored_sessions.c ---- */
 
 RT_BLOCKS void session_task(struct rt *rt, void *session);
-/* Takes over the message. */
+/* Passes a reply to its drive's link, and releases the message. */
 void session_take_reply(void *session, struct csv_message *reply);
-/* `lane` gets the one that it has taken, for paths_give_back; without it, it takes the first. */
+/* Sends a message. `*lane` gets the lane that was taken, for paths_give_back. If `lane` is NULL,
+ * the first lane is used. */
 RT_BLOCKS void session_send(struct node_session *session, const struct csv_message *message,
                             uint32_t *lane, rt_time deadline);
-/* With all its links. */
+/* Closes the session and breaks all its links. */
 void session_break(struct node_session *session);
-/* Breaks it if the node has gone, and reroutes it if a network has. */
+/* Breaks the session if its node has gone, and reroutes the session if a network has. */
 void session_review(struct node_session *session);
-/* An ATTACH had no answer. TCP may be waiting for a minute to repeat a segment, so the session gets
- * a new connection, unless a drive still uses this one. */
+/* Handles an ATTACH that had no answer. TCP may be waiting for a minute to repeat a segment, so
+ * the session gets a new connection, unless a drive still uses the present one. */
 void session_doubt(struct node_session *session);
 
 /* ---- mirrored_links.c ---- */
 
 /* Takes the next step towards READY, if it may. Returns when to call it again at the latest. */
 RT_BLOCKS rt_time link_tend(struct drive_link *link);
+/* Takes the link to LINK_DOWN, and ends its calls with RESET. */
 void link_break(struct drive_link *link);
-/* P9. Its session has ended, and the next is about to begin. */
+/* Prepares the link to attach again after its session was closed for a reroute (P9). */
 void link_reroute(struct drive_link *link);
-/* P3. A request cannot go on while this drive is current and not ready. `changed` tells when that ends. */
+/* Notes that a request is blocked because this drive is current but not ready (P3). `changed` is
+ * signalled when that ends. */
 void link_miss(struct drive_link *link);
-/* Takes its data. */
+/* Handles a reply from the link's drive, taking over the reply's data. */
 void link_take_reply(struct drive_link *link, struct csv_message *reply);
 /* Sends a request; link_await follows. A read starts without slices. */
 RT_BLOCKS void link_post(struct drive_link *link, struct drive_call *call,
                          struct rt_disk_request *request);
-/* MEDIUM, of a read or a status. After any other error the link is broken. */
+/* Waits for the reply to a posted request. A read or a status request may return MEDIUM. After
+ * any other error the link is broken. */
 RT_CHECKED RT_BLOCKS enum rt_error link_await(struct drive_call *call);
-/* The calls under way. In a scaled run a call counts until those that it stands for have ended. */
+/* Returns the number of calls in progress. In a scaled run a call counts until the calls that it
+ * stands for have ended. */
 uint32_t link_load(const struct drive_link *link);
 RT_CHECKED RT_BLOCKS enum rt_error link_run(struct drive_link *link,
                                             struct rt_disk_request *request);
-/* Breaks it unless the drive can read its label. */
+/* Breaks the link unless the drive can read its label. */
 RT_BLOCKS void link_probe(struct drive_link *link);
-/* The same on a task of its own, unless it has a `proof` or is getting one. False: no memory. */
+/* Runs link_probe on a task of its own, unless the link has a `proof` or is getting one. Returns
+ * false if out of memory. */
 RT_CHECKED bool link_ask_proof(struct drive_link *link);
-/* A proof counts for one attempt to drop the drives that were missed before it was asked for. */
+/* Discards the proofs of all links. A proof counts only for one attempt to drop the drives that
+ * were missed before it was asked for. */
 void links_void_proofs(struct mirrored *mirror);
 /* Tells the observer whether the drive is reached. */
 void link_show(struct drive_link *link);
 
 /* ---- mirrored_io.c ---- */
 
-/* Errors of a disk, and RESET: the epoch is over. */
+/* Runs a disk request on the mirror. Returns the errors of a disk, or RESET if the epoch is
+ * over. */
 RT_CHECKED RT_BLOCKS enum rt_error mirrored_run(struct mirrored *mirror,
                                                 struct rt_disk_request *request);
-/* Waits for the earlier claims that are in its way. mirrored_release follows, whatever the result. */
+/* Adds a claim and waits for the earlier claims that conflict with it. Returns false if the
+ * epoch is over. mirrored_release follows, whatever the result. */
 RT_CHECKED RT_BLOCKS bool mirrored_claim(struct mirrored *mirror, struct claim *claim);
 void mirrored_release(struct mirrored *mirror, const struct claim *claim);
 bool mirrored_is_changing(const struct mirrored *mirror, uint64_t first, uint64_t end);
@@ -426,33 +444,36 @@ RT_CHECKED RT_BLOCKS bool mirrored_put(struct mirrored *mirror,
                                        const struct rt_disk_request *request,
                                        const struct target *targets, uint32_t count,
                                        uint32_t *reached);
-/* link_miss for these copies of a sector, a bit for each, and a wait for any change. False: the epoch is over. */
+/* Calls link_miss for a sector's copies in the bit mask `copies`, and waits for any change.
+ * Returns false if the epoch is over. */
 RT_BLOCKS bool mirrored_miss(struct mirrored *mirror, uint64_t sector, uint32_t copies);
-/* A read or a status within one slab, from a current copy that is not among `shunned`, a bit for each.
- * `source` gets its number. MEDIUM, RESET. */
+/* Runs a read or a status request, within one slab, on a current copy that is not in the bit
+ * mask `shunned`. `source` gets the copy's number. Errors: MEDIUM, RESET. */
 RT_CHECKED RT_BLOCKS enum rt_error mirrored_get(struct mirrored *mirror,
                                                 struct rt_disk_request *request, uint32_t shunned,
                                                 uint32_t *source);
 
 /* ---- mirrored_marks.c ---- */
 
-/* A bit for each copy that owes the region. */
+/* Returns a bit for each copy on which the region needs repair. */
 uint32_t marks_owed(const struct mirrored *mirror, uint64_t region);
-/* The region is marked. */
+/* Sets the copies on which the region needs repair. The region must be marked. */
 void marks_set_owed(struct mirrored *mirror, uint64_t region, uint32_t copies);
-/* P2, for sectors within one slab, which the caller has claimed. False: the epoch is over. */
+/* Durably marks the regions of claimed sectors within one slab, before they are written (P2).
+ * Returns false if the epoch is over. */
 RT_CHECKED RT_BLOCKS bool marks_set(struct mirrored *mirror, uint64_t first, uint64_t end);
-/* Clears those that no copy owes and nobody writes; unless `all`, only if the last sweep found them so. */
+/* Clears the marks of regions that need no repair and are not being written. Unless `all`,
+ * regions that were written since the last sweep keep their marks. */
 RT_BLOCKS void marks_sweep(struct mirrored *mirror, bool all);
-/* Adds those of a current drive, before the mirror is online. */
+/* Adds the marks on a current drive to the mirror's, before the mirror is online. */
 RT_CHECKED RT_BLOCKS bool marks_load(struct drive_link *link);
-/* Takes all marks off a drive that is neither current nor ready, ... */
+/* Takes all marks off a drive that is neither current nor ready. */
 RT_CHECKED RT_BLOCKS bool marks_erase(struct drive_link *link);
-/* ... and gives it the mirror's, once it is ready. */
+/* Writes the mirror's marks to a drive that has become ready after marks_erase. */
 RT_BLOCKS void marks_give(struct drive_link *link);
 /* P10. Gives the marks of a slab, which is claimed, to its new drive. False: the epoch is over. */
 RT_CHECKED RT_BLOCKS bool marks_give_slab(struct mirrored *mirror, struct pool_move move);
-/* The copy is about to be replaced, so it owes nothing. */
+/* Cancels the pending repairs of a copy that a move is about to replace. */
 void marks_forgive(struct mirrored *mirror, struct pool_move move);
 
 /* ---- mirrored_repair.c ---- */
@@ -463,7 +484,7 @@ RT_CHECKED RT_BLOCKS enum rt_error repair_before_read(struct mirrored *mirror, u
 /* Copies a slab from its current copies, at the rate of repairs. False: it has to be tried again. */
 RT_CHECKED RT_BLOCKS bool repair_fill_slab(struct mirrored *mirror, uint64_t slab,
                                            struct pool_copy to);
-/* How far a blank drive that has its label is filled. */
+/* These two store and load how far a labelled blank drive has been filled. */
 RT_CHECKED RT_BLOCKS bool repair_store_progress(struct drive_link *link);
 RT_BLOCKS void repair_load_progress(struct drive_link *link);
 /* Whether a drive that is ready has all that the current ones have. */
@@ -473,11 +494,12 @@ rt_time repair_tend(struct mirrored *mirror);
 
 /* ---- mirrored_moves.c ---- */
 
-/* How many of the plan it still means to make. */
+/* Returns how many moves of the plan the mirror still intends to make. */
 uint32_t moves_left(const struct mirrored *mirror);
 /* Starts or ends the work on the plan. False: no memory. */
 RT_CHECKED bool moves_tend(struct mirrored *mirror);
-/* A change within one slab, which is claimed, also goes to a new copy. */
+/* Repeats a change of claimed sectors within one slab on the slab's new copy, if one is being
+ * filled. */
 RT_BLOCKS void moves_write(struct mirrored *mirror, const struct rt_disk_request *piece);
 /* For the keeper: commits a batch that is full or proposed. Errors of db_commit. */
 RT_CHECKED RT_BLOCKS enum rt_error moves_commit(struct mirrored *mirror);

@@ -1,12 +1,13 @@
 /* cluster/pool/pool_planner.c - rebuilds retired drives in the free slots of others, and fills new ones. */
 #include "cluster/pool/pool_planner.h"
 
-#define SLACK 50U /* a newcomer may lack one in so many of its share */
+#define SLACK 50U /* a newcomer may lack 1/SLACK of its share */
 
 struct planned_drive {
     uint8_t *taken; /* a bit for each slot */
     uint32_t next_slot, free_slots;
-    /* Of the present mirror: copies above its share; those that it is to get, and has got. */
+    /* For the present mirror: the drive's copies above its share, the copies that it is to get,
+     * and the copies that it has got. */
     uint32_t surplus, wanted, got;
 };
 
@@ -93,7 +94,8 @@ static uint64_t count_on_sources(const struct pool_planner *planner)
     return count;
 }
 
-/* Fills in the copy and the drive for the slab of `out`. */
+/* Chooses a copy of `out->slab` that is on a source, and the emptiest drive that it may move to.
+ * Returns false if there is no such move. */
 static bool choose_rebuild(const struct pool_planner *planner, struct pool_move *out)
 {
     uint32_t most = 0;
@@ -115,7 +117,8 @@ static bool choose_rebuild(const struct pool_planner *planner, struct pool_move 
 
 /* ---- filling newcomers ---- */
 
-/* Shares follow the sizes of the drives. Returns how many copies are wanted. */
+/* Computes each drive's share of the mirror, in proportion to its size. Returns how many copies
+ * the newcomers are to get. */
 static uint64_t find_shares(struct pool_planner *planner)
 {
     const struct pool_layout *layout = planner->layout;
@@ -142,7 +145,8 @@ static uint64_t find_shares(struct pool_planner *planner)
     return wanted;
 }
 
-/* As choose_rebuild. A newcomer gets its copies from all along the mirror. */
+/* Chooses a copy of `out->slab` to move to a newcomer, or returns false. A newcomer gets its
+ * copies from all along the mirror. */
 static bool choose_gift(struct pool_planner *planner, struct pool_move *out)
 {
     const uint64_t slabs = pool_slab_count(planner->layout, planner->mirror);

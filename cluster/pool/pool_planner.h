@@ -8,24 +8,26 @@
 #include "cluster/pool/pool_layout.h"
 
 struct pool_plan {
-    uint32_t number; /* from 1 */
+    uint32_t number; /* plans are numbered from 1 */
     struct drive_set sources, targets;
-    struct drive_set newcomers; /* were added, or have been sources */
-    struct drive_set left_out;  /* by the numbers of mirrors: those that could make no move */
+    struct drive_set newcomers; /* drives that were added, or have been sources */
+    struct drive_set left_out;  /* the mirrors, by number, that could make no move */
 };
 
-/* Of one mirror, in the order of the slabs. */
+/* The moves of one mirror, in the order of the slabs. */
 struct pool_moves {
-    struct pool_move *items; /* of rt_alloc */
+    struct pool_move *items; /* allocated with rt_alloc */
     uint32_t count;
 };
 
 struct pool_planner;
 
-/* Borrows both. rt_free it. NULL: no memory. */
+/* Creates a planner that borrows `layout` and `plan`, or returns NULL if out of memory. The
+ * caller frees it with rt_free. */
 struct pool_planner *pool_planner_new(struct rt *rt, const struct pool_layout *layout,
                                       const struct pool_plan *plan);
-/* For each mirror in turn. False: no memory. */
+/* Computes the moves of the next mirror; call it once for each mirror. Returns false if out of
+ * memory. */
 RT_CHECKED bool pool_planner_next(struct pool_planner *planner, struct pool_moves *out);
 
 #endif

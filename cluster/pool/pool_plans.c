@@ -18,7 +18,7 @@ static const char *next_key(const struct pool_service *service, char key[DB_KEY_
     return format_text(key, DB_KEY_BYTES, POOL_DB_PREFIX "plan/%u", service->plan.number + 1);
 }
 
-/* Without sources and targets. */
+/* Returns the plan that follows `last`, still without sources and targets. */
 static struct pool_plan plan_after(const struct pool_plan *last)
 {
     return (struct pool_plan){.number = last->number + 1,
@@ -36,6 +36,8 @@ void pool_apply_moves(struct pool_volume *volume, uint32_t count)
     }
 }
 
+/* Gives the mirror a private copy of its table, unless it has one. Returns false if out of
+ * memory. */
 static bool own_table(const struct pool_service *service, uint32_t number)
 {
     struct pool_mirror *mirror = &service->layout->mirrors[number];
@@ -54,7 +56,7 @@ static void free_moves(const struct pool_service *service, struct pool_moves *al
     rt_free(service->rt, all);
 }
 
-/* By mirror. NULL: no memory. */
+/* Returns the plan's moves as an array indexed by mirror, or NULL if out of memory. */
 static struct pool_moves *find_moves(const struct pool_service *service,
                                      const struct pool_plan *plan)
 {
@@ -133,7 +135,8 @@ bool pool_plan_is_outdated(const struct pool_service *service)
     return !have_same_drives(&wanted, &service->plan);
 }
 
-/* A mirror that is settled stays so, and the transaction need not check that. */
+/* Commits the next plan. A mirror that is settled stays so, and the transaction need not check
+ * that. */
 RT_BLOCKS static enum rt_error commit_plan(struct pool_service *service,
                                            const struct pool_plan *plan)
 {

@@ -7,14 +7,14 @@
 #include "rt/record_list.h"
 #include "rt/rt.h"
 
-/* From good to bad. From POOL_NO_COPY on the volume is offline. */
+/* The health of a mirror, from good to bad. From POOL_NO_COPY on the volume is offline. */
 enum pool_health {
     POOL_HEALTHY,
     POOL_REPAIRING,
     POOL_DEGRADED,
     POOL_NO_COPY,
     POOL_NO_QUORUM,
-    POOL_NO_CLUSTER, /* which has no quorum; no coordinator says this */
+    POOL_NO_CLUSTER, /* the cluster has no quorum; no coordinator reports this value */
     POOL_HEALTHS
 };
 

@@ -15,12 +15,12 @@
 #define BACKLOG  256U
 #define WATCH_NS (10 * POOL_SECOND_NS)
 
-/* What one mirror has on one drive. */
+/* The state of one mirror's attachment to one drive. */
 struct tenant {
-    uint64_t epoch, serial;  /* of the latest ATTACH that was not refused */
-    struct session *session; /* of that; NULL once it is dismissed */
+    uint64_t epoch, serial;  /* these identify the latest ATTACH that was not refused */
+    struct session *session; /* the session of that ATTACH; NULL once it is dismissed */
     struct job *attach;      /* that ATTACH, until it is answered */
-    uint32_t running;        /* requests of all its sessions */
+    uint32_t running;        /* the requests in progress, over all sessions */
 };
 
 struct served_drive {
@@ -28,7 +28,7 @@ struct served_drive {
     uint32_t number;
     struct rt_disk *disk; /* NULL until it is needed */
     bool is_watched;
-    struct tenant *tenants; /* by mirror; NULL: it is in another node */
+    struct tenant *tenants; /* indexed by mirror; NULL if the drive is in another node */
 };
 
 struct job {
@@ -43,7 +43,7 @@ struct job {
 struct session {
     struct pool_service *service;
     struct csv_channel channel;
-    struct node_session *owner; /* in its place, if the coordinator is this node */
+    struct node_session *owner; /* replaces the channel if the coordinator is this node */
     uint32_t mirror;
     uint64_t epoch; /* 0 before the first ATTACH or JOIN */
     struct job *jobs;
@@ -63,7 +63,7 @@ static struct tenant *tenant_of(const struct session *session, uint32_t tag)
 
 /* ---- jobs ---- */
 
-/* NULL: no memory. */
+/* Adds a job to the session, with `extra_bytes` of room after it. Returns NULL if out of memory. */
 static struct job *add_job(struct session *session, uint32_t tag, size_t extra_bytes)
 {
     struct job *job = rt_alloc(session->service->rt, sizeof *job + extra_bytes);
@@ -109,7 +109,7 @@ static void submit(struct session *session, struct job *job)
 
 /* ---- sending a coordinator away ---- */
 
-/* The drive takes no more requests of its session. */
+/* Ends the attachment, so that the drive takes no more requests of the tenant's session. */
 static void dismiss(struct tenant *tenant)
 {
     if (tenant->session != NULL && tenant->attach != NULL && tenant->attach->step == JOB_WAITS) {
@@ -119,7 +119,8 @@ static void dismiss(struct tenant *tenant)
     tenant->session = NULL;
 }
 
-/* It lasts until the drives have ended its requests. */
+/* Closes a session and ends its attachments. The session stays allocated until the drives have
+ * ended its requests. */
 static void close_session(struct session *session)
 {
     struct pool_service *service = session->service;
@@ -144,7 +145,7 @@ static void dismiss_and_tell(const struct served_drive *drive, uint32_t mirror, 
 {
     struct tenant *tenant = &drive->tenants[mirror];
     struct session *session = tenant->session;
-    const bool was_told = session != NULL && tenant->attach == NULL; /* that it is admitted */
+    const bool was_told = session != NULL && tenant->attach == NULL; /* its ATTACH was answered */
     struct job *news = was_told ? add_job(session, pool_tag(drive->number, 0), 0) : NULL;
     dismiss(tenant);
     if (news != NULL) {
@@ -182,7 +183,8 @@ RT_BLOCKS static bool reads_label(struct rt *rt, const struct served_drive *driv
     return read.error != RT_MEDIUM;
 }
 
-/* So idle mirrors learn of a drive that has failed, and need not ask. One label that can be read is enough. */
+/* Reads a label of the drive periodically, so that idle mirrors learn of a failed drive without
+ * asking. One readable label is enough. */
 RT_BLOCKS static void watch_drive(struct rt *rt, void *context)
 {
     const struct served_drive *drive = context;
@@ -262,7 +264,8 @@ static void end_attach(struct session *session, struct job *job, enum rt_error e
     answer(session, job, error);
 }
 
-/* The label is written even if it stays the same, so that a drive that cannot write is not admitted. */
+/* Continues an ATTACH after its label was read or written. The label is written even if it stays
+ * the same, so that a drive that cannot write is not admitted. */
 static void continue_attach(struct session *session, struct job *job)
 {
     struct rt *rt = session->service->rt;
@@ -294,7 +297,7 @@ static void continue_attach(struct session *session, struct job *job)
 
 /* ---- replies ---- */
 
-/* The oldest that is done, or NULL. */
+/* Returns the oldest job whose request is done, or NULL. */
 static struct job *find_done(const struct session *session)
 {
     struct job *done = NULL;
@@ -352,7 +355,7 @@ RT_BLOCKS static void send_replies(struct rt *rt, void *context)
     while (!session->is_closed || session->jobs != NULL) {
         struct job *job = find_done(session);
         if (job == NULL) {
-            /* Until a drive answers, or is pulled. Nobody cancels this task. */
+            /* The wait lasts until a drive answers or is pulled. Nobody cancels this task. */
             enum rt_error err = rt_wait(rt, &session->completed, RT_FOREVER);
             RT_ASSERT(rt, err == RT_OK);
         } else if (job->step == JOB_ANSWERS) {
@@ -365,7 +368,8 @@ RT_BLOCKS static void send_replies(struct rt *rt, void *context)
 
 /* ---- requests ---- */
 
-/* The first message says whose session it is. */
+/* Returns whether a message is valid for this session. The first message sets the session's
+ * mirror and epoch. */
 static bool belongs(struct session *session, const struct csv_message *message)
 {
     const struct pool_layout *layout = session->service->layout;
@@ -381,7 +385,7 @@ static bool belongs(struct session *session, const struct csv_message *message)
              message->volume == session->mirror && message->epoch == session->epoch));
 }
 
-/* P4, P9 */
+/* Returns whether a request belongs to the drive's present epoch and attachment (P4, P9). */
 static bool is_admitted(const struct session *session, const struct job *job)
 {
     const struct tenant *tenant = tenant_of(session, job->tag);
@@ -391,7 +395,8 @@ static bool is_admitted(const struct session *session, const struct job *job)
              (tenant->serial == job->serial || RT_PLANTED(pool_takes_late_request))));
 }
 
-/* It has room for `extra_bytes` behind it. NULL: the session has to end. */
+/* Creates the job for a message, with room for `extra_bytes` after it. Returns NULL if the
+ * session has to end. */
 static struct job *job_for(struct session *session, const struct csv_message *message,
                            size_t extra_bytes)
 {
@@ -401,7 +406,7 @@ static struct job *job_for(struct session *session, const struct csv_message *me
                : NULL;
 }
 
-/* The job has the data of the message. */
+/* Starts the work that a message asks for. The job must already hold the message's data. */
 static void begin_job(struct session *session, struct job *job, const struct csv_message *message)
 {
     job->serial = message->serial;
@@ -426,7 +431,7 @@ RT_BLOCKS static void serve(struct rt *rt, void *context)
     struct csv_message message;
     struct rt_task *replier = NULL;
     bool goes_on = rt_spawn(rt, "pool replies", send_replies, session, &replier) == RT_OK;
-    /* Until the coordinator or this node closes the session. */
+    /* The loop ends when the coordinator or this node closes the session. */
     while (goes_on && csv_receive(rt, &session->channel, &message, RT_FOREVER) == RT_OK) {
         struct job *job = job_for(session, &message, 0);
         goes_on = job != NULL;
@@ -438,7 +443,7 @@ RT_BLOCKS static void serve(struct rt *rt, void *context)
         csv_message_release(rt, &message);
     }
     close_session(session);
-    /* Until the drives have ended the session's requests. */
+    /* The wait lasts until the drives have ended the session's requests. */
     enum rt_error err = replier != NULL ? rt_join(rt, replier, RT_FOREVER) : RT_OK;
     RT_ASSERT(rt, err == RT_OK && session->jobs == NULL);
     rt_free(rt, session);
@@ -454,7 +459,7 @@ RT_BLOCKS static void listen_task(struct rt *rt, void *service)
         err = rt_listen(rt, (struct rt_address){0, POOL_PORT}, BACKLOG, &listener);
     } while (err == RT_NO_MEMORY && wait_for_memory(rt));
     RT_ASSERT(rt, err == RT_OK);
-    /* It listens for as long as the node runs. */
+    /* The task listens for as long as the node runs. */
     while (rt_accept(rt, listener, RT_FOREVER, &stream, &peer) == RT_OK) {
         struct session *session = rt_alloc(rt, sizeof *session);
         if (session != NULL && spawn_detached(rt, "pool session", serve, session)) {

@@ -24,7 +24,7 @@ static const char *db_key_of(const struct pool_volume *volume, char key[DB_KEY_B
     return format_text(key, DB_KEY_BYTES, POOL_DB_PREFIX "%u", volume->number);
 }
 
-/* Returns whether it has changed. */
+/* Reads the mirror's entry from the database. Returns whether the entry has changed. */
 static bool load_entry(struct pool_volume *volume)
 {
     char key[DB_KEY_BYTES];
@@ -129,7 +129,8 @@ static uint64_t key_of(void *volume)
     return ((const struct pool_volume *)volume)->key;
 }
 
-/* A key only names the coordinator. It is the epoch that fences. */
+/* Makes a key for this node's incarnation if the volume has none. A key only names the
+ * coordinator; the epoch does the fencing. */
 static enum rt_error get_key(void *context, rt_time deadline)
 {
     struct pool_volume *volume = context;
@@ -213,7 +214,7 @@ static const struct csv_medium_kind medium_kind = {.key = key_of,
                                                    .confirm = confirm,
                                                    .trouble = trouble};
 
-/* ---- news ---- */
+/* ---- events ---- */
 
 bool pool_hears(const struct pool_service *service, uint32_t member)
 {
@@ -265,7 +266,8 @@ static void on_members(void *context, enum members_event event)
     }
 }
 
-/* A member that has just gone is not in the entry yet. */
+/* Returns whether the mirror lacks a drive. It checks the members too, because the entry does
+ * not yet show a member that has just gone. */
 static bool lacks_drive(const struct pool_volume *volume)
 {
     const struct pool_layout *layout = volume->service->layout;
