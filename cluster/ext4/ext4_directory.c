@@ -14,7 +14,7 @@ struct cursor {
     uint64_t number; /* the number of the current block */
     const uint8_t *block;
     uint32_t end;                  /* the offset at which the block's records end */
-    uint32_t previous, at, length; /* offsets of the last and current record; the latter's length */
+    uint32_t previous, at, length; /* the previous record's offset; this one's offset and length */
     struct ext4_entry entry;
 };
 

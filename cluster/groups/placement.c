@@ -1,4 +1,4 @@
-/* cluster/groups/placement.c - the rules P1 to P5, and preemption. */
+/* cluster/groups/placement.c - the rules P1 to P6, and preemption. */
 #include "cluster/groups/placement.h"
 
 #include "cluster/base/format.h"
