@@ -7,7 +7,7 @@
 #include <string.h>
 
 #define BACKLOG 128u
-#define POLL_NS SITE_SECOND /* of a node that may be given the site */
+#define POLL_NS SITE_SECOND /* How often a node checks whether it has been given the site. */
 
 struct relation *relation_find(struct replica_service *service, const char *vm)
 {
@@ -21,6 +21,8 @@ struct relation *relation_find(struct replica_service *service, const char *vm)
 
 /* ---- asking the supervisor: callers may be cancelled, so they only wait ---- */
 
+/* Sets the flag `*request`, waits until the supervisor clears it, and returns the supervisor's
+ * result. */
 RT_BLOCKS static enum rt_error ask(struct relation *relation, bool *request, rt_time deadline)
 {
     struct rt *rt = relation->service->rt;
@@ -52,12 +54,13 @@ enum rt_error relation_leave(struct relation *relation, rt_time deadline)
 RT_BLOCKS static void await_own_requests(struct relation *relation)
 {
     while (relation->own != NULL) {
-        site_wait(relation->service->rt, &relation->landed,
-                  RT_FOREVER); /* SITE_DISK_NS ends each */
+        /* Each request times out after SITE_DISK_NS. */
+        site_wait(relation->service->rt, &relation->landed, RT_FOREVER);
     }
 }
 
-/* If the log cannot be closed the next node resynchronises; that is no reason to keep the VM. */
+/* Closes the log and the site. A failure to close the log is no reason to keep the VM, because
+ * the next node then resynchronises. */
 RT_BLOCKS static enum rt_error leave(struct relation *relation)
 {
     if (relation->site != NULL) {
@@ -71,6 +74,7 @@ RT_BLOCKS static enum rt_error leave(struct relation *relation)
     return relation->has_parted ? site_host_remember(relation, false) : RT_OK;
 }
 
+/* Opens the site unless it is open. Returns DENIED if this node may not act for it. */
 RT_BLOCKS static enum rt_error arrive(struct relation *relation)
 {
     if (relation->site != NULL) {
@@ -82,7 +86,9 @@ RT_BLOCKS static enum rt_error arrive(struct relation *relation)
     return err == RT_OK ? site_open(relation) : err;
 }
 
-/* A cluster makes no node the owner without VMS_ACQUIRED. After that, a new lease is enough, of which nobody tells. */
+/* Returns when the supervisor must next wake up, after running the tick of an open site. A
+ * cluster makes no node the owner without VMS_ACQUIRED. After that event a new lease is enough,
+ * which raises no event, so the node polls. */
 static rt_time next_look(const struct relation *relation)
 {
     if (relation->site != NULL) {
@@ -92,6 +98,7 @@ static rt_time next_look(const struct relation *relation)
     return may_hold ? rt_now(relation->service->rt) + POLL_NS : RT_FOREVER;
 }
 
+/* The supervisor task, which opens and closes the site of one relation. */
 static void supervise(struct rt *rt, void *context)
 {
     struct relation *relation = context;
@@ -115,7 +122,8 @@ static void supervise(struct rt *rt, void *context)
     }
 }
 
-/* A site that follows its VM is opened at once. The role task looks after all other news. */
+/* Handles a VM event. A site that follows its VM is opened as soon as the VM is acquired. Other
+ * events are left to the role task. */
 static void on_vm(void *context, const struct vms_event *event)
 {
     struct replica_service *service = context;
@@ -133,7 +141,7 @@ static void on_vm(void *context, const struct vms_event *event)
     }
 }
 
-/* ---- what the storage service tells its filter of a whole VM ---- */
+/* ---- callbacks of the storage service for a whole VM ---- */
 
 RT_BLOCKS static enum rt_error settle_vm(void *service, const char *vm, rt_time deadline)
 {
@@ -141,11 +149,12 @@ RT_BLOCKS static enum rt_error settle_vm(void *service, const char *vm, rt_time 
     return relation != NULL ? relation_leave(relation, deadline) : RT_OK;
 }
 
-/* Until now a reboot would have found the VM here, or its hand-over under way. */
+/* Gives up the site after the VM has migrated away. Until this call, a reboot would have found
+ * the VM here or its hand-over in progress. */
 RT_BLOCKS static enum rt_error part_with_vm(void *service, const char *vm, rt_time deadline)
 {
     struct relation *relation = relation_find(service, vm);
-    if (relation == NULL || site_host_has_vm(relation)) { /* it may be back already */
+    if (relation == NULL || site_host_has_vm(relation)) { /* The VM may be back already. */
         return RT_OK;
     }
     relation->has_parted = true;
@@ -158,7 +167,8 @@ RT_BLOCKS static void close_vm(void *service, const char *vm)
     if (relation == NULL) {
         return;
     }
-    /* The supervisor may open it again meanwhile. Storage ends the requests of a VM that it closes. */
+    /* The supervisor may reopen the site during the wait. The wait is bounded, because storage
+     * ends the requests of a VM that it closes. */
     do {
         if (relation->site != NULL) {
             site_close(relation->site);
@@ -169,6 +179,8 @@ RT_BLOCKS static void close_vm(void *service, const char *vm)
 
 /* ---- starting ---- */
 
+/* Computes the relation's total size and the digest of its disk sizes, and notes whether disks
+ * can grow. */
 static void measure_disks(struct rt *rt, struct relation *relation)
 {
     const struct vm_layout *layout = layout_find(relation->service->storage, relation->vm->name);

@@ -1,4 +1,4 @@
-/* cluster/replica/replica_records.h - what replication says of itself.
+/* cluster/replica/replica_records.h - the records that replication writes.
  *
  * Each record begins with the fields `vm` and `site`. */
 #ifndef ORRERY_CLUSTER_REPLICA_RECORDS_H
@@ -87,7 +87,7 @@ extern const struct rt_record_kind replica_record_kinds[REPLICA_RECORDS];
 #define REPLICA_STEP_TAKE_OVER  "take over"
 #define REPLICA_STEP_KEEP_DISKS "keep disks"
 
-/* The numbers of these are in recordings, and never change. */
+/* Recordings contain the values of these enums, so the values must never change. */
 enum replica_state {
     REPLICA_STATE_WAITING,
     REPLICA_STATE_COPYING,

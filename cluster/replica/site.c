@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#define IDS_PER_ROUND 4u /* the remainder of an identifier is its site */
+#define IDS_PER_ROUND 4u /* An identifier modulo this number is the site that made it. */
 _Static_assert(REPLICA_FIRST_CUT == IDS_PER_ROUND, "it is the first identifier of site 0");
 
 bool site_wait(struct rt *rt, struct rt_condition *condition, rt_time deadline)
@@ -22,7 +22,7 @@ void site_lock(struct rt *rt, struct site_lock *lock)
 {
     uint32_t ticket = lock->taken++;
     while (lock->serving != ticket) {
-        site_wait(rt, &lock->released, RT_FOREVER); /* each wait of its holder ends */
+        site_wait(rt, &lock->released, RT_FOREVER); /* The holder never waits without a bound. */
     }
 }
 
@@ -54,6 +54,7 @@ bool site_is_active(const struct site *site)
 
 /* ---- records ---- */
 
+/* Fills in the `vm` and `site` values, writes the record, and passes it to the observer. */
 static void say(const struct relation *relation, enum replica_record kind, const char *text,
                 int64_t *values)
 {
@@ -192,6 +193,7 @@ static enum rt_error run_on_journal(void *context, struct rt_disk_request *reque
     return site_run(site, site->vm->journal, request);
 }
 
+/* Sets the initial state of a site whose journal is empty. */
 static void begin_anew(struct site *site)
 {
     site->clock_offset = -rt_now(site->rt);
@@ -211,6 +213,7 @@ static void begin_anew(struct site *site)
     }
 }
 
+/* Loads the state that was read from the journal. Returns false if it is invalid. */
 static bool restore(struct site *site, const uint8_t *bytes)
 {
     struct site_state *state = &site->state;
@@ -221,7 +224,7 @@ static bool restore(struct site *site, const uint8_t *bytes)
     if (state->life.site == REPLICA_NO_SITE) {
         state->life.site = state->role != SITE_REPLICA ? site->vm->site : 0;
     }
-    /* An administrator may have switched the VM off since. */
+    /* Do not start the VM twice: an administrator may have switched it off since. */
     if (state->start.due && site_host_has_started(site->relation, state->start.request)) {
         RT_REACHED("a journal calls for a start that has been done");
         state->start.due = false;
@@ -239,6 +242,7 @@ static bool restore(struct site *site, const uint8_t *bytes)
     return true;
 }
 
+/* Records the state of a newly opened site, and drops a log that a crash left open. */
 static void announce(struct site *site)
 {
     const struct site_receiving *in = &site->state.in;
@@ -266,12 +270,14 @@ static void announce(struct site *site)
 static void (*const bodies[])(struct site *) = {site_log_writer, site_play_role, site_sender};
 #define BODIES ((uint32_t)(sizeof bodies / sizeof *bodies))
 
-/* The messengers follow the bodies. */
+/* Returns the number of a site's tasks: one for each entry of `bodies`, then a messenger for
+ * each peer. */
 static uint32_t task_count(const struct site *site)
 {
     return BODIES + site->vm->site_count - 1;
 }
 
+/* The entry point of all tasks of a site. The order in which they start decides what each runs. */
 static void run_task(struct rt *rt, void *context)
 {
     struct site *site = context;

@@ -42,6 +42,7 @@ RT_BLOCKS static void prepare(struct site_call *call, struct site *site, uint32_
     site_tell(site, &call->own);
 }
 
+/* Returns whether the answer came from the node that acts for the peer. */
 static bool has_found_site(const struct site_call *call, enum rt_error err)
 {
     return err == RT_OK || (err == RT_DENIED && call->answer.status != REPLICA_HTTP_OTHER_NODE);
@@ -107,7 +108,8 @@ const char *site_call_why(const struct site_call *call, enum rt_error err,
 
 /* ---- all at once ---- */
 
-/* It has a task for each node. Those may outlive the survey, and the last user frees it. */
+/* The state of a survey, shared with one task for each queried node. The tasks may outlive the
+ * survey, so the last user frees it. */
 struct poll {
     struct site *site;
     uint32_t users;
@@ -129,6 +131,7 @@ static void leave_poll(struct rt *rt, struct poll *poll)
     }
 }
 
+/* The task that asks one node for its status. */
 static void put_question(struct rt *rt, void *context)
 {
     const struct question *question = context;
@@ -146,6 +149,7 @@ static void put_question(struct rt *rt, void *context)
     leave_poll(rt, poll);
 }
 
+/* Returns whether a site that has not answered may still do so. */
 static bool is_open(const struct poll *poll)
 {
     bool is_awaited = false;
@@ -155,6 +159,7 @@ static bool is_open(const struct poll *poll)
     return is_awaited;
 }
 
+/* Returns how many nodes of `peer` a survey of `peers` queries. */
 static uint32_t nodes_of(const struct site *site, uint32_t peers, uint32_t peer)
 {
     bool is_asked = (peers >> peer & 1) != 0 && peer != site->vm->site;
@@ -163,8 +168,8 @@ static uint32_t nodes_of(const struct site *site, uint32_t peers, uint32_t peer)
 
 enum rt_error site_survey(struct site *site, uint32_t peers, struct site_survey *out)
 {
-    return site_survey_until(site, peers, RT_FOREVER,
-                             out); /* CONNECT_NS and the line's time-out end it */
+    /* CONNECT_NS and the line's timeout bound the wait. */
+    return site_survey_until(site, peers, RT_FOREVER, out);
 }
 
 enum rt_error site_survey_until(struct site *site, uint32_t peers, rt_time deadline,

@@ -1,14 +1,15 @@
 /* cluster/replica/site_claims.c - how the sites of a VM learn of each other's failovers (R5).
  *
  * Each site keeps the claims of all sites, and every message carries them. Of two claims of one
- * site the higher serial counts, so it does not matter by which way or how late one arrives. A
- * messenger calls its peer until that has answered with all that this site knows. So nothing is sent
- * while nothing fails over, and news cross any line that works. */
+ * site the higher serial wins, so the route and delay of a claim do not matter. A messenger
+ * calls its peer until the peer's answer contains all that this site knows. So nothing is sent
+ * while nothing fails over, and changes spread over any line that works. */
 #include "cluster/replica/site.h"
 
 #include <string.h>
 
-#define REST_NS_MAX (30 * SITE_SECOND) /* between two calls to a site that does not answer */
+/* The longest pause between calls to a site that does not answer. */
+#define REST_NS_MAX (30 * SITE_SECOND)
 
 _Static_assert(REPLICA_CLAIMS == REPLICA_SITES_MAX, "each site has a claim");
 
@@ -41,10 +42,11 @@ struct replica_life site_latest_life(const struct site *site)
     return replica_life_is_later(theirs, site->state.life) ? theirs : site->state.life;
 }
 
-/* ---- telling ---- */
+/* ---- sending claims ---- */
 
-/* No VM is stopped for a failover whose disks are not ready, and none is started because a failover
- * is cancelled only to choose another point. */
+/* Returns whether the site must hold back a new claim. No VM should be stopped for a failover
+ * whose disks are not ready, or started because a failover is cancelled only to choose another
+ * point. */
 static bool is_undecided(const struct site *site)
 {
     return site->relation->chooses_again ||
@@ -90,9 +92,10 @@ void site_tell(struct site *site, struct replica_message *message)
     store_claims(site);
 }
 
-/* ---- hearing ---- */
+/* ---- receiving claims ---- */
 
-/* A message of version 1 has only the number of a life. Sites that are in no doubt rank lowest. */
+/* A version 1 message has only the generation number, so the rest is inferred. A sender that is
+ * not a rival ranks lowest. */
 struct replica_life site_life_of(const struct site *site, const struct replica_message *message)
 {
     struct replica_life claimed = replica_claim_unpack(message->claims[message->site]).life;
@@ -118,7 +121,8 @@ static struct replica_claim claim_in(const struct site *site, const struct repli
     return replica_claim_unpack(message->claims[whose]);
 }
 
-/* Returns whether it was news. */
+/* Adopts the message's claim for site `whose` unless it is stale. Returns whether another site's
+ * claim changed. */
 static bool take_claim(struct site *site, const struct replica_message *message, uint32_t whose)
 {
     struct replica_claim heard = claim_in(site, message, whose), known = claim_of(site, whose);
@@ -129,7 +133,8 @@ static bool take_claim(struct site *site, const struct replica_message *message,
     }
     if (whose != site->vm->site) {
         set_claim(site, whose, heard);
-    } else if (heard.serial > 0) { /* its journal has gone back in time, as by a restore */
+    } else if (heard.serial > 0) {
+        /* This site's journal has gone back in time, as after a restore. */
         known.serial = heard.serial + 1;
         set_claim(site, whose, known);
     }
@@ -157,6 +162,8 @@ void site_hear(struct site *site, const struct replica_message *message)
 
 /* ---- the messengers ---- */
 
+/* Returns whether this site has a claim that the peer has not confirmed, and an address to send
+ * it to. */
 static bool has_news_for(const struct site *site, uint32_t peer)
 {
     bool has_news = false;
@@ -182,7 +189,8 @@ void site_messenger(struct site *site, uint32_t peer)
         }
         struct site_survey survey;
         if (!site->closed && site_host_speaks(site->relation)) {
-            (void)!site_survey(site, 1U << peer, &survey); /* `told` shows whether it has heard */
+            /* `told` shows whether the claims arrived. */
+            (void)!site_survey(site, 1U << peer, &survey);
         }
         rest = 2 * rest + SITE_SECOND < REST_NS_MAX ? 2 * rest + SITE_SECOND : REST_NS_MAX;
     }

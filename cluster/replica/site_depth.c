@@ -5,7 +5,8 @@
 
 #define FIRST_WIDTH 8U
 
-/* The `sector` of a piece is the index of its batch. */
+/* A group of batches that are read or written in parallel. The `sector` of a copy_piece is the
+ * index of its batch. */
 struct step {
     struct site *site;
     struct batch *batches;
@@ -38,7 +39,7 @@ enum rt_error site_scan_many(struct site *site, struct site_scan *scan, struct b
     const uint32_t wanted = scan->width > 0 ? scan->width : FIRST_WIDTH;
     const uint32_t width = wanted < depth ? wanted : depth;
     struct site_scan *last = step.scans;
-    /* The last one takes all the rest, and so skips a hole of any length. */
+    /* The last scan takes all the remaining pages, and so skips a hole of any length. */
     for (; last + 1 < step.scans + width && last->end - last->at > BATCH_PAGES; last++) {
         const uint64_t end = last->at + BATCH_PAGES;
         last[1] = (struct site_scan){end, last->end, last->allocated_to, 0};
@@ -55,7 +56,7 @@ enum rt_error site_scan_many(struct site *site, struct site_scan *scan, struct b
     while (reached < last && reached->at == reached->end) {
         reached++;
     }
-    /* The receiver hears nothing during a step, so a slow disk gets fewer batches. */
+    /* The receiver gets no data during a step, so a slow disk is given fewer batches. */
     const uint32_t next = rt_now(site->rt) - began < SITE_SECOND ? 2 * width : (width + 1) / 2;
     *scan = (struct site_scan){reached->at, scan->end, reached->allocated_to, next};
     *count = (uint32_t)(reached - step.scans) + 1;
@@ -69,6 +70,7 @@ RT_BLOCKS static enum rt_error write_one(struct rt *rt, void *context, struct co
     return site_write(step->site, &step->batches[piece.sector]);
 }
 
+/* Returns whether the page numbers rise strictly across the batches, so that no writes overlap. */
 static bool ascend(const struct batch *batches, uint32_t count)
 {
     uint64_t least = 0;

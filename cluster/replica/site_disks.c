@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-/* A hole of so few pages is read rather than asked about. */
+/* A hole of fewer pages than this is read rather than skipped. */
 #define SCAN_PAGES_MIN 16u
 /* Holes and data are asked for in ranges of at most 1 TiB. */
 #define STATUS_PAGES_MAX (UINT64_C(1) << 28)
@@ -45,7 +45,7 @@ static uint64_t pages_now(const struct site *site, const struct replica_disk *di
     return bytes > 0 ? bytes / RT_PAGE_BYTES : disk->pages;
 }
 
-/* Turns a page of the row into one of its disk. */
+/* Returns the disk that holds `*page`, and makes `*page` relative to that disk. */
 static const struct replica_disk *find_disk(const struct site *site, uint64_t *page)
 {
     const struct replica_disk *disk = site->vm->disks;
@@ -84,8 +84,8 @@ uint64_t site_sizes(const struct site *site)
 
 /* ---- reading and writing ---- */
 
-/* Aims a request at `count` pages, or at those of them that lie on one disk and on one side of its
- * present end; returns its volume. */
+/* Sets a request's range to `count` pages, shortened so that it crosses neither into another
+ * disk nor over the disk's current end. Returns the disk's volume. */
 static const char *aim(const struct site *site, uint64_t page, uint64_t count,
                        struct rt_disk_request *request)
 {
@@ -141,7 +141,7 @@ enum rt_error site_flush(struct site *site)
     for (uint32_t i = 0; i < site->vm->disk_count && err == RT_OK; i++) {
         struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
         err = site_run(site, site->vm->disks[i].volume, &flush);
-        err = err == RT_NOT_FOUND ? RT_OK : err; /* it was flushed when it was detached */
+        err = err == RT_NOT_FOUND ? RT_OK : err; /* A detached disk was flushed on removal. */
     }
     return err;
 }
@@ -173,7 +173,7 @@ uint32_t site_lacking_disks(const struct site *site)
     return checksum;
 }
 
-/* Bit 0 stands for any disk. */
+/* Returns a disk's bit in a mask of dropped disks. Bit 0 stands for any disk. */
 static uint64_t bit_of(uint32_t disk)
 {
     return disk < 63 ? UINT64_C(2) << disk : 1;
@@ -200,7 +200,7 @@ bool site_uses_any(const struct site *site, uint64_t dropped)
     return uses;
 }
 
-/* How many of `count` pages lie on the disk of the first. */
+/* Returns how many of `count` pages from `page` on are on the same disk. */
 static uint64_t on_one_disk(const struct site *site, uint64_t page, uint64_t count)
 {
     struct rt_disk_request request;
@@ -257,7 +257,7 @@ enum rt_error site_scan(struct site *site, struct site_scan *scan, struct batch 
         RT_ASSERT(site->rt, !site_lacks_page(site, scan->at + count - 1)); /* R10 */
         rt_copy_begin(site->rt);
         err = site_read(site, scan->at, count, out);
-        (void)rt_copy_pass(site->rt); /* it rests while these pages are sent */
+        (void)rt_copy_pass(site->rt); /* The copy's pause overlaps with sending these pages. */
         batch_drop_zeroes(site->rt, out, before);
         scan->at += count;
     }

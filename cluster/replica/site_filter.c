@@ -1,4 +1,4 @@
-/* cluster/replica/site_filter.c - the place around each volume of a replicated VM.
+/* cluster/replica/site_filter.c - the I/O filter on each volume of a replicated VM.
  *
  * Merges come through here as the guest's writes do. That is how a replica has a log for a third
  * site. */
@@ -15,6 +15,7 @@ struct filter {
     uint64_t first_page, pages;
 };
 
+/* Returns whether the request comes from the replica service rather than the guest. */
 static bool is_own(const struct relation *relation, const struct rt_disk_request *request)
 {
     const struct flight *flight = relation->own;
@@ -49,7 +50,8 @@ static bool overlaps_older(const struct flight *write)
     return false;
 }
 
-/* Returns when the journal knows that the disks are about to change. */
+/* Holds a guest's write until the journal records that the disks are about to change. Returns
+ * DENIED if the VM may not run here. */
 RT_BLOCKS static enum rt_error admit_guest(struct relation *relation, const struct flight *write,
                                            rt_time deadline)
 {
@@ -66,7 +68,8 @@ RT_BLOCKS static enum rt_error admit_guest(struct relation *relation, const stru
             return RT_DENIED;
         }
         site_ref(site);
-        if (!site->is_primary_durably) { /* T4: whoever ends the way back commits under this lock */
+        /* T4: the commit that rules out cancelling holds this lock. */
+        if (!site->is_primary_durably) {
             site_lock(site->rt, &site->disks_lock);
             site_preserve(site, write->first, write->end);
             site_unlock(site->rt, &site->disks_lock);
@@ -96,7 +99,8 @@ static bool is_logging(const struct relation *relation)
     return relation->site != NULL && relation->site->state.out.phase != SITE_UNTRACKED;
 }
 
-/* The log holds whole pages. After any other change it gets what the disk has now. */
+/* Logs a change by reading its pages back from the disk. The log holds whole pages, so any
+ * change but a successful write of whole pages needs this. */
 RT_BLOCKS static void log_from_disk(struct rt *rt, struct filter *filter,
                                     const struct flight *write, rt_time deadline)
 {
@@ -137,13 +141,15 @@ RT_BLOCKS static void log_write(struct rt *rt, struct filter *filter, const stru
     }
 }
 
-/* The disks are then a mixture of two states. A VM that was started meanwhile must not see it. */
+/* Returns whether a failover is being cancelled. The disks are then a mixture of two states,
+ * which a VM that was started meanwhile must not see. */
 static bool is_undoing(const struct relation *relation)
 {
     return relation->site != NULL && relation->site->state.in.work == SITE_CANCELLING;
 }
 
-/* replica.h R1 */
+/* Runs a request on a replicated disk. A write waits for older writes that overlap it, and is
+ * logged before it completes (replica.h R1). */
 static enum rt_error run_disk(struct rt *rt, struct place *place, struct rt_disk_request *request,
                               rt_time deadline)
 {
@@ -227,7 +233,8 @@ static void close_filter(struct rt *rt, struct place *place)
 
 /* ---- wrapping ---- */
 
-/* Leaves the kind NULL for a volume that does not concern replication. */
+/* Sets the filter's kind and page range for a volume. The kind stays NULL if the volume does not
+ * concern replication. */
 static void identify(struct filter *filter, const char *volume)
 {
     static const struct place_kind disk_kind = {run_disk, settle, close_filter};

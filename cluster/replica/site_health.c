@@ -1,7 +1,8 @@
 /* cluster/replica/site_health.c - the intervals, and the state and health that follow from them. */
 #include "cluster/replica/site.h"
 
-#define PERIOD_NS          (12 * SITE_HOUR) /* in which missed cycles are counted */
+/* The monitoring period over which missed cycles are counted. */
+#define PERIOD_NS          (12 * SITE_HOUR)
 #define MISSED_PERCENT_MAX 20u
 
 static bool is_refused(const struct site *site)
@@ -110,7 +111,8 @@ void site_report(struct site *site)
     report(site, false, false);
 }
 
-/* A cycle is missed if the next is due before the replica has acknowledged it. */
+/* Counts a new cycle, and returns whether the previous one was missed. A cycle is missed if the
+ * next is due before the replica has acknowledged it. */
 static bool count_cycle(struct site *site)
 {
     struct site_sending *out = &site->state.out;

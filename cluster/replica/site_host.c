@@ -5,10 +5,12 @@
 #include "rt/reason.h"
 #include "rt/wire_bytes.h"
 
-#define KEY_BYTES   32u
-#define CATCH_UP_NS (5 * SITE_SECOND / 2) /* a connection outlives the loss of one frame */
+#define KEY_BYTES 32u
+/* Long enough for a connection to survive the loss of one frame. */
+#define CATCH_UP_NS (5 * SITE_SECOND / 2)
 
-/* One whose last reason to pause has just gone may still find that its lease is over. */
+/* The state is checked too: a VM whose last pause reason has just been lifted may still find
+ * that its lease has expired. */
 bool site_host_runs(const struct relation *relation)
 {
     return vms_instance(relation->record) != NULL && vms_pauses(relation->record) == 0 &&
@@ -27,6 +29,7 @@ static const char *key_of(const struct relation *relation, char key[KEY_BYTES])
     return format_text(key, KEY_BYTES, "replica/%u", relation->vm->number);
 }
 
+/* Reads from the node's store whether this node was the last to hold the site. */
 RT_CHECKED static enum rt_error read_held(const struct relation *relation, bool *out)
 {
     char key[KEY_BYTES];
@@ -38,21 +41,22 @@ RT_CHECKED static enum rt_error read_held(const struct relation *relation, bool 
     return err == RT_NOT_FOUND ? RT_OK : err;
 }
 
-/* False also where the store cannot say. */
+/* Returns whether read_held gives `wanted`. Returns false if the store cannot be read. */
 static bool held_last_is(const struct relation *relation, bool wanted)
 {
     bool held = false;
     return read_held(relation, &held) == RT_OK && held == wanted;
 }
 
-/* A VM runs only under its owner's lease, also before its cluster has formed. */
+/* A running VM implies ownership: it runs only under its owner's lease, even before its cluster
+ * has formed. */
 bool site_host_speaks(const struct relation *relation)
 {
     return vms_owns(relation->record) || site_host_runs(relation) ||
            RT_PLANTED(replica_outlives_owner);
 }
 
-/* A migration whose VM is gone from here may have given it away. */
+/* If the VM is gone during a migration, another node may own it already. */
 bool site_host_may_open(const struct relation *relation)
 {
     return site_host_has_vm(relation) ||
@@ -85,7 +89,8 @@ enum rt_error site_host_remember(const struct relation *relation, bool holds)
 
 /* ---- a start that the journal has missed ---- */
 
-/* Stores of 0.4.0 may have this key. Since then the power of the VM has the request (vms_start_for). */
+/* Formats the key under which version 0.4.0 stored a start request. Later versions keep the
+ * request with the VM's power state (vms_start_for). */
 static const char *start_key_of(const struct relation *relation, char key[KEY_BYTES])
 {
     return format_text(key, KEY_BYTES, "replica/%u/started", relation->vm->number);
@@ -113,8 +118,9 @@ RT_BLOCKS static const char *set_power(const struct relation *relation, enum vms
     return why != NULL ? why : vms_await_power(relation->record, power, deadline);
 }
 
-/* A VM that is there needs the request too, for one to stop it may still be on its way through its
- * cluster. Nobody has to wait for that, and it may take until quorum is back. */
+/* A VM that is already present needs the start request too, because a stop request may still be
+ * passing through its cluster. The result is not awaited then, since it may take until quorum is
+ * back. */
 const char *site_host_start(const struct relation *relation)
 {
     return site_host_has_vm(relation) ? vms_set_power(relation->record, VMS_START,
@@ -126,10 +132,11 @@ bool site_host_stop(struct relation *relation, enum vms_power how)
 {
     bool is_off = set_power(relation, how) == NULL;
     if (how == VMS_TURN_OFF) {
-        vms_turn_off(relation->record); /* also if its cluster does not answer */
+        vms_turn_off(relation->record); /* This works even if the cluster does not answer. */
     }
     while (relation->writes != NULL && is_off) {
-        site_wait(relation->service->rt, &relation->landed, RT_FOREVER); /* their disks end them */
+        /* The disks complete or fail every write. */
+        site_wait(relation->service->rt, &relation->landed, RT_FOREVER);
     }
     return is_off;
 }
@@ -147,8 +154,8 @@ static bool knows_role(void *context)
     return relation->site != NULL && !relation->leaving;
 }
 
-/* Without its journal a site is taken for what it was at first. The filter refuses the guest's
- * writes if that turns out to be wrong. */
+/* Returns why the VM may not start here, or NULL. Without its journal, a site is assumed to have
+ * its initial role. The filter refuses the guest's writes if that turns out to be wrong. */
 RT_BLOCKS static const char *may_start(void *context)
 {
     struct relation *relation = context;
@@ -159,7 +166,7 @@ RT_BLOCKS static const char *may_start(void *context)
                               "this site holds a replica of the VM, which only a failover starts");
 }
 
-/* The answers tell of a failover that this site has missed (R5). */
+/* Queries the other sites to learn of any failover that this site has missed (R5). */
 RT_BLOCKS static void catch_up(void *context)
 {
     struct relation *relation = context;
@@ -170,7 +177,8 @@ RT_BLOCKS static void catch_up(void *context)
     }
 }
 
-/* R8 */
+/* Drops the log durably before the disks are reverted (R8). Returns why the revert must not
+ * proceed, or NULL. */
 RT_BLOCKS static const char *prepare_revert(void *context, const char *cause)
 {
     struct relation *relation = context;

@@ -1,12 +1,13 @@
 /* cluster/replica/site_log.c - the log of writes: in memory, on its way to the journal, and cut.
  *
- * The log is written behind the guest's back and is not flushed with the disks. Instead the journal
- * says "log open" before the first write, and whoever finds it so compares the disks. */
+ * The log is written asynchronously and is not flushed with the disks. Instead the journal is
+ * marked "log open" before the first write, and a node that finds this mark on opening compares
+ * the disks. */
 #include "cluster/replica/site.h"
 
 #include "rt/thresholds.h"
 
-/* Writes wait while much has yet to reach the journal, but no longer than this. */
+/* How long a write waits for room in the log buffer before the log is dropped. */
 #define BUFFER_WAIT_NS SITE_SECOND
 
 int64_t site_log_bytes(const struct site *site)
@@ -66,7 +67,8 @@ static bool is_full(const struct site *site)
     return site->log.pages > rt_threshold(site->rt, RT_THRESHOLD_REPLICA_BUFFER) / RT_PAGE_BYTES;
 }
 
-/* The last batch is left to fill up, unless writes wait for it: the buffer may be the smaller. */
+/* Returns whether the writer has work. The last batch is left to fill up unless the buffer is
+ * full, since the buffer may be smaller than a batch. */
 static bool has_batch_to_write(const struct site *site)
 {
     return site->log.first != site->log.last || is_full(site);
@@ -132,7 +134,7 @@ void site_log_add(struct site *site, uint64_t first, const struct rt_slices *pag
 
 /* ---- writing ---- */
 
-/* Writes and frees a list of batches, under the lock. False: the log was dropped. */
+/* Writes and frees a list of batches, under the log lock. Returns false if the log was dropped. */
 RT_BLOCKS static bool write_batches(struct site *site, struct batch *list)
 {
     RT_ASSERT(site->rt, site_lock_is_held(&site->log.lock)); /* R1 */
@@ -159,7 +161,7 @@ RT_BLOCKS static bool write_batches(struct site *site, struct batch *list)
 void site_log_writer(struct site *site)
 {
     struct site_log *log = &site->log;
-    rt_time until = 0; /* of the rest after a batch */
+    rt_time until = 0; /* The end of the pause after a batch. */
     while (!site->closed) {
         if (rt_now(site->rt) < until) {
             site_wait(site->rt, &log->filled, until);

@@ -21,7 +21,7 @@ static enum rt_error run_on_media(void *context, struct rt_disk_request *request
     return site_run(site, site->vm->first.media, request);
 }
 
-/* `use` is told how opening the spool ended. */
+/* Opens the spool on the carried disk, and calls `use` with the result of spool_open. */
 RT_BLOCKS static enum rt_error with_media(struct site *site,
                                           enum rt_error (*use)(struct media *, enum rt_error))
 {
@@ -60,7 +60,7 @@ RT_BLOCKS static enum rt_error export_to(struct media *media, enum rt_error open
     struct site_scan scan = {.end = site->relation->pages};
     enum rt_error err = opened == RT_NOT_FOUND || opened == RT_INVALID ? RT_OK : opened;
     site_step(site, "export");
-    /* A label says that an export was finished before a restart. It serves as a basis. */
+    /* An existing label means that an export finished before a restart. That export is reused. */
     while (opened != RT_OK && scan.at < scan.end && err == RT_OK) {
         err = site_scan(site, &scan, &media->batch);
         if (err == RT_OK && media->batch.count > 0) {

@@ -18,13 +18,13 @@ struct job {
     struct replica_order order;
     struct relation *relation;
     struct site *site;
-    bool begun;                /* so that it fails, rather than is refused */
-    bool is_in_doubt;          /* the journal may have it */
-    bool answered_later;       /* when the VM has started, or the test has ended */
-    bool was_primary;          /* when an unplanned failover to it began */
-    struct replica_life after; /* the life of an unplanned failover comes after this one too */
-    uint32_t takeovers;        /* of the relation, when the order came */
-    uint32_t back_to;          /* of a reversal: the site */
+    bool begun;       /* The order has taken effect, so an error is a failure and not a refusal. */
+    bool is_in_doubt; /* A failed commit may have reached the journal. */
+    bool answered_later; /* The order is answered when the VM has started or the test has ended. */
+    bool was_primary;    /* The site was the primary when an unplanned failover to it began. */
+    struct replica_life after; /* A further generation that an unplanned failover must outrank. */
+    uint32_t takeovers;        /* relation->takeovers when the order arrived. */
+    uint32_t back_to;          /* The site that a reversal will replicate to. */
     char why[REPLICA_REASON_BYTES];
 };
 
@@ -34,7 +34,7 @@ RT_BLOCKS static const char *commit(struct job *job)
     return site_commit(job->site) ? NULL : LOST_SITE;
 }
 
-/* Goes on with a site that was closed and is still this node's. */
+/* Waits until the site is open on this node, and points the job at it. */
 RT_BLOCKS static const char *reopen(struct job *job)
 {
     struct relation *relation = job->relation;
@@ -104,6 +104,7 @@ RT_BLOCKS static const char *send_now(struct job *job)
                : SITE_NOT_OWNER;
 }
 
+/* Carries out a pause, resume or resynchronise order. */
 RT_BLOCKS static const char *steer_sender(struct job *job)
 {
     struct site *site = job->site;
@@ -121,13 +122,14 @@ RT_BLOCKS static const char *steer_sender(struct job *job)
     return commit(job);
 }
 
-/* An interval may have begun meanwhile; its cut is empty, but has another identifier. */
+/* Returns whether a cut is still undelivered. An interval may have begun since the last send.
+ * Its cut is empty, but has a new identifier. */
 static bool has_cut_to_send(const struct site *site)
 {
     return site->state.out.cut.id != 0 || site->sender.delivered < site->sender.cuts;
 }
 
-/* Whether this site could give the VM away without losing a write. */
+/* Checks that this site could give the VM away without losing a write. */
 static const char *check_can_hand_over(const struct site *site)
 {
     if (check_replicates(site) != NULL) {
@@ -139,7 +141,8 @@ static const char *check_can_hand_over(const struct site *site)
     return site->state.out.is_partial ? SITE_PARTIAL : NULL;
 }
 
-/* replica.h R6, under the disks lock. The sender does the rest. */
+/* Durably turns the primary into a replica that is handing over (replica.h R6), under the disks
+ * lock. The sender then asks the peer to take over. */
 RT_BLOCKS static const char *change_role(struct job *job)
 {
     struct site *site = job->site;
@@ -188,7 +191,8 @@ RT_BLOCKS static const char *lock_primary(struct job *job)
     return why;
 }
 
-/* If anything fails from here on, the role task starts the VM again where it was. */
+/* Shuts the VM down, sends its last changes and locks the primary. If any step fails, the role
+ * task restarts the VM here. */
 RT_BLOCKS static const char *shut_down_and_lock(struct job *job)
 {
     job->site->state.start = (struct site_start){.due = vms_should_run(job->relation->record)};
@@ -206,8 +210,8 @@ RT_BLOCKS static const char *shut_down_and_lock(struct job *job)
     return why != NULL ? why : lock_primary(job);
 }
 
-/* Whether the VM could start at the replica, with each disk at least as large as it is here. For a
- * disk that can grow, the position names the last page that it has now. */
+/* Asks the replica whether the VM could start there, with each disk at least as large as here.
+ * For a disk that can grow, the request's position is the disk's current last page. */
 RT_BLOCKS static const char *check_replica(struct job *job)
 {
     const struct site *site = job->site;
@@ -262,6 +266,7 @@ RT_BLOCKS static const char *planned(struct job *job)
 
 /* ---- at the site that receives ---- */
 
+/* Runs `step` under the disks lock. */
 RT_BLOCKS static const char *locked(struct job *job, const char *(*step)(struct job *job))
 {
     RT_ASSERT(job->site->rt, site_lock_is_held(&job->relation->orders)); /* T3 */
@@ -299,7 +304,8 @@ static const char *check_point(const struct job *job)
     return named_cut(job) == 0 ? REASON(NOT_FOUND, "the replica has no such recovery point") : NULL;
 }
 
-/* Afterwards the named cut has a point, and the way back to it can be read. */
+/* Makes sure that the order's cut has a recovery point, and verifies the undo logs that lead
+ * back to it. */
 RT_BLOCKS static const char *prepare_point(struct job *job)
 {
     struct site *site = job->site;
@@ -321,7 +327,8 @@ RT_BLOCKS static const char *prepare_point(struct job *job)
     return why;
 }
 
-/* A test copy reads undo logs unchecked, as it has verified them. */
+/* Corrupts the order's recovery point. This is refused during a test, because the test copy
+ * verifies undo logs only once and then reads them unchecked. */
 RT_BLOCKS static const char *damage(struct job *job)
 {
     struct site *site = job->site;
@@ -357,7 +364,8 @@ RT_BLOCKS static const char *start_test(struct job *job)
     return why;
 }
 
-/* No cluster knows of a test copy, so none stops it when its node loses the replica (R9). */
+/* Ends a test failover when its time is up or the node loses the replica (R9). The cluster does
+ * not know of the test copy, and so would not stop it. */
 RT_BLOCKS static void end_test_in_time(const struct job *job)
 {
     struct site *site = job->site;
@@ -374,7 +382,7 @@ RT_BLOCKS static void end_test_in_time(const struct job *job)
     }
 }
 
-/* Rolls the disks back: for a failover, or for good. */
+/* Rolls the disks back to the order's recovery point, for a failover or as a permanent revert. */
 RT_BLOCKS static const char *go_to_point(struct job *job)
 {
     struct site *site = job->site;
@@ -438,7 +446,8 @@ RT_BLOCKS static const char *undo_failover(struct job *job)
     state->in.work = SITE_CANCELLING;
     rt_signal_all(job->site->rt, &job->site->changed);
     while (job->relation->writes != NULL) {
-        site_wait(job->site->rt, &job->relation->landed, RT_FOREVER); /* their disks end them */
+        /* The disks complete or fail every write. */
+        site_wait(job->site->rt, &job->relation->landed, RT_FOREVER);
     }
     return site_commit(job->site) ? finish_work(job) : LOST_SITE;
 }
@@ -461,7 +470,8 @@ RT_BLOCKS static const char *cancel(struct job *job)
     return why;
 }
 
-/* A site that does not answer is taken to be gone: that is the administrator's word. */
+/* Checks that no other site runs the VM. A site that does not answer is assumed to be down, as
+ * the administrator's order implies. */
 RT_BLOCKS static const char *check_nobody_runs(struct job *job)
 {
     const struct replica_vm *vm = job->site->vm;
@@ -479,7 +489,8 @@ RT_BLOCKS static const char *check_nobody_runs(struct job *job)
     return NULL;
 }
 
-/* A site that has yielded becomes a replica whose only cut is what its VM has left on the disks. */
+/* Turns a site that has yielded into a replica whose only cut is what its VM left on the disks,
+ * and fails over to that cut. */
 RT_BLOCKS static const char *cut_own_disks(struct job *job)
 {
     struct site *site = job->site;
@@ -496,8 +507,8 @@ RT_BLOCKS static const char *cut_own_disks(struct job *job)
     }
     RT_SOMETIMES(has_not_heard, "a primary that has not heard of a failover takes the VM back");
     site->state.role = SITE_SUPERSEDED;
-    /* No life has had more unplanned failovers than its number. Each other site may have begun one
-     * more, in which the VM never ran. */
+    /* A generation's count of unplanned failovers never exceeds its number. Each other site may
+     * have begun one more generation, in which the VM never ran. */
     uint32_t number = site_latest_life(site).number;
     number = job->order.back_from_life > number ? job->order.back_from_life : number;
     job->after.number = job->after.unplanned = number + site->vm->site_count - 1;
@@ -508,7 +519,8 @@ RT_BLOCKS static const char *cut_own_disks(struct job *job)
     return go_to_point(job);
 }
 
-/* The role task turns off a VM that ran when the site yielded. Another may be saved. */
+/* Fails over to a site that has its own disks. The role task turns off a VM that was running
+ * when the site yielded. Any other VM may be saved, so it is turned off here. */
 RT_BLOCKS static const char *take_back(struct job *job)
 {
     const char *why = NULL;
@@ -528,7 +540,7 @@ static bool has_own_disks(const struct site *site)
 
 static const char *check_can_fail_over(const struct job *job)
 {
-    /* Another failover may have made it so since the order was given. */
+    /* Another failover may have made this site the primary since the order was given. */
     if (job->site->state.role == SITE_PRIMARY &&
         (job->order.back_from_life == 0 || job->takeovers != job->relation->takeovers)) {
         return REASON(WRONG_STATE, "this site is the primary already");
@@ -553,7 +565,7 @@ RT_BLOCKS static const char *unplanned(struct job *job)
     if (why == NULL && job->site->state.role == SITE_FAILED_OVER) {
         RT_REACHED("a second failover chooses another point");
         job->relation->chooses_again = true;
-        job->after = job->site->state.life; /* the new life keeps the rank of this one */
+        job->after = job->site->state.life; /* The new generation keeps the rank of this one. */
         job->after.unplanned -= job->after.unplanned > 0;
         job->after.number--;
         why = cancel(job);
@@ -593,9 +605,10 @@ static const char *check_failed_over(const struct site *site)
                : REASON(WRONG_STATE, "the VM has not been failed over");
 }
 
-/* Changes go back where they came from. Ordered again, they turn towards the first site, so that
- * planned failovers can take the VM home from anywhere. A site that does not answer is passed over
- * for one that does, but only a second order turns them away from home. */
+/* Chooses the target of reverse replication, normally the site that the changes came from. A
+ * repeated order turns towards the first site, so that planned failovers can return the VM there
+ * from anywhere. A silent site is skipped for one that answers, but only a repeated order may
+ * fall back to the third site. */
 RT_BLOCKS static const char *choose_way_back(struct job *job)
 {
     struct site *site = job->site;
@@ -628,7 +641,7 @@ RT_BLOCKS static const char *turn_back(struct job *job)
     }
     site_step(site, "reverse");
     site_become_primary(site);
-    /* A replica takes another sender only in a later life. */
+    /* A replica accepts a different sender only in a later generation. */
     site->state.life.number += job->back_to != site->state.in.from;
     site->state.in.from = job->back_to;
     site_sender_aim(site, job->back_to, 0);
@@ -647,7 +660,7 @@ RT_BLOCKS static const char *reverse(struct job *job)
 static const struct {
     const char *(*run)(struct job *job);
     bool locks_disks;
-    bool tells_sender; /* which otherwise learns of it in its next interval */
+    bool tells_sender; /* Notify the sending site now, rather than in its next interval. */
 } verbs[] = {
     [REPLICA_PLANNED] = {.run = planned},
     [REPLICA_PAUSE] = {.run = steer_sender},
@@ -665,7 +678,8 @@ static const struct {
     [REPLICA_REVERSE] = {.run = reverse},
 };
 
-/* The start that an earlier order still owes comes first. It waits for its cluster's quorum. */
+/* Waits until the site is open and an earlier order's pending start is done. That start may be
+ * waiting for the cluster's quorum. */
 RT_BLOCKS static const char *await_turn(struct job *job)
 {
     struct rt *rt = job->relation->service->rt;

@@ -1,4 +1,4 @@
-/* cluster/replica/site_points.c - merges cuts into a replica's disks, and keeps the way back.
+/* cluster/replica/site_points.c - merges cuts into a replica's disks, and keeps recovery points.
  *
  *     point 0 ◄─ undo 0 ── point 1 ◄─ undo 1 ── point 2 ◄─ undo 2 ── the disks ◄─ merge ── inbox
  *
@@ -50,7 +50,8 @@ static void empty_undo(struct site *site, uint32_t index)
     spool_index_clear(site->rt, &site->undo[index]);
 }
 
-/* The first or the last: any other is needed by those before it. */
+/* Drops the first or the last recovery point. A point in between is needed by the points before
+ * it. */
 static void drop_point(struct site *site, uint32_t index)
 {
     struct site_receiving *in = &site->state.in;
@@ -114,7 +115,8 @@ bool site_points_make_room(struct site *site)
 
 /* ---- undo logs ---- */
 
-/* Appends what these pages hold to the last undo log, unless that has them. The caller commits. */
+/* Appends the current content of these pages to the last undo log, skipping pages that it has.
+ * The caller commits. */
 RT_BLOCKS static enum rt_error save_pages(struct site *site, const uint64_t *numbers,
                                           uint32_t count)
 {
@@ -146,7 +148,8 @@ RT_BLOCKS static enum rt_error save_pages(struct site *site, const uint64_t *num
     return err;
 }
 
-/* The VM matters more than the way back. */
+/* Makes the failover irreversible after an undo log error, because running the VM matters more
+ * than being able to cancel. */
 static void give_up_cancel(struct site *site, enum rt_error err)
 {
     RT_REACHED("a failover can no longer be cancelled");
@@ -198,13 +201,15 @@ RT_BLOCKS static enum rt_error save_for(struct site *site, struct spool_file fil
     return err;
 }
 
-/* Reads and checks all of a file; if it `applies`, the disks then have it durably. */
+/* Reads and checks a whole file. With `applies`, also writes its pages to the disks and flushes
+ * them. */
 RT_BLOCKS static enum rt_error go_through(struct site *site, struct spool_file file, bool applies)
 {
     struct batch *batch = rt_alloc(site->rt, sizeof *batch);
     enum rt_error err = batch != NULL ? RT_OK : RT_NO_MEMORY;
     for (uint64_t at = 0; at < file.pages && err == RT_OK;) {
-        if (file.pages - at > BATCH_PAGES) { /* the last segment is there at any scale */
+        /* The last segment exists at any scale, so it does not count as copying. */
+        if (file.pages - at > BATCH_PAGES) {
             rt_copy_begin(site->rt);
         }
         err = spool_read_next(&site->spool, file, &at, batch);
@@ -255,7 +260,7 @@ enum rt_error site_point_damage(struct site *site, uint32_t index)
 
 /* ---- work ---- */
 
-/* The disks of a replica hold `cut` now; 0: none. */
+/* Ends the pending work, and commits that the replica's disks hold `cut` (0 for none). */
 RT_BLOCKS static enum rt_error arrive_at(struct site *site, uint64_t cut)
 {
     struct site_receiving *in = &site->state.in;
@@ -274,7 +279,8 @@ RT_BLOCKS static enum rt_error arrive_at(struct site *site, uint64_t cut)
     return site->closed ? RT_CANCELLED : RT_OK;
 }
 
-/* Does all that can fail without touching the disks. */
+/* Verifies the inbox and saves the pages that it will overwrite. These are all the steps of a
+ * merge that can fail without changing the disks. */
 RT_BLOCKS static enum rt_error prepare_merge(struct site *site)
 {
     struct site_receiving *in = &site->state.in;
@@ -326,7 +332,8 @@ RT_BLOCKS static enum rt_error merge(struct site *site)
     return arrive_at(site, in->latest.id);
 }
 
-/* The last point is where the disks stood before; it is not applied. */
+/* Applies undo logs, newest first, until the disks hold start.cut. The last point is the state
+ * before the roll-back, so its log is not applied. */
 RT_BLOCKS static enum rt_error roll_back(struct site *site)
 {
     struct site_state *state = &site->state;
@@ -355,6 +362,7 @@ RT_BLOCKS static enum rt_error roll_back(struct site *site)
     return arrive_at(site, state->start.cut);
 }
 
+/* Undoes a failover by applying the last undo log, and makes the site a replica again. */
 RT_BLOCKS static enum rt_error cancel(struct site *site)
 {
     struct site_state *state = &site->state;
@@ -373,7 +381,8 @@ RT_BLOCKS static enum rt_error cancel(struct site *site)
     return arrive_at(site, state->in.latest.id);
 }
 
-/* Falls back to the cut before, or to none. The sender then finds it out of sequence. */
+/* Abandons damaged data, and falls back to the previous cut or to none. The sender then finds
+ * the replica out of sequence. */
 RT_BLOCKS static enum rt_error give_up_damaged(struct site *site)
 {
     RT_REACHED("a replica gives up a damaged cut");

@@ -1,6 +1,6 @@
 /* cluster/replica/site_receiver.c - the HTTP server: takes transfers, and answers other sites.
  *
- * Whatever changes something names the life, the cut, the transfer and the position that it
+ * Every request that changes state names the generation, cut, transfer and position that it
  * expects. So a message that is repeated, late or out of order is refused and changes nothing. */
 #include "cluster/replica/site.h"
 
@@ -8,8 +8,9 @@
 #include "rt/reason.h"
 
 #define CONNECTIONS_MAX 4096u
-#define IDLE_NS         SITE_HOUR          /* between requests: the sender reads its log first */
-#define DIGESTS_NS      (10 * SITE_SECOND) /* of scanning, for one answer */
+/* The timeout between requests. The sender reads its log in that time. */
+#define IDLE_NS    SITE_HOUR
+#define DIGESTS_NS (10 * SITE_SECOND) /* The longest scan for one answer with digests. */
 
 struct verdict {
     enum replica_http_status status;
@@ -25,13 +26,13 @@ struct connection {
     struct replica_service *service;
     struct replica_line *line;
     struct replica_message request;
-    struct relation *relation; /* of the last request that named one */
-    struct site *site;         /* during a request; NULL if this node does not act for it */
+    struct relation *relation; /* The relation of the last request that named one. */
+    struct site *site;         /* Set during a request, if this node acts for the site. */
     struct encoder body;
-    char reason[REPLICA_REASON_BYTES]; /* of a verdict that is no constant */
+    char reason[REPLICA_REASON_BYTES]; /* The buffer for a verdict's formatted reason. */
     uint64_t from, to;                 /* the positions before and after the chunks in `batches` */
     uint32_t count;
-    struct batch batches[]; /* room for the depth of copies */
+    struct batch batches[]; /* Has rt_copy_depth entries. */
 };
 
 static bool is_accepted(struct verdict verdict)
@@ -48,7 +49,7 @@ static struct verdict verdict_of(enum rt_error err)
                             site_error_text(err)};
 }
 
-/* The state that an answer tells is durable before it leaves. */
+/* Sends the verdict with the site's state, after that state has become durable. */
 RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verdict verdict)
 {
     struct site *site = connection->site;
@@ -73,7 +74,8 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
             verdict = is_accepted(verdict) || !speaks ? NOT_HERE : verdict;
         }
     }
-    /* A VM can run without its journal, and must not be taken for gone. Its life is unknown. */
+    /* A VM can run without its journal, and must not be taken for gone. Its generation is
+     * unknown. */
     if (verdict.status == REPLICA_HTTP_OTHER_NODE && connection->request.op == REPLICA_OP_STATUS &&
         site_host_has_vm(connection->relation) && site_host_speaks(connection->relation)) {
         RT_REACHED("a node without the journal says that it runs the VM");
@@ -108,7 +110,7 @@ static struct verdict check_sender(const struct connection *connection)
     return ACCEPTED;
 }
 
-/* replica.h R4 */
+/* Checks the sender, and that the request follows this replica's latest cut (replica.h R4). */
 static struct verdict check_base(const struct connection *connection)
 {
     struct verdict verdict = check_sender(connection);
@@ -130,8 +132,9 @@ static struct verdict check_position(const struct connection *connection, uint64
     return verdict;
 }
 
-/* The role task turns off a VM that ran when the site was superseded. One that did not may be saved in
- * its cluster, which would later restore that memory on top of other disks. */
+/* Returns whether the VM is off and cannot come back. The role task turns off a VM that was
+ * running when the site was superseded. Any other VM is turned off here: it may be saved, and
+ * its cluster would later restore that memory on top of other disks. */
 RT_BLOCKS static bool is_off_for_good(struct site *site)
 {
     if (site_host_has_vm(site->relation) || site->relation->writes != NULL) {
@@ -148,7 +151,8 @@ static bool is_from_latest_life(const struct connection *connection)
            !replica_life_is_later(site_rival(site).life, life);
 }
 
-/* A pause was ordered against the sender before. */
+/* Makes this site a replica of the request's sender. A pause is lifted, because it applied to
+ * the previous sender. */
 RT_BLOCKS static void follow(struct site *site, const struct replica_message *request)
 {
     struct site_state *state = &site->state;
@@ -166,7 +170,8 @@ RT_BLOCKS static void follow(struct site *site, const struct replica_message *re
     site_commit(site);
 }
 
-/* replica.h R5: a sender of the latest life is followed, whatever this site was before. */
+/* Serves the request that begins an attempt. The site follows a sender of the latest generation,
+ * whatever its own role was (replica.h R5). */
 RT_BLOCKS static struct verdict serve_open(struct connection *connection)
 {
     struct site *site = connection->site;
@@ -251,7 +256,8 @@ void site_discard_transfer(struct site *site)
     }
 }
 
-/* Disks that hold no cut have nothing to lose, and are written directly. */
+/* Returns whether chunks bypass the inbox. Disks that hold no cut have nothing to lose, and are
+ * written directly. */
 static bool is_direct(const struct site *site)
 {
     return site->state.in.latest.id == 0;
@@ -304,7 +310,8 @@ static struct verdict check_page(struct connection *connection, uint64_t page)
                     disk->part + 1)};
 }
 
-/* replica.h R10: the other disks stay protected. */
+/* Removes the pages of disks that this site lacks, so that the other disks stay protected
+ * (replica.h R10). */
 static void drop_lacking_pages(struct site *site, struct batch *batch)
 {
     if (site_lacking_disks(site) == 0) {
@@ -319,7 +326,8 @@ static void drop_lacking_pages(struct site *site, struct batch *batch)
     }
 }
 
-/* The sender finds its transfer out of sequence, and begins one that is written directly. */
+/* Gives up the cut on a yielded site's disks when the inbox is full. The sender then finds its
+ * transfer out of sequence, and begins one that is written directly. */
 RT_BLOCKS static struct verdict give_up_own_disks(struct site *site)
 {
     RT_REACHED("a site that has yielded has no room to keep its disks");
@@ -351,7 +359,8 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
         drop_lacking_pages(site, &batch[k]);
     }
     enum rt_error err = RT_OK;
-    if (is_direct(site) || batch->count >= BATCH_PAGES / 4) { /* else it is the last of a cycle */
+    /* A smaller chunk is the last of a cycle. */
+    if (is_direct(site) || batch->count >= BATCH_PAGES / 4) {
         rt_copy_begin(site->rt);
     }
     if (is_direct(site) || RT_PLANTED(replica_applies_in_part)) {
@@ -361,7 +370,7 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
             err = spool_append(&site->spool, &site->state.in.inbox, batch);
         } while (err == RT_NO_SPACE && site_points_make_room(site));
     }
-    (void)rt_copy_pass(site->rt); /* it rests while the next chunk arrives */
+    (void)rt_copy_pass(site->rt); /* The copy's pause overlaps with receiving the next chunk. */
     if (err == RT_NO_SPACE && site->state.in.is_own) {
         return give_up_own_disks(site);
     }
@@ -390,6 +399,7 @@ RT_BLOCKS static struct verdict checkpoint(struct connection *connection)
     return site_commit(site) ? ACCEPTED : NOT_HERE;
 }
 
+/* Runs `step` under the disks lock. */
 RT_BLOCKS static struct verdict locked(struct connection *connection,
                                        struct verdict (*step)(struct connection *connection))
 {
@@ -399,7 +409,8 @@ RT_BLOCKS static struct verdict locked(struct connection *connection,
     return verdict;
 }
 
-/* Several only of a first copy. Those before an error, or before the end (NOT_FOUND), count. */
+/* Reads one chunk, or several during a first copy. Chunks read before an error or the end of the
+ * body (NOT_FOUND) are valid. */
 RT_BLOCKS static enum rt_error read_chunks(struct connection *connection)
 {
     struct replica_line *line = connection->line;
@@ -438,7 +449,8 @@ RT_BLOCKS static struct verdict serve_changes(struct connection *connection)
     return is_accepted(verdict) ? saved : verdict;
 }
 
-/* replica.h R3 */
+/* Accepts a complete transfer as the latest cut, and makes it durable before acknowledging it
+ * (replica.h R3). */
 RT_BLOCKS static struct verdict serve_commit(struct connection *connection)
 {
     struct site *site = connection->site;
@@ -473,7 +485,7 @@ RT_BLOCKS static struct verdict serve_check(struct connection *connection)
     if (!is_accepted(verdict) && verdict.status != REPLICA_HTTP_BUSY) {
         return verdict;
     }
-    uint64_t page = connection->request.position; /* one that the primary has */
+    uint64_t page = connection->request.position; /* A page that exists at the primary. */
     if (page >= connection->site->relation->pages) {
         return CONFLICT(REASON(INCOMPATIBLE, "the position is beyond its disks"));
     }
@@ -492,7 +504,8 @@ RT_BLOCKS static struct verdict serve_check(struct connection *connection)
     return why != NULL ? CONFLICT(why) : ACCEPTED;
 }
 
-/* replica.h R6. Its own claim counts too, for that stays while a failover chooses another point. */
+/* Returns whether an unplanned failover outranks `life` (replica.h R6). The site's own claim
+ * counts too, because it stays in force while a failover chooses another point. */
 static bool is_overtaken(const struct site *site, struct replica_life life)
 {
     return site_latest_life(site).unplanned > life.unplanned ||
@@ -513,7 +526,7 @@ RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
     }
     if (!replica_life_is_later(life, state->life)) {
         RT_REACHED("a takeover is requested twice");
-        return ACCEPTED; /* it has, already */
+        return ACCEPTED; /* The site has taken over already. */
     }
     if (err != RT_OK) {
         return verdict_of(err);
@@ -584,7 +597,7 @@ RT_BLOCKS static struct verdict serve_request(struct connection *connection)
     return dispatch(connection);
 }
 
-/* Returns whether another request may follow. */
+/* Serves one request. Returns whether another may follow. */
 RT_BLOCKS static bool serve_next(struct rt *rt, struct connection *connection)
 {
     const struct replica_message *request = &connection->request;
@@ -632,7 +645,7 @@ void site_accept(struct rt *rt, void *context)
     struct replica_service *service = context;
     struct rt_stream *stream = NULL;
     struct rt_address peer;
-    /* It waits for as long as the node runs. */
+    /* The loop lasts for as long as the node runs. */
     while (rt_accept(rt, service->listener, RT_FOREVER, &stream, &peer) == RT_OK) {
         struct replica_line *line = replica_line_new(rt, stream, "");
         struct connection *connection =

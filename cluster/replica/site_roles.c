@@ -98,8 +98,8 @@ bool site_heed_rival(struct site *site)
 
 /* ---- the role task ---- */
 
-/* A request to stop the VM may lie in its cluster's log, so the start is due until the later one does.
- * False if something else has become of the site meanwhile. */
+/* Waits until the start request is committed. A stop request may be in the cluster's log, so the
+ * start stays due until it is there too. Returns false if the site is open but no longer active. */
 RT_BLOCKS static bool await_start_request(struct site *site)
 {
     struct vms_vm *record = site->relation->record;
@@ -109,7 +109,8 @@ RT_BLOCKS static bool await_start_request(struct site *site)
     return site->closed || site_is_active(site);
 }
 
-/* In a cluster the boot closes the site. The next one finds the VM running, and ends the order. */
+/* Carries out the pending start and answers its order. In a cluster the boot closes the site.
+ * The reopened site then finds the VM running, and ends the order. */
 RT_BLOCKS static void start_vm(struct site *site)
 {
     struct site_start *start = &site->state.start;
@@ -130,7 +131,8 @@ RT_BLOCKS static void start_vm(struct site *site)
         site_step(site, "start");
         site_log_close(site);
     }
-    /* Without a request it only undoes a stop, and an administrator may have spoken since. */
+    /* A start without a request only undoes a stop, and an administrator may have switched the
+     * VM off since. */
     bool is_wanted = start->request != 0
                          ? !vms_was_started_for(site->relation->record, start->request)
                          : !vms_is_ordered_off(site->relation->record);
@@ -147,12 +149,14 @@ RT_BLOCKS static void start_vm(struct site *site)
         return;
     }
     start->due = false;
-    site->relation->has_started = !site->closed; /* otherwise the next site has to see to it */
+    /* If the site has closed, the reopened site finishes the start. */
+    site->relation->has_started = !site->closed;
     site->relation->started_for = start->request;
     rt_signal_all(site->rt, &site->changed);
     site_commit(site);
 }
 
+/* Runs `work` under the disks lock. */
 RT_BLOCKS static enum rt_error locked(struct site *site, enum rt_error (*work)(struct site *site))
 {
     site_lock(site->rt, &site->disks_lock);
@@ -161,7 +165,8 @@ RT_BLOCKS static enum rt_error locked(struct site *site, enum rt_error (*work)(s
     return err;
 }
 
-/* A crash with the log open costs a resynchronisation, so it is open only while the VM is here. */
+/* Opens or closes the log so that it is open only while the VM is here, since a crash with the
+ * log open costs a resynchronisation. Returns whether it did either. */
 RT_BLOCKS static bool adjust_log(struct site *site)
 {
     const struct relation *relation = site->relation;
@@ -179,7 +184,8 @@ RT_BLOCKS static bool adjust_log(struct site *site)
     return false;
 }
 
-/* Does one thing. Returns how long to rest. */
+/* Performs the most urgent action that the state calls for. Returns how long to wait before the
+ * next. */
 RT_BLOCKS static rt_time do_next(struct site *site)
 {
     const struct site_state *state = &site->state;

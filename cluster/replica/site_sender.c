@@ -63,7 +63,8 @@ void site_sender_aim(struct site *site, uint32_t to, uint64_t base)
     rt_signal(site->rt, &site->relation->wake);
 }
 
-/* Each attempt of the sender ends in a delivery or a failure, but it makes none without its VM. */
+/* Each attempt ends in a delivery or a failure. The sender makes no attempt once the node has
+ * lost the VM, so the wait also polls for that. */
 bool site_sender_sync(struct site *site)
 {
     struct site_sender *sender = &site->sender;
@@ -117,7 +118,7 @@ static bool has_work(const struct site *site)
 {
     const struct site_sending *out = &site->state.out;
     if (site->state.start.how != REPLICA_HOW_NONE) {
-        return false; /* no cut comes before the record of the life that it belongs to */
+        return false; /* No cut may be recorded before the generation that it belongs to. */
     }
     if (out->phase == SITE_UNTRACKED) {
         return may_send(site) && until_copy(site) == 0;
@@ -127,13 +128,15 @@ static bool has_work(const struct site *site)
 
 /* ---- cuts ---- */
 
-/* Cuts are made a little after their interval begins, by a delay that varies. */
+/* Returns whether `instant` has passed or is within half an interval. The tolerance is needed
+ * because cuts follow the start of their interval by a varying delay. */
 static bool has_come(const struct site *site, rt_time instant)
 {
     return site_clock(site) + site->vm->sites[site->state.out.to].every_ns / 2 >= instant;
 }
 
-/* A guest that cannot flush and hold still gets its point, as a standard one. */
+/* Makes an application-consistent cut. If the guest cannot be quiesced, the cut becomes a
+ * standard recovery point. */
 RT_BLOCKS static void cut_quiesced(struct site *site, struct site_cut cut)
 {
     struct rt *rt = site->rt;
@@ -146,13 +149,14 @@ RT_BLOCKS static void cut_quiesced(struct site *site, struct site_cut cut)
     cut.consistent = err == RT_OK;
     site_log_cut(site, cut);
     if (err == RT_OK) {
-        (void)!rt_vm_quiesce(rt, vm, false, rt_now(rt) + QUIESCE_NS); /* it may be gone */
+        (void)!rt_vm_quiesce(rt, vm, false, rt_now(rt) + QUIESCE_NS); /* The VM may be gone. */
     } else {
         SITE_SAY(site, REPLICA_ERROR, "the guest did not flush and hold for a consistent point", 0);
     }
 }
 
-/* A replica passes on the cut that its disks hold, so it cuts between two merges. */
+/* Makes a cut at a replica that sends on. It passes on the cut that its disks hold, so it can
+ * cut only between two merges. */
 RT_BLOCKS static void cut_between_merges(struct site *site, bool keep)
 {
     const struct site_receiving *in = &site->state.in;
@@ -247,7 +251,8 @@ static enum rt_error unless_interrupted(const struct site_call *call, enum rt_er
     return call->epoch == call->site->sender.epoch ? err : RT_CANCELLED;
 }
 
-/* replica.h R10. A copy cannot go on either if it finds another disk gone. */
+/* Drops the log if a disk that was left out has come back, or another has gone during a copy
+ * (replica.h R10). Returns whether it did. */
 static bool drops_for_disks(struct site *site)
 {
     const struct site_sending *out = &site->state.out;
@@ -304,7 +309,8 @@ RT_BLOCKS static enum rt_error send_cut(struct site_call *call)
     return err;
 }
 
-/* The replica has answered "open". IN_USE: nothing is wrong, but it is too early. */
+/* Continues replication from the replica's answer to "open". Returns IN_USE if nothing is wrong
+ * but it is too early to send. */
 RT_BLOCKS static enum rt_error replicate(struct site_call *call)
 {
     struct site *site = call->site;
@@ -343,13 +349,15 @@ RT_BLOCKS static enum rt_error contact(struct site *site, struct site_call *call
 
 /* ---- a hand-over: replica.h R6 ---- */
 
+/* Returns whether a completed unplanned failover has replaced the hand-over. */
 static bool is_replaced(const struct site *site)
 {
     struct replica_claim rival = site_rival(site);
     return rival.life.unplanned > site->state.life.unplanned && !rival.is_pending;
 }
 
-/* The request may have arrived, so the VM must not start here again. */
+/* Fails the order of a hand-over that has passed its deadline. The take-over request may have
+ * arrived, so the VM must not start here again. */
 RT_BLOCKS static void fail_if_overdue(struct site *site)
 {
     const struct site_state *state = &site->state;
@@ -365,7 +373,8 @@ RT_BLOCKS static void fail_if_overdue(struct site *site)
     }
 }
 
-/* The replica is asked until it is the primary, also after a restart. */
+/* Asks the replica to take over. The sender repeats this until the replica is the primary, even
+ * across a restart. */
 RT_BLOCKS static enum rt_error hand_over(struct site *site, struct site_call *call)
 {
     struct site_state *state = &site->state;
@@ -408,7 +417,8 @@ RT_BLOCKS static enum rt_error attempt(struct site *site, struct site_call *call
 
 /* ---- turns ---- */
 
-/* Joins the node's senders, unless it is among them. Returns whether it is one of the first. */
+/* Adds the site to the node's queue of senders unless it is there. Returns whether it is among
+ * the first `max_transfers`. */
 static bool has_turn(struct site *site)
 {
     struct replica_service *service = site->relation->service;
@@ -440,7 +450,8 @@ static void give_turn_up(struct site *site)
     }
 }
 
-/* Copies and comparisons take hours, and would keep all logs waiting. They need no turn. */
+/* Returns whether the next attempt counts against `max_transfers`. Copies and comparisons do
+ * not, because they take hours and would keep all logs waiting. */
 static bool needs_turn(const struct site *site)
 {
     return site->relation->service->settings->max_transfers > 0 && !site->state.handing_over &&
@@ -449,7 +460,8 @@ static bool needs_turn(const struct site *site)
 
 /* ---- the task ---- */
 
-/* Returns how long to rest; `rested` is how long it did before this attempt. */
+/* Notes the result of an attempt, and returns the delay before the next. `rested` is the
+ * previous delay. */
 static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt_time rested)
 {
     struct site *site = call->site;

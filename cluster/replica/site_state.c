@@ -6,13 +6,13 @@
 
 #include <string.h>
 
-/* The last four bytes of the record. A state with 0 there may end before `left_out`, one with 1 ends
- * before `ahead`, one with 2 before the lives, and one with 3 before `is_own`; all that follows a
- * state is zeroes, so they are read in the same way. */
+/* The format version, stored in the last four bytes of the record. Version 0 may end before
+ * `left_out`, 1 ends before `ahead`, 2 before the generations, and 3 before `is_own`. A state is
+ * padded with zeroes, so all versions are read in the same way. */
 #define VERSION    4u
 #define VERSION_AT (SPOOL_STATE_BYTES - 4)
 
-/* Exactly one of the two is there. */
+/* The direction of the conversion. Exactly one of the two pointers is set. */
 struct fields {
     struct encoder *out;
     struct decoder *in;
@@ -116,7 +116,8 @@ static void life(const struct fields *f, struct replica_life *value)
     bounded(f, &value->site, REPLICA_NO_SITE);
 }
 
-/* Version 2 had, instead of claims, a bit for each site that was `ahead`. */
+/* Encodes or decodes all fields. `ahead` is version 2's mask of the sites in a later generation,
+ * which the claims replace. */
 static void all(const struct fields *f, struct site_state *state, uint32_t *ahead)
 {
     bounded(f, &state->role, SITE_ROLES - 1);
@@ -147,6 +148,7 @@ static void all(const struct fields *f, struct site_state *state, uint32_t *ahea
     flag(f, &state->in.is_own);
 }
 
+/* Derives the generations and claims of a state from before version 3. */
 static void upgrade(struct site_state *state, uint32_t ahead)
 {
     state->life.site = REPLICA_NO_SITE;

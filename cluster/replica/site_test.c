@@ -38,7 +38,7 @@ void site_test_boot(struct site *site)
         site_test_end(site, why);
     } else if (site->test.request == 0) {
         RT_REACHED("a test failover ends during its boot");
-        vms_turn_off(site->relation->test_record); /* it was ended before its boot began */
+        vms_turn_off(site->relation->test_record); /* The test was ended before the boot began. */
     } else if (vms_instance(site->relation->test_record) != NULL) {
         layout_show_sizes(site->relation->grows, vms_instance(site->relation->test_record));
     }
@@ -60,6 +60,8 @@ void site_test_end(struct site *site, const char *why)
 
 /* ---- reading ---- */
 
+/* Finds the file and position of the test copy's version of a page. Returns SPOOL_NOWHERE if the
+ * version on the disks applies. */
 static uint64_t find_version(const struct site *site, uint64_t number, struct spool_file *file)
 {
     uint64_t position = spool_index_get(&site->test.index, number);
@@ -72,7 +74,8 @@ static uint64_t find_version(const struct site *site, uint64_t number, struct sp
     return position;
 }
 
-/* Pages behind the replicated disks are those of excluded ones, which begin empty. */
+/* Reads pages as the test copy sees them. Pages beyond the replicated disks belong to excluded
+ * disks, which begin empty. */
 RT_BLOCKS static enum rt_error read_view(struct site *site, uint64_t first, uint32_t count,
                                          struct batch *out)
 {
@@ -128,7 +131,7 @@ RT_BLOCKS static enum rt_error read_bytes(struct site *site, uint64_t at,
 
 /* ---- writing ---- */
 
-/* replica.h R7 */
+/* Stores a page that the test copy has written in the scratch file (replica.h R7). */
 RT_BLOCKS static enum rt_error keep_page(struct site *site, uint64_t number, struct rt_page page)
 {
     struct site_test *test = &site->test;

@@ -5,9 +5,10 @@
 
 #include <string.h>
 
-/* A request ends after so long or so much, and the replica then makes its position durable. */
+/* A request ends after this time, or at its byte limit. The replica then makes its position
+ * durable. */
 #define REQUEST_NS_MAX (60 * SITE_SECOND)
-/* With nothing to send for so long, an empty chunk shows that the sender is alive. */
+/* After this time with nothing to send, an empty chunk shows that the sender is alive. */
 #define QUIET_NS_MAX (5 * SITE_SECOND)
 
 /* A busy TCP connection can starve the others of its host. So VMs that send to the same site take
@@ -19,14 +20,15 @@
 
 struct upload {
     struct turns *turns;
-    struct turns own_turns; /* under a rate limit it would waste the others' time */
+    /* Used under a rate limit, where a shared turn would waste other VMs' time. */
+    struct turns own_turns;
     struct site_call *call;
     struct site *site;
-    uint64_t position; /* up to which chunks were written */
+    uint64_t position; /* The position up to which chunks have been written. */
     bool in_request;
     rt_time request_began, chunk_sent;
     struct batch chunk;
-    struct batch read[]; /* as many as the depth of copies */
+    struct batch read[]; /* Has rt_copy_depth entries. */
 };
 
 /* ---- turns ---- */
@@ -49,7 +51,8 @@ RT_BLOCKS static void take_turn(struct upload *upload)
     RT_ASSERT(upload->site->rt, !upload->in_request && turns->senders > 0);
     uint32_t ticket = turns->taken++;
     while ((int32_t)(ticket - turns->ended) >= (int32_t)TURNS_AT_ONCE) {
-        site_wait(upload->site->rt, &turns->passed, RT_FOREVER); /* TURN_NS_MAX, or a time-out */
+        /* Each turn ends after TURN_NS_MAX or a timeout. */
+        site_wait(upload->site->rt, &turns->passed, RT_FOREVER);
     }
     upload->in_request = true;
     upload->request_began = rt_now(upload->site->rt);
@@ -305,6 +308,7 @@ enum rt_error site_send_disks(struct site_call *call, uint64_t position)
 
 /* ---- the log: only the last version of each page is sent ---- */
 
+/* Drops the log if `err` shows that it is unreadable. Returns `err`. */
 static enum rt_error after_reading_log(const struct upload *upload, enum rt_error err)
 {
     if ((err == RT_INVALID || err == RT_MEDIUM) && !is_interrupted(upload)) {

@@ -15,7 +15,7 @@ struct mounted {
     struct file *files;
 };
 
-/* All opens of a file share it. Its blocks are freed only while no request uses them. */
+/* An open file, shared by all its opens. Its blocks are freed only while no request uses them. */
 struct file {
     struct share_file base;
     struct file *next;
@@ -26,7 +26,7 @@ struct file {
 
 /* ---- the file system ---- */
 
-/* Takes the turn and mounts. After RT_OK the caller calls `leave`. */
+/* Locks the file system, and mounts it if necessary. After RT_OK the caller must call `leave`. */
 RT_BLOCKS static enum rt_error enter(struct mounted *in)
 {
     char why[EXT4_WHY_BYTES];
@@ -43,6 +43,8 @@ RT_BLOCKS static enum rt_error enter(struct mounted *in)
     return err == RT_NOT_FOUND || err == RT_INVALID ? RT_MEDIUM : err;
 }
 
+/* Unlocks the file system, and unmounts it if it has failed. Returns `err`, or UNREACHABLE if
+ * the medium has moved elsewhere. */
 static enum rt_error leave(struct mounted *in, enum rt_error err)
 {
     struct ext4_info info;
@@ -124,7 +126,7 @@ static enum rt_error remove_path(struct share_files *files, const char *path)
     return leave(in, err != RT_OK ? err : ext4_delete(in->fs, path, RT_FOREVER));
 }
 
-/* cluster/ext4 cannot replace a file in one step. */
+/* Renames a file. `replaces` is ignored, because cluster/ext4 cannot replace a file in one step. */
 static enum rt_error rename_path(struct share_files *files, const char *from, const char *to,
                                  bool replaces)
 {

@@ -9,11 +9,11 @@
 #include "san/scsi/scsi.h"
 #include "san/share/share_files.h"
 
-/* NULL if there is no memory. */
+/* Creates the file interface for a medium. Returns NULL if memory runs out. */
 struct share_files *ext4_files_new(struct rt *rt, const struct scsi_medium *medium);
 /* The path by which an open file was first opened. */
 const char *ext4_files_path(const struct share_file *file);
-/* Its files are closed. Writes nothing. */
+/* Frees the interface without writing anything. All files must be closed. */
 void ext4_files_free(struct share_files *files);
 
 #endif

@@ -17,10 +17,11 @@
 
 #define ACTIVE_KEY "file-server/active"
 #define BEAT_NS    (SHARE_SECOND_NS / 2)
-#define ALIVE_NS   (4 * BEAT_NS) /* only a partner that was heard so lately is given the shares */
+/* A hand-over needs a heartbeat of the partner within this time. */
+#define ALIVE_NS   (4 * BEAT_NS)
 #define COPY_BYTES 64u
 #define KEY_BYTES  64u
-#define UNKNOWN    UINT64_MAX /* the store cannot be read */
+#define UNKNOWN    UINT64_MAX /* The result of read_number if the store cannot be read. */
 
 struct unit {
     struct file_server *server;
@@ -33,13 +34,13 @@ struct file_server {
     struct rt *rt;
     const struct file_server_settings *settings;
     struct unit *units;
-    struct share *shares; /* those of SMB first */
+    struct share *shares; /* The SMB shares come first. */
     struct rt_address portals[SHARE_PROTOCOLS];
     struct share_server_options options[SHARE_PROTOCOLS];
     struct smb_server *smb;
     struct nfs_server *nfs;
-    uint64_t term;   /* for which it serves, or did last */
-    uint64_t starts; /* of serving */
+    uint64_t term;   /* The term in which the controller serves, or last served. */
+    uint64_t starts; /* How often the controller has begun to serve. */
     bool is_serving, hands_over, resets;
     struct rt_condition changed;
 };
@@ -54,7 +55,7 @@ static uint64_t read_number(struct rt *rt, const char *key)
     return err == RT_OK || err == RT_NOT_FOUND ? get_be64(bytes) : UNKNOWN;
 }
 
-/* After a failure the next beat tries again. */
+/* Writes a number to the store. Errors are ignored, because the next heartbeat tries again. */
 RT_BLOCKS static void write_number(struct rt *rt, const char *key, uint64_t value)
 {
     uint8_t bytes[8];
@@ -62,7 +63,8 @@ RT_BLOCKS static void write_number(struct rt *rt, const char *key, uint64_t valu
     (void)!rt_store_put(rt, key, bytes, sizeof bytes, RT_FOREVER);
 }
 
-/* A term is even for the first controller, and odd for the second. */
+/* Returns the current term, which is even if the first controller is active and odd for the
+ * second. */
 static uint64_t read_term(const struct file_server *server)
 {
     return server->settings->has_partner ? read_number(server->rt, ACTIVE_KEY) : 0;
@@ -73,20 +75,22 @@ static bool is_own(const struct file_server *server, uint64_t term)
     return term != UNKNOWN && term % 2 == server->settings->number;
 }
 
-/* Z1 */
+/* Returns whether the term in which this controller served has ended (Z1). */
 static bool is_elsewhere(void *context)
 {
     const struct file_server *server = context;
     return read_term(server) != server->term && !RT_PLANTED(file_server_ignores_takeover);
 }
 
-/* A controller that hangs between reading a term and writing the next may write an old one. So a
- * term also has the writer's beat in it, and none comes twice. */
+/* Writes a new term that switches the active controller. A controller that hangs between reading
+ * and writing could repeat an old term, so each term includes the writer's heartbeat count and
+ * is unique. */
 RT_BLOCKS static void begin_term(struct file_server *server, uint64_t term, uint64_t beat)
 {
     write_number(server->rt, ACTIVE_KEY, (beat << 1 | server->settings->number) << 1 | (~term & 1));
 }
 
+/* The task that writes heartbeats, watches the partner's, and begins takeovers and hand-overs. */
 static void keep_watch(struct rt *rt, void *context)
 {
     static const char *const beat_keys[] = {"file-server/beat0", "file-server/beat1"};
@@ -96,7 +100,7 @@ static void keep_watch(struct rt *rt, void *context)
     rt_time heard_at = rt_now(rt);
     do {
         uint64_t beat = read_number(rt, beat_keys[number]);
-        /* One that nobody can reach gives no sign of life, and misses none. */
+        /* A controller without links writes no heartbeat, and does not time its partner out. */
         const bool is_cut_off = rt_has_lost_all_links(rt);
         if (beat != UNKNOWN && !is_cut_off) {
             write_number(rt, beat_keys[number], ++beat);
@@ -136,7 +140,8 @@ static enum rt_error run_unit(struct rt *rt, void *context, struct rt_disk_reque
                : unit->medium.run(rt, unit->medium.context, request, deadline);
 }
 
-/* A write that a controller sees end after a takeover has landed before it (Z2), and is no news. */
+/* Records that a file has a new writer. A write that completes after a takeover reached the disk
+ * before it (Z2), and is not recorded. */
 static void note_write(void *context, struct share_file *file, uint32_t ip4)
 {
     const struct file_server *server = context;
@@ -235,6 +240,7 @@ static void say_served(struct file_server *server, bool is_serving)
     rt_record(server->rt, &shares_record_kinds[SHARE_SERVED], (const int64_t[]){is_serving}, "");
 }
 
+/* The task that starts and stops serving as the term changes. */
 static void follow_term(struct rt *rt, void *context)
 {
     struct file_server *server = context;
@@ -291,7 +297,7 @@ void file_server_reset(struct file_server *server)
 
 struct copy {
     uint32_t length;
-    uint8_t bytes[COPY_BYTES]; /* its number, and the state */
+    uint8_t bytes[COPY_BYTES]; /* An 8-byte sequence number, followed by the state. */
 };
 
 static uint64_t count_starts(void *context)
@@ -300,7 +306,7 @@ static uint64_t count_starts(void *context)
     return server->is_serving && !is_elsewhere(context) ? server->starts : 0;
 }
 
-/* Its length is 0 if neither controller has one. */
+/* Reads the newer of the two controllers' copies. Its length is 0 if neither has a copy. */
 static enum rt_error read_latest(struct rt *rt, const char *key, struct copy *out)
 {
     *out = (struct copy){0};
@@ -329,7 +335,8 @@ static enum rt_error get_state(void *context, const char *key, void *bytes, uint
     return RT_OK;
 }
 
-/* Without `bytes` the state stays as it is, and a number is left out. */
+/* Writes this controller's copy with the next sequence number. If `bytes` is NULL, keeps the
+ * state and skips a number. */
 RT_BLOCKS static enum rt_error put_copy(struct file_server *server, const char *key,
                                         const void *bytes, uint32_t length)
 {
@@ -350,7 +357,8 @@ RT_BLOCKS static enum rt_error put_copy(struct file_server *server, const char *
                         RT_FOREVER);
 }
 
-/* What the partner may still write is its next change, or the first of these two steps. */
+/* Stores the witness's state. The first write takes two steps, to outnumber any late write of
+ * the partner: the partner's next change, or its own first step. */
 static enum rt_error put_state(void *server, const char *key, const void *bytes, uint32_t length,
                                bool is_first)
 {

@@ -8,16 +8,17 @@
 
 #define LOOK_NS (SHARE_SECOND_NS / 2)
 #define BEHIND_NS                                                                                  \
-    SHARE_SECOND_NS /* a network is lost if its ping takes so much longer than another's */
+    /* A network counts as lost if its ping takes this much longer than another's. */              \
+    SHARE_SECOND_NS
 #define STEP_NS (5 * SHARE_SECOND_NS)
 
 struct channel {
     struct mount *mount;
     struct share_client *client;
-    uint64_t bound_to; /* the mount's connection */
+    uint64_t bound_to; /* The mount's connection whose session this channel is bound to. */
     bool has_task;
-    rt_time
-        answered_at; /* when it was first seen to have been heard since the mount's `asked_at`; or 0 */
+    /* When the channel first answered after the mount's `asked_at`, or 0. */
+    rt_time answered_at;
 };
 
 static uint32_t own_network(const struct mount *mount)
@@ -25,14 +26,14 @@ static uint32_t own_network(const struct mount *mount)
     return mount->client->portal / mount->settings->controllers;
 }
 
-/* That of the active controller. */
+/* Returns the index of the active controller's portal on a network. */
 static uint32_t portal_on(const struct mount *mount, uint32_t network)
 {
     const uint32_t controllers = mount->settings->controllers;
     return (network * controllers) + (mount->client->portal % controllers);
 }
 
-/* NULL if the session has no connection there. */
+/* Returns the session's connection on a network, or NULL if it has none. */
 static struct share_client *client_on(const struct mount *mount, uint32_t network)
 {
     const struct channel *channel = &mount->channels[network];
@@ -50,7 +51,8 @@ static struct share_client *client_on(const struct mount *mount, uint32_t networ
 
 /* ---- requests ---- */
 
-/* A request without an answer ends the session, so K1 and K2 of share_client.h cover it. */
+/* Runs a request on a bound channel. An unanswered request ends the session, so K1 and K2 of
+ * share_client.h cover it. */
 RT_BLOCKS static enum rt_error run_on_channel(struct hold *hold, struct share_client *client,
                                               struct rt_disk_request *request)
 {
@@ -117,7 +119,8 @@ static void start_task(struct channel *channel)
                         spawn_detached(channel->mount->rt, "share channel", ping_or_bind, channel);
 }
 
-/* If no network answers, it is the server that is silent, and share_client.h K3 sees to that. */
+/* Fails the networks whose pings lag behind another's. If no network answers, the server is
+ * silent, which share_client.h K3 handles. */
 static void judge_pings(struct mount *mount, rt_time now)
 {
     uint32_t silent = 0, working = PATH_NONE;
@@ -145,6 +148,7 @@ static void judge_pings(struct mount *mount, rt_time now)
     }
 }
 
+/* Checks all channels: evaluates pings, binds missing channels, and pings if one has been quiet. */
 static void look(struct mount *mount, rt_time now)
 {
     bool asks = false;

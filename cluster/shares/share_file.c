@@ -18,7 +18,8 @@ struct user {
 
 /* ---- attempts ---- */
 
-/* Repeats `attempt` until the server has answered it, or nobody wants that any more. */
+/* Repeats `attempt` until the server answers or the request is abandoned. With a NULL `attempt`,
+ * only makes the file ready. */
 RT_BLOCKS static enum rt_error persist(struct hold *hold, bool changes,
                                        enum rt_error (*attempt)(struct hold *hold, void *context),
                                        void *context)
@@ -118,7 +119,7 @@ static uint64_t count_losses(void *context)
                                                : ((struct user *)context)->mount->client->losses;
 }
 
-/* ---- the table of a file ---- */
+/* ---- the operations of a file ---- */
 
 static enum rt_error run_file(struct rt *rt, void *context, struct rt_disk_request *request,
                               rt_time deadline)
@@ -131,7 +132,7 @@ static enum rt_error run_file(struct rt *rt, void *context, struct rt_disk_reque
                : unflushed_run(rt, &user->file->unflushed, &medium, request, deadline);
 }
 
-/* One at a time, or a smaller size could come last. */
+/* Asks the server to grow the file. Resizes are serialised, or a smaller size could arrive last. */
 static enum rt_error send_size(struct hold *hold, void *context)
 {
     struct share_client *client = hold->mount->client;
@@ -216,8 +217,9 @@ static struct remote_file **find_file(struct mount *mount, const char *path)
     return link;
 }
 
-/* One that was left without users is opened anew: others may have had it since. No fence concerns a
- * parent, which several VMs may read. */
+/* Finds or creates the entry for `path`, and adds a user. A file without users is opened again,
+ * since other nodes may have had it meanwhile. A parent disk, which several VMs may read, is
+ * exempt from fencing. */
 RT_BLOCKS static enum rt_error take_file(struct hold *hold, const char *path,
                                          enum file_purpose purpose)
 {
@@ -291,8 +293,8 @@ static enum rt_error send_removal(struct hold *hold, void *context)
     struct share_handle *handle = &hold->file->handle;
     (void)context;
     enum rt_error err = client->kind->close(client, handle, true, &hold->wait);
-    /* Opening it again tells whether it is gone, and keeps a removal that was cut off from
-     * taking effect later. */
+    /* Reopening the file shows whether it is gone, and keeps an interrupted removal from taking
+     * effect later. */
     handle->connection = 0;
     return err;
 }
@@ -311,7 +313,8 @@ enum rt_error file_remove(struct mount *mount, const struct storage_volume *disk
     return err == RT_NOT_FOUND ? RT_OK : err;
 }
 
-/* A handle that cannot be closed expires, or is closed by the next open. */
+/* Closes the file's handle at the server. A handle that cannot be closed expires, or is closed
+ * by the next open. */
 RT_BLOCKS static void close_at_server(struct hold *hold)
 {
     struct share_client *client = hold->mount->client;

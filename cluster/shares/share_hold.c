@@ -1,6 +1,6 @@
 /* cluster/shares/share_hold.c - decides how long a request waits, and pauses its VM meanwhile (S6).
  *
- * The request that pauses a VM takes that reason back before it ends. */
+ * A request that pauses a VM lifts its pause before it ends. */
 #include "cluster/shares/shares_parts.h"
 #include "cluster/vms/vms.h"
 
@@ -33,13 +33,15 @@ static void give_up(struct mount *mount, struct vms_vm *vm)
     vms_give_up(vm, false);
 }
 
-/* Only the requests of guests have no deadline. */
+/* Pauses or gives up the VM of a waiting guest request, as the share's settings require. Guest
+ * requests are the only ones without a deadline. */
 RT_BLOCKS static void treat_vm(struct hold *hold, rt_time waited_ns)
 {
     struct mount *mount = hold->mount;
     const struct share_settings *settings = mount->settings;
     struct vms_vm *vm = vms_find(mount->service->vms, hold->disk->vm);
-    /* The request may have queued behind those of a VM that has waited in vain. */
+    /* The request may have queued behind those of a VM that has already exceeded the pause
+     * limit. */
     bool is_hopeless =
         mount->overdue_at > mount->client->heard_at && hold->since >= mount->overdue_at;
     bool is_away = settings->protocol == SHARE_BY_SMB && waited_ns >= settings->timeout_ns &&
@@ -59,6 +61,8 @@ RT_BLOCKS static void treat_vm(struct hold *hold, rt_time waited_ns)
     }
 }
 
+/* Returns RT_OK if the request should keep waiting, or else the error to fail it with. May pause
+ * or give up the VM. */
 static enum rt_error is_wanted(struct share_wait *wait)
 {
     struct hold *hold = (struct hold *)wait;
@@ -149,7 +153,7 @@ void mount_tend_vms(struct mount *mount)
         if (vms_instance(vm) != NULL && has_lost_file(mount, disk->vm)) {
             give_up(mount, vm);
         } else if ((vms_pauses(vm) & VMS_FOR_VOLUME) != 0) {
-            mount->has_lost_vms = true; /* it is yet to be turned off */
+            mount->has_lost_vms = true; /* The VM has yet to be turned off. */
         } else {
             vms_set_storage_lost(vm, false);
         }

@@ -1,11 +1,12 @@
-/* cluster/shares/share_open.c - opens and reconnects files, and fences who had them before (S1 to S4). */
+/* cluster/shares/share_open.c - opens and reconnects files, and fences former users (S1 to S4). */
 #include "cluster/base/format.h"
 #include "cluster/groups/group_entry.h"
 #include "cluster/shares/shares_parts.h"
 #include "cluster/storage/lun_permit.h"
 #include "cluster/vms/vms.h"
 
-#define LONE_VERSION_MAX 256u /* S4: beyond it the other open has to end by itself */
+/* The highest version to try (S4). Beyond it, the other open has to end by itself. */
+#define LONE_VERSION_MAX 256u
 
 void mount_name_node(const struct mount *mount, const char *node, char out[MOUNT_NAME_BYTES])
 {
@@ -37,7 +38,7 @@ static uint32_t self_of(const struct members *members)
     return status.self;
 }
 
-/* As far as this node's database knows. */
+/* Returns whether this node's copy of the database has fenced the file's incarnation. */
 static bool is_fenced(const struct hold *hold)
 {
     const struct members *members = hold->mount->service->members;
@@ -51,7 +52,8 @@ static bool is_lone(const struct hold *hold)
     return vm_is_lone(hold->mount->service, hold->file->vm);
 }
 
-/* S1, S4. A VM of a cluster that is still forming has no entry yet, and so the lowest version. */
+/* Sets the instance ID and version with which the file is opened (S1, S4). A VM of a cluster
+ * that is still forming has no entry yet, and so gets the lowest version. */
 static void name_instance(const struct hold *hold)
 {
     struct members *members = is_lone(hold) ? NULL : hold->mount->service->members;
@@ -64,7 +66,8 @@ static void name_instance(const struct hold *hold)
     file->handle.version[1] = members != NULL ? file->incarnation : 1;
 }
 
-/* S2 */
+/* Confirms by a database commit that this node is not fenced (S2). Returns DENIED if it is, or
+ * WRONG_STATE if the commit fails. */
 RT_BLOCKS static enum rt_error confirm(struct hold *hold)
 {
     struct members *members = hold->mount->service->members;
@@ -82,7 +85,7 @@ RT_BLOCKS static enum rt_error confirm(struct hold *hold)
     return err == RT_OK || err == RT_CANCELLED ? err : RT_WRONG_STATE;
 }
 
-/* S3 */
+/* Has the server bar every fenced member that is not barred yet (S3). */
 RT_BLOCKS static enum rt_error bar_the_fenced(struct hold *hold)
 {
     struct mount *mount = hold->mount;
@@ -102,7 +105,8 @@ RT_BLOCKS static enum rt_error bar_the_fenced(struct hold *hold)
         mount_name_node(mount, info.name, name);
         enum rt_error err = mount->client->kind->bar(mount->client, name, up_to, &hold->wait);
         if (err != RT_OK) {
-            return err == RT_MEDIUM || err == RT_NO_SPACE ? RT_WRONG_STATE : err; /* of its store */
+            /* These errors come from the server's store. */
+            return err == RT_MEDIUM || err == RT_NO_SPACE ? RT_WRONG_STATE : err;
         }
         mount->barred[member] = up_to > mount->barred[member] ? up_to : mount->barred[member];
         rt_record(mount->rt, &shares_record_kinds[SHARE_BARRED],
@@ -195,7 +199,8 @@ static void note_scratch(void *is_scratch, const char *vm, enum file_use use)
     *(bool *)is_scratch |= use == FILE_SCRATCH;
 }
 
-/* S4. Both ends of a quick migration use the file in which the VM is saved. */
+/* Returns whether this node may close another node's open of the file (S4). A scratch file may
+ * be taken back, because both ends of a quick migration use the file in which the VM is saved. */
 static bool may_take_over(const struct hold *hold)
 {
     const struct mount *mount = hold->mount;
@@ -205,7 +210,8 @@ static bool may_take_over(const struct hold *hold)
     return is_lone(hold) && (!hold->file->was_open || is_scratch);
 }
 
-/* S4. The target of a migration asks first, or one that was abandoned would disturb the VM. */
+/* Raises the handle's version until the open succeeds (S4). A migration's target gets its permit
+ * first, or an abandoned migration would disturb the VM. */
 RT_BLOCKS static enum rt_error take_over(struct hold *hold)
 {
     struct share_client *client = hold->mount->client;
@@ -243,7 +249,8 @@ RT_BLOCKS static enum rt_error open_anew(struct hold *hold)
     return err == RT_CLOSED || err == RT_REFUSED ? RT_WRONG_STATE : err;
 }
 
-/* WRONG_STATE: it cannot be had yet. */
+/* Resumes or opens the file, and confirms the right to use it. Returns WRONG_STATE if the file
+ * is not available yet. */
 RT_BLOCKS static enum rt_error prepare(struct hold *hold)
 {
     struct remote_file *file = hold->file;

@@ -13,7 +13,8 @@
 
 #define GREETING_NS (10 * SHARE_SECOND_NS)
 
-/* The storage service has no volume on a share that the node does not reach. */
+/* Returns the mount that holds `disk`. It always exists, because the storage service has no
+ * volume on a share that the node does not reach. */
 static struct mount *mount_under(struct shares_service *service, const struct storage_volume *disk)
 {
     const char *medium = storage_medium_name(service->storage, disk);
@@ -83,7 +84,8 @@ static enum rt_error reach(void *service, const struct storage_volume *disk, rt_
                : share_client_ping(mount->client, &wait);
 }
 
-/* S3. On SMB the next open ends such a request. */
+/* Returns whether an abandoned request of the VM may still reach an NFS share (S3). On SMB the
+ * next open ends such a request. */
 static bool is_in_doubt(void *context, const char *vm)
 {
     const struct shares_service *service = context;
@@ -115,7 +117,8 @@ struct directory {
     char path[FOLDER_PATH_BYTES];
 };
 
-/* DENIED: the node was fenced since it first used the folder. */
+/* Builds the path of a file in the folder. Returns DENIED if the node was fenced since it first
+ * used the folder. */
 static enum rt_error find_path(struct directory *directory, const char *name,
                                char out[FOLDER_PATH_BYTES])
 {
@@ -125,7 +128,8 @@ static enum rt_error find_path(struct directory *directory, const char *name,
     return !folder_join(directory->path, name, out) ? RT_NOT_FOUND : holds ? RT_OK : RT_DENIED;
 }
 
-/* A file that is only read is opened like any other, for its last writer has to be fenced too. */
+/* Opens a file of the folder. Even a file that is only read is opened for writing, because its
+ * last writer has to be fenced too. */
 static enum rt_error open_in_folder(struct folder *folder, const char *name, bool writes,
                                     rt_time deadline, struct folder_file **out)
 {
@@ -168,7 +172,8 @@ static struct folder *open_folder(void *service, const struct storage_volume *di
 
 /* ---- mounts ---- */
 
-/* A VM that comes finds the connection made, and the handles of an idle one do not expire. */
+/* The task that keeps a share connected, so that an arriving VM need not wait and the handles of
+ * an idle VM do not expire. */
 static void keep_mounted(struct rt *rt, void *context)
 {
     struct mount *mount = context;
@@ -216,7 +221,7 @@ static void on_members(void *context, enum members_event event)
     }
 }
 
-/* S4 */
+/* Exempts the VMs outside the cluster from this node's fence (S4). */
 static void spare_lone_vms(const struct shares_service *service)
 {
     const struct storage_volume *disk = NULL;

@@ -10,16 +10,17 @@
  *      request, the database confirms that the node is not fenced.
  *  S3. NFS: before a file is opened, all members that the node knows to be fenced are barred. A
  *      request that is given up may still land, and the node says so (storage_is_in_doubt).
- *  S4. Without a cluster only the hand-over says whose a VM is. On SMB that node raises its version
- *      until its open closes what another has left behind. A node from which a disk was taken does
- *      not take it back. That also holds for such a VM on a member, whose fence leaves its files alone.
+ *  S4. Without a cluster, only the hand-over decides which node owns a VM. On SMB the owner
+ *      raises its version until its open closes any that another node has left behind. A node
+ *      from which a disk was taken does not take it back. The same holds for an unclustered VM
+ *      on a cluster member, whose fence leaves that VM's files alone.
  *  S5. Unless the server writes through, writes are kept until a flush, and sent again after each
  *      new connection.
  *  S6. A guest sees no error of a connection, except on a soft mount. Its request is held. On SMB
  *      its VM is paused if that lasts, and may be given up.
- *  S7. The target of a migration has a permit for a file once it holds it, and the source has then
- *      confirmed that it still wants the migration. It holds its open on SMB, and a claim of its
- *      connection on NFS. Each later move ends that first.
+ *  S7. The target of a migration has a permit for a file once it holds the file and the source
+ *      has then confirmed that it still wants the migration. The target holds a file by its open
+ *      on SMB, and by a claim of its connection on NFS. Each later move ends that hold first.
  *  S8. SMB: reads and writes take all of the fastest networks that work. They belong to one session, and
  *      a request is sent again only in the next.
  *
@@ -34,19 +35,20 @@ struct storage_service;
 struct vms_service;
 
 struct share_settings {
-    const char *medium;         /* its name among the holders of the storage service */
+    const char *medium;         /* The share's name among the holders of the storage service. */
     const char *server, *share; /* "filer", "vms" */
     enum share_protocol_kind protocol;
     const struct rt_address *portals; /* by network, then by controller */
     uint32_t portal_count, controllers;
-    const uint32_t
-        *ranks;   /* S8, by network, as in cluster/base/paths.h; NULL: one network at a time */
-    bool is_soft; /* NFS: a request fails after `timeout_ns` */
-    rt_time timeout_ns;     /* SMB: then its VM is paused */
-    rt_time pause_limit_ns; /* ... and so much later given up; 0: also when a handle is lost */
+    /* Each network's rank (S8, cluster/base/paths.h), or NULL to use one network at a time. */
+    const uint32_t *ranks;
+    bool is_soft;       /* NFS: a request fails after `timeout_ns` */
+    rt_time timeout_ns; /* On SMB, the wait after which a request's VM is paused. */
+    /* The further wait until the VM is given up. If 0, a lost handle also gives it up. */
+    rt_time pause_limit_ns;
 };
 
-/* Borrowed, with all that it points to, for as long as the node runs. */
+/* The service borrows the settings, and all that they point to, for as long as the node runs. */
 struct shares_settings {
     const struct share_settings *shares;
     uint32_t count;
@@ -55,7 +57,8 @@ struct shares_settings {
 
 struct shares_service;
 
-/* `members` is NULL outside of a cluster. Does not block. NULL if the node has no memory for it. */
+/* Starts the service without blocking. `members` is NULL outside a cluster. Returns NULL if
+ * memory runs out. */
 struct shares_service *shares_start(struct rt *rt, const struct shares_settings *settings,
                                     struct members *members, struct storage_service *storage,
                                     struct vms_service *vms);

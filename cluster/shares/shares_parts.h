@@ -20,26 +20,27 @@
 #include "san/share/share_client.h"
 
 #define MOUNT_NAME_BYTES 200u
-#define UNFENCED         NFS_ANY_INCARNATION /* that of a file which no fence concerns */
+/* The incarnation of a file that is exempt from fencing. */
+#define UNFENCED NFS_ANY_INCARNATION
 
 struct mount {
     struct rt *rt;
     struct shares_service *service;
     const struct share_settings *settings;
-    char name[MOUNT_NAME_BYTES]; /* of this node, for the server */
+    char name[MOUNT_NAME_BYTES]; /* The name by which the server knows this node. */
     struct share_client_options options;
     struct share_client *client;
-    uint64_t said_connection; /* of which a record says that it stands, or 0 */
+    uint64_t said_connection; /* The connection that was last recorded as up, or 0. */
     struct remote_file *files;
-    uint64_t barred[MEMBERS_MAX]; /* S3: up to that incarnation */
-    bool has_lost_vms;            /* for mount_tend_vms */
+    uint64_t barred[MEMBERS_MAX]; /* The incarnation up to which each member is barred (S3). */
+    bool has_lost_vms;            /* mount_tend_vms has work to do. */
     rt_time overdue_at;           /* when a VM last outlasted the pause limit; 0: none has */
     struct rt_condition changed, has_work;
-    /* S8 */
+    /* The state for using several networks at once (S8). */
     struct paths paths;
-    struct channel *channels;     /* by path; NULL: there is only one */
-    rt_time asked_at;             /* for a sign of life on all of them; 0 once that is decided */
-    struct rt_condition has_news; /* a file or a connection */
+    struct channel *channels; /* One for each path, or NULL if there is only one path. */
+    rt_time asked_at; /* When all channels were pinged, or 0 once the pings are evaluated. */
+    struct rt_condition has_news; /* Signalled for a new file or connection. */
 };
 
 struct shares_service {
@@ -55,7 +56,8 @@ struct shares_service {
     struct mount mounts[];
 };
 
-/* The one open of a path. Without users it stays until the server has been told. */
+/* The node's single open of a path. Without users, it stays until the handle is closed at the
+ * server. */
 struct remote_file {
     struct remote_file *next;
     const char *vm;
@@ -63,20 +65,20 @@ struct remote_file {
     uint64_t incarnation, bytes;
     struct unflushed unflushed;
     uint32_t users;
-    uint32_t growths;  /* under way, also between their attempts */
+    uint32_t growths;  /* The grow operations in progress, including those between attempts. */
     bool is_changing;  /* a task opens, grows or closes it */
-    bool is_confirmed; /* S2, S7 */
-    bool was_open;     /* since it last had no users (S4) */
+    bool is_confirmed; /* The right to use this open has been confirmed (S2, S7). */
+    bool was_open;     /* The file has been opened since it last had no users (S4). */
     bool is_lost;      /* the server has forgotten it, and its VM is to be restarted */
-    bool is_in_doubt;  /* S3 */
+    bool is_in_doubt;  /* An abandoned request may still change the file (S3). */
     char path[FOLDER_PATH_BYTES];
 };
 
-/* A request, for as long as it waits. */
+/* The state of a request while it waits for a share. */
 struct hold {
-    struct share_wait wait; /* first */
+    struct share_wait wait; /* Must be the first member. */
     struct mount *mount;
-    const struct storage_volume *disk; /* NULL: it is no VM's */
+    const struct storage_volume *disk; /* NULL if the request belongs to no VM. */
     struct remote_file *file;          /* may be NULL */
     uint64_t incarnation;
     rt_time since, paused_at;
@@ -90,16 +92,18 @@ static inline bool incarnation_is_over(const struct shares_service *service, uin
 }
 
 /* ---- shares.c ---- */
-/* S4: no cluster has the VM. */
+/* Returns whether the VM belongs to no cluster (S4). */
 bool vm_is_lone(const struct shares_service *service, const char *vm);
-/* In which the VM's files are written from now on; 0: the node has yet to join. */
+/* Returns the incarnation under which the VM's files are written from now on, or 0 if the node
+ * has yet to join. */
 uint64_t vm_incarnation(const struct shares_service *service, const char *vm);
 
 /* ---- share_hold.c ---- */
 struct hold hold_begin(struct mount *mount, const struct storage_volume *disk,
                        struct remote_file *file, rt_time deadline);
-/* Waits a while before the next attempt. Errors: there is to be none. */
+/* Waits before the next attempt. An error means that the request must be given up. */
 RT_CHECKED RT_BLOCKS enum rt_error hold_back_off(struct hold *hold);
+/* Resumes the VM if this request paused it. */
 RT_BLOCKS void hold_end(struct hold *hold);
 /* Gives up the VMs whose handles are lost, whether or not a request waits. If the share is in reach,
  * those that are off may start on this node again. */
@@ -108,9 +112,9 @@ void mount_record(const struct mount *mount, enum shares_record kind, int64_t va
                   const char *text);
 
 /* ---- share_channels.c ---- */
-/* False: no memory. */
+/* Sets up the channels of a share with several networks. Returns false if memory runs out. */
 bool mount_start_channels(struct mount *mount);
-/* share_client_kind.run for the hold's file. */
+/* Runs a request on the hold's file like share_client_kind.run, over the best network. */
 RT_CHECKED RT_BLOCKS enum rt_error mount_run(struct hold *hold, struct rt_disk_request *request);
 
 /* ---- share_open.c ---- */
@@ -119,9 +123,11 @@ RT_CHECKED RT_BLOCKS enum rt_error mount_connect(struct mount *mount, struct sha
 RT_CHECKED RT_BLOCKS enum rt_error mount_revoke_permits(struct mount *mount,
                                                         const struct storage_volume *disk,
                                                         rt_time deadline);
-/* One attempt to have the hold's file open on the present connection. RESET: another may follow. */
+/* Tries once to have the hold's file open on the current connection. Returns RESET if the caller
+ * may try again. */
 RT_CHECKED RT_BLOCKS enum rt_error file_make_ready(struct hold *hold);
-/* The file is the caller's to change after RT_OK, until file_end_change. */
+/* Locks the file for opening, growing or closing. After RT_OK the caller must call
+ * file_end_change. */
 RT_CHECKED RT_BLOCKS enum rt_error file_begin_change(struct hold *hold);
 void file_end_change(struct hold *hold);
 
@@ -133,7 +139,7 @@ RT_CHECKED RT_BLOCKS enum rt_error file_open(struct mount *mount, const struct s
 RT_CHECKED RT_BLOCKS enum rt_error file_remove(struct mount *mount,
                                                const struct storage_volume *disk, const char *path,
                                                rt_time deadline);
-/* Reconnects files that no request does, and closes those without users. */
+/* Reconnects files that no request is reconnecting, and closes files without users. */
 RT_BLOCKS void files_tend(struct mount *mount);
 
 #endif

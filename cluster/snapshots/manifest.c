@@ -1,4 +1,4 @@
-/* cluster/snapshots/manifest.c - questions to the tree of layers, its changes, and its encoding. */
+/* cluster/snapshots/manifest.c - queries, changes and encodes the tree of layers. */
 #include "cluster/snapshots/manifest.h"
 
 #include "rt/require.h"
@@ -155,7 +155,7 @@ void manifest_remove(struct manifest *manifest, uint32_t number)
 
 /* ---- encoding ---- */
 
-/* What breaks these rules could not be read again. */
+/* Asserts M1 and M2 for one layer. A manifest that breaks them could not be read again. */
 static void require_place(const struct manifest *manifest, uint32_t index)
 {
     const struct layer *layer = &manifest->layers[index];
@@ -193,7 +193,7 @@ void manifest_encode(const struct manifest *manifest, struct encoder *out)
     }
 }
 
-/* Appends a layer if it fits to those before it. */
+/* Decodes a layer and appends it. Returns false if it is inconsistent with the earlier layers. */
 static bool decode_layer(struct manifest *manifest, struct decoder *in)
 {
     struct layer layer = {.number = decode_u32(in)};

@@ -1,4 +1,4 @@
-/* cluster/snapshots/manifest.h - the description of a VM's snapshots, which lies beside them.
+/* cluster/snapshots/manifest.h - the description of a VM's snapshots, stored beside them.
  *
  * A layer is one VHD for each disk of the VM. Layer 0 is the disks themselves, and the others are
  * differencing VHDs. The guest writes to the active layer. A snapshot is a layer with a name:
@@ -26,20 +26,20 @@
 
 struct layer {
     uint32_t number, parent;
-    /* Names the state in which it was frozen, and its file of memory; stays with the snapshot
-     * through merges. 0: it is active, or was discarded. */
+    /* Identifies the state in which the layer was frozen, and its memory file. The number stays
+     * with the snapshot through merges. It is 0 if the layer is active or was discarded. */
     uint32_t state;
     char name[SNAPSHOT_NAME_BYTES];
-    uint64_t disk_bytes;   /* of its differencing VHDs */
-    uint64_t memory_bytes; /* of its file of memory; 0: it has none */
+    uint64_t disk_bytes;   /* The size of the layer's differencing VHDs. */
+    uint64_t memory_bytes; /* The size of the layer's memory file, or 0 if it has none. */
     bool stale_header;     /* its VHDs may still name a former parent */
 };
 
 struct manifest {
-    uint64_t identity; /* of the VM; the identifiers of its VHDs follow from it */
+    uint64_t identity; /* The VM's identity, from which the identifiers of its VHDs derive. */
     uint64_t hardware; /* a digest of the configuration that its saved memory depends on */
     uint32_t disk_count;
-    uint32_t active, next;          /* numbers of layers */
+    uint32_t active, next;          /* The numbers of the active layer and of the next new layer. */
     uint32_t applies, last_applied; /* how often a snapshot was applied, and the last one's state */
     bool incomplete;                /* an import has begun and not ended */
     uint32_t count;
@@ -53,27 +53,28 @@ struct layer *manifest_named(struct manifest *manifest, const char *name);
 /* The snapshot that the VM's present state descends from. */
 struct layer *manifest_latest(struct manifest *manifest);
 
-/* It has no control characters. */
+/* Returns whether `name` is free of control characters. */
 bool manifest_is_name(const char *name);
 uint32_t manifest_snapshots(const struct manifest *manifest);
 uint32_t manifest_children(const struct manifest *manifest, uint32_t number);
-/* The differencing layers from this one down. */
+/* Returns the number of differencing layers in the chain from layer `number` down. */
 uint32_t manifest_depth(struct manifest *manifest, uint32_t number);
-/* A layer descends from itself, too. */
+/* Returns whether layer `number` is `ancestor` or descends from it. */
 bool manifest_descends(struct manifest *manifest, uint32_t number, uint32_t ancestor);
 bool manifest_is_deleted(const struct manifest *manifest, const struct layer *layer);
+/* Returns whether the layer is deleted and has no children. */
 bool manifest_is_garbage(const struct manifest *manifest, const struct layer *layer);
-/* Whether it is to be merged into its parent. */
+/* Returns whether the layer is to be merged into its parent. */
 bool manifest_merges(struct manifest *manifest, const struct layer *layer);
 
-/* Makes layer `next` the active one. There is room for it. */
+/* Adds layer `next` as a child of `parent`, and makes it active. The manifest must have room. */
 void manifest_branch(struct manifest *manifest, uint32_t parent);
-/* The parent takes the place of a layer that was merged into it, which is left as garbage. */
+/* Completes the merge of layer `number`: its parent takes its place, and it is left as garbage. */
 void manifest_absorb(struct manifest *manifest, uint32_t number);
 void manifest_remove(struct manifest *manifest, uint32_t number);
 
 void manifest_encode(const struct manifest *manifest, struct encoder *out);
-/* NULL, or what is wrong with it. */
+/* Decodes and validates a manifest. Returns what is wrong with it, or NULL. */
 const char *manifest_decode(struct manifest *manifest, struct decoder *in);
 
 #endif

@@ -1,4 +1,4 @@
-/* cluster/snapshots/snapshots.c - opens and closes a VM's tree, and leads its guest's requests. */
+/* cluster/snapshots/snapshots.c - opens and closes a VM's tree, and routes its guest's requests. */
 #include "cluster/snapshots/snapshots_parts.h"
 
 #include "cluster/base/format.h"
@@ -180,6 +180,7 @@ enum rt_error keeper_load(struct keeper *keeper, rt_time deadline)
 
 /* ---- the gate ---- */
 
+/* Closes the gate, and waits for the requests that have passed it. */
 RT_BLOCKS static enum rt_error drain(struct keeper *keeper, rt_time deadline)
 {
     enum rt_error err = RT_OK;
@@ -232,7 +233,8 @@ enum rt_error keeper_flush(struct keeper *keeper)
     return err != RT_OK ? err : tree_flush(keeper->tree, active);
 }
 
-/* A write of an instance that a snapshot or a failover has replaced must not reach the active layer. */
+/* Returns whether a snapshot or a failover has replaced the instance `guest`. Its writes must
+ * then not reach the active layer. */
 static bool is_replaced(const struct keeper *keeper, struct rt_vm *guest, uint32_t disk)
 {
     struct rt_vm_disk_info info;
@@ -259,8 +261,9 @@ RT_BLOCKS static enum rt_error run_behind_gate(struct keeper *keeper, uint32_t d
     struct layer_file *file = &active->disks[disk];
     uint64_t bytes = file->growing.used_bytes;
     err = vhd_run(keeper->rt, file->vhd, request, deadline);
-    RT_ASSERT(keeper->rt, active->number == keeper->tree->manifest.active);    /* S1, S2 */
-    if (err == RT_NO_SPACE && active->number != 0 && deadline != RT_FOREVER) { /* else it waits */
+    RT_ASSERT(keeper->rt, active->number == keeper->tree->manifest.active); /* S1, S2 */
+    /* A request without a deadline waits for space. */
+    if (err == RT_NO_SPACE && active->number != 0 && deadline != RT_FOREVER) {
         keeper_problem(keeper, err);
     } else if (file->growing.used_bytes != bytes) {
         record_tree(keeper, false);
@@ -340,6 +343,7 @@ static void drop_tree(struct keeper *keeper)
     keeper->tree = NULL;
 }
 
+/* Ends lift_tree: opens the gate and releases the lock. */
 static void lower_tree(void *context)
 {
     struct keeper *keeper = context;
@@ -347,7 +351,8 @@ static void lower_tree(void *context)
     mutex_release(keeper->rt, &keeper->turn);
 }
 
-/* The next request opens the tree on the disks as large as they are then. */
+/* Closes the tree and holds requests until lower_tree. The next request reopens the tree with
+ * the disks' sizes at that time. Returns IN_USE if the VM has differencing layers. */
 static enum rt_error lift_tree(void *context, rt_time deadline)
 {
     struct keeper *keeper = context;
@@ -369,7 +374,8 @@ static void close_tree(void *context)
 {
     struct keeper *keeper = context;
     keeper->closers++;
-    /* The order or merge that has the turn gives it up, and the disks end the requests. */
+    /* Both waits are bounded: an order or merge releases the lock, and the disks end the
+     * requests. */
     if (mutex_take(keeper->rt, &keeper->turn, RT_FOREVER) == RT_OK) {
         if (drain(keeper, RT_FOREVER) == RT_OK && keeper->tree != NULL) {
             drop_tree(keeper);

@@ -3,12 +3,12 @@
  *     guest, replica ──► gate ──► active layer ──► snapshots ... ──► the VM's disks (cluster/storage)
  *
  *  S1. The content of a snapshot never changes.
- *  S2. The active layer changes only while the gate is closed and no request is under way, for all
- *      disks at once.
+ *  S2. The active layer changes only while the gate is closed and no request is in progress, for
+ *      all disks at once.
  *  S3. All that matters is in the VM's folder. Whichever node has the VM next finds its snapshots,
  *      removes what an interrupted order has left, and goes on with a merge.
- *  S4. Each order is an operation on the VM (cluster/vms/vms.h V3). A merge is none: it rests while
- *      an operation uses the disks. */
+ *  S4. Each order is an operation on the VM (cluster/vms/vms.h V3). A merge is not an operation:
+ *      it pauses while an operation uses the disks. */
 #ifndef ORRERY_CLUSTER_SNAPSHOTS_SNAPSHOTS_H
 #define ORRERY_CLUSTER_SNAPSHOTS_SNAPSHOTS_H
 
@@ -28,16 +28,17 @@ struct snapshot_disk {
 
 struct snapshot_vm {
     const char *name;
-    uint32_t number;    /* in records */
-    uint32_t tag;       /* for `observe` */
-    const char *folder; /* a volume */
+    uint32_t number;    /* Identifies the VM in records. */
+    uint32_t tag;       /* Passed to `observe`. */
+    const char *folder; /* The volume that is the VM's folder. */
     const struct snapshot_disk *disks;
     uint32_t disk_count;
     uint64_t identity, hardware;
     bool merges_only_off, exports_only_off;
 };
 
-/* Instants at which a tester may want to look at the disks. `value` is a state, or a layer. */
+/* The events at which a tester may inspect the disks. The callback's `value` is the number of a
+ * state or a layer. */
 enum snapshot_sight {
     SNAPSHOT_SEES_FROZEN,    /* the disks are in the state that gets this number */
     SNAPSHOT_SEES_COMMITTED, /* the manifest was read or written */
@@ -46,18 +47,18 @@ enum snapshot_sight {
     SNAPSHOT_SEES_RESUMING,  /* an instance was filled from a snapshot */
 };
 
-/* Borrowed, with all that it points to, for as long as the node runs. */
+/* The service borrows the settings, and all that they point to, for as long as the node runs. */
 struct snapshots_settings {
     const struct snapshot_vm *const *vms; /* in the order of their names, as by strcmp */
     uint32_t vm_count;
-    /* Optional; must not block. */
+    /* An optional callback for each snapshot_sight event. It must not block. */
     void (*observe)(void *context, uint32_t tag, enum snapshot_sight sight, uint32_t value,
                     const struct manifest *manifest);
     void *context;
-    uint32_t scale; /* for format_size */
+    uint32_t scale; /* The scale that is passed to format_size. */
 };
 
-/* Does not block.  NULL if the node has no memory for it. */
+/* Starts the service without blocking. Returns NULL if memory runs out. */
 struct snapshots *snapshots_start(struct rt *rt, const struct snapshots_settings *settings,
                                   struct storage_service *storage, struct vms_service *vms);
 
@@ -73,26 +74,29 @@ struct snapshot_order {
     enum snapshot_verb verb;
     const char *vm;
     struct commit_point *point;
-    const char *name;  /* to apply or delete, NULL means the latest */
-    bool with_memory;  /* TAKE */
-    bool subtree, all; /* DELETE */
+    const char *name;  /* The snapshot's name. For APPLY and DELETE, NULL means the latest. */
+    bool with_memory;  /* TAKE: also save the VM's memory. */
+    bool subtree, all; /* DELETE: also delete the descendants, or all snapshots. */
     /* EXPORT and IMPORT: the other folder, and how fast it is reached. */
     struct folder *folder;
     uint64_t bits_per_second;
     bool turns_off, starts; /* IMPORT: a VM that is on is turned off; it boots afterwards */
-    /* Optional. EXPORT: the instant whose state is exported. IMPORT: the disks have their content. */
+    /* An optional callback. EXPORT calls it at the instant whose state is exported, and IMPORT
+     * when the disks have their new content. */
     void (*reached)(void *context);
-    /* Optional. IMPORT: nothing has changed yet. False: whoever gave the order has given it up. */
+    /* An optional callback that IMPORT calls before it changes anything. It returns false if the
+     * order has been abandoned. */
     bool (*may_replace)(void *context);
     void *context;
     char note[TREE_WHY_BYTES]; /* the result: why it failed, or a remark, or "" */
 };
-/* On the node that has the VM. DELETE returns before the merge. REFUSED: nothing has changed. After
- * another error the order may yet take effect if its point says so. The calling task must not be cancelled. */
+/* Carries out an order on the node that has the VM. DELETE returns before the merge. REFUSED
+ * means that nothing has changed. After another error the order may yet take effect if its
+ * commit point says so. The calling task must not be cancelled. */
 RT_CHECKED RT_BLOCKS enum rt_error snapshots_order(struct snapshots *service,
                                                    struct snapshot_order *order);
-/* Of the VM's snapshots, as its commit points have it. False if this node cannot read them now, or
- * `service` is NULL. */
+/* Gets the digest of the VM's snapshots that commit points use. Returns false if this node
+ * cannot read them now, or `service` is NULL. */
 RT_BLOCKS bool snapshots_digest(struct snapshots *service, const char *vm, uint32_t *out);
 
 #endif

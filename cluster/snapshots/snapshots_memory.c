@@ -1,11 +1,12 @@
-/* cluster/snapshots/snapshots_memory.c - the memory of a snapshot, and the instance that follows. */
+/* cluster/snapshots/snapshots_memory.c - saves a snapshot's memory, and resumes or boots the VM. */
 #include "cluster/snapshots/snapshots_parts.h"
 
 #include "cluster/base/format.h"
 #include "cluster/storage/layout.h"
 #include "rt/reason.h"
 
-/* A flush does not tell whether an array has lost its cache since a write. */
+/* Runs a request, with FUA for writes to a remote file. A flush would not reveal whether an
+ * array has lost its cache since a write. */
 static enum rt_error write_through(struct rt *rt, void *context, struct rt_disk_request *request,
                                    rt_time deadline)
 {
@@ -35,7 +36,8 @@ enum rt_error keeper_save_memory(struct keeper *keeper, const struct layer *laye
     return err;
 }
 
-/* An instance that is ready to resume; or NULL, and why. */
+/* Builds an instance from the memory file of `state`, ready to resume. On failure, returns NULL
+ * and sets `*why`. */
 RT_BLOCKS static struct rt_vm *load_instance(struct keeper *keeper, uint32_t state,
                                              const char **why)
 {
@@ -69,7 +71,8 @@ RT_BLOCKS static struct rt_vm *load_instance(struct keeper *keeper, uint32_t sta
     return err == RT_OK ? vm : NULL;
 }
 
-/* Sets `boots` if the VM has to boot instead, even if it was off. */
+/* Resumes the VM from the memory of `state`, and returns whether it runs. Sets `*boots` if the
+ * VM has to boot instead, even if it was off. */
 RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, bool *boots, const char **why)
 {
     const struct vm_layout *layout = layout_find(keeper->service->storage, keeper->vm->name);
@@ -84,7 +87,8 @@ RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, bool *boots,
         vms_destroy(keeper->record, vm);
         return false;
     }
-    /* Only an instance that runs can be asked. It would keep disks that the VM no longer has. */
+    /* Disks can be plugged only once the instance runs. Without this, it would keep disks that
+     * the VM no longer has. */
     if (layout != NULL && !layout_plug(layout, layout->current)) {
         *why = "the VM had another number of SCSI controllers then, so it boots";
         *boots = true;
@@ -96,7 +100,8 @@ RT_BLOCKS static bool resume(struct keeper *keeper, uint32_t state, bool *boots,
 
 const char *keeper_set_power(struct keeper *keeper, enum vms_power power)
 {
-    /* Until the cluster has committed the request, or this node learns that it lost the VM. */
+    /* The waits end when the cluster has committed the request, or this node learns that it lost
+     * the VM. */
     const char *why = vms_set_power(keeper->record, power, RT_FOREVER);
     enum rt_error err = why == NULL ? vms_await_commit(keeper->record, RT_FOREVER) : RT_OK;
     if (err == RT_WRONG_STATE) {

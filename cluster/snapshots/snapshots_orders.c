@@ -10,7 +10,8 @@
 
 #include <string.h>
 
-#define QUIESCE_NS (10 * SNAPSHOTS_S) /* then the snapshot is crash-consistent */
+/* After this timeout the snapshot is only crash-consistent. */
+#define QUIESCE_NS (10 * SNAPSHOTS_S)
 
 enum rt_error snapshot_refuse(struct snapshot_order *order, const char *format, ...)
 {
@@ -28,7 +29,7 @@ static uint32_t digest_of_name(const struct keeper *keeper, const char *name)
     return name[0] != 0 ? rt_crc32c(keeper->rt, 0, name, strlen(name)) : 0;
 }
 
-/* A sum, so that an order can tell what it will leave before it changes anything. */
+/* The digest is a sum, so that an order can compute its result before it changes anything. */
 uint32_t keeper_digest(const struct keeper *keeper)
 {
     const struct manifest *manifest = &keeper->tree->manifest;
@@ -71,7 +72,7 @@ enum rt_error keeper_commit(struct keeper *keeper, struct snapshot_order *order)
     return err;
 }
 
-/* The files of the next active layer. */
+/* Creates the files of the next active layer as a child of `parent`. */
 RT_BLOCKS static enum rt_error prepare_branch(struct keeper *keeper, struct snapshot_order *order,
                                               uint32_t parent)
 {
@@ -87,8 +88,9 @@ RT_BLOCKS static enum rt_error prepare_branch(struct keeper *keeper, struct snap
 
 /* ---- take ---- */
 
-/* The gate is closed and the disks are flushed. What the guest has asked since is part of its saved
- * state (rt.h R6), so it can run again before the manifest is written. */
+/* Captures the VM's memory, if asked to, while the gate is closed and the disks are flushed. The
+ * guest's later requests are part of its saved state (rt.h R6), so it can run again before the
+ * manifest is written. */
 RT_BLOCKS static enum rt_error capture(struct keeper *keeper, struct saved_vm_capture *memory)
 {
     struct rt *rt = keeper->rt;
@@ -144,7 +146,7 @@ enum rt_error keeper_freeze(struct keeper *keeper, struct snapshot_order *order,
     }
     keeper_open_gate(keeper);
     if (quiesced) {
-        /* Letting a guest go on waits for nothing. */
+        /* Releasing a quiesced guest never waits. */
         (void)!rt_vm_quiesce(rt, vm, false, RT_FOREVER);
     }
     return err;
@@ -184,7 +186,8 @@ RT_BLOCKS static enum rt_error take(struct keeper *keeper, struct snapshot_order
 
 /* ---- apply and delete ---- */
 
-/* NULL, with a note, if there is none. */
+/* Returns the snapshot that the order names. If there is none, writes the order's note and
+ * returns NULL. */
 static struct layer *find_snapshot(struct manifest *manifest, struct snapshot_order *order)
 {
     struct layer *layer = order->name != NULL && !RT_PLANTED(snapshot_name_ignored)
@@ -202,7 +205,8 @@ static struct layer *find_snapshot(struct manifest *manifest, struct snapshot_or
     return layer;
 }
 
-/* A VM is not turned off unless the host has the memory to run it again. */
+/* Reserves the memory that the snapshot needs, so that the VM is not turned off unless the host
+ * can run it again. */
 RT_BLOCKS static enum rt_error reserve_memory(struct keeper *keeper, struct snapshot_order *order,
                                               const struct layer *snapshot)
 {
@@ -268,6 +272,7 @@ RT_BLOCKS static enum rt_error apply(struct keeper *keeper, struct snapshot_orde
     return err != RT_OK ? err : restarted;
 }
 
+/* Returns whether a delete order for `root` covers `layer`. */
 static bool is_to_go(struct manifest *manifest, const struct snapshot_order *order,
                      const struct layer *root, const struct layer *layer)
 {
@@ -353,7 +358,7 @@ enum rt_error snapshots_order(struct snapshots *service, struct snapshot_order *
     if (why != NULL) {
         return snapshot_refuse(order, "%s", why);
     }
-    /* Until the order or merge that has the turn gives it up. */
+    /* The wait ends when the current order or merge step releases the lock. */
     enum rt_error err = mutex_take(keeper->rt, &keeper->turn, RT_FOREVER);
     if (err == RT_OK) {
         err = run_in_turn(keeper, order);

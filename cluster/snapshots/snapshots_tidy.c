@@ -37,7 +37,7 @@ RT_BLOCKS static enum rt_error remove_layer(struct keeper *keeper, struct layer 
     return tree_save(keeper->tree);
 }
 
-/* Opening the layer writes its headers. */
+/* Points a layer's stale VHD headers at its current parent. Opening the layer rewrites them. */
 RT_BLOCKS static enum rt_error reconnect(struct keeper *keeper, struct layer *layer)
 {
     struct open_layer *open = NULL;
@@ -52,7 +52,8 @@ RT_BLOCKS static enum rt_error reconnect(struct keeper *keeper, struct layer *la
 
 /* ---- merges ---- */
 
-/* NOT_FOUND: no disk from `merging_disk` on has a block left. */
+/* Merges the next block into the parent. Returns NOT_FOUND if no disk from `merging_disk` on has
+ * a block left. */
 RT_BLOCKS static enum rt_error merge_block(struct keeper *keeper, struct open_layer *open,
                                            bool is_piece)
 {
@@ -80,7 +81,7 @@ RT_BLOCKS static enum rt_error merge_block(struct keeper *keeper, struct open_la
     return RT_NOT_FOUND;
 }
 
-/* The gate is closed. */
+/* Merges a layer's remaining blocks, and puts its parent in its place. The gate must be closed. */
 RT_BLOCKS static enum rt_error give_up_layer(struct keeper *keeper, struct open_layer *open)
 {
     struct tree *tree = keeper->tree;
@@ -106,7 +107,7 @@ RT_BLOCKS static enum rt_error give_up_layer(struct keeper *keeper, struct open_
 RT_BLOCKS static enum rt_error merge(struct keeper *keeper, struct layer *layer)
 {
     struct open_layer *open = NULL;
-    bool begins = keeper->merging != layer->number; /* that step has work that comes only once */
+    bool begins = keeper->merging != layer->number; /* The first step includes one-time work. */
     if (begins) {
         keeper_step(keeper, "merge");
         keeper->merging = layer->number;
@@ -127,7 +128,8 @@ RT_BLOCKS static enum rt_error merge(struct keeper *keeper, struct layer *layer)
 
 /* ---- what comes next ---- */
 
-/* Space is freed first. Merges begin at the root, so that no data are copied twice. */
+/* Returns the next tidying step and its layer, or NULL. Steps that free space come first. Merges
+ * begin at the root, so that no data are copied twice. */
 static chore *next_chore(struct keeper *keeper, struct layer **out)
 {
     struct manifest *manifest = &keeper->tree->manifest;
@@ -181,7 +183,7 @@ RT_BLOCKS static enum rt_error take_step(struct keeper *keeper)
     return next != NULL ? next(keeper, layer) : RT_OK;
 }
 
-/* It says so once. */
+/* Returns whether the next merge has to wait until the VM is off, and records that once. */
 static bool waits_until_off(struct keeper *keeper)
 {
     struct layer *layer = NULL;
@@ -206,7 +208,7 @@ RT_BLOCKS static void tidy(struct rt *rt, void *context)
     struct keeper *keeper = context;
     /* The tree stays open while a lease has only lapsed, and is closed when the VM leaves. */
     while (keeper->look_again && (keeper->tree != NULL || keeper_has_disks(keeper))) {
-        /* Until the order that has the turn gives it up. */
+        /* The wait ends when the current order releases the lock. */
         if (RT_PLANTED(no_merges) || has_to_rest(keeper) ||
             mutex_take(rt, &keeper->turn, RT_FOREVER) != RT_OK) {
             (void)!rt_wait(rt, &keeper->turn.released, rt_now(rt) + REST_NS);

@@ -9,7 +9,7 @@ struct transfer {
     struct keeper *keeper;
     struct snapshot_order *order;
     struct tree_copy copy;
-    rt_time due; /* when the last piece has passed the line */
+    rt_time due; /* When the last piece will have been transferred at the rate limit. */
     struct tree other;
     struct tree_disk disks[];
 };
@@ -71,7 +71,7 @@ RT_BLOCKS static enum rt_error copy_and_commit(struct transfer *transfer)
     return err;
 }
 
-/* `frozen` is the layer to export. */
+/* Copies the tree to or from the order's folder. `frozen` is the layer to export. */
 RT_BLOCKS static enum rt_error run_transfer(struct keeper *keeper, struct snapshot_order *order,
                                             uint32_t frozen)
 {
@@ -151,7 +151,8 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
         if (was_on) {
             keeper_step(keeper, SNAPSHOT_STEP_TURN_OFF);
         }
-        /* A cluster boots a VM that has merely lost its instance, also on half of its disks. */
+        /* Record the VM as off. A cluster would boot a VM that has merely lost its instance,
+         * even on half-imported disks. */
         const char *why = order->turns_off ? keeper_set_power(keeper, VMS_TURN_OFF) : NULL;
         err = why != NULL ? snapshot_refuse(order, "%s", why) : run_transfer(keeper, order, 0);
         is_whole = err == RT_OK || (was_on && why == NULL && !keeper->tree->manifest.incomplete);

@@ -1,7 +1,7 @@
 /* cluster/replica/store/batch.c - fills and empties batches of pages. */
 #include "cluster/replica/store/batch.h"
 
-#define PIECES_MAX 64u /* of a page */
+#define PIECES_MAX 64u /* The most slices that one page may be split over. */
 
 void batch_add(struct rt *rt, struct batch *batch, uint64_t number, struct rt_page page,
                uint32_t crc)

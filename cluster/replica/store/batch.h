@@ -18,19 +18,19 @@ struct batch {
     struct batch *next;
 };
 
-/* Takes a reference of its own. The batch has room. */
+/* Appends a page and takes a new reference to it. The batch must have room. */
 void batch_add(struct rt *rt, struct batch *batch, uint64_t number, struct rt_page page,
                uint32_t crc);
-/* Adds the pages of `slices`, numbered from `first`. NO_MEMORY; INVALID if they are not whole
- * pages in all, or more than there is room for. */
+/* Adds the pages of `slices`, numbered from `first`. Returns NO_MEMORY, or INVALID if the slices
+ * do not add up to whole pages or do not fit. */
 RT_CHECKED enum rt_error batch_add_slices(struct rt *rt, struct batch *batch, uint64_t first,
                                           const struct rt_slices *slices);
 /* Removes the pages from index `from` on that are all zeroes. */
 void batch_drop_zeroes(struct rt *rt, struct batch *batch, uint32_t from);
-/* The pages behind it move up. */
+/* Removes the page at `index`, keeping the order of the others. */
 void batch_remove(struct rt *rt, struct batch *batch, uint32_t index);
 void batch_clear(struct rt *rt, struct batch *batch);
-/* For one from rt_alloc; NULL is fine. */
+/* Clears and frees a batch from rt_alloc. Accepts NULL. */
 void batch_free(struct rt *rt, struct batch *batch);
 /* How many of the first `count` numbers, at least one, are consecutive. */
 uint32_t batch_run_length(const uint64_t *numbers, uint32_t count);
@@ -40,8 +40,8 @@ struct batch_reader {
     const struct rt_slices *slices;
     uint32_t index, offset;
 };
-/* The next `length` bytes as a page that the caller owns; fewer than a page's are a compressed one.
- * INVALID, NO_MEMORY. */
+/* Reads the next `length` bytes as a page that the caller owns. A length below the page size
+ * means a compressed page. Fails with INVALID or NO_MEMORY. */
 RT_CHECKED enum rt_error batch_reader_next(struct rt *rt, struct batch_reader *reader,
                                            uint32_t length, struct rt_page *out);
 

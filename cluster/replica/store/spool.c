@@ -100,7 +100,8 @@ void spool_keep_only(struct spool *spool, const struct spool_file *files, uint32
     }
 }
 
-/* S2. Unmapping gives the space back to a thin disk; a disk that cannot do it loses nothing. */
+/* Unmaps and frees the extents that may be used again (S2). Unmapping returns the space to a
+ * thin disk, and does no harm where it is unsupported. */
 RT_BLOCKS static void release_extents(struct spool *spool)
 {
     for (uint32_t i = 0; i < SPOOL_EXTENTS; i++) {
@@ -131,6 +132,7 @@ RT_BLOCKS static enum rt_error read_slot(struct spool *spool, uint64_t slot, uin
     return err;
 }
 
+/* Loads a slot if it is valid and newer than the one loaded so far. */
 static void take_slot(struct spool *spool, const uint8_t *bytes, uint8_t *state)
 {
     struct decoder in = {.bytes = bytes, .length = SLOT_BYTES};
@@ -214,7 +216,7 @@ static uint32_t within_extent(const struct spool *spool, uint64_t position, uint
     return left < count ? (uint32_t)left : count;
 }
 
-/* `request` counts its sectors from the beginning of the file. */
+/* Runs a request within an extent. On entry its sector is relative to the beginning of the file. */
 RT_BLOCKS static enum rt_error run_in(struct spool *spool, struct spool_extent *extent,
                                       struct rt_disk_request *request)
 {
@@ -234,7 +236,7 @@ RT_BLOCKS static enum rt_error run_in(struct spool *spool, struct spool_extent *
     return err;
 }
 
-/* Each slice is one page long. */
+/* Writes pages to a file, allocating extents as needed. Each slice is one page long. */
 RT_BLOCKS static enum rt_error write_pages(struct spool *spool, struct spool_file *file,
                                            uint64_t position, struct rt_slices pages)
 {

@@ -29,13 +29,14 @@ struct spool_file {
 };
 
 struct spool_segment {
-    uint64_t position; /* of its header */
+    uint64_t position; /* The position of the segment's header in its file. */
     uint32_t count;
     uint64_t numbers[BATCH_PAGES];
     uint32_t crcs[BATCH_PAGES];
 };
 
-/* Start with {rt, run, context, pages}; the rest is the spool's own. */
+/* An open journal volume. The caller sets `rt`, `run`, `context` and `pages`. The other fields
+ * are private. */
 struct spool {
     struct rt *rt;
     enum rt_error (*run)(void *context, struct rt_disk_request *request);
@@ -45,41 +46,47 @@ struct spool {
     uint64_t generation;
     uint32_t last_serial;
     struct spool_extent {
-        uint32_t serial;  /* of its file; 0: of none */
-        uint16_t ordinal; /* within that file */
+        uint32_t serial;  /* The serial of the file that owns the extent, or 0. */
+        uint16_t ordinal; /* The extent's index within that file. */
         uint16_t users;
-        uint64_t free_from; /* not 0: unused, but reserved until that generation is durable */
+        /* If nonzero, the extent is unused but reserved until this generation is durable. */
+        uint64_t free_from;
     } extents[SPOOL_EXTENTS];
 };
 
-/* Reads the state. NOT_FOUND: nothing was ever committed, and the spool is empty. INVALID. */
+/* Reads the last committed state. Returns NOT_FOUND if the spool is empty because nothing was
+ * ever committed, and INVALID if it is damaged. */
 RT_CHECKED RT_BLOCKS enum rt_error spool_open(struct spool *spool,
                                               uint8_t state[SPOOL_STATE_BYTES]);
-/* Deletes all files but these; for after spool_open. */
+/* Deletes all files except `files`. Call it after spool_open. */
 void spool_keep_only(struct spool *spool, const struct spool_file *files, uint32_t count);
-/* S1. One at a time. After a failure the spool has to be opened anew. */
+/* Makes `state` and the files durable (S1). Only one commit may run at a time. After a failure
+ * the spool must be opened again. */
 RT_CHECKED RT_BLOCKS enum rt_error spool_commit(struct spool *spool,
                                                 const uint8_t state[SPOOL_STATE_BYTES]);
-/* Leaves `file` empty. */
+/* Gives up the file's extents, and leaves `file` empty. */
 void spool_delete(struct spool *spool, struct spool_file *file);
 
-/* Appends a segment; one at a time to each file. NO_SPACE; NOT_FOUND: it was deleted meanwhile. */
+/* Appends a segment. Only one append to a file may run at a time. Fails with NO_SPACE, or with
+ * NOT_FOUND if the file was deleted meanwhile. */
 RT_CHECKED RT_BLOCKS enum rt_error spool_append(struct spool *spool, struct spool_file *file,
                                                 const struct batch *batch);
-/* The next segment begins 1 + out->count pages further on. */
+/* Reads the header of the segment at `position`. The next segment begins 1 + out->count pages
+ * further on. */
 RT_CHECKED RT_BLOCKS enum rt_error spool_read_header(struct spool *spool, struct spool_file file,
                                                      uint64_t position, struct spool_segment *out);
-/* Replaces what `out` holds. */
+/* Reads and checks a segment's pages, replacing the content of `out`. */
 RT_CHECKED RT_BLOCKS enum rt_error spool_read_data(struct spool *spool, struct spool_file file,
                                                    const struct spool_segment *segment,
                                                    struct batch *out);
-/* Both of these; moves `position` to the next segment. */
+/* Reads the segment at `*position` into `out`, and advances `*position` to the next segment. */
 RT_CHECKED RT_BLOCKS enum rt_error spool_read_next(struct spool *spool, struct spool_file file,
                                                    uint64_t *position, struct batch *out);
 
-/* Single pages, unchecked. The caller owns `out`. Writing at the end makes the file longer. */
+/* Reads one page without checking it. The caller owns `out`. */
 RT_CHECKED RT_BLOCKS enum rt_error spool_read_page(struct spool *spool, struct spool_file file,
                                                    uint64_t position, struct rt_page *out);
+/* Writes one page. A write at the end extends the file. */
 RT_CHECKED RT_BLOCKS enum rt_error spool_write_page(struct spool *spool, struct spool_file *file,
                                                     uint64_t position, struct rt_page page);
 

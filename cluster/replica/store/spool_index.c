@@ -8,7 +8,8 @@ struct spool_index_entry {
     uint64_t position;
 };
 
-/* Four neighbouring pages share a cache line. */
+/* Returns the entry for `key`, or the empty entry where it belongs. Four neighbouring pages
+ * share a cache line. */
 static struct spool_index_entry *find(const struct spool_index *index, uint64_t key)
 {
     uint64_t at = ((key / 4 * UINT64_C(0x9e3779b97f4a7c15)) >> 30) * 4 + key % 4;

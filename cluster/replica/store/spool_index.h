@@ -10,15 +10,15 @@
 struct spool_index {
     struct spool_index_entry *entries;
     uint64_t capacity, count;
-    uint64_t read_to; /* spool_index_update has come so far in its file */
+    uint64_t read_to; /* The file position up to which segments are indexed. */
 };
 
-/* The position, or SPOOL_NOWHERE. */
+/* Returns the position of page `number`, or SPOOL_NOWHERE. */
 uint64_t spool_index_get(const struct spool_index *index, uint64_t number);
-/* NO_MEMORY. */
+/* Sets the position of page `number`. Fails with NO_MEMORY. */
 RT_CHECKED enum rt_error spool_index_set(struct rt *rt, struct spool_index *index, uint64_t number,
                                          uint64_t position);
-/* Notes a segment at `read_to`. Of several versions of a page the last one counts. NO_MEMORY. */
+/* Indexes the segment at `read_to`. The last version of a page wins. Fails with NO_MEMORY. */
 RT_CHECKED enum rt_error spool_index_add(struct rt *rt, struct spool_index *index,
                                          const uint64_t *numbers, uint32_t count);
 /* Notes all segments of the file from `read_to` on. */

@@ -1,4 +1,4 @@
-/* cluster/replica/wire/replica_claim.c - compares lives, and turns claims into numbers and back. */
+/* cluster/replica/wire/replica_claim.c - compares generations, and packs and unpacks claims. */
 #include "cluster/replica/wire/replica_claim.h"
 
 enum { SITE_AT = 1, NUMBER_AT = 3, UNPLANNED_AT = 24, SERIAL_AT = 40, END_AT = 64 };

@@ -1,10 +1,10 @@
-/* cluster/replica/wire/replica_claim.h - the lives of a VM, their order, and what a site claims.
+/* cluster/replica/wire/replica_claim.h - a VM's generations, their order, and what a site
+ * claims.
  *
  * A claim is one number, in messages and in the journal:
  *
  *     63        40 39        24 23        3 2    1     0
- *     | serial    | unplanned  | number    | site | pending |
- */
+ *     | serial    | unplanned  | number    | site | pending | */
 #ifndef ORRERY_CLUSTER_REPLICA_CLAIM_H
 #define ORRERY_CLUSTER_REPLICA_CLAIM_H
 
@@ -13,17 +13,19 @@
 
 #define REPLICA_CLAIMS 3u /* one for each site */
 
-/* Lives are ordered by these fields, the first one first. So an unplanned failover outranks any
- * planned ones that its site has missed, and no two sites begin equal lives. */
+/* A generation of a VM. Each failover begins a new one. Generations are compared field by field,
+ * so an unplanned failover outranks any planned ones that its site has missed, and no two sites
+ * begin equal generations. */
 struct replica_life {
-    uint32_t unplanned; /* failovers that led to it */
-    uint32_t number;    /* from 1 */
-    uint32_t site;      /* at which the VM runs in it */
+    uint32_t unplanned; /* The number of unplanned failovers that led to this generation. */
+    uint32_t number;    /* The sequence number, from 1. */
+    uint32_t site;      /* The site at which the VM runs. */
 };
 #define REPLICA_FIRST_LIFE ((struct replica_life){.number = 1})
 
-/* The life that a site is in. Only that site changes it, and counts the changes in `serial`. {0}
- * is the claim of a site that has never left the first life. */
+/* A site's statement of the generation that it is in. Only that site changes the claim, and
+ * counts the changes in `serial`. {0} is the claim of a site that has never left the first
+ * generation. */
 struct replica_claim {
     uint32_t serial;
     struct replica_life life;

@@ -5,13 +5,13 @@
 
 #include <string.h>
 
-#define READ_BYTES   8192u  /* that any receive buffer can hold */
-#define DRAIN_BYTES  65536u /* discarded at a time */
-#define PACED_SLICES 8u     /* written at a time under a rate limit */
-/* After so many incompressible pages in a row, only every so-manieth is tried. */
+#define READ_BYTES   8192u  /* A read size that any receive buffer can hold. */
+#define DRAIN_BYTES  65536u /* The bytes that replica_line_drain discards at a time. */
+#define PACED_SLICES 8u     /* The slices written at a time under a rate limit. */
+/* After N incompressible pages in a row, compression is tried only on every Nth page. */
 #define PROBE_EVERY   16u
 #define PACE_SLACK_NS INT64_C(100000000)
-/* A wait on the stream has no deadline. Its patience ends it when nothing moves any more. */
+/* Waits on the stream have no deadline. The stream's idle timeout ends them when no data moves. */
 #define WHILE_IT_MOVES RT_FOREVER
 
 struct replica_line *replica_line_new(struct rt *rt, struct rt_stream *stream, const char *host)
@@ -111,7 +111,7 @@ enum rt_error replica_line_read_body(struct replica_line *line, uint8_t *bytes, 
 
 /* ---- writing chunks ---- */
 
-/* The page as it travels; the caller owns the reference. */
+/* Returns the page in its wire form, compressed if possible. The caller owns the reference. */
 static struct rt_slice pack(struct replica_line *line, struct rt_page page)
 {
     struct rt_slice packed;
@@ -193,7 +193,7 @@ RT_BLOCKS static enum rt_error read_size(struct replica_line *line, uint64_t *ou
     return RT_INVALID;
 }
 
-/* Takes the table's length off `size`. */
+/* Reads and checks a chunk's table, and subtracts its length from `*size`. */
 RT_BLOCKS static enum rt_error read_table(struct replica_line *line, uint64_t *size)
 {
     enum rt_error err = get(line, line->table, REPLICA_CHUNK_HEAD);
@@ -216,7 +216,8 @@ RT_BLOCKS static enum rt_error read_table(struct replica_line *line, uint64_t *s
     return named == *size ? RT_OK : RT_INVALID;
 }
 
-/* As many pages at a time as the receive buffer holds, and never a part of one: rt.h R2. */
+/* Reads a chunk's pages, as many at a time as the receive buffer holds, and never part of a page
+ * (rt.h R2). */
 RT_BLOCKS static enum rt_error read_pages(struct replica_line *line, uint64_t size)
 {
     const struct replica_chunk *chunk = &line->chunk;

@@ -14,14 +14,14 @@ struct replica_line {
     struct rt_stream *stream;
     const char *host;
     bool compress;
-    uint64_t rate_bps; /* of chunks; 0: no limit */
-    uint64_t bytes;    /* written, and read as digests; its user may reset it */
+    uint64_t rate_bps; /* The rate limit for chunks, or 0 for none. */
+    uint64_t bytes;    /* The bytes written, plus those read as digests. The caller may reset it. */
     /* The last chunk that was read or written. */
     struct replica_chunk chunk;
 
-    /* The rest is the line's own. */
+    /* The remaining fields are private. */
     rt_time paced_until;
-    uint32_t incompressible; /* pages in a row */
+    uint32_t incompressible; /* The number of consecutive pages that did not compress. */
     char head[REPLICA_HEAD_BYTES];
     uint32_t extra_at, extra_end; /* bytes in `head` that belong to the body */
     uint8_t table[REPLICA_CHUNK_HEAD + BATCH_PAGES * REPLICA_CHUNK_ENTRY + REPLICA_CRC_BYTES];
@@ -29,12 +29,12 @@ struct replica_line {
     struct rt_slices received;
 };
 
-/* Takes the stream over, also if it returns NULL for lack of memory. */
+/* Creates a line. It takes ownership of the stream, even if it returns NULL for lack of memory. */
 struct replica_line *replica_line_new(struct rt *rt, struct rt_stream *stream, const char *host);
-/* NULL is fine. */
+/* Frees the line and its stream. Accepts NULL. */
 void replica_line_free(struct replica_line *line);
 
-/* `body` has message->length bytes. */
+/* Sends a message with a `body` of message->length bytes. */
 RT_CHECKED enum rt_error replica_line_write(struct replica_line *line,
                                             const struct replica_message *message,
                                             const void *body);
@@ -46,7 +46,8 @@ RT_CHECKED enum rt_error replica_line_write_chunk(struct replica_line *line,
                                                   const struct batch *batch, uint64_t from,
                                                   uint64_t to);
 RT_CHECKED enum rt_error replica_line_end_chunks(struct replica_line *line);
-/* Replaces what `out` holds with pages whose CRCs were checked. NOT_FOUND: the body has ended. */
+/* Reads a chunk and checks its CRCs, replacing the content of `out`. Returns NOT_FOUND at the
+ * end of the body. */
 RT_CHECKED enum rt_error replica_line_read_chunk(struct replica_line *line, struct batch *out);
 /* Discards what arrives until the peer closes, so that no reset destroys an early answer. */
 void replica_line_drain(struct replica_line *line);

@@ -36,8 +36,8 @@ static const struct {
     {"Replica-Claim2", AT(claims[2])},  {"Replica-Cause", AT(cause)},
 };
 #define HEADERS (sizeof headers / sizeof *headers)
-/* Later ones count for the checksum only if they are there, so a message without them stays one
- * that every release accepts. */
+/* The number of headers that the checksum always covers. Later headers count only if present, so
+ * every release accepts a message without them. */
 #define FIRST_HEADERS 15u
 
 static uint64_t value_of(const struct replica_message *message, size_t header)
@@ -47,7 +47,8 @@ static uint64_t value_of(const struct replica_message *message, size_t header)
     return value;
 }
 
-/* It covers the meaning, not the text, so a proxy may reorder and add headers. */
+/* Returns the checksum of a message. It covers the values and not the text, so a proxy may
+ * reorder and add headers. */
 static uint32_t checksum_of(const struct replica_message *message)
 {
     uint8_t bytes[16 + REPLICA_NAME_BYTES + 8 * HEADERS];
@@ -56,7 +57,8 @@ static uint32_t checksum_of(const struct replica_message *message)
     encode_u32(&out, message->status);
     encode_string(&out, message->vm);
     for (size_t i = 0; i < HEADERS; i++) {
-        /* The cause is left out as the reason is, so a peer that knows none accepts it. */
+        /* The cause is left out like the reason, so a peer that knows no causes accepts the
+         * message. */
         if (i < FIRST_HEADERS || (value_of(message, i) != 0 && headers[i].offset != AT(cause))) {
             encode_u64(&out, value_of(message, i));
         }
@@ -113,7 +115,7 @@ static int lower(char c)
     return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c;
 }
 
-/* Passes `word` if it comes next, in either case. */
+/* Consumes `word` if it comes next, ignoring case. Returns whether it did. */
 static bool skip(struct text *text, const char *word)
 {
     const char *at = text->at;
@@ -150,7 +152,7 @@ static bool take_number(struct text *text, uint32_t base, uint64_t *out)
     return text->at > first;
 }
 
-/* Printable characters up to `stop`, which is passed too. */
+/* Copies printable characters up to `stop` into `out`, and consumes `stop` too. */
 static bool take_until(struct text *text, const char *stop, char *out, size_t capacity)
 {
     size_t length = 0;
@@ -187,7 +189,7 @@ static bool parse_start_line(struct text *text, struct replica_message *out)
     return out->op != REPLICA_OP_ANSWER;
 }
 
-/* Whether the line is that header, with a number. */
+/* Returns whether the line is the header `name` with a number, which is stored in `*value`. */
 static bool is_header(struct text line, const char *name, uint64_t *value)
 {
     if (!skip(&line, name) || !skip(&line, ":")) {
@@ -199,7 +201,7 @@ static bool is_header(struct text line, const char *name, uint64_t *value)
     return is_number && skip(&line, "\r\n");
 }
 
-/* Headers that it does not understand are skipped: if one of ours was garbled, the checksum tells. */
+/* Unknown headers are skipped. If one of ours was garbled, the checksum detects it. */
 bool replica_message_parse(const char *text, uint32_t length, struct replica_message *out)
 {
     struct text rest = {text, text + length};

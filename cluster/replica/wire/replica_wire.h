@@ -1,6 +1,7 @@
 /* cluster/replica/wire/replica_wire.h - the messages between sites, as bytes. Nothing here blocks.
  *
- * They are HTTP/1.1. The sender asks, and each answer tells the whole state of the other site:
+ * The messages are HTTP/1.1. The sender makes requests, and each answer carries the whole state
+ * of the other site:
  *
  *     POST /replica/db/open      ──►   which cut it has, and how far a transfer has come
  *     GET  /replica/db/digests   ──►   the CRC32C of its pages from `position` on   ┐ only for
@@ -20,7 +21,7 @@
 #include "cluster/replica/store/batch.h"
 #include "cluster/replica/wire/replica_claim.h"
 
-#define REPLICA_VERSION       2u /* named only by messages that version 1 could not express */
+#define REPLICA_VERSION       2u /* Sent only in messages that version 1 could not express. */
 #define REPLICA_HEAD_BYTES    1152u
 #define REPLICA_NAME_BYTES    64u
 #define REPLICA_REASON_BYTES  128u
@@ -33,12 +34,12 @@
 enum replica_op {
     REPLICA_OP_ANSWER,
     REPLICA_OP_STATUS,
-    REPLICA_OP_NOTIFY, /* from a replica: its sender should look at it now */
+    REPLICA_OP_NOTIFY, /* A replica asks its sender to contact it now. */
     REPLICA_OP_OPEN,
     REPLICA_OP_DIGESTS,
     REPLICA_OP_CHANGES,
     REPLICA_OP_COMMIT,
-    REPLICA_OP_CHECK, /* whether the VM could start there */
+    REPLICA_OP_CHECK, /* Asks whether the VM could start at the replica. */
     REPLICA_OP_TAKE_OVER,
     REPLICA_OPS
 };
@@ -60,35 +61,36 @@ enum replica_http_status {
 
 struct replica_message {
     enum replica_op op;
-    uint32_t status;                   /* of an answer */
-    char reason[REPLICA_REASON_BYTES]; /* of an answer */
-    uint64_t cause;                    /* of that reason (rt/reason.h) */
-    char vm[REPLICA_NAME_BYTES];       /* of a request */
-    uint64_t length;                   /* of the body, unless that is chunked */
+    uint32_t status;                   /* The HTTP status of an answer. */
+    char reason[REPLICA_REASON_BYTES]; /* The reason phrase of an answer. */
+    uint64_t cause;                    /* The cause code of `reason` (rt/reason.h). */
+    char vm[REPLICA_NAME_BYTES];       /* The VM that a request concerns. */
+    uint64_t length;                   /* The length of the body, unless it is chunked. */
     uint64_t version;
-    uint64_t site, life;             /* of the speaker; the number of its life */
-    uint64_t claims[REPLICA_CLAIMS]; /* of all sites, as far as it knows them */
-    uint64_t disks;                  /* a digest of the most that each may grow to */
-    uint64_t sizes; /* of a request for digests: one of the sizes now; 0 if no disk can grow */
-    uint64_t base;  /* the cut that the replica has, or should have */
+    uint64_t site, life;             /* The sending site and its generation number. */
+    uint64_t claims[REPLICA_CLAIMS]; /* The claims of all sites, as the sender knows them. */
+    uint64_t disks;                  /* A checksum of the disks' maximum sizes. */
+    /* In a request for digests: a checksum of the current sizes, or 0 if no disk can grow. */
+    uint64_t sizes;
+    uint64_t base; /* the cut that the replica has, or should have */
     uint64_t transfer, position;
     uint64_t cut, keep, consistent;
-    uint64_t request, reverse;                 /* of a planned failover */
-    uint64_t role, running, imported, dropped; /* of an answer */
+    uint64_t request, reverse;                 /* The order and options of a planned failover. */
+    uint64_t role, running, imported, dropped; /* The state of the answering site. */
 };
 
-/* Returns the length. */
+/* Prints the HTTP head of a message into `out`, and returns its length. */
 uint32_t replica_message_print(const struct replica_message *message, const char *host,
                                char out[REPLICA_HEAD_BYTES]);
-/* `text` is a head up to and including its empty line. */
+/* Parses an HTTP head, up to and including its empty line. Returns false if it is garbled. */
 RT_CHECKED bool replica_message_parse(const char *text, uint32_t length,
                                       struct replica_message *out);
-/* A chunk's size line, with its CRLF. */
+/* Parses a chunk's size line, including its CRLF. */
 RT_CHECKED bool replica_chunk_size_parse(const char *text, uint32_t length, uint64_t *out);
 
 /* The table at the beginning of a chunk; the pages follow it. */
 struct replica_chunk {
-    uint64_t from, to; /* the position of the transfer before and after it */
+    uint64_t from, to; /* The position of the transfer before and after the chunk. */
     uint32_t count;
     struct replica_chunk_page {
         uint64_t number;
@@ -101,7 +103,7 @@ void replica_chunk_encode(const struct replica_chunk *chunk, struct encoder *out
 uint32_t replica_chunk_table_bytes(const uint8_t *head);
 RT_CHECKED bool replica_chunk_decode(struct decoder *in, struct replica_chunk *out);
 
-/* All pages before `end`, from where was asked, that are not zeroes; in ascending order. */
+/* The CRCs of all nonzero pages from the requested position up to `end`, in ascending order. */
 struct replica_digests {
     uint64_t end;
     uint32_t count;
