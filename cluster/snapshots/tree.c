@@ -71,7 +71,8 @@ RT_BLOCKS static enum rt_error read_manifest(struct tree *tree, rt_time deadline
     }
     if (wrong == NULL && tree->manifest.disk_count < tree->disk_count &&
         tree->disks[0].base.run == NULL) {
-        tree->disk_count = tree->manifest.disk_count; /* an export, for a VM with further disks */
+        /* An export may have fewer disks than the VM that imports it. */
+        tree->disk_count = tree->manifest.disk_count;
     }
     if (wrong == NULL && tree->manifest.disk_count != tree->disk_count) {
         wrong = "is of a VM with another number of disks";
@@ -131,7 +132,8 @@ void tree_measure(struct tree *tree)
 
 /* ---- one file of a layer ---- */
 
-/* The layer's parent is open. The result points to `parent_name`. */
+/* Returns the VHD options for one disk of a layer whose parent is open. The result may point
+ * into `parent_name`. */
 static struct vhd_create_options describe(const struct tree *tree, const struct layer *layer,
                                           uint32_t disk, char parent_name[TREE_NAME_BYTES])
 {
@@ -153,7 +155,8 @@ static struct vhd_create_options describe(const struct tree *tree, const struct 
     return options;
 }
 
-/* Children name the real VHD under them, so that other tools can follow the chain. */
+/* Reads the identifier of the VHD at `path`, if it exists. Children name the real VHD under
+ * them, so that other tools can follow the chain. */
 RT_BLOCKS static enum rt_error read_identifier(struct tree *tree, const char *path, uint8_t out[16],
                                                rt_time deadline)
 {
@@ -195,8 +198,8 @@ RT_BLOCKS static enum rt_error rewrite_header(struct tree *tree, const struct vh
     return vhd_rewrite_header(tree->rt, file, options, deadline);
 }
 
-/* The identifier of a VHDX changes when it is written. So where the parent is a disk's own file,
- * that file is opened each time that a child has to name it. */
+/* Calls `write` with options that identify the current parent. The identifier of a VHDX changes
+ * when it is written, so a parent that is the disk's own file is opened each time. */
 RT_BLOCKS static enum rt_error name_parent(struct tree *tree, header_writer *write,
                                            const struct vhd_file *file,
                                            const struct vhd_create_options *options,
@@ -270,8 +273,9 @@ RT_BLOCKS static enum rt_error open_vhd(struct tree *tree, const struct layer *l
                                             : RT_OK;
 }
 
-/* An export may have the other format than the VM that imports it. If a file is missing in both,
- * the folder is asked last for the one that was expected. */
+/* Checks that a layer's file exists, and gets its name. Layer 0 is tried in both formats,
+ * because an export may differ from the importing VM. If both are missing, the expected name is
+ * tried again last. */
 RT_BLOCKS static enum rt_error find_file(struct tree *tree, uint32_t disk, uint32_t layer,
                                          char name[TREE_NAME_BYTES], rt_time deadline)
 {
@@ -304,7 +308,7 @@ RT_BLOCKS static enum rt_error open_file(struct tree *tree, const struct layer *
         return err != RT_OK ? err
                             : vhd_open_flat(tree->rt, &of->base, options.identifier, &out->vhd);
     }
-    /* Opening it for writing at once would put an empty file in the place of a missing one. */
+    /* Check first, because opening a missing file for writing would create it empty. */
     enum rt_error err = find_file(tree, disk, layer->number, name, deadline);
     if (err == RT_OK) {
         err = tree->folder->kind->open(tree->folder, name, true, deadline, &out->growing.file);
@@ -352,7 +356,7 @@ RT_BLOCKS static void close_layer(struct tree *tree, struct open_layer *open)
     rt_free(tree->rt, stopped ? open : NULL);
 }
 
-/* Of the layer and its ancestors, opens the lowest that is closed. */
+/* Opens the closed layer that is nearest to the root in the chain of layer `number`. */
 RT_BLOCKS static enum rt_error open_lowest(struct tree *tree, uint32_t number, rt_time deadline)
 {
     struct layer layer = *manifest_layer(&tree->manifest, number);
@@ -467,7 +471,7 @@ enum rt_error tree_flush(struct tree *tree, struct open_layer *layer)
     for (uint32_t i = 0; i < tree->disk_count && err == RT_OK; i++) {
         struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
         err = vhd_run(tree->rt, layer->disks[i].vhd, &flush, tree_deadline(tree));
-        err = err == RT_NOT_FOUND ? RT_OK : err; /* it was flushed when it was detached */
+        err = err == RT_NOT_FOUND ? RT_OK : err; /* A detached disk was flushed on removal. */
     }
     return err;
 }

@@ -15,16 +15,17 @@
 
 #define TREE_NAME_BYTES 32u
 #define TREE_WHY_BYTES  200u
-#define TREE_STEP_NS    INT64_C(60000000000) /* for a step that no guest waits for */
+#define TREE_STEP_NS    INT64_C(60000000000) /* The timeout of a step that no guest waits for. */
 
 struct tree_disk {
-    /* Layer 0. Without `run` it gives only the size, and the layer is a dynamic VHD in the folder. */
+    /* The medium of layer 0. If its `run` is NULL, it gives only the size, and layer 0 is a
+     * dynamic VHD in the folder. */
     struct scsi_medium base;
     const char *file; /* the VHD behind `base`, as a path from the folder; or NULL */
-    /* Of the files in the folder. Without `run`, opening layer 0 finds out what they have. */
+    /* The format of the files in the folder. If base.run is NULL, opening layer 0 detects it. */
     enum vhd_format format;
-    /* Not 0: the files may be from before the disk grew, and as small as this. `base` then takes
-     * their size. */
+    /* If nonzero, the files may date from before the disk grew, and be as small as this. `base`
+     * then takes their size. */
     uint64_t sectors_min;
 };
 
@@ -37,14 +38,15 @@ struct open_layer {
     } disks[];
 };
 
-/* Too large for the stack of a task. */
+/* A VM's manifest and open layers. The structure is too large for a task's stack. */
 struct tree {
     struct rt *rt;
     struct folder *folder;
     struct tree_disk *disks;
     uint32_t disk_count;
-    uint64_t identity, hardware; /* for a folder without a manifest */
-    /* Optional: the manifest is on the medium, and no request has relied on it yet. */
+    uint64_t identity, hardware; /* The initial values for a folder without a manifest. */
+    /* An optional callback, called once the manifest is on the medium and before any request
+     * relies on it. */
     void (*committed)(void *context);
     void *context;
 
@@ -53,63 +55,72 @@ struct tree {
     struct folder_document document;
     struct open_layer *open;
     struct mutex turn;
-    char why[TREE_WHY_BYTES]; /* after INVALID */
+    char why[TREE_WHY_BYTES]; /* The explanation of the last INVALID error. */
 };
 
-/* Of a tree that is all zero. Borrows the folder and the disks. */
+/* Initialises a zeroed tree, which borrows the folder and the disks. */
 void tree_init(struct tree *tree, struct rt *rt, struct folder *folder, struct tree_disk *disks,
                uint32_t disk_count);
-/* "disk1.vhd", "disk1-7.avhd", "disk2-7.avhdx"; "memory-7.bin". Both return `out`. */
+/* Formats the file name of a disk's layer, such as "disk1.vhd", "disk1-7.avhd" or
+ * "disk2-7.avhdx". Returns `out`. */
 char *tree_disk_name(const struct tree *tree, uint32_t disk, uint32_t layer,
                      char out[TREE_NAME_BYTES]);
+/* Formats the name of a memory file, such as "memory-7.bin". Returns `out`. */
 char *tree_memory_name(uint32_t state, char out[TREE_NAME_BYTES]);
 static inline rt_time tree_deadline(const struct tree *tree)
 {
     return rt_now(tree->rt) + TREE_STEP_NS;
 }
-/* An error of a call below, in words. */
+/* Returns a sentence for an error of one of the functions below. */
 const char *tree_explain(const struct tree *tree, enum rt_error err);
 
+/* Reads the manifest unless it is loaded, or repeats a write of it that has failed (T3). */
 RT_CHECKED RT_BLOCKS enum rt_error tree_load(struct tree *tree, rt_time deadline);
 RT_CHECKED RT_BLOCKS enum rt_error tree_save(struct tree *tree);
-/* NULL if it is not open. */
+/* Returns layer `number` if it is open, or else NULL. */
 struct open_layer *tree_find(const struct tree *tree, uint32_t number);
-/* With its ancestors; they stay open. INVALID: the chain is broken. */
+/* Opens a layer and its ancestors, which all stay open. Returns INVALID if the chain is broken. */
 RT_CHECKED RT_BLOCKS enum rt_error tree_open(struct tree *tree, uint32_t number, rt_time deadline,
                                              struct open_layer **out);
-/* The empty VHDs of a layer, in place of any that a crash has left. */
+/* Creates the empty VHDs of a layer, replacing any that a crash has left. */
 RT_CHECKED RT_BLOCKS enum rt_error tree_create(struct tree *tree, const struct layer *layer);
-/* The files of a layer that is closed. */
+/* Removes the VHDs of a layer, which must be closed. */
 RT_CHECKED RT_BLOCKS enum rt_error tree_remove_disks(struct tree *tree, uint32_t number);
 RT_CHECKED RT_BLOCKS enum rt_error tree_remove_memory(struct tree *tree, uint32_t state);
 RT_CHECKED RT_BLOCKS enum rt_error tree_flush(struct tree *tree, struct open_layer *layer);
 /* Notes the sizes of the open layers in the manifest. */
 void tree_measure(struct tree *tree);
-/* As a place's. Files grow again after tree_unsettle. */
+/* Settles all open layers, as place_kind.settle does. Files do not grow again until
+ * tree_unsettle. */
 RT_CHECKED RT_BLOCKS enum rt_error tree_settle(struct tree *tree, rt_time deadline);
 void tree_unsettle(struct tree *tree);
-/* Closes a layer and its descendants, all for 0, without writing. Nobody uses them. */
+/* Closes a layer and its descendants without writing, so 0 closes all. None of them may be in
+ * use. */
 RT_BLOCKS void tree_close(struct tree *tree, uint32_t number);
 
 /* ---- tree_copy.c ---- */
 
-/* Opens the active layer and all snapshots, and looks for their memory. */
+/* Opens the active layer and all snapshots, and checks that their memory files exist. */
 RT_CHECKED RT_BLOCKS enum rt_error tree_open_all(struct tree *tree);
 
 struct tree_copy {
     struct tree *from, *to; /* both loaded; `to` may have further disks, which end up empty */
-    uint32_t present;       /* a layer of `from` that nobody writes: the copy's active one */
-    /* Optional, and may block: after each piece; an error ends the copy. */
+    /* The layer of `from` that becomes the copy's active one. Nobody may write to it. */
+    uint32_t present;
+    /* An optional callback after each piece, which may block. An error ends the copy. */
     enum rt_error (*progress)(void *context, uint64_t bytes);
-    /* Optional, and may block: removes a base of `to` that does not open, so that it is made anew. */
+    /* An optional callback that removes a base of `to` that does not open, so that it is created
+     * again. It may block. */
     enum rt_error (*discard_base)(void *context, uint32_t disk);
     void *context;
     /* Results. */
     uint64_t bytes;
-    uint32_t memories_dropped; /* because the copy has another identity or other hardware */
+    /* The memory files left out because the copy has another identity or other hardware. */
+    uint32_t memories_dropped;
 };
-/* Replaces all that `to` has with that layer and all snapshots. Its manifest stays `incomplete`,
- * for the caller to clear and save. If `from` does not open, `to` is not touched. */
+/* Replaces the content of `to` with layer `present` and all snapshots of `from`. The new
+ * manifest stays `incomplete`, for the caller to clear and save. If `from` does not open, `to`
+ * is not touched. */
 RT_CHECKED RT_BLOCKS enum rt_error tree_copy(struct tree_copy *copy);
 
 #endif

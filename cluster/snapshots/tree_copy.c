@@ -1,7 +1,7 @@
 /* cluster/snapshots/tree_copy.c - copies a VM's disks and snapshots, for an export or an import.
  *
- * Each VHD is made anew and gets the sectors that the original holds itself. So the copy takes only
- * the space that it needs, and its VHDs have the identifiers of its own VM. */
+ * Each VHD is newly created and gets the sectors that the original holds itself. So the copy
+ * takes only the space that it needs, and its VHDs have the identifiers of its own VM. */
 #include "cluster/snapshots/tree.h"
 
 #include "cluster/base/format.h"
@@ -11,6 +11,7 @@
 
 #define CLEAR_SECTORS (UINT64_C(1) << 21) /* 1 GiB */
 
+/* Adds to the bytes copied, and calls the progress callback. */
 RT_BLOCKS static enum rt_error count(struct tree_copy *copy, uint64_t bytes)
 {
     copy->bytes += bytes;
@@ -53,7 +54,7 @@ enum rt_error tree_open_all(struct tree *tree)
     return err;
 }
 
-/* ---- what was there before ---- */
+/* ---- clearing the destination ---- */
 
 RT_BLOCKS static enum rt_error clear_base(struct tree *tree, const struct scsi_medium *base)
 {
@@ -71,6 +72,7 @@ RT_BLOCKS static enum rt_error clear_base(struct tree *tree, const struct scsi_m
     return err != RT_OK ? err : base->run(tree->rt, base->context, &flush, tree_deadline(tree));
 }
 
+/* Marks the destination incomplete, removes its layers, and empties its disks. */
 RT_BLOCKS static enum rt_error clear(const struct tree_copy *copy)
 {
     struct tree *tree = copy->to;

@@ -1,4 +1,4 @@
-/* cluster/storage/file_disk.c - makes, mends and opens the VHDs of a disk that lies in files. */
+/* cluster/storage/file_disk.c - creates, repairs and opens the VHDs of a disk stored in files. */
 #include "cluster/storage/file_disk.h"
 
 #include "cluster/base/format.h"
@@ -17,7 +17,7 @@ struct disk {
     const struct storage_volume *settings;
     char path[FOLDER_PATH_BYTES];
     struct file_disk_part part;
-    struct vhd *vhd; /* NULL: the file is used as it is */
+    struct vhd *vhd; /* NULL if the file is used raw. */
     enum vhd_kind kind;
     uint64_t disk_bytes;
     struct disk *parent;
@@ -46,7 +46,7 @@ static void close_disk(struct rt *rt, struct place *place)
 {
     struct disk *disk = (struct disk *)place;
     if (!growing_file_stop(rt, &disk->growing)) {
-        return; /* the grower still refers to it: it ends with the node */
+        return; /* The growth task still uses the disk, which lasts until the node stops. */
     }
     while (disk != NULL) {
         struct disk *parent = disk->parent;
@@ -82,7 +82,8 @@ RT_BLOCKS static enum rt_error open_part(struct disk *disk, bool writes, rt_time
     return err;
 }
 
-/* A dynamic VHD gets its trailer last, so a creation that a crash interrupts leaves a blank file. */
+/* Creates the VHD. A dynamic VHD gets its trailer last, so a creation that a crash interrupts
+ * leaves a blank file. */
 RT_BLOCKS static enum rt_error create(struct rt *rt, struct disk *disk, rt_time deadline)
 {
     const struct storage_volume *settings = disk->settings;
@@ -169,7 +170,8 @@ RT_BLOCKS static enum rt_error open_vhd(struct rt *rt, struct disk *disk, rt_tim
     return err;
 }
 
-/* Each differencing disk is opened alone to find its parent, and then again on top of it. */
+/* Opens a VHD and its ancestors. Each differencing disk is opened alone to find its parent, and
+ * then again on top of the parent. */
 RT_BLOCKS static enum rt_error open_chain(struct rt *rt, struct disk *disk, rt_time deadline)
 {
     struct disk *children[VHD_CHAIN_MAX];
@@ -191,7 +193,8 @@ RT_BLOCKS static enum rt_error open_chain(struct rt *rt, struct disk *disk, rt_t
     return err;
 }
 
-/* A VHD that is not fixed is opened anew, so that it sees the whole file with its trailer. */
+/* Enlarges the disk to `bytes`. A VHD that is not fixed is then reopened, so that it sees the
+ * whole file with its trailer. */
 RT_BLOCKS static enum rt_error enlarge(struct rt *rt, struct disk *disk, uint64_t bytes,
                                        rt_time deadline)
 {

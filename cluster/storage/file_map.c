@@ -31,11 +31,12 @@ enum rt_error file_map_read(struct rt *rt, struct ext4 *fs, uint32_t inode, stru
     }
 }
 
-/* Where a sector of the file lies on the medium, or HOLE. Shortens `sectors` to one extent. */
+/* Returns the medium's sector for a sector of the file, or HOLE. Shortens `*sectors` to one
+ * extent or hole. */
 static uint64_t translate(const struct file_map *map, uint64_t sector, uint64_t *sectors)
 {
     uint32_t low = 0, high = map->count;
-    while (low < high) { /* to the first extent that ends behind the sector */
+    while (low < high) { /* Search for the first extent that ends after the sector. */
         uint32_t middle = low + (high - low) / 2;
         if (map->extents[middle].file_sector + map->extents[middle].sectors <= sector) {
             low = middle + 1;
@@ -55,7 +56,8 @@ static uint64_t translate(const struct file_map *map, uint64_t sector, uint64_t 
     return extent->medium_sector + sector - extent->file_sector;
 }
 
-/* Only files that are open for reading have holes. */
+/* Answers a request that falls into a hole. Writes are denied, since only files that are open
+ * for reading have holes. */
 static enum rt_error run_on_hole(struct rt *rt, struct rt_disk_request *piece)
 {
     static const uint8_t zeroes[RT_PAGE_BYTES];

@@ -4,17 +4,17 @@
 
 #include "cluster/ext4/ext4.h"
 
-/* In the order of the file. What lies between extents reads as zeroes, and cannot be written. */
+/* A file's extents, in file order. A gap between extents reads as zeroes, and cannot be written. */
 struct file_map {
     struct ext4_extent *extents;
     uint32_t count;
 };
 
 struct mapped_file {
-    const struct file_map *map; /* it may gain extents while a request blocks */
+    const struct file_map *map; /* The map may gain extents while a request blocks. */
     uint64_t bytes;
     const struct scsi_medium *medium;
-    uint64_t sectors_max; /* of one read or write of the medium */
+    uint64_t sectors_max; /* The limit for one read or write of the medium. */
 };
 
 /* Replaces the map with that of the file as it is now. Its extents are the caller's to free. */

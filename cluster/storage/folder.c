@@ -20,7 +20,8 @@ _Static_assert(SLOT_BYTES % RT_PAGE_BYTES == 0, "a torn write touches one slot")
 
 /* ---- paths ---- */
 
-/* Follows the names of `path`, up to `end`, from the `*length` bytes that `out` has. */
+/* Applies the components of `path`, up to `end`, to the path of `*length` bytes in `out`.
+ * Returns false if that leads above the root or overflows. */
 static bool follow(const char *path, const char *end, char out[FOLDER_PATH_BYTES], size_t *length)
 {
     while (path < end) {

@@ -5,7 +5,7 @@
  * `struct folder_file` as their first members.
  *
  *  F1. Creating, growing and removing a file are durable when they return RT_OK.
- *  F2. What a file gains reads as zeroes.
+ *  F2. The new part of a file that has grown reads as zeroes.
  *  F3. After a crash, a document has its old content or its new one. */
 #ifndef ORRERY_CLUSTER_STORAGE_FOLDER_H
 #define ORRERY_CLUSTER_STORAGE_FOLDER_H
@@ -19,19 +19,20 @@ struct folder_file {
     const struct folder_file_kind *kind;
     uint64_t bytes;
     bool is_remote; /* as in struct vhd_file */
-    bool was_taken; /* by an administrator: if it is blank, it is not new */
+    bool was_taken; /* An administrator has taken the file, so a blank file is not a new one. */
 };
 
 struct folder_file_kind {
-    /* As a medium's, with the file as its context. */
+    /* Runs a request like scsi_medium.run, with the file as the context. */
     RT_BLOCKS enum rt_error (*run)(struct rt *rt, void *file, struct rt_disk_request *request,
                                    rt_time deadline);
-    /* To at least `bytes`, and up to `wanted_bytes` if there is plenty of room. NO_SPACE. */
+    /* Grows the file to at least `bytes`, and up to `wanted_bytes` if there is plenty of room.
+     * May fail with NO_SPACE. */
     RT_BLOCKS enum rt_error (*grow)(struct folder_file *file, uint64_t bytes, uint64_t wanted_bytes,
                                     rt_time deadline);
-    /* Optional: returns when nothing that was asked of it can reach the medium any more. */
+    /* Waits until no earlier request can reach the medium any more. May be NULL. */
     RT_BLOCKS enum rt_error (*settle)(struct folder_file *file, rt_time deadline);
-    /* Optional: a write has waited so long for the file to grow. */
+    /* Receives the time that a write has waited for the file to grow. May be NULL. */
     void (*waited)(struct folder_file *file, rt_time waited_ns);
     void (*close)(struct folder_file *file);
     /* `grow` writes to the medium itself, so its task must not be cancelled. */
@@ -43,31 +44,33 @@ struct folder {
 };
 
 struct folder_kind {
-    /* For writing, a missing file is created. NOT_FOUND, NO_SPACE. */
+    /* Opens a file. If `writes` is set, a missing file is created. May fail with NOT_FOUND or
+     * NO_SPACE. */
     RT_BLOCKS enum rt_error (*open)(struct folder *folder, const char *name, bool writes,
                                     rt_time deadline, struct folder_file **out);
-    /* The file is closed. RT_OK also if there is none. */
+    /* Removes a file, which must be closed. A missing file is no error. */
     RT_BLOCKS enum rt_error (*remove)(struct folder *folder, const char *name, rt_time deadline);
-    /* All its files are closed. Writes nothing. */
+    /* Frees the folder without writing anything. All its files must be closed. */
     void (*close)(struct folder *folder);
     /* Growing a file takes a transaction, so VHDs should grow ahead of need. */
     bool grows_slowly;
 };
 
-/* The directory `path` of the ext4 file system on a medium. A blank medium is formatted when the
- * first file is created. `path` is borrowed. NULL if there is no memory. */
+/* Returns a folder for the directory `path` of the ext4 file system on a medium, or NULL if
+ * memory runs out. A blank medium is formatted when the first file is created. `path` is
+ * borrowed. */
 struct folder *folder_on_medium(struct rt *rt, const struct scsi_medium *medium, bool is_remote,
                                 const char *path);
 
-/* The path of `name` as seen from a directory, without "." and "..". False: it leads above the root,
- * or is too long. */
+/* Resolves `name` against a directory, removing "." and "..". Returns false if the path leads
+ * above the root or is too long. */
 bool folder_join(const char *directory, const char *name, char out[FOLDER_PATH_BYTES]);
-/* The same as seen from the directory that holds `file`. */
+/* Like folder_join, with the directory that holds `file`. */
 bool folder_beside(const char *file, const char *name, char out[FOLDER_PATH_BYTES]);
 
 /* The file at its present size, for the helpers of san/vhd/vhd_file.h. */
 struct vhd_file folder_file_view(struct folder_file *file);
-/* A file of `bytes` zeroes, in place of any that has this name. */
+/* Creates and opens a file of `bytes` zeroes, replacing any file of that name. */
 RT_CHECKED RT_BLOCKS enum rt_error folder_create(struct folder *folder, const char *name,
                                                  uint64_t bytes, rt_time deadline,
                                                  struct folder_file **out);
@@ -78,12 +81,14 @@ struct folder_document {
     uint32_t length;
     uint8_t bytes[FOLDER_DOCUMENT_BYTES];
 };
-/* What it returns is durable; the length is 0 if it was never written. INVALID: it is damaged. */
+/* Reads a document, and makes sure that what it read is durable. The length is 0 if the document
+ * was never written. Returns INVALID if it is damaged. */
 RT_CHECKED RT_BLOCKS enum rt_error folder_read_document(struct rt *rt, struct folder *folder,
                                                         const char *name,
                                                         struct folder_document *out,
                                                         rt_time deadline);
-/* After a failure it may still take effect, so the caller repeats it before it writes another. */
+/* Replaces a document atomically. A failed write may still take effect, so the caller must
+ * repeat it before writing other content. */
 RT_CHECKED RT_BLOCKS enum rt_error folder_write_document(struct rt *rt, struct folder *folder,
                                                          const char *name,
                                                          struct folder_document *document,

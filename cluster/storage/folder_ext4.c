@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#define SPARE_SHARE 16u /* growth ahead of need takes at most this part of the free space */
+#define SPARE_SHARE 16u /* Growth ahead of need takes at most 1/N of the free space. */
 /* NFS clears a file by writing all of it, so a removal gets half a minute more for each 256 MiB. */
 #define CLEAR_SECTORS (UINT64_C(1) << 19)
 #define CLEAR_NS      INT64_C(30000000000)
@@ -22,7 +22,7 @@ struct mounted {
     struct ext4 *fs; /* NULL until it is needed, and after a failed write */
     struct mutex turn;
     bool removes;
-    uint64_t cleared_sectors; /* by that removal so far */
+    uint64_t cleared_sectors; /* The sectors that the current removal has unmapped. */
 };
 
 struct file {
@@ -34,7 +34,8 @@ struct file {
 
 /* ---- the file system ---- */
 
-/* A flush does not tell that an array has lost its cache in a short outage. */
+/* Runs a request of the file system, with extra time during a removal. Remote writes use FUA,
+ * because a flush does not reveal that an array has lost its cache in a short outage. */
 static enum rt_error run_metadata(struct rt *rt, void *context, struct rt_disk_request *request,
                                   rt_time deadline)
 {
@@ -48,7 +49,8 @@ static enum rt_error run_metadata(struct rt *rt, void *context, struct rt_disk_r
                           deadline < RT_FOREVER - more_ns ? deadline + more_ns : RT_FOREVER);
 }
 
-/* Takes the turn and mounts. After RT_OK the caller calls `leave`. */
+/* Locks the file system and mounts it if necessary. With `formats`, a blank medium is formatted
+ * first. After RT_OK the caller must call `leave`. */
 RT_BLOCKS static enum rt_error enter(struct mounted *in, bool formats, rt_time deadline)
 {
     char why[EXT4_WHY_BYTES];
@@ -72,6 +74,7 @@ RT_BLOCKS static enum rt_error enter(struct mounted *in, bool formats, rt_time d
     return err;
 }
 
+/* Unlocks the file system, and unmounts it if it has failed. */
 static void leave(struct mounted *in)
 {
     struct ext4_info info;

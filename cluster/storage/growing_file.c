@@ -11,7 +11,7 @@
 #define FAST_GROWTH_NS     (10 * SECOND_NS) /* a step that is used up sooner is doubled */
 #define SCALED_STEP_BLOCKS UINT64_C(4)
 #define GROWTH_NS          (5 * SECOND_NS)
-#define SETTLE_WAIT_NS     (SECOND_NS / 10) /* for a growth that is under way */
+#define SETTLE_WAIT_NS     (SECOND_NS / 10) /* How long settling waits for a growth in progress. */
 
 static uint64_t least(uint64_t a, uint64_t b)
 {
@@ -84,6 +84,7 @@ RT_BLOCKS static void grow_in_background(struct rt *rt, void *context)
     (void)!grow(rt, growing, growing->room_bytes, rt_now(rt) + GROWTH_NS);
 }
 
+/* Starts a background growth when the spare room is down to three quarters of a step. */
 static void keep_ahead(struct rt *rt, struct growing_file *growing)
 {
     if (growing->growth != GROWTH_IDLE ||
@@ -121,7 +122,7 @@ RT_BLOCKS static enum rt_error await_room(struct rt *rt, struct growing_file *gr
     return err;
 }
 
-/* The VHD library calls it from one task at a time. */
+/* The resize callback of the VHD library, which calls it from one task at a time. */
 static enum rt_error resize_file(struct rt *rt, void *context, uint64_t bytes, rt_time deadline)
 {
     struct growing_file *growing = context;
@@ -184,7 +185,8 @@ enum rt_error growing_file_mend(struct rt *rt, struct growing_file *growing, rt_
     return err == RT_NOT_FOUND ? vhd_find_old_footer(rt, &file, last, &at, deadline) : err;
 }
 
-/* In a scaled run spare room counts N times, in free space and in the time of a copy. */
+/* Returns the minimum growth step. It is smaller in a scaled run, where spare room counts N
+ * times in free space and in copy time. */
 static uint64_t least_step(const struct rt *rt, const struct vhd *vhd)
 {
     struct vhd_info info;

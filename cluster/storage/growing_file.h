@@ -18,10 +18,11 @@
 
 #define GROWING_STEP_BYTES_MIN (UINT64_C(64) << 20)
 
-/* Start with {.file}. Until growing_file_adopt it grows by what is asked for. */
+/* The growth state of a file. Initialise only `file`. Until growing_file_adopt, the file grows
+ * only by what is requested. */
 struct growing_file {
     struct folder_file *file;
-    bool settled; /* it does not grow; its user clears this before a request */
+    bool settled; /* Growth is suspended. The user clears this before a request. */
     bool grows_ahead, room_is_zero;
     uint64_t used_bytes, room_bytes, step_bytes, step_bytes_min, bytes_max;
     rt_time grown_at;
@@ -32,21 +33,23 @@ struct growing_file {
     uint8_t trailer[512];
 };
 
-/* What vhd_create and vhd_open take. */
+/* Returns the view of the file that vhd_create and vhd_open take. */
 struct vhd_file growing_file_view(struct growing_file *growing);
-/* Puts back a trailer that is missing. NOT_FOUND: the file is blank. */
+/* Restores the trailer if it is missing. Returns NOT_FOUND if the file is blank. */
 RT_CHECKED RT_BLOCKS enum rt_error growing_file_mend(struct rt *rt, struct growing_file *growing,
                                                      rt_time deadline);
-/* The same, where the trailer is known to be missing. */
+/* Like growing_file_mend, for a file whose trailer is known to be missing. */
 RT_CHECKED RT_BLOCKS enum rt_error growing_file_seal(struct rt *rt, struct growing_file *growing,
                                                      rt_time deadline);
-/* From now on it grows ahead of this VHD, which is open on it and is not fixed. */
+/* Makes the file grow ahead of `vhd` from now on. The VHD must be open on the file, and must not
+ * be fixed. */
 RT_CHECKED enum rt_error growing_file_adopt(struct rt *rt, struct growing_file *growing,
                                             struct vhd *vhd);
-/* After RT_OK it writes nothing more. */
+/* Suspends growth and settles the file. After RT_OK nothing more is written. */
 RT_CHECKED RT_BLOCKS enum rt_error growing_file_settle(struct rt *rt, struct growing_file *growing,
                                                        rt_time deadline);
-/* Ends the task that grows it. False if the caller was cancelled first: it must not be freed. */
+/* Ends the growth task. Returns false if the caller was cancelled first, in which case `growing`
+ * must not be freed. */
 RT_CHECKED RT_BLOCKS bool growing_file_stop(struct rt *rt, struct growing_file *growing);
 
 #endif

@@ -1,7 +1,8 @@
 /* cluster/storage/layout.c - encodes, stores and applies layouts.
  *
- * The format is: version 1, controllers 1, parts 2; then slot 2 and location 2 of each part.
- * Version 2, of a VM with disks that can grow, ends with the size 8 of each of these. */
+ * The format, with field widths in bytes, is: version (1), controllers (1), parts (2), and then
+ * the slot (2) and location (2) of each part. Version 2, for a VM with disks that can grow, ends
+ * with the size (8) of each such disk. */
 #include "cluster/storage/layout.h"
 
 #include "cluster/base/codec.h"
@@ -41,7 +42,7 @@ void layout_show_sizes(const struct vm_layout *vm, struct rt_vm *instance)
 {
     for (uint32_t disk = 0; vm != NULL && disk < vm->settings->disk_count; disk++) {
         if (layout_size(vm->current, disk) > 0) {
-            /* An instance that has not run yet gets it when it does. */
+            /* An instance that has not run yet gets the size when it runs. */
             (void)!rt_vm_disk_grow(vm->rt, instance, disk, vm->current->sizes[disk] / 512);
         }
     }
@@ -80,7 +81,7 @@ const struct layout_location *layout_out_of_reach(const struct vm_layout *vm,
     return NULL;
 }
 
-/* ---- as a value ---- */
+/* ---- copying and encoding ---- */
 
 static void assign(struct layout *to, const struct layout *from)
 {
@@ -147,7 +148,8 @@ static bool is_valid_part(const struct layout_settings *settings, const struct l
                              : location == LAYOUT_NOWHERE && part == settings->scratch_part);
 }
 
-/* In version 1 no disk has grown. */
+/* Decodes and checks the disk sizes. Version 1 stores none, so each disk then has its initial
+ * size. */
 static bool decode_sizes(const struct layout_settings *settings, struct decoder *in, bool are_there,
                          uint64_t *sizes)
 {
@@ -191,7 +193,7 @@ struct layout *layout_decode(const struct vm_layout *vm, const uint8_t *bytes, u
     return layout;
 }
 
-/* ---- changing it ---- */
+/* ---- changing a layout ---- */
 
 /* A volume stands for its current location in all that concerns LUNs and their owners. */
 void layout_adopt(struct vm_layout *vm, const struct layout *layout)
@@ -207,7 +209,7 @@ void layout_adopt(struct vm_layout *vm, const struct layout *layout)
         part->volume->source = is_used ? vm->locations[location].source : part->idle_source;
         RT_ASSERT(vm->rt,
                   strcmp(part->volume->settings->name, part->idle_settings->name) == 0); /* Y2 */
-        /* An order that enlarges it may be under way. */
+        /* Never shrink the location: an order that enlarges it may be in progress. */
         if (location != LAYOUT_NOWHERE && vm->locations[location].settings != NULL &&
             layout_size(layout, i) > vm->locations[location].settings->grown_bytes) {
             location_set_size(vm, location, layout->sizes[i]);

@@ -1,4 +1,4 @@
-/* cluster/storage/layout_places.c - leads the requests to a part to its current location. */
+/* cluster/storage/layout_places.c - routes the requests for a part to its current location. */
 #include "cluster/storage/layout.h"
 
 #include "cluster/storage/lun_owner.h"
@@ -61,8 +61,8 @@ RT_BLOCKS static enum rt_error unmap_and_flush(struct rt *rt, const struct volum
     return err;
 }
 
-/* The incarnation is looked at after each wait. After a new login the array may have lost its cache, and
- * the UNMAP with it. */
+/* The incarnation is checked after each wait. The UNMAP is repeated after a new login, because
+ * the array may have lost it with its cache. */
 enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t incarnation,
                              rt_time deadline)
 {
@@ -91,7 +91,7 @@ enum rt_error location_erase(struct vm_layout *vm, uint32_t location, uint64_t i
     return err;
 }
 
-/* NULL unless it is on one. */
+/* Returns the settings of the location's LUN, or NULL if it is not on a LUN. */
 static const struct lun_settings *lun_under(const struct vm_layout *vm, uint32_t location)
 {
     return is_reached(vm, location) ? vm->locations[location].source->settings : NULL;
@@ -103,6 +103,7 @@ bool location_needs_owner(const struct vm_layout *vm, uint32_t location)
     return lun != NULL && !lun->shared;
 }
 
+/* Returns whether a VM on `source` is migrating away, and so may take the LUN along. */
 static bool may_leave(const struct vm_layout *vm, const struct source *source)
 {
     for (uint32_t i = 0; i < vm->service->settings.vm_count; i++) {
@@ -120,7 +121,7 @@ static bool has_permits(const struct vm_layout *vm, uint32_t location)
     return lun != NULL && !lun->clustered;
 }
 
-/* NULL unless it is a file whose opener has permits of its own. */
+/* Returns the location's file opener if that has permits of its own, or else NULL. */
 static const struct place_opener *permit_opener(const struct vm_layout *vm, uint32_t location)
 {
     const struct place_opener *files =
@@ -129,7 +130,7 @@ static const struct place_opener *permit_opener(const struct vm_layout *vm, uint
     return files != NULL && files->revoke_permits != NULL ? files : NULL;
 }
 
-/* NULL unless it is on a LUN that has one. */
+/* Returns the ownership state of the location's LUN, or NULL if there is none. */
 static struct lun_owner *owner_of(const struct vm_layout *vm, uint32_t location)
 {
     return is_reached(vm, location) ? vm->locations[location].source->owner : NULL;
@@ -148,7 +149,8 @@ bool location_explain(const struct vm_layout *vm, uint32_t location, char *out, 
     return owner != NULL && lun_owner_explain(owner, out, capacity);
 }
 
-/* The locations of a VM on one LUN share it. */
+/* Sets up the permit under which a migration's target writes to a location. A VM's locations on
+ * one LUN share a permit. */
 RT_BLOCKS static enum rt_error get_permit(struct vm_layout *vm, uint32_t location,
                                           const struct lun_permit_giver *giver, rt_time deadline)
 {
@@ -187,7 +189,7 @@ enum rt_error location_claim(struct vm_layout *vm, uint32_t location,
         return volume_take_lun(volume, source, deadline);
     }
     if (giver == NULL) {
-        vm_hear(volume->vm, STORAGE_HAS); /* it may have been off since the node booted */
+        vm_hear(volume->vm, STORAGE_HAS); /* The VM may have been off since the node booted. */
     }
     enum rt_error err = get_permit(vm, location, giver, deadline);
     return err != RT_OK ? err
@@ -209,10 +211,12 @@ void location_release(struct vm_layout *vm, uint32_t location, rt_time deadline)
     }
     location_close(vm, location);
     if (source->owner != NULL) {
-        (void)!lun_owner_tend(source->owner, deadline); /* or it does so later by itself */
+        /* After a failure the owner's task retries. */
+        (void)!lun_owner_tend(source->owner, deadline);
     } else if (location_needs_owner(vm, location) && source->lun != NULL &&
                lun_state(source->lun) != LUN_AWAY && storage_is_unused(vm->service, source)) {
-        (void)!lun_give(vm->rt, source->lun, NULL, deadline); /* or its next owner preempts it */
+        /* After a failure the next owner preempts this node. */
+        (void)!lun_give(vm->rt, source->lun, NULL, deadline);
     }
 }
 
@@ -273,7 +277,7 @@ static uint32_t number_of(const struct layout_part *part)
     return (uint32_t)(part - part->vm->parts);
 }
 
-/* Whether a part that is attached lies on the same LUN, which therefore goes where the VM goes. */
+/* Returns whether an attached part is on the same LUN, which therefore goes where the VM goes. */
 static bool has_attached_neighbour(const struct vm_layout *vm, uint32_t location)
 {
     for (uint32_t part = 0; part < vm->current->part_count; part++) {
@@ -285,7 +289,8 @@ static bool has_attached_neighbour(const struct vm_layout *vm, uint32_t location
     return false;
 }
 
-/* Y3: another node may own the LUN. */
+/* Returns whether a part is detached and unusable here, because it is out of reach or another
+ * node may own its LUN (Y3). */
 static bool is_left_behind(const struct layout_part *part)
 {
     const struct vm_layout *vm = part->vm;
@@ -319,7 +324,8 @@ static enum rt_error run_part(struct rt *rt, struct place *place, struct rt_disk
         uint64_t generation = generation_for(part->volume->vm, source);
         enum rt_error err = rt_wait(rt, &vm->changed, deadline);
         if (err != RT_OK || generation_for(part->volume->vm, source) != generation) {
-            return err != RT_OK ? err : RT_DENIED; /* a place that is opened now would not know */
+            /* A place opened now would not notice the fence. */
+            return err != RT_OK ? err : RT_DENIED;
         }
     }
     struct layout_tap *tap = part->tap;

@@ -71,7 +71,7 @@ enum rt_error fence_member(struct storage_service *service, const char *name,
 {
     struct rt *rt = service->rt;
     struct lun *lun = storage_lun_named(service, name);
-    /* A login is waited for. Paths that have failed since are not. */
+    /* Wait for a first login, but not for paths that have failed since. */
     if (lun == NULL ||
         (lun->disk != NULL && lun_await_reachable(rt, lun, true, rt_now(rt)) != RT_OK)) {
         return RT_UNREACHABLE;

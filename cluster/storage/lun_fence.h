@@ -10,9 +10,9 @@
  *      reserved stays reserved.
  *  F4. A node does not register where a key of a later era is registered. So the members that a
  *      forced quorum left out stay fenced, even if their own database still confirms them.
- *  F5. A member is given up even if a LUN is out of reach. The database then names that LUN, and
- *      whoever knows of the one knows of the other: no node sends a request to the LUN before it
- *      has seen that the member's keys are gone from it.
+ *  F5. A member is given up even if a LUN is out of reach. The database then names that LUN, so
+ *      a node that knows of the fence also knows of the LUN. No node sends a request to the LUN
+ *      before it has seen that the member's keys are gone from it.
  *  F6. An array that forgets its reservations with its power refuses nobody afterwards. There a node
  *      sends data only over a path on which it has found its key since the last login. Without one
  *      it needs a new key, which a fenced node does not get (F2).
@@ -23,33 +23,37 @@
 
 #include "cluster/storage/storage_service.h"
 
-/* Is called once, before the first fence_admit. The structure is copied. */
+/* Sets the cluster's fencing callbacks, copying the structure. Call it once, before the first
+ * fence_admit. */
 void fence_set_authority(struct storage_service *service, const struct fence_authority *authority);
-/* The VM is not the cluster's, so its work on a share goes on when the node is fenced. Before the
- * node first blocks. */
+/* Marks a VM as outside the cluster, so that its work on a share continues when the node is
+ * fenced. Call it before the node first blocks. */
 void fence_spare_vm(struct storage_service *service, const char *vm);
 /* From now on this node registers with keys of this incarnation. Requests from an earlier one fail,
  * and are never sent under the new keys. Does not block; requests wait for the registration. */
 void fence_admit(struct storage_service *service, struct fence_identity self);
-/* Preempts and aborts the keys of that incarnation and all earlier ones of the member, on the LUN
- * of that name. After RT_OK nothing that they have sent changes it. Any admitted member may call
- * it, more than once, and for its own earlier incarnations. UNREACHABLE: the node has no path to
- * it, or got no answer in time. DENIED: this node is fenced itself. CANCELLED. */
+/* Preempts and aborts the victim's keys, including those of earlier incarnations, on the named
+ * LUN. After RT_OK nothing sent under them changes the LUN. Any admitted member may call this,
+ * repeatedly, and also for its own earlier incarnations. Returns UNREACHABLE if the node has no
+ * path or gets no answer in time, DENIED if this node is fenced itself, or CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error fence_member(struct storage_service *service, const char *name,
                                                 struct fence_identity victim, rt_time deadline);
 
 /* ---- LUNs that were out of reach (F5) ---- */
 
-/* A bit for each member of which the authority's `unfenced` may speak. */
+/* Sets the bit mask of the members for which the authority's `unfenced` callback must be
+ * consulted. */
 void fence_set_unfenced(struct storage_service *service, uint32_t members);
-/* Starts a task for each LUN that is behind and has none. The task makes one attempt. */
+/* Starts a task for each LUN that has missed a fence, unless one is running. The task makes one
+ * attempt to apply the fence. */
 void fence_catch_up(struct storage_service *service);
-/* Whether this node has made up for the fence of the member on that LUN. */
+/* Returns whether this node has applied any missed fence of the member on the named LUN. */
 bool fence_has_caught_up(struct storage_service *service, const char *name, uint32_t member);
 /* The name of a LUN under the VM on which the member may still have keys, or NULL. */
 const char *fence_missing_under(struct storage_service *service, const char *vm, uint32_t member);
 
-/* A LUN by its name ("array/witness"). NULL: the node does not see it, or has no memory. */
+/* Returns the LUN with a name such as "array/witness", or NULL if the node does not see it or
+ * has no memory. */
 struct lun *storage_lun_named(struct storage_service *service, const char *name);
 
 #endif

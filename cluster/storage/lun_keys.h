@@ -9,7 +9,7 @@
 
 #include "rt/rt.h"
 
-/* The bits of an incarnation from this one on are its era. Each forced quorum has another. */
+/* An incarnation's bits from this position up are its era. Each forced quorum begins a new era. */
 #define FENCE_ERA_SHIFT        28u
 #define FENCE_INCARNATION_BITS 39u
 #define FENCE_COUNT_BITS       20u
@@ -22,16 +22,17 @@ struct fence_identity {
 };
 
 struct fence_authority {
-    /* Blocks. RT_OK: at some instant during the call, the cluster had not yet decided to fence this
-     * incarnation of the node. DENIED: it has. TIMED_OUT, CANCELLED. */
+    /* Confirms the node's incarnation, and may block. RT_OK means that at some instant during
+     * the call the cluster had not yet decided to fence it, and DENIED that it has. Also fails
+     * with TIMED_OUT or CANCELLED. */
     enum rt_error (*confirm)(void *context, uint64_t incarnation, rt_time deadline);
     /* The last incarnation of a member that the cluster has given up although its keys may still
      * be on the LUN of that number; 0 if there is none. */
     uint64_t (*unfenced)(void *context, uint32_t lun, uint32_t member);
-    /* This node has made up for such a fence. */
+    /* Called when this node has applied a fence that a LUN had missed. */
     void (*caught_up)(void *context);
-    /* Blocks. RT_OK: another member has preempted and aborted this key of the node, and its earlier
-     * ones, on the LUN of that number. After any other result that may still happen. */
+    /* Asks another member to preempt and abort this node's `key` and its earlier keys on the
+     * LUN, and waits. After any result but RT_OK that may still happen. */
     enum rt_error (*revoke)(void *context, uint32_t lun, uint64_t key, rt_time deadline);
     void *context;
 };

@@ -3,8 +3,9 @@
 
 #include "cluster/storage/lun_parts.h"
 
-#define ALL_OTHERS UINT64_MAX           /* in the place of a victim's last key */
-#define SETTLE_NS  INT64_C(10000000000) /* for a path to come back, or for another member to help */
+#define ALL_OTHERS UINT64_MAX /* As a victim's last key, selects all keys but the node's own. */
+/* How long to wait for a path to come back, or for another member to help. */
+#define SETTLE_NS INT64_C(10000000000)
 
 uint64_t lun_key(const struct lun *lun)
 {
@@ -35,7 +36,8 @@ void lun_retire(struct rt *rt, struct lun *lun, uint64_t key)
 void lun_preempted(struct rt *rt, struct lun *lun)
 {
     RT_REACHED("a member finds its key preempted");
-    if (lun->key == 0 && !lun->registering) { /* else loose commands may be those of a later key */
+    /* Otherwise outstanding commands may belong to a later key. */
+    if (lun->key == 0 && !lun->registering) {
         iscsi_disk_preempted(rt, lun->disk);
     }
 }
@@ -75,7 +77,8 @@ void lun_check_key(struct rt *rt, struct lun *lun, rt_time deadline)
 
 /* ---- registering ---------------------------------------------------------------------------- */
 
-/* A write that was sent under an old key must not find its path registered again. */
+/* Waits until all requests under the old key have ended, so that none of them finds its path
+ * registered again. */
 RT_BLOCKS static enum rt_error end_old_requests(struct rt *rt, struct lun *lun, rt_time deadline)
 {
     enum rt_error err = RT_OK;
@@ -85,7 +88,7 @@ RT_BLOCKS static enum rt_error end_old_requests(struct rt *rt, struct lun *lun, 
     return err != RT_OK ? err : iscsi_disk_settle(rt, lun->disk, deadline);
 }
 
-/* F4 */
+/* Returns whether a key of a later era than `incarnation` is registered (F4). */
 static bool has_later_era(const struct iscsi_reservation *now, uint64_t incarnation)
 {
     for (uint32_t i = 0; i < now->key_count; i++) {
@@ -97,7 +100,8 @@ static bool has_later_era(const struct iscsi_reservation *now, uint64_t incarnat
     return false;
 }
 
-/* Also RT_OK if another member was faster. RESET if the array has forgotten this key too. */
+/* Reserves the LUN. Returns RT_OK even if another member was faster, and RESET if the array has
+ * forgotten this key too. */
 RT_BLOCKS static enum rt_error reserve(struct rt *rt, struct lun *lun, uint64_t key,
                                        struct iscsi_reservation *now, rt_time deadline)
 {
@@ -172,7 +176,7 @@ enum rt_error lun_register(struct rt *rt, struct lun *lun, rt_time deadline)
 
 /* ---- preempting ----------------------------------------------------------------------------- */
 
-/* 0 if there is none. */
+/* Returns a registered key that `last` selects for preemption, or 0 if there is none. */
 static uint64_t find_victim(const struct lun *lun, const struct iscsi_reservation *now,
                             uint64_t last)
 {
@@ -184,8 +188,9 @@ static uint64_t find_victim(const struct lun *lun, const struct iscsi_reservatio
     return 0;
 }
 
-/* Each step is followed by another look, for other members change the reservation, too. A LUN with
- * one owner that is not reserved is left so: its next owner reserves it before it reads. */
+/* Preempts the keys that `last` selects. The reservation is read again after each step, because
+ * other members change it too. Fencing leaves an unreserved single-owner LUN unreserved: its
+ * next owner reserves it before reading. */
 RT_BLOCKS static enum rt_error preempt(struct rt *rt, struct lun *lun, uint64_t last,
                                        const struct lun_taker *taker, rt_time deadline)
 {
@@ -238,7 +243,7 @@ bool lun_is_behind(const struct lun *lun, uint32_t member)
     return unfenced_of(lun, member) > lun->caught_up[member];
 }
 
-/* FENCE_MEMBERS_MAX if there is none. */
+/* Returns the first member whose fence the LUN has missed, or FENCE_MEMBERS_MAX. */
 static uint32_t first_behind(const struct lun *lun)
 {
     uint32_t member = 0;
@@ -248,7 +253,8 @@ static uint32_t first_behind(const struct lun *lun)
     return member;
 }
 
-/* While it preempts one member, any other may be given up. */
+/* The search restarts each time, because the cluster may give up another member during a
+ * preemption. */
 enum rt_error lun_catch_up(struct rt *rt, struct lun *lun, rt_time deadline)
 {
     for (uint32_t member; (member = first_behind(lun)) < FENCE_MEMBERS_MAX;) {
@@ -273,7 +279,7 @@ enum rt_error lun_send(struct rt *rt, struct lun *lun, uint64_t key,
 {
     enum rt_error err = lun->host->unfenced != 0 ? lun_catch_up(rt, lun, deadline) : RT_OK; /* F5 */
     if (err == RT_DENIED) {
-        lun_retire(rt, lun, key); /* the fence is this node's own */
+        lun_retire(rt, lun, key); /* This node is fenced itself. */
     }
     if (key == 0 || key != lun->key) {
         return RT_WRONG_STATE;
@@ -301,8 +307,9 @@ enum rt_error lun_send(struct rt *rt, struct lun *lun, uint64_t key,
 
 /* ---- the protocols of plain LUNs ------------------------------------------------------------ */
 
-/* A registration ends with its path, while other commands wait for the next. This waits, and tells
- * whether to try again: nobody can carry I/O to a plain LUN meanwhile. */
+/* After RESET, waits for a path and returns whether to retry. A registration fails with its
+ * path, whereas other commands wait for the next. No other node can carry I/O to a plain LUN
+ * meanwhile. */
 RT_BLOCKS static bool regains_path(struct rt *rt, struct lun *lun, enum rt_error err,
                                    rt_time deadline)
 {
@@ -325,7 +332,8 @@ static bool may_use(const struct lun *lun)
     return !lun_has_one_owner(lun) || lun->state == LUN_OWNED;
 }
 
-/* A member loses its key without being fenced if the array forgets registrations (F6). */
+/* Runs a request, registering again if the key is gone. A member loses its key without being
+ * fenced if the array forgets registrations (F6). */
 RT_BLOCKS static enum rt_error run_with_key(struct rt *rt, struct lun *lun,
                                             struct rt_disk_request *request, rt_time deadline)
 {
@@ -347,7 +355,8 @@ RT_BLOCKS static enum rt_error run_with_key(struct rt *rt, struct lun *lun,
     return err;
 }
 
-/* L5. Without a path, only another member can end what the node has sent. */
+/* Waits until no abandoned request can take effect (L5). Without a path, another member is asked
+ * to preempt this node's key. */
 RT_BLOCKS static void end_doubt(struct rt *rt, struct lun *lun)
 {
     const struct lun_host *host = lun->host;
@@ -387,7 +396,7 @@ RT_BLOCKS static enum rt_error take_owned(struct rt *rt, struct lun *lun,
     return err;
 }
 
-/* F3 */
+/* Releases a member's LUN by doing nothing, because the holder never unregisters (F3). */
 static enum rt_error stay_registered(struct rt *rt, struct lun *lun,
                                      const struct lun_record *parting, rt_time deadline)
 {

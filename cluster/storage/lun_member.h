@@ -9,35 +9,38 @@
 
 /* The key under which this node may write now; 0 if it has none. */
 uint64_t lun_key(const struct lun *lun);
-/* Gets a key unless the node has one. Everything that was sent under an earlier key has ended
- * before. DENIED: the node is fenced. RESET: it has no path. TIMED_OUT, CANCELLED. */
+/* Registers a key unless the node has one. All requests under an earlier key have ended first.
+ * Returns DENIED if the node is fenced, RESET if it has no path, TIMED_OUT or CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_register(struct rt *rt, struct lun *lun, rt_time deadline);
-/* Asks the array, and retires the key if that no longer has it. */
+/* Retires the node's key if the array no longer has it. */
 RT_BLOCKS void lun_check_key(struct rt *rt, struct lun *lun, rt_time deadline);
-/* Stops using `key`, if that is the present one. Requests under way are not sent again. */
+/* Stops using `key` if it is the current key. Requests in progress are not sent again. */
 void lun_retire(struct rt *rt, struct lun *lun, uint64_t key);
-/* The host has a new incarnation: the key and the ownership of the old one are over. */
+/* Drops the key and the ownership of the old incarnation when the host gets a new one. */
 void lun_readmit(struct rt *rt, struct lun *lun);
 
-/* As iscsi_disk_run, but WRONG_STATE if `key` is not the present one, or was preempted. After that,
- * RESET and TIMED_OUT the request may still land, until the disk settles or the key is preempted. */
+/* Runs a request like iscsi_disk_run, but returns WRONG_STATE if `key` is not current or was
+ * preempted. After WRONG_STATE, RESET or TIMED_OUT the request may still take effect, until the
+ * disk settles or the key is preempted. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_send(struct rt *rt, struct lun *lun, uint64_t key,
                                             struct rt_disk_request *request, rt_time deadline);
 /* Preempts and aborts `last` and all earlier keys of its member. Errors as lun_register. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_preempt(struct rt *rt, struct lun *lun, uint64_t last,
                                                rt_time deadline);
 
-/* Whether the keys of a member that the cluster has given up may still be on it (F5). */
+/* Returns whether keys of a member that the cluster has given up may still be on the LUN (F5). */
 bool lun_is_behind(const struct lun *lun, uint32_t member);
-/* Preempts those of all such members. Errors as lun_register. */
+/* Preempts the keys of all members for which lun_is_behind holds. Fails like lun_register. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_catch_up(struct rt *rt, struct lun *lun, rt_time deadline);
 
-/* Waits until a path works, or until none does. TIMED_OUT, CANCELLED. */
+/* Waits until a path works or, if `reachable` is false, until none does. Fails with TIMED_OUT or
+ * CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_await_reachable(struct rt *rt, struct lun *lun,
                                                        bool reachable, rt_time deadline);
 /* Retires the key, and ends all commands that wait for a path. */
 void lun_give_up(struct rt *rt, struct lun *lun);
-/* Another node has preempted the key that was retired last, which ended what was sent under it. */
+/* Notes that another node has preempted the last retired key, which ended all requests sent
+ * under it. */
 void lun_preempted(struct rt *rt, struct lun *lun);
 
 #endif

@@ -37,7 +37,8 @@ void lun_owner_doubt(struct lun_owner *owner, uint32_t vm)
 
 /* ---- what the VMs need ---- */
 
-/* A VM that leaves comes first (R1). Else the name stays as long as it can. */
+/* Ranks a VM as a candidate for being named in the record. A leaving VM ranks highest (R1),
+ * followed by the VM that is named already. */
 static uint32_t rank_as_name(const struct lun_owner *owner, const struct storage_vm *vm)
 {
     uint32_t number = vm_number(vm);
@@ -56,7 +57,8 @@ static struct lun_needs needs_of(const struct lun_owner *owner)
         if (!vm_needs(vm, owner->source)) {
             continue;
         }
-        bool is_active = vm_is_active(vm); /* first, for that may bring news of it */
+        /* This comes first, because it may update the VM's state. */
+        bool is_active = vm_is_active(vm);
         if (!vm_is_resident(vm)) {
             needs.is_awaited |= vm_is_coming(vm) || vm_has_claimed(vm, owner->source);
             continue;
@@ -109,7 +111,8 @@ bool lun_owner_explain(const struct lun_owner *owner, char *out, uint32_t capaci
 
 /* ---- turns at the array ---- */
 
-/* After RT_OK the LUN exists, and end_turn follows. */
+/* Waits for exclusive use of the reservation. After RT_OK source->lun exists, and the caller
+ * must call end_turn. */
 RT_BLOCKS static enum rt_error await_turn(struct lun_owner *owner, rt_time deadline)
 {
     struct rt *rt = owner->service->rt;
@@ -129,15 +132,15 @@ static void end_turn(struct lun_owner *owner)
     lun_owner_wake(owner);
 }
 
-/* ---- applying for it ---- */
+/* ---- acquiring the LUN ---- */
 
 struct application {
     struct lun_owner *owner;
     const struct storage_vm *vm; /* NULL with LUN_TO_KEEP */
     struct lun_applicant applicant;
-    struct lun_record found, next; /* at the last look */
+    struct lun_record found, next; /* The record that was last read, and its successor. */
     bool has_looked;
-    uint32_t yields_to; /* R2: a VM of another node, or LUN_NO_VM */
+    uint32_t yields_to; /* The VM for which another node asks for the LUN (R2), or LUN_NO_VM. */
 };
 
 static struct application application_of(struct lun_owner *owner, enum lun_purpose purpose,
@@ -156,7 +159,8 @@ static struct application application_of(struct lun_owner *owner, enum lun_purpo
         .yields_to = LUN_NO_VM};
 }
 
-/* R5. An array that forgets nothing has no record only before the LUN's first use. */
+/* Returns the record to assume if the array has none (R5), or else `found`. An array that keeps
+ * reservations lacks a record only before the LUN's first use. */
 static struct lun_record interpret(const struct application *a, struct lun_record found)
 {
     const struct lun_owner *owner = a->owner;
@@ -189,7 +193,7 @@ static enum lun_decision judge(void *context, const struct lun_finding *finding,
         lun_owner_is_here(a->owner) && a->found.node == applicant->node &&
         is_dispensable(&applicant->needs)) {
         a->yields_to = finding->asked_for;
-        return LUN_REFUSE; /* which leaves the other node's key */
+        return LUN_REFUSE; /* Refusing leaves the other node's key registered. */
     }
     enum lun_decision verdict = lun_judge(applicant, a->found);
     *next = a->next = lun_successor(applicant, a->found);
@@ -205,7 +209,7 @@ static bool is_wanted(void *context)
     return a->applicant.purpose != LUN_TO_FILL || a->vm->state != STORAGE_VM_ABSENT;
 }
 
-/* What a failure says about the record. */
+/* Updates the node's copy of the record after a failed attempt to take the LUN. */
 static void learn(struct lun_owner *owner, const struct application *a, enum rt_error err)
 {
     const uint32_t epoch = owner->record.epoch;
@@ -222,7 +226,8 @@ static void learn(struct lun_owner *owner, const struct application *a, enum rt_
     }
 }
 
-/* Within a turn. */
+/* Takes the LUN or revises its record, and updates the node's copy. The caller has called
+ * await_turn. */
 RT_BLOCKS static enum rt_error apply(struct application *a, const struct lun_permit *permit,
                                      rt_time deadline)
 {
@@ -245,7 +250,7 @@ RT_BLOCKS static enum rt_error apply(struct application *a, const struct lun_per
     return err;
 }
 
-/* For an order. */
+/* Takes the LUN for an order, unless this node owns it already. */
 RT_BLOCKS static enum rt_error acquire(struct lun_owner *owner, enum lun_purpose purpose,
                                        const struct storage_vm *vm, const struct lun_permit *permit,
                                        rt_time deadline)
@@ -268,9 +273,10 @@ RT_BLOCKS static enum rt_error acquire(struct lun_owner *owner, enum lun_purpose
     return err;
 }
 
-/* ---- giving it ---- */
+/* ---- giving the LUN up ---- */
 
-/* Within a turn. From its first instant on, nothing starts on the LUN. */
+/* Gives the LUN up, leaving a record with `standing`. No VM starts on the LUN once this call
+ * begins. The caller has called await_turn. */
 RT_BLOCKS static enum rt_error give(struct lun_owner *owner, enum lun_standing standing,
                                     uint32_t vm, rt_time deadline)
 {
@@ -307,13 +313,14 @@ enum rt_error lun_owner_send(struct lun_owner *owner, const struct storage_vm *v
 
 enum duty {
     DUTY_NONE,
-    DUTY_WATCH,     /* look from time to time, for the array or another node may act */
+    DUTY_WATCH,     /* Poll the record, because the array or another node may change it. */
     DUTY_REVISE,    /* the record is not what it should be */
-    DUTY_VACATE,    /* nothing lives on it */
-    DUTY_GIVE_BACK, /* the VM that it was taken for was discarded */
+    DUTY_VACATE,    /* No VM of this node is stored on the LUN. */
+    DUTY_GIVE_BACK, /* The VM for which the LUN was taken has been discarded. */
 };
 
-/* VMs are left behind only where a LUN has changed hands, and only they ask for it. */
+/* Returns whether the reservation must be polled. Only VMs that were left behind ask for a LUN,
+ * and they exist only where it has changed hands. */
 static bool needs_watching(const struct lun_owner *owner, bool holds)
 {
     const struct lun_settings *settings = owner->source->settings;
@@ -355,10 +362,12 @@ static enum duty duty_of(const struct lun_owner *owner)
     if (owner->record.standing == LUN_IN_DOUBT || is_ours(owner, LUN_CLAIMED)) {
         return DUTY_REVISE;
     }
-    return needs.has_residents ? DUTY_WATCH : DUTY_NONE; /* they get it back when it is free */
+    /* The resident VMs get the LUN back when it is free. */
+    return needs.has_residents ? DUTY_WATCH : DUTY_NONE;
 }
 
-/* Within a turn. That another node has the LUN is no error here. */
+/* Brings the record up to date, or hands an unused LUN to a node that asks. It is no error if
+ * another node has the LUN. The caller has called await_turn. */
 RT_BLOCKS static enum rt_error revise(struct lun_owner *owner, rt_time deadline)
 {
     struct application a = application_of(owner, LUN_TO_KEEP, NULL);
@@ -391,15 +400,16 @@ enum rt_error lun_owner_tend(struct lun_owner *owner, rt_time deadline)
     return err;
 }
 
-/* During a hand-over the store is left to the journal. */
+/* Returns whether a duty of at least `least` is pending or the store is stale. During a
+ * hand-over the journal stands in for the store. */
 static bool has_work(const struct lun_owner *owner, enum duty least)
 {
     return duty_of(owner) >= least ||
            (!lun_owner_is_stored(owner) && !needs_of(owner).is_handed_over);
 }
 
-/* News may come during a round, so a second follows at once. Then it rests, for what has failed
- * twice will not succeed sooner. */
+/* The background task of N4. The state may change during a round, so a second round may follow
+ * at once. Then the task pauses, since what has failed twice will not succeed sooner. */
 RT_BLOCKS static void watch(struct rt *rt, void *context)
 {
     struct lun_owner *owner = context;
@@ -416,8 +426,8 @@ RT_BLOCKS static void watch(struct rt *rt, void *context)
     owner->is_watched = false;
 }
 
-/* The task itself finds out whether there is work, for the caller may be in the midst of a change.
- * Without memory for it, the next news or request tries again. */
+/* The task itself checks for work, because the caller may be in the middle of a change. If there
+ * is no memory for the task, the next event or request tries again. */
 void lun_owner_wake(struct lun_owner *owner)
 {
     if (owner != NULL && owner->is_watched) {
@@ -516,7 +526,7 @@ enum rt_error lun_owner_check_move(struct lun_owner *owner, const struct storage
     return err;
 }
 
-/* N3. The first write makes a node that crashes in between look at the array. */
+/* The first write to the store makes a node that crashes in between check the array (N3). */
 enum rt_error lun_owner_claim(struct lun_owner *owner, const struct storage_vm *vm,
                               const struct lun_permit *permit, rt_time deadline)
 {

@@ -1,9 +1,10 @@
 /* cluster/storage/lun_owner_store.c - a node's copy of the record of a LUN, in its store.
  *
- *     version 1 | the record as a key 8 | count 2 | the number 2 of each VM that lives on the LUN
+ * The format, with field widths in bytes, is: version (1), the record as a key (8), count (2),
+ * and the number (2) of each VM that is stored on the LUN.
  *
- * Of the record it keeps only what a reboot needs: that this node is the owner, that it has to look,
- * or neither. A node that has stored nothing has the LUN as the settings describe it. */
+ * The copy keeps only what a reboot needs: that this node is the owner, that it has to check the
+ * array, or neither. A node that has stored nothing has the LUN as the settings describe it. */
 #include "cluster/storage/lun_owner.h"
 
 #include "cluster/base/codec.h"
@@ -48,7 +49,7 @@ static bool is_listed(const struct lun_owner *owner, const struct storage_vm *vm
     return vm_is_resident(vm) && vm_needs(vm, owner->source);
 }
 
-/* Into the room behind what is stored. Returns the length. */
+/* Encodes the current copy into the scratch half of owner->stored. Returns the length. */
 static uint32_t encode(const struct lun_owner *owner)
 {
     const struct storage_service *service = owner->service;
@@ -135,7 +136,8 @@ static bool decode(struct lun_owner *owner)
     for (uint32_t i = 0; valid && i < count; i++) {
         valid = settle_here(owner, decode_u16(&in));
     }
-    if (count > 0 && owner->record.standing == LUN_VACANT) { /* it may have been taking the LUN */
+    /* The node may have been taking the LUN. */
+    if (count > 0 && owner->record.standing == LUN_VACANT) {
         owner->record.standing = LUN_IN_DOUBT;
     }
     return valid && lun_is_record_key(key) && decode_finished(&in);

@@ -13,10 +13,10 @@ struct lun_protocol {
                                     rt_time deadline);
     RT_BLOCKS enum rt_error (*run)(struct rt *rt, struct lun *lun, struct rt_disk_request *request,
                                    rt_time deadline);
-    /* NULL: the LUN is shared, and never given (L5). */
+    /* Gives the LUN up. It is NULL for a shared LUN, which is never given up (L5). */
     RT_BLOCKS enum rt_error (*release)(struct rt *rt, struct lun *lun,
                                        const struct lun_record *parting, rt_time deadline);
-    bool is_for_members; /* of a cluster */
+    bool is_for_members; /* The protocol is for members of a cluster. */
 };
 extern const struct lun_protocol lun_owned_protocol, lun_shared_protocol; /* lun_reservation.c */
 extern const struct lun_protocol lun_owned_member_protocol,
@@ -29,17 +29,19 @@ struct lun {
     enum lun_state state;
     struct iscsi_disk *disk; /* NULL before the login */
     struct rt_task *login;
-    uint32_t running; /* requests under way */
+    uint32_t running; /* The number of requests in progress. */
     struct rt_condition changed;
-    struct lun_permit *permits; /* of this node */
-    uint64_t key; /* with which it registers. A member's is registered and confirmed, or 0 */
+    struct lun_permit *permits; /* This node's permits on the LUN. */
+    /* The node's registration key. A member's key is 0 unless registered and confirmed. */
+    uint64_t key;
 
-    /* Of a clustered LUN. */
+    /* The remaining fields are for clustered LUNs. */
     uint32_t key_count; /* keys that this incarnation has used */
     bool registering;
-    /* By member: the last incarnation whose fence this node has made up for (lun_fence.h F5). */
+    /* For each member, the last incarnation whose missed fence this node has applied
+     * (lun_fence.h F5). */
     uint64_t caught_up[FENCE_MEMBERS_MAX];
-    bool catching_up; /* a task tries that */
+    bool catching_up; /* A task is applying missed fences. */
 };
 
 static inline bool lun_has_one_owner(const struct lun *lun)

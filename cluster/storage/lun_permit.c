@@ -15,10 +15,10 @@
 #define NODE_MASK  ((UINT64_C(1) << (VM_SHIFT - NODE_SHIFT)) - 1)
 
 struct lun_permit {
-    struct lun_settings settings; /* those of the LUN, with its own key and ISID */
+    struct lun_settings settings; /* The LUN's settings, with the permit's own key and ISID. */
     struct lun *sessions;
     struct lun *lun;
-    struct lun_permit *next; /* of the LUN */
+    struct lun_permit *next; /* The next permit on the same LUN. */
 };
 
 uint64_t lun_permit_key(const struct lun_permit *permit)
@@ -82,7 +82,8 @@ enum rt_error lun_permit_get(struct rt *rt, struct lun *lun, uint32_t vm,
     return RT_OK;
 }
 
-/* While a write may still land, the key has to stay for the next move to find (K3). */
+/* Unregisters and frees a permit. If a write may still take effect, the key stays for the next
+ * move to find (K3). */
 RT_BLOCKS static void unregister(struct rt *rt, struct lun_permit *permit, rt_time deadline)
 {
     if (lun_await_reachable(rt, permit->sessions, true, deadline) == RT_OK &&
@@ -100,7 +101,7 @@ RT_BLOCKS static void unregister(struct rt *rt, struct lun_permit *permit, rt_ti
 
 RT_BLOCKS static void unregister_some_time(struct rt *rt, void *permit)
 {
-    /* Until the array is back. Nobody waits for this task. */
+    /* This may last until the array is back, but nobody waits for this task. */
     unregister(rt, permit, RT_FOREVER);
 }
 
@@ -124,7 +125,8 @@ uint32_t lun_permit_logins(const struct lun_permit *permit)
 
 /* ---- revoking ---- */
 
-/* Another permit of the VM, or one that this node had before it crashed. 0 if there is none. */
+/* Returns the key of another permit of the VM, or of a permit that this node had before a crash,
+ * or 0. */
 static uint64_t find_other(const struct lun *lun, const struct iscsi_reservation *now, uint32_t vm,
                            uint64_t own_key)
 {
@@ -140,7 +142,7 @@ static uint64_t find_other(const struct lun *lun, const struct iscsi_reservation
     return 0;
 }
 
-/* Each step is followed by another look: a preemption that is refused has not said why. */
+/* The reservation is read again after each step, because a refused preemption gives no reason. */
 enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
                                  const struct lun_permit *own, rt_time deadline)
 {

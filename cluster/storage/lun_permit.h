@@ -23,27 +23,31 @@
 
 /* The node that has the VM, as the target of a migration sees it. */
 struct lun_permit_giver {
-    uint64_t migration; /* its id */
-    /* RT_OK: at some instant during the call, the source had not given up the migration. */
+    uint64_t migration; /* The ID of the migration. */
+    /* Asks the source. Returns RT_OK if at some instant during the call it had not given up the
+     * migration. */
     RT_BLOCKS enum rt_error (*confirm)(void *context, rt_time deadline);
     void *context;
 };
 
-/* K1, K2. NO_MEMORY, and the errors of iscsi_disk_reserve and `confirm`. */
+/* Registers a permit and has the source confirm it (K1, K2). Fails with NO_MEMORY, or an error
+ * of iscsi_disk_reserve or `confirm`. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_permit_get(struct rt *rt, struct lun *lun, uint32_t vm,
                                                   const struct lun_permit_giver *giver,
                                                   rt_time deadline, struct lun_permit **out);
-/* None of its requests is under way. A task of its own unregisters it, if there is memory for one. */
+/* Unregisters and frees a permit, in the background if there is memory for a task. None of its
+ * requests may be in progress. */
 RT_BLOCKS void lun_permit_return(struct rt *rt, struct lun_permit *permit);
-/* As iscsi_disk_run. DENIED if it was revoked. */
+/* Runs a request under the permit, like iscsi_disk_run. Returns DENIED if the permit was
+ * revoked. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_permit_run(struct rt *rt, struct lun_permit *permit,
                                                   struct rt_disk_request *request,
                                                   rt_time deadline);
-/* As iscsi_disk_logins. */
+/* Returns iscsi_disk_logins for the permit's sessions. */
 uint32_t lun_permit_logins(const struct lun_permit *permit);
 
-/* K3, on a LUN that the node has taken. `own` stays, and may be NULL. DENIED: that was revoked
- * itself, or the node has lost the LUN. */
+/* Revokes the VM's permits except `own`, which may be NULL, on a LUN that the node has taken
+ * (K3). Returns DENIED if `own` was revoked itself or the node has lost the LUN. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
                                                       const struct lun_permit *own,
                                                       rt_time deadline);

@@ -45,7 +45,7 @@ static bool is_migrating(const struct lun_applicant *a)
     return a->purpose == LUN_TO_ARRIVE || a->purpose == LUN_TO_RETURN;
 }
 
-/* R5 */
+/* Decides about a LUN for which the array has no record (R5). */
 static enum lun_decision judge_unreserved(const struct lun_applicant *a)
 {
     if (a->purpose == LUN_TO_KEEP && !a->needs.is_in_use) {
@@ -54,7 +54,7 @@ static enum lun_decision judge_unreserved(const struct lun_applicant *a)
     return is_migrating(a) || !a->is_contested ? LUN_TAKE : LUN_CHALLENGE;
 }
 
-/* R3 */
+/* Decides about a CLAIMED record (R3). */
 static enum lun_decision judge_claimed(const struct lun_applicant *a, struct lun_record found)
 {
     if (found.node == a->node || is_migrating(a) || (was_owner(a) && a->needs.has_residents)) {
@@ -79,7 +79,8 @@ static bool may_end_transit(const struct lun_applicant *a, struct lun_record fou
     return found.node == a->node && (is_left_over || (a->purpose == LUN_TO_KEEP && a->holds));
 }
 
-/* R1. A source that crashes after its commit point leaves the record OCCUPIED. */
+/* Returns whether the applicant may replace an OCCUPIED record (R1). A source that crashes after
+ * its commit point leaves such a record. */
 static bool may_end_occupation(const struct lun_applicant *a, struct lun_record found)
 {
     if (found.node == a->node) {
@@ -91,10 +92,11 @@ static bool may_end_occupation(const struct lun_applicant *a, struct lun_record 
     if (a->holds || a->has_lost) { /* R4, R5: a former owner was faster to put its copy back */
         return was_owner(a) && found.node != 0 && found.epoch < a->own.epoch;
     }
-    return a->named == LUN_TIE_RUNS; /* other software than ours has moved it here */
+    return a->named == LUN_TIE_RUNS; /* Other software has moved the VM here. */
 }
 
-/* R2. The node that asked may have died or given up, and nothing depends on the record yet. */
+/* Returns whether the applicant may replace an ASKED_FOR record (R2). The node that asked may
+ * have died or given up, and nothing depends on the record yet. */
 static bool may_end_offer(const struct lun_applicant *a, struct lun_record found)
 {
     return a->purpose == LUN_TO_START || a->purpose == LUN_TO_FORCE ||
@@ -128,7 +130,8 @@ enum lun_decision lun_judge(const struct lun_applicant *applicant, struct lun_re
 
 /* ---- the next record ---- */
 
-/* Until a VM that arrives is this node's for good, its source must be able to take the LUN back. */
+/* Returns the standing of the applicant's new record. Until an arriving VM belongs to this node
+ * permanently, its source must be able to take the LUN back. */
 static enum lun_standing next_standing(const struct lun_applicant *a, struct lun_record found)
 {
     bool is_free = found.standing == LUN_VACANT || found.standing == LUN_CLAIMED;

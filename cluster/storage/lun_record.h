@@ -14,8 +14,9 @@
  *       └───────────────────────────────────────────────────────────────┘    with its VMs; ASKED_FOR
  *                 the last thing on it has left                              by one that was left behind
  *
- *  R1. An OCCUPIED or IN_TRANSIT record gives way only to the VM that it names, where a migration has
- *      brought that. Silence never ends it, unless an administrator vouches for an OCCUPIED one.
+ *  R1. An OCCUPIED or IN_TRANSIT record may be replaced only for the VM that it names, by the
+ *      node to which a migration has brought that VM. A silent owner keeps the LUN, unless the
+ *      record is OCCUPIED and an administrator declares the owner dead.
  *  R2. A VM that is to start asks the owner, who hands the LUN over if nothing uses it there. The
  *      record is then ASKED_FOR, and gives way to any start: the node that asked may never come.
  *  R3. No VM depends on a CLAIMED record. It gives way to a later move of the same VM, and to
@@ -39,24 +40,25 @@ enum lun_standing {
     LUN_OCCUPIED,
     LUN_IN_TRANSIT,
     LUN_ASKED_FOR, /* R2: the request, in a key that does not hold the reservation, or its answer */
-    LUN_IN_DOUBT,  /* only in a node's own copy: it may be the owner, and has to look */
+    LUN_IN_DOUBT,  /* Only in a node's own copy: the node may be the owner, and must check. */
 };
 
 struct lun_record {
     enum lun_standing standing;
-    uint32_t node; /* from 1 */
-    uint32_t vm;   /* the one that it is claimed or in transit for, or one that lives on it */
+    uint32_t node; /* The node's number, from 1. */
+    uint32_t vm;   /* The VM for which the LUN is claimed or in transit, or a VM stored on it. */
     uint32_t epoch;
 };
 
 uint64_t lun_record_key(struct lun_record record);
 bool lun_is_record_key(uint64_t key);
-/* 0 is UNRESERVED. A key of other software counts as OCCUPIED by node 0. */
+/* Decodes a reservation key. Key 0 is UNRESERVED, and a key of other software counts as OCCUPIED
+ * by node 0. */
 struct lun_record lun_record_of(uint64_t key);
 
 enum lun_purpose {
     LUN_TO_KEEP,   /* no order: the node brings the record into line with what it has */
-    LUN_TO_START,  /* a VM that lives on it, or an operation on its disks */
+    LUN_TO_START,  /* to start a VM on the LUN, or an operation on its disks */
     LUN_TO_FORCE,  /* the same, on an administrator's word that a silent owner is dead */
     LUN_TO_MOVE,   /* a VM of this node gets a disk there */
     LUN_TO_FILL,   /* the same for a VM that is migrating to this node */
@@ -64,40 +66,41 @@ enum lun_purpose {
     LUN_TO_RETURN, /* ... and its target has discarded the VM */
 };
 
-/* What a VM that has something on the LUN is to a node. */
+/* Where a VM with data on the LUN is, from one node's point of view. */
 enum lun_tie { LUN_TIE_NONE, LUN_TIE_COMING, LUN_TIE_HERE, LUN_TIE_RUNS };
 
 /* What the VMs of a node need of a LUN. */
 struct lun_needs {
-    bool has_residents;  /* VMs of this node, on or off, have something on it or have claimed it */
-    bool has_instance;   /* one of them is on */
-    bool is_in_use;      /* one is on, is being changed, or is replicated */
-    bool is_awaited;     /* by a VM that is migrating to this node */
-    bool is_handed_over; /* with a VM, and it is not known yet where that will run */
+    bool has_residents;  /* VMs of this node, on or off, have data on the LUN or have claimed it. */
+    bool has_instance;   /* A resident VM is on. */
+    bool is_in_use;      /* A resident VM is on, is being changed, or is replicated. */
+    bool is_awaited;     /* A VM that is migrating to this node needs the LUN. */
+    bool is_handed_over; /* The LUN is handed over with a VM whose migration is undecided. */
     uint32_t name;       /* the resident that the record should name, or LUN_NO_VM */
 };
 
-/* A node that looks at the record. */
+/* The situation of a node that decides whether it may take the LUN. */
 struct lun_applicant {
     enum lun_purpose purpose;
     uint32_t node, vm;
     struct lun_needs needs;
-    struct lun_record own; /* its copy */
-    enum lun_tie named;    /* of the VM that the record names */
-    bool holds, has_lost;  /* its requests go through; they did until the array refused one */
+    struct lun_record own; /* The node's own copy of the record. */
+    enum lun_tie named;    /* The node's tie to the VM that the record names. */
+    bool holds, has_lost;  /* The node has access, or had it until the array refused a request. */
     bool is_contested;     /* another VM may use the LUN, or this one at its source */
 };
 
 enum lun_decision {
     LUN_REFUSE,
     LUN_TAKE,
-    LUN_CHALLENGE, /* take it unless another node objects in time (R3, R5) */
+    LUN_CHALLENGE, /* take the LUN unless another node objects in time (R3, R5) */
     LUN_ASK,       /* wait for the owner to hand it over (R2) */
     LUN_DEMAND,    /* the same, but take it if the owner stays silent (R1) */
 };
 
+/* Decides what the applicant may do about the record `found`. */
 enum lun_decision lun_judge(const struct lun_applicant *applicant, struct lun_record found);
-/* What takes the place of `found`, if the applicant takes the LUN. */
+/* Returns the record that replaces `found` if the applicant takes the LUN. */
 struct lun_record lun_successor(const struct lun_applicant *applicant, struct lun_record found);
 
 #endif

@@ -8,12 +8,13 @@
 #include "cluster/storage/lun_parts.h"
 #include "cluster/storage/lun_permit.h"
 
-#define CHALLENGE_NS     INT64_C(7000000000)
-#define CHALLENGE_NS_MAX INT64_C(20000000000) /* a step of a move has 30 s */
+#define CHALLENGE_NS INT64_C(7000000000)
+/* Stays below the 30 s that a step of a move may take. */
+#define CHALLENGE_NS_MAX INT64_C(20000000000)
 #define LOOK_NS          INT64_C(250000000)
-#define ROUNDS_MAX       (3 * LUN_CONTESTS_MAX) /* a contest takes up to three */
+#define ROUNDS_MAX       (3 * LUN_CONTESTS_MAX) /* One contest takes up to three rounds. */
 
-/* Other commands wait for a path by themselves. */
+/* Unlike other commands, a registration does not wait for a path by itself. */
 enum rt_error lun_register_own_key(struct rt *rt, const struct lun *lun, rt_time deadline)
 {
     for (;;) {
@@ -35,7 +36,7 @@ RT_BLOCKS static enum rt_error reserve(struct rt *rt, const struct lun *lun, rt_
                               deadline);
 }
 
-/* DENIED: whoever holds the reservation, all that are registered may write. */
+/* DENIED is no error here: all registered nodes may write, whoever holds the reservation. */
 enum rt_error lun_reserve_again(struct rt *rt, const struct lun *lun, rt_time deadline)
 {
     enum rt_error err = lun_register_own_key(rt, lun, deadline);
@@ -52,7 +53,8 @@ RT_BLOCKS static enum rt_error take_shared(struct rt *rt, struct lun *lun,
     return lun_reserve_again(rt, lun, deadline);
 }
 
-/* L5. Nobody preempts a node there, so if its key is gone, the array has forgotten it. */
+/* Runs a request on a shared LUN (L5). Nobody preempts a node there, so a missing key was
+ * forgotten by the array and is registered again. */
 RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
                                           struct rt_disk_request *request, rt_time deadline)
 {
@@ -64,7 +66,7 @@ RT_BLOCKS static enum rt_error run_shared(struct rt *rt, struct lun *lun,
     }
     if (err == RT_RESET || err == RT_TIMED_OUT) {
         RT_REACHED("a request to a shared LUN is in doubt");
-        /* Until the array is back: before that, the request may still land. */
+        /* Wait until the array is back, because until then the request may still take effect. */
         (void)!iscsi_disk_settle(rt, lun->disk, RT_FOREVER);
     }
     return err;
@@ -80,7 +82,7 @@ struct contest {
     rt_time deadline;
     struct iscsi_reservation now;
     bool has_registered;
-    bool has_outwaited; /* the node that holds it as `silent` */
+    bool has_outwaited; /* The holder with the key `silent` has not answered in time. */
     uint64_t silent;
 };
 
@@ -106,7 +108,8 @@ static struct lun_finding finding_of(const struct contest *c)
     return finding;
 }
 
-/* DENIED: the node must not go on (lun_permit.h K5). */
+/* Returns DENIED if the LUN is no longer wanted, or the taker's permit was revoked (lun_permit.h
+ * K5). */
 static enum rt_error check_wanted(const struct contest *c)
 {
     const struct lun_permit *permit = c->taker->permit;
@@ -117,8 +120,9 @@ static enum rt_error check_wanted(const struct contest *c)
     return lun_is_wanted(c->taker) ? RT_OK : RT_DENIED;
 }
 
-/* An owner with several paths may first have to find that one of them is dead. After a restart of
- * the array it has logged in anew, like this node. */
+/* Returns how long to wait for the owner to react. An owner with several paths may first have to
+ * detect a dead one. That does not apply after a restart of the array, when the owner has logged
+ * in again like this node. */
 static rt_time patience_ns(const struct contest *c)
 {
     const struct iscsi_session_options *paths = &c->lun->settings->target.session;
@@ -127,7 +131,8 @@ static rt_time patience_ns(const struct contest *c)
     return ns < CHALLENGE_NS_MAX ? ns : CHALLENGE_NS_MAX;
 }
 
-/* Until the record changes, or its node has been silent for long. DENIED: that has objected. */
+/* Polls until the record changes or its node has been silent too long. Returns DENIED if that
+ * node objects. */
 RT_BLOCKS static enum rt_error await_answer(struct rt *rt, struct contest *c, uint32_t vm)
 {
     const uint64_t holder = c->now.holder;
@@ -157,15 +162,16 @@ RT_BLOCKS static enum rt_error await_answer(struct rt *rt, struct contest *c, ui
     return err;
 }
 
-/* DENIED: that key is gone, or this node's is. */
+/* Preempts and aborts `key`. Returns DENIED if that key or this node's key is gone. */
 RT_BLOCKS static enum rt_error preempt(struct rt *rt, const struct contest *c, uint64_t key)
 {
     return iscsi_disk_reserve(rt, c->lun->disk, ISCSI_PREEMPT_AND_ABORT, c->lun->key, key,
                               LUN_RESERVATION_TYPE, c->deadline);
 }
 
-/* The array lets one of several nodes have the reservation, and only that ends the others (L2). What
- * it refuses, the next look explains. */
+/* Takes the reservation, and then preempts all other keys. The array grants it to one contender,
+ * so only that node removes the others (L2). After a refusal, reading the reservation again
+ * shows why. */
 RT_BLOCKS static enum rt_error seize(struct rt *rt, struct contest *c)
 {
     const struct iscsi_reservation *now = &c->now;
@@ -180,7 +186,8 @@ RT_BLOCKS static enum rt_error seize(struct rt *rt, struct contest *c)
     return err == RT_OK || err == RT_DENIED ? look(rt, c) : err;
 }
 
-/* A node that gives the LUN leaves the keys of those who come for it. */
+/* Returns whether this node holds the reservation and no foreign key is left. A node that is
+ * giving the LUN up tolerates the keys of its successors. */
 static bool has_won(const struct contest *c)
 {
     for (uint32_t i = 0; c->lun->state != LUN_GIVING && i < c->now.key_count; i++) {
@@ -191,13 +198,13 @@ static bool has_won(const struct contest *c)
     return c->now.holder == c->lun->key;
 }
 
-/* Each round judges what the last look has found, and takes one step. REFUSED: the owner was asked,
- * and has not answered. */
+/* Competes for the reservation. Each round judges the record last read, and takes one step.
+ * Returns REFUSED if the owner was asked and has not answered. */
 RT_BLOCKS static enum rt_error contend(struct rt *rt, struct contest *c)
 {
     struct lun *lun = c->lun;
     enum rt_error err = look(rt, c);
-    /* One that does not hold it may have paths that a preemption has left without a key. */
+    /* A node that does not hold the LUN may have paths that a preemption has left without a key. */
     bool needs_key = lun->state == LUN_TAKING;
     for (uint32_t round = 0; round < ROUNDS_MAX && err == RT_OK; round++) {
         const struct lun_finding finding = finding_of(c);
@@ -252,7 +259,8 @@ RT_BLOCKS static enum rt_error run_owned(struct rt *rt, struct lun *lun,
     return iscsi_disk_run(rt, lun->disk, request, deadline);
 }
 
-/* Its successor may come at any instant, and an array that has forgotten the record gets it again. */
+/* Decides whether a releasing node writes its parting record. It does unless a successor has
+ * taken the LUN already, and also if the array has forgotten the record. */
 static enum lun_decision judge_parting(void *context, const struct lun_finding *found,
                                        struct lun_record *next)
 {

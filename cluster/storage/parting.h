@@ -7,14 +7,14 @@
 struct storage_service;
 
 struct storage_parting {
-    /* Removes from the store what would have a later boot take the VM for its own. storage_part calls
-     * it, and again after an error. */
+    /* Removes from the store anything that would make the node claim the VM after a reboot.
+     * storage_part calls it, and retries after an error. */
     RT_BLOCKS enum rt_error (*part)(void *context, const char *vm, rt_time deadline);
     void *context;
     struct storage_parting *next;
 };
 
-/* `parting` is borrowed for as long as the node runs. */
+/* Registers `parting`, which is borrowed for as long as the node runs. */
 void storage_add_parting(struct storage_service *service, struct storage_parting *parting);
 
 #endif

@@ -13,7 +13,7 @@
 struct area {
     struct place place;
     const struct volume *volume;
-    uint64_t generation;     /* of its source, when it was opened */
+    uint64_t generation;     /* The source's generation when the area was opened. */
     struct storage_vhd *vhd; /* NULL: the guest sees the area itself */
     struct unflushed unflushed;
 };
@@ -31,13 +31,15 @@ static enum rt_error run_on_source(struct rt *rt, void *context, struct rt_disk_
                : source->medium.run(rt, source->medium.context, request, deadline);
 }
 
-/* An array that has lost its power has lost its sessions. */
+/* Returns the login count as the verifier of unflushed.h. An array that has lost its power has
+ * lost its sessions. */
 static uint64_t count_logins(void *context)
 {
     return volume_logins(((struct area *)context)->volume);
 }
 
-/* A disk of the node loses its cache only together with the node. */
+/* Runs a request on the area, keeping unflushed writes if an array may lose them. A local disk
+ * loses its cache only together with the node. */
 static enum rt_error run_raw(struct rt *rt, void *context, struct rt_disk_request *request,
                              rt_time deadline)
 {
@@ -125,7 +127,8 @@ bool storage_is_closing(struct storage_service *service, const struct storage_vo
     return storage_find_volume(service, volume->name)->closers > 0;
 }
 
-/* A volume that is no VHD may be a directory. */
+/* Returns whether `path` on `medium` is the volume's file, or is inside it: a volume that is not
+ * a VHD may be a directory. */
 static bool has_file(const struct storage_service *service, const struct storage_volume *volume,
                      const char *medium, const char *path)
 {
@@ -215,7 +218,8 @@ RT_BLOCKS static enum rt_error open_place(struct storage_service *service, struc
     return RT_OK;
 }
 
-/* One task opens it, and those that waited for it share its error (storage_service.h P2). */
+/* Makes sure that the volume's place is open. One task opens it, and the tasks that waited share
+ * its error (storage_service.h P2). */
 RT_BLOCKS static enum rt_error await_open(struct storage_service *service, struct volume *volume,
                                           rt_time deadline)
 {
@@ -229,7 +233,7 @@ RT_BLOCKS static enum rt_error await_open(struct storage_service *service, struc
         }
     }
     if (volume->place == NULL && volume->vm->is_abandoned) {
-        return RT_DENIED; /* opening creates, mends and enlarges files */
+        return RT_DENIED; /* opening creates, repairs and enlarges files */
     }
     if (volume->place == NULL) {
         volume->changing = true;
@@ -252,7 +256,8 @@ void storage_end_use(struct storage_service *service, struct volume *volume)
     }
 }
 
-/* `place` is the member of the volume that gets the request once it is open. */
+/* Opens the volume if necessary, and runs the request on `*place`, which is volume->place or
+ * volume->base. */
 RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct volume *volume,
                                       struct place *const *place, struct rt_disk_request *request,
                                       rt_time deadline)
@@ -261,7 +266,7 @@ RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct vo
     uint64_t generation = generation_for(volume->vm, source);
     if (volume->vm->is_abandoned) {
         RT_REACHED("work on a VM goes on after the VM is gone");
-        return RT_DENIED; /* or it would take the LUN from the VM's next owner */
+        return RT_DENIED; /* The request would take the LUN from the VM's next owner. */
     }
     volume->users++;
     enum rt_error err = volume->part == NULL && traits_of(volume).has_blocks
@@ -269,7 +274,7 @@ RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct vo
                             : RT_OK;
     if (generation_for(volume->vm, source) != generation) {
         RT_REACHED("a node is fenced while a request waits for its LUN");
-        err = RT_DENIED; /* a place that is opened now would not know */
+        err = RT_DENIED; /* A place opened now would not notice the fence. */
     }
     if (err == RT_OK) {
         err = await_open(service, volume, deadline);
@@ -300,7 +305,7 @@ enum rt_error storage_run(struct storage_service *service, const char *volume,
     if (found == NULL) {
         return RT_NOT_FOUND;
     }
-    /* A flush does not tell that an array has lost its cache in a short outage. */
+    /* A flush does not reveal that an array has lost its cache in a short outage. */
     request->fua |= request->op == RT_DISK_WRITE && traits_of(found).is_remote;
     return storage_run_on_volume(service, found, request, deadline);
 }
@@ -405,7 +410,7 @@ void storage_close_volume(struct storage_service *service, struct volume *volume
     enum rt_error err = RT_OK;
     volume->closers++;
     while ((volume->users > 0 || volume->changing) && err == RT_OK) {
-        /* Until the requests under way, and an opening or closing, have ended. */
+        /* The wait ends with the requests in progress, and any opening or closing. */
         err = rt_wait(rt, &volume->changed, RT_FOREVER);
     }
     volume->closers--;
@@ -426,8 +431,8 @@ void storage_close_volume(struct storage_service *service, struct volume *volume
     rt_signal_all(rt, &volume->changed);
 }
 
-/* All its volumes are closing from the start. A request that waits on one must not go ahead while
- * another is being closed, for the VM may belong to another node by now. */
+/* All volumes of the VM are marked as closing first. A request that waits on one must not go
+ * ahead while another is being closed, because the VM may belong to another node by now. */
 void storage_close(struct storage_service *service, const char *vm)
 {
     struct volume *first = storage_volumes_of(service, vm);

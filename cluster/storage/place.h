@@ -1,4 +1,4 @@
-/* cluster/storage/place.h - what a VM's disk lies on, as a table of functions.
+/* cluster/storage/place.h - what a VM's disk is stored on, as a table of functions.
  *
  *     guest ──► filter (the log of a replica) ──► overlay (snapshots) ──► base
  *
@@ -17,22 +17,25 @@ struct place;
 struct storage_service;
 struct storage_volume;
 
-/* All of these may block. */
+/* The operations of a place. All of them may block. */
 struct place_kind {
     /* Carries out one request. Several tasks may be in it at once. */
     enum rt_error (*run)(struct rt *rt, struct place *place, struct rt_disk_request *request,
                          rt_time deadline);
-    /* No request is under way. After RT_OK another node that opens the place finds every write that was answered, and the place writes nothing more
-     * unless it is asked to. It stays open. */
+    /* Prepares the place for a hand-over, while no request is in progress. After RT_OK another
+     * node that opens the place finds every completed write, and the place writes nothing more
+     * unless asked to. It stays open. */
     enum rt_error (*settle)(struct rt *rt, struct place *place, rt_time deadline);
-    /* Frees it, with the places below it. Writes nothing, for another node may have the disk by now: what was not settled is lost as in a crash. */
+    /* Frees the place and the places below it. Writes nothing, because another node may have the
+     * disk by now: what was not settled is lost as in a crash. */
     void (*close)(struct rt *rt, struct place *place);
 };
 struct place {
     const struct place_kind *kind;
 };
 
-/* Services that start after the storage service add to it, before they first block. The structures are borrowed as long as the node runs. */
+/* Services that start after the storage service register the following hooks before they first
+ * block. The structures are borrowed for as long as the node runs. */
 
 /* Opens the volumes of one kind that holds files. */
 struct place_opener {
@@ -41,19 +44,20 @@ struct place_opener {
     /* The directory `path` on the place of a volume. NULL if there is no memory. */
     struct folder *(*open_folder)(void *context, const struct storage_volume *volume,
                                   const char *path);
-    /* A guest's request to the volume has found no room. Calls `retry` until its answer is another,
-     * and returns that, or why nobody wants it any more. */
+    /* Handles a guest's request that has failed for lack of space. Calls `retry` until the
+     * result is different and returns that, or the reason why the request was abandoned. */
     enum rt_error (*await_room)(void *context, const struct storage_volume *volume,
                                 enum rt_error (*retry)(void *request), void *request);
     bool (*is_in_doubt)(void *context, const char *vm); /* as storage_is_in_doubt */
     void *context;
-    /* May be NULL where only clusters have such files. As location_revoke_permits. */
+    /* Implements location_revoke_permits. May be NULL if only clusters have such files. */
     enum rt_error (*revoke_permits)(void *context, const struct storage_volume *volume,
                                     rt_time deadline);
-    /* May be NULL where other nodes can carry its requests. As storage_reach. */
+    /* Implements storage_reach. May be NULL if other nodes can carry the requests. */
     enum rt_error (*reach)(void *context, const struct storage_volume *volume, rt_time deadline);
 };
-/* As `await_room`, for volumes that are no files. NO_SPACE lets the request fail. */
+/* Like place_opener.await_room, for volumes that are not files. Returning NO_SPACE fails the
+ * request. */
 typedef enum rt_error storage_room_waiter(void *context, const struct storage_volume *volume,
                                           enum rt_error (*retry)(void *request), void *request);
 void storage_set_room_waiter(struct storage_service *service, storage_room_waiter *waiter,
@@ -61,14 +65,15 @@ void storage_set_room_waiter(struct storage_service *service, storage_room_waite
 void storage_set_file_opener(struct storage_service *service, enum storage_kind kind,
                              const struct place_opener *opener);
 
-/* For the opener: the LUN or holder that has the file, and whether storage_close waits for its requests. A
- * guest's requests to a file have no deadline, so the opener has to end them then. */
+/* Returns the name of the LUN or holder that has the volume's file. */
 const char *storage_medium_name(const struct storage_service *service,
                                 const struct storage_volume *volume);
+/* Returns whether storage_close is waiting for the volume's requests. A guest's requests to a
+ * file have no deadline, so the opener has to end them then. */
 bool storage_is_closing(struct storage_service *service, const struct storage_volume *volume);
 
 enum file_use {
-    FILE_IN_USE,  /* it holds a disk of the VM, or lies in its folder */
+    FILE_IN_USE,  /* the file holds a disk of the VM, or is in the VM's folder */
     FILE_SCRATCH, /* the VM is saved there while it moves */
     FILE_IDLE,    /* a disk that is detached, or a location where a disk was or may come to be */
 };
@@ -76,15 +81,17 @@ enum file_use {
 void storage_file_users(struct storage_service *service, const char *medium, const char *path,
                         void (*found)(void *context, const char *vm, enum file_use use),
                         void *context);
-/* The disk that follows position `*at`, which begins at 0, as and where it is now; NULL after the
- * last.  Files for saved state are left out. */
+/* Iterates over the current settings of all disks, leaving out files for saved state. `*at`
+ * begins at 0. Returns NULL after the last disk. */
 const struct storage_volume *storage_next_disk(struct storage_service *service, uint32_t *at);
 
-/* Is shown each place that was opened, and may replace it with one of its own around it. After a failure `*place` is as it was. */
+/* A hook that may wrap each newly opened place in a place of its own. If `wrap` fails, `*place`
+ * is unchanged. */
 struct place_filter {
     enum rt_error (*wrap)(struct rt *rt, void *context, const struct storage_volume *volume,
                           rt_time deadline, struct place **place);
-    /* It stops its own requests for a VM, whose overlay is about to be settled or closed. */
+    /* These stop the filter's own requests for a VM whose overlay is about to be settled or
+     * closed. */
     RT_BLOCKS enum rt_error (*settle)(void *context, const char *vm, rt_time deadline);
     RT_BLOCKS void (*close)(void *context, const char *vm);
     void *context;
@@ -92,13 +99,15 @@ struct place_filter {
 };
 void storage_add_filter(struct storage_service *service, struct place_filter *filter);
 
-/* Lies above the bases of all disks of a VM, and reaches them by storage_run_if_here. */
+/* A layer above the bases of all disks of a VM, which it reaches by storage_run_if_here. */
 struct place_overlay {
-    /* Its state for a VM, which the others take; NULL if it leaves that VM alone. */
+    /* Returns the overlay's state for a VM, which the other functions take, or NULL if the VM
+     * has no overlay. */
     void *(*find)(void *context, const char *vm);
-    /* False if the volume is no disk of the VM. */
+    /* Gets the disk index of a volume. Returns false if the volume is not a disk of the VM. */
     bool (*find_disk)(void *vm, const char *volume, uint32_t *disk);
-    /* `guest` has made the request, or is NULL for node software. NOT_FOUND: nothing was done. */
+    /* Runs a request of `guest`, or of node software if that is NULL. NOT_FOUND means that
+     * nothing was done. */
     RT_BLOCKS enum rt_error (*run)(void *vm, uint32_t disk, struct rt_vm *guest,
                                    struct rt_disk_request *request, rt_time deadline);
     /* Called before the places are settled or closed, with the same meaning. */
@@ -115,29 +124,31 @@ void storage_set_overlay(struct storage_service *service, const struct place_ove
 RT_CHECKED RT_BLOCKS enum rt_error storage_flush_overlay(struct storage_service *service,
                                                          const char *vm, rt_time deadline);
 
-/* Holds the requests to the overlay, if the VM has one, and closes it, so that the bases can grow.
- * After RT_OK storage_lower_overlay follows. IN_USE: other disks are built on the bases. */
+/* Holds the requests to the VM's overlay, if any, and closes it so that the bases can grow.
+ * After RT_OK the caller must call storage_lower_overlay. Returns IN_USE if other disks are
+ * built on the bases. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_lift_overlay(struct storage_service *service,
                                                         const char *vm, rt_time deadline);
 void storage_lower_overlay(struct storage_service *service, const char *vm);
 
-/* A volume as a folder (folder.h): the directory at its `path` if it is no VHD, or else a file system in it. NULL
- * if this node does not reach it, or has no memory. */
+/* Opens a volume as a folder (folder.h): the directory at its `path` if it is not a VHD, or else
+ * a file system inside it. Returns NULL if this node does not reach it or has no memory. */
 struct folder *storage_open_folder(struct storage_service *service, const char *volume);
 /* Deletes the file of a volume whose place holds files, and that is closed. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_remove_file(struct storage_service *service,
                                                        const struct storage_volume *volume,
                                                        rt_time deadline);
-/* The same by its name, for a disk whose file is missing or damaged: it is empty when it is next
- * opened. INVALID if it is no file. */
+/* Deletes the missing or damaged file of the named volume, so that the disk is empty when next
+ * opened. Returns INVALID if the volume is not a file. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_discard_base(struct storage_service *service,
                                                         const char *volume, rt_time deadline);
 
-/* A request of node software to a volume, by its name, on the same way as a guest's. NOT_FOUND, and the errors of the place. */
+/* Runs a request of node software on the named volume, along the same path as a guest's. Fails
+ * with NOT_FOUND or an error of the place. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_run(struct storage_service *service, const char *volume,
                                                struct rt_disk_request *request, rt_time deadline);
-/* To its base, for work in the background. DENIED if the VM or its LUN has left this
- * node, unless the VM runs here. */
+/* Runs a background request on the volume's base, below filters and overlay. Returns DENIED if
+ * the VM or its LUN has left this node, unless the VM runs here. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_run_if_here(struct storage_service *service,
                                                        const char *volume,
                                                        struct rt_disk_request *request,
@@ -148,12 +159,14 @@ RT_CHECKED RT_BLOCKS enum rt_error storage_settle(struct storage_service *servic
 /* Whether a request of the VM that was given up may still reach an array, even though its place is
  * closed. No other node may use the VM's disks until that has ended. */
 bool storage_is_in_doubt(const struct storage_service *service, const char *vm);
-/* The node that has the VM, while this one fills files for it as the target of a migration. Else NULL. */
+/* Returns the source node while this node fills the VM's files as the target of a migration, or
+ * else NULL. */
 const struct lun_permit_giver *storage_giver(struct storage_service *service, const char *vm);
-/* Waits for the requests that are under way, and closes the places of a VM. The next request opens them anew. */
+/* Waits for the requests in progress, and closes the places of a VM. The next request opens them
+ * again. */
 RT_BLOCKS void storage_close(struct storage_service *service, const char *vm);
-/* The same for a VM that has no instance here and may run elsewhere: a request that still waits, for
- * however long, fails instead of going on to a disk. */
+/* Like storage_close, for a VM that has no instance here and may run elsewhere. A request that
+ * is still waiting, for however long, fails instead of going on to a disk. */
 RT_BLOCKS void storage_abandon(struct storage_service *service, const char *vm);
 
 #endif

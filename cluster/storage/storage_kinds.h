@@ -1,4 +1,4 @@
-/* cluster/storage/storage_kinds.h - the kinds of places that a volume of the storage service lies on.
+/* cluster/storage/storage_kinds.h - the kinds of places that a volume can be stored on.
  *
  * Code asks storage_traits what a kind is like. A kind that holds files is a service of its own,
  * which sets an opener for it (place.h). */
@@ -9,8 +9,8 @@
 
 enum storage_kind {
     STORAGE_UNBACKED,  /* on nothing: a filter or a layout makes its place */
-    STORAGE_ON_DISK,   /* of the node */
-    STORAGE_ON_LUN,    /* a range of its blocks */
+    STORAGE_ON_DISK,   /* a local disk of the node */
+    STORAGE_ON_LUN,    /* a range of a LUN's blocks */
     STORAGE_ON_VOLUME, /* a file of a shared volume */
     STORAGE_ON_SHARE,  /* a file on a file server */
     STORAGE_KINDS
@@ -18,9 +18,9 @@ enum storage_kind {
 
 struct storage_traits {
     bool has_blocks; /* the storage service sends its requests to a disk or a LUN itself */
-    bool
-        holds_files; /* its opener does that, and holds a guest's requests instead of failing them */
-    bool is_remote;  /* other nodes may reach it, and its cache may be lost while this node runs */
+    /* an opener sends the requests, and holds a guest's instead of failing them */
+    bool holds_files;
+    bool is_remote; /* other nodes may reach it, and its cache may be lost while this node runs */
 };
 
 static inline struct storage_traits storage_traits(enum storage_kind kind)

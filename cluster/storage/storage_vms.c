@@ -10,7 +10,8 @@
 
 #include <string.h>
 
-#define OBTAIN_NS INT64_C(60000000000) /* and the time to mount */
+/* The timeout for getting a VM's LUNs, apart from the time to mount them. */
+#define OBTAIN_NS INT64_C(60000000000)
 
 static const char *name_at(const void *service, uint32_t index)
 {
@@ -69,8 +70,8 @@ void storage_start_vms(struct storage_service *service)
 #define OVER STORAGE_VM_HANDED_OVER
 #define BACK STORAGE_VM_RETURNING
 
-/* W2. A VM may be on its way back before its departure has ended, and a cluster gives and takes the
- * disks of VMs without a migration. */
+/* The next state for each event and state (W2). A VM may be on its way back before its departure
+ * has ended, and a cluster gives and takes the disks of VMs without a migration. */
 /* clang-format off */
 static const uint8_t next_states[STORAGE_NEWS][STORAGE_VM_STATES] = {
     /*                          UNKN  GONE  EXPE  ARRI  HERE  LEAV  COMM  OVER  BACK */
@@ -102,12 +103,14 @@ bool vm_is_departing(const struct storage_vm *vm)
     return vm->state >= STORAGE_VM_LEAVING;
 }
 
-/* Whether this node may use its disks. */
+/* Returns whether this node may use the VM's disks. */
 static bool is_present(const struct storage_vm *vm)
 {
     return vm->state >= STORAGE_VM_ARRIVING && vm->state != STORAGE_VM_HANDED_OVER;
 }
 
+/* Returns whether the volume keeps its location in the VM's migration, so that its LUN moves
+ * with the VM. */
 static bool goes_along(const struct volume *volume)
 {
     const uint16_t *destinations = volume->vm->destinations;
@@ -164,7 +167,7 @@ void storage_tell(struct storage_service *service, const char *vm, enum storage_
     }
 }
 
-/* ---- what it needs ---- */
+/* ---- what a VM needs ---- */
 
 void storage_set_use_teller(struct storage_service *service,
                             enum storage_use (*use_of)(void *context, const char *vm),
@@ -228,7 +231,7 @@ bool volume_has_left(const struct volume *volume)
     return (is_gone || has_given(volume->source)) && vm_use(vm) != STORAGE_RUNS;
 }
 
-/* ---- abandoning it ---- */
+/* ---- abandoning a VM ---- */
 
 static bool has_work_left(const struct storage_vm *vm)
 {
@@ -249,12 +252,12 @@ void vm_forget_if_unused(struct storage_vm *vm)
     vm->is_abandoned = vm->is_abandoned && has_work_left(vm);
 }
 
-/* ---- taking a LUN for it, in a cluster or where that is shared ---- */
+/* ---- taking a clustered or shared LUN ---- */
 
 struct take {
     const struct storage_vm *vm;
     const struct source *source;
-    uint64_t generation; /* of the source, when it was asked for */
+    uint64_t generation; /* The source's generation when the LUN was requested. */
 };
 
 static bool is_wanted(void *context)
@@ -263,7 +266,7 @@ static bool is_wanted(void *context)
     return !take->vm->is_abandoned && take->source->generation == take->generation;
 }
 
-/* W4, L3 */
+/* Returns whether a mere request may reserve the LUN for its VM (W4, L3). */
 static bool is_entitled(void *context)
 {
     const struct take *take = context;
@@ -302,15 +305,15 @@ enum rt_error volume_take_lun(struct volume *volume, struct source *source, rt_t
     volume->users++;
     enum rt_error err = lun != NULL ? lun_take(rt, lun, &taker, deadline) : RT_NO_MEMORY;
     if (err == RT_OK && volume->vm->is_abandoned) {
-        err = RT_DENIED; /* or the caller would go on to the VM's other LUNs */
+        err = RT_DENIED; /* Otherwise the caller would go on to the VM's other LUNs. */
     }
     storage_end_use(volume->service, volume);
     return err;
 }
 
-/* ---- obtaining its LUNs outside of a cluster ---- */
+/* ---- obtaining a VM's LUNs outside a cluster ---- */
 
-/* The first that this node does not have; NULL if there is none. */
+/* Returns the first of the VM's LUNs that this node does not have, or NULL. */
 static struct lun_owner *find_lacking(const struct storage_vm *vm)
 {
     for (const struct volume *volume = vm->volumes; volume != NULL; volume = volume->next) {
@@ -328,7 +331,8 @@ bool storage_has_luns(struct storage_service *service, const char *vm)
     return record == NULL || find_lacking(record) == NULL;
 }
 
-/* While it gets one LUN, another that it has may be handed to a node that asks. */
+/* Gets all LUNs of the VM. Returns why that failed, or NULL. The search restarts after each LUN,
+ * because another may have been handed away meanwhile. */
 RT_BLOCKS static const char *obtain(struct storage_service *service, const char *vm,
                                     enum lun_purpose purpose)
 {
@@ -382,7 +386,7 @@ enum rt_error storage_disown(struct storage_service *service, const char *vm)
     }
     RT_ASSERT(service->rt, !vm_is_departing(record));
     for (const struct volume *volume = record->volumes; volume != NULL; volume = volume->next) {
-        if (volume->source->owner != NULL) { /* N1 no longer holds for its neighbours */
+        if (volume->source->owner != NULL) { /* N1 no longer holds for the other VMs on the LUN. */
             lun_owner_doubt(volume->source->owner, LUN_NO_VM);
         }
     }

@@ -8,13 +8,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Start with {0}. */
+/* The incarnation that a folder is bound to. Start with {0}. */
 struct tenure {
     bool has_begun;
     uint64_t incarnation;
 };
 
-/* Notes a use. False: the node was fenced since the first one. Both incarnations are 0 until it is admitted. */
+/* Notes a use of the folder. Returns false if the node was fenced since the first use. `first`
+ * and `latest` are the node's incarnations, both 0 until it is admitted. */
 static inline bool tenure_holds(struct tenure *tenure, uint64_t first, uint64_t latest)
 {
     if (tenure->incarnation == 0) {

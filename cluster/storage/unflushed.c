@@ -170,7 +170,8 @@ RT_BLOCKS static enum rt_error rewrite_all(const struct call *call)
     return err;
 }
 
-/* Returns when the medium is whole and, for a `write`, nothing that overlaps it is under way. */
+/* Waits until the medium has all kept writes, repeating them if necessary. For a `write`, also
+ * waits for overlapping writes in progress. */
 RT_BLOCKS static enum rt_error await_turn(const struct call *call,
                                           const struct rt_disk_request *write)
 {
@@ -189,7 +190,7 @@ RT_BLOCKS static enum rt_error await_turn(const struct call *call,
 
 /* ---- requests ---- */
 
-/* U1: a read or flush that the loss has overtaken is repeated. */
+/* Runs a read or flush, and repeats it if the cache may have been lost meanwhile (U1). */
 RT_BLOCKS static enum rt_error run_on_whole(const struct call *call,
                                             struct rt_disk_request *request)
 {
@@ -217,7 +218,8 @@ RT_BLOCKS static enum rt_error flush(const struct call *call)
     return call->list->first != NULL ? run_on_whole(call, &request) : RT_OK;
 }
 
-/* Only pages outlive the call. */
+/* Returns whether all slices are pages. Plain buffers do not outlive the call, and so cannot be
+ * kept. */
 static bool has_only_pages(const struct rt_slices *slices)
 {
     uint32_t i = 0;
@@ -227,7 +229,7 @@ static bool has_only_pages(const struct rt_slices *slices)
     return i == slices->count;
 }
 
-/* Sends a write in its turn, and keeps `write` or frees what it holds. Returns whether it is kept. */
+/* Sends a write after await_turn. Returns whether the list has taken ownership of `write`. */
 RT_BLOCKS static bool send_write(const struct call *call, struct rt_disk_request *request,
                                  struct kept_write *write, enum rt_error *err)
 {
@@ -247,7 +249,8 @@ RT_BLOCKS static bool send_write(const struct call *call, struct rt_disk_request
     *link = write->next;
     bool hides = (*err != RT_OK || write->is_durable) && overlaps(list->first, request);
     if (*err != RT_OK) {
-        list->in_doubt |= hides; /* it may have happened, and must not be undone after a read */
+        /* The failed write may have happened, and must not be undone after a read. */
+        list->in_doubt |= hides;
     } else if (!write->is_durable || hides) {
         keep(list, write, verifier);
         return true;
@@ -255,7 +258,8 @@ RT_BLOCKS static bool send_write(const struct call *call, struct rt_disk_request
     return false;
 }
 
-/* Without memory for the list, the write goes through the cache, behind all that it hides. */
+/* Writes with FUA when there is no memory to keep the write. Kept writes that overlap it are
+ * flushed first. */
 RT_BLOCKS static enum rt_error write_unkept(const struct call *call,
                                             struct rt_disk_request *request)
 {
