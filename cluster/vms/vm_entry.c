@@ -1,4 +1,4 @@
-/* cluster/vms/vm_entry.c - an entry as bytes. The first is the format. */
+/* cluster/vms/vm_entry.c - encodes and decodes an entry. The first byte is the format version. */
 #include "cluster/vms/vm_entry.h"
 
 #include "rt/require.h"

@@ -1,4 +1,4 @@
-/* cluster/vms/vms.c - starts the service, keeps the state of each VM, and tells the watchers. */
+/* cluster/vms/vms.c - starts the service, keeps the state of each VM, and notifies watchers. */
 #include "cluster/vms/vms_parts.h"
 
 #include "cluster/base/names.h"
@@ -47,8 +47,8 @@ struct vms_service *vms_start(struct rt *rt, const struct vms_settings *settings
             .saved_disk = settings->saved_disks != NULL ? settings->saved_disks[i] : NULL,
         };
         if (own->starts_with_host && !own->awaits_authority) {
-            (void)listen_to_hypervisor(
-                service); /* or a guest that has stopped starts with its host */
+            /* Otherwise a guest that has stopped would start with its host. */
+            (void)listen_to_hypervisor(service);
         }
     }
     vms_open_entries(service);
@@ -137,7 +137,8 @@ void vms_move(struct vms_vm *vm, enum vms_state to)
     }
 }
 
-/* Software that is not ours may pause and resume a VM. It counts as an administrator. */
+/* Updates the pause reasons from the hypervisor's state. A pause or resume by other software
+ * counts as an administrator's. */
 static void follow_pauses(struct vms_vm *vm, const struct rt_vm_info *info)
 {
     vm->pauses &= ~(uint32_t)VMS_FOR_LEASE;
@@ -237,7 +238,7 @@ RT_BLOCKS static void hear_hypervisor(struct rt *rt, void *service)
                                          [RT_VM_ON] = VMS_SWITCHED_ON};
     struct rt_vm_event event;
     uint64_t cursor = 0;
-    /* It listens for as long as the node runs. */
+    /* The loop lasts for as long as the node runs. */
     while (rt_vm_event_next(rt, &cursor, RT_FOREVER, &event) == RT_OK) {
         tell_all(service, &(struct vms_event){news[event.what], event.vm, event.handle, event.at});
         struct vms_vm *vm = vms_find(service, event.vm);

@@ -37,9 +37,9 @@
  *  V7. Every boot is vms_boot: get the LUNs, create, ask veto and authority, apply the layout, boot, announce.
  *  V8. A VM that has lost its storage for too long is given up: its authority turns it off, and
  *      does not start it on this node before the storage is back.
- *  V9. Memory that is older than the disks would corrupt them. So only a VM that is VMS_SAVED goes on
- *      from saved memory (vms_memory.h), and it leaves that state when it is run in another way, is
- *      turned off, or its disks change.
+ *  V9. Memory that is older than the disks would corrupt them. So only a VM that is VMS_SAVED
+ *      resumes from saved memory (vms_memory.h), and it leaves that state when it is run in
+ *      another way, is turned off, or its disks change.
  *
  * A VM outside a cluster has an entry in the store of its host (vm_entry.h). All else is in memory
  * only: a crash of the node ends its operations, too. */
@@ -58,55 +58,61 @@ enum vms_stop_action { VMS_STOP_TURN_OFF, VMS_STOP_SHUT_DOWN, VMS_STOP_SAVE };
 
 struct vms_vm_settings {
     const char *name;
-    const void *config; /* for rt_vm_create */
+    const void *config; /* The configuration for rt_vm_create. */
     uint32_t config_length;
-    uint64_t pages; /* that it starts with */
+    uint64_t pages; /* The memory that the VM starts with. */
     struct rt_announcement announcement;
-    bool awaits_authority; /* this node is none for it: it does nothing before vms_set_authority */
-    bool
-        pauses_when_full; /* instead of failing a write that finds no room outside a shared volume */
+    /* The node is not the VM's authority, and does nothing before vms_set_authority. */
+    bool awaits_authority;
+    /* A write that finds no space outside a shared volume pauses the VM instead of failing. */
+    bool pauses_when_full;
     bool lacks_backup_service;
     enum vms_stop_action stop_action;
     bool starts_with_host, has_replica;
-    uint64_t saved_sectors; /* of an area for its saved state */
-    /* Until an entry says otherwise. */
+    uint64_t saved_sectors; /* The size of the area for the VM's saved state. */
+    /* The initial values, which hold until a stored entry overrides them. */
     uint32_t first_host;
     bool begins_on;
     struct rt_memory_limits limits; /* zeroes if its memory is static */
 };
 
-/* Borrowed, with all that it points to, for as long as the node runs. */
+/* The service borrows the settings, and all that they point to, for as long as the node runs. */
 struct vms_settings {
     const struct vms_vm_settings *const *vms; /* in the order of their names, as by strcmp */
     uint32_t count;
-    uint32_t host; /* this one */
-    /* For each, a disk of this node that is set aside for its saved state, or NULL. The list may be NULL. */
+    uint32_t host; /* The number of this host. */
+    /* For each VM, a disk of this node that is set aside for its saved state, or NULL. The list
+     * itself may be NULL. */
     const char *const *saved_disks;
-    /* The free ends of its disks, for the states of other VMs. */
+    /* The free ends of the node's disks, which hold the saved states of the other VMs. */
     const char *const *spare_disks;
     uint32_t spare_count;
 };
 
-/* A node cannot do without this service, so it starts in memory that was set aside for it: so many
- * bytes, aligned for any type. It does not block. `storage` may be NULL. */
+/* Returns the size of the memory that vms_start needs. A node cannot do without this service, so
+ * that memory is set aside in advance. */
 size_t vms_bytes(const struct vms_settings *settings);
+/* Starts the service without blocking. `memory` has vms_bytes bytes, aligned for any type.
+ * `storage` may be NULL. */
 struct vms_service *vms_start(struct rt *rt, const struct vms_settings *settings,
                               struct storage_service *storage, void *memory);
-/* E2. The last step of a boot, when all services are there. */
+/* Starts the VMs that start with their host (E2). It is the last step of a boot, when all
+ * services run. */
 void vms_start_with_host(struct vms_service *service);
-/* NULL if the settings have no such VM, or `service` is NULL. */
+/* Returns the named VM, or NULL if the settings have no such VM or `service` is NULL. */
 struct vms_vm *vms_find(struct vms_service *service, const char *name);
 
 /* ---- the entry (vm_entry.h); for a VM of a cluster these do nothing ---- */
 
-/* E1: reads the entries, unless that is done. False if the store fails. `service` may be NULL. */
+/* Reads the entries unless they have been read (E1). Returns false if the store fails. `service`
+ * may be NULL. */
 bool vms_recall(struct vms_service *service);
-/* Waits until that has succeeded. */
+/* Waits until the VM's entry has been read. */
 RT_BLOCKS void vms_await_entry(struct vms_vm *vm);
 /* Makes the changes so far durable, or returns an error of rt_store_put. `vm` may be NULL. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_store_entry(struct vms_vm *vm);
 
-/* Where its entry says that it lives. */
+/* Where a VM lives, according to its entry. */
 enum vms_home { VMS_HOME_UNKNOWN, VMS_HOME_HERE, VMS_HOME_ELSEWHERE, VMS_HOME_FORGOTTEN /* E7 */ };
 enum vms_home vms_home(const struct vms_vm *vm);
 
@@ -116,20 +122,23 @@ enum vms_hand_over {
     VMS_GIVEN,
     VMS_TAKEN_BACK,
 };
-/* E4 */
+/* Updates the VM's entry for a step of the hand-over `id` (E4). */
 void vms_note_hand_over(struct vms_vm *vm, enum vms_hand_over step, uint64_t id);
-/* E6: takes the VM's LUNs by force, and makes it a VM of this host that is off. `limits` is a change to
- * those of its settings. After an error `why` is a reason. TIMED_OUT: it is done, but may not be durable. */
+/* Takes the VM's LUNs by force, and makes it a VM of this host that is off (E6). `limits` is a
+ * change to the memory limits in its settings. After an error `*why` is the reason. TIMED_OUT
+ * means that the adoption is done but may not be durable. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_adopt(struct vms_vm *vm,
                                              const struct rt_memory_limits *limits,
                                              const char **why);
-/* E6: another host is to do that. The first call ends all work on the VM. The second follows it, waits for
- * that, and returns false if the store fails. */
+/* Turns the VM off and interrupts all work on it, because another host is to adopt it (E6). */
 void vms_begin_to_disown(struct vms_vm *vm);
+/* Waits for that work to end after vms_begin_to_disown, and gives the VM up durably. Returns
+ * false if the wait times out or the store fails. */
 RT_CHECKED RT_BLOCKS bool vms_disown(struct vms_vm *vm);
 bool vms_is_being_disowned(const struct vms_vm *vm);
-/* Waits for its migrations, and changes its limits as memory_limits_change does. REFUSED: nothing was
- * changed. After any other error they hold, but may not be durable. `why` is then a reason. */
+/* Waits for the VM's migrations, and changes its limits as memory_limits_change does. REFUSED
+ * means that nothing was changed. After any other error the limits apply but may not be durable.
+ * On error `*why` is the reason. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_change_limits(struct vms_vm *vm,
                                                      const struct rt_memory_limits *change,
                                                      const char **why);
@@ -138,7 +147,7 @@ RT_CHECKED RT_BLOCKS enum rt_error vms_change_limits(struct vms_vm *vm,
 
 enum vms_state {
     VMS_OFF,
-    VMS_SAVED, /* it is off, and has memory to go on from */
+    VMS_SAVED, /* the VM is off, and has saved memory to resume from */
     VMS_STARTING,
     VMS_ARRIVING, /* it is being filled from a migration, a saved state or a snapshot */
     VMS_RUNNING,
@@ -148,60 +157,63 @@ enum vms_state {
 };
 
 enum vms_state vms_state(struct vms_vm *vm);
-/* It has no instance here, and none is being made. */
+/* Returns whether the VM has no instance here, and none is being created. */
 bool vms_is_off(struct vms_vm *vm);
-/* Its instance if that has begun to run: it is running, paused or stopping. Else NULL. */
+/* Returns the VM's instance if it is running, paused or stopping, or else NULL. */
 struct rt_vm *vms_instance(struct vms_vm *vm);
 
-/* V7. After a failure `why` is a reason (rt/reason.h). The errors of rt_vm_create; DENIED: the
- * authority has said no; REFUSED: the veto has, or the owner of a LUN; CANCELLED: it was turned off meanwhile, or lost its lease. */
+/* Boots the VM (V7). After a failure `*why` is the reason (rt/reason.h). Returns DENIED if the
+ * authority objects, REFUSED if the veto or the owner of a LUN does, CANCELLED if the VM was
+ * turned off or lost its lease meanwhile, or an error of rt_vm_create. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_boot(struct vms_vm *vm, const char **why);
-/* Makes an empty instance for the caller to fill. As rt_vm_create, and CANCELLED. */
+/* Creates an empty instance for the caller to fill. Fails like rt_vm_create, or with CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_receive(struct vms_vm *vm, const void *config,
                                                uint32_t length, struct rt_vm **out,
                                                const char **why);
-/* Runs the instance that was filled. NOT_FOUND; WRONG_STATE, as without a lease. */
+/* Runs an instance that has been filled. Returns NOT_FOUND if it is gone, and WRONG_STATE if it
+ * cannot run, for example without a lease. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_run(struct vms_vm *vm, struct rt_vm *instance);
-/* As rt_vm_shut_down. */
+/* Shuts the guest down, like rt_vm_shut_down. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_shut_down(struct vms_vm *vm, struct rt_vm *instance,
                                                  rt_time deadline);
 void vms_destroy(struct vms_vm *vm, struct rt_vm *instance);
-/* Destroys whatever instance it has, and ends a boot or an arrival that has none yet. */
+/* Destroys the VM's instance, or aborts a boot or an arrival that has no instance yet. */
 void vms_turn_off(struct vms_vm *vm);
 
 /* ---- pauses (V4) ---- */
 
 enum vms_pause {
     VMS_FOR_MIGRATION = 1 << 0,
-    VMS_FOR_SNAPSHOT = 1 << 1, /* or while it is saved */
+    VMS_FOR_SNAPSHOT = 1 << 1, /* also used while the VM is being saved */
     VMS_FOR_VOLUME = 1 << 2,
     VMS_FOR_ADMINISTRATOR = 1 << 3,
-    /* The hypervisor's own (rt_vm_lease). It gives way to any other reason, and comes back when the
-     * last one goes while the lease is still over. */
+    /* The hypervisor's pause for an expired lease (rt_vm_lease). Any other reason replaces it,
+     * and it returns when the last one is lifted while the lease is still expired. */
     VMS_FOR_LEASE = 1 << 4,
     VMS_FOR_STORAGE = 1 << 5, /* a volume is lost or nearly full, whether or not a request waits */
 };
 
-/* The set of reasons; it is emptied when the instance goes. */
+/* Returns the VM's pause reasons as a bit set, which is cleared when the instance ends. */
 uint32_t vms_pauses(struct vms_vm *vm);
-/* After RT_OK no instruction retires until this reason is taken back. NOT_FOUND; WRONG_STATE: the
- * instance has never run, or has this reason already. */
+/* Pauses the VM. After RT_OK no instruction retires until this reason is lifted. Returns
+ * NOT_FOUND if the instance is gone, and WRONG_STATE if it has never run or has this reason
+ * already. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_pause(struct vms_vm *vm, struct rt_vm *instance,
                                              enum vms_pause reason);
-/* Takes a reason back. True if the VM had it, and runs now. */
+/* Lifts a pause reason. Returns true if the VM had the reason and now runs. */
 RT_BLOCKS bool vms_resume(struct vms_vm *vm, struct rt_vm *instance, enum vms_pause reason);
 /* Turns a reason into VMS_FOR_ADMINISTRATOR, so that only an order resumes the VM. */
 void vms_leave_paused(struct vms_vm *vm, struct rt_vm *instance, enum vms_pause reason);
 
 /* ---- health (V8) ---- */
 
-/* For how long its guest has sent no heartbeats, counted from the first call that found it so. */
+/* Returns how long the guest has sent no heartbeats, counted from the first call that noticed. */
 rt_time vms_silence_ns(struct vms_vm *vm);
-/* Says whether storage that the VM needs is out of this node's reach. */
+/* Sets whether storage that the VM needs is out of this node's reach. */
 void vms_set_storage_lost(struct vms_vm *vm, bool lost);
 bool vms_storage_is_lost(const struct vms_vm *vm);
-/* Has the VM turned off for that; `for_good`: until an administrator starts it. It may be repeated
- * until the instance is gone. */
+/* Has a VM that lost its storage turned off. With `for_good` it stays off until an administrator
+ * starts it. The call may be repeated until the instance is gone. */
 void vms_give_up(struct vms_vm *vm, bool for_good);
 
 /* ---- operations (V3) ---- */
@@ -210,14 +222,14 @@ enum vms_kind {
     VMS_POWER_ON,
     VMS_POWER_OFF,
     VMS_RESTART,
-    VMS_PAUSE, /* or resume, by an administrator */
+    VMS_PAUSE, /* an administrator's pause or resume */
     VMS_MIGRATION,
     VMS_ARRIVAL,      /* the other end of a migration */
-    VMS_DISK_ARRIVAL, /* ... and of the disks that move with it */
+    VMS_DISK_ARRIVAL, /* the target's end for the disks that move with a migration */
     VMS_SNAPSHOT,     /* take, delete, export */
     VMS_REVERT,       /* apply a snapshot, import: disks and instance are replaced */
     VMS_DISK_CHANGE,  /* add, remove, move, set the controllers */
-    VMS_FAILOVER,     /* a planned one to the replica, from the shutdown to the lock */
+    VMS_FAILOVER,     /* a planned failover to the replica, from the shutdown to the lock */
     VMS_UNDO_FAILOVER,
     VMS_RESIZE, /* a disk grows */
     VMS_KINDS
@@ -232,155 +244,172 @@ enum vms_rule {
 };
 
 enum vms_rule vms_rule(enum vms_kind first, enum vms_kind second);
-/* A word for the manual. */
+/* Returns the name of an operation kind in the manual. */
 const char *vms_kind_name(enum vms_kind kind);
 
-/* The caller's storage, from vms_begin to vms_end. Start with the first five fields. */
+/* An operation on a VM. The caller sets the first five fields, and keeps the structure alive
+ * from vms_begin to vms_end. */
 struct vms_operation {
     enum vms_kind kind;
-    const char *doing;   /* a constant that others are refused with: "a snapshot is being taken" */
-    rt_time patience_ns; /* how long it waits for others; 0: for ever */
-    void (*interrupt)(void *context); /* may be NULL; `ended` has been set */
+    /* The constant reason given to refused operations, such as "a snapshot is being taken". */
+    const char *doing;
+    rt_time patience_ns; /* The timeout for waiting on other operations, or 0 for none. */
+    void (*interrupt)(void *context); /* Called after `ended` is set. May be NULL. */
     void *context;
-    const char *ended;  /* not NULL: it has to give up, for this reason */
+    const char *ended;  /* If not NULL, the reason why the operation must abort. */
     bool met_power_off; /* an administrator has switched the VM off meanwhile */
     /* The rest is private. */
     struct vms_vm *vm;
     struct vms_operation *next;
     bool begun, moves_storage;
-    const char *refusals[VMS_KINDS]; /* vms_refuse */
+    const char *refusals[VMS_KINDS]; /* The reasons set by vms_refuse. */
 };
 
-/* Waits for its turn and, if it changes the VM's disks, some seconds for the authority. Returns
- * NULL, and then vms_end follows; or a constant reason, why it is refused. */
+/* Begins an operation. Waits for conflicting operations and, if it changes the VM's disks, some
+ * seconds for the authority. Returns a constant reason if it is refused. Otherwise returns NULL,
+ * and the caller must call vms_end. */
 RT_CHECKED RT_BLOCKS const char *vms_begin(struct vms_vm *vm, struct vms_operation *operation);
-/* Begins, whatever the table says, what was under way before the node rebooted. It goes before all
- * that wait. */
+/* Resumes an operation that was in progress before the node rebooted. It begins whatever the
+ * table says, ahead of all waiting operations. */
 void vms_continue(struct vms_vm *vm, struct vms_operation *operation);
-/* While the node has not continued all that was under way, operations on VMs without a cluster
- * follow this rule: VMS_WAITS or VMS_REFUSED, and then VMS_PROCEEDS. `service` may be NULL. */
+/* Sets the rule for new operations on unclustered VMs: VMS_WAITS or VMS_REFUSED until the node
+ * has resumed all interrupted operations, and then VMS_PROCEEDS. `service` may be NULL. */
 void vms_hold_back(struct vms_service *service, enum vms_rule rule);
-/* From now on it refuses operations of that kind, whatever the table says, also those that wait.
- * `why` is a constant reason; NULL takes that back. */
+/* Makes `operation` refuse later operations of `kind`, including waiting ones, whatever the
+ * table says. `why` is a constant reason, or NULL to lift the refusal. */
 void vms_refuse(struct vms_operation *operation, enum vms_kind kind, const char *why);
-/* If fewer than `limit` operations on this node move storage, it is one of them until it ends.
- * Otherwise it waits for news, at most a second, and returns TIMED_OUT. */
+/* Takes one of the node's `limit` slots for storage moves until the operation ends. If none is
+ * free, waits at most a second for a change and returns TIMED_OUT. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_await_storage_move(struct vms_operation *operation,
                                                           uint32_t limit);
-/* The point at which an operation changes the disks or their layout, and can no longer be refused (V9).
- * vms_prepare_revert includes it. */
+/* Discards the VM's saved memory (V9). An operation calls this when it changes the disks or
+ * their layout and can no longer be refused. vms_prepare_revert includes it. */
 void vms_change_disks(struct vms_operation *operation);
-/* Does nothing if it is not under way. */
+/* Ends an operation. Does nothing if it is not in progress. */
 void vms_end(struct vms_operation *operation);
-/* Whether an operation of this kind is under way, or waits. */
+/* Returns whether an operation of this kind is in progress or waiting. */
 bool vms_has(const struct vms_vm *vm, enum vms_kind kind);
-/* Whether one is under way that changes the disks, or takes them elsewhere. */
+/* Returns whether an operation in progress changes the disks or moves them. */
 bool vms_disks_are_busy(const struct vms_vm *vm);
 
 /* ---- saving (V9) ---- */
 
 /* Whether vms_stop_host would have anything to do. */
 bool vms_has_stop_actions(struct vms_service *service);
-/* The host is about to lose power. Applies the stop action of each VM, and admits no further
- * operation on those VMs. A VM that cannot be saved is shut down. */
+/* Applies each VM's stop action before the host loses power, and admits no further operation on
+ * those VMs. A VM that cannot be saved is shut down. */
 RT_BLOCKS void vms_stop_host(struct vms_service *service);
 
 /* Whether a backup may ask its guest to quiesce. */
 bool vms_has_backup_service(const struct vms_vm *vm);
-/* Begins `operation` and pauses the VM, for a backup that cannot quiesce it. Returns its instance,
- * and then vms_end_backup follows; NULL if it does not run, is busy, or has no place to be saved. */
+/* Begins `operation` and pauses the VM, for a backup that cannot quiesce it. Returns the
+ * instance, after which the caller must call vms_end_backup. Returns NULL if the VM does not
+ * run, is busy, or has no area to be saved in. */
 RT_CHECKED RT_BLOCKS struct rt_vm *vms_begin_backup(struct vms_vm *vm,
                                                     struct vms_operation *operation);
-/* Saves the VM and reads that back, which takes the time that it is away. It resumes from the
- * memory that it has kept, so a failure costs nothing. False if the instance is gone. */
+/* Saves the VM and reads the state back, which accounts for its downtime. The VM resumes from
+ * the memory that it has kept, so a failure costs nothing. Returns false if the instance is
+ * gone. */
 RT_BLOCKS bool vms_end_backup(struct vms_operation *operation, struct rt_vm *instance);
 
 /* ---- the authority (V5) ---- */
 
 enum vms_power { VMS_START, VMS_SHUT_DOWN, VMS_TURN_OFF };
 
-/* Reasons that these return are constants; NULL means success. */
+/* The interface of whoever decides whether a VM may run here. Functions that return a string
+ * return a constant reason for a failure, or NULL. */
 struct vms_authority {
-    /* It takes note of requests, and starts and stops the VM later, wherever there is room. Then
-     * `set_power` does not block. */
+    /* The authority queues power requests, and later starts or stops the VM on any node with
+     * room. `set_power` then does not block. */
     bool places;
     /* Whether this node may use the VM's disks now. */
     bool (*owns)(void *context);
-    /* Whether it would start the VM by itself, if that did not run. May be NULL. */
+    /* Returns whether the authority would restart the VM by itself. May be NULL. */
     bool (*keeps_running)(void *context);
-    /* Of one that `places`: whether the last word on its power is an administrator's OFF. */
+    /* Returns whether the last power request is an administrator's OFF. Only with `places`. */
     bool (*is_ordered_off)(void *context);
-    /* Of one that `places`: as vms_was_started_for. */
+    /* Implements vms_was_started_for. Only with `places`. */
     bool (*was_started_for)(void *context, uint32_t request);
-    /* Of one that `places`: replaces the limits of its memory, if it has stored others. */
+    /* Overwrites `limits` if the authority has stored other memory limits. Only with `places`. */
     void (*read_limits)(void *context, struct rt_memory_limits *limits);
-    /* The request is void once this node has lost the VM, and `await_power` then fails. */
+    /* Requests a start or stop. The request is void once this node has lost the VM, and
+     * `await_power` then fails. */
     RT_BLOCKS const char *(*set_power)(void *context, enum vms_power power, rt_time deadline);
-    /* Of one that `places`: an administrator's ON or OFF, on any node. It ends the order. */
+    /* Takes over an administrator's ON or OFF order on any node, and ends it. Only with
+     * `places`. */
     void (*take_order)(void *context, struct vms_order *order);
     RT_BLOCKS const char *(*await_power)(void *context, enum vms_power power, rt_time deadline);
     RT_BLOCKS enum rt_error (*await_commit)(void *context, rt_time deadline); /* may be NULL */
     /* Whether an instance that vms_boot has created may boot. */
     bool (*admit)(void *context, struct rt_vm *instance);
-    /* From `lend` to `take_back` it leaves the VM alone. False: it is busy with the VM. */
+    /* From `lend` to `take_back` the authority leaves the VM alone. `lend` returns false if the
+     * authority is busy with the VM. */
     bool (*lend)(void *context);
     void (*take_back)(void *context);
-    /* Meanwhile: makes this instance the one that may run. */
+    /* Makes `instance` the one that may run, while the VM is lent. */
     RT_BLOCKS bool (*replace)(void *context, struct rt_vm *instance);
 };
 
-/* Before the node first blocks. The table is borrowed. */
+/* Sets the VM's authority, before the node first blocks. The table is borrowed. */
 void vms_set_authority(struct vms_vm *vm, const struct vms_authority *authority, void *context);
-/* Has all who wait look again. An authority calls it when `owns` or `lend` may have become true. */
+/* Wakes all waiting tasks. An authority calls it when `owns` or `lend` may have become true. */
 void vms_notify(struct vms_service *service);
 
-/* The limits of its memory, as its authority has them. The second gives them to its instance. */
+/* Returns the VM's memory limits, as its authority has them. */
 struct rt_memory_limits vms_limits(const struct vms_vm *vm);
+/* Applies vms_limits to the VM's instance. */
 void vms_apply_limits(struct vms_vm *vm);
 /* Whether its authority is a cluster, and not the node. */
 bool vms_is_clustered(const struct vms_vm *vm);
-/* To be asked again after each blocking call. */
+/* Returns whether this node may use the VM's disks now. The answer may change during any
+ * blocking call. */
 bool vms_owns(const struct vms_vm *vm);
 /* Whether the VM is here, or is only down until its authority can start it again. */
 bool vms_should_run(struct vms_vm *vm);
-/* Whether an administrator has switched it off, and nobody has started it since. */
+/* Returns whether an administrator has switched the VM off, and nobody has started it since. */
 bool vms_is_ordered_off(const struct vms_vm *vm);
-/* The next start is that of a failover with this request; 0: of none. The authority stores the request with
- * the VM's power, so that a journal which is out of date cannot undo a later power-off. */
+/* Attributes the next start to the failover with this request, or to none if it is 0. The
+ * authority stores the request with the VM's power state, so that a stale journal cannot undo a
+ * later power-off. */
 void vms_start_for(struct vms_vm *vm, uint32_t request);
 uint32_t vms_starts_for(const struct vms_vm *vm);
-/* Whether that start has been done, and must not be repeated. */
+/* Returns whether the start for `request` has been done, and so must not be repeated. */
 bool vms_was_started_for(const struct vms_vm *vm, uint32_t request);
 /* Whether a start can be expected to find its memory. */
 bool vms_has_room(const struct vms_vm *vm);
-/* For services; an administrator gives orders, below. The first has the authority start or stop the
- * VM, unless this node loses it first; the second waits until it has. Both return why they failed,
- * or NULL. */
+/* Asks the authority to start or stop the VM, unless this node loses the VM first. Returns why
+ * that failed, or NULL. Services use this, and administrators use vms_order. */
 RT_CHECKED RT_BLOCKS const char *vms_set_power(struct vms_vm *vm, enum vms_power power,
                                                rt_time deadline);
+/* Waits until the authority has started or stopped the VM. Returns why that failed, or NULL. */
 RT_CHECKED RT_BLOCKS const char *vms_await_power(struct vms_vm *vm, enum vms_power power,
                                                  rt_time deadline);
-/* Waits only until the last request is durable. DENIED: this node has lost the VM first. WRONG_STATE: that
- * of another member has overtaken it, unless both are starts. TIMED_OUT: it may still become so. */
+/* Waits only until the last power request is durable. Returns DENIED if this node has lost the
+ * VM first, and WRONG_STATE if another member's request has overtaken it (unless both are
+ * starts). After TIMED_OUT it may still become durable. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_await_commit(struct vms_vm *vm, rt_time deadline);
 /* Within VMS_REVERT: runs an instance that was filled, as a new run of the VM. */
 RT_CHECKED RT_BLOCKS bool vms_replace(struct vms_vm *vm, struct rt_vm *instance);
 
 /* ---- the veto (V6): a replica's right to forbid a start ---- */
 
-/* The reasons say why it must not happen; NULL allows it. */
+/* A replica's callbacks. Those that return a string return the reason for a veto, or NULL to
+ * allow the action. */
 struct vms_veto {
     /* Whether `may_start` would answer without blocking. */
     bool (*knows)(void *context);
     RT_BLOCKS const char *(*may_start)(void *context);
-    /* The content of the disks is about to change, unseen by the filters of cluster/storage. */
+    /* Called before the content of the disks changes in a way that the filters of
+     * cluster/storage do not see. */
     RT_BLOCKS const char *(*prepare_revert)(void *context, const char *cause);
     /* Before a start that nobody has ordered: finds out what has happened while the host was off. */
     RT_BLOCKS void (*catch_up)(void *context);
 };
 
-/* As vms_set_authority. */
+/* Sets the VM's veto, before the node first blocks. The table is borrowed. */
 void vms_set_veto(struct vms_vm *vm, const struct vms_veto *veto, void *context);
+/* Asks the veto before the disks are replaced, and discards saved memory if it agrees. Returns
+ * the reason for a veto, or NULL. */
 RT_CHECKED RT_BLOCKS const char *vms_prepare_revert(struct vms_vm *vm, const char *cause);
 
 /* ---- watchers ---- */
@@ -399,22 +428,24 @@ enum vms_news {
 struct vms_event {
     enum vms_news what;
     const char *vm;
-    struct rt_vm *instance; /* which may be gone, or NULL */
-    rt_time at;             /* rt_uptime */
+    struct rt_vm *instance; /* The instance, which may be gone already, or NULL. */
+    rt_time at;             /* The time of the event, by rt_uptime. */
 };
 
-/* The caller's storage, for as long as the node runs. `heard` must not block. */
+/* A subscription to VM events, which the caller keeps alive for as long as the node runs.
+ * `heard` must not block. */
 struct vms_watch {
     void (*heard)(void *context, const struct vms_event *event);
     void *context;
     struct vms_watch *next;
 };
 
-/* False if the node has no memory for it. */
+/* Adds a watcher. Returns false if memory runs out. */
 RT_CHECKED bool vms_watch(struct vms_service *service, struct vms_watch *watch);
-/* Tells the watchers VMS_ACQUIRED. */
+/* Marks the VM as this node's in storage, and sends VMS_ACQUIRED to the watchers. */
 void vms_acquire(struct vms_vm *vm);
-/* A migration has given the VM to another node for good: no order that waits here may start it. */
+/* Aborts the waiting start orders after a migration has given the VM to another node
+ * permanently. */
 void vms_part(struct vms_vm *vm);
 
 /* ---- an administrator's orders ---- */
@@ -427,33 +458,37 @@ enum vms_verb {
     VMS_ORDER_RESUME,
 };
 
-/* The caller's storage until `ends` is called. None of the functions blocks. */
+/* An administrator's order, which the caller keeps alive until `ends` is called. None of the
+ * callbacks may block. */
 struct vms_order {
     enum vms_verb verb;
-    rt_time flush_ns; /* of a restart: how long the guest may take */
-    /* For an authority that `places`. A later order has a higher id, and a copy that another node gets
-     * has the same; 0: it has none. It may take so long to make the order durable; 0: for ever. */
+    rt_time flush_ns; /* How long the guest may take to flush before a restart. */
+    /* These two are for an authority that `places`. `id` is higher for later orders, equal in
+     * the copies that other nodes get, and 0 if absent. `patience_ns` is the timeout for making
+     * the order durable, or 0 for none. */
     uint64_t id;
     rt_time patience_ns;
-    /* Optional, of a restart whose guest has flushed. False: whoever gave it has given it up. */
+    /* Called during a restart, after the guest has flushed. Returns false if the order has been
+     * abandoned. May be NULL. */
     bool (*may_stop)(struct vms_order *order);
-    /* The order is about to destroy this instance. */
+    /* Called just before the order destroys `instance`. */
     void (*stops)(struct vms_order *order, struct rt_vm *instance);
-    /* Optional: a lone host has carried it out, and has yet to store that (E3). */
+    /* Called when a lone host has carried out the order but not yet stored the result (E3). May
+     * be NULL. */
     void (*acts)(struct vms_order *order);
-    /* REFUSED: nothing was changed. TIMED_OUT: it is in doubt. `why` is a constant
-     * sentence, or NULL after RT_OK. */
+    /* Receives the result. REFUSED means that nothing was changed, and TIMED_OUT that the
+     * outcome is in doubt. `why` is a constant sentence, or NULL after RT_OK. */
     void (*ends)(struct vms_order *order, enum rt_error err, const char *why);
     /* The rest belongs to this service and to the authority. */
     struct vms_vm *vm;
     struct vms_operation operation;
-    rt_time given_at; /* rt_uptime */
+    rt_time given_at; /* When the order was given, by rt_uptime. */
     struct vms_order *next;
 };
 
-/* Waits for nothing but the hypervisor's own work, and may end the order before it returns. Orders
- * take effect in the order in which they are given. With an authority that `places`, ON and OFF
- * end when they are durable. */
+/* Submits an order. The call waits only for the hypervisor's own work, and may end the order
+ * before it returns. Orders take effect in the sequence in which they are given. With an
+ * authority that `places`, ON and OFF end when they are durable. */
 void vms_order(struct vms_vm *vm, struct vms_order *order);
 
 #endif

@@ -1,7 +1,7 @@
 /* cluster/vms/vms_adoption.c - a VM changes its lone host without a hand-over (vm_entry.h E6). */
 #include "cluster/vms/vms_parts.h"
 
-#define IDLE_NS (120 * VMS_S) /* for a hand-over to end that has been given up */
+#define IDLE_NS (120 * VMS_S) /* How long to wait for an abandoned hand-over to end. */
 
 RT_BLOCKS static bool await_idle(struct vms_vm *vm)
 {
@@ -15,7 +15,8 @@ RT_BLOCKS static bool await_idle(struct vms_vm *vm)
     return true;
 }
 
-/* Memory that was saved here is older than the disks (V9). */
+/* Records the VM as living here or as disowned. It is turned off, because memory that was saved
+ * here is older than the disks (V9). */
 static void set_home(struct vms_vm *vm, bool is_here)
 {
     RT_ASSERT(vm->service->rt, vm->operations == NULL && !vm->is_restorable);
@@ -38,9 +39,9 @@ enum rt_error vms_adopt(struct vms_vm *vm, const struct rt_memory_limits *limits
         *why = REASON(BUSY, "the node is at work on the VM");
         return RT_REFUSED;
     }
-    set_home(vm, false); /* until it has the LUNs, no other order gets them */
+    set_home(vm, false); /* This keeps other orders from taking the LUNs meanwhile. */
     *why = storage_force_luns(service->storage, vm->settings->name);
-    if (reason_cause(*why) == CAUSE_IN_USE) { /* an old host that boots defends them once */
+    if (reason_cause(*why) == CAUSE_IN_USE) { /* An old host that boots defends its LUNs once. */
         *why = storage_force_luns(service->storage, vm->settings->name);
     }
     if (vm->operations != NULL || !vms_is_off(vm)) {
@@ -53,7 +54,7 @@ enum rt_error vms_adopt(struct vms_vm *vm, const struct rt_memory_limits *limits
     }
     RT_ASSERT(service->rt, storage_has_luns(service->storage, vm->settings->name)); /* E6 */
     vm->lone->entry.limits = vm->settings->limits;
-    (void)memory_limits_change(&vm->lone->entry.limits, limits, false); /* it is off */
+    (void)memory_limits_change(&vm->lone->entry.limits, limits, false); /* The VM is off. */
     set_home(vm, true);
     vms_acquire(vm);
     *why = VMS_NOT_STORED;

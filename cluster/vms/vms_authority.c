@@ -3,7 +3,7 @@
 #include "cluster/vms/vms_parts.h"
 #include "rt/reason.h"
 
-/* What a VM takes of its host beyond its own pages, at most: tables, and rounding. */
+/* The most host memory that a VM needs beyond its own pages, for tables and rounding. */
 #define OVERHEAD_PAGES 1024u
 
 void vms_set_authority(struct vms_vm *vm, const struct vms_authority *authority, void *context)
@@ -72,7 +72,8 @@ const char *vms_prepare_revert(struct vms_vm *vm, const char *cause)
 
 /* ---- the node itself ---- */
 
-/* A guest that boots has its startup memory, and may give some back when its driver is up. */
+/* Returns whether host memory may soon be freed. A booting guest holds its startup memory, and
+ * may return some when its balloon driver is up. */
 static bool memory_may_come(const struct vms_service *service)
 {
     struct rt *rt = service->rt;
@@ -150,7 +151,8 @@ RT_BLOCKS static const char *set_power_here(void *context, enum vms_power power,
     return NULL;
 }
 
-/* All is done, unless the start has found another under way. */
+/* Waits for a boot that was already in progress. In all other cases set_power_here has finished
+ * the work. */
 RT_BLOCKS static const char *await_power_here(void *context, enum vms_power power, rt_time deadline)
 {
     struct vms_vm *vm = context;
@@ -164,7 +166,7 @@ RT_BLOCKS static const char *await_power_here(void *context, enum vms_power powe
     return vms_instance(vm) != NULL ? NULL : REASON(STALLED, "the VM did not boot");
 }
 
-/* E3 */
+/* Stores the entry of a VM that starts with its host, retrying until the deadline (E3). */
 RT_BLOCKS static enum rt_error await_commit_here(void *context, rt_time deadline)
 {
     struct vms_vm *vm = context;

@@ -3,11 +3,11 @@
 #include "cluster/base/tasks.h"
 #include "cluster/vms/vms_parts.h"
 
-#define PREFIX       "vms/saved/" /* and the VM's place in the settings */
+#define PREFIX       "vms/saved/" /* A key is this prefix and the VM's index in the settings. */
 #define KEY_BYTES    32U
 #define RETRY_NS     (VMS_S / 2)
 #define ATTEMPTS     10U
-#define MIGRATION_NS (3600 * VMS_S) /* so long a change of the limits waits for one */
+#define MIGRATION_NS (3600 * VMS_S) /* How long a change of the limits waits for a migration. */
 
 static const char *key_of(const struct vms_vm *vm, char key[KEY_BYTES])
 {
@@ -106,7 +106,8 @@ void vms_note_power(struct vms_vm *vm, enum entry_power power)
         (power == ENTRY_ON && entry->home != ENTRY_HERE)) {
         entry->power = power;
         entry->started_for = started_for;
-        entry->home = power == ENTRY_ON ? ENTRY_HERE : entry->home; /* after an import, and E7 */
+        /* This matters after an import, and for E7. */
+        entry->home = power == ENTRY_ON ? ENTRY_HERE : entry->home;
         vms_entry_changed(vm);
     }
 }
@@ -133,7 +134,8 @@ bool vms_was_started_for(const struct vms_vm *vm, uint32_t request)
                                   vm->authority->was_started_for(vm->authority_context, request);
 }
 
-/* The hypervisor records a start that finds no memory, and a replica or a rival order speaks for itself. */
+/* Records an automatic start that failed for lack of a LUN. The hypervisor records a lack of
+ * memory, and a replica or a competing order reports its own refusal. */
 static void on_started(struct vms_order *order, enum rt_error err, const char *why)
 {
     uint32_t cause = reason_cause(why);
@@ -149,7 +151,8 @@ static bool is_start_due(const struct vms_vm *vm)
            !vms_has(vm, VMS_MIGRATION) && !vms_has(vm, VMS_POWER_OFF);
 }
 
-/* It is the order that an administrator would give, so a replica or a LUN's owner can refuse it. */
+/* Starts a VM with its host if that is due. It uses an ordinary order, so a replica or a LUN's
+ * owner can refuse. */
 static void start_if_due(struct rt *rt, void *context)
 {
     struct vms_vm *vm = context;
@@ -163,7 +166,8 @@ static void start_if_due(struct rt *rt, void *context)
     }
 }
 
-/* Without memory for that the VM stays off in this boot. */
+/* Runs a due automatic start on a new task. Without memory for the task, the VM stays off in
+ * this boot. */
 static void start_soon(struct vms_vm *vm)
 {
     if (is_start_due(vm)) {
@@ -272,7 +276,7 @@ void vms_open_entries(struct vms_service *service)
 
 void vms_await_entry(struct vms_vm *vm)
 {
-    /* Until the store works again. */
+    /* The wait lasts until the store works again. */
     while (vm->lone != NULL && !vm->service->is_recalled && vms_wait(vm->service, RT_FOREVER)) {
     }
 }
@@ -290,7 +294,8 @@ enum vms_home vms_home(const struct vms_vm *vm)
     return vm->lone->entry.home == ENTRY_HERE ? VMS_HOME_HERE : VMS_HOME_ELSEWHERE;
 }
 
-/* Only a VM that is on migrates, and its configuration has brought its limits. */
+/* Prepares the entry of a VM that is migrating here. Only a VM that is on migrates, and its
+ * configuration carries its memory limits. */
 static void expect(struct vms_vm *vm)
 {
     struct rt *rt = vm->service->rt;
@@ -306,7 +311,7 @@ static void expect(struct vms_vm *vm)
     }
 }
 
-/* E4 */
+/* Returns whether a boot of the host would act on the VM's entry (E4). */
 static bool matters_to_boot(const struct vms_vm_settings *own)
 {
     return own->starts_with_host || own->has_replica || own->stop_action == VMS_STOP_SAVE ||
@@ -329,7 +334,7 @@ void vms_note_hand_over(struct vms_vm *vm, enum vms_hand_over step, uint64_t id)
         entry->home = step == VMS_TAKEN_BACK ? ENTRY_HERE : ENTRY_ELSEWHERE;
         entry->left_by = id;
     } else {
-        return; /* a boot has found it in the journal again */
+        return; /* The step is already noted, and was replayed from the journal. */
     }
     if (matters_to_boot(vm->settings)) {
         vms_entry_changed(vm);

@@ -15,7 +15,7 @@ static bool is_current(struct vms_vm *vm, const struct rt_vm *instance)
     return instance != NULL && instance == vm->instance;
 }
 
-/* ---- the end ---- */
+/* ---- stopping an instance ---- */
 
 void vms_turn_off(struct vms_vm *vm)
 {
@@ -50,9 +50,10 @@ enum rt_error vms_shut_down(struct vms_vm *vm, struct rt_vm *instance, rt_time d
     return err;
 }
 
-/* ---- the beginning ---- */
+/* ---- starting an instance ---- */
 
-/* The state is taken before the hypervisor is asked, so that a second caller finds it taken. */
+/* Creates an instance in the state `as`. The state is set before the hypervisor is called, so
+ * that a concurrent caller gets IN_USE. */
 RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, const void *config,
                                       uint32_t length, const char **why)
 {
@@ -96,7 +97,8 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
     return err;
 }
 
-/* V6. One that cannot find out what its site is does not keep a cluster from booting the VM. */
+/* Returns the veto's reason against a boot, or NULL (V6). A replica that cannot find out its
+ * site's role does not keep a cluster from booting the VM. */
 RT_BLOCKS static const char *ask_veto(struct vms_vm *vm)
 {
     const char *why = vm->veto != NULL ? vm->veto->may_start(vm->veto_context) : NULL;
@@ -178,7 +180,8 @@ bool vms_replace(struct vms_vm *vm, struct rt_vm *instance)
         vms_run(vm, instance) != RT_OK) {
         return false;
     }
-    layout_apply(vm->service->storage, vm->settings->name); /* the state may be older */
+    /* The state may be older than the layout. */
+    layout_apply(vm->service->storage, vm->settings->name);
     rt_vm_announce(rt, instance, &vm->settings->announcement);
     if (vm->lone != NULL) { /* until the store works */
         (void)!vms_await_commit(vm, RT_FOREVER);
@@ -188,8 +191,8 @@ bool vms_replace(struct vms_vm *vm, struct rt_vm *instance)
 
 /* ---- pauses ---- */
 
-/* V4. The hypervisor takes its time, so callers take turns, and each goes by the reasons that the
- * VM has when its turn has come. */
+/* Pauses or resumes the instance to match its pause reasons (V4). The hypervisor's calls block,
+ * so callers take turns, and each uses the reasons that hold in its turn. */
 RT_BLOCKS static enum rt_error obey_reasons(struct vms_vm *vm, struct rt_vm *instance)
 {
     struct rt *rt = vm->service->rt;

@@ -10,8 +10,8 @@
 
 struct area {
     struct scsi_medium medium;
-    struct rt_disk *disk;     /* NULL: it is on a LUN, or on a spare disk */
-    struct scsi_medium whole; /* of a spare disk */
+    struct rt_disk *disk;     /* The VM's dedicated disk, or NULL on a LUN or a spare disk. */
+    struct scsi_medium whole; /* The whole spare disk that contains the area. */
     uint64_t first_sector;
 };
 
@@ -22,14 +22,16 @@ bool vms_saves_to_lun(const struct vms_vm *vm)
            storage_saved_area(vm->service->storage, vm->settings->name, &medium);
 }
 
-/* An area is free again once its VM has run, and an operation of a shutdown may be filling it. */
+/* Returns whether the VM occupies an area on the spare disk. It does from when a shutdown begins
+ * to fill the area until the VM has run again. */
 static bool uses_spare(const struct vms_vm *vm, uint32_t disk)
 {
     return vm->lone != NULL && vm->lone->entry.area_disk == disk &&
            (vm->state == VMS_SAVED || vm->state == VMS_ARRIVING || vm->lone->is_saving);
 }
 
-/* The start of the first gap that is large enough; it may lie beyond the disk. */
+/* Returns the first sector of the first gap that fits the VM's area. The gap may extend beyond
+ * the disk. */
 static uint64_t first_gap(const struct vms_vm *vm, uint32_t disk)
 {
     const struct vms_service *service = vm->service;
@@ -48,7 +50,8 @@ static uint64_t first_gap(const struct vms_vm *vm, uint32_t disk)
     return start;
 }
 
-/* Another task may have opened it meanwhile. */
+/* Gets the medium of a spare disk, opening it on first use. Another task may open it during the
+ * call. */
 RT_BLOCKS static bool open_spare(const struct vms_service *service, uint32_t index,
                                  struct scsi_medium *out)
 {
@@ -98,7 +101,7 @@ RT_BLOCKS static enum rt_error run_in_part(struct rt *rt, void *context,
     return err;
 }
 
-/* After RT_OK, close_area follows. */
+/* Opens the VM's area for saved memory. After RT_OK the caller must call close_area. */
 RT_BLOCKS static enum rt_error open_area(const struct vms_vm *vm, struct area *area)
 {
     struct rt *rt = vm->service->rt;
@@ -125,7 +128,7 @@ RT_BLOCKS static enum rt_error open_area(const struct vms_vm *vm, struct area *a
     return RT_OK;
 }
 
-/* Returns `err`. */
+/* Closes the area, and passes `err` through. */
 static enum rt_error close_area(const struct vms_vm *vm, const struct area *area, enum rt_error err)
 {
     if (area->disk != NULL) {
@@ -201,7 +204,7 @@ void vms_void_memory(struct vms_vm *vm)
     }
 }
 
-/* ---- going on ---- */
+/* ---- restoring ---- */
 
 void vms_set_restorable(struct vms_vm *vm, bool is_restorable)
 {

@@ -2,12 +2,13 @@
 #include "cluster/vms/vms_parts.h"
 #include "rt/reason.h"
 
-#define AUTHORITY_NS (10 * VMS_S) /* outlasts the first election of a cluster */
+/* How long to wait for the authority. This outlasts a cluster's first election. */
+#define AUTHORITY_NS (10 * VMS_S)
 
 static const struct {
     const char *name;
     bool uses_disks;
-    bool changes_disks; /* it passes vms_change_disks, unless it is refused */
+    bool changes_disks; /* the operation calls vms_change_disks, unless it is refused */
     bool needs_owner;
     bool borrows; /* the authority has to leave the VM alone meanwhile */
 } kinds[VMS_KINDS] = {
@@ -71,7 +72,7 @@ const char *vms_kind_name(enum vms_kind kind)
     return kinds[kind].name;
 }
 
-/* ---- what is under way ---- */
+/* ---- operations in progress ---- */
 
 bool vms_has(const struct vms_vm *vm, enum vms_kind kind)
 {
@@ -100,7 +101,7 @@ bool vms_disks_may_change(const struct vms_vm *vm)
     return operation != NULL;
 }
 
-/* The earliest operation before this one that it has this rule for, or NULL. */
+/* Returns the earliest operation before `second` for which the table gives `rule`, or NULL. */
 static const struct vms_operation *find_earlier(const struct vms_operation *second,
                                                 enum vms_rule rule)
 {
@@ -119,7 +120,7 @@ void vms_hold_back(struct vms_service *service, enum vms_rule rule)
     }
 }
 
-/* Why it has to wait or is refused, as the rule says; or NULL. */
+/* Returns why `second` must wait (for VMS_WAITS) or is refused (for VMS_REFUSED), or NULL. */
 static const char *find_obstacle(const struct vms_operation *second, enum vms_rule rule)
 {
     const struct vms_operation *first = find_earlier(second, rule);
@@ -205,7 +206,8 @@ static void tell_storage_of_end(const struct vms_vm *vm, enum vms_kind kind)
     }
 }
 
-/* A VM that was left behind by its LUN needs that back. */
+/* Gets the VM's LUNs back if the operation needs them and they have moved away. On failure, ends
+ * the operation and returns why. */
 RT_BLOCKS static const char *obtain_luns(struct vms_operation *operation)
 {
     const struct vms_vm *vm = operation->vm;
@@ -242,7 +244,7 @@ static void begin(struct vms_operation *operation)
             vms_interrupt(first, operation->doing);
         }
     }
-    if (operation->kind == VMS_UNDO_FAILOVER) { /* it has made its checks before */
+    if (operation->kind == VMS_UNDO_FAILOVER) { /* This operation has made its checks already. */
         vms_void_memory(vm);
     }
     operation->begun = true;
@@ -251,7 +253,7 @@ static void begin(struct vms_operation *operation)
     }
 }
 
-/* Why the authority does not let it begin now, or NULL. */
+/* Returns why the authority does not let the operation begin now, or NULL. */
 static const char *ask_authority(const struct vms_operation *operation)
 {
     const struct vms_vm *vm = operation->vm;
@@ -351,7 +353,7 @@ void vms_end(struct vms_operation *operation)
     vms_notify(vm->service);
 }
 
-/* Whoever orders a start after this knows where the VM has gone, and may have reasons. */
+/* Later start orders are not affected: whoever gives them knows where the VM has gone. */
 void vms_part(struct vms_vm *vm)
 {
     RT_ASSERT(vm->service->rt, vms_has(vm, VMS_MIGRATION)); /* V3 */

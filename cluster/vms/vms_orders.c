@@ -7,7 +7,7 @@
 #include "cluster/base/tasks.h"
 #include "rt/reason.h"
 
-#define RESTART_NS (300 * VMS_S) /* for a cluster to boot the VM again */
+#define RESTART_NS (300 * VMS_S) /* How long a cluster may take to boot the VM again. */
 
 struct ending {
     enum rt_error err;
@@ -19,7 +19,7 @@ static struct ending refused(const char *why)
     return (struct ending){RT_REFUSED, why};
 }
 
-/* NULL is a success. */
+/* Returns a failure with the reason `why`, or a success if that is NULL. */
 static struct ending failed_if(const char *why)
 {
     return (struct ending){why != NULL ? RT_WRONG_STATE : RT_OK, why};
@@ -27,13 +27,14 @@ static struct ending failed_if(const char *why)
 
 /* ---- power ---- */
 
-/* An authority that `places` restores the VM itself. */
+/* Returns whether this node has to restore the VM. An authority that `places` does that itself. */
 static bool is_saved_here(const struct vms_vm *vm)
 {
     return vm->state == VMS_SAVED && !vm->authority->places;
 }
 
-/* An authority that `places` gets the order itself, in `conclude`. */
+/* Starts or stops an unclustered VM. An authority that `places` gets the order in `conclude`
+ * instead. */
 RT_BLOCKS static const char *set_power_here(struct vms_vm *vm, enum vms_power power)
 {
     /* A start may wait for memory or for its store, until the VM is turned off. */
@@ -87,7 +88,7 @@ RT_BLOCKS static struct ending power_off(struct vms_vm *vm, struct vms_order *or
     if (stops_here) {
         vms_tell(vm, VMS_SWITCHED_OFF);
     }
-    /* Until the migration that this order has ended has removed its mark. */
+    /* Wait until the migration that this order aborted has removed its mark. */
     while (vm->is_restorable && vms_wait(vm->service, RT_FOREVER)) {
     }
     return failed_if(why);
@@ -122,7 +123,8 @@ RT_BLOCKS static const char *flush_guest(struct vms_vm *vm, struct vms_order *or
         why = REASON(CANCELLED, "the order was given up");
     }
     if (why != NULL) {
-        (void)!rt_vm_quiesce(rt, instance, false, RT_FOREVER); /* it may be gone by now */
+        /* The instance may be gone by now. */
+        (void)!rt_vm_quiesce(rt, instance, false, RT_FOREVER);
     }
     return why;
 }
@@ -140,16 +142,18 @@ RT_BLOCKS static struct ending restart(struct vms_vm *vm, struct vms_order *orde
     order->stops(order, vm->instance);
     vms_turn_off(vm);
     vm->keeps_memory = true;
-    /* A cluster only takes note. A lone host waits as in set_power_here. */
+    /* A cluster only queues the request. A lone host waits as in set_power_here. */
     why = vms_set_power(vm, VMS_START, RT_FOREVER);
-    vms_end(&order->operation); /* a cluster may never start it, and then others go first */
+    /* A cluster may never start the VM, which must not block other operations. */
+    vms_end(&order->operation);
     why = why != NULL ? why : vms_await_power(vm, VMS_START, rt_now(vm->service->rt) + RESTART_NS);
     return failed_if(why != NULL ? REASON(STALLED, "the VM did not boot again") : NULL);
 }
 
 /* ---- pauses ---- */
 
-/* A migration that has paused the VM would not take this reason along. */
+/* Pauses the VM for an administrator. This is refused once a migration has paused the VM, since
+ * the reason would not migrate with it. */
 RT_BLOCKS static struct ending pause_vm(struct vms_vm *vm, struct vms_order *order)
 {
     (void)order;
@@ -228,7 +232,8 @@ RT_BLOCKS static void carry_out(struct rt *rt, void *context)
     conclude(vm, order, ending);
 }
 
-/* Such a VM needs no start, so there is nothing to wait for. */
+/* Returns whether the VM is on and no operation is about to stop it. A start order then has
+ * nothing to wait for. */
 static bool stays_on(struct vms_vm *vm)
 {
     return vms_instance(vm) != NULL && !vms_has(vm, VMS_POWER_OFF) && !vms_has(vm, VMS_FAILOVER) &&
@@ -256,7 +261,8 @@ void vms_order(struct vms_vm *vm, struct vms_order *order)
     order->vm = vm;
     order->given_at = rt_uptime(rt);
     if (order->verb == VMS_ORDER_ON && stays_on(vm)) {
-        conclude(vm, order, power_on(vm, order)); /* a cluster forgets a request to stop it */
+        /* This makes a cluster drop a pending stop request. */
+        conclude(vm, order, power_on(vm, order));
         return;
     }
     vms_enlist(vm, &order->operation);

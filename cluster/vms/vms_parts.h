@@ -1,4 +1,4 @@
-/* cluster/vms/vms_parts.h - what the files of this folder share. Not for others.
+/* cluster/vms/vms_parts.h - the internal interface of the VM service.
  *
  *   vms.c             start; the state of a VM; watchers
  *   vms_instances.c   the calls of the hypervisor: boot, arrival, pauses, the end
@@ -27,14 +27,15 @@
 #define VMS_DISOWNED   REASON(OVERTAKEN, "the VM has no node until a `force-luns` succeeds")
 #define VMS_NOT_STORED REASON(IO_ERROR, "its node could not store that, so a reboot may undo it")
 
-/* What a host has only of a VM that no cluster keeps. */
+/* The additional state of a VM that belongs to no cluster. */
 struct lone_vm {
     struct vm_entry entry;
-    uint32_t changes, stored_changes; /* in this boot */
+    /* The changes to `entry` in this boot, and how many are stored. */
+    uint32_t changes, stored_changes;
     bool is_writing, has_writer;
-    bool is_disowned; /* E6, until that is durable: no operation on it goes on */
+    bool is_disowned; /* Aborts all operations until the disowning is durable (E6). */
     bool is_saving;   /* its host shuts down, and has given it an area */
-    bool owes_start;  /* E2, if a hand-over ends here */
+    bool owes_start;  /* An automatic start is pending, if the VM turns out to live here (E2). */
     struct vms_order start;
 };
 
@@ -45,20 +46,20 @@ struct vms_vm {
     enum vms_state state;
     uint32_t pauses;
     struct rt_vm *instance; /* NULL while it is off, or being created */
-    uint32_t life;          /* grows each time it is turned off: work on an earlier one is void */
-    bool keeps_memory;      /* the host has kept that of its last instance for a restart */
+    uint32_t life;          /* Incremented at each power-off, which voids work begun before it. */
+    bool keeps_memory;      /* The host has kept the last instance's memory for a restart. */
     bool is_switching;      /* the hypervisor is pausing or resuming it */
-    uint32_t switchers;     /* tasks that do that, or wait for their turn */
-    uint32_t starts_for;    /* vms_start_for */
+    uint32_t switchers;     /* The tasks that are pausing or resuming the VM, or wait to. */
+    uint32_t starts_for;    /* The request set by vms_start_for. */
     bool storage_lost;
-    const char *saved_disk;           /* of vms_settings */
-    bool is_marked;                   /* the store may tell the next boot that it is saved */
-    bool is_restorable;               /* vms_set_restorable */
-    struct vms_operation marking;     /* holds all others off while it does */
-    rt_time silent_since;             /* 0: its guest was well when it was last looked at */
-    struct vms_operation *operations; /* under way or waiting, the earliest first */
+    const char *saved_disk;       /* The VM's entry in vms_settings.saved_disks. */
+    bool is_marked;               /* The store may still mark the VM as saved. */
+    bool is_restorable;           /* Set by vms_set_restorable. */
+    struct vms_operation marking; /* Blocks all other operations while the VM is marked. */
+    rt_time silent_since;         /* When the guest was first found hung, or 0 if it was healthy. */
+    struct vms_operation *operations; /* The operations in progress or waiting, earliest first. */
     const struct vms_authority *authority;
-    const struct vms_veto *veto; /* or NULL */
+    const struct vms_veto *veto; /* NULL if no veto is set. */
     void *authority_context, *veto_context;
 };
 
@@ -67,80 +68,87 @@ struct vms_service {
     const struct vms_settings *settings;
     struct rt_disk *
         *spares;        /* each stays open from its first use, for it can be opened only once */
-    bool is_recalled;   /* E1 */
-    bool has_booted;    /* vms_start_with_host */
-    bool is_stopping;   /* vms_stop_host */
-    bool is_listening;  /* to the hypervisor */
-    char objection[96]; /* why the hypervisor last made no instance */
+    bool is_recalled;   /* The entries have been read (E1). */
+    bool has_booted;    /* vms_start_with_host has been called. */
+    bool is_stopping;   /* vms_stop_host has been called. */
+    bool is_listening;  /* The task for hypervisor events is running. */
+    char objection[96]; /* Why the hypervisor last refused to create an instance. */
     struct storage_service *storage;
     struct vms_watch *watches;
     struct rt_condition changed;
-    enum vms_rule held_back; /* vms_hold_back */
+    enum vms_rule held_back; /* The rule set by vms_hold_back. */
     uint32_t stopping;       /* tasks of vms_stop_host */
-    uint32_t waiting;        /* tasks, for that */
-    uint32_t starting;       /* VMs in that state */
-    uint32_t storage_moves;  /* operations that have had their turn for one */
-    uint64_t promised_pages; /* to those of them that have no instance yet */
+    uint32_t waiting;        /* The number of tasks in vms_wait. */
+    uint32_t starting;       /* The number of VMs in VMS_STARTING. */
+    uint32_t storage_moves;  /* The operations that hold a slot for a storage move. */
+    uint64_t promised_pages; /* The memory of the instances that are being created. */
     uint32_t count;
     struct vms_vm vms[];
 };
 
 /* ---- vms.c ---- */
 
-/* V2. To stay in a state is no move. */
+/* Changes the VM's state, and asserts that the transition is legal (V2). Does nothing if the
+ * state is the same. */
 void vms_move(struct vms_vm *vm, enum vms_state to);
-/* Follows what has become of the instance. */
+/* Updates the VM's state from that of its instance in the hypervisor. */
 void vms_look(struct vms_vm *vm);
+/* Sends an event to all watchers. */
 void vms_tell(struct vms_vm *vm, enum vms_news what);
 void vms_record(const struct vms_vm *vm, enum vms_record kind, int64_t value);
-/* Until vms_notify or the deadline. False if the task is cancelled. */
+/* Waits until vms_notify or the deadline. Returns false if the task is cancelled. */
 RT_BLOCKS bool vms_wait(struct vms_service *service, rt_time deadline);
 
 /* ---- vms_operations.c: vms_begin in its two halves ---- */
 
 void vms_enlist(struct vms_vm *vm, struct vms_operation *operation);
 RT_CHECKED RT_BLOCKS const char *vms_await_turn(struct vms_operation *operation);
-/* It has to give up, unless it has been told so. */
+/* Makes an operation abort with the reason `why`, unless it is aborting already. */
 void vms_interrupt(struct vms_operation *operation, const char *why);
-/* Whether an operation is under way that may yet call vms_change_disks. */
+/* Returns whether an operation in progress may yet call vms_change_disks. */
 bool vms_disks_may_change(const struct vms_vm *vm);
 /* Whether vms_await_turn would block. */
 bool vms_has_to_wait(const struct vms_operation *operation);
 
 /* ---- vms_entries.c ---- */
 
-/* At the start. */
+/* Initialises and reads the entries when the service starts. */
 void vms_open_entries(struct vms_service *service);
-/* After a change of `lone->entry`. */
+/* Schedules a write of `lone->entry` after a change. */
 void vms_entry_changed(struct vms_vm *vm);
 /* As vms_store_entry, with a few attempts. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_confirm_entry(struct vms_vm *vm);
-/* E3 */
+/* Returns whether the VM's power state is stored, or need not be (E3). */
 bool vms_power_is_durable(const struct vms_vm *vm);
 void vms_note_power(struct vms_vm *vm, enum entry_power power);
-/* The VM may have stopped without an order, or an operation has ended. */
+/* Updates the entry's power state and triggers a due automatic start. Call it when the VM may
+ * have stopped without an order, or an operation has ended. */
 void vms_follow_power(struct vms_vm *vm);
 
 /* ---- vms_health.c ---- */
 
-/* For storage_set_room_waiter. */
+/* Pauses a VM whose disk is full, and retries its request. It is the callback for
+ * storage_set_room_waiter. */
 RT_BLOCKS enum rt_error vms_await_room(void *service, const struct storage_volume *volume,
                                        enum rt_error (*retry)(void *request), void *request);
 
 /* ---- vms_memory.c ---- */
 
 bool vms_saves_to_lun(const struct vms_vm *vm);
-/* Sees to it that a lone VM has an area for its saved state. False if no disk has room. */
+/* Assigns an area for the saved state of an unclustered VM. Returns false if no disk has room. */
 RT_BLOCKS bool vms_find_area(struct vms_vm *vm);
-/* V9: the one place where a change of the disks ends VMS_SAVED. */
+/* Discards the VM's saved memory. It is the one place where a change of the disks ends VMS_SAVED
+ * (V9). */
 void vms_void_memory(struct vms_vm *vm);
 
 /* ---- vms_saved.c ---- */
 
-/* At the start: the entry says that the last boot has saved it (E5). */
+/* Puts a VM whose entry is marked as saved into VMS_SAVED at boot, and begins to remove the mark
+ * (E5). */
 void vms_recall_saved(struct vms_vm *vm);
-/* Within a start of a VM that is saved. CANCELLED: it was turned off meanwhile. NO_MEMORY: it
- * stays saved, and `why` is set. After any other failure it has to boot. */
+/* Restores a saved VM within its start operation. Returns CANCELLED if it was turned off
+ * meanwhile. After NO_MEMORY it stays saved, and `*why` is set. After any other failure it has
+ * to boot. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_restore(struct vms_vm *vm, const struct vms_operation *start,
                                                const char **why);
 
@@ -148,7 +156,8 @@ RT_CHECKED RT_BLOCKS enum rt_error vms_restore(struct vms_vm *vm, const struct v
 
 /* Whether a start would have to get its memory from other VMs. */
 bool vms_lacks_free_memory(const struct vms_vm *vm);
-/* The context of both is the VM. */
+/* The authority of an unclustered VM, and the placeholder until a cluster sets its own. The
+ * context of both is the VM. */
 extern const struct vms_authority vms_node_authority, vms_no_authority;
 
 #endif

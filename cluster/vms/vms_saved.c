@@ -27,7 +27,8 @@ static rt_time in(const struct vms_vm *vm, rt_time ns)
 
 /* ---- the mark ---- */
 
-/* A site that has become a replica meanwhile has other disks. */
+/* The task that removes the saved mark from the store. It discards the memory if the site has
+ * become a replica meanwhile, since the disks then differ. */
 RT_BLOCKS static void remove_mark(struct rt *rt, void *context)
 {
     struct vms_vm *vm = context;
@@ -50,8 +51,8 @@ void vms_recall_saved(struct vms_vm *vm)
     vms_continue(vm, &vm->marking);
     vm->is_marked = true;
     vms_follow_mark(vm, true);
-    if (spawn_detached(vm->service->rt, "vm-mark", remove_mark,
-                       vm)) { /* else it stays off in this boot */
+    /* Without the task, the VM stays off in this boot. */
+    if (spawn_detached(vm->service->rt, "vm-mark", remove_mark, vm)) {
         vm->lone->entry.is_saved = false;
         vms_entry_changed(vm);
     }
@@ -76,7 +77,7 @@ RT_BLOCKS static bool write_state(struct vms_vm *vm, struct rt_vm *instance)
            vms_save(vm, instance, &options, &saved) == RT_OK && vms_instance(vm) == instance;
 }
 
-/* After false it is as it was. */
+/* Saves the VM and destroys its instance. On failure, returns false and leaves the VM as it was. */
 RT_BLOCKS static bool save(struct vms_vm *vm, struct rt_vm *instance)
 {
     struct rt *rt = vm->service->rt;
@@ -97,7 +98,8 @@ RT_BLOCKS static bool save(struct vms_vm *vm, struct rt_vm *instance)
     return is_saved;
 }
 
-/* Closing the disks closes the log of a replicated VM, which then needs no resynchronisation. */
+/* Applies the VM's stop action and closes its disks. That closes the log of a replicated VM,
+ * which then needs no resynchronisation. */
 RT_BLOCKS static void stop(struct vms_vm *vm, struct rt_vm *instance)
 {
     enum vms_stop_action action = vm->settings->stop_action;
@@ -106,14 +108,15 @@ RT_BLOCKS static void stop(struct vms_vm *vm, struct rt_vm *instance)
     if (action != VMS_STOP_SAVE || !save(vm, instance)) {
         (void)!vms_shut_down(vm, instance, in(vm, SHUT_DOWN_NS));
         vms_destroy(vm, instance);
-        (void)settle(vm); /* else what the guest has not flushed is lost, as in a crash */
+        (void)settle(vm); /* If this fails, unflushed writes are lost as in a crash. */
     }
     if (vm->service->storage != NULL) {
         storage_abandon(vm->service->storage, vm->settings->name);
     }
 }
 
-/* Ends or outwaits the other operations. The VM keeps this one until the power is gone. */
+/* Begins a final operation that lasts until the power is gone, and aborts or awaits all others.
+ * Returns false if they do not end in time. */
 RT_BLOCKS static bool take_last_turn(struct vms_vm *vm)
 {
     rt_time deadline = in(vm, PATIENCE_NS);
@@ -136,7 +139,8 @@ RT_BLOCKS static void stop_with_host(struct rt *rt, void *context)
 {
     struct vms_vm *vm = context;
     (void)rt;
-    /* Else the mark of the last boot is still there, or this is a second shutdown. */
+    /* `marking` is in use if the mark of the last boot is still there, or this is a second
+     * shutdown. */
     bool is_first = vm->marking.vm == NULL;
     bool has_turn = is_first && take_last_turn(vm);
     if (has_turn && vms_instance(vm) != NULL) {
@@ -150,7 +154,7 @@ RT_BLOCKS static void stop_with_host(struct rt *rt, void *context)
         vm->is_marked = true;
         vm->lone->entry.is_saved = true;
         vms_entry_changed(vm);
-        (void)!vms_store_entry(vm); /* else it boots next time */
+        (void)!vms_store_entry(vm); /* If this fails, the VM boots next time. */
     }
     vm->service->stopping--;
     vms_notify(vm->service);
@@ -202,8 +206,9 @@ RT_BLOCKS static enum rt_error read_state(struct vms_vm *vm, struct rt_vm **inst
                         : rt_vm_disks_acquire(vm->service->rt, *instance, in(vm, VMS_DISK_NS));
 }
 
-/* A change of the disks that is refused is so within a moment. One that goes on may take long, and
- * will void the memory, so the VM boots without waiting for it. */
+/* Waits briefly for operations that may change the disks, and returns whether the VM is still
+ * saved. A refused change ends within that time. Any other may take long and will void the
+ * memory, so the VM boots without waiting for it. */
 RT_BLOCKS static bool outlasts_changes(struct vms_vm *vm)
 {
     rt_time deadline = in(vm, CHANGE_NS);
@@ -232,7 +237,8 @@ enum rt_error vms_restore(struct vms_vm *vm, const struct vms_operation *start, 
     if (!is_wanted || err != RT_OK || vms_run(vm, instance) != RT_OK) {
         vms_destroy(vm, instance);
         vms_follow_mark(vm, false);
-        return is_wanted && start->ended == NULL ? RT_INVALID : RT_CANCELLED; /* vms_run waits */
+        /* `ended` may have been set while vms_run blocked. */
+        return is_wanted && start->ended == NULL ? RT_INVALID : RT_CANCELLED;
     }
     RT_REACHED("a VM goes on from the state that its host has saved");
     layout_apply(vm->service->storage, vm->settings->name);
@@ -269,7 +275,8 @@ struct rt_vm *vms_begin_backup(struct vms_vm *vm, struct vms_operation *operatio
     return instance;
 }
 
-/* The area, for as long as this instance is here. The VM's next owner may need it. */
+/* A view of the area that works only while this instance is here, because the VM's next owner
+ * may need the area. */
 struct own_area {
     struct scsi_medium below;
     struct vms_vm *vm;

@@ -44,30 +44,37 @@ struct csv_parent {
 };
 
 struct csv_volume_settings {
-    const char *name;   /* "office/Volume1" */
-    const char *medium; /* its LUN, "array/vms"; with another medium (csv_medium.h), its own name */
+    const char *name; /* "office/Volume1" */
+    /* The volume's LUN, such as "array/vms", or its own name with another medium (csv_medium.h). */
+    const char *medium;
     uint32_t first_coordinator; /* MEMBER_NONE: the cluster chooses */
-    bool needs_coordinator;     /* direct I/O, too, is held while there is none */
+    bool needs_coordinator;     /* Even direct I/O is held while there is no coordinator. */
     bool writes_through;        /* all writes have FUA */
-    rt_time pause_after_ns;     /* C6 */
-    rt_time pause_limit_ns; /* then VMs are given up; RT_FOREVER: only those that wait are paused */
-    uint64_t pause_below_bytes; /* of free space: VMs whose disks can grow are paused */
-    bool resumes_by_hand;       /* a VM that was paused for want of room */
-    bool maintenance_stops; /* a node shuts the VMs of the volume down before it enters that mode */
+    rt_time pause_after_ns;     /* How long a request is held before its VM is paused (C6). */
+    /* The further time until VMs are given up. With RT_FOREVER, only VMs with a waiting request
+     * are paused. */
+    rt_time pause_limit_ns;
+    /* Below this much free space, VMs whose disks can grow are paused. */
+    uint64_t pause_below_bytes;
+    /* Only an administrator resumes a VM that was paused for lack of space. */
+    bool resumes_by_hand;
+    /* A node shuts the volume's VMs down before it enters maintenance mode. */
+    bool maintenance_stops;
     bool backup_redirects;
-    bool backup_saves;      /* the VMs that it cannot ask to quiesce */
-    bool gives_up_for_good; /* after `pause_limit_ns` */
+    bool backup_saves;      /* A backup saves the VMs that it cannot ask to quiesce. */
+    bool gives_up_for_good; /* VMs that are given up after `pause_limit_ns` stay off. */
     uint32_t first_site;    /* a bit for each member at which its VMs begin; see `site_of` */
     const struct csv_parent *parents;
     uint32_t parent_count;
 };
 
-/* The same on all members. Borrowed, with all that it points to, for as long as the node runs. */
+/* The settings, which are the same on all members. The service borrows them, and all that they
+ * point to, for as long as the node runs. */
 struct csv_settings {
     const struct csv_volume_settings *volumes;
     uint32_t volume_count;
     bool pauses_when_isolated; /* a member without quorum has lost all volumes */
-    bool keeps_coordinators;   /* their roles are not evened out */
+    bool keeps_coordinators;   /* Coordinator roles are not rebalanced. */
     /* Sets of members; all 0 if sites do not matter. A volume is kept at the preferred site, else at
      * the site of its coordinator, while a member there can take it. */
     uint32_t site_of[MEMBERS_MAX], preferred_site;
@@ -76,50 +83,52 @@ struct csv_settings {
 struct csv_service;
 struct vms_service;
 
-/* Does not block. NULL if the node has no memory for it. */
+/* Starts the service without blocking. Returns NULL if memory runs out. */
 struct csv_service *csv_start(struct rt *rt, const struct csv_settings *settings,
                               struct members *members, struct storage_service *storage,
                               struct vms_service *vms);
 
-/* Of the volume under the VM's first disk that is on one; or MEMBER_NONE. */
+/* Returns the coordinator for the VM's first disk on a shared volume, or MEMBER_NONE. */
 uint32_t csv_coordinator_of(struct csv_service *service, const char *vm);
 
 /* ---- administration, from any member; `number` is the volume's index in the settings ----
  * After TIMED_OUT and CANCELLED the change may still happen. A request for a file ends with DENIED if this node
  * was fenced meanwhile. */
 
-/* Returns when `member` is the coordinator. MEMBER_NONE: the best of the others. UNREACHABLE: it is
- * down, in quarantine, or has no path to the LUN. IN_USE: a backup is running. WRONG_STATE: the volume was given
- * to yet another member. */
+/* Makes `member` the coordinator, and waits until it is. MEMBER_NONE selects the best other
+ * member. Returns UNREACHABLE if the member is down, in quarantine or has no path to the LUN,
+ * IN_USE during a backup, and WRONG_STATE if the volume was given to yet another member. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_move(struct csv_service *service, uint32_t number,
                                             uint32_t member, rt_time deadline);
 
 enum csv_mode {
     CSV_MODE_REDIRECTED = 1,
     CSV_MODE_MAINTENANCE = 2,
-    CSV_MODE_NEARLY_FULL = 4, /* the coordinator's, by `pause_below_bytes` */
+    CSV_MODE_NEARLY_FULL = 4, /* set by the coordinator according to `pause_below_bytes` */
 };
-/* WRONG_STATE: another change of the volume came first. That may have been a later order, so the
- * caller decides whether to try again. */
+/* Switches a mode of the volume on or off. Returns WRONG_STATE if another change of the volume
+ * came first. That may have been a later order, so the caller decides whether to try again. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_set_mode(struct csv_service *service, uint32_t number,
                                                 enum csv_mode mode, bool on, rt_time deadline);
 
-/* Makes a file of that size, with the directories above it, or resizes it. NO_SPACE. IN_USE: a
- * node has it open, or it belongs to a VM that is on. `is_repeated`: an attempt got no reply. */
+/* Creates a file of that size with its parent directories, or resizes it. Fails with NO_SPACE,
+ * or with IN_USE if a node has the file open or it belongs to a VM that is on. Sets
+ * `*is_repeated` if an attempt got no reply. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_put_file(struct csv_service *service, uint32_t number,
                                                 const char *path, uint64_t bytes, bool *is_repeated,
                                                 rt_time deadline);
-/* NOT_FOUND. DENIED: it is no regular file. */
+/* Checks that a file exists. Returns NOT_FOUND if not, and DENIED if it is not a regular file. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_find_file(struct csv_service *service, uint32_t number,
                                                  const char *path, rt_time deadline);
-/* IN_USE as above. NOT_FOUND: also if the reply was lost, and the request has been repeated. */
+/* Deletes a file. Returns IN_USE like csv_put_file. NOT_FOUND can also mean that a reply was
+ * lost and the request was repeated. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_delete_file(struct csv_service *service, uint32_t number,
                                                    const char *path, rt_time deadline);
-/* As csv_delete_file; IN_USE also if `to` exists. */
+/* Renames a file. Fails like csv_delete_file, and also with IN_USE if `to` exists. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_rename_file(struct csv_service *service, uint32_t number,
                                                    const char *path, const char *to,
                                                    rt_time deadline);
-/* Grows the file system to `bytes`. NO_SPACE: the LUN is smaller. */
+/* Grows the file system to `bytes`. Returns NO_SPACE if the LUN is smaller. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_extend(struct csv_service *service, uint32_t number,
                                               uint64_t bytes, rt_time deadline);
 
@@ -127,23 +136,23 @@ RT_CHECKED RT_BLOCKS enum rt_error csv_extend(struct csv_service *service, uint3
 
 bool csv_coordinates(const struct csv_service *service, uint32_t number);
 
-/* Its functions must not block. */
+/* The parameters of a backup. The callbacks must not block. */
 struct csv_backup_order {
     /* The array takes the snapshot, and another machine reads it: the coordinator copies nothing. */
     bool by_array;
     rt_time snapshot_ns;       /* how long taking the snapshot lasts */
-    uint64_t bytes_per_second; /* of the copy; 0: no limit */
-    uint32_t depth;            /* its reads at a time; 0 counts as 1 */
-    /* The instant whose content the backup has. No write is under way. */
+    uint64_t bytes_per_second; /* The rate limit of the copy, or 0 for none. */
+    uint32_t depth;            /* The number of parallel reads. 0 counts as 1. */
+    /* Called at the instant that the backup captures. No write is in progress then. */
     void (*snapshot)(void *context);
-    /* A part of that content. Each comes once, in any order; what never comes is zero. An error
-     * ends the backup. */
+    /* Receives a part of the backup. Each part comes once, in any order, and omitted sectors are
+     * zero. An error ends the backup. */
     enum rt_error (*store)(void *context, uint64_t sector, const struct rt_slices *data);
     void *context;
 };
-/* Waits for earlier backups of the volume. RESET: this node is not, or no longer, the coordinator.
- * TIMED_OUT: a member did not quiesce its VMs in time. Errors of the medium. The calling task must
- * not be cancelled. */
+/* Backs up a volume, after waiting for its earlier backups. Returns RESET if this node is not,
+ * or no longer, the coordinator, TIMED_OUT if a member did not quiesce its VMs in time, or an
+ * error of the medium. The calling task must not be cancelled. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_backup(struct csv_service *service, uint32_t number,
                                               const struct csv_backup_order *order);
 

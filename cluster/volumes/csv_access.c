@@ -4,13 +4,15 @@
  *      DIRECT ─────────────► PAUSED ─────────────► REDIRECTED
  *             ◄─────────────        ◄─────────────
  *
- * Every change goes through PAUSED, where requests are held until none is under way and none is in
- * doubt (C3). A direct request in doubt is ended by a new registration, which settles the paths, or
- * by the coordinator, which preempts the key. A redirected one is ended by a new link or epoch. */
+ * Every change goes through PAUSED, where requests are held until none is in progress or in
+ * doubt (C3). A direct request in doubt is ended by a new registration, which settles the paths,
+ * or by the coordinator, which preempts the key. A redirected one is ended by a new link or
+ * epoch. */
 #include "cluster/base/requests.h"
 #include "cluster/volumes/csv_parts.h"
 
-#define PATH_GRACE_NS (CSV_SECOND_NS / 4) /* a session that was only reset is back by then */
+/* Long enough for a session that was only reset to come back. */
+#define PATH_GRACE_NS (CSV_SECOND_NS / 4)
 
 /* ---- the path ------------------------------------------------------------------------------- */
 
@@ -27,7 +29,7 @@ static void set_path(struct csv_volume *volume, enum csv_path path)
     csv_roles_wake(volume->service);
 }
 
-/* It only watches, and nobody waits for it. */
+/* Tracks whether this node has a path to the LUN. Nobody waits for this task. */
 void csv_path_task(struct rt *rt, void *context)
 {
     struct csv_volume *volume = context;
@@ -65,8 +67,8 @@ static void record_carried(struct csv_volume *volume)
     *tally = (struct csv_tally){.since = rt_now(volume->rt)};
 }
 
-/* A backup and maintenance are routine, and log no event. Trouble that came before them is still
- * reported as over. */
+/* Returns the event to log for a change of access. A backup and maintenance are routine and log
+ * none, but the end of earlier trouble is still reported. */
 static enum csv_event event_of(const struct csv_access *before, enum csv_state state,
                                enum csv_reason reason)
 {
@@ -117,7 +119,7 @@ static void publish(struct csv_volume *volume, enum csv_state state, enum csv_re
     csv_watch_wake(volume->service, false);
 }
 
-/* ---- choosing the way ----------------------------------------------------------------------- */
+/* ---- choosing direct or redirected I/O ------------------------------------------------------ */
 
 static void set_way(struct csv_volume *volume, enum csv_state way)
 {
@@ -138,7 +140,8 @@ struct wanted_access {
     enum csv_reason reason;
 };
 
-/* If a backup redirects, the coordinator's own VMs take the redirected way, too: it must see each write. */
+/* Returns the access mode that this node should use, and why. If a backup redirects, so do the
+ * coordinator's own VMs, because the backup must see each write. */
 static struct wanted_access wanted_access_of(const struct csv_volume *volume)
 {
     const struct csv_role *role = &volume->role;
@@ -190,7 +193,8 @@ RT_BLOCKS static void have_key_preempted(struct csv_volume *volume)
     csv_message_release(volume->rt, &reply);
 }
 
-/* No request is under way. Opens the way if nothing is in doubt any more. */
+/* Resumes I/O in the mode `way` if that is possible and nothing is in doubt. No request may be
+ * in progress. */
 static void try_to_open(struct csv_volume *volume, enum csv_state way)
 {
     struct csv_access *access = &volume->access;
@@ -228,7 +232,8 @@ static bool is_draining(const struct csv_volume *volume, struct wanted_access wa
            !access->redirected_in_doubt && way_works(volume, access->last_open);
 }
 
-/* A pause that is merely the change from one way to another is not published. */
+/* Records a paused volume's state, unless the pause is merely a brief change of mode. Returns
+ * when to check again. */
 static rt_time publish_pause(struct csv_volume *volume, struct wanted_access wanted)
 {
     const struct csv_access *access = &volume->access;
@@ -276,6 +281,7 @@ RT_BLOCKS static rt_time tend_open_way(struct csv_volume *volume, struct wanted_
     return volume->access.carried.since + CSV_SECOND_NS;
 }
 
+/* Takes one step towards the wanted access mode. Returns when to run again. */
 RT_BLOCKS static rt_time steer(struct csv_volume *volume)
 {
     struct rt *rt = volume->rt;
@@ -340,7 +346,8 @@ enum rt_error csv_send_direct(struct csv_volume *volume, uint64_t key,
     return RT_RESET;
 }
 
-/* RESET: its outcome is unknown, and the link is broken. */
+/* Sends a request through the coordinator. RESET means that its outcome is unknown and the link
+ * is broken. */
 RT_BLOCKS static enum rt_error send_redirected(struct csv_hold *hold, struct rt_disk_request *io)
 {
     struct csv_volume *volume = hold->volume;
@@ -377,8 +384,8 @@ RT_BLOCKS static enum rt_error send_redirected(struct csv_hold *hold, struct rt_
     return err;
 }
 
-/* During a backup that does not redirect, the coordinator first saves what a direct write is about
- * to overwrite. False: the write has to wait, and to ask again. */
+/* During a backup that does not redirect, has the coordinator save what a direct write is about
+ * to overwrite. Returns false if the write has to wait and ask again. */
 RT_BLOCKS static bool clear_with_backup(struct csv_hold *hold, const struct rt_disk_request *io)
 {
     struct csv_volume *volume = hold->volume;

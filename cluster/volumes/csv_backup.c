@@ -27,9 +27,9 @@ struct csv_copy {
     uint64_t serial;
     enum stage stage;
     enum rt_error err; /* the first failure to read */
-    uint32_t frozen;   /* a bit for each member */
+    uint32_t frozen;   /* A bit for each member that has reported its VMs frozen. */
     int64_t vms, quiesced;
-    uint32_t writers; /* that are in csv_backup_before_write */
+    uint32_t writers; /* The number of tasks in csv_backup_before_write. */
     struct reading *readings;
     struct rt_condition progress;
     uint64_t chunk_count;
@@ -70,7 +70,7 @@ RT_BLOCKS static enum rt_error save_chunk(struct csv_copy *copy, uint64_t chunk)
     struct rt *rt = copy->coordinator->volume->rt;
     enum rt_error err = RT_OK;
     while (is_being_read(copy, chunk) && err == RT_OK) {
-        /* Until the task that reads this chunk has its answer. */
+        /* The wait ends with the other task's read of this chunk. */
         err = rt_wait(rt, &copy->progress, RT_FOREVER);
     }
     if (err != RT_OK || is_saved(copy, chunk)) {
@@ -99,13 +99,14 @@ RT_BLOCKS static enum rt_error save_chunk(struct csv_copy *copy, uint64_t chunk)
 struct range {
     struct csv_copy *copy;
     uint64_t next, end;
-    rt_time pace_ns;      /* a task takes at least so long for each one that holds data */
+    rt_time pace_ns;      /* The minimum time that a task spends on each chunk with data. */
     uint64_t known_until; /* the last block status holds for the chunks before this one */
     bool has_data;
     uint32_t helpers;
 };
 
-/* A failure ends the backup, but no write of a guest. Returns when the task may go on, or 0. */
+/* Saves the next chunk of the range. A failure ends the backup, but fails no guest's write.
+ * Returns when the task may continue under the rate limit, or 0. */
 RT_BLOCKS static rt_time save_next(struct range *range)
 {
     struct csv_copy *copy = range->copy;
@@ -179,7 +180,7 @@ RT_BLOCKS static void copy_all(struct csv_copy *copy)
     }
     copy_range(rt, &range);
     while (range.helpers > 0) {
-        /* Each ends with the range, or at the first failure. */
+        /* Each helper ends with the range, or at the first failure. */
         enum rt_error waited = rt_wait(rt, &copy->progress, RT_FOREVER);
         RT_ASSERT(rt, waited == RT_OK);
     }
@@ -191,7 +192,7 @@ void csv_backup_before_write(struct csv_coordinator *coordinator, uint64_t secto
     struct rt *rt = coordinator->volume->rt;
     copy->writers++;
     while (copy->stage == STAGE_SNAPSHOT && copy->err == RT_OK) {
-        /* Until the snapshot is taken, or the backup fails. */
+        /* The wait ends when the snapshot is taken or the backup fails. */
         if (rt_wait(rt, &copy->progress, RT_FOREVER) != RT_OK) {
             copy->err = RT_CANCELLED;
         }
@@ -211,8 +212,8 @@ void csv_backup_before_write(struct csv_coordinator *coordinator, uint64_t secto
     }
 }
 
-/* The snapshot no longer waits for a member that counts as frozen, and one that has rebooted since
- * does not know that it has to hold its writes. */
+/* Writes of a member that counts as frozen are refused. The snapshot no longer waits for that
+ * member, which after a reboot would not know that it has to hold its writes. */
 enum rt_error csv_backup_admit_write(const struct csv_session *session,
                                      const struct csv_message *request)
 {
@@ -255,7 +256,8 @@ static bool are_all_frozen(const struct csv_copy *copy)
     return true;
 }
 
-/* If the coordinator stops, its release or its successor's claim resets the phase. */
+/* Commits the backup's phase to the database. If the coordinator stops, its release or its
+ * successor's claim resets the phase. */
 RT_BLOCKS static enum rt_error set_phase(const struct csv_copy *copy, enum csv_backup_phase phase)
 {
     const struct csv_coordinator *coordinator = copy->coordinator;
@@ -305,7 +307,8 @@ RT_BLOCKS static enum rt_error take_snapshot(struct csv_copy *copy)
     return err;
 }
 
-/* The last commit proves that no other coordinator has written while the copy was read. */
+/* Takes the snapshot and copies it. The last commit proves that no other coordinator has written
+ * while the copy was read. */
 RT_BLOCKS static enum rt_error back_up(struct csv_copy *copy)
 {
     struct rt *rt = copy->coordinator->volume->rt;
@@ -338,7 +341,7 @@ enum rt_error csv_backup(struct csv_service *service, uint32_t number,
 {
     struct csv_volume *volume = &service->volumes[number];
     while (volume->mounted != NULL && volume->mounted->backup != NULL) {
-        /* Until the earlier backup ends, or the volume is unmounted. */
+        /* The wait ends with the earlier backup, or when the volume is unmounted. */
         enum rt_error err = rt_wait(service->rt, &volume->changed, RT_FOREVER);
         if (err != RT_OK) {
             return err;

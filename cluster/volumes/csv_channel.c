@@ -8,7 +8,7 @@
 
 #define LENGTH_BYTES 4u
 #define SMALL_BYTES  256u        /* heads up to this size need no allocation */
-#define PIECE_BYTES  (32u << 10) /* of a read, if the receive buffer allows */
+#define PIECE_BYTES  (32u << 10) /* The size of one read, if the receive buffer allows. */
 
 void csv_channel_close(struct rt *rt, struct csv_channel *channel)
 {
@@ -94,7 +94,7 @@ enum rt_error csv_send(struct rt *rt, struct csv_channel *channel,
 
 /* ---- receiving ------------------------------------------------------------------------------ */
 
-/* Into `bytes`, or without them into `slices`. */
+/* Reads `length` bytes into `bytes`, or into `slices` if `bytes` is NULL. */
 RT_BLOCKS static enum rt_error read_pieces(struct rt *rt, const struct csv_channel *channel,
                                            uint8_t *bytes, struct rt_slices *slices,
                                            uint64_t length, rt_time deadline)

@@ -4,25 +4,26 @@
 
 #include "cluster/volumes/csv_wire.h"
 
-/* Start with {.stream}. */
+/* A stream that carries whole messages. Initialise only `stream`. */
 struct csv_channel {
     struct rt_stream *stream; /* NULL once it is closed */
     bool sending;
     struct rt_condition sent;
 };
 
-/* Any failure closes the channel. */
+/* Sends a message. Any failure closes the channel. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_send(struct rt *rt, struct csv_channel *channel,
                                             const struct csv_message *message, rt_time deadline);
-/* After RT_OK the message is the caller's to release. INVALID: it is malformed. */
+/* Receives a message, which the caller releases after RT_OK. Returns INVALID if it is malformed. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_receive(struct rt *rt, struct csv_channel *channel,
                                                struct csv_message *out, rt_time deadline);
-/* Tasks that send or receive return with an error. May be called again. */
+/* Closes the channel, so that sending and receiving tasks return with an error. A second call
+ * does nothing. */
 void csv_channel_close(struct rt *rt, struct csv_channel *channel);
 
-/* Gives the message a list of its own, a copy of the one that it points to. False: no memory. */
+/* Replaces the message's borrowed list with its own copy. Returns false if memory runs out. */
 bool csv_message_own_list(struct rt *rt, struct csv_message *message);
-/* Frees its list and its data. */
+/* Frees the message's list and data. */
 void csv_message_release(struct rt *rt, struct csv_message *message);
 
 #endif

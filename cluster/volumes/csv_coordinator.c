@@ -14,9 +14,10 @@
 
 #include <string.h>
 
-#define HAND_OVER_NS (3 * CSV_SECOND_NS)  /* for a healthy predecessor to unmount */
-#define CHECK_NS     (10 * CSV_SECOND_NS) /* an idle coordinator, too, notices a lost key */
-#define REMOUNT_NS   (10 * CSV_SECOND_NS)
+#define HAND_OVER_NS (3 * CSV_SECOND_NS) /* How long a healthy predecessor gets to unmount. */
+/* How often the key is checked, so that an idle coordinator notices its loss. */
+#define CHECK_NS   (10 * CSV_SECOND_NS)
+#define REMOUNT_NS (10 * CSV_SECOND_NS)
 
 enum rt_error csv_coordinator_wait(struct csv_coordinator *coordinator, rt_time deadline)
 {
@@ -52,8 +53,9 @@ static bool keeps_role(const struct csv_coordinator *coordinator)
            volume->role.epoch == coordinator->epoch && csv_key(volume) == coordinator->key;
 }
 
-/* The file system's medium. Metadata waits for room on a thin LUN, as data does. It is written
- * with FUA, because a flush does not tell that the array has lost its cache in a short outage. */
+/* Runs a request of the file system. Metadata waits for room on a thin LUN, as data does. It is
+ * written with FUA, because a flush does not reveal that the array has lost its cache in a short
+ * outage. */
 static enum rt_error run_metadata(struct rt *rt, void *context, struct rt_disk_request *request,
                                   rt_time deadline)
 {
@@ -79,7 +81,8 @@ static bool is_handing_over(const struct csv_volume *volume)
            fence_key_incarnation(key) > members_fenced_up_to(volume->service->members, member);
 }
 
-/* C1. WRONG_STATE: the role has changed meanwhile. */
+/* Ends the previous coordinator's access, and commits a new epoch with this node's key (C1).
+ * Returns WRONG_STATE if the role has changed meanwhile. */
 RT_BLOCKS static enum rt_error claim(struct csv_coordinator *coordinator)
 {
     struct csv_volume *volume = coordinator->volume;
@@ -142,9 +145,9 @@ RT_BLOCKS static bool mount(struct csv_coordinator *coordinator)
     return err == RT_OK;
 }
 
-/* ---- having it ------------------------------------------------------------------------------ */
+/* ---- holding the role ----------------------------------------------------------------------- */
 
-/* Returns whether the node still has the role. */
+/* Waits until the deadline or the loss of the role. Returns whether the node still has the role. */
 RT_BLOCKS static bool stay_until(const struct csv_coordinator *coordinator, rt_time deadline)
 {
     struct csv_volume *volume = coordinator->volume;
@@ -202,7 +205,8 @@ RT_BLOCKS static void serve(struct csv_coordinator *coordinator, rt_time fence_n
                    {(int64_t)coordinator->epoch, clean, csv_key(volume) != coordinator->key}});
 }
 
-/* Spares the successor a preemption, which would interrupt this node's direct I/O. */
+/* Commits that the key is released. That spares the successor a preemption, which would
+ * interrupt this node's direct I/O. */
 RT_BLOCKS static void release(const struct csv_coordinator *coordinator)
 {
     struct csv_volume *volume = coordinator->volume;
@@ -224,7 +228,7 @@ RT_BLOCKS static void await_medium(const struct csv_coordinator *coordinator)
     enum rt_error err = RT_OK;
     volume->kind->begin(volume->medium, coordinator->epoch);
     while (err == RT_OK && keeps_role(coordinator) && !volume->kind->is_ready(volume->medium)) {
-        /* For as long as it has the role: nobody else could do better. */
+        /* Wait for as long as this node has the role, since no other could do better. */
         err = rt_wait(volume->rt, &volume->changed, RT_FOREVER);
     }
 }

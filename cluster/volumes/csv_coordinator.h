@@ -14,11 +14,11 @@
 /* What the coordinator knows of one member. */
 struct csv_client {
     struct csv_session *session;  /* NULL: none is open */
-    uint64_t incarnation, serial; /* of its latest ATTACH */
-    uint64_t fenced_up_to;        /* C5 */
-    uint32_t ending;              /* requests under way whose sessions are closed */
+    uint64_t incarnation, serial; /* The values in the member's latest ATTACH. */
+    uint64_t fenced_up_to;        /* The member's last fenced incarnation (C5). */
+    uint32_t ending;              /* The requests in progress whose sessions are closed. */
     bool reported;                /* `maps` are complete for that incarnation */
-    uint64_t *maps;               /* as csv_map_id */
+    uint64_t *maps;               /* The member's file maps, each as a csv_map_id. */
     uint32_t map_count;
 };
 
@@ -27,10 +27,11 @@ struct csv_session {
     uint32_t member;
     bool closed;
     uint32_t running;
-    /* Without streams for the coordinator's own session. Whoever has opened it reads the first. */
+    /* The session's connections, which the coordinator's own session does not use. The task that
+     * opened the session reads the first. */
     struct csv_channel lanes[PATHS_MAX];
     uint32_t joined;           /* further lanes that are being read */
-    struct rt_condition ended; /* a request, or such a lane */
+    struct rt_condition ended; /* Signalled when a request or a joined lane ends. */
 };
 
 struct csv_coordinator {
@@ -40,10 +41,10 @@ struct csv_coordinator {
     struct ext4 *fs;
     bool stopping;      /* nothing new begins */
     bool failed;        /* the file system must be mounted again */
-    bool lacked_memory; /* and the LUN is not to blame for that */
+    bool lacked_memory; /* The failure was a lack of memory, not an error of the LUN. */
     uint32_t users;     /* sessions and backups */
     uint32_t writes;
-    bool changing; /* requests for metadata take turns */
+    bool changing; /* A metadata request is running, and others wait on `turn`. */
     struct rt_condition turn;
     struct csv_copy *backup;
     struct csv_client clients[MEMBERS_MAX];
@@ -51,52 +52,59 @@ struct csv_coordinator {
 
 /* ---- csv_coordinator.c ---- */
 RT_BLOCKS void csv_coordinator_task(struct rt *rt, void *volume);
-/* A request to the LUN. RESET: its outcome is unknown, and the epoch ends. */
+/* Runs a request on the LUN. RESET means that its outcome is unknown and the epoch ends. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_coordinator_run(struct csv_coordinator *coordinator,
                                                        struct rt_disk_request *request);
-/* Waits for a change of the volume. RESET: the coordinator is stopping. TIMED_OUT, CANCELLED. */
+/* Waits for a change of the volume. Returns RESET if the coordinator is stopping, TIMED_OUT or
+ * CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_coordinator_wait(struct csv_coordinator *coordinator,
                                                         rt_time deadline);
 
 /* ---- csv_server.c ---- */
 RT_BLOCKS void csv_listen_task(struct rt *rt, void *service);
-/* Returns when nothing of the member's earlier sessions is under way. Takes the list of `attach`.
- * NULL: this is not the coordinator of that epoch, or the request is out of date. */
+/* Opens a session once all requests of the member's earlier sessions have ended, and takes over
+ * the list of `attach`. Returns NULL if this node is not the coordinator of that epoch, or the
+ * request is out of date. */
 RT_BLOCKS struct csv_session *csv_session_open(struct csv_volume *volume,
                                                struct csv_message *attach);
 /* Takes over a request, and serves it on a task of its own. The coordinator's own session has no `lane`. */
 void csv_session_submit(struct csv_session *session, struct csv_channel *lane,
                         struct csv_message *request);
-/* Serves it on the caller's task. False: there is no reply, and the session is closed. */
+/* Serves a request on the caller's task. Returns false if there is no reply, in which case the
+ * session is closed. */
 RT_BLOCKS bool csv_session_serve(struct csv_session *session, const struct csv_message *request,
                                  struct csv_message *reply);
-/* For whoever opened it: closes it, waits for its requests, and frees it. */
+/* Closes a session, waits for its requests, and frees it. Only the task that opened it calls
+ * this. */
 RT_BLOCKS void csv_session_end(struct csv_session *session);
 /* Closes the sessions of fenced members; all, if the coordinator is stopping. */
 void csv_sessions_review(struct csv_coordinator *coordinator);
 
 /* ---- csv_metadata.c ---- */
-/* RESET: the next coordinator has to be asked. */
+/* Serves a metadata request. RESET means that the member has to ask the next coordinator. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_metadata_serve(struct csv_session *session,
                                                       const struct csv_message *request,
                                                       struct csv_message *reply);
 RT_BLOCKS void csv_find_foreign_files(struct csv_coordinator *coordinator);
 
 /* ---- csv_guard.c ---- */
-/* Before an administrator's change to a path. `takes`: a file is there, and the change takes it or a
- * part of it away. IN_USE: it belongs to a VM that is on. RESET: the database does not answer. */
+/* Checks an administrator's change to a path. `takes` says that the change removes all or part
+ * of an existing file. Returns IN_USE if the file belongs to a VM that is on, and RESET if the
+ * database does not answer. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_guard_admit(struct csv_volume *volume, const char *path,
                                                    bool takes);
 /* Whether an administrator has taken away a VM's file of that path. */
 bool csv_guard_was_taken(const struct csv_volume *volume, const char *path);
-/* The VM's owner has no more use for the path. RESET. */
+/* Removes the "taken" mark of a path that the VM's owner no longer uses. Returns RESET if the
+ * commit fails. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_guard_forget(struct csv_volume *volume, const char *path);
 
 /* ---- csv_backup.c ---- */
 /* Returns when the backup has what these sectors hold, so that they may be overwritten. */
 RT_BLOCKS void csv_backup_before_write(struct csv_coordinator *coordinator, uint64_t sector,
                                        uint64_t sectors);
-/* The same for a write that a member is about to send directly. IN_USE: it has to ask again after the snapshot. */
+/* Like csv_backup_before_write, for a write that a member is about to send directly. Returns
+ * IN_USE if the member has to ask again after the snapshot. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_backup_admit_write(const struct csv_session *session,
                                                           const struct csv_message *request);
 void csv_backup_frozen(struct csv_session *session, const struct csv_message *request);

@@ -54,7 +54,7 @@ enum rt_error csv_await_room(void *service, const struct storage_volume *disk,
     struct csv_volume *volume = csv_volume_under(service, disk);
     const struct csv_file file = {
         .volume = volume, .disk = disk, .incarnation = volume->service->incarnation};
-    /* Until there is room, or the VM has left this node. */
+    /* The hold lasts until there is room, or the VM has left this node. */
     struct csv_hold hold = {.volume = volume, .file = &file, .deadline = RT_FOREVER};
     enum rt_error err = RT_NO_SPACE;
     while (err == RT_NO_SPACE) {

@@ -41,7 +41,7 @@ static void take_map(struct csv_file *file, struct csv_message *reply)
     }
 }
 
-/* A coordinator that lacks memory is waited for, as is one that does not answer. */
+/* Like csv_call, but also retries while the coordinator lacks memory. */
 RT_BLOCKS static enum rt_error call_patiently(struct csv_hold *hold, struct csv_message *request,
                                               struct csv_message *reply)
 {
@@ -90,7 +90,8 @@ RT_BLOCKS static enum rt_error ask_for_map(struct csv_file *file, struct csv_mes
 static enum rt_error run_mapped(struct rt *rt, void *context, struct rt_disk_request *request,
                                 rt_time deadline);
 
-/* A node that changes its way does not know what the array has done meanwhile. */
+/* Returns the verifier for unflushed.h. A change of the access mode counts too, because the node
+ * does not know what the array has done meanwhile. */
 static uint64_t count_changes(void *context)
 {
     const struct csv_volume *volume = ((struct csv_file *)context)->volume;
@@ -171,7 +172,8 @@ enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volu
                               .handle = ++service->last_handle};
     uint64_t fenced[MEMBERS_MAX];
     for (uint32_t member = 0; member < service->member_count; member++) {
-        /* The coordinator is to learn of a fence that is left together with what is left (F5). */
+        /* Omit a fence that this LUN has missed. The coordinator must learn of the fence and of
+         * the unfenced LUN together (F5). */
         bool is_left = volume->lun != NULL && lun_is_behind(volume->lun, member);
         fenced[member] = is_left ? 0 : members_fenced_up_to(service->members, member);
     }
@@ -224,7 +226,7 @@ void csv_files_return(struct csv_volume *volume)
         if (file == NULL) {
             return;
         }
-        /* Until the coordinator answers. Nobody waits for this. */
+        /* No deadline is needed, because nobody waits for this call. */
         struct csv_hold hold = {.volume = volume, .deadline = RT_FOREVER};
         struct csv_message request = {
             .op = CSV_CLOSE, .handle = file->handle, .inode = file->inode};

@@ -4,16 +4,18 @@
 #include "cluster/storage/tenure.h"
 #include "cluster/volumes/csv_parts.h"
 
-#define RETURN_NS (CSV_SECOND_NS / 100) /* for the map of a closed file to be returned */
+/* The first wait for the map of a closed file to be returned. */
+#define RETURN_NS (CSV_SECOND_NS / 100)
 
 struct directory {
     struct folder folder;
-    /* Stands for the directory in requests, which so end when the node is fenced. */
+    /* Represents the directory in requests, so that they end when the node is fenced. */
     struct csv_file self;
     struct tenure tenure;
 };
 
-/* DENIED: the node was fenced since it first used the folder. */
+/* Builds the path of a file in the folder. Returns DENIED if the node was fenced since it first
+ * used the folder. */
 static enum rt_error find_path(struct folder *folder, const char *name, char out[CSV_PATH_BYTES])
 {
     struct directory *directory = (struct directory *)folder;

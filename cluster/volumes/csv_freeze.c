@@ -5,7 +5,8 @@
 #include <string.h>
 
 #define QUIESCE_NS (10 * CSV_SECOND_NS)
-#define FROZEN_NS  (60 * CSV_SECOND_NS) /* VMs go on after this, whatever the coordinator does */
+/* VMs resume after this time, whatever the coordinator does. */
+#define FROZEN_NS (60 * CSV_SECOND_NS)
 
 struct freeze {
     struct csv_volume *volume;
@@ -49,7 +50,8 @@ RT_BLOCKS static void save_for_snapshot(struct freeze *freeze, const char *name)
     }
 }
 
-/* The disks of a VM that cannot be quiesced are in the backup as after a loss of power. */
+/* The task that quiesces or saves one VM until the snapshot is taken. If it can do neither, the
+ * backup of that VM is crash-consistent. */
 RT_BLOCKS static void freeze_vm(struct rt *rt, void *context)
 {
     struct frozen_vm *frozen = context;
@@ -89,13 +91,14 @@ static bool is_last_of_its_vm(const struct csv_file *file)
 RT_BLOCKS static void await_all(const struct freeze *freeze, const uint32_t *count)
 {
     while (*count < freeze->vms) {
-        /* Until each VM's task has answered or ended: it holds its VM for FROZEN_NS at most. */
+        /* The wait is bounded, because each task holds its VM for at most FROZEN_NS. */
         enum rt_error err = rt_wait(freeze->volume->rt, &freeze->volume->changed, RT_FOREVER);
         RT_ASSERT(freeze->volume->rt, err == RT_OK);
     }
 }
 
-/* Stops direct writes until the snapshot is taken. False if one may still land. */
+/* Stops direct writes until the snapshot is taken. Returns false if a write may still take
+ * effect. */
 RT_BLOCKS static bool hold_writes(const struct freeze *freeze)
 {
     struct csv_volume *volume = freeze->volume;
@@ -112,7 +115,8 @@ RT_BLOCKS static bool hold_writes(const struct freeze *freeze)
     return err == RT_OK;
 }
 
-/* Starts once this node's I/O takes the way that it has during a backup. */
+/* Quiesces this node's VMs on the volume, and reports that to the coordinator. The task starts
+ * once the node uses the access mode for the backup. */
 void csv_freeze_task(struct rt *rt, void *context)
 {
     struct csv_volume *volume = context;
@@ -138,7 +142,7 @@ void csv_freeze_task(struct rt *rt, void *context)
         .op = CSV_FROZEN, .serial = freeze.serial, .vms = freeze.vms, .quiesced = freeze.quiesced};
     struct csv_message reply;
     if (hold_writes(&freeze)) {
-        (void)!csv_call(&hold, &request, &reply); /* without it the backup times out */
+        (void)!csv_call(&hold, &request, &reply); /* If this fails, the backup times out. */
         csv_message_release(rt, &reply);
     }
     await_all(&freeze, &freeze.ended);

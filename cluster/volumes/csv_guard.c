@@ -19,7 +19,8 @@ struct users {
     bool any_data, any_on;
 };
 
-/* A group that has no entry yet is about to be claimed. */
+/* Notes a VM that uses the file. A VM whose group has no entry yet counts as on, because it is
+ * about to be claimed. */
 static void add_user(void *context, const char *vm, enum file_use use)
 {
     struct users *users = context;
@@ -50,7 +51,8 @@ static struct users users_of(const struct csv_volume *volume, const char *path)
     return users;
 }
 
-/* A path is longer than a key. Two different checksums stand for it. */
+/* Formats the database key of a path's mark. A path may be longer than a key, so two different
+ * checksums stand for it. */
 static const char *mark_of(const struct csv_volume *volume, const char *path,
                            char key[DB_KEY_BYTES])
 {
@@ -75,7 +77,7 @@ RT_BLOCKS static enum rt_error commit_mark(struct csv_volume *volume, const char
 enum rt_error csv_guard_admit(struct csv_volume *volume, const char *path, bool takes)
 {
     if (RT_PLANTED(map_outlives_file) || RT_PLANTED(maps_not_reported)) {
-        return RT_OK; /* or the guard would hide them */
+        return RT_OK; /* The guard would hide these planted bugs. */
     }
     struct users users = users_of(volume, path);
     if (!users.any_on && users.any_data && takes) {

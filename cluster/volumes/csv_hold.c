@@ -1,11 +1,12 @@
 /* cluster/volumes/csv_hold.c - holds requests that cannot be carried out yet, and pauses their VMs (C6).
  *
- * The request that pauses a VM takes that reason back, before it ends. A move waits for the VM's requests,
+ * A request that pauses a VM lifts its pause before it ends. A move waits for the VM's requests,
  * so a VM is never resumed here after it has gone to another node. */
 #include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_parts.h"
 
-/* RT_OK as long as somebody wants the request's result. */
+/* Returns RT_OK while the request's result is needed, DENIED if the node was fenced, and
+ * CANCELLED if the VM is gone or its disk is closing. */
 static enum rt_error check_wanted(const struct csv_hold *hold)
 {
     const struct csv_service *service = hold->volume->service;
@@ -41,7 +42,7 @@ RT_BLOCKS static void pause_vm(struct csv_hold *hold, enum csv_reason reason)
     struct vms_vm *vm = vms_find(hold->volume->service->vms, name);
     struct rt_vm *instance = vms_instance(vm);
     if ((vms_pauses(vm) & VMS_FOR_STORAGE) != 0) {
-        return; /* csv_watch.c was first */
+        return; /* csv_watch.c has paused the VM already. */
     }
     if (vms_pause(vm, instance, VMS_FOR_VOLUME) == RT_OK) {
         RT_ASSERT(rt, hold->pause.instance == NULL &&
@@ -93,7 +94,7 @@ void csv_hold_end(struct csv_hold *hold)
     if (hold->pause.instance == NULL) {
         return;
     }
-    /* C6: it was held first */
+    /* A request waits before it pauses its VM (C6). */
     RT_ASSERT(hold->volume->rt, hold->waited && hold->since <= hold->pause.at);
     csv_end_pause(hold->volume, hold->file->disk->vm, hold->pause);
     hold->pause.instance = NULL;

@@ -1,7 +1,7 @@
 /* cluster/volumes/csv_lanes.c - opens, chooses and ends the connections of a session. */
 #include "cluster/volumes/csv_lanes.h"
 
-#define STEP_NS INT64_C(5000000000) /* a connection, a JOIN */
+#define STEP_NS INT64_C(5000000000) /* The timeout for connecting, and for a JOIN. */
 
 static uint32_t number_of(const struct csv_lane *lane)
 {
@@ -25,7 +25,7 @@ RT_BLOCKS static void connect_lane(struct rt *rt, struct csv_lane *lane)
     }
 }
 
-/* On a task of its own, so that csv_lanes_close can cancel it. */
+/* Connects the first lane. It runs as a separate task, so that csv_lanes_close can cancel it. */
 RT_BLOCKS static void connect_first(struct rt *rt, void *context)
 {
     struct csv_lane *lane = context;
@@ -66,7 +66,8 @@ bool csv_lanes_open(struct csv_lanes *lanes, uint32_t member)
            rt_join(lanes->rt, lane->task, RT_FOREVER) == RT_OK && lane->channel.stream != NULL;
 }
 
-/* A peer that does not know JOIN ends this connection, and the session goes on without it. */
+/* Connects a further lane and joins it to the session. A peer that does not know JOIN closes the
+ * connection, and the session continues without it. */
 RT_BLOCKS static bool join(struct rt *rt, struct csv_lane *lane)
 {
     const struct csv_lanes *lanes = lane->lanes;
@@ -88,7 +89,7 @@ RT_BLOCKS static void run_lane(struct rt *rt, void *context)
     if (join(rt, lane)) {
         RT_REACHED("a session between nodes takes one more network");
         lanes->used |= 1U << number_of(lane);
-        /* Until the lanes are closed. */
+        /* The loop ends when the lanes are closed. */
         while (csv_receive(rt, &lane->channel, &reply, RT_FOREVER) == RT_OK) {
             lanes->kind->take_reply(lanes->context, &reply);
         }
@@ -133,7 +134,7 @@ void csv_lanes_finish(struct csv_lanes *lanes)
     csv_lanes_close(lanes);
     for (uint32_t i = 0; i < PATHS_MAX; i++) {
         while (lanes->each[i].task != NULL) {
-            /* All its waits have been ended. */
+            /* The task ends promptly, because it has been cancelled. */
             enum rt_error err = rt_wait(lanes->rt, &lanes->ended, RT_FOREVER);
             RT_ASSERT(lanes->rt, err == RT_OK);
         }

@@ -11,10 +11,10 @@
 #include "cluster/base/paths.h"
 #include "cluster/volumes/csv_channel.h"
 
-/* Its functions must not block. */
+/* The protocol that runs over the lanes. The callbacks must not block. */
 struct csv_lanes_kind {
     uint16_t port;
-    rt_time idle_ns; /* before TCP probes a lane; 0: as usual */
+    rt_time idle_ns; /* The idle time before TCP probes a lane, or 0 for the default. */
     /* Fills in the fields by which the peer knows the session. */
     void (*name_session)(void *context, struct csv_message *join);
     /* Takes over a message that has come on another lane than the first. */
@@ -27,33 +27,36 @@ struct csv_lane {
     struct rt_task *task;
 };
 
-/* Start with the fields up to `context`. Lanes have the numbers of their paths. */
+/* The lanes of one session, indexed by path. The caller sets the fields up to `context`. */
 struct csv_lanes {
     struct rt *rt;
     const struct members *members;
     const struct csv_lanes_kind *kind;
     void *context;
 
-    bool is_open; /* or being opened */
+    bool is_open; /* The session is open or being opened. */
     uint32_t member, first;
-    uint32_t best, used; /* sets of lanes */
+    uint32_t best, used; /* Bit sets of the lanes on the best paths, and of those in use. */
     struct paths paths;
     struct csv_lane each[PATHS_MAX];
-    struct rt_condition ended; /* the task of a lane */
+    struct rt_condition ended; /* Signalled when the task of a lane ends. */
 };
 
 /* Whether any path leads to the member. */
 bool csv_lanes_reach(const struct csv_lanes *lanes, uint32_t member);
-/* Connects the first lane. csv_lanes_finish follows, whatever the result. No task may still be sending
- * for the last session, and the calling task must not be cancelled. */
+/* Connects the first lane. The caller must call csv_lanes_finish whatever the result. No task
+ * may still be sending for the last session, and the calling task must not be cancelled. */
 RT_CHECKED RT_BLOCKS bool csv_lanes_open(struct csv_lanes *lanes, uint32_t member);
-/* After news of the members. False: a lane in use is no longer on one of the best paths. */
+/* Refreshes the paths after a membership event. Returns false if a lane in use is no longer on
+ * one of the best paths. */
 bool csv_lanes_review(struct csv_lanes *lanes);
-/* The lane for a request that may pass others. paths_give_back follows when it has ended. */
+/* Chooses the lane for a request that may overtake others. The caller must call paths_give_back
+ * when the request has ended. */
 uint32_t csv_lanes_take(struct csv_lanes *lanes);
-/* Tasks that connect, send or receive return with an error. May be called again. */
+/* Closes all lanes, so that tasks that connect, send or receive return with an error. It may be
+ * called repeatedly. */
 void csv_lanes_close(struct csv_lanes *lanes);
-/* Closes them, and waits for their readers. */
+/* Closes all lanes, and waits for their readers. */
 RT_BLOCKS void csv_lanes_finish(struct csv_lanes *lanes);
 
 static inline struct csv_channel *csv_first_lane(struct csv_lanes *lanes)

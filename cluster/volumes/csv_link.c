@@ -1,7 +1,7 @@
 /* cluster/volumes/csv_link.c - a member's connection to the coordinator of a volume, and calls over it.
  *
- * A link that is up proves that nothing of the node's earlier links is under way: the coordinator
- * has waited for those of its own epoch, and C1 has ended the others. */
+ * A link that is up proves that no request of the node's earlier links is in progress: the
+ * coordinator has waited for those of its own epoch, and C1 has ended the others. */
 #include "cluster/volumes/csv_coordinator.h"
 
 struct csv_call {
@@ -81,7 +81,8 @@ static bool list_maps(const struct csv_volume *volume, struct csv_message *attac
     return true;
 }
 
-/* Returns when the link has broken: true if it was up. */
+/* Runs the link to the coordinator on this same node until it breaks. Returns whether a session
+ * was opened. */
 RT_BLOCKS static bool run_local(struct csv_volume *volume, struct csv_message *attach)
 {
     struct csv_link *link = &volume->link;
@@ -93,7 +94,7 @@ RT_BLOCKS static bool run_local(struct csv_volume *volume, struct csv_message *a
     csv_changed(volume);
     enum rt_error err = RT_OK;
     while (link->up && !link->local->closed && err == RT_OK) {
-        /* For as long as the link lasts. */
+        /* The wait lasts as long as the link. */
         err = rt_wait(volume->rt, &volume->changed, RT_FOREVER);
     }
     csv_link_break(volume);
@@ -134,7 +135,7 @@ RT_BLOCKS static bool run_remote(struct csv_volume *volume, const struct csv_mes
         link->up = true;
         csv_changed(volume);
     }
-    /* It listens until the link is broken, which closes the channel. */
+    /* Receive replies until the link is broken, which closes the channel. */
     while (link->up && csv_receive(rt, channel, &reply, RT_FOREVER) == RT_OK) {
         take_reply(volume, &reply);
     }
@@ -188,13 +189,14 @@ void csv_link_task(struct rt *rt, void *context)
 
 /* ---- calls ---------------------------------------------------------------------------------- */
 
-/* On the coordinator itself metadata is changed by another task, so that the caller may leave. */
+/* Passes a request to the coordinator, and returns whether that worked. On the coordinator
+ * itself another task changes metadata, so that the caller can give up waiting. */
 RT_BLOCKS static bool submit(struct csv_volume *volume, const struct csv_message *request,
                              struct csv_call *call)
 {
     struct csv_link *link = &volume->link;
     if (link->local == NULL) {
-        /* All but I/O keeps its order. */
+        /* Requests other than I/O use the first lane, which keeps them in order. */
         call->lane = request->op == CSV_IO
                          ? csv_lanes_take(&link->lanes)
                          : paths_take(&link->lanes.paths, 1U << link->lanes.first);
@@ -250,7 +252,8 @@ enum rt_error csv_call_once(struct csv_hold *hold, struct csv_message *request,
                   : RT_RESET;
     }
     err = call.answered ? RT_OK : err;
-    /* Only a new link ends what has no reply. Growth that happens late harms nobody. */
+    /* Only a new link ends an unanswered request. A GROW is exempt, because late growth is
+     * harmless. */
     if (err == RT_RESET || (err != RT_OK && request->op != CSV_GROW)) {
         RT_REACHED("a call to the coordinator gets no reply");
         hold->lost_reply = true;

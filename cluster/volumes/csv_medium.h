@@ -7,33 +7,36 @@
 #include "cluster/volumes/csv.h"
 #include "cluster/volumes/csv_records.h"
 
-/* Keys are those of cluster/storage/lun_keys.h. */
+/* The operations of a medium. Keys are those of cluster/storage/lun_keys.h. */
 struct csv_medium_kind {
     /* The key under which this node may coordinate now; 0 if it has none. */
     uint64_t (*key)(void *medium);
     RT_BLOCKS enum rt_error (*get_key)(void *medium, rt_time deadline);
-    /* RESET: its outcome is unknown, and the key is gone. */
+    /* Runs a request under `key`. RESET means that its outcome is unknown and the key is gone. */
     RT_BLOCKS enum rt_error (*run)(void *medium, uint64_t key, struct rt_disk_request *request);
     void (*info)(void *medium, struct rt_disk_info *out);
 
-    /* Either these two, for C1: an earlier key is preempted before the epoch is committed, ... */
+    /* A medium ensures C1 in one of two ways. With these two functions, an earlier key is
+     * preempted before the epoch is committed. */
     RT_BLOCKS enum rt_error (*preempt)(void *medium, uint64_t key, rt_time deadline);
     RT_BLOCKS void (*check_key)(void *medium, rt_time deadline);
-    /* ... or these: the epoch is committed first, and the medium is ready when no earlier one can
-     * change what it reads. `end` follows each `begin`, when no request is under way. */
+    /* With these instead, the epoch is committed first, and the medium is ready when no earlier
+     * epoch can change what it reads. `end` follows each `begin`, when no request is in
+     * progress. */
     void (*begin)(void *medium, uint64_t epoch);
     bool (*is_ready)(void *medium);
     RT_BLOCKS void (*end)(void *medium);
-    /* Before a file is opened. RESET: there may be a later epoch, and the key is gone. */
+    /* Confirms the epoch before a file is opened. RESET means that there may be a later epoch,
+     * and the key is gone. */
     RT_BLOCKS enum rt_error (*confirm)(void *medium);
     /* On any member: why the medium is not ready, or CSV_NO_REASON. */
     enum csv_reason (*trouble)(void *medium);
 };
 
-/* For a service that starts after csv_start, before the node first blocks. */
+/* Sets a volume's medium. Call it after csv_start, before the node first blocks. */
 void csv_set_medium(struct csv_service *service, uint32_t number,
                     const struct csv_medium_kind *kind, void *medium);
-/* Its key, `is_ready` or `trouble` has changed. */
+/* Notifies the volume that its medium's key, `is_ready` or `trouble` has changed. */
 void csv_medium_changed(struct csv_service *service, uint32_t number);
 
 #endif

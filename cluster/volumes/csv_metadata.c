@@ -10,10 +10,11 @@
 
 #include <string.h>
 
-#define EXTENTS_AT_ONCE     64u
-#define SPARE_SHARE         16u /* growth ahead of need takes at most this part of the free space */
-#define DIRECTORIES_MAX     4096u /* that are searched for foreign files */
-#define SEARCHED_PATH_BYTES 4096u /* of such a directory; Linux opens no longer one */
+#define EXTENTS_AT_ONCE 64u
+#define SPARE_SHARE     16u   /* Growth ahead of need takes at most 1/N of the free space. */
+#define DIRECTORIES_MAX 4096u /* The most directories that are searched for foreign files. */
+/* The longest path of a searched directory, which is Linux's limit. */
+#define SEARCHED_PATH_BYTES 4096u
 
 static void record_change(const struct csv_coordinator *coordinator, const char *path,
                           uint32_t freed)
@@ -43,7 +44,7 @@ static bool extend_list(struct rt *rt, uint64_t **list, size_t count, size_t mor
 
 /* ---- who has maps (C2) ---------------------------------------------------------------------- */
 
-/* `map_count` if the client has no such map. */
+/* Returns the index of the request's map in client->maps, or `map_count` if it is not there. */
 static uint32_t find_map(const struct csv_client *client, const struct csv_message *request)
 {
     uint32_t i = 0;
@@ -69,7 +70,8 @@ static bool have_all_reported(const struct csv_coordinator *coordinator)
     return true;
 }
 
-/* IN_USE: a member has a map of the file. WRONG_STATE: not all have said which they have. */
+/* Checks that no member has a map of the file. Returns IN_USE if one has, and WRONG_STATE if not
+ * all have reported their maps. */
 static enum rt_error check_unused(const struct csv_coordinator *coordinator, uint32_t inode)
 {
     for (uint32_t member = 0; member < MEMBERS_MAX && !RT_PLANTED(map_outlives_file); member++) {
@@ -84,7 +86,7 @@ static enum rt_error check_unused(const struct csv_coordinator *coordinator, uin
     return have_all_reported(coordinator) ? RT_OK : RT_WRONG_STATE;
 }
 
-/* There is room for it. */
+/* Appends an extent to the reply's list, which must have room. */
 static void add_extent(struct csv_message *reply, const struct ext4_extent *extent)
 {
     uint64_t *words = reply->list + reply->list_count;
@@ -134,7 +136,8 @@ static bool ends_with(const char *path, const char *lower_case)
     return true;
 }
 
-/* Disks, snapshots, saved states, configurations, replication logs and CD images belong to VMs. */
+/* Returns whether a file's extension is not that of a VM file: a disk, snapshot, saved state,
+ * configuration, replication log or CD image. */
 static bool is_foreign(const char *name)
 {
     static const char endings[][8] = {".vhd", ".avhd", ".vhdx", ".avhdx", ".vmcx", ".vmrs",
@@ -216,7 +219,8 @@ RT_BLOCKS static enum rt_error make_directories(struct ext4 *fs, const char *pat
     return err;
 }
 
-/* DENIED: it is no regular file. */
+/* Looks a file up, and with `creates` creates it if it is missing. Returns DENIED if it is not a
+ * regular file. */
 RT_BLOCKS static enum rt_error find_file(struct csv_coordinator *coordinator, const char *path,
                                          bool creates, struct ext4_file *out)
 {
@@ -396,7 +400,7 @@ RT_BLOCKS static enum rt_error carry_out_in_turn(const struct csv_session *sessi
     struct csv_coordinator *coordinator = session->coordinator;
     struct csv_volume *volume = coordinator->volume;
     while (coordinator->changing) {
-        /* Until the change that has the turn ends; so does each whose medium fails. */
+        /* The wait ends with the current change, even if its medium fails. */
         if (rt_wait(volume->rt, &coordinator->turn, RT_FOREVER) != RT_OK) {
             return RT_RESET;
         }
@@ -423,7 +427,7 @@ enum rt_error csv_metadata_serve(struct csv_session *session, const struct csv_m
 {
     enum rt_error err = carry_out_in_turn(session, request, reply);
     while (err == RT_WRONG_STATE && !have_all_reported(session->coordinator)) {
-        /* Until each member has reported its maps or is fenced, or the session is closed. */
+        /* Wait until each member has reported its maps or is fenced, or the session is closed. */
         err = session->closed ? RT_RESET : csv_coordinator_wait(session->coordinator, RT_FOREVER);
         err = err != RT_OK ? err : carry_out_in_turn(session, request, reply);
     }

@@ -28,8 +28,10 @@
 
 #define CSV_SECOND_NS INT64_C(1000000000)
 #define CSV_RETRY_NS  (CSV_SECOND_NS / 5)
-#define CSV_STEP_NS   (5 * CSV_SECOND_NS)  /* a commit, a registration, a connection */
-#define CSV_IO_NS     (60 * CSV_SECOND_NS) /* a request to the LUN or the coordinator */
+/* The timeout of a commit, a registration or a connection. */
+#define CSV_STEP_NS (5 * CSV_SECOND_NS)
+/* The timeout of a request to the LUN or the coordinator. */
+#define CSV_IO_NS (60 * CSV_SECOND_NS)
 
 _Static_assert(CSV_PATH_BYTES == FOLDER_PATH_BYTES, "a directory of a volume is a folder");
 
@@ -42,7 +44,8 @@ struct csv_role {
     /* The csv_topology for which an administrator chose the owner. Balancing waits for the next. */
     uint64_t chosen_for;
     uint64_t epoch;
-    uint64_t key;  /* of the epoch's coordinator; 0 once it has released the volume (C1) */
+    /* The key of the epoch's coordinator, or 0 once it has released the volume (C1). */
+    uint64_t key;
     uint8_t modes; /* enum csv_mode */
     enum csv_backup_phase backup;
     uint64_t backup_serial;
@@ -56,7 +59,7 @@ struct csv_link {
     uint32_t member;
     struct csv_lanes lanes;
     bool has_lost_path;
-    struct csv_session *local; /* in the place of the lanes, on the coordinator itself */
+    struct csv_session *local; /* Replaces the lanes on the coordinator itself. */
     struct csv_call *calls;
     uint32_t last_tag;
 };
@@ -64,18 +67,19 @@ struct csv_link {
 struct csv_access {
     enum csv_state way; /* DIRECT, REDIRECTED, or PAUSED while no request may begin */
     enum csv_state last_open;
-    uint64_t key;                     /* of the direct way */
-    uint64_t link_serial, link_epoch; /* of the redirected way */
+    uint64_t key;                     /* The reservation key used for direct I/O. */
+    uint64_t link_serial, link_epoch; /* The link used for redirected I/O. */
     uint32_t running;
-    /* Ways opened, and changes of the logins that the coordinator has reported: a verifier. */
+    /* `changes` is a verifier (unflushed.h). It counts each resumption of I/O, and each change
+     * of the login count that the coordinator reports. */
     uint64_t changes, coordinator_logins;
-    uint32_t writing; /* those of them that write directly */
-    /* A request that took that way has no answer, and may still land. */
+    uint32_t writing; /* The running requests that are direct writes. */
+    /* A direct or a redirected request is unanswered, and may still take effect. */
     bool direct_in_doubt, redirected_in_doubt;
     /* What was last recorded. */
     enum csv_state state;
     enum csv_reason reason;
-    bool reported_trouble; /* the last event was another than CSV_EVENT_RESUMED */
+    bool reported_trouble; /* The last event was not CSV_EVENT_RESUMED. */
     uint64_t recorded_serial;
     rt_time paused_at;
     struct csv_tally {
@@ -93,7 +97,7 @@ struct csv_volume {
     uint32_t number;
     const struct csv_medium_kind *kind;
     void *medium;
-    struct lun *lun; /* for direct I/O; NULL: this node does not see one */
+    struct lun *lun; /* The LUN for direct I/O, or NULL if this node sees none. */
     enum csv_path path;
     struct csv_role role;
     struct csv_link link;
@@ -103,8 +107,8 @@ struct csv_volume {
     uint64_t frozen_for;             /* the last backup for which VMs were quiesced */
     uint64_t writes_held_for;        /* ... and for which direct writes were stopped */
     bool is_vacated;                 /* for maintenance: no VM runs on it here any more */
-    struct csv_coordinator *mounted; /* NULL on other nodes */
-    /* Any of the above has changed. Requests that simply succeed signal nothing. */
+    struct csv_coordinator *mounted; /* NULL unless this node has the volume mounted. */
+    /* Signalled when any of the above changes. Requests that simply succeed signal nothing. */
     struct rt_condition changed;
     uint64_t changes;
 };
@@ -120,8 +124,8 @@ struct csv_service {
     uint64_t incarnation; /* the latest in which this node was a member; 0: none yet */
     uint64_t first_incarnation;
     uint32_t last_handle;
-    bool is_isolated;               /* it has lost quorum, and the settings make that matter */
-    struct rt_condition look_again; /* for csv_watch.c */
+    bool is_isolated; /* The node has lost quorum, and `pauses_when_isolated` is set. */
+    struct rt_condition look_again; /* Wakes the task of csv_watch.c. */
     bool looks_at_once;
     struct place_opener opener;
     struct db_watch db_watch, host_watch;
@@ -166,13 +170,13 @@ static inline uint64_t csv_key(const struct csv_volume *volume)
 void csv_changed(struct csv_volume *volume);
 /* Calls `step` after each change of the volume, and at the time that it returned. */
 RT_BLOCKS void csv_follow(struct csv_volume *volume, rt_time (*step)(struct csv_volume *));
-/* Sleeps. False: the task was cancelled. */
+/* Sleeps. Returns false if the task was cancelled. */
 RT_BLOCKS bool csv_back_off(struct rt *rt, rt_time duration_ns);
 /* The values that follow the volume's number. */
 struct csv_values {
     int64_t of[7];
 };
-/* `text` NULL: the volume's name. */
+/* Writes a record for the volume. If `text` is NULL, the volume's name is used. */
 void csv_record(const struct csv_volume *volume, enum csv_record kind, const char *text,
                 struct csv_values values);
 __attribute__((format(printf, 2, 3))) void csv_problem(const struct csv_volume *volume,
@@ -182,54 +186,58 @@ __attribute__((format(printf, 2, 3))) void csv_problem(const struct csv_volume *
 #define CSV_DB_PREFIX "volume/"
 /* Reads volume->role from the database. Returns whether it has changed. */
 bool csv_role_load(struct csv_volume *volume);
-/* Replaces the role, if it still has the version of `next`. Errors of db_commit. */
+/* Replaces the role in the database, if it still has the version of `next`. Fails like
+ * db_commit. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_role_commit(struct csv_volume *volume,
                                                    const struct csv_role *next, rt_time deadline);
 /* A number that grows when a member comes, goes or is drained, or loses or regains a path. */
 uint64_t csv_topology(const struct csv_service *service);
-/* The member is in, and has a path to the LUN. */
+/* Returns whether the member is in the cluster and has a path to the LUN. */
 bool csv_reaches_lun(const struct csv_volume *volume, uint32_t member);
-/* ... and is not in quarantine. */
+/* Returns whether the member reaches the LUN and is not in quarantine. */
 bool csv_can_coordinate(const struct csv_volume *volume, uint32_t member);
-/* Of those who can, except for the owner, the one with the fewest volumes; or MEMBER_NONE. */
+/* Returns the least loaded member that can coordinate the volume and is not its owner, or
+ * MEMBER_NONE. */
 uint32_t csv_best_successor(const struct csv_volume *volume);
 void csv_roles_wake(struct csv_service *service);
 RT_BLOCKS void csv_roles_task(struct rt *rt, void *service);
 
 /* ---- csv_hold.c ---- */
 struct csv_pause {
-    struct rt_vm *instance; /* NULL: there is none */
+    struct rt_vm *instance; /* The paused instance, or NULL if there is no pause. */
     enum vms_pause kind;
     enum csv_reason reason;
     rt_time at;
 };
-/* One request, for as long as it has to wait. Only those of guests have no deadline. */
+/* The state of a request while it has to wait. Only guests' requests have no deadline. */
 struct csv_hold {
     struct csv_volume *volume;
-    const struct csv_file *file; /* NULL: it is an administrator's */
-    uint64_t incarnation;        /* not 0: it is given up when the node has another */
+    const struct csv_file *file; /* NULL for an administrator's request. */
+    /* If nonzero, the request is given up when the node's incarnation differs. */
+    uint64_t incarnation;
     rt_time deadline;
     bool waited, lost_reply;
     rt_time since;
-    struct csv_pause pause; /* VMS_FOR_VOLUME, from this request */
+    struct csv_pause pause; /* The VMS_FOR_VOLUME pause that this request has caused. */
 };
-/* Waits for `condition`, at most a second. RT_OK: look again. DENIED: the node was fenced.
- * CANCELLED: also if the disk is being closed. TIMED_OUT. */
+/* Waits for `condition` for at most a second, and pauses the VM when that is due. RT_OK means
+ * that the caller should check again. Returns DENIED if the node was fenced, CANCELLED if the
+ * task is cancelled or the disk is being closed, or TIMED_OUT. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_hold_wait(struct csv_hold *hold,
                                                  struct rt_condition *condition,
                                                  enum csv_reason reason);
-/* The request has ended: resumes the VM if it was paused for it. */
+/* Resumes the VM if it was paused for this request, which has ended. */
 RT_BLOCKS void csv_hold_end(struct csv_hold *hold);
 
 /* Takes a reason for a pause back, or leaves that to an administrator, and records it. */
 RT_BLOCKS void csv_end_pause(struct csv_volume *volume, const char *name, struct csv_pause pause);
 
 /* ---- csv_watch.c ---- */
-/* Whether the settings give its task anything to do. */
+/* Returns whether the settings give csv_watch_task anything to do. */
 bool csv_needs_watch(const struct csv_settings *settings);
 RT_BLOCKS void csv_watch_task(struct rt *rt, void *service);
-/* A volume may have become lost, nearly full or vacated, or is mounted here. Unless that is urgent,
- * it is seen at the watch's next beat. */
+/* Wakes the watch task because a volume may have become lost, nearly full or vacated, or was
+ * mounted here. Unless `is_urgent`, the task acts at its next one-second tick. */
 void csv_watch_wake(struct csv_service *service, bool is_urgent);
 
 /* ---- csv_link.c ---- */
@@ -239,10 +247,11 @@ void csv_link_review(struct csv_volume *volume);
 void csv_link_break(struct csv_volume *volume);
 /* The coordinator's address on the first lane; 0 on the coordinator itself. */
 uint32_t csv_link_address(const struct csv_link *link);
-/* Takes over a reply. */
+/* Hands a reply to the call that waits for it, or releases it. */
 void csv_link_deliver(struct csv_volume *volume, struct csv_message *reply);
-/* One attempt. RT_OK: there is a reply, which the caller releases. Otherwise the outcome is unknown:
- * RESET if the link is down or broke, and the errors of csv_hold_wait. */
+/* Sends a request to the coordinator once. After RT_OK the caller releases the reply. Otherwise
+ * the outcome is unknown: the result is RESET if the link is down or broke, or an error of
+ * csv_hold_wait. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_call_once(struct csv_hold *hold, struct csv_message *request,
                                                  struct csv_message *reply);
 /* Repeats the request until some coordinator has answered, and returns the reply's error. The
@@ -253,10 +262,12 @@ RT_CHECKED RT_BLOCKS enum rt_error csv_call(struct csv_hold *hold, struct csv_me
 /* ---- csv_access.c ---- */
 RT_BLOCKS void csv_path_task(struct rt *rt, void *volume);
 RT_BLOCKS void csv_access_task(struct rt *rt, void *volume);
-/* A request to the LUN under `key`. RESET: its outcome is unknown, and the key is retired. */
+/* Sends a request to the LUN under `key`. RESET means that its outcome is unknown and the key is
+ * retired. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_send_direct(struct csv_volume *volume, uint64_t key,
                                                    struct rt_disk_request *request);
-/* A request to the LUN, on whichever way there is. A read starts without slices. */
+/* Runs a request on the LUN, directly or redirected, and holds it while neither works. A read
+ * must start without slices. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_access_run(struct csv_hold *hold,
                                                   struct rt_disk_request *request);
 
@@ -265,27 +276,30 @@ struct csv_file {
     struct folder_file base;
     struct csv_file *next;
     struct csv_volume *volume;
-    const struct storage_volume *disk; /* for which it is open */
+    const struct storage_volume *disk; /* The disk for which the file is open. */
     uint64_t incarnation;
     uint32_t handle, inode;
-    bool closed;       /* the coordinator has not been told yet */
-    bool in_doubt;     /* a request was given up without an answer */
-    bool reports_full; /* its requests do not wait for room: csv_await_room does, above them */
+    bool closed;   /* The file is closed, but its map has not been returned yet. */
+    bool in_doubt; /* a request was given up without an answer */
+    /* Requests fail with NO_SPACE, and csv_await_room waits for room above them. */
+    bool reports_full;
     struct file_map map;
     struct unflushed unflushed;
     char path[CSV_PATH_BYTES];
 };
-/* For writing, a missing file is created, unless C7 forbids it. NOT_FOUND, INVALID, and the errors of csv_hold_wait. */
+/* Opens a file and gets its map. If `writes` is set, a missing file is created unless C7 forbids
+ * it. Fails with NOT_FOUND, INVALID, or an error of csv_hold_wait. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_file_open(struct csv_volume *volume,
                                                  const struct storage_volume *disk,
                                                  const char *path, bool writes, rt_time deadline,
                                                  struct csv_file **out);
-/* To at least `bytes`, and to `wanted_bytes` if the volume has plenty of room. */
+/* Grows a file to at least `bytes`, and to `wanted_bytes` if the volume has plenty of room. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_file_grow(struct folder_file *base, uint64_t bytes,
                                                  uint64_t wanted_bytes, rt_time deadline);
 RT_CHECKED RT_BLOCKS enum rt_error csv_file_run(struct rt *rt, void *context,
                                                 struct rt_disk_request *request, rt_time deadline);
-/* Of the files of a VM on all volumes, the closed ones too (C8). */
+/* Returns whether an abandoned request to any of the VM's files, open or closed, may still take
+ * effect (C8). */
 bool csv_is_in_doubt(void *service, const char *vm);
 /* Returns the maps of closed files to the coordinator, as long as nothing is in doubt (C2). */
 RT_BLOCKS void csv_files_return(struct csv_volume *volume);
@@ -294,7 +308,7 @@ RT_BLOCKS void csv_files_return(struct csv_volume *volume);
 struct folder *csv_folder_open(void *service, const struct storage_volume *disk, const char *path);
 
 /* ---- csv_disk.c ---- */
-/* NULL if the disk is on no shared volume. */
+/* Returns the shared volume that holds the disk, or NULL if there is none. */
 struct csv_volume *csv_volume_under(struct csv_service *service, const struct storage_volume *disk);
 RT_CHECKED RT_BLOCKS enum rt_error csv_disk_open(struct rt *rt, void *service,
                                                  const struct storage_volume *disk,

@@ -14,8 +14,9 @@
 
 #include <string.h>
 
-#define ROLE_BYTES       38u
-#define FORM_NS          (2 * CSV_SECOND_NS) /* the first choice waits so long for all members */
+#define ROLE_BYTES 38u
+/* How long the first choice of coordinators waits for all members. */
+#define FORM_NS          (2 * CSV_SECOND_NS)
 #define BALANCE_AFTER_NS (5 * CSV_SECOND_NS)
 
 static const char *key_of(char key[DB_KEY_BYTES], const char *kind, uint32_t number)
@@ -67,7 +68,7 @@ enum rt_error csv_role_commit(struct csv_volume *volume, const struct csv_role *
     const struct db_change change = {DB_PUT, key_of(key, "role", volume->number), next->version,
                                      bytes, out.length};
     enum rt_error err;
-    do { /* nobody else would end a backup or a timed mode */
+    do { /* Retry, because nobody else would end a backup or a timed mode. */
         err = db_commit(volume->service->db, &change, 1, deadline);
     } while (err == RT_NO_MEMORY && wait_for_memory(volume->rt));
     return err;
@@ -109,8 +110,9 @@ static bool owns_any(const struct csv_service *service, uint32_t member)
     return false;
 }
 
-/* A member is not missed before its heartbeats can have arrived: `stable_ns` is how long both it and
- * this node have been in. A node without quorum misses everybody, and that says nothing of them. */
+/* Publishes which LUNs and coordinators this node cannot reach. A member is not reported before
+ * its heartbeats can have arrived: `stable_ns` is how long both it and this node have been in.
+ * Time without quorum does not count, since the node then reaches nobody. */
 RT_BLOCKS static enum rt_error publish_paths(struct csv_service *service, rt_time stable_ns)
 {
     char key[DB_KEY_BYTES];
@@ -184,7 +186,7 @@ bool csv_can_coordinate(const struct csv_volume *volume, uint32_t member)
     return !info.quarantined;
 }
 
-/* Another member does not hear it, or it is drained. */
+/* Returns whether a member is drained, or another member reports it as unreachable. */
 static bool is_last_resort(const struct csv_service *service, uint32_t member)
 {
     for (uint32_t other = 0; other < service->member_count; other++) {
@@ -198,8 +200,8 @@ static bool is_last_resort(const struct csv_service *service, uint32_t member)
     return host != NULL && host_entry_decode(host->bytes, host->length, &entry) && entry.paused;
 }
 
-/* Its number of volumes, with those that it is meant to get first. A last resort counts as
- * fuller than any other. */
+/* Returns a member's number of volumes, including those that it is meant to get first. A last
+ * resort counts as more loaded than any other member. */
 static uint32_t load_of(const struct csv_service *service, uint32_t member)
 {
     uint32_t count = is_last_resort(service, member) ? 2 * CSV_VOLUMES_MAX : 0;
@@ -211,7 +213,7 @@ static uint32_t load_of(const struct csv_service *service, uint32_t member)
     return count;
 }
 
-/* The same for one volume, to which a member at another site than its own counts as fuller. */
+/* Returns the member's load, plus a penalty if it is not at the volume's site. */
 static uint32_t cost_of(const struct csv_volume *volume, uint32_t member)
 {
     const struct csv_settings *settings = volume->service->settings;
@@ -279,7 +281,7 @@ RT_BLOCKS static enum rt_error replace_owners(struct csv_service *service, rt_ti
     return err;
 }
 
-/* Moves one volume, the one whose move evens out most. Its commit brings the next call. */
+/* Moves the one volume whose move evens out the load most. Its commit triggers the next call. */
 RT_BLOCKS static enum rt_error balance(struct csv_service *service, uint64_t topology)
 {
     struct csv_volume *best = NULL;

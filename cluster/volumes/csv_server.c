@@ -48,7 +48,8 @@ void csv_sessions_review(struct csv_coordinator *coordinator)
     }
 }
 
-/* A member may learn of an epoch before its coordinator has mounted the volume. */
+/* Waits until this node has mounted the volume for `epoch`, since a member may learn of the
+ * epoch earlier. Returns NULL if that does not happen. */
 RT_BLOCKS static struct csv_coordinator *await_mount(struct csv_volume *volume, uint64_t epoch)
 {
     rt_time deadline = rt_now(volume->rt) + CSV_STEP_NS;
@@ -88,7 +89,7 @@ struct csv_session *csv_session_open(struct csv_volume *volume, struct csv_messa
     client->reported = false;
     enum rt_error err = RT_OK;
     while (client->ending > 0 && !session->closed && err == RT_OK) {
-        /* Until the requests of the member's earlier sessions have ended. */
+        /* Wait until the requests of the member's earlier sessions have ended. */
         err = csv_coordinator_wait(coordinator, RT_FOREVER);
     }
     if (err != RT_OK || session->closed) {
@@ -105,7 +106,7 @@ struct csv_session *csv_session_open(struct csv_volume *volume, struct csv_messa
     return session;
 }
 
-/* Until one of its requests or lanes has ended. */
+/* Waits until one of the session's requests or lanes has ended. */
 RT_BLOCKS static void await_an_end(struct csv_session *session)
 {
     struct rt *rt = session->coordinator->volume->rt;
@@ -128,7 +129,7 @@ void csv_session_end(struct csv_session *session)
 
 /* ---- requests ------------------------------------------------------------------------------- */
 
-/* C4 */
+/* Runs a redirected request on the LUN, without caching (C4). */
 RT_BLOCKS static enum rt_error carry(struct csv_coordinator *coordinator,
                                      const struct csv_message *request, struct csv_message *reply)
 {
@@ -162,7 +163,7 @@ RT_BLOCKS static enum rt_error preempt(const struct csv_session *session, uint64
     return lun_preempt(volume->rt, volume->lun, key, rt_now(volume->rt) + CSV_STEP_NS);
 }
 
-/* C5 */
+/* Ends the redirected I/O of all members that an OPEN request lists as fenced (C5). */
 RT_BLOCKS static enum rt_error end_fenced(const struct csv_session *session,
                                           const struct csv_message *open)
 {
@@ -174,7 +175,7 @@ RT_BLOCKS static enum rt_error end_fenced(const struct csv_session *session,
     csv_sessions_review(coordinator);
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
         while (coordinator->clients[member].ending > 0 && err == RT_OK) {
-            /* Until the requests of its closed sessions have ended. */
+            /* Wait until the requests of the member's closed sessions have ended. */
             err = session->closed ? RT_RESET : csv_coordinator_wait(coordinator, RT_FOREVER);
         }
     }
@@ -306,7 +307,8 @@ RT_BLOCKS static void serve_lane(struct csv_session *session, struct csv_channel
     close_session(session);
 }
 
-/* C3: a lane belongs to one session, and ends with it. */
+/* Serves a connection as a further lane of the session that a JOIN names. The lane ends with
+ * that session (C3). */
 RT_BLOCKS static void join_session(const struct csv_volume *volume, const struct csv_message *join,
                                    struct csv_channel *connection)
 {
@@ -358,7 +360,7 @@ void csv_listen_task(struct rt *rt, void *service)
     for (;;) {
         struct rt_stream *stream = NULL;
         struct rt_address peer;
-        /* It listens for as long as the node runs. */
+        /* The loop lasts for as long as the node runs. */
         if (rt_accept(rt, listener, RT_FOREVER, &stream, &peer) != RT_OK) {
             return;
         }

@@ -1,4 +1,4 @@
-/* cluster/volumes/csv_service.c - starts the tasks of a node's volumes, and passes on the cluster's news. */
+/* cluster/volumes/csv_service.c - starts the tasks of a node's volumes, and passes on events. */
 #include "cluster/base/format.h"
 #include "cluster/groups/group_entry.h"
 #include "cluster/storage/lun_fence.h"
@@ -50,7 +50,7 @@ void csv_problem(const struct csv_volume *volume, const char *format, ...)
     csv_record(volume, CSV_RECORD_PROBLEM, text, (struct csv_values){{0}});
 }
 
-/* ---- news ----------------------------------------------------------------------------------- */
+/* ---- cluster events ------------------------------------------------------------------------- */
 
 static void review(struct csv_volume *volume)
 {

@@ -1,27 +1,27 @@
 /* cluster/volumes/csv_watch.c - pauses all VMs of a volume that is lost or nearly full.
  *
- * csv_hold.c pauses a VM when one of its requests waits. This task does not wait for a request: a
- * real guest is never idle for long. It also gives a VM up whose volume stays lost (vms.h V8),
- * and has the VMs of a volume shut down before its maintenance. It looks once a second while there is
- * trouble or free space to judge, and otherwise rests. */
+ * csv_hold.c pauses a VM when one of its requests waits. This task does not wait for a request:
+ * a real guest is never idle for long. It also gives up a VM whose volume stays lost (vms.h V8),
+ * and has the VMs of a volume shut down before its maintenance. It polls once a second while
+ * there is trouble or free space to check, and otherwise sleeps. */
 #include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_coordinator.h"
 
 struct watched {
     struct vms_vm *vm;
     const char *name;
-    /* What this look has found. */
+    /* The VM's volumes that the current poll found in each condition, or NULL. */
     struct csv_volume *lost, *full, *vacated;
-    /* VMS_FOR_STORAGE, and the volume that it is for. */
+    /* The VM's VMS_FOR_STORAGE pause, and the volume that caused it. */
     struct csv_pause pause;
     struct csv_volume *paused_on;
 };
 
 struct watch {
     struct csv_service *service;
-    struct watched *vms; /* those that have ever had a disk on a volume in trouble */
+    struct watched *vms; /* The VMs that have ever had a disk on a volume in trouble. */
     uint32_t count;
-    bool saw_trouble; /* at the last look, so the next has VMs to look after */
+    bool saw_trouble; /* The last poll found trouble, so the next has VMs to handle. */
 };
 
 bool csv_needs_watch(const struct csv_settings *settings)
@@ -64,7 +64,8 @@ static bool judges_room(const struct csv_volume *volume)
            !volume->service->is_isolated;
 }
 
-/* Only the coordinator knows the free space. After a failure the next look tries again. */
+/* Publishes whether the volume is nearly full, which only the coordinator knows. After a failure
+ * the next poll tries again. */
 RT_BLOCKS static void publish_room(struct csv_volume *volume)
 {
     struct ext4_info info;
@@ -119,7 +120,8 @@ static bool is_to_be_given_up(const struct csv_volume *volume)
            lost_ns - settings->pause_after_ns >= settings->pause_limit_ns;
 }
 
-/* A migration that has paused the VM would not take this reason along. */
+/* Pauses a VM for a lost or full volume. A VM that a migration has paused is skipped, since the
+ * reason would not migrate with it. */
 RT_BLOCKS static void pause_vm(struct watched *watched, struct csv_volume *volume)
 {
     enum csv_reason lost = volume->service->is_isolated ? CSV_NO_QUORUM : volume->access.reason;
@@ -133,7 +135,8 @@ RT_BLOCKS static void pause_vm(struct watched *watched, struct csv_volume *volum
     }
 }
 
-/* The next look repeats a request that has failed. */
+/* Asks for a running VM to be shut down for maintenance. The next poll repeats a request that
+ * has failed. */
 RT_BLOCKS static void vacate(struct watched *watched)
 {
     struct rt *rt = watched->vacated->rt;
@@ -143,7 +146,8 @@ RT_BLOCKS static void vacate(struct watched *watched)
     }
 }
 
-/* A VM that is paused cannot be shut down and holds nothing up. */
+/* Updates whether the volume is vacated for maintenance. A paused VM cannot be shut down, and
+ * does not delay that. */
 static void note_vacancy(const struct watch *watch, struct csv_volume *volume)
 {
     bool is_vacated = csv_is_being_vacated(volume);
@@ -158,6 +162,7 @@ static void note_vacancy(const struct watch *watch, struct csv_volume *volume)
     }
 }
 
+/* Pauses, resumes, shuts down or gives up one VM according to what the poll found. */
 RT_BLOCKS static void treat(struct watched *watched)
 {
     struct csv_volume *trouble = watched->lost != NULL ? watched->lost : watched->full;
@@ -222,7 +227,7 @@ void csv_watch_wake(struct csv_service *service, bool is_urgent)
     rt_signal(service->rt, &service->look_again);
 }
 
-/* False if the task is cancelled. */
+/* Waits until the next poll is due. Returns false if the task is cancelled. */
 RT_BLOCKS static bool await_look(struct watch *watch)
 {
     struct csv_service *service = watch->service;

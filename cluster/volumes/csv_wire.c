@@ -15,7 +15,7 @@ _Static_assert(CSV_OPS <= 1u << OP_BITS, "an op leaves room for the version");
 #define WITH_PATH (OP(OPEN) | OP(GROW) | OP(PUT) | OP(DELETE) | OP(RENAME) | OP(ERASE))
 #define WITH_LIST (OP(REPLY) | OP(ATTACH) | OP(OPEN))
 
-/* In their order on the wire. */
+/* The numeric fields in wire order, each with its maximum and the ops that carry it. */
 static const struct field {
     size_t offset;
     uint64_t max;
@@ -73,7 +73,8 @@ void csv_encode(struct encoder *out, const struct csv_message *message)
     }
 }
 
-/* Extents are in the order of the file, and do not overlap there. */
+/* Returns whether a reply's list is a valid map, whose extents are in file order and do not
+ * overlap. */
 static bool is_map(const struct csv_message *reply)
 {
     uint64_t end = 0;

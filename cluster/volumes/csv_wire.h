@@ -48,7 +48,7 @@ enum csv_flag {
 /* The numbers of one extent in a list. */
 enum { CSV_FILE_SECTOR, CSV_LUN_SECTOR, CSV_SECTORS, CSV_EXTENT_WORDS };
 
-/* Fields that the op does not have are zero. */
+/* A request or reply. Fields that its op does not have are zero. */
 struct csv_message {
     enum csv_op op;
     uint32_t tag;
@@ -60,7 +60,7 @@ struct csv_message {
     char path[CSV_PATH_BYTES], to[CSV_PATH_BYTES];
     uint64_t *list;
     uint32_t list_count;
-    struct rt_slices data; /* `data_bytes` of them, behind the head */
+    struct rt_slices data; /* The `data_bytes` bytes that follow the head. */
 };
 
 static inline uint64_t csv_map_id(uint64_t handle, uint64_t inode)
@@ -68,7 +68,8 @@ static inline uint64_t csv_map_id(uint64_t handle, uint64_t inode)
     return handle << 32 | inode;
 }
 
-/* A rename to the same name changes nothing. Its answer is IN_USE if the file exists. */
+/* Returns whether a message is a lookup, which is sent as a rename to the same name. It changes
+ * nothing, and its answer is IN_USE if the file exists. */
 bool csv_is_lookup(const struct csv_message *message);
 void csv_encode(struct encoder *out, const struct csv_message *message);
 /* Reads a head and checks the ranges of its fields. `list` has room for in->length / 8 numbers. */
