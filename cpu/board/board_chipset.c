@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-/* In the order in which they are saved. */
+/* The chips, in the order in which they are saved. */
 enum { CHIP_IO_APIC, CHIP_POWER, CHIP_FW_CFG, CHIP_TEST_DEVICE, CHIPS };
 static const struct chip_kind *const kinds[CHIPS] = {
     [CHIP_IO_APIC] = &io_apic_kind,
@@ -18,13 +18,13 @@ static const struct chip_kind *const kinds[CHIPS] = {
     [CHIP_TEST_DEVICE] = &test_device_kind,
 };
 
-#define USUAL_DEVICES_AT 0xe0000000u /* unless RAM needs the room */
+#define USUAL_DEVICES_AT 0xe0000000u /* Where PCI memory begins, unless RAM reaches beyond it. */
 
 #define ISA_LINES    16u
 #define CASCADE_LINE 2u
 #define CLOCK_LINE   8u
 
-/* A line is raised while any of these raises it. */
+/* The sources of an interrupt line. A line is raised while any source raises it. */
 enum driver { DRIVER_DEVICES, DRIVER_CHIPS, DRIVER_SCI, DRIVERS };
 
 struct board_chipset {
@@ -35,6 +35,8 @@ struct board_chipset {
 
 /* ---- lines ---- */
 
+/* Sets one source's level on a line, and passes the combined level to the 8259s and the I/O
+ * APIC. */
 static void drive(struct board *board, enum driver driver, uint32_t line, bool level)
 {
     struct board_chipset *chipset = board->chipset;
@@ -52,7 +54,8 @@ static void drive(struct board *board, enum driver driver, uint32_t line, bool l
                 level);
 }
 
-/* The first processor goes on where the operating system has asked for in the FACS. */
+/* Reports an event to the power chip. If the event wakes the board, the first processor resumes
+ * at the waking vector in the FACS. Without a waking vector, the board is reset. */
 static void note_power_event(struct board *board, enum power_event event)
 {
     uint8_t vector[4];
@@ -142,7 +145,7 @@ static void on_sleep(void *context, enum chip_sleep how)
     }
 }
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 void board_add_chipset(struct board *board, enum board_kind kind)
 {
@@ -207,9 +210,10 @@ bool board_acpi_tables(const struct board *board, struct acpi_tables *out)
     return board->chipset != NULL;
 }
 
-/* ---- who answers ---- */
+/* ---- address decoding ---- */
 
-/* CHIPS: none. */
+/* Returns the chip that decodes an address and describes the access in `out`. Returns CHIPS if
+ * no chip does. */
 static uint32_t find(const struct board *board, bool is_memory, uint64_t address, uint32_t bytes,
                      struct chip_access *out)
 {

@@ -15,6 +15,7 @@ static struct apic *current_apic(struct board *board)
     return &board->processors[board->turns.current].apic;
 }
 
+/* Returns whether an interrupt from the 8259s is pending for this processor. */
 static bool has_external(const struct board *board, uint32_t number)
 {
     return number == 0 && apic_passes_external(&board->processors[0].apic) &&
@@ -46,7 +47,8 @@ uint8_t board_acknowledge(struct board *board)
 
 /* ---- timers ---- */
 
-/* Also after its registers were written. */
+/* Fires a processor's expired timers, then updates its next deadline and its interrupt pin. It
+ * is also called after a register write. */
 static void advance(struct board *board, uint32_t number)
 {
     struct board_processor *processor = &board->processors[number];
@@ -68,7 +70,7 @@ static void find_next_timer(struct board *board)
 void board_run_processor_timers(struct board *board)
 {
     uint64_t now = board_cycles(board);
-    (void)board_stamp(board, now); /* no handler finds that its timer has come early */
+    (void)board_stamp(board, now); /* So that no handler reads a TSC before its deadline. */
     for (uint32_t i = 0; i < board->processor_count; i++) {
         if (board->processors[i].due <= now) {
             advance(board, i);
@@ -77,6 +79,8 @@ void board_run_processor_timers(struct board *board)
     find_next_timer(board);
 }
 
+/* Advances a processor's timers. If its deadline changed, limits the current run to the next
+ * deadline. */
 static void retime(struct board *board, uint32_t number)
 {
     uint64_t before = board->processors[number].due;
@@ -108,6 +112,7 @@ void board_reset_processor(struct board *board, uint32_t number)
     retime(board, number);
 }
 
+/* Delivers a message to one processor. Returns whether the processor accepted it. */
 static bool deliver(struct board *board, uint32_t number, const struct apic_message *message)
 {
     switch (message->delivery) {
@@ -122,7 +127,7 @@ static bool deliver(struct board *board, uint32_t number, const struct apic_mess
         return true;
     case APIC_INIT:
         if (number == 0) {
-            board_pull_reset(board); /* it would run the firmware again */
+            board_pull_reset(board); /* The first processor would run the firmware again. */
         } else {
             board_reset_processor(board, number);
         }
@@ -189,6 +194,7 @@ bool board_apic_read(struct board *board, uint64_t address, uint32_t *out)
     return true;
 }
 
+/* Performs the effect of an APIC register write: sends an IPI, or propagates an EOI. */
 static void carry_out(struct board *board, struct apic_effect effect)
 {
     if (effect.kind == APIC_SENDS) {

@@ -4,7 +4,7 @@
 
 #include "cpu/board/board.h"
 
-/* NULL beyond the last. The context of its bus is the board. */
+/* Returns a processor, or NULL if `number` is out of range. The context of its bus is the board. */
 struct x86 *board_processor_at(struct board *board, uint32_t number);
 struct guest_mmu *board_memory_at(struct board *board, uint32_t number);
 

@@ -4,20 +4,21 @@
  *                1 ███ HLT      |                 2 ██████████████████████ IPI ─► a round
  *                2 █████ PAUSE  |
  *
- *  U1. While several processors are runnable, each in turn runs to the end of the round. A round is
- *      never cut, and timers and the world are heard between rounds. So nothing depends on where
- *      board_run ends, and there is no turn to be saved.
- *  U2. A processor that is runnable alone runs as on a board of its own, until it wakes another.
- *      An idle one costs nothing: its clock stands, and is set when it wakes.
- *  U3. The board's cycle is the latest that any processor has reached, so chips never see time go
- *      back. Neither does RDTSC, though a later processor of a round lives earlier in time.
+ *  U1. While several processors are runnable, each in turn runs to the end of the round. A round
+ *      is never interrupted: timers and external input are handled between rounds. So nothing
+ *      depends on where board_run ends, and no partial turn has to be saved.
+ *  U2. The only runnable processor runs as on a uniprocessor board, until it wakes another. An
+ *      idle processor costs nothing: its clock stops, and is set when it wakes.
+ *  U3. The board's cycle is the latest that any processor has reached, so chips never see time
+ *      go back. Neither does RDTSC, although each processor of a round starts at an earlier
+ *      cycle than its predecessor reached.
  *  U4. Instructions are never split, so LOCK needs nothing, and memory is sequentially consistent. */
 #include "cpu/board/board_private.h"
 
 #include "sim/assert.h"
 
 #define ROUND_CYCLES_MAX 10000u
-#define ROUNDS_A_SECOND  10000u /* at least, however slow the clock is */
+#define ROUNDS_A_SECOND  10000u /* The minimum, however slow the clock is. */
 
 uint64_t board_cycles(const struct board *board)
 {
@@ -25,6 +26,7 @@ uint64_t board_cycles(const struct board *board)
     return own > board->turns.latest ? own : board->turns.latest;
 }
 
+/* Makes a processor the current one. */
 static void choose(struct board *board, uint32_t number)
 {
     if (number != board->turns.current) {
@@ -78,7 +80,7 @@ void board_init_processor(struct board *board, uint32_t number)
     struct board_processor *processor = &board->processors[number];
     processor->awaits_start_up = true;
     if (board->turns.phase != BOARD_BETWEEN && number == board->turns.current) {
-        x86_stop(processor->cpu); /* it comes here again when its instruction is over */
+        x86_stop(processor->cpu); /* run() completes the INIT after the instruction. */
         return;
     }
     x86_await_start_up(processor->cpu);
@@ -149,7 +151,7 @@ enum x86_stop board_take_turns(struct board *board, uint64_t until)
     }
     choose(board, (uint32_t)__builtin_ctz(runnable));
     enum x86_stop why = run(board, BOARD_ALONE, until);
-    return why == X86_HALTED ? X86_LIMIT : why; /* it may have woken another */
+    return why == X86_HALTED ? X86_LIMIT : why; /* It may have woken another processor. */
 }
 
 bool board_is_awaited(const struct board *board)
@@ -197,7 +199,8 @@ void board_turns_load(struct board *board, struct state_reader *reader)
         turns->latest = cycles > turns->latest ? cycles : turns->latest;
         note_runnable(board, i);
     }
-    /* One that lagged by more than a second would have a turn without an end. */
+    /* Rejects a runnable processor that lags by more than a second: its turn would be
+     * practically endless. */
     for (uint32_t rest = turns->runnable; rest != 0; rest &= rest - 1) {
         const struct x86 *cpu = board->processors[__builtin_ctz(rest)].cpu;
         reader->failed |= turns->latest - x86_cycles(cpu) > board->clock_hz;

@@ -1,7 +1,7 @@
 /* cpu/board/board_vmbus.c - joins the VMBus to the hypervisor's interface, and to the board's ports. */
 #include "cpu/board/board_private.h"
 
-#define VMBUS_SOURCE       2u /* of synthetic interrupts */
+#define VMBUS_SOURCE       2u /* The synthetic interrupt source (SINT) of the VMBus. */
 #define VMBUS_MESSAGE_TYPE 1u
 
 static bool post(void *context, uint32_t processor, const uint8_t *message, uint32_t bytes)
@@ -10,7 +10,7 @@ static bool post(void *context, uint32_t processor, const uint8_t *message, uint
     return hyperv_post(board->hyperv, processor, VMBUS_SOURCE, VMBUS_MESSAGE_TYPE, message, bytes);
 }
 
-/* A guest without an event page has only itself to blame. */
+/* Signals a channel to the guest. The signal is dropped if the guest has no event page. */
 static void signal_channel(void *context, uint32_t processor, uint32_t channel)
 {
     const struct board *board = context;
@@ -30,6 +30,7 @@ static sim_time wall_clock(void *context)
                                             : board->rtc.offset_s * SIM_S + board_now(board);
 }
 
+/* Passes a VMBus event to the board's owner. */
 static void tell(void *context, const struct vmbus_news *news)
 {
     const struct board *board = context;
@@ -38,6 +39,7 @@ static void tell(void *context, const struct vmbus_news *news)
     }
 }
 
+/* Returns the status of a VMBus hypercall, and ends the board's run if the call produced output. */
 static enum hyperv_status end_call(struct board *board, bool has_connection)
 {
     if (vmbus_take_output(board->vmbus)) {

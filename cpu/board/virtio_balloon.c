@@ -16,15 +16,15 @@ enum { TAG_FREE = 4, TAG_AVAILABLE = 6 };
 #define FEATURE_DEFLATE_ON_OOM (UINT32_C(1) << 2)
 
 #define TYPE_BALLOON    5u
-#define PCI_ID_BALLOON  0x1002u /* it does not follow from the type */
+#define PCI_ID_BALLOON  0x1002u /* The PCI ID cannot be derived from the device type. */
 #define STATISTIC_BYTES 10u
 #define STATISTICS_MAX  64u
 
 struct virtio_balloon {
-    struct virtio device; /* first */
+    struct virtio device; /* Must be the first member. */
     struct balloon_pages pages;
-    bool has_buffer; /* of statistics: giving it back asks for new ones */
-    bool has_asked;  /* the first buffer of a legacy driver may hold anything */
+    bool has_buffer; /* A statistics buffer is held. Returning it requests new statistics. */
+    bool has_asked;  /* Statistics were requested. A legacy driver's first buffer may be garbage. */
     uint16_t buffer;
 };
 
@@ -33,6 +33,7 @@ bool virtio_balloon_holds(const struct virtio_balloon *balloon, uint64_t page)
     return balloon_pages_hold(&balloon->pages, page);
 }
 
+/* Processes the inflate or deflate queue, until the host refuses a request (L2). */
 static void serve_pages(struct virtio_balloon *balloon, uint32_t number)
 {
     struct virtio *device = &balloon->device;
@@ -59,7 +60,8 @@ static void serve_pages(struct virtio_balloon *balloon, uint32_t number)
     }
 }
 
-/* A driver that does not report its available memory is judged by its free memory. */
+/* Takes a statistics buffer and reports the guest's available memory to the host. Falls back on
+ * free memory if the driver does not report available memory. */
 static void take_statistics(struct virtio_balloon *balloon)
 {
     struct virtio *device = &balloon->device;

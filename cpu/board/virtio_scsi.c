@@ -27,7 +27,7 @@ enum queue { CONTROL_QUEUE, EVENT_QUEUE, REQUEST_QUEUE, QUEUES };
 enum response { COMPLETED = 0, OVERRUN = 1, BAD_TARGET = 3, FAILURE = 9 };
 
 struct controller {
-    struct virtio_storage storage; /* first */
+    struct virtio_storage storage; /* Must be the first member. */
     struct board_scsi_disk disks[BOARD_SCSI_LUNS];
     uint64_t removed, added; /* a bit for each LUN whose event waits (H1) */
 };
@@ -65,6 +65,7 @@ static void respond(struct virtio *device, const struct virtqueue_chain *chain,
     virtio_signal(device, REQUEST_QUEUE);
 }
 
+/* Answers a command whose disk request has completed. */
 static void end(struct virtio_storage *storage, const struct virtqueue_chain *chain,
                 const struct board_disk_request *asked, uint32_t written)
 {
@@ -103,6 +104,7 @@ static void execute(struct controller *controller, const struct virtqueue_chain 
     }
 }
 
+/* Validates a request from the queue and executes its command. */
 static void begin(struct virtio_storage *storage, const struct virtqueue_chain *chain)
 {
     struct virtio *device = &storage->device;
@@ -122,7 +124,8 @@ static void begin(struct virtio_storage *storage, const struct virtqueue_chain *
 
 /* ---- task management and events ---- */
 
-/* Zeroes mean "function complete" to task management, and "no events" to the other requests. */
+/* Answers every request in the control queue with zeroes, which mean "function complete" to task
+ * management and "no events" to the other requests. */
 static void answer_control(struct virtio *device)
 {
     static const uint8_t zeroes[5];
@@ -137,6 +140,7 @@ static void answer_control(struct virtio *device)
     virtio_signal(device, CONTROL_QUEUE);
 }
 
+/* Sends an event for each LUN in `*luns` and clears its bit, as long as the driver has buffers. */
 static void send_events(struct virtio *device, uint64_t *luns, enum reset_reason reason)
 {
     struct virtqueue *queue = &device->queues[EVENT_QUEUE];
@@ -197,7 +201,7 @@ static void notified(struct virtio *device, uint32_t queue)
     }
 }
 
-/* The driver scans for disks after a reset. */
+/* Resets the controller. Pending events are dropped, because the driver rescans after a reset. */
 static void reset(struct virtio *device)
 {
     struct controller *controller = controller_of(device);

@@ -1,4 +1,4 @@
-/* cpu/board/virtio_storage.c - moves the data of disk requests, and keeps those under way. */
+/* cpu/board/virtio_storage.c - moves the data of disk requests, and tracks those in progress. */
 #include "cpu/board/virtio_storage.h"
 
 #include "cpu/devices/dma.h"
@@ -21,7 +21,7 @@ static struct virtqueue *queue_of(struct virtio *device)
     return &device->queues[device->queue_count - 1];
 }
 
-/* Leaves out what lies in a piece of the next `*skip` bytes. */
+/* Returns `piece` without its first `*skip` bytes, and subtracts the bytes dropped from `*skip`. */
 static struct virtqueue_piece behind(struct virtqueue_piece piece, uint32_t *skip)
 {
     uint32_t past = *skip < piece.bytes ? *skip : piece.bytes;
@@ -31,7 +31,7 @@ static struct virtqueue_piece behind(struct virtqueue_piece piece, uint32_t *ski
 
 /* ---- answers ---- */
 
-/* What was read goes into the guest's buffers: whole pages as handles, the rest as bytes. */
+/* Copies read data into the guest's buffers: whole pages as handles, the rest as bytes. */
 static void deliver(const struct virtio_storage *storage, const struct virtqueue_chain *chain,
                     struct rope *data)
 {
@@ -82,7 +82,7 @@ void virtio_storage_done(struct virtio *device, struct board_disk_request *asked
 
 /* ---- requests ---- */
 
-/* RAM as it is now, behind the header. */
+/* Appends a snapshot of the write data, which follows the request header, to `data`. */
 static void take_data(const struct virtio_storage *storage, const struct virtqueue_chain *chain,
                       uint64_t bytes, struct rope *data)
 {
@@ -96,7 +96,7 @@ static void take_data(const struct virtio_storage *storage, const struct virtque
     }
 }
 
-/* There is one: a queue has no more buffers than requests. */
+/* Returns an unused request slot. One exists, because a queue has no more buffers than slots. */
 static struct storage_request *free_request(struct virtio_storage *storage)
 {
     uint32_t tag = 0;
@@ -203,7 +203,7 @@ void virtio_storage_save(const struct virtio *device, struct state_writer *write
         }
     }
     qsort(under_way, count, sizeof(const struct storage_request *), by_order);
-    /* Loaded, and never run since: what was under way there still waits to be asked for. */
+    /* If the guest has not run since a load, the loaded requests still await resubmission. */
     state_put_u16(writer, (uint16_t)(storage->again_count + count));
     for (uint32_t i = 0; i < storage->again_count; i++) {
         state_put_u16(writer, storage->again[i]);

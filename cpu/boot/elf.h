@@ -24,7 +24,7 @@ struct elf_layout {
     } symbol;
 };
 
-/* Of a file that has its first five bytes. */
+/* Returns whether the file is ELF64. The file must have at least five bytes. */
 static inline bool elf_is_64(const struct boot_file *file)
 {
     return file->bytes[4] == 2;
@@ -49,12 +49,13 @@ static inline const struct elf_layout *elf_layout(const struct boot_file *file)
     return &layouts[elf_is_64(file)];
 }
 
-/* An address, offset or length. */
+/* Reads an address, offset or length in the width of the file's class. */
 static inline uint64_t elf_word(const struct elf_layout *layout, const uint8_t *at)
 {
     return layout->word_bytes == 8 ? get_le64(at) : get_le32(at);
 }
 
+/* Returns whether a byte range is inside the file. */
 static inline bool elf_holds(const struct boot_file *file, uint64_t offset, uint64_t length)
 {
     return offset <= file->length && length <= file->length - offset;

@@ -16,6 +16,7 @@ struct pen {
     uint32_t at;
 };
 
+/* Reserves the next `bytes` bytes of the output and returns their address. */
 static uint8_t *room(struct pen *pen, uint32_t bytes)
 {
     SIM_ASSERT(pen->at + bytes <= ACPI_TABLES_BYTES);
@@ -23,6 +24,7 @@ static uint8_t *room(struct pen *pen, uint32_t bytes)
     return pen->bytes + pen->at - bytes;
 }
 
+/* Appends a little-endian value of `bytes` bytes. */
 static void put(struct pen *pen, uint32_t bytes, uint32_t value)
 {
     for (uint32_t i = 0; i < bytes; i++) {
@@ -37,7 +39,7 @@ static void put_text(struct pen *pen, const char *text)
     }
 }
 
-/* What makes these bytes add up to 0. */
+/* Returns the byte that makes the sum of these bytes 0. */
 static uint8_t checksum(const uint8_t *bytes, uint32_t count)
 {
     uint8_t sum = 0;
@@ -47,7 +49,7 @@ static uint8_t checksum(const uint8_t *bytes, uint32_t count)
     return sum;
 }
 
-/* Returns where it begins. */
+/* Appends a table header, aligned to 16 bytes. Returns the table's offset. */
 static uint32_t begin_table(struct pen *pen, const char *signature, uint8_t revision)
 {
     (void)room(pen, (16 - pen->at % 16) % 16);
@@ -62,7 +64,7 @@ static uint32_t begin_table(struct pen *pen, const char *signature, uint8_t revi
     return table;
 }
 
-/* Returns its address. */
+/* Fills in a table's length and checksum. Returns its guest-physical address. */
 static uint32_t end_table(struct pen *pen, uint32_t table)
 {
     put_le32(pen->bytes + table + 4, pen->at - table);
@@ -85,7 +87,8 @@ enum {
     AML_DEVICE = 0x82,
 };
 
-/* An opcode that a length follows, always of two bytes. Returns where that stands. */
+/* Appends an opcode and a two-byte placeholder for its length. Returns the placeholder's offset,
+ * for end_object. */
 static uint32_t begin_object(struct pen *pen, uint8_t opcode)
 {
     put(pen, 1, opcode);
@@ -112,6 +115,7 @@ static void put_name(struct pen *pen, const char *name)
     put_text(pen, name);
 }
 
+/* Appends a package of four integers. */
 static void put_four(struct pen *pen, const uint32_t values[4])
 {
     uint32_t package = begin_object(pen, AML_PACKAGE);
@@ -125,7 +129,7 @@ static void put_four(struct pen *pen, const uint32_t values[4])
 struct device {
     const char *name, *id;
     uint32_t instance;
-    uint32_t port, port_count, line; /* of an ISA device */
+    uint32_t port, port_count, line; /* The resources of an ISA device. */
 };
 
 static uint32_t begin_device(struct pen *pen, const struct device *device)
@@ -151,7 +155,7 @@ static uint32_t begin_resources(struct pen *pen)
 {
     put_name(pen, "_CRS");
     uint32_t buffer = begin_object(pen, AML_BUFFER);
-    put(pen, 3, AML_WORD); /* and the size */
+    put(pen, 3, AML_WORD); /* end_resources fills in the size. */
     return buffer;
 }
 
@@ -162,7 +166,7 @@ static void end_resources(struct pen *pen, uint32_t buffer)
     end_object(pen, buffer);
 }
 
-/* A fixed range that a bridge passes on. */
+/* Appends the descriptor of a fixed address range that a bridge forwards. */
 static void put_window(struct pen *pen, enum window_kind kind, uint32_t first, uint32_t last)
 {
     static const uint8_t flags[] = {[WINDOW_MEMORY] = 1, [WINDOW_PORTS] = 3, [WINDOW_BUSES] = 0};
@@ -205,7 +209,7 @@ static void put_pci_root(struct pen *pen, const struct acpi_board *board)
     put_window(pen, WINDOW_PORTS, 0xd00, 0xffff);
     put_window(pen, WINDOW_MEMORY, board->devices_at, IO_APIC_AT - 1);
     end_resources(pen, resources);
-    /* Pin A of each slot has a fixed line, which software takes for a level. */
+    /* Pin A of each slot has a fixed line, which the guest treats as level-triggered. */
     put_name(pen, "_PRT");
     uint32_t routes = begin_object(pen, AML_PACKAGE);
     put(pen, 1, PCI_SLOTS);
@@ -262,12 +266,12 @@ static uint32_t put_fadt(struct pen *pen, uint32_t dsdt)
     fadt[88] = 4;                /* PM1_EVT_LEN */
     fadt[89] = 2;                /* PM1_CNT_LEN */
     fadt[91] = 4;                /* PM_TMR_LEN */
-    put_le16(fadt + 96, 0xffff); /* P_LVL2_LAT: there is no C2, */
-    put_le16(fadt + 98, 0xffff); /* and no C3 */
+    put_le16(fadt + 96, 0xffff); /* P_LVL2_LAT: there is no C2 */
+    put_le16(fadt + 98, 0xffff); /* P_LVL3_LAT: there is no C3 */
     put_le16(fadt + 109, ISA_DEVICES | NO_VGA | NO_MSI);
     put_le32(fadt + 112, WBINVD | C1 | NO_SLEEP_BUTTON | TIMER_32 | RESET);
-    fadt[116] = 1; /* RESET_REG: a port, */
-    fadt[117] = 8; /* of 8 bits */
+    fadt[116] = 1; /* RESET_REG is an I/O port */
+    fadt[117] = 8; /* RESET_REG is 8 bits wide */
     put_le64(fadt + 120, 0xcf9);
     fadt[128] = 6; /* RESET_VALUE */
     return end_table(pen, table);
@@ -278,7 +282,7 @@ enum { MADT_PROCESSOR, MADT_IO_APIC, MADT_OVERRIDE, MADT_LOCAL_NMI = 4 };
 static void put_override(struct pen *pen, uint32_t line, uint32_t pin, uint32_t flags)
 {
     put(pen, 2, 10 << 8 | MADT_OVERRIDE);
-    put(pen, 2, line << 8); /* of ISA */
+    put(pen, 2, line << 8); /* bus 0 (ISA) and its line */
     put(pen, 4, pin);
     put(pen, 2, flags);
 }
@@ -304,7 +308,7 @@ static uint32_t put_madt(struct pen *pen, const struct acpi_board *board)
         put_override(pen, board->pci_line(slot), board->pci_line(slot), LEVEL_LOW);
     }
     put(pen, 2, 6 << 8 | MADT_LOCAL_NMI);
-    put(pen, 3, 0xff); /* of all processors */
+    put(pen, 3, 0xff); /* applies to all processors */
     put(pen, 1, 1);    /* LINT1 */
     return end_table(pen, table);
 }

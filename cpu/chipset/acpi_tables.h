@@ -1,4 +1,4 @@
-/* cpu/chipset/acpi_tables.h - what firmware tells an operating system of a board with ACPI.
+/* cpu/chipset/acpi_tables.h - the ACPI tables that describe a board to the operating system.
  *
  *     RSDP ──► RSDT ──► FADT ──► FACS    the waking vector
  *                │        └────► DSDT    _S5, the PCI root with its interrupts, ISA devices, VMBus
@@ -10,7 +10,7 @@
 
 #include "sim/types.h"
 
-#define ACPI_TABLES_AT        0xd0000u /* begins with the FACS */
+#define ACPI_TABLES_AT        0xd0000u /* The address of the tables. The FACS comes first. */
 #define ACPI_TABLES_BYTES     0x1000u
 #define ACPI_WAKING_VECTOR_AT (ACPI_TABLES_AT + 12)
 #define ACPI_POINTER_BYTES    20u
@@ -23,7 +23,7 @@ struct acpi_board {
 };
 struct acpi_tables {
     uint8_t bytes[ACPI_TABLES_BYTES];
-    uint8_t pointer[ACPI_POINTER_BYTES]; /* the RSDP, for a place where software looks */
+    uint8_t pointer[ACPI_POINTER_BYTES]; /* The RSDP, to be placed where the guest scans for it. */
 };
 void acpi_tables_make(const struct acpi_board *board, struct acpi_tables *out);
 

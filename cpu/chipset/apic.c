@@ -19,7 +19,7 @@ enum {
     REGISTER_INITIAL_COUNT = 0x380,
     REGISTER_CURRENT_COUNT = 0x390,
     REGISTER_DIVIDE = 0x3e0,
-    REGISTER_SELF = 0x3f0, /* of x2APIC mode */
+    REGISTER_SELF = 0x3f0, /* Exists only in x2APIC mode. */
     REGISTER_STEP = 0x10,
 };
 #define VERSION (0x14u | (APIC_LOCALS - 1u) << 16)
@@ -37,7 +37,7 @@ enum {
 #define MODEL_FLAT       0xfu
 #define BROADCAST        0xffu
 #define VECTOR_FIRST     16u
-#define ERROR_SENT       0x20u /* an illegal vector */
+#define ERROR_SENT       0x20u /* An illegal vector was sent. */
 #define ERROR_RECEIVED   0x40u
 
 struct apic_message apic_message_of(uint64_t bits)
@@ -51,7 +51,7 @@ struct apic_message apic_message_of(uint64_t bits)
                                  .destination = to == BROADCAST ? UINT32_MAX : to};
 }
 
-/* ---- life ---- */
+/* ---- reset and modes ---- */
 
 void apic_reset(struct apic *apic)
 {
@@ -83,7 +83,8 @@ static bool is_x2apic(const struct apic *apic)
     return (apic->base & BASE_X2APIC) != 0;
 }
 
-/* SDM Vol. 3, "x2APIC State Transitions": the way into that mode is from xAPIC mode, and the way out disables it. */
+/* SDM Vol. 3, "x2APIC State Transitions": x2APIC mode is entered only from xAPIC mode, and left
+ * only by disabling the APIC. */
 bool apic_set_base(struct apic *apic, uint64_t value, bool has_x2apic)
 {
     bool present = (value & BASE_PRESENT) != 0;
@@ -94,7 +95,8 @@ bool apic_set_base(struct apic *apic, uint64_t value, bool has_x2apic)
     }
     apic->base = value;
     apic->id = is_x2apic(apic) ? apic->initial_id : apic->id;
-    /* SDM Vol. 3, "Enabling or Disabling the Local APIC": it comes back as after power-up. */
+    /* SDM Vol. 3, "Enabling or Disabling the Local APIC": a re-enabled APIC has its power-up
+     * state. */
     if (!apic_is_present(apic)) {
         apic->id = apic->initial_id;
         apic_reset(apic);
@@ -120,7 +122,7 @@ bool apic_answers_at(const struct apic *apic, uint64_t address)
 
 /* ---- vectors ---- */
 
-/* 0: none is set. */
+/* Returns the highest vector that is set, or 0 if none is. */
 static uint8_t highest(const uint32_t bits[APIC_WORDS])
 {
     for (uint32_t word = APIC_WORDS; word-- > 0;) {
@@ -194,7 +196,8 @@ bool apic_passes_external(const struct apic *apic)
            (apic->locals[APIC_LINT0] & (LOCAL_MASKED | 7u << 8)) == APIC_EXTERNAL << 8;
 }
 
-/* In x2APIC mode the ID decides: a cluster in the upper half, and one of its 16 members. */
+/* Returns the x2APIC logical ID: the cluster in the upper half, and a bit for one of its 16
+ * members in the lower half. */
 static uint32_t derived_logical_id(const struct apic *apic)
 {
     return (uint32_t)apic->id / 16 << 16 | 1u << apic->id % 16;
@@ -234,7 +237,7 @@ static bool is_periodic(const struct apic *apic)
     return (apic->locals[APIC_TIMER] & LOCAL_PERIODIC) != 0;
 }
 
-/* Cycles until the count is 0; 0: it has stopped. */
+/* Returns the cycles until the count reaches 0, or 0 if the timer has stopped. */
 static uint64_t cycles_left(const struct apic *apic, uint64_t cycle)
 {
     uint64_t period = period_of(apic), passed = cycle - apic->began;
@@ -244,7 +247,7 @@ static uint64_t cycles_left(const struct apic *apic, uint64_t cycle)
     return period - passed % period;
 }
 
-/* The timer goes on from this cycle, in whatever mode it has now. */
+/* Restarts the timer at `cycle` in its current mode, with `left` cycles to go. */
 static void count_from(struct apic *apic, uint64_t cycle, uint64_t left)
 {
     apic->counts = left > 0;
@@ -272,7 +275,7 @@ static uint32_t current_count(const struct apic *apic, uint64_t cycle)
 
 /* ---- registers ---- */
 
-/* Whether `offset` is one of `count` registers from `first` on, and which. */
+/* Returns whether `offset` is one of `count` registers from `first` on, and stores its index. */
 static bool is_among(uint32_t offset, uint32_t first, uint32_t count, uint32_t *index)
 {
     *index = (offset - first) / REGISTER_STEP;
@@ -318,7 +321,7 @@ uint32_t apic_read(const struct apic *apic, uint32_t offset, uint64_t cycle)
     }
 }
 
-/* A disabled APIC keeps its local vectors masked. */
+/* Writes an entry of the local vector table. A disabled APIC keeps the entries masked. */
 static void write_local(struct apic *apic, uint32_t index, uint32_t value, uint64_t cycle)
 {
     static const uint32_t writable[APIC_LOCALS] = {
@@ -353,7 +356,7 @@ static struct apic_effect write_command(struct apic *apic, uint32_t value)
     if (message.delivery <= APIC_LOWEST_PRIORITY && message.vector < VECTOR_FIRST) {
         note_error(apic, ERROR_SENT);
     }
-    /* The end of an INIT's level does nothing. All else is sent as an edge. */
+    /* An INIT level de-assert does nothing. Every other message is sent edge-triggered. */
     bool deasserts =
         message.delivery == APIC_INIT && message.is_level && (value & COMMAND_ASSERT) == 0;
     message.is_level = false;
@@ -425,7 +428,8 @@ bool apic_has_msr(const struct apic *apic, uint32_t number)
     return is_x2apic(apic) && number - MSR_FIRST < MSR_COUNT;
 }
 
-/* False: the register is not there, or cannot be written. Other bits than these are reserved. */
+/* Stores a register's non-reserved bits in `bits`. Returns false if the register does not exist
+ * or is read-only. */
 static bool takes_bits(uint32_t offset, uint64_t *bits)
 {
     static const struct {

@@ -3,9 +3,9 @@
  *     message ──► requested (IRR) ──acknowledge──► in service (ISR) ──EOI──► gone
  *     timer ───────┘      the highest vector goes first, if its class is above the processor's priority
  *
- *  A1. It has no wires: a write says what it has set off, and the board carries that out.
- *  A2. The timer counts the processors' clock. A period shorter than APIC_PERIOD_MIN cycles
- *      interrupts only that often, as hypervisors have it.
+ *  A1. The APIC calls nothing itself: a write returns its effect, and the board performs it.
+ *  A2. The timer counts the processors' clock. A periodic timer interrupts at most once in
+ *      APIC_PERIOD_MIN cycles, as under real hypervisors.
  *
  * Spec: Intel SDM Vol. 3, "Advanced Programmable Interrupt Controller (APIC)". */
 #ifndef ORRERY_CPU_APIC_H
@@ -30,12 +30,12 @@ enum apic_shorthand { APIC_TO_DESTINATION, APIC_TO_SELF, APIC_TO_ALL, APIC_TO_OT
 /* An interrupt on its way from a processor or from the I/O APIC. */
 struct apic_message {
     uint8_t vector;
-    uint32_t destination; /* UINT32_MAX: all */
+    uint32_t destination; /* UINT32_MAX means broadcast. */
     enum apic_delivery delivery;
     enum apic_shorthand shorthand;
     bool is_logical, is_level;
 };
-/* The command register and a redirection entry have these fields in the same places. */
+/* Decodes the command register or an I/O APIC redirection entry, which share a layout. */
 struct apic_message apic_message_of(uint64_t bits);
 
 enum apic_local {
@@ -47,11 +47,11 @@ enum apic_local {
     APIC_ERROR,
     APIC_LOCALS
 };
-#define APIC_WORDS 8u /* of a bit for each vector */
+#define APIC_WORDS 8u /* The number of words in a bitmap of all vectors. */
 
 struct apic {
-    uint64_t base;      /* the MSR */
-    uint8_t initial_id; /* the board's, and not saved */
+    uint64_t base;      /* The IA32_APIC_BASE MSR. */
+    uint8_t initial_id; /* The ID that the board assigned. It is not saved. */
     uint8_t id, task_priority, logical_id, logical_model;
     uint8_t errors, errors_shown;
     uint16_t spurious;
@@ -64,11 +64,12 @@ struct apic {
     uint64_t due;   /* the cycle of the timer's next interrupt; UINT64_MAX: none */
 };
 
-/* As firmware leaves it: the first processor's passes the 8259's interrupts on. */
+/* Initializes the APIC as firmware leaves it: the APIC of processor 0 forwards the 8259's
+ * interrupts. */
 void apic_power_on(struct apic *apic, uint8_t id);
-/* INIT. */
+/* Resets the APIC as an INIT does. */
 void apic_reset(struct apic *apic);
-/* False: a reserved bit is set, or its present mode does not lead to that one. */
+/* Writes the base MSR. Returns false if a reserved bit is set or the mode transition is illegal. */
 SIM_CHECKED bool apic_set_base(struct apic *apic, uint64_t value, bool has_x2apic);
 bool apic_is_present(const struct apic *apic);
 bool apic_answers_at(const struct apic *apic, uint64_t address);
@@ -76,30 +77,31 @@ bool apic_answers_at(const struct apic *apic, uint64_t address);
 uint32_t apic_read(const struct apic *apic, uint32_t offset, uint64_t cycle);
 struct apic_effect {
     enum { APIC_NOTHING, APIC_SENDS, APIC_ENDS } kind;
-    struct apic_message message; /* of APIC_ENDS: the vector, and whether it was a level */
+    struct apic_message message; /* For APIC_ENDS, only `vector` and `is_level` are set. */
 };
 struct apic_effect apic_write(struct apic *apic, uint32_t offset, uint32_t value, uint64_t cycle);
-/* The same registers in x2APIC mode, where they are MSRs. False: #GP. */
+/* In x2APIC mode the registers are MSRs. apic_has_msr returns whether `number` is one of them. A
+ * read or write returns false if it must raise #GP. */
 bool apic_has_msr(const struct apic *apic, uint32_t number);
 SIM_CHECKED bool apic_read_msr(const struct apic *apic, uint32_t number, uint64_t cycle,
                                uint64_t *out);
 SIM_CHECKED bool apic_write_msr(struct apic *apic, uint32_t number, uint64_t value, uint64_t cycle,
                                 struct apic_effect *out);
-/* The timer has its time up to this cycle. */
+/* Advances the timer to `cycle`, and requests its interrupt if it is due. */
 void apic_advance(struct apic *apic, uint64_t cycle);
 
-/* By destination; shorthands are the sender's matter. */
+/* Returns whether the message's destination matches this APIC. The sender resolves shorthands. */
 bool apic_is_addressed(const struct apic *apic, const struct apic_message *message);
 bool apic_is_enabled(const struct apic *apic);
-/* False: it is disabled, or the vector is that of an exception. */
+/* Requests an interrupt. Returns false if the APIC is disabled or the vector is below 16. */
 bool apic_request(struct apic *apic, uint8_t vector, bool is_level);
-/* The wire to the processor. */
+/* Returns whether the APIC has an interrupt that the processor's priority admits. */
 bool apic_raised(const struct apic *apic);
-/* The vector that the processor takes now. */
+/* Puts the highest deliverable vector in service and returns it, or returns the spurious vector. */
 uint8_t apic_acknowledge(struct apic *apic);
 /* Takes a vector out of service without an EOI. */
 void apic_end(struct apic *apic, uint8_t vector);
-/* The 8259 reaches the processor: through LINT0, or because there is no APIC. */
+/* Returns whether the 8259 reaches the processor: through LINT0, or because there is no APIC. */
 bool apic_passes_external(const struct apic *apic);
 
 void apic_save(const struct apic *apic, struct state_writer *writer);

@@ -1,7 +1,7 @@
 /* cpu/chipset/chip.h - a device that boards with ACPI have beside those of a legacy PC.
  *
- * Each is one file that defines a `struct chip_kind`, and one row in cpu/board/board_chipset.c. Its
- * state is `bytes` of plain data, zero at first. */
+ * Each chip is one file that defines a `struct chip_kind`, and one row in
+ * cpu/board/board_chipset.c. Its state is `bytes` of plain data, initially zero. */
 #ifndef ORRERY_CPU_CHIP_H
 #define ORRERY_CPU_CHIP_H
 
@@ -9,22 +9,22 @@
 
 enum chip_sleep { CHIP_OFF, CHIP_SUSPENDED };
 
-/* What a chip can reach; the board's. */
+/* A chip's interface to the board. The board owns it. */
 struct chip_wires {
     void *board;
     uint32_t processors;
     uint64_t ram_bytes;
-    /* The tick that a clock of this rate has now. */
+    /* Returns the current tick of a clock that runs at `hz`. */
     uint64_t (*tick)(void *board, uint32_t hz);
-    /* A line of ISA (0 to 15), or a further pin of the I/O APIC. */
+    /* Sets an ISA line (0 to 15), or a higher pin of the I/O APIC. */
     void (*set_line)(void *board, uint32_t line, bool level);
     void (*set_sci)(void *board, bool level);
-    /* False: no processor has accepted it. */
+    /* Sends an interrupt message. Returns false if no processor accepted it. */
     bool (*send)(void *board, const struct apic_message *message);
     void (*sleep)(void *board, enum chip_sleep how);
 };
 
-/* Ports, or addresses of memory. */
+/* A range of I/O ports or of memory addresses. */
 struct chip_range {
     bool is_memory;
     uint32_t first, count;
@@ -33,7 +33,7 @@ struct chip_range {
 
 struct chip_access {
     const struct chip_wires *wires;
-    uint32_t range, offset; /* within the range, as is its last byte */
+    uint32_t range, offset; /* The whole access is inside the range. */
     uint32_t bytes;         /* 1, 2 or 4 */
 };
 
@@ -41,7 +41,7 @@ struct chip_kind {
     size_t bytes;
     struct chip_range ranges[CHIP_RANGES];
     void (*power_on)(void *chip, const struct chip_wires *wires); /* may be NULL */
-    /* Bits beyond the access are dropped. */
+    /* Reads a register. The board drops the bits beyond the width of the access. */
     uint32_t (*read)(void *chip, const struct chip_access *access);
     void (*write)(void *chip, const struct chip_access *access, uint32_t value);
     void (*save)(const void *chip, struct state_writer *writer);

@@ -40,6 +40,7 @@ static void send(struct io_apic *chip, const struct chip_wires *wires, uint32_t 
     }
 }
 
+/* Sends a pin's interrupt if the pin is level-triggered and raised. */
 static void send_level(struct io_apic *chip, const struct chip_wires *wires, uint32_t pin)
 {
     if ((chip->entries[pin] & ENTRY_LEVEL) != 0 && (chip->lines >> pin & 1) != 0) {
@@ -88,7 +89,7 @@ static void write_selected(struct io_apic *chip, const struct chip_wires *wires,
         uint64_t *entry = &chip->entries[half / 2];
         uint64_t mask = ENTRY_WRITABLE & (uint64_t)UINT32_MAX << shift;
         *entry = (*entry & ~mask) | ((uint64_t)value << shift & mask);
-        /* Kernels end a level without an EOI by making it an edge for a moment. */
+        /* Kernels clear remote IRR without an EOI by briefly making the entry edge-triggered. */
         *entry &= (*entry & ENTRY_LEVEL) != 0 ? UINT64_MAX : ~ENTRY_IN_SERVICE;
         send_level(chip, wires, half / 2);
     }

@@ -62,7 +62,7 @@ static void write_chip(void *state, const struct chip_access *access, uint32_t v
     uint32_t written = UINT32_MAX >> (32 - 8 * access->bytes) << 8 * access->offset;
     value = value << 8 * access->offset & written;
     if (access->range == RANGE_EVENT) {
-        chip->status &= (uint16_t)~value; /* a one clears */
+        chip->status &= (uint16_t)~value; /* write 1 to clear */
         chip->enabled = (uint16_t)((chip->enabled & ~(written >> 16)) | value >> 16);
         update_sci(chip, access->wires);
     } else if (access->range == RANGE_CONTROL) {

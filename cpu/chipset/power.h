@@ -23,7 +23,7 @@ enum power_event { POWER_BUTTON = 0x100, POWER_ALARM = 0x400 };
 struct power;
 extern const struct chip_kind power_kind;
 
-/* True: it ends a suspension. */
+/* Records an event and updates the SCI. Returns true if the event wakes a suspended board. */
 SIM_CHECKED bool power_note(struct power *chip, const struct chip_wires *wires,
                             enum power_event event);
 bool power_is_suspended(const struct power *chip);

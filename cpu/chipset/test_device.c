@@ -12,7 +12,7 @@ enum { RANGE_PORT, RANGE_LINES, RANGE_MEMORY };
 
 struct test_device {
     uint8_t port[4];
-    uint32_t used; /* of `memory`; zeros follow */
+    uint32_t used; /* The length of the written part of `memory`. The rest is zero. */
     uint8_t memory[MEMORY_BYTES];
 };
 

@@ -13,7 +13,7 @@ struct balloon_pages {
     struct guest_mmu *memory;
     struct board_balloon_host host;
     uint32_t ram_pages, count;
-    bool was_reset; /* all are to go back to the guest, when the host allows it */
+    bool was_reset; /* All pages return to the guest as soon as the host allows it. */
     uint8_t *map;   /* a bit for each page of RAM */
 };
 
@@ -21,13 +21,14 @@ void balloon_pages_init(struct balloon_pages *pages, struct guest_mmu *memory,
                         const struct board_balloon_host *host);
 void balloon_pages_close(struct balloon_pages *pages);
 bool balloon_pages_hold(const struct balloon_pages *pages, uint64_t page);
-/* The caller tells the host, once for many pages. */
+/* Moves a page into or out of the balloon. The caller notifies the host, once per batch. */
 void balloon_pages_move(struct balloon_pages *pages, uint32_t page, bool inwards);
-/* The driver is gone, and the guest may use all of its pages again. */
+/* Returns all pages to the guest after its driver has gone. If the host does not allow that yet,
+ * balloon_pages_settle completes the reset. */
 void balloon_pages_reset(struct balloon_pages *pages);
-/* Gives back what a reset could not. False: the host still does not allow it. */
+/* Completes a pending reset. Returns false if the host still does not allow it. */
 bool balloon_pages_settle(struct balloon_pages *pages);
-/* The map alone: `was_reset` is the caller's to save. */
+/* Saves only the bitmap. The caller saves `was_reset`. */
 void balloon_pages_save(const struct balloon_pages *pages, struct state_writer *writer);
 void balloon_pages_load(struct balloon_pages *pages, struct state_reader *reader);
 

@@ -32,7 +32,8 @@ void scsi_disk_sense(enum scsi_sense_key key, enum scsi_additional_sense code,
 
 /* ---- identity ---- */
 
-/* The serial number depends on the disk alone, so it is the same in any slot. */
+/* Writes the prefixed serial number and returns its length. The number depends only on the disk,
+ * so it is the same in any slot. */
 static uint32_t put_serial(uint8_t *out, const char *prefix, const struct board_scsi_disk *disk)
 {
     return (uint32_t)snprintf((char *)out, 64, "%sorrery-disk-%02u", prefix, disk->number + 1);
@@ -63,7 +64,8 @@ static void product_data(const struct board_scsi_disk *disk, const uint8_t *cdb,
     answer(reply, 4 + length, get_be16(cdb + 3));
 }
 
-/* A target answers for a missing LUN too: that is how a guest finds the others without LUN 0. */
+/* Answers a standard INQUIRY. A missing LUN answers too, so that a guest finds the other LUNs
+ * when there is no LUN 0. */
 static void standard_inquiry(bool exists, const uint8_t *cdb, struct scsi_disk_reply *reply)
 {
     static const char names[] = VENDOR "Virtual disk    1   ";
@@ -90,7 +92,8 @@ static void report_luns(const struct board_scsi_disk *disks, const uint8_t *cdb,
     answer(reply, length, get_be32(cdb + 6));
 }
 
-/* The only page says that there is a write cache, so the guest flushes. Nothing is changeable. */
+/* Answers MODE SENSE. The only page reports a write cache, so that the guest flushes. Nothing is
+ * changeable. */
 static void mode_sense(const uint8_t *cdb, struct scsi_disk_reply *reply)
 {
     bool is_short = cdb[0] == SCSI_MODE_SENSE_6;
@@ -124,6 +127,7 @@ static void read_capacity(uint64_t last, const uint8_t *cdb, struct scsi_disk_re
     }
 }
 
+/* Decodes a READ or WRITE into a disk request, and checks its range. */
 static void transfer(uint64_t capacity, enum board_disk_op op, const uint8_t *cdb,
                      struct scsi_disk_reply *reply)
 {

@@ -21,10 +21,11 @@ struct scsi_disk_reply {
     uint8_t data[8 + 8 * BOARD_SCSI_LUNS];
 };
 
-/* `disks` are those of one target, and `lun` may be any number. */
+/* Decodes a command and fills in `reply`. `disks` are the LUNs of one target. `lun` may be out
+ * of range. */
 void scsi_disk_command(const struct board_scsi_disk disks[BOARD_SCSI_LUNS], uint32_t lun,
                        const uint8_t cdb[SCSI_DISK_CDB_BYTES], struct scsi_disk_reply *reply);
-/* Sense data in the fixed format. */
+/* Writes sense data in the fixed format. */
 void scsi_disk_sense(enum scsi_sense_key key, enum scsi_additional_sense code,
                      uint8_t out[SCSI_DISK_SENSE_BYTES]);
 

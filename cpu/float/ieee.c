@@ -33,7 +33,8 @@ static uint64_t quiet_bit(uint32_t bytes)
 
 enum kind { ZERO, FINITE, INFINITE, QUIET, SIGNALLING };
 
-/* A finite one is significand / 2^63 * 2^exponent, with the significand's highest bit set. */
+/* An unpacked number. A finite value is significand / 2^63 * 2^exponent, with the significand's
+ * highest bit set. */
 struct number {
     enum kind kind;
     bool negative, is_denormal;
@@ -67,7 +68,7 @@ static inline struct number unpack(const struct ieee *e, uint32_t bytes, uint64_
 
 /* ---- rounding ---- */
 
-/* Drops `shift` bits, at least one. */
+/* Shifts right by `shift` bits, at least one, and rounds the result. */
 static uint64_t round_off(uint64_t value, uint32_t shift, bool negative,
                           enum ieee_rounding rounding, bool *inexact)
 {
@@ -85,7 +86,8 @@ static bool is_masked(const struct ieee *e, uint32_t exception)
     return (e->control >> IEEE_MASKS_SHIFT & exception) != 0;
 }
 
-/* Of value / 2^127 * 2^exponent, which is not 0. Its lowest bit may stand for all below it. */
+/* Rounds and encodes value / 2^127 * 2^exponent. `value` is not 0, and its lowest bit may be a
+ * sticky bit. */
 static uint64_t pack(struct ieee *e, uint32_t bytes, bool negative, int32_t exponent, wide value)
 {
     int32_t shift = value >> 64 != 0 ? __builtin_clzll((uint64_t)(value >> 64))
@@ -134,6 +136,7 @@ static uint64_t first_nan(struct ieee *e, uint32_t bytes, const struct number *a
     return (a->kind >= QUIET ? a : b)->bits | quiet_bit(bytes);
 }
 
+/* Raises IEEE_INVALID and returns the default NaN. */
 static uint64_t invalid(struct ieee *e, uint32_t bytes)
 {
     e->raised |= IEEE_INVALID;
@@ -195,13 +198,14 @@ uint64_t ieee_multiply(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b)
                            (wide)x.significand * y.significand);
 }
 
-/* Its lowest bit stands for all that are shifted out. */
+/* Shifts right, collecting the lost bits in a sticky lowest bit. */
 static wide shifted(wide value, int32_t count)
 {
     return count >= 128 ? 1 : value >> count | (value >> count << count != value);
 }
 
-/* Both terms end in at least 21 zeros, so one loses bits only where it is too small to cancel the other. */
+/* Computes a fused multiply-add of finite numbers. Both terms end in at least 21 zeros, so a
+ * term loses bits only if it is too small to cancel the other. */
 static uint64_t fuse_finite(struct ieee *e, uint32_t bytes, const struct number n[3], bool negative)
 {
     int32_t of_product = n[0].exponent + n[1].exponent + 2;
@@ -331,7 +335,7 @@ uint64_t ieee_from_integer(struct ieee *e, uint32_t bytes, int64_t value)
                : pack(e, bytes, value < 0, 127, value < 0 ? 0 - (uint64_t)value : (uint64_t)value);
 }
 
-/* The magnitude of a finite number below 2^64, as a whole number. */
+/* Returns the magnitude of a finite number below 2^64, rounded to an integer. */
 static uint64_t whole(const struct number *x, enum ieee_rounding rounding, bool *inexact)
 {
     *inexact = false;

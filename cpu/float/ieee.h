@@ -1,10 +1,12 @@
 /* cpu/float/ieee.h - arithmetic in single and double precision, as SSE does it.
  *
- * Numbers are their bits, and `bytes` is their size: 4 or 8, and for ieee_convert also 2.
+ * Numbers are passed as bit patterns. `bytes` is their size: 4 or 8, and for ieee_convert also
+ * 2.
  *
- *  I1. Computed in integers: the same bits with every compiler and on every host.
- *  I2. Exceptions are collected in `raised`. What is returned is what SSE stores where they are masked.
- *  I3. Of two NaNs the first one is the result, made quiet. A result is tiny if it is so after rounding.
+ *  I1. All arithmetic uses integers, so every compiler and host gives the same bits.
+ *  I2. Exceptions accumulate in `raised`. A function returns what SSE stores when they are
+ *      masked.
+ *  I3. Of two NaNs the first one is the result, made quiet. Tininess is detected after rounding.
  *
  * Spec: IEEE 754; Intel SDM Vol. 1, "MXCSR Control and Status Register", "SSE, SSE2, and SSE3 Exceptions". */
 #ifndef ORRERY_CPU_IEEE_H
@@ -49,20 +51,22 @@ struct ieee_terms {
     bool negates_product, subtracts;
 };
 uint64_t ieee_fused(struct ieee *e, uint32_t bytes, const struct ieee_terms *terms);
-/* `signals`: a quiet NaN is invalid, too. */
+/* Compares two numbers. With `signals`, a quiet NaN also raises IEEE_INVALID. */
 enum ieee_order ieee_compare(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b, bool signals);
-/* `a` if it compares so with `b`, else `b`: MIN and MAX. */
+/* Implements MIN and MAX: returns `a` if comparing it with `b` gives `order`, and otherwise `b`. */
 uint64_t ieee_choose(struct ieee *e, uint32_t bytes, uint64_t a, uint64_t b, enum ieee_order order);
-/* 1/a, or 1/sqrt(a), of a single, rounded to 12 bits behind the point. Processors differ in these. */
+/* Estimates 1/a or 1/sqrt(a) in single precision, rounded to 12 fraction bits. Real processors
+ * differ in these results. */
 uint64_t ieee_estimate(uint64_t a, bool of_root);
 
-/* To the precision of `other` bytes. */
+/* Converts a number to the format that is `other` bytes wide. */
 uint64_t ieee_convert(struct ieee *e, uint32_t bytes, uint64_t a, uint32_t other);
 uint64_t ieee_from_integer(struct ieee *e, uint32_t bytes, int64_t value);
-/* What does not fit into `integer_bytes` is invalid, and becomes the least integer. */
+/* Converts to a signed integer. A value that does not fit raises IEEE_INVALID and gives the most
+ * negative integer. */
 uint64_t ieee_to_integer(struct ieee *e, uint32_t bytes, uint64_t a, uint32_t integer_bytes,
                          enum ieee_rounding rounding);
-/* To a whole number of the same format. */
+/* Rounds to a whole number in the same format. */
 uint64_t ieee_round(struct ieee *e, uint32_t bytes, uint64_t a, enum ieee_rounding rounding);
 
 #endif

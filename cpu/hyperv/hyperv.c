@@ -72,7 +72,7 @@ void hyperv_cpuid(const struct hyperv *hyperv, uint32_t leaf, struct x86_cpuid *
                 MAY_READ_INDEX | MAY_USE_TIME_PAGE | MAY_READ_FREQUENCIES | MAY_TRUST_TIME_STAMP,
          .ebx = MAY_POST_MESSAGES | MAY_SIGNAL_EVENTS,
          .edx = HAS_FREQUENCIES | HAS_POLLING | HAS_DIRECT_TIMERS},
-        {.ebx = UINT32_MAX}, /* no recommendations; a spinlock need never tell of its wait */
+        {.ebx = UINT32_MAX}, /* no recommendations; never report a long spinlock wait */
         {.eax = hyperv->with.processors, .ebx = hyperv->with.processors},
     };
     uint32_t index = leaf - LEAF_FIRST;
@@ -125,13 +125,13 @@ enum x86_msr_answer hyperv_write_msr(struct hyperv *hyperv, uint32_t processor, 
     switch (number) {
     case MSR_GUEST_ID:
         hyperv->guest_id = value;
-        if (value == 0) { /* it disables the hypercall page */
+        if (value == 0) { /* Clearing the ID disables the hypercall page. */
             hyperv_overlay_place(hyperv, hyperv->hypercall_page);
         }
         return X86_MSR_DONE;
     case MSR_HYPERCALL_PAGE:
         return hyperv_overlay_write_msr(hyperv, value);
-    case MSR_ASSIST_PAGE: /* Linux sets it unasked; nothing is ever put there */
+    case MSR_ASSIST_PAGE: /* Linux sets it although it is not offered. The page is unused. */
         hyperv->processors[processor].assist_page = value;
         return X86_MSR_DONE;
     default:
@@ -151,7 +151,7 @@ enum { CALL_LONG_SPIN_WAIT = 0x08, CALL_POST_MESSAGE = 0x5c, CALL_SIGNAL_EVENT =
 #define POST_HEADER      16u
 #define TYPE_HYPERVISORS 0x80000000u
 
-/* Parameters in memory are aligned, and lie within one page. */
+/* Reads a hypercall's parameters, which must be 8-byte aligned and within one page. */
 static enum hyperv_status read_input(const struct hyperv *hyperv, uint64_t at, uint8_t *out,
                                      uint32_t bytes)
 {

@@ -4,13 +4,14 @@
  *     guest ── post message, signal event ──► struct hyperv_parent (VMBus)
  *     guest ◄── local APIC ◄── SynIC: message page, event page ◄── hyperv_post, hyperv_signal, timers
  *
- *  H1. The hypervisor's pages are the guest's RAM, written by DMA: so they are logged, and migrate.
- *      A page of messages, events or time where there is no RAM is as good as disabled.
+ *  H1. The hypervisor's pages are guest RAM, written by DMA, so they are dirty-logged and
+ *      migrate. A message, event or time page outside RAM counts as disabled.
  *  H2. Messages for one source of one processor arrive in the order in which they were posted.
- *  H3. Reference time is the guest's clock in units of 100 ns. It stands still with the VM.
+ *  H3. Reference time is the guest's clock in units of 100 ns. It stops while the VM is paused.
  *  H4. No timer expires early. A periodic one skips the periods that it has missed.
- *  H5. The hypercall page is an overlay: it may lie anywhere, a store to it raises #GP, and what it
- *      covered comes back when it goes. Over RAM it changes places with the guest's page (H1).
+ *  H5. The hypercall page is an overlay: it may be placed anywhere, a store to it raises #GP,
+ *      and the covered content reappears when it is removed. Over RAM it is swapped with the
+ *      guest's page (H1).
  *
  * Spec: Hypervisor Top Level Functional Specification (TLFS), "Timers" and "Inter-Partition
  * Communication". */
@@ -41,21 +42,22 @@ enum hyperv_status {
 
 /* ---- the parent partition ---- */
 
-/* Where a guest's hypercalls arrive. Called within board_run. */
+/* The handlers of a guest's hypercalls. They are called within board_run. */
 struct hyperv_parent {
     enum hyperv_status (*message)(void *context, uint32_t connection, uint32_t type,
                                   const uint8_t *payload, uint32_t bytes);
     enum hyperv_status (*event)(void *context, uint32_t connection, uint32_t flag);
 };
 void hyperv_connect(struct hyperv *hyperv, const struct hyperv_parent *parent, void *context);
-/* Queued in order behind a busy slot; the queue is part of the saved state. False: no such
- * processor or source, or the queue is full. */
+/* Posts a message to the guest. If the slot is busy, the message waits in a queue that is part
+ * of the saved state. Returns false if there is no such processor or source, or the queue is
+ * full. */
 bool hyperv_post(struct hyperv *hyperv, uint32_t processor, uint32_t source, uint32_t type,
                  const void *payload, uint32_t bytes);
-/* Sets an event flag, and interrupts that processor if it was clear. False: there is no such
- * processor, source or flag, or no event page. */
+/* Sets an event flag, and interrupts the processor if the flag was clear. Returns false if there
+ * is no such processor, source or flag, or no event page. */
 bool hyperv_signal(struct hyperv *hyperv, uint32_t processor, uint32_t source, uint32_t flag);
-/* In units of 100 ns; it never goes back. */
+/* Returns the reference time, in units of 100 ns. It never goes back. */
 uint64_t hyperv_reference_time(const struct hyperv *hyperv);
 
 /* ---- the board ---- */
@@ -65,9 +67,10 @@ struct hyperv_options {
     uint64_t clock_hz;
     struct guest_mmu *memory; /* borrowed */
     uint64_t (*cycles)(void *board);
-    /* While an MSR is read: the cycle that RDTSC would show. With several processors that can be ahead of `cycles`. */
+    /* Returns the cycle that RDTSC would show, during an MSR read. With several processors it
+     * can be ahead of `cycles`. */
     uint64_t (*stamp)(void *board);
-    /* An edge at that processor's local APIC. */
+    /* Sends an edge-triggered interrupt to the processor's local APIC. */
     void (*interrupt)(void *board, uint32_t processor, uint8_t vector);
     void *board;
 };
@@ -80,22 +83,23 @@ enum x86_msr_answer hyperv_read_msr(const struct hyperv *hyperv, uint32_t proces
 enum x86_msr_answer hyperv_write_msr(struct hyperv *hyperv, uint32_t processor, uint32_t number,
                                      uint64_t value);
 enum hyperv_status hyperv_call(struct hyperv *hyperv, const struct x86_hypercall *call);
-/* A load from where there is no RAM. False: the hypercall page does not lie there. */
+/* Serves a load from an address outside RAM. Returns false if the hypercall page is not there. */
 bool hyperv_overlay_read(const struct hyperv *hyperv, struct gpa gpa, uint32_t bytes,
                          uint32_t *out);
-/* A write to HYPERV_TEST_PORT. */
+/* Handles a write to HYPERV_TEST_PORT. */
 void hyperv_test_command(struct hyperv *hyperv, uint32_t command);
 
-/* The processor has taken this vector. True: it needs no EOI. */
+/* Returns whether a vector belongs to an auto-EOI source of the processor. */
 bool hyperv_ends_by_itself(const struct hyperv *hyperv, uint32_t processor, uint8_t vector);
-/* Fills the slots that have become free: after an EOI. */
+/* Delivers waiting messages to the slots that have become free. Call it after an EOI. */
 void hyperv_deliver(struct hyperv *hyperv, uint32_t processor);
-/* Lets a processor's timers expire that are due. Returns the cycle of the next; UINT64_MAX: none. */
+/* Fires a processor's due timers. Returns the cycle of the next expiry, or UINT64_MAX. */
 uint64_t hyperv_advance(struct hyperv *hyperv, uint32_t processor);
 
 void hyperv_save(const struct hyperv *hyperv, struct state_writer *writer);
 void hyperv_load(struct hyperv *hyperv, struct state_reader *reader);
-/* What the hypercall page covers: a section that ends the board's state, unless it is all zeroes. */
+/* Saves the RAM that the hypercall page covers, as the last section of the board's state. The
+ * section is omitted if that RAM is all zeroes. */
 void hyperv_overlay_save(const struct hyperv *hyperv, struct state_writer *writer);
 void hyperv_overlay_load(struct hyperv *hyperv, struct state_reader *reader);
 

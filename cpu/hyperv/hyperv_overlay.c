@@ -9,7 +9,7 @@
 #include <string.h>
 
 #define LOCKED          2u
-#define ADDRESS_BITS    36u                  /* of the guest-physical space */
+#define ADDRESS_BITS    36u                  /* The width of a guest-physical address. */
 #define COVERED_TAG     UINT32_C(0x48564f56) /* "HVOV" */
 #define COVERED_VERSION 1u
 
@@ -29,7 +29,7 @@ void hyperv_overlay_place(struct hyperv *hyperv, uint64_t msr)
         hyperv_store(hyperv, page, hyperv->covered, MMU_PAGE_BYTES);
     }
     memset(hyperv->covered, 0, MMU_PAGE_BYTES);
-    /* A guest says who it is before it may call. */
+    /* The page can be enabled only after the guest has set its ID. */
     hyperv->hypercall_page = hyperv->guest_id != 0 ? msr : msr & ~(uint64_t)HYPERV_ENABLED;
     if (hyperv_page(hyperv, hyperv->hypercall_page, &page)) {
         bool is_read =

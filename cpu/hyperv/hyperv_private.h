@@ -10,7 +10,8 @@
 
 #define HYPERV_TIMERS           4u
 #define HYPERV_TEST_CONNECTIONS 256u
-#define HYPERV_ENABLED          1u /* of MSRs that name a page, and of SCONTROL */
+/* The enable bit of SCONTROL and of the MSRs that name a page. */
+#define HYPERV_ENABLED 1u
 
 struct hyperv_message {
     uint8_t processor, source, bytes;
@@ -20,9 +21,9 @@ struct hyperv_message {
 
 struct hyperv_timer {
     uint64_t configuration, count; /* the MSRs */
-    uint64_t due;                  /* in reference time, while it is enabled */
-    bool owes_message;             /* it has expired, and the slot was busy */
-    uint64_t expired;              /* when */
+    uint64_t due;                  /* The next expiry in reference time. Valid while enabled. */
+    bool owes_message;             /* The expiry message still waits for a free slot. */
+    uint64_t expired;              /* The reference time of the last expiry. */
 };
 
 struct hyperv_processor {
@@ -40,21 +41,21 @@ enum hyperv_echo_kind { HYPERV_ECHO_MESSAGES, HYPERV_ECHO_EVENTS, HYPERV_ECHO_KI
 
 struct hyperv {
     struct hyperv_options with;
-    const struct hyperv_parent *parent; /* or NULL */
+    const struct hyperv_parent *parent; /* NULL until hyperv_connect. */
     void *parent_context;
     uint64_t guest_id, hypercall_page, time_page;
     uint8_t covered[MMU_PAGE_BYTES]; /* the RAM below the hypercall page (H5) */
     uint64_t invariant_control;
-    bool time_stamp_was_set; /* by the guest: it no longer says what time it is */
+    bool time_stamp_was_set; /* The guest wrote the TSC, so it no longer gives reference time. */
     uint32_t queued;
     struct hyperv_message queue[HYPERV_QUEUE_MAX]; /* the oldest first */
     struct hyperv_echo echoes[HYPERV_ECHO_KINDS][HYPERV_TEST_CONNECTIONS];
     struct hyperv_processor processors[];
 };
 
-/* Where an MSR's page is. False: it is disabled, or no RAM (H1). */
+/* Finds the page that an MSR value names. Returns false if it is disabled or outside RAM (H1). */
 SIM_CHECKED bool hyperv_page(const struct hyperv *hyperv, uint64_t msr, struct gpa *out);
-/* Into a page that hyperv_page has found. */
+/* Writes into a page that hyperv_page has found. */
 void hyperv_store(const struct hyperv *hyperv, struct gpa at, const void *bytes, uint32_t count);
 
 /* ---- hyperv_overlay.c ---- */
@@ -71,8 +72,8 @@ enum x86_msr_answer hyperv_synic_read(const struct hyperv_processor *processor, 
 enum x86_msr_answer hyperv_synic_write(struct hyperv *hyperv, uint32_t processor, uint32_t number,
                                        uint64_t value);
 void hyperv_synic_interrupt(const struct hyperv *hyperv, uint32_t processor, uint32_t source);
-/* Puts a message into its slot. False: there is no page, or the slot is busy and now says that a
- * message waits. */
+/* Puts a message into its slot. Returns false if there is no message page, or if the slot is
+ * busy, in which case its pending flag is set. */
 SIM_CHECKED bool hyperv_synic_offer(const struct hyperv *hyperv,
                                     const struct hyperv_message *message);
 void hyperv_synic_save(const struct hyperv *hyperv, struct state_writer *writer);
@@ -83,13 +84,14 @@ enum x86_msr_answer hyperv_time_read(const struct hyperv *hyperv, uint32_t proce
                                      uint32_t number, uint64_t *out);
 enum x86_msr_answer hyperv_time_write(struct hyperv *hyperv, uint32_t processor, uint32_t number,
                                       uint64_t value);
-/* Offers the messages that a processor's timers owe. */
+/* Retries the undelivered expiry messages of a processor's timers. */
 void hyperv_time_deliver(struct hyperv *hyperv, uint32_t processor);
 void hyperv_time_save(const struct hyperv *hyperv, struct state_writer *writer);
 void hyperv_time_load(struct hyperv *hyperv, struct state_reader *reader);
 
 /* ---- hyperv_test_device.c ---- */
-/* Its context is the struct hyperv. HYPERV_INVALID_CONNECTION: not one of the test device's. */
+/* The test device's handlers, whose context is the struct hyperv. They return
+ * HYPERV_INVALID_CONNECTION for a connection that is not the test device's. */
 extern const struct hyperv_parent hyperv_test_parent;
 void hyperv_test_save(const struct hyperv *hyperv, struct state_writer *writer);
 void hyperv_test_load(struct hyperv *hyperv, struct state_reader *reader);

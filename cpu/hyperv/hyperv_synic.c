@@ -52,7 +52,7 @@ bool hyperv_ends_by_itself(const struct hyperv *hyperv, uint32_t processor, uint
     return false;
 }
 
-/* A source's part of one of a processor's pages. False: that page is not in use. */
+/* Finds a source's slot in a message or event page. Returns false if the page is not in use. */
 static bool find_slot(const struct hyperv *hyperv, const struct hyperv_processor *processor,
                       uint64_t page, uint32_t source, struct gpa *out)
 {
@@ -189,7 +189,7 @@ enum x86_msr_answer hyperv_synic_read(const struct hyperv_processor *processor, 
     }
 }
 
-/* A page that comes into use is empty. */
+/* Writes a page MSR, and zeroes the page if it is newly enabled or has moved. */
 static void set_page(const struct hyperv *hyperv, uint64_t *msr, uint64_t value)
 {
     static const uint8_t zeros[MMU_PAGE_BYTES];

@@ -29,7 +29,7 @@ void hyperv_test_command(struct hyperv *hyperv, uint32_t command)
     }
 }
 
-/* NULL: it is not open. */
+/* Returns the echo target of a connection, or NULL if the connection is not open. */
 static const struct hyperv_echo *find(const struct hyperv *hyperv, enum hyperv_echo_kind kind,
                                       uint32_t connection)
 {
@@ -49,7 +49,7 @@ static enum hyperv_status on_message(void *context, uint32_t connection, uint32_
                : HYPERV_INSUFFICIENT_BUFFERS;
 }
 
-/* The flag that comes back has the number of the connection. */
+/* Echoes an event by setting the flag whose number is that of the connection. */
 static enum hyperv_status on_event(void *context, uint32_t connection, uint32_t flag)
 {
     const struct hyperv_echo *echo = find(context, HYPERV_ECHO_EVENTS, connection);
@@ -66,7 +66,7 @@ static enum hyperv_status on_event(void *context, uint32_t connection, uint32_t 
 
 const struct hyperv_parent hyperv_test_parent = {.message = on_message, .event = on_event};
 
-/* Saved as the commands that open them again, and a 0. */
+/* Saves the open connections as the commands that reopen them, followed by a 0. */
 void hyperv_test_save(const struct hyperv *hyperv, struct state_writer *writer)
 {
     for (enum hyperv_echo_kind kind = 0; kind < HYPERV_ECHO_KINDS; kind++) {

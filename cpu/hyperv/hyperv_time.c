@@ -13,14 +13,14 @@ enum {
     MSR_TIME_PAGE = 0x40000021,
     MSR_TIME_STAMP_HZ = 0x40000022,
     MSR_APIC_HZ = 0x40000023,
-    MSR_TIMERS = 0x400000b0, /* configuration and count of each */
+    MSR_TIMERS = 0x400000b0, /* Each timer has a configuration MSR and a count MSR. */
     MSR_INVARIANT_CONTROL = 0x40000118,
 };
 
 #define TIMER_ENABLED     0x0001u
 #define TIMER_PERIODIC    0x0002u
 #define TIMER_AUTO_ENABLE 0x0008u
-#define TIMER_DIRECT      0x1000u /* a vector of its own, in place of a message */
+#define TIMER_DIRECT      0x1000u /* The timer raises a vector instead of posting a message. */
 #define TIMER_WRITABLE    UINT64_C(0xf1fff)
 #define PERIOD_MIN        500u /* shorter periods are lengthened to it */
 
@@ -37,7 +37,7 @@ uint64_t hyperv_reference_time(const struct hyperv *hyperv)
     return time_at(hyperv, hyperv->with.cycles(hyperv->with.board));
 }
 
-/* The first cycle that has this reference time; UINT64_MAX: none has. */
+/* Returns the first cycle that has this reference time, or UINT64_MAX on overflow. */
 static uint64_t cycle_of(const struct hyperv *hyperv, uint64_t time)
 {
     wide cycle = ((wide)time * hyperv->with.clock_hz + REFERENCE_HZ - 1) / REFERENCE_HZ;
@@ -73,12 +73,13 @@ static uint64_t period_of(const struct hyperv_timer *timer)
     return timer->count > PERIOD_MIN ? timer->count : PERIOD_MIN;
 }
 
+/* Returns time + by, saturating at UINT64_MAX. */
 static uint64_t later(uint64_t time, uint64_t by)
 {
     return by < UINT64_MAX - time ? time + by : UINT64_MAX;
 }
 
-/* After a write to either of its MSRs. */
+/* Rearms or disables a timer after a write to either of its MSRs. */
 static void restart(const struct hyperv *hyperv, struct hyperv_timer *timer)
 {
     bool has_target = (timer->configuration & TIMER_DIRECT) != 0 || source_of(timer) != 0;
@@ -157,7 +158,7 @@ enum x86_msr_answer hyperv_time_read(const struct hyperv *hyperv, uint32_t proce
     }
     switch (number) {
     case MSR_REFERENCE_TIME:
-        *out = time_at(hyperv, hyperv->with.stamp(hyperv->with.board)); /* as the page gives it */
+        *out = time_at(hyperv, hyperv->with.stamp(hyperv->with.board)); /* matches the TSC page */
         return X86_MSR_DONE;
     case MSR_TIME_PAGE:
         *out = hyperv->time_page;
@@ -198,7 +199,7 @@ enum x86_msr_answer hyperv_time_write(struct hyperv *hyperv, uint32_t processor,
                            value);
     }
     switch (number) {
-    case MSR_TIME_STAMP: /* the processor carries it out */
+    case MSR_TIME_STAMP: /* The processor performs the write itself. */
         hyperv->time_stamp_was_set = true;
         fill_time_page(hyperv);
         return X86_MSR_UNKNOWN;

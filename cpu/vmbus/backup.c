@@ -1,7 +1,7 @@
 /* cpu/vmbus/backup.c - the backup service (VSS): the guest freezes its file systems, and thaws them.
  *
- * The device asks for whichever of the two brings the guest to what the holds want. So a freeze
- * that ends after its caller gave up, or on another host, is followed by a thaw. */
+ * The device requests a freeze while there are holds, and a thaw when there are none. So a
+ * freeze that completes after its caller gave up, or on another host, is followed by a thaw. */
 #include "cpu/vmbus/service.h"
 
 enum { FREEZE = 5, THAW = 6 };
@@ -9,9 +9,9 @@ enum { FREEZE = 5, THAW = 6 };
 struct backup {
     struct service service;
     uint32_t holds;
-    bool has_failed; /* for those who hold it now */
+    bool has_failed; /* The freeze failed. Cleared when the last hold is released. */
 
-    bool is_frozen; /* by the guest's last answer; a request that is out asks for the opposite */
+    bool is_frozen; /* The guest's last answer. An outstanding request asks for the opposite. */
 };
 
 void vmbus_freeze(struct vmbus *bus, bool held)
@@ -31,6 +31,7 @@ enum vmbus_freeze vmbus_frozen(const struct vmbus *bus)
                                                                        : VMBUS_NOT_YET_FROZEN;
 }
 
+/* Builds a freeze or thaw request. Returns false if the guest is already in the wanted state. */
 static bool ask(struct service *service, uint8_t *body)
 {
     const struct backup *backup = (const struct backup *)service;
@@ -39,7 +40,8 @@ static bool ask(struct service *service, uint8_t *body)
     return freezes != backup->is_frozen;
 }
 
-/* A thaw that fails is not repeated: the guest's agent has ended, and thaws when it starts again. */
+/* Handles the guest's answer. A failed thaw is not repeated: the guest's agent has exited, and
+ * thaws when it restarts. */
 static void hear(struct service *service, bool succeeded, const uint8_t *body)
 {
     struct backup *backup = (struct backup *)service;

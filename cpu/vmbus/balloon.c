@@ -2,11 +2,11 @@
  *
  *  M1. The guest chooses the pages that it gives, and the host those that it returns. One request
  *      is out at a time.
- *  M2. Pages that the guest offers stay in the ring until the host allows a change. Pages that go
- *      back are the guest's, and paid for, from when the request is in the ring.
+ *  M2. Pages that the guest offers stay in the ring until the host allows a change. Returned
+ *      pages belong to the guest, and are charged to it, as soon as the request is in the ring.
  *
- * A message begins with its type 2, its length 2 and a number 4. A range of pages has 8 bytes: the
- * first page in 40 bits, and their number in 24. */
+ * A message begins with its type (2 bytes), its length (2) and a number (4). A page range has 8
+ * bytes: the first page in 40 bits, and the page count in 24. */
 #include "cpu/devices/balloon_pages.h"
 #include "cpu/little_endian.h"
 #include "cpu/vmbus/ring.h"
@@ -16,7 +16,8 @@
 #define RANGES_MAX      256u
 #define RANGE_PAGES_MAX 0xffffffu
 #define MESSAGE_BYTES   (RANGES_AT + 8 * RANGES_MAX)
-/* Linux logs each request that it cannot fill, so after one the device lets so many orders pass. */
+/* The number of orders to skip after an inflate request that yields no pages, because Linux logs
+ * each such request. */
 #define RESTS 30u
 
 enum message_type {
@@ -90,6 +91,7 @@ static void send_number(struct balloon *balloon, enum message_type type, uint32_
     send(balloon, type, message, sizeof message);
 }
 
+/* Returns the balloon's lowest pages to the guest, up to the wanted size or a full message. */
 static void deflate(struct balloon *balloon)
 {
     struct balloon_pages *pages = &balloon->pages;
@@ -113,6 +115,7 @@ static void deflate(struct balloon *balloon)
     send(balloon, DEFLATE, message, (uint32_t)(RANGES_AT + 8 * ranges));
 }
 
+/* Sends an inflate or deflate request if the balloon differs from the ordered size. */
 static void speak(struct vmbus_channel *channel)
 {
     struct balloon *balloon = (struct balloon *)channel;
@@ -133,7 +136,9 @@ static void speak(struct vmbus_channel *channel)
 
 /* ---- from the guest ---- */
 
-/* After 4 reserved bytes: whether more follow in 1 bit, and the number of ranges in 31. */
+/* Adds the pages of an inflate response to the balloon. Returns false if the packet is invalid
+ * or must wait (M2). After 4 reserved bytes, 1 bit says whether more responses follow, and 31
+ * bits count the ranges. */
 static bool take_pages(struct balloon *balloon, const struct vmbus_packet *packet)
 {
     struct balloon_pages *pages = &balloon->pages;
@@ -169,7 +174,8 @@ static bool take_pages(struct balloon *balloon, const struct vmbus_packet *packe
     return true;
 }
 
-/* The guest counts its balloon and its own floor among the pages that it has committed. */
+/* Reports the guest's spare memory to the host. The guest's committed pages include its balloon
+ * and its own floor. */
 static void take_status(const struct balloon *balloon, const uint8_t *message)
 {
     const struct balloon_pages *pages = &balloon->pages;
@@ -189,7 +195,8 @@ static bool take(struct vmbus_channel *channel, const struct vmbus_packet *packe
         balloon->state = get_le32(packet->payload + 8) == VERSION_2_0 ? HAS_VERSION : SILENT;
         send_number(balloon, VERSION_RESPONSE, balloon->state == HAS_VERSION);
     } else if (type == CAPABILITIES && balloon->state == HAS_VERSION) {
-        balloon->state = (packet->payload[8] & 1) != 0 ? READY : HAS_VERSION; /* it can balloon */
+        /* bit 0: ballooning is supported */
+        balloon->state = (packet->payload[8] & 1) != 0 ? READY : HAS_VERSION;
         send_number(balloon, CAPABILITIES_RESPONSE, balloon->state == READY);
     } else if (type == STATUS_REPORT && balloon->state >= READY) {
         take_status(balloon, packet->payload);

@@ -54,7 +54,7 @@ void gpadl_close(struct gpadl *gpadl)
     *gpadl = (struct gpadl){0};
 }
 
-/* Either `to` or `from` is NULL. */
+/* Copies out of the GPADL into `to`, or into the GPADL from `from`. The other pointer is NULL. */
 static bool copy(const struct gpadl *gpadl, struct guest_mmu *memory, uint64_t offset, uint8_t *to,
                  const uint8_t *from, uint32_t bytes)
 {

@@ -6,28 +6,31 @@
 #include "mmu/guest_mmu.h"
 #include "sim/pages/state.h"
 
-/* Its length in bytes has to fit in 16 bits. */
+/* The page limit: the byte length of the page list has to fit in 16 bits. */
 #define GPADL_PAGES_MAX 8190u
 
-/* All zero: there is none. */
+/* An unused GPADL is all zero. */
 struct gpadl {
     uint32_t handle; /* the guest's name for it */
     uint32_t bytes;
-    uint32_t received; /* pages */
+    uint32_t received; /* The number of page numbers received so far. */
     uint32_t *pages;
 };
 
 /* Whether a guest's page number names RAM. */
 bool gpadl_is_ram(const struct guest_mmu *memory, uint64_t page);
-/* False: no GPADL has that size. */
+/* Starts a GPADL of `bytes` bytes. Returns false if the handle or the size is invalid. */
 SIM_CHECKED bool gpadl_begin(struct gpadl *gpadl, uint32_t handle, uint32_t bytes);
+/* Returns how many page numbers have yet to arrive. */
 uint32_t gpadl_missing(const struct gpadl *gpadl);
-/* Takes `count` <= gpadl_missing page numbers of 8 bytes. False: one is not RAM. */
+/* Appends `count` 8-byte page numbers, at most gpadl_missing. Returns false if a page is not
+ * RAM. */
 SIM_CHECKED bool gpadl_add(struct gpadl *gpadl, const struct guest_mmu *memory,
                            const uint8_t *numbers, uint32_t count);
 void gpadl_close(struct gpadl *gpadl);
 
-/* Of a complete one. False: the bytes do not all lie in it, or not in RAM. */
+/* These copy from and to a complete GPADL. They return false if the range is outside the GPADL
+ * or outside RAM. */
 SIM_CHECKED bool gpadl_read(const struct gpadl *gpadl, struct guest_mmu *memory, uint64_t offset,
                             uint8_t *to, uint32_t bytes);
 SIM_CHECKED bool gpadl_write(const struct gpadl *gpadl, struct guest_mmu *memory, uint64_t offset,

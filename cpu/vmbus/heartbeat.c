@@ -21,7 +21,7 @@ uint32_t vmbus_heartbeat(struct vmbus *bus)
     return heartbeat->is_watched ? heartbeat->missed++ : 0;
 }
 
-/* The first one is asked for as soon as there is a driver. */
+/* Builds a heartbeat request if one is due. The first is due as soon as there is a driver. */
 static bool ask(struct service *service, uint8_t *body)
 {
     struct heartbeat *heartbeat = (struct heartbeat *)service;

@@ -10,7 +10,8 @@
 #define FAILURE     UINT32_C(0xc0000001)
 #define OFFER_BYTES 196u
 
-/* Drivers ask for versions from 5.0 on through the second one. */
+/* The connections for bus messages. Drivers use LATER_CONNECTION to ask for version 5.0 or
+ * later. */
 enum { CONNECTION = 1, LATER_CONNECTION = 4 };
 
 enum message_type {
@@ -36,11 +37,12 @@ enum message_type {
 
 struct message {
     struct vmbus *bus;
-    struct vmbus_channel *channel; /* that it names, or NULL */
+    struct vmbus_channel *channel; /* The channel that the message names, or NULL. */
     const uint8_t *bytes;
     uint32_t length;
 };
 
+/* Reports a fault of the bus itself to the parent. */
 static void complain(const struct vmbus *bus, enum vmbus_fault fault)
 {
     bus->with.host.tell(bus->with.host.context,
@@ -54,7 +56,7 @@ static void post(const struct vmbus *bus, const uint8_t *message, uint32_t bytes
     }
 }
 
-/* All messages to the guest but offers have at most three words. */
+/* Posts a message of three words, which is enough for every message but an offer. */
 static void answer(const struct vmbus *bus, enum message_type type, uint32_t first, uint32_t second,
                    uint32_t third)
 {
@@ -67,6 +69,7 @@ static void answer(const struct vmbus *bus, enum message_type type, uint32_t fir
 
 /* ---- channels ---- */
 
+/* Sets the channel's state. If the channel was open, notifies its device and the parent. */
 static void leave_open(struct vmbus_channel *channel, enum channel_state state, bool in_order)
 {
     bool was_open = channel->state == CHANNEL_OPEN;
@@ -87,7 +90,8 @@ bool vmbus_fail(struct vmbus_channel *channel, enum vmbus_fault fault)
     return false;
 }
 
-/* After the channel: an id for the answer, the GPADL, the processor, and where the rings divide. */
+/* Opens a channel. After the channel's ID, the message has an ID for the answer, the GPADL, the
+ * processor, and the page where the rings divide. */
 static void on_open(const struct message *message)
 {
     struct vmbus_channel *channel = message->channel;
@@ -125,13 +129,14 @@ static void drop_gpadls(struct vmbus_channel *channel)
 
 static void on_released(const struct message *message)
 {
-    (void)vmbus_fail(message->channel, VMBUS_BAD_MESSAGE); /* unless it was rescinded */
+    /* Only a rescinded channel may be released. */
+    (void)vmbus_fail(message->channel, VMBUS_BAD_MESSAGE);
     drop_gpadls(message->channel);
 }
 
 /* ---- GPADLs ---- */
 
-/* Handle 0 finds a free one. */
+/* Returns the channel's GPADL with this handle, or NULL. Handle 0 finds a free slot. */
 static struct gpadl *slot_of(struct vmbus_channel *channel, uint32_t handle)
 {
     for (uint32_t i = 0; i < VMBUS_GPADLS_MAX; i++) {
@@ -142,7 +147,7 @@ static struct gpadl *slot_of(struct vmbus_channel *channel, uint32_t handle)
     return NULL;
 }
 
-/* Handles belong to the whole bus. */
+/* Returns the channel that has this GPADL, or NULL. Handles are unique across the bus. */
 static struct vmbus_channel *owner_of(const struct vmbus *bus, uint32_t handle)
 {
     for (uint32_t i = 0; handle != 0 && i < bus->channel_count; i++) {
@@ -159,7 +164,8 @@ static void refuse_gpadl(struct vmbus_channel *channel, uint32_t handle, enum vm
     (void)vmbus_fail(channel, fault);
 }
 
-/* A guest may send more bytes than it has page numbers. */
+/* Adds page numbers to a GPADL, and confirms the GPADL once it is complete. Surplus bytes are
+ * ignored. */
 static void add_pages(struct vmbus_channel *channel, struct gpadl *gpadl, const uint8_t *numbers,
                       uint32_t bytes)
 {
@@ -173,8 +179,9 @@ static void add_pages(struct vmbus_channel *channel, struct gpadl *gpadl, const 
     }
 }
 
-/* After the channel: the handle, the length of all ranges 2, their number 2, and the first range,
- * as in a packet. Drivers send one range that begins with a page, and so no other is taken. */
+/* Starts a GPADL. After the channel's ID, the message has the handle, the length of all ranges
+ * (2 bytes), their count (2), and the first range, as in a packet. Only a single page-aligned
+ * range is accepted, which is what drivers send. */
 static void on_gpadl_header(const struct message *message)
 {
     struct vmbus_channel *channel = message->channel;
@@ -192,7 +199,7 @@ static void on_gpadl_header(const struct message *message)
     add_pages(channel, gpadl, bytes + 28, message->length - 28);
 }
 
-/* A number that no driver sets, the handle, and more pages. */
+/* Continues a GPADL. The message has a number that no driver sets, the handle, and more pages. */
 static void on_gpadl_body(const struct message *message)
 {
     uint32_t handle = get_le32(message->bytes + 12);
@@ -231,7 +238,8 @@ static void disconnect(struct vmbus *bus)
     }
 }
 
-/* The version, and the processor for messages. A guest counts down from its newest version. */
+/* Connects the bus. The message names a version and the processor for messages. A guest tries
+ * its versions from the newest down. */
 static void on_contact(const struct message *message)
 {
     struct vmbus *bus = message->bus;
@@ -251,7 +259,8 @@ static void on_unload(const struct message *message)
     answer(message->bus, UNLOAD_RESPONSE, 0, 0, 0);
 }
 
-/* The identity of a device is the same on every host. Its bytes 4 and 5 are an IDE disk's target. */
+/* Offers a channel. The instance GUID is the same on every host. Its bytes 4 and 5 are an IDE
+ * disk's target. */
 static void offer(const struct vmbus_channel *channel)
 {
     const struct vmbus_guid *type = &channel->kind->type;

@@ -25,7 +25,8 @@
 #define RNDIS_PACKET_BYTES 44u
 #define RNDIS_ROOM         256u /* for what precedes a frame, or for a control message */
 #define OFFLOAD_BYTES      112u
-/* A guest may raise its MTU beyond the adapter's. Its long frames are then lost on the wire. */
+/* The size limit of one transmission. It allows for a guest that raises its MTU beyond the
+ * adapter's, whose long frames are then dropped. */
 #define SENT_BYTES_MAX (SEND_SECTION_BYTES + RNDIS_ROOM + UINT16_MAX)
 #define TRANSFER_ROOM  PACKET_ROOM(16u + NVSP_BYTES)
 
@@ -70,13 +71,14 @@ struct adapter {
     struct vmbus_channel channel;
     uint8_t mac[6];
     uint32_t mtu;
-    uint8_t *sent; /* one NVSP message's RNDIS messages, out of the guest's reach */
+    uint8_t *sent; /* A private copy of the RNDIS messages of one NVSP message. */
     bool must_announce;
 
     uint32_t filter;
     uint32_t send_buffer, receive_buffer; /* handles of GPADLs, or 0 */
     uint16_t receive_buffer_id;
-    uint64_t lent[SECTIONS_MAX / 64]; /* N1 */
+    /* A bit for each receive section that the guest holds (N1). */
+    uint64_t lent[SECTIONS_MAX / 64];
 };
 
 static uint32_t word(const uint8_t *message, size_t number)
@@ -117,7 +119,8 @@ static uint32_t section_count(const struct adapter *adapter)
     return count < SECTIONS_MAX ? count : SECTIONS_MAX;
 }
 
-/* The lowest free section keeps the pages few that a migration has to copy again. */
+/* Returns the lowest free receive section, or SECTIONS_MAX. Reusing low sections dirties fewer
+ * pages during a migration. */
 static uint32_t first_free_section(const struct adapter *adapter)
 {
     for (uint32_t i = 0; i < SECTIONS_MAX / 64; i++) {
@@ -128,7 +131,8 @@ static uint32_t first_free_section(const struct adapter *adapter)
     return SECTIONS_MAX;
 }
 
-/* Sends an RNDIS message, which is `head` and then `frame`. False: there was no section for it. */
+/* Sends `head` and then `frame` as an RNDIS message in a receive section. Returns false if no
+ * section is free or the channel failed. */
 static bool lend(struct adapter *adapter, const uint8_t *head, const uint8_t *frame,
                  uint32_t frame_bytes)
 {
@@ -169,8 +173,8 @@ static bool passes_filter(const struct adapter *adapter, const uint8_t *destinat
     return (adapter->filter & (kind | PROMISCUOUS)) != 0;
 }
 
-/* Offsets count from the third word. Linux logs an error for a packet without any information, so
- * each says that no checksum was checked. */
+/* Offsets count from the third word. Linux logs an error for a packet without per-packet
+ * information, so each packet says that no checksum was verified. */
 bool vmbus_receive(struct vmbus *bus, uint32_t nic, const uint8_t *frame, uint32_t bytes)
 {
     struct adapter *adapter = vmbus_find(bus, VMBUS_NETWORK, nic);
@@ -186,7 +190,8 @@ bool vmbus_receive(struct vmbus *bus, uint32_t nic, const uint8_t *frame, uint32
     return lend(adapter, head, frame, bytes);
 }
 
-/* Linux answers "media connect" on a link that is up by announcing its addresses. */
+/* Sends a pending "media connect" indication. On a link that is already up, Linux responds by
+ * announcing its addresses. */
 static void speak(struct vmbus_channel *channel)
 {
     struct adapter *adapter = (struct adapter *)channel;
@@ -197,7 +202,7 @@ static void speak(struct vmbus_channel *channel)
 
 /* ---- RNDIS; a message begins with its type and its length ---- */
 
-/* Whether the offset and the length in these words of a message lie within it. */
+/* Returns whether the range given by an offset word and a length word is inside the message. */
 static bool lies_within(const uint8_t *message, size_t offset_word, size_t length_word)
 {
     return UINT64_C(8) + word(message, offset_word) + word(message, length_word) <=
@@ -244,7 +249,7 @@ static bool transmit(struct adapter *adapter, uint8_t *message)
     return true;
 }
 
-/* Returns the length of the value; 0: it is not known. */
+/* Writes the value of an OID and returns its length, or returns 0 if the OID is unknown. */
 static uint32_t query(const struct adapter *adapter, uint32_t oid, uint8_t *value)
 {
     switch (oid) {
@@ -265,8 +270,8 @@ static uint32_t query(const struct adapter *adapter, uint32_t oid, uint8_t *valu
     }
 }
 
-/* A request goes on with its id. That of a query or a set has an OID, and a value's length and
- * offset. An answer has the id and a status. */
+/* Handles an RNDIS control request. The third word is its ID. A query or a set continues with an
+ * OID and a value's length and offset. The answer has the ID and a status. */
 static bool control(struct adapter *adapter, const uint8_t *message)
 {
     uint8_t answer[RNDIS_ROOM] = {0};
@@ -302,7 +307,8 @@ static bool control(struct adapter *adapter, const uint8_t *message)
     return lend(adapter, answer, NULL, 0) || vmbus_fail(&adapter->channel, VMBUS_NOT_READ);
 }
 
-/* The NVSP message names a channel, a section of the send buffer, and the bytes in that. */
+/* Copies a packet's send section and listed pages into `adapter->sent`. The NVSP message names a
+ * channel, the section, and the bytes used in the section. */
 static bool gather(struct adapter *adapter, const struct vmbus_packet *packet, uint32_t *bytes)
 {
     struct vmbus_channel *channel = &adapter->channel;
@@ -329,7 +335,7 @@ static bool gather(struct adapter *adapter, const struct vmbus_packet *packet, u
     return true;
 }
 
-/* Several frames may follow each other. A control message stands alone. */
+/* Handles the RNDIS content of a packet: any number of frames, or a single control message. */
 static bool take_rndis(struct adapter *adapter, const struct vmbus_packet *packet)
 {
     uint32_t total = 0;
@@ -352,6 +358,7 @@ static bool take_rndis(struct adapter *adapter, const struct vmbus_packet *packe
 
 /* ---- NVSP; the type of an answer is that of its request, plus one ---- */
 
+/* Frees a receive section that the guest has completed (N1). */
 static bool take_back(struct adapter *adapter, uint64_t section)
 {
     uint64_t bit = UINT64_C(1) << section % 64;
@@ -362,7 +369,7 @@ static bool take_back(struct adapter *adapter, uint64_t section)
     return true;
 }
 
-/* Fills in an answer from its second word on. */
+/* Handles an NVSP request. `answer` points to the second word of the answer. */
 static bool take_request(struct adapter *adapter, const struct vmbus_packet *packet,
                          uint8_t *answer)
 {

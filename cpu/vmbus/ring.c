@@ -11,15 +11,17 @@
 enum { WRITE_INDEX = 0, READ_INDEX = 4, INTERRUPT_MASK = 8, AWAITED = 12, CONTROL_BYTES = 16 };
 enum direction { TO_HOST, TO_GUEST };
 
-/* A ring as it was a moment ago. */
+/* A snapshot of a ring's control page. */
 struct ring {
     struct vmbus_channel *channel;
     const struct gpadl *gpadl;
-    uint32_t control; /* offset in the GPADL */
-    uint32_t bytes;   /* of data */
+    uint32_t control; /* The offset of the control page in the GPADL. */
+    uint32_t bytes;   /* The size of the data area. */
     uint32_t write, read, mask, awaited;
 };
 
+/* Reads and validates a ring's control page. Returns false if the channel is not open, or fails
+ * now. */
 static bool look(struct vmbus_channel *channel, enum direction direction, struct ring *out)
 {
     uint8_t control[CONTROL_BYTES];
@@ -54,13 +56,13 @@ static uint32_t used_bytes(const struct ring *ring)
     return (ring->write + ring->bytes - ring->read) % ring->bytes;
 }
 
-/* A ring that was filled to its last byte would look empty, so more than is needed has to be free. */
+/* Returns the free space. A writer must leave some of it, because a full ring would look empty. */
 static uint32_t free_bytes(const struct ring *ring)
 {
     return ring->bytes - used_bytes(ring);
 }
 
-/* The control page could be read, so it can be written. */
+/* Writes a word of the control page. This cannot fail, because the page was just read. */
 static void set_control(const struct ring *ring, uint32_t offset, uint32_t value)
 {
     uint8_t word[4];
@@ -102,7 +104,8 @@ bool ring_has_room(struct vmbus_channel *channel, uint32_t bytes)
     return look(channel, TO_GUEST, &ring) && free_bytes(&ring) > bytes;
 }
 
-/* Without the room, the guest is asked to signal when it has made it. */
+/* Returns whether the ring to the guest has the room that the device needs. If not, asks the
+ * guest to signal once it has. */
 static bool await_room(struct vmbus_channel *channel)
 {
     struct ring ring;
@@ -177,6 +180,7 @@ static enum vmbus_fault peek(const struct ring *ring, struct vmbus_packet *out)
     return read_data(ring, ring->read, copy, bytes) ? VMBUS_NO_FAULT : VMBUS_BAD_PAGE;
 }
 
+/* Advances the read index, and interrupts the guest if that frees the room it waits for. */
 static void consume(const struct ring *ring, uint32_t bytes)
 {
     set_control(ring, READ_INDEX, (ring->read + bytes) % ring->bytes);
@@ -196,7 +200,8 @@ void ring_serve(struct vmbus_channel *channel)
         if (!await_room(channel) || !look(channel, TO_HOST, &ring) || used_bytes(&ring) == 0) {
             return;
         }
-        /* The guest stands still meanwhile. Only pages that overlap can fill the ring again. */
+        /* The guest does not run during this loop, so only overlapping pages can refill the
+         * ring. */
         enum vmbus_fault fault = taken < ring.bytes ? peek(&ring, &packet) : VMBUS_BAD_GPADL;
         if (fault != VMBUS_NO_FAULT) {
             (void)vmbus_fail(channel, fault);
@@ -211,8 +216,8 @@ void ring_serve(struct vmbus_channel *channel)
     }
 }
 
-/* The header is 4 reserved bytes and the number of ranges. A range is its length 4, its offset in
- * the first page 4, and a number of 8 bytes for each page. */
+/* The header is 4 reserved bytes and the number of ranges. A range is its length (4 bytes), its
+ * offset in the first page (4), and an 8-byte number for each page. */
 bool packet_buffer(struct vmbus_channel *channel, const struct vmbus_packet *packet,
                    struct packet_buffer *out)
 {

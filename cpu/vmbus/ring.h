@@ -13,7 +13,7 @@
 
 #define PACKET_HEADER_BYTES 16u
 #define PACKET_PIECES_MAX   80u
-/* What a packet takes of a ring, with so many bytes after its common header. */
+/* The ring space of a packet that has `bytes` bytes after its common header. */
 #define PACKET_ROOM(bytes) (PACKET_HEADER_BYTES + ((bytes) + 7u) / 8u * 8u + 8u)
 
 enum packet_type {
@@ -27,13 +27,13 @@ struct vmbus_packet {
     uint16_t type;
     bool wants_completion;
     uint64_t id;
-    const uint8_t *header; /* what follows the common one; a multiple of 8 bytes */
+    const uint8_t *header; /* The extension of the common header, a multiple of 8 bytes. */
     uint32_t header_bytes;
-    const uint8_t *payload; /* of a guest's packet: with its padding, right behind the header */
+    const uint8_t *payload; /* In a guest's packet it follows the header and includes padding. */
     uint32_t payload_bytes;
 };
 
-/* The RAM that a packet lists, cut at the ends of pages. */
+/* The RAM that a packet lists, split at page boundaries. */
 struct packet_buffer {
     uint32_t count, bytes;
     struct packet_piece {
@@ -42,13 +42,15 @@ struct packet_buffer {
     } pieces[PACKET_PIECES_MAX];
 };
 
-/* Lets the device speak and take packets, until the ring is empty or the device has to wait. */
+/* Lets the device send and receive packets, until the ring is empty or the device has to wait. */
 void ring_serve(struct vmbus_channel *channel);
-/* Whether the channel is open, and so many bytes fit in the ring to the guest. */
+/* Returns whether the channel is open and `bytes` bytes fit in the ring to the guest. */
 bool ring_has_room(struct vmbus_channel *channel, uint32_t bytes);
-/* The caller has made sure of the room, so a guest that took it back fails the channel. */
+/* Sends a packet to the guest. The caller must have checked for room. If the guest has since
+ * taken the room away, the channel fails. */
 void ring_send(struct vmbus_channel *channel, const struct vmbus_packet *packet);
-/* Packets of other types than PACKET_GPA_DIRECT list nothing. False: the channel has failed. */
+/* Decodes the page list of a PACKET_GPA_DIRECT packet. Other types give an empty buffer. If the
+ * list is invalid, fails the channel and returns false. */
 SIM_CHECKED bool packet_buffer(struct vmbus_channel *channel, const struct vmbus_packet *packet,
                                struct packet_buffer *out);
 

@@ -41,7 +41,8 @@ static void send(struct vmbus_channel *channel, uint8_t *message, uint16_t type,
                                               .payload_bytes = BODY + bytes});
 }
 
-/* A negotiation counts the versions of the framework and of the service, and lists them. */
+/* The first message negotiates: it counts and lists the versions of the framework and of the
+ * service. */
 void service_speak(struct vmbus_channel *channel)
 {
     struct service *service = (struct service *)channel;

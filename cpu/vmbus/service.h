@@ -20,7 +20,7 @@ enum service_state {
     SERVICE_ASKED
 };
 
-/* The beginning of a service's struct. */
+/* The first member of every service's struct. */
 struct service {
     struct vmbus_channel channel;
     enum service_state state;
@@ -29,13 +29,13 @@ struct service {
 struct service_kind {
     uint16_t message_type;
     uint16_t major_version;
-    uint32_t body_bytes; /* of requests and answers */
-    /* Fills in a zeroed body. False: there is nothing to ask. */
+    uint32_t body_bytes; /* The body size of both requests and answers. */
+    /* Builds the next request in a zeroed body. Returns false if there is nothing to ask. */
     bool (*ask)(struct service *service, uint8_t *body);
     void (*hear)(struct service *service, bool succeeded, const uint8_t *body);
 };
 
-/* For struct vmbus_kind. A service with state of its own calls the last three from its own. */
+/* The callbacks for struct vmbus_kind. A service with additional state wraps the last three. */
 uint32_t service_room(const struct vmbus_channel *channel);
 void service_speak(struct vmbus_channel *channel);
 bool service_take(struct vmbus_channel *channel, const struct vmbus_packet *packet);

@@ -1,4 +1,4 @@
-/* cpu/vmbus/shutdown.c - the shutdown service: the host asks the guest to power off in order. */
+/* cpu/vmbus/shutdown.c - the shutdown service: the host asks the guest to power off cleanly. */
 #include "cpu/little_endian.h"
 #include "cpu/vmbus/service.h"
 
@@ -15,7 +15,8 @@ void vmbus_shut_down(struct vmbus *bus)
     shutdown->is_wanted = shutdown->service.state == SERVICE_READY;
 }
 
-/* The body is a reason, a delay, flags for a restart or hibernation, and 2,048 bytes of text. */
+/* Builds a shutdown request if one was ordered. The body is a reason, a delay, flags for a
+ * restart or hibernation, and 2,048 bytes of text. */
 static bool ask(struct service *service, uint8_t *body)
 {
     struct shutdown *shutdown = (struct shutdown *)service;

@@ -1,12 +1,12 @@
-/* cpu/vmbus/storage.c - the synthetic SCSI controller, and an IDE disk, which is one with one LUN.
+/* cpu/vmbus/storage.c - the synthetic SCSI controller. An IDE disk is a controller with one LUN.
  *
- *  S1. A request that has left keeps its packet. That is what is saved, and what is read again to
- *      answer it, or to ask for it on the next host, in the same order.
- *  S2. What was under way when the channel closed touches guest memory no more, and nothing new
- *      begins until it has ended.
- *  S3. What the guest means for a disk that was removed never reaches a new one on that LUN. The
- *      LUN stays empty until the guest has scanned the bus twice without using it: Linux learns of
- *      the removal in one scan, and has carried it out before the next.
+ *  S1. A submitted request keeps a copy of its packet. The copy is saved, and is read again to
+ *      answer the request or to resubmit it on the next host, in the original order.
+ *  S2. Requests in progress when the channel closed no longer touch guest memory, and no new
+ *      request begins until they have ended.
+ *  S3. A command meant for a removed disk never reaches a new disk on that LUN. The LUN appears
+ *      empty until the guest has scanned the bus twice without using it: Linux detects the
+ *      removal in one scan, and completes it before the next.
  *
  * The formats are those of Linux's drivers/scsi/storvsc_drv.c, in version 5.1. */
 #include "cpu/devices/dma.h"
@@ -70,9 +70,10 @@ struct controller {
 
     bool has_begun; /* the guest has sent a command, so it knows disks or is looking for them */
     bool must_announce;
-    uint8_t scans_left[BOARD_SCSI_LUNS]; /* S3 */
+    /* The scans for which each LUN still appears empty (S3). */
+    uint8_t scans_left[BOARD_SCSI_LUNS];
     uint32_t busy;
-    uint8_t order[REQUESTS_MAX]; /* the busy ones, oldest first */
+    uint8_t order[REQUESTS_MAX]; /* The indexes of the busy requests, oldest first. */
     struct request requests[REQUESTS_MAX];
 };
 
@@ -108,7 +109,7 @@ static void complete(struct controller *controller, uint64_t id, uint8_t message
 struct outcome {
     enum scsi_sense_key key;
     enum scsi_additional_sense code;
-    bool has_no_lun; /* on which Linux removes the disk */
+    bool has_no_lun; /* Reports an invalid LUN, which makes Linux remove the disk. */
     uint32_t bytes;
 };
 
@@ -144,6 +145,7 @@ static struct vmbus_packet packet_of(const struct request *request)
     };
 }
 
+/* Allocates a request and copies the packet into it (S1). */
 static struct request *keep(struct controller *controller, const struct vmbus_packet *packet)
 {
     struct request *request = controller->requests;
@@ -161,6 +163,7 @@ static struct request *keep(struct controller *controller, const struct vmbus_pa
     return request;
 }
 
+/* Frees a request's slot. */
 static void forget(struct controller *controller, struct request *request)
 {
     uint8_t *place =
@@ -230,7 +233,7 @@ void vmbus_disk_done(struct vmbus *bus, struct board_disk_request *asked)
 
 /* ---- commands ---- */
 
-/* S3. A disk that waits behind an old one needs another scan. */
+/* Counts a bus scan (S3). If a new disk is hidden on a LUN, asks the guest for another scan. */
 static void count_scan(struct controller *controller)
 {
     for (uint32_t lun = 0; lun < BOARD_SCSI_LUNS; lun++) {
@@ -241,8 +244,11 @@ static void count_scan(struct controller *controller)
     }
 }
 
-/* Linux scans 8 paths of 2 targets, and all but the first are empty. It ignores the status of an
- * INQUIRY, and takes "invalid LUN" on any path for the first. False: the LUN is invalid. */
+/* Decodes a SCSI command against the disks that the guest may see. Returns false if the LUN is
+ * invalid.
+ *
+ * Linux scans 8 paths of 2 targets, and all but the first are empty. It ignores the status of an
+ * INQUIRY, and applies "invalid LUN" from any path to the first. */
 static bool decide(struct controller *controller, const uint8_t *message,
                    struct scsi_disk_reply *reply)
 {
@@ -320,7 +326,7 @@ static bool take(struct vmbus_channel *channel, const struct vmbus_packet *packe
         return execute(controller, packet);
     case RESET_LUN:
     case RESET_ADAPTER:
-    case RESET_BUS: /* what has left cannot be called back, so a reset waits for it */
+    case RESET_BUS: /* Submitted requests cannot be aborted, so a reset waits for them. */
         if (controller->busy > 0) {
             return false;
         }
@@ -344,12 +350,13 @@ static bool take(struct vmbus_channel *channel, const struct vmbus_packet *packe
 
 /* ---- the device ---- */
 
-/* Each request under way keeps the room for its answer. */
+/* Returns the ring space for one new answer and for the answers of all requests in progress. */
 static uint32_t room(const struct vmbus_channel *channel)
 {
     return (((const struct controller *)channel)->busy + 1) * PACKET_ROOM(MESSAGE_BYTES);
 }
 
+/* Asks the guest to rescan the bus, if disks have changed. */
 static void speak(struct vmbus_channel *channel)
 {
     static const uint8_t message[MESSAGE_BYTES] = {ENUMERATE};
@@ -362,7 +369,8 @@ static void speak(struct vmbus_channel *channel)
     }
 }
 
-/* S2. The next driver scans for disks. */
+/* Marks the requests in progress as stale (S2). Drops the hot-plug state, because the next
+ * driver scans for disks. */
 static void closed(struct vmbus_channel *channel, bool in_order)
 {
     struct controller *controller = (struct controller *)channel;
@@ -379,7 +387,8 @@ static void closed(struct vmbus_channel *channel, bool in_order)
     }
 }
 
-/* S1. The loaded requests come first in the order, and each one goes to its end. */
+/* Resubmits the loaded requests (S1). They are at the front of `order`, and each moves to the
+ * back. */
 static void catch_up(struct vmbus_channel *channel, bool was_loaded)
 {
     struct controller *controller = (struct controller *)channel;
@@ -419,7 +428,7 @@ static void load(struct vmbus_channel *channel, struct state_reader *reader)
     for (uint32_t lun = 0; lun < BOARD_SCSI_LUNS; lun++) {
         controller->scans_left[lun] = state_get_u8(reader);
     }
-    while (controller->busy > 0) { /* of a load that failed */
+    while (controller->busy > 0) { /* Drop what a failed load left behind. */
         forget(controller, &controller->requests[controller->order[0]]);
     }
     for (uint32_t count = state_get_u32(reader); count > 0; count--) {

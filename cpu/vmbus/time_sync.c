@@ -1,7 +1,7 @@
 /* cpu/vmbus/time_sync.c - the time synchronisation service.
  *
- * A message pairs the host's time with the guest's reference time, so it stays true however long
- * the guest takes to read it. The first one to a new driver sets the clock. */
+ * A message pairs the host's time with the guest's reference time, so it stays valid however
+ * late the guest reads it. The first message to a new driver sets the clock. */
 #include "cpu/little_endian.h"
 #include "cpu/vmbus/service.h"
 
@@ -55,7 +55,7 @@ static void closed(struct vmbus_channel *channel, bool in_order)
 static const struct service_kind service = {
     .message_type = 4, .major_version = 4, .body_bytes = BODY_BYTES, .ask = ask, .hear = hear};
 
-/* `has_set_clock` is not saved: a guest that was loaded has stood still. */
+/* `has_set_clock` is not saved: a loaded guest has been paused, so its clock must be set again. */
 const struct vmbus_kind vmbus_time_sync_kind = {
     .name = "time synchronisation",
     .type = {0x9527e630, 0xd0ae, 0x497b, {0xad, 0xce, 0xe8, 0x0a, 0xb0, 0x17, 0x5c, 0xaf}},

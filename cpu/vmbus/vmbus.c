@@ -1,4 +1,4 @@
-/* cpu/vmbus/vmbus.c - the devices of a bus: their table, their life and their saved state. */
+/* cpu/vmbus/vmbus.c - the devices of a bus: their table, creation, removal and saved state. */
 #include "cpu/vmbus/vmbus.h"
 
 #include "cpu/vmbus/ring.h"
@@ -70,7 +70,7 @@ void vmbus_set_scsi_controllers(struct vmbus *bus, uint32_t count)
     while (bus->channels[bus->channel_count - 1]->device == VMBUS_SCSI) {
         remove_last(bus);
     }
-    bus->is_connected = false; /* as a load that failed may have left it */
+    bus->is_connected = false; /* A failed load may have left it set. */
     for (uint32_t i = 0; i < count; i++) {
         (void)vmbus_add(bus, VMBUS_SCSI, i);
     }

@@ -4,7 +4,8 @@
 
 #include "cpu/x86/x86.h"
 
-/* In the upper half of `control`, where a call to Hyper-V has reserved bits. */
+/* Marks a channel call. It fills the upper half of `control`, where a Hyper-V call has reserved
+ * bits. */
 #define X86_CHANNEL_MARK UINT32_C(0x4f525259)
 
 static inline bool x86_is_channel_call(const struct x86_hypercall *call)

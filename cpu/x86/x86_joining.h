@@ -1,4 +1,4 @@
-/* cpu/x86/x86_joining.h - the macros that make sequences of a set of steps (cpu/x86/x86_sequences.h).
+/* cpu/x86/x86_joining.h - the macros that join steps into sequences (cpu/x86/x86_sequences.h).
  *
  * The file that includes it defines the steps, EACH_STEP as their list, `replace_flags` (Q3), and LOOK_AHEAD for what a sequence prefetches. */
 #ifndef ORRERY_CPU_X86_JOINING_H
@@ -82,7 +82,8 @@ struct sequences {
     static const struct sequences sequences = {.singles = {EACH_STEP(ENTRY, alone)},               \
                                                straight_steps(PAIR_ROW, _) beginnings(TRIPLE_ROW)}
 
-/* A straight step is never the last of its block, so this reads nothing beyond it. */
+/* Returns the handler of the longest sequence that starts at `steps`. A straight step is never
+ * the last of its block, so nothing beyond the block is read. */
 static inline x86_handler *longest_sequence(const struct sequences *all, const uint8_t *steps)
 {
     if (all->pairs[steps[0]] == NULL || steps[1] == X86_STEP_NONE) {

@@ -4,7 +4,7 @@
 #define EACH_STEP      X86_EACH_STEP
 #define LOOK_AHEAD(op) (void)(op)
 
-/* ---- straight steps; false: a miss, and nothing has changed. `search` is that of x86_hits. ---- */
+/* ---- straight steps: a miss returns false and changes nothing; `search` is for x86_hits ---- */
 
 /* MOV of a register or a constant, LEA without an index, NOP. */
 STEP(move)
@@ -43,7 +43,7 @@ STEP(pop)
     return true;
 }
 
-/* A store is of a register or of a constant: the other one is 0. */
+/* Defines a load and a store. The stored value is register plus immediate, one of which is 0. */
 #define LOAD_AND_STORE(load, store, bits, address)                                                 \
     STEP(load)                                                                                     \
     {                                                                                              \
@@ -142,7 +142,7 @@ STEP(rotate)
 
 /* ---- steps as the last one of a sequence, and alone ---- */
 
-/* Q3 */
+/* The steps that set all flags and cannot miss (Q3). */
 
 static const uint64_t replace_flags =
     BIT(add) | BIT(advance) | BIT(subtract) | BIT(exclusive) | BIT(mask) | BIT(multiply) |
@@ -152,7 +152,8 @@ static const uint64_t replace_flags =
 
 X86_STRAIGHT_STEPS(STRAIGHT, _)
 
-/* CMP and the jump behind it, which are two operations. x86_fuse explains the conditions. */
+/* Defines a step for two operations: a CMP and the jump after it. x86_fuse explains the
+ * conditions. */
 #define COMPARE(name, right, holds)                                                                \
     LAST(name)                                                                                     \
     {                                                                                              \

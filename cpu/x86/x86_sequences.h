@@ -7,8 +7,8 @@
  *     mov 8(%ebp),%eax   sub $4,%eax   cmp $9,%eax   jb 1f
  *     load               advance       if_range                all in one function
  *
- *  Q1. Each instruction keeps its own operation, and each operation runs the longest sequence that
- *      begins with it. So a block can go on behind any instruction that has missed the TLB.
+ *  Q1. Each instruction keeps its own operation, and each operation runs the longest sequence
+ *      that begins with it. So a block can resume after any instruction that missed the TLB.
  *  Q2. Within a sequence a step tries only its hint (x86_op.h O6). If that fails, the step changes
  *      nothing and runs again alone.
  *  Q3. A step sets no flags if the next one of its sequence sets all of them and cannot miss. */
@@ -30,7 +30,7 @@
     X(p, loop_if_range) X(p, loop_if_unequal) X(p, loop_if_not_zero)
 #define X86_EACH_STEP(X, p) X86_STRAIGHT_STEPS(X, p) X86_JUMPING_STEPS(X, p)
 
-/* Those of 64-bit mode (cpu/x86/long/x86_long.h). */
+/* The steps of 64-bit mode (cpu/x86/long/x86_long.h). */
 #define X86_LONG_STRAIGHT_STEPS(X, p) \
     X(p, long_move) X(p, long_push) X(p, long_pop) X(p, long_sum) X(p, long_logic) \
     X(p, long_load) X(p, long_load32) X(p, long_load8) X(p, long_store) X(p, long_store32) X(p, long_store8)
@@ -48,11 +48,13 @@ enum x86_step {
 
 /* ---- x86_steps.c ---- */
 
-/* Gives the operation the operands of the instruction's step. With X86_STEP_NONE it is unchanged. */
+/* Returns the instruction's step and sets the step's operands in `op`. If it returns
+ * X86_STEP_NONE, `op` is unchanged. */
 enum x86_step x86_select_step(const struct x86_instruction *instruction, struct x86_op *op);
-/* The step of a conditional jump within its page. */
+/* Returns the step for a conditional jump within its page, or X86_STEP_NONE. */
 enum x86_step x86_jcc_step(uint32_t condition);
-/* Joins the comparison `op` with such a jump behind it: as a step, or else by setting op->run. */
+/* Fuses the comparison `op` with the conditional jump after it: returns a step, or else sets
+ * op->run. */
 enum x86_step x86_fuse(const struct x86_comparison *comparison, struct x86_op *op,
                        uint32_t condition);
 
@@ -63,7 +65,8 @@ void x86_join_steps(struct x86_op *ops, uint8_t *steps, uint32_t count);
 
 /* ---- the same for 64-bit mode: long/x86_long_select.c ---- */
 
-/* Gives the operation the operands of a step, or else those of `run`. With neither, it has no fast form. */
+/* Returns the instruction's step, or else sets op->run, and sets the operands in `op`. If it
+ * does neither, the instruction has no fast form. */
 enum x86_step x86_long_select(const struct x86_instruction *instruction, struct x86_op *op);
 /* Makes the last of `count` operations a conditional jump, and joins it with a comparison before it. */
 void x86_long_branch(struct x86_op *ops, uint8_t *steps, uint32_t count, uint32_t condition);

@@ -1,9 +1,10 @@
-/* cpu/x86/x86_steps.c - which step an instruction is. x86_sequences.c defines their operands. */
+/* cpu/x86/x86_steps.c - selects the step for an instruction. x86_sequences.c defines the
+ * operands. */
 #include "cpu/x86/x86_sequences.h"
 
 #define SIGN_BIT 0x80000000u
 
-/* As the instruction set numbers them. Bit 0 of a condition negates it. */
+/* Operations and conditions, by their x86 encodings. Bit 0 of a condition negates it. */
 enum { ADD = 0, OR = 1, AND = 4, SUB = 5, XOR = 6 };
 enum { ROL = 0, ROR = 1, SHL = 4, SHR = 5 };
 enum { BELOW = 2, EQUAL = 4, BELOW_OR_EQUAL = 6, LESS = 12, LESS_OR_EQUAL = 14 };
@@ -119,7 +120,8 @@ static enum x86_step without_memory(const struct x86_instruction *instruction, s
     }
 }
 
-/* `a` stays as the plain function needs it. */
+/* Selects the step for an instruction with a memory operand. `op->a` is preserved for the plain
+ * function. */
 static enum x86_step with_memory(uint32_t opcode, struct x86_op *op)
 {
     uint8_t reg = (uint8_t)x86_reg(op);
@@ -181,7 +183,8 @@ static bool is_or_equal(uint32_t condition)
     return (condition & ~1u) == BELOW_OR_EQUAL || (condition & ~1u) == LESS_OR_EQUAL;
 }
 
-/* The values that stand in a relation to a constant are one range modulo 2^32; so are the others. */
+/* Turns a comparison with a constant into a range check. The values that satisfy a condition are
+ * one range modulo 2^32, and so are the values that do not. */
 static enum x86_step against_constant(struct x86_op *op, uint32_t constant, uint32_t condition)
 {
     uint32_t first = constant, count = 1;
@@ -189,7 +192,7 @@ static enum x86_step against_constant(struct x86_op *op, uint32_t constant, uint
         first = condition >= LESS ? SIGN_BIT : 0;
         count = constant - first + is_or_equal(condition);
     }
-    if (count == 0) { /* none or all */
+    if (count == 0) { /* The condition is always or never true. */
         return X86_STEP_NONE;
     }
     bool negated = (condition & 1) != 0;
@@ -199,7 +202,8 @@ static enum x86_step against_constant(struct x86_op *op, uint32_t constant, uint
     return X86_STEP_if_range;
 }
 
-/* Flipping the sign bit of both sides makes a signed order unsigned; flipping all bits reverses it. */
+/* Selects the step for a comparison of two registers. Flipping the sign bit of both sides makes
+ * a signed order unsigned, and flipping all bits reverses it. */
 static enum x86_step against_register(struct x86_op *op, uint32_t condition)
 {
     bool negated = (condition & 1) != 0, reversed = is_or_equal(condition);

@@ -1,33 +1,35 @@
-/* cpu/x86/x86_tap.h - shows the programs of a 64-bit guest to a hypervisor, which may interrupt them.
+/* cpu/x86/x86_tap.h - lets a hypervisor observe and interrupt the user programs of a 64-bit
+ * guest.
  *
  *  T1. A tap that orders no detour changes no bit of a run.
- *  T2. Its events are the same with and without the translator or a debugger. Only a countdown and a
- *      detour are interpreted step by step.
- *  T3. Nothing of it is in a saved state. A guest that moves during a detour has had a spare interrupt. */
+ *  T2. A tap gets the same events with and without the translator or a debugger. Only a
+ *      countdown and a detour are interpreted step by step.
+ *  T3. A tap is not part of saved state. A guest that migrates during a detour merely gets a
+ *      spurious interrupt. */
 #ifndef ORRERY_CPU_X86_TAP_H
 #define ORRERY_CPU_X86_TAP_H
 
 #include "cpu/x86/x86.h"
 
-/* Each comes before an instruction of user mode. */
+/* Each event is reported before a user-mode instruction executes. */
 enum x86_tap_event {
     X86_TAP_SYSCALL,
-    X86_TAP_RETURN, /* the first after the kernel */
+    X86_TAP_RETURN, /* the first instruction after a return from the kernel */
     X86_TAP_COUNTED /* the countdown has reached 0 */
 };
 
-/* An interrupt comes before that instruction. If the kernel then calls `function` on this stack before it
- * returns to user mode, it calls `substitute` instead. */
+/* A detour injects an interrupt before the reported instruction. If the kernel then calls
+ * `function` on `stack` before it returns to user mode, `substitute` is called instead. */
 struct x86_detour {
-    uint8_t vector; /* 0: there is none */
+    uint8_t vector; /* The interrupt to inject, or 0 for no detour. */
     uint64_t stack, stack_bytes;
     uint64_t function, substitute, arguments[3];
 };
 
 /* What a tap may change. Each processor has its own. */
 struct x86_tap_orders {
-    uint64_t countdown; /* instructions of user mode; 0: none */
-    uint64_t counted;   /* for the tap: whose they are */
+    uint64_t countdown; /* User-mode instructions until X86_TAP_COUNTED, or 0 for none. */
+    uint64_t counted;   /* For the tap's own use: whose instructions are counted. */
     struct x86_detour detour;
 };
 
@@ -43,7 +45,8 @@ struct x86_tap {
     void *context;
 };
 
-/* Not while it runs. The tap is borrowed. A return that has just happened is not shown. */
+/* Installs a borrowed tap on a processor that is not running. A return to user mode that has
+ * just happened is not reported. */
 void x86_set_tap(struct x86 *cpu, const struct x86_tap *tap);
 
 #endif

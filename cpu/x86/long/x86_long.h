@@ -6,9 +6,11 @@
  *  G1. A source is a register plus the immediate; one of the two is 0.
  *  G2. Between registers the operand size is data: `mask` has its bits, and `scale` its logarithm. In memory it is part of the function.
  *  G3. Segments have no limits, so the base of FS or GS takes the place of a register that the address does not use.
- *  G4. A direct jump has in `b` whether it leads into another page. A conditional one has in `base` whether its condition is negated, and
- *      in its other fields what a comparison before it needs (x86_long_is_taken).
- *  G5. Only the stack has a hint (x86_op.h O6). The operands of large programs change their page too often for one to pay.
+ *  G4. A direct jump stores in `b` whether it leads into another page. A conditional jump stores
+ *      in `base` whether its condition is negated, and in its other fields the parameters of the
+ *      preceding comparison (x86_long_is_taken).
+ *  G5. Only the stack has a hint (x86_op.h O6). The operands of large programs change their page
+ *      too often for a hint to pay off.
  *
  * `b` is the destination, or the register beside an operand in memory; `a` is the source between registers. */
 #ifndef ORRERY_CPU_X86_LONG_H
@@ -17,12 +19,12 @@
 #include "cpu/x86/x86_blocks.h"
 #include "cpu/x86/x86_sequences.h"
 
-/* ---- x86_long_ops.c; tables are by the logarithm of the size, and NULL means none ---- */
+/* ---- x86_long_ops.c; tables are indexed by log2 of the size, and NULL means no handler ---- */
 
 enum x86_alu_operation { X86_ADD, X86_OR, X86_ADC, X86_SBB, X86_AND, X86_SUB, X86_XOR };
-/* By operation, X86_CMP and X86_TEST included. */
+/* Indexed first by operation, including X86_CMP and X86_TEST. */
 extern x86_handler *const x86_long_alu_from_memory[9][4], *const x86_long_alu_to_memory[9][4];
-/* By condition, without the bit that negates it. */
+/* Indexed by condition, without the bit that negates it. */
 extern x86_handler *const x86_long_branches[8];
 x86_handler x86_long_add_carry, x86_long_subtract_borrow, x86_long_enable_interrupts;
 extern x86_handler *const x86_long_signed_loads[4], *const x86_long_counts[4];
@@ -36,24 +38,24 @@ x86_handler x86_long_multiply, x86_long_multiply_wide, x86_long_bit_test, x86_lo
 x86_handler x86_long_leave, x86_long_push_memory, x86_long_jump_register, x86_long_jump_memory;
 x86_handler x86_long_call_register, x86_long_call_memory;
 
-/* ---- x86_long_vector.c; NULL: none ---- */
+/* ---- x86_long_vector.c; returns NULL if there is no fast form ---- */
 x86_handler *x86_long_select_vector(const struct x86_instruction *instruction, struct x86_op *op);
 
-/* ---- what they are made of ---- */
+/* ---- helpers for the operations ---- */
 
 static X86_INLINE uint64_t x86_long_linear(const struct x86 *cpu, const struct x86_op *op)
 {
     return cpu->r[op->base] + (cpu->r[op->index] << (op->scale & 3)) + x86_displacement(op);
 }
 
-/* G1 */
+/* Returns a source operand: the register plus the immediate (G1). */
 static X86_INLINE uint64_t x86_long_source(const struct x86 *cpu, const struct x86_op *op,
                                            uint8_t name)
 {
     return cpu->r[name] + x86_immediate(op);
 }
 
-/* One of the operations without a carry, on zero-extended operands. */
+/* Computes an ALU operation other than ADC and SBB on zero-extended operands. */
 static X86_INLINE uint64_t x86_long_compute(struct x86 *cpu, uint32_t operation, uint64_t a,
                                             uint64_t b, uint64_t mask, uint32_t size, bool flags)
 {
@@ -72,15 +74,18 @@ static X86_INLINE uint64_t x86_long_compute(struct x86 *cpu, uint32_t operation,
     return result;
 }
 
+/* Sign-extends a byte of 0 or 0xff to a 64-bit mask. */
 static X86_INLINE uint64_t x86_long_all_or_none(uint8_t field)
 {
     return (uint64_t)(int8_t)field;
 }
 
-/* How two numbers compare, as the number of a bit in the immediate of a jump: that says whether it is taken. */
+/* The outcome of a comparison. It indexes a bit in the jump's immediate, which says whether the
+ * jump is taken. */
 enum { X86_LONG_BELOW = 1, X86_LONG_EQUAL = 2, X86_LONG_SIGNS_DIFFER = 4 };
 
-/* Sets the flags of a comparison, for the jump behind it. Its `index` is all ones for CMP and 0 for TEST, which compares `a & b` with 0. */
+/* Sets the flags of a comparison, and returns whether the jump after it is taken. The jump's
+ * `index` is all ones for CMP and 0 for TEST, which compares `a & b` with 0. */
 static X86_INLINE bool x86_long_is_taken(struct x86 *cpu, const struct x86_op *jump, uint64_t a,
                                          uint64_t b, uint64_t mask, enum x86_lazy kind)
 {
@@ -91,7 +96,8 @@ static X86_INLINE bool x86_long_is_taken(struct x86 *cpu, const struct x86_op *j
     return (jump->immediate >> order & 1) != 0;
 }
 
-/* x86_blocks.h B6 */
+/* Records that `next` is entered, and prefetches the block predicted two jumps ahead
+ * (x86_blocks.h B6). */
 static X86_INLINE void x86_long_follow(struct x86 *cpu, struct x86_block *next)
 {
     cpu->entered[1]->ahead = (int32_t)((char *)next - (char *)cpu->entered[1]);
@@ -104,13 +110,13 @@ static X86_INLINE void x86_long_follow(struct x86 *cpu, struct x86_block *next)
     __builtin_prefetch(ops + 6);
 }
 
-/* The same within a block, beyond what was fetched before it was entered. */
+/* Prefetches later operations of the current block, beyond those of x86_long_follow. */
 static X86_INLINE void x86_long_look_ahead(const struct x86_op *op)
 {
     __builtin_prefetch(op + 8);
 }
 
-/* As X86_JUMP_REST and X86_JUMP_ACROSS. */
+/* Takes a direct jump. It is the 64-bit form of X86_JUMP_REST and X86_JUMP_ACROSS. */
 #define X86_LONG_JUMP(rest, across)                                                                \
     do {                                                                                           \
         struct x86_block *next_ = op->next;                                                        \
@@ -129,7 +135,7 @@ static X86_INLINE void x86_long_look_ahead(const struct x86_op *op)
         X86_NEXT;                                                                                  \
     } while (0)
 
-/* As X86_GOTO. */
+/* Takes an indirect jump. It is the 64-bit form of X86_GOTO. */
 #define X86_LONG_GOTO(target)                                                                      \
     do {                                                                                           \
         struct x86_block *next_ = X86_RECALL(target);                                              \
@@ -140,7 +146,7 @@ static X86_INLINE void x86_long_look_ahead(const struct x86_op *op)
         X86_ENTER_BLOCK(next_);                                                                    \
     } while (0)
 
-/* G5. Declares `cell`, the operand at `linear`, or does `otherwise`. */
+/* Declares `cell`, the operand at `linear`, or runs `otherwise` on a TLB miss (G5). */
 #define X86_LONG_CELL(bits, access, otherwise)                                                     \
     const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(linear)];                      \
     if (SIM_UNLIKELY(                                                                              \
@@ -161,7 +167,7 @@ static X86_INLINE bool x86_long_try_push(struct x86 *cpu, uint64_t value, bool s
     return true;
 }
 
-/* x86_blocks.h B5, for the return address on top of the stack. */
+/* Returns the return-prediction slot for the top of the stack (x86_blocks.h B5). */
 static X86_INLINE struct x86_block ***x86_long_return_of(const struct x86 *cpu)
 {
     return &cpu->blocks->returns[cpu->r[X86_ESP] / 8 % X86_RETURNS];

@@ -1,4 +1,4 @@
-/* cpu/x86/long/x86_long_ops.c - the fast operations of 64-bit mode that are no steps. */
+/* cpu/x86/long/x86_long_ops.c - the fast operations of 64-bit mode that are not steps. */
 #include "cpu/x86/long/x86_long.h"
 
 __extension__ typedef unsigned __int128 wide;
@@ -100,7 +100,8 @@ static X86_INLINE uint64_t counted(struct x86 *cpu, const struct x86_op *op, uin
 WIDE_SIZES(COUNT, count)
 x86_handler *const x86_long_counts[4] = WIDE_ROW(count);
 
-/* Each has `found`, what memory holds, and `given`, the register. */
+/* Defines an atomic operation. `statements` see the memory value as `found` and the register as
+ * `given`. */
 #define ATOMIC(bits, name, statements)                                                             \
     IN_MEMORY(name, bits, GUEST_WRITE, uint##bits##_t found = X86_RM(bits),                        \
               given = (uint##bits##_t)cpu->r[op->b];                                               \
@@ -220,7 +221,7 @@ X86_OP(x86_long_rotate)
     X86_NEXT;
 }
 
-/* Bit 0 of `carry` and of `overflow` is the flag. */
+/* Defines a shift. Bit 0 of `carry` becomes CF, and bit 0 of `overflow` becomes OF. */
 #define SHIFT(name, shifted, carry, overflow)                                                      \
     static X86_OP(name)                                                                            \
     {                                                                                              \
@@ -239,7 +240,8 @@ SHIFT(shift_signed, (uint64_t)((int64_t)(value << (63 - top)) >> (63 - top + cou
       value >> (count - 1), 0u)
 x86_handler *const x86_long_shifts[8] = {[4] = shift_left, shift_right, shift_left, shift_signed};
 
-/* By a mask, for a branch would be mispredicted. The immediate is 1 for the opposite condition. */
+/* CMOV selects with a mask, because a branch would be mispredicted. The immediate is 1 for the
+ * negated condition. */
 #define CMOV(code)                                                                                 \
     static X86_OP(cmov##code)                                                                      \
     {                                                                                              \
@@ -257,7 +259,8 @@ CMOV(12)
 CMOV(14)
 x86_handler *const x86_long_cmovs[8] = {cmov0, cmov2, cmov4, cmov6, cmov8, cmov10, cmov12, cmov14};
 
-/* With nothing to hold back, the shadow of STI cannot be seen, unless the run ends in it. Behind the next instruction of the block it is over. */
+/* STI without its interrupt shadow. With no interrupt pending, the shadow is visible only if the
+ * run ends in it, and it is over after the block's next instruction. */
 X86_OP(x86_long_enable_interrupts)
 {
     bool is_last = op[1].start == x86_block_of(op)->bytes;

@@ -1,15 +1,16 @@
-/* cpu/x86/long/x86_long_select.c - which step or fast operation does what an instruction of 64-bit mode says. */
+/* cpu/x86/long/x86_long_select.c - selects the step or fast operation for a 64-bit instruction. */
 #include "cpu/x86/long/x86_long.h"
 
-/* An instruction, told by its plain function. */
+/* The instruction being selected for, identified by its plain function. */
 struct choice {
     x86_execute *plain;
     struct x86_op *op;
-    uint32_t bytes, size; /* of the operand, and the logarithm of that */
+    uint32_t bytes, size; /* The operand size in bytes, and its log2. */
     uint32_t variant, digit;
     uint8_t reg, rm;
 };
 
+/* Selects `handler` instead of a step. */
 static enum x86_step runs(struct choice *c, x86_handler *handler)
 {
     c->op->run = handler;
@@ -22,9 +23,9 @@ static bool is_high(const struct choice *c, uint32_t number, uint32_t bytes)
     return bytes == 1 && number >= 4 && number < 8 && (c->op->form & X86_FORM_REX) == 0;
 }
 
-/* ---- between registers: these cannot miss, so all fields are theirs ---- */
+/* ---- between registers: these cannot miss, so they may overwrite every field ---- */
 
-/* `from` is X86_ZERO for the immediate. */
+/* Sets the operands of a register operation. `from` is X86_ZERO for the immediate. */
 static void set_registers(struct choice *c, uint8_t to, uint8_t from)
 {
     c->op->b = to;
@@ -103,7 +104,7 @@ static enum x86_step shift(struct choice *c)
     return with_constant(c, x86_long_rotate, c->rm, X86_ZERO, c->digit == 0 ? count : bits - count);
 }
 
-/* Of 32 or 64 bits. */
+/* Selects for a register move or extension of 32 or 64 bits. */
 static enum x86_step move_registers(struct choice *c)
 {
     struct x86_op *op = c->op;
@@ -136,6 +137,7 @@ static enum x86_step move_registers(struct choice *c)
                : X86_STEP_NONE;
 }
 
+/* Selects for the instructions whose fast form needs 64-bit operands, and then for moves. */
 static enum x86_step of_64_bits(struct choice *c)
 {
     if (c->plain == x86_push_reg || c->plain == x86_push_imm) {
@@ -197,7 +199,8 @@ static enum x86_step without_memory(struct choice *c)
                                    : move_registers(c);
 }
 
-/* Those of 32-bit code that touch nothing but registers are the same here. */
+/* Returns the 32-bit fast handler of a register-only instruction, which also works in 64-bit
+ * mode, or NULL. */
 static x86_handler *borrowed(const struct x86_instruction *instruction, struct x86_op *op)
 {
     struct x86_comparison unused;
@@ -213,7 +216,7 @@ static x86_handler *borrowed(const struct x86_instruction *instruction, struct x
 
 /* ---- with memory: `a` and the address stay as the plain function needs them ---- */
 
-/* G3. False: the address has no fast form. */
+/* Folds the FS or GS base into the address (G3). Returns false if the address has no fast form. */
 static bool flatten(struct x86_op *op)
 {
     uint32_t segment = op->scale >> X86_SEGMENT_SHIFT;
@@ -327,10 +330,10 @@ enum x86_step x86_long_select(const struct x86_instruction *instruction, struct 
 
 /* ---- conditional jumps ---- */
 
-/* As the instruction set numbers conditions. Bit 0 negates one. */
+/* Conditions, by their x86 encodings. Bit 0 negates a condition. */
 enum { BELOW = 2, EQUAL = 4, BELOW_OR_EQUAL = 6, SIGN = 8, LESS = 12, LESS_OR_EQUAL = 14 };
 
-/* What x86_long_is_taken asks. */
+/* Returns a bitmap of the comparison outcomes that satisfy a condition, for x86_long_is_taken. */
 static uint32_t orders_of(uint32_t condition)
 {
     uint32_t relation = condition & ~1u, orders = 0;
@@ -343,7 +346,7 @@ static uint32_t orders_of(uint32_t condition)
     return orders;
 }
 
-/* The step that a comparison in memory becomes, if `op` is one. */
+/* Returns the fused step if `op` is a comparison with memory, and otherwise X86_STEP_NONE. */
 static enum x86_step memory_with_jump(struct x86_op *op)
 {
     static const uint8_t steps[4] = {X86_STEP_long_if_memory8, X86_STEP_NONE,
@@ -357,7 +360,7 @@ static enum x86_step memory_with_jump(struct x86_op *op)
                                                                                   : X86_STEP_NONE;
 }
 
-/* The step of `op` with the jump behind it; or `step`, which it has by itself. */
+/* Returns the step that fuses `op` with the jump after it, or `step` if they cannot be fused. */
 static enum x86_step with_jump(struct x86_op *op, enum x86_step step, uint32_t condition)
 {
     bool in_registers =

@@ -45,8 +45,8 @@ LOAD_AND_STORE(, 64)
 LOAD_AND_STORE(32, 32)
 LOAD_AND_STORE(8, 8)
 
-/* In the next two `base` takes the result, and `scale` is the kind of flags.
- * ADD, SUB and CMP: the displacement is 1 or -1. */
+/* ADD, SUB and CMP, with a displacement of 1 or -1. Here and in long_logic, `base` receives the
+ * result and `scale` is the kind of flags. */
 STEP(long_sum)
 {
     uint64_t a = cpu->r[op->b] & op->mask;
@@ -96,7 +96,7 @@ LAST(long_if_order)
     X86_LONG_JUMP_IF(taken);
 }
 
-/* `a` of the jump is all ones if memory is the second operand. */
+/* Defines a comparison with memory. The jump's `a` is all ones if memory is the second operand. */
 #define IF_MEMORY(suffix, bits)                                                                    \
     LAST(long_if_memory##suffix)                                                                   \
     {                                                                                              \
@@ -166,7 +166,7 @@ PAIRS(long_store)
 PAIRS(long_store32)
 PAIRS(long_store8)
 
-/* Triples are dear to compile, so there are only those that save most. */
+/* Triples are slow to compile, so only the most profitable ones are generated. */
 /* clang-format off */
 #define EACH_BEGINNING(X) \
     X(long_move, long_move)  X(long_move, long_load)   X(long_load, long_move) X(long_load, long_load) \

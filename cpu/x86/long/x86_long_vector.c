@@ -102,7 +102,7 @@ static X86_OP(shuffle_doublewords)
     X86_NEXT;
 }
 
-/* The product gathers the highest bit of each byte in its own highest byte. */
+/* Returns the sign bits of eight bytes. The multiplication gathers them in the top byte. */
 static X86_INLINE uint64_t signs_of(uint64_t bytes)
 {
     return (bytes & UINT64_C(0x8080808080808080)) * UINT64_C(0x0002040810204081) >> 56;

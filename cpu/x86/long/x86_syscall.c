@@ -5,12 +5,14 @@
 #include "cpu/x86/x86_functions.h"
 #include "cpu/x86/x86_system.h"
 
+/* Returns whether SYSCALL and SYSRET may execute. Otherwise raises #UD. */
 static bool is_enabled(struct x86 *cpu)
 {
     bool has_it = x86_in_64_bit_mode(cpu) || cpu->model->maker == X86_AMD;
     return (has_it && (cpu->msr_efer & X86_EFER_SCE) != 0) || x86_fault(cpu, X86_UD);
 }
 
+/* Loads flat code and stack segments with these selectors, and continues at `eip`. */
 static bool enter(struct x86 *cpu, uint32_t code, uint32_t stack, bool is_64, uint64_t eip)
 {
     cpu->segments[X86_CS] =

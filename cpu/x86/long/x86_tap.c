@@ -27,7 +27,8 @@ bool x86_tap_interrupts(struct x86 *cpu, enum x86_tap_event event, uint64_t eip)
     return true;
 }
 
-/* Arguments are passed as the System V ABI says. */
+/* Redirects the processor to the substitute once it reaches the detour's function. Arguments
+ * follow the System V ABI. */
 static enum x86_tap_pace follow_detour(struct x86 *cpu, struct x86_detour *detour)
 {
     if (cpu->eip == detour->function && cpu->r[X86_ESP] - detour->stack < detour->stack_bytes) {
@@ -44,7 +45,7 @@ static enum x86_tap_pace follow_detour(struct x86 *cpu, struct x86_detour *detou
 enum x86_tap_pace x86_tap_look(struct x86 *cpu)
 {
     struct x86_tap_orders *orders = &cpu->tap_orders;
-    /* A string instruction counts once, however often it is left. */
+    /* A string instruction counts once, however often it is interrupted. */
     bool returns = cpu->tapped_cpl != 3, has_moved = cpu->eip != cpu->tapped_eip;
     cpu->tapped_cpl = cpu->cpl;
     cpu->tapped_eip = cpu->eip;

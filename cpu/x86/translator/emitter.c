@@ -57,7 +57,7 @@ static void put_operands(struct emitter *e, uint32_t reg, struct host_operand rm
 void emit_modrm(struct emitter *e, uint32_t opcode, uint32_t bytes, uint32_t reg,
                 struct host_operand rm)
 {
-    /* Without REX, the byte of that number is BH. */
+    /* DIL needs a REX prefix: without one, its encoding means BH. */
     bool may_be_dil = (bytes == 1 && reg == HOST_RDI) || (!rm.is_memory && rm.base == HOST_RDI);
     put_opcode(e, opcode, bytes,
                rex_for(reg, REX_R) | rex_for(rm.index, REX_X) | rex_for(rm.base, REX_B) |

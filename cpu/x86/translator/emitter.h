@@ -19,9 +19,9 @@ struct emitter {
 enum host_register {
     HOST_RAX, HOST_RCX, HOST_RDX, HOST_RBX, HOST_RSP, HOST_RBP, HOST_RSI, HOST_RDI,
     HOST_R8, HOST_R9, HOST_R10, HOST_R11, HOST_R12, HOST_R13, HOST_R14, HOST_R15, HOST_NONE,
-    HOST_AH = HOST_RSP, /* as a byte, beside AL, CL or DL */
+    HOST_AH = HOST_RSP, /* Valid as a byte operand together with AL, CL or DL. */
 };
-/* As the instruction set numbers them. */
+/* These three enums use the x86 encodings. */
 enum host_alu { HOST_ADD, HOST_OR, HOST_ADC, HOST_SBB, HOST_AND, HOST_SUB, HOST_XOR, HOST_CMP };
 enum host_shift { HOST_ROL, HOST_ROR, HOST_SHL = 4, HOST_SHR, HOST_SAR = 7 };
 enum host_condition {
@@ -63,19 +63,21 @@ static inline bool host_fits_32(uint64_t value)
     return value == (uint64_t)(int32_t)value;
 }
 
-/* An instruction of one byte, or an immediate. */
+/* Emits the low `count` bytes of `value`: a one-byte instruction, or an immediate. */
 void emit_bytes(struct emitter *e, uint64_t value, uint32_t count);
-/* `bytes` is the operand size. `reg` is a register, or the digit that extends the opcode. */
+/* Emits an instruction with a ModRM byte. `bytes` is the operand size. `reg` is a register, or
+ * the digit that extends the opcode. */
 void emit_modrm(struct emitter *e, uint32_t opcode, uint32_t bytes, uint32_t reg,
                 struct host_operand rm);
-/* The same with a VEX prefix. */
+/* The fields of a VEX prefix. */
 struct host_vex {
-    uint32_t reg; /* vvvv; 0 also where it names nothing */
+    uint32_t reg; /* The vvvv register, or 0 if it is unused. */
     bool is_256, has_w;
 };
+/* Emits an instruction like emit_modrm, but with a VEX prefix. */
 void emit_vex(struct emitter *e, uint32_t opcode, struct host_vex vex, uint32_t reg,
               struct host_operand rm);
-/* One that has its register in the opcode. */
+/* Emits an instruction that encodes its register in the opcode. */
 void emit_short(struct emitter *e, uint32_t opcode, uint32_t bytes, uint32_t reg);
 
 void emit_move(struct emitter *e, uint32_t bytes, uint32_t to, struct host_operand from);
@@ -90,12 +92,12 @@ void emit_shift(struct emitter *e, enum host_shift shift, uint32_t bytes, uint32
                 uint32_t count);
 void emit_test_byte(struct emitter *e, struct host_operand byte, uint32_t mask);
 
-/* Returns the address behind the jump, by which emit_redirect changes its target. */
+/* Emits a jump. Returns the address after it, which emit_redirect takes to change the target. */
 uint8_t *emit_jump(struct emitter *e, enum host_condition when, const uint8_t *target);
 void emit_redirect(uint8_t *behind_jump, const uint8_t *target);
-/* `how` is HOST_ALWAYS or HOST_BY_CALL. */
+/* Emits an indirect jump or call. `how` is HOST_ALWAYS or HOST_BY_CALL. */
 void emit_jump_through(struct emitter *e, enum host_condition how, struct host_operand target);
-/* A jump over at most 127 bytes, to where emit_end_skip is called. */
+/* Emits a forward jump of at most 127 bytes. emit_end_skip sets its target. */
 uint8_t *emit_skip(struct emitter *e, enum host_condition when);
 void emit_end_skip(struct emitter *e, uint8_t *skip);
 

@@ -3,8 +3,8 @@
 #include "cpu/x86/translator/jit_builder.h"
 #include "sim/assert.h"
 
-#define WINDOW_REACH 512 /* from RSP at the check, in both directions */
-#define LINKS_MAX    8u  /* L3 */
+#define WINDOW_REACH 512 /* How far a window check may reach from RSP, in both directions. */
+#define LINKS_MAX    8u  /* A far jump becomes indirect after this many links (L3). */
 
 struct block {
     struct jit_key key;
@@ -15,18 +15,21 @@ struct block {
 
 /* ---- reading and planning ---- */
 
-/* String instructions count as jumps, too, since they may come back to themselves. */
+/* Returns whether an instruction ends its block. String instructions do, because they may
+ * repeat. */
 static bool ends_block(const struct jit_instruction *i)
 {
     return (i->row->flags & (X86_ROW_JUMP | X86_ROW_SYSTEM)) != 0 && i->emit != jit_branch &&
            (i->row->flags & X86_ROW_TIME) == 0;
 }
 
+/* Returns whether an instruction crosses a page boundary. */
 static bool crosses(const struct jit_instruction *i)
 {
     return (i->eip ^ (i->next_eip - 1)) >= MMU_PAGE_BYTES;
 }
 
+/* Reads a block that is a single page-crossing instruction (L1). Returns false if there is none. */
 static bool read_crossing(const struct jit_cache *cache, struct block *block)
 {
     const struct jit_page *page = &cache->pages[block->key.page];
@@ -79,7 +82,7 @@ static struct span joined(struct span a, int64_t from, int64_t to)
     return (struct span){from < a.from ? from : a.from, to > a.to ? to : a.to};
 }
 
-/* What the instruction accesses at RSP. */
+/* Returns the bytes that the instruction accesses relative to RSP. */
 static struct span span_of(const struct jit_instruction *i)
 {
     int64_t operand = (int32_t)i->op.displacement;
@@ -89,7 +92,7 @@ static struct span span_of(const struct jit_instruction *i)
                                           : span;
 }
 
-/* False: it is not known by how much the instruction moves RSP. */
+/* Adds the instruction's change of RSP to `*moved`. Returns false if the change is unknown. */
 static bool follow_rsp(const struct jit_instruction *i, int64_t *moved)
 {
     uint32_t alu = x86_digit(&i->op);
@@ -129,6 +132,8 @@ static struct jit_instruction *plan_window(struct jit_instruction *first,
     return behind == first ? first + 1 : behind;
 }
 
+/* Returns whether the guest's flags must be valid before the instruction, which is so if it
+ * reads them or may exit (W1). */
 static bool sees_flags(const struct jit_instruction *i)
 {
     bool asks_tlb = i->is_in_window
@@ -137,10 +142,12 @@ static bool sees_flags(const struct jit_instruction *i)
     return asks_tlb || i->window_bytes > 0 || (i->effects & (JIT_READS_FLAGS | JIT_MAY_EXIT)) != 0;
 }
 
+/* Places the block's window checks, and computes where the flags are live. */
 static void plan(struct block *block)
 {
     struct jit_instruction *first = block->instructions, *end = first + block->count;
-    /* The careful form of an instruction that crosses could be made from other bytes. */
+    /* A page-crossing instruction gets no window: its careful form could be translated from
+     * different bytes. */
     bool has_windows = block->key.kind != JIT_CAREFUL && !crosses(first);
     for (struct jit_instruction *i = first; i < end && has_windows;) {
         i = plan_window(i, end);
@@ -152,7 +159,7 @@ static void plan(struct block *block)
     }
 }
 
-/* ---- ways out ---- */
+/* ---- exits ---- */
 
 static uint32_t add_exit(struct jit_builder *b, enum jit_exit_kind kind, uint64_t eip)
 {
@@ -230,7 +237,7 @@ static void emit_window_check(struct jit_builder *b, const struct jit_instructio
     emit_exit(b, HOST_IF_A, JIT_EXIT_CAREFUL, i->eip);
 }
 
-/* L1 */
+/* Emits the check that the next page is mapped and still holds the rest of the instruction (L1). */
 static void emit_crossing_check(struct jit_builder *b, const struct jit_instruction *i,
                                 const uint8_t *next_page)
 {
@@ -250,7 +257,8 @@ static void emit_crossing_check(struct jit_builder *b, const struct jit_instruct
     }
 }
 
-/* `need` is the budget for what follows it. */
+/* Emits an instruction with its checks. `need` is the budget that the rest of the block
+ * requires. */
 static void emit_instruction(struct jit_builder *b, const struct block *block,
                              const struct jit_instruction *i, uint32_t need)
 {
@@ -296,7 +304,7 @@ static void emit_body(struct jit_builder *b, struct block *block)
     }
 }
 
-/* Returns whether it ends with a call. */
+/* Emits a block and its entries. Returns whether the block ends with a call. */
 static bool emit_block(struct jit_builder *b, struct block *block)
 {
     const struct jit_instruction *last = &block->instructions[block->count - 1];
@@ -314,8 +322,8 @@ static bool emit_block(struct jit_builder *b, struct block *block)
     return ends_block(last) && (last->effects & JIT_PUSHES) != 0;
 }
 
-/* Any return may land behind a call, with its target in T0 (jit_gates.h A3). Returns whether `block` is now the one behind the call,
- * which has to follow at once. */
+/* Emits the check after a call, where any return may land with its target in T0 (jit_gates.h
+ * A3). Returns true if `block` now holds the block after the call, which must be emitted next. */
 static bool emit_landing(struct jit_builder *b, struct block *block)
 {
     uint64_t eip = block->instructions[block->count - 1].next_eip;

@@ -7,7 +7,7 @@
 #include <sys/mman.h>
 
 #define BLOCKS_AT        (50u << 20)
-#define SMALL_CODE_BYTES (8u << 20) /* while it scrambles */
+#define SMALL_CODE_BYTES (8u << 20) /* The code space with X86_TRANSLATE_SCRAMBLED. */
 
 /* Far more than one block can take. */
 #define BLOCK_BYTES_MAX (512u * JIT_BLOCK_INSTRUCTIONS)
@@ -106,7 +106,7 @@ struct jit_entry *jit_cache_add_entry(struct jit_cache *cache, struct jit_key ke
     return &cache->entries[*bucket];
 }
 
-/* Keys that share a counter only get their blocks sooner. */
+/* A counter collision is harmless: the keys are only translated sooner. */
 bool jit_cache_count_run(struct jit_cache *cache, struct jit_key key)
 {
     uint8_t *counter = &cache->counters[(key.page * 40503u + key.offset / 2u) % JIT_COUNTERS];

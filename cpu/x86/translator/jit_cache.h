@@ -6,7 +6,7 @@
  *      features. So it never becomes wrong, and VMs and reboots share it. Each processor knows where it has seen that page.
  *  K2. All tables have a fixed size, JIT_CACHE_BYTES in all. When one is full, everything is dropped and `generation` changes. That
  *      happens only while no translated code is on the host's stack.
- *  K3. Things are named by their index. Index 0 means none. */
+ *  K3. Table elements are identified by their index. Index 0 means none. */
 #ifndef ORRERY_CPU_X86_JIT_CACHE_H
 #define ORRERY_CPU_X86_JIT_CACHE_H
 
@@ -45,11 +45,11 @@ enum jit_entry_kind {
 };
 
 struct jit_entry {
-    uint32_t next; /* in its bucket */
+    uint32_t next; /* The next entry in the bucket. */
     uint32_t code; /* an offset in the cache's code */
     union {
         uint32_t need;       /* the least budget with which it is entered */
-        uint32_t first_link; /* JIT_FAR: of the exits that have been linked to it */
+        uint32_t first_link; /* JIT_FAR: the head of the list of exits linked to the entry */
     };
     uint16_t offset;
     uint8_t kind;
@@ -66,15 +66,15 @@ enum jit_exit_kind {
     JIT_EXIT_INDIRECT, /* the target, which is in cpu->eip, is not in the processor's table */
 };
 
-/* A way from translated code to jit_run.c. */
+/* An exit from translated code to jit_run.c. */
 struct jit_exit {
     uint64_t eip;
-    uint32_t
-        code; /* behind a jump that can be linked; or where the block goes on afterwards, or 0 */
+    /* The offset after a linkable jump, or where the block resumes, or 0. */
+    uint32_t code;
     union {
-        uint32_t
-            unpaid; /* JIT_EXIT_PLAIN: the cost of earlier instructions that the budget still lacks */
-        uint32_t next_link; /* JIT_EXIT_FAR */
+        /* JIT_EXIT_PLAIN: the uncharged cost of earlier instructions */
+        uint32_t unpaid;
+        uint32_t next_link; /* JIT_EXIT_FAR: the next exit linked to the same entry */
     };
     uint16_t need; /* JIT_EXIT_PLAIN: the least budget for the rest of the block, in cycles */
     uint16_t page;
@@ -83,7 +83,7 @@ struct jit_exit {
         bool needs_window; /* JIT_EXIT_PLAIN: the rest relies on the stack window */
         uint8_t links;     /* JIT_EXIT_FAR: how often it has been linked */
     };
-    uint8_t stub[JIT_STUB_BYTES]; /* the code that takes it, in the same line of the host's cache */
+    uint8_t stub[JIT_STUB_BYTES]; /* The code that takes the exit, in the same host cache line. */
 };
 
 struct jit_cache {
@@ -105,13 +105,14 @@ struct jit_cache {
     uint8_t bytes[JIT_CONTENTS][MMU_PAGE_BYTES];
 };
 
-/* It lasts as long as the process. NULL: the system refuses the memory. */
+/* Creates a cache that lasts as long as the process. Returns NULL if its memory cannot be
+ * mapped. */
 struct jit_cache *jit_cache_new(void);
-/* For one more content, page and block. Whoever adds something has asked this before. */
+/* Returns whether one more content, page and block fit. Check it before adding anything. */
 bool jit_cache_has_room(const struct jit_cache *cache);
 void jit_cache_clear(struct jit_cache *cache);
 
-/* These two add what they do not find. */
+/* These return the index of a content or a page, adding it if it is new. */
 uint32_t jit_cache_content(struct jit_cache *cache, const uint8_t bytes[MMU_PAGE_BYTES]);
 uint32_t jit_cache_page(struct jit_cache *cache, uint32_t content, uint64_t linear,
                         uint64_t features);
@@ -121,7 +122,7 @@ struct jit_key {
     uint16_t page, offset;
     enum jit_entry_kind kind;
 };
-/* NULL: there is none. */
+/* Returns the entry for a key, or NULL. */
 static inline struct jit_entry *jit_cache_find(struct jit_cache *cache, struct jit_key key)
 {
     uint32_t at = cache->pages[key.page].entries[key.offset / (MMU_PAGE_BYTES / JIT_PAGE_BUCKETS)];
@@ -132,9 +133,9 @@ static inline struct jit_entry *jit_cache_find(struct jit_cache *cache, struct j
     }
     return NULL;
 }
-/* Its code is what is emitted next. */
+/* Adds an entry that points to the code emitted next. */
 struct jit_entry *jit_cache_add_entry(struct jit_cache *cache, struct jit_key key);
-/* Counts one run of code that has no block. True: it has run often enough to get one. */
+/* Counts one run of untranslated code. Returns true if the code is now hot enough to translate. */
 bool jit_cache_count_run(struct jit_cache *cache, struct jit_key key);
 
 uint32_t jit_cache_add_exit(struct jit_cache *cache, struct jit_exit exit);

@@ -1,4 +1,4 @@
-/* cpu/x86/translator/jit_control.c - the stack, jumps, and what kernels do at each entry. */
+/* cpu/x86/translator/jit_control.c - translates stack, jump and kernel-entry instructions. */
 #include "cpu/x86/translator/jit_builder.h"
 
 /* ---- the stack ---- */
@@ -74,7 +74,7 @@ void jit_leave(struct jit_builder *b, const struct jit_instruction *i)
     emit_move(b->e, 8, jit_home(X86_EBP).base, frame);
 }
 
-/* ---- jumps; jit_block.c adds what a call comes back to ---- */
+/* ---- jumps; jit_block.c emits the landing after a call ---- */
 
 static void go(struct jit_builder *b, const struct jit_instruction *i, enum host_condition when)
 {
@@ -98,7 +98,7 @@ void jit_call(struct jit_builder *b, const struct jit_instruction *i)
     go(b, i, HOST_BY_CALL);
 }
 
-/* Into T0. Bits 63:47 of a canonical address are 0 or -1. */
+/* Loads a jump target into T0, and exits unless it is canonical (bits 63:47 are 0 or -1). */
 static void load_target(struct jit_builder *b, const struct jit_instruction *i,
                         struct host_operand from)
 {
@@ -161,7 +161,8 @@ void jit_swap_gs(struct jit_builder *b, const struct jit_instruction *i)
     emit_store(b->e, 8, jit_slot(X86_GS_BASE), JIT_T0);
 }
 
-/* CLI and STI in ring 0. With no interrupt to hold back, the shadow of STI cannot be seen, for the run does not end in it (W3). */
+/* CLI and STI in ring 0. With no interrupt pending, the shadow of STI is invisible, because the
+ * run does not end in it (W3). */
 void jit_set_interrupts(struct jit_builder *b, const struct jit_instruction *i)
 {
     bool enables = i->row->execute == x86_sti_op;

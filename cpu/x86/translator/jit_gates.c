@@ -39,7 +39,7 @@ void jit_emit_look_up(struct emitter *e, enum host_condition how)
     emit_alu(e, HOST_ADD, 4, JIT_T1, host_direct(JIT_T1));
     emit_alu(e, HOST_CMP, 8, JIT_T0, target);
     target.displacement += (int32_t)offsetof(struct jit_target, code);
-    /* A call is made in either case, so that its return finds it. */
+    /* The call is made even on a miss, so that the matching return finds its address. */
     emit_move(e, 8, JIT_T1, target);
     emit_modrm(e, HOST_CMOV + HOST_IF_NE, 8, JIT_T1, JIT_FIELD(not_found));
     emit_jump_through(e, how, host_direct(JIT_T1));
@@ -47,7 +47,7 @@ void jit_emit_look_up(struct emitter *e, enum host_condition how)
 
 /* ---- the gates ---- */
 
-/* What the System V ABI has a function preserve. */
+/* The callee-saved registers of the System V ABI. */
 static const uint8_t preserved[] = {HOST_RBX, HOST_RBP, HOST_R12, HOST_R13, HOST_R14, HOST_R15};
 
 static const uint8_t *emit_leave(struct emitter *e)
@@ -61,7 +61,8 @@ static const uint8_t *emit_leave(struct emitter *e)
     return start;
 }
 
-/* The number of the exit is on the stack. The handler's answer is left in RAX and RDX. */
+/* Emits the gate that spills the guest's registers and calls the handler. The exit's number is
+ * on the stack. The handler's result is left in RAX and RDX. */
 static void emit_exit(struct emitter *e, jit_exit_handler *handler, const uint8_t *leave)
 {
     for (uint32_t name = 0; name < X86_REGISTERS; name++) {
@@ -108,13 +109,15 @@ static void emit_enter(struct emitter *e, const uint8_t *resume, const uint8_t *
     emit_lea(e, 8, JIT_CPU, host_at(HOST_RDI, JIT_CPU_BIAS));
     emit_store(e, 8, JIT_FIELD(host_stack), HOST_RSP);
     emit_move(e, 8, HOST_RAX, host_direct(HOST_RSI));
-    /* A return without a call lands behind one of these calls, and the second puts a return address back (A3). */
+    /* An unmatched return lands after one of these calls, and the second call pushes a new
+     * return address (A3). */
     const uint8_t *bottom = emit_jump(e, HOST_BY_CALL, resume);
     (void)emit_jump(e, HOST_BY_CALL, look_up);
     (void)emit_jump(e, HOST_ALWAYS, bottom);
 }
 
-/* The stack window becomes the page of the guest's RSP, if the TLB allows stores to that. */
+/* Emits the gate that moves the stack window to the page of the guest's RSP, if the TLB allows
+ * stores to that page. */
 static void emit_move_window(struct emitter *e)
 {
     jit_emit_tlb_offset(e, jit_home(X86_ESP).base);
@@ -135,7 +138,7 @@ void jit_gates_emit(struct jit_cache *cache, jit_exit_handler *handler)
     struct emitter e = {cache->code + FIRST_GATE_AT, cache->code + JIT_GATE_BYTES};
     struct jit_gates *gates = &cache->gates;
     const uint8_t *leave = emit_leave(&e);
-    /* These three run into each other. */
+    /* The next three gates fall through into each other. */
     gates->not_found = e.at;
     emit_store(&e, 8, JIT_FIELD(cpu.eip), JIT_T0);
     emit_bytes(&e, HOST_PUSH_IMMEDIATE, 5); /* exit 0 */

@@ -1,10 +1,12 @@
-/* cpu/x86/translator/jit_gates.h - what the host's registers hold in translated code, and the ways between that and C.
+/* cpu/x86/translator/jit_gates.h - the use of host registers in translated code, and the
+ * transitions between that code and C.
  *
  *  A1. Nine of the guest's registers live in registers of the host. All others stay in struct x86.
  *  A2. Between blocks and at exits, the guest's arithmetic flags are in AX. AH is as LAHF gives it. AL is OF, or JIT_AFTER_LOGIC.
- *  A3. An exit calls C, which says where to go on. So the host's stack keeps a return address for each call of the guest, and the host
- *      predicts returns. These addresses are only guesses, which each return verifies. A call costs at least two cycles, so one budget
- *      bounds that stack to 240 kB. */
+ *  A3. An exit calls C, which returns where to resume. So the host's stack keeps a return
+ *      address for each guest call, and the host predicts returns. These addresses are only
+ *      guesses, which each return verifies. A call costs at least two cycles, so one budget
+ *      bounds the stack to 240 kB. */
 #ifndef ORRERY_CPU_X86_JIT_GATES_H
 #define ORRERY_CPU_X86_JIT_GATES_H
 
@@ -14,12 +16,12 @@
 #define JIT_T1       HOST_RCX /* temporary: counts, and operands of ModRM.reg */
 #define JIT_TLB      HOST_RBX /* cpu->tlb */
 #define JIT_BUDGET   HOST_RSI /* cpu->budget, which fits 32 bits */
-#define JIT_CPU      HOST_RBP /* so far into the processor that most offsets take one byte */
+#define JIT_CPU      HOST_RBP /* cpu + JIT_CPU_BIAS, so that most offsets take one byte */
 #define JIT_CPU_BIAS 128
 
 #define JIT_AFTER_LOGIC 0x80u /* OF and AF are clear, whatever AH says */
 
-/* As cpu->budget counts. */
+/* One cycle, in the units of cpu->budget. */
 #define JIT_CYCLE (1u << X86_BUDGET_SHIFT)
 
 static inline struct host_operand jit_field_at(size_t offset)
@@ -27,15 +29,15 @@ static inline struct host_operand jit_field_at(size_t offset)
     return host_at(JIT_CPU, (int32_t)offset - JIT_CPU_BIAS);
 }
 #define JIT_FIELD(member) jit_field_at(offsetof(struct jit_processor, member))
-/* cpu->r[name] */
+/* Returns cpu->r[name] as a memory operand. */
 static inline struct host_operand jit_slot(uint32_t name)
 {
     return jit_field_at(name * sizeof(uint64_t));
 }
-/* A1: where one of cpu->r is in translated code. */
+/* Returns where translated code keeps a guest register: a host register or its slot (A1). */
 struct host_operand jit_home(uint32_t name);
 
-/* Where translated code goes on, and with what in AX. NULL: it is left. */
+/* Where translated code resumes, and its AX. A NULL `code` leaves translated code. */
 struct jit_resumption {
     const uint8_t *code;
     uint64_t flags;
@@ -43,13 +45,13 @@ struct jit_resumption {
 typedef struct jit_resumption jit_exit_handler(struct x86 *cpu, uint32_t exit, uint32_t flags);
 
 void jit_gates_emit(struct jit_cache *cache, jit_exit_handler *handler);
-/* Runs translated code until the handler leaves it. It always begins or goes on with the guest's flags in the host's, too, and with
- * the stack window's host address in T0. */
+/* Runs translated code until the handler leaves it. At each entry and resumption the host's
+ * flags also hold the guest's, and T0 holds the stack window's host address. */
 void jit_gates_enter(const struct jit_cache *cache, struct x86 *cpu, struct jit_resumption at);
 
-/* Gives the host the flags of AX. */
+/* Emits code that loads the host's flags from AX. */
 void jit_emit_load_flags(struct emitter *e);
-/* Makes T1 the offset in the TLB of the entry for the address in `linear`. */
+/* Emits code that sets T1 to the offset of the TLB entry for the address in register `linear`. */
 void jit_emit_tlb_offset(struct emitter *e, uint32_t linear);
 #define JIT_TLB_FIELD(member)                                                                      \
     host_indexed(JIT_TLB, JIT_T1, 0, offsetof(struct guest_tlb_entry, member))

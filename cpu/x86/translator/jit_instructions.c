@@ -6,14 +6,15 @@
 struct row {
     uint16_t first, last; /* opcodes, as x86_instruction has them */
     uint8_t digits;       /* a bit for each value of ModRM.reg */
-    uint8_t sizes;        /* the sum of the operand sizes */
+    uint8_t sizes;        /* the accepted operand sizes, ORed together */
     uint8_t reg, rm;      /* enum jit_use */
     uint32_t effects;
     jit_emit *emit;
-    bool (*accepts)(struct jit_instruction *i); /* may complete the description; NULL: it does */
+    /* May complete the description. NULL accepts all. */
+    bool (*accepts)(struct jit_instruction *i);
 };
 
-/* ---- what some rows ask for ---- */
+/* ---- the `accepts` functions of rows ---- */
 
 static bool in_memory(struct jit_instruction *i)
 {
@@ -64,7 +65,8 @@ static bool is_crc_or_movbe(struct jit_instruction *i)
     return i->row->execute == x86_crc32;
 }
 
-/* A count of 0 changes no flag, and one beyond the operand leaves CF undefined. */
+/* Accepts a shift count from 1 to below the operand's width. A count of 0 changes no flag, and a
+ * larger count leaves CF undefined. */
 static bool by_constant(struct jit_instruction *i)
 {
     uint32_t count = x86_variant(&i->op) == 1 ? 1 : i->op.immediate & (i->bytes == 8 ? 63 : 31);
@@ -223,8 +225,8 @@ static void describe_general(struct jit_instruction *i)
     }
 }
 
-/* Addresses have 64 bits, and their constant part fits a displacement. One relative to RIP may be
- * any constant if nothing is added to it. */
+/* Returns whether the address can be translated: it has 64 bits, and its constant part fits a
+ * displacement. A RIP-relative address may be any constant if no segment base is added. */
 static bool has_usual_address(const struct jit_instruction *i)
 {
     bool is_relative = i->op.base == X86_NEXT_EIP;

@@ -14,7 +14,8 @@ static void emit_itself(struct jit_builder *b, const struct jit_instruction *i, 
     emit_bytes(b->e, i->op.immediate, i->immediate_bytes);
 }
 
-/* Before an instruction that keeps some flags in AX, and changes the host's. */
+/* Saves the live flags in AX, before an instruction that keeps some of them but clobbers the
+ * host's. */
 static void keep_flags(struct jit_builder *b, const struct jit_instruction *i)
 {
     if (i->flags_matter) {
@@ -45,7 +46,7 @@ void jit_same(struct jit_builder *b, const struct jit_instruction *i)
     jit_close(b, i);
 }
 
-/* Between whole registers, one instruction mostly does. */
+/* A move between whole registers usually takes one host instruction. */
 void jit_move(struct jit_builder *b, const struct jit_instruction *i)
 {
     uint32_t to = i->rm == JIT_WRITE ? i->op.b : i->op.a;
@@ -102,7 +103,7 @@ void jit_swap_bytes(struct jit_builder *b, const struct jit_instruction *i)
     jit_close(b, i);
 }
 
-/* By moves, because the host's XCHG would lock its bus. */
+/* XCHG is done with moves, because the host's XCHG would lock its bus. */
 void jit_exchange(struct jit_builder *b, const struct jit_instruction *i)
 {
     struct host_operand rm = jit_open_rm(b, i);
@@ -131,7 +132,8 @@ static bool is_by_cl(const struct jit_instruction *i)
     return x86_variant(&i->op) == 2;
 }
 
-/* Loads a count from CL. Returns the skip that keeps the flags if that is 0, or NULL. */
+/* Loads the count of a shift by CL. Returns the skip that preserves the flags for a count of 0,
+ * or NULL if none is needed. */
 static uint8_t *open_count(struct jit_builder *b, const struct jit_instruction *i,
                            struct host_operand rm)
 {
@@ -159,7 +161,7 @@ static void close_count(struct jit_builder *b, const struct jit_instruction *i, 
     jit_close(b, i);
 }
 
-/* The host's OF becomes what a count of 1 would give. Changes RAX. */
+/* Sets the host's OF as a shift by 1 would. Clobbers RAX. */
 static void try_one_place(struct jit_builder *b, const struct jit_instruction *i,
                           struct host_operand rm)
 {
@@ -184,7 +186,7 @@ void jit_shift(struct jit_builder *b, const struct jit_instruction *i)
     close_count(b, i, skip);
 }
 
-/* The host's CF replaces that of AH, which is its lowest bit. */
+/* Copies the host's CF into bit 0 of AH, if the flags are live. */
 static void take_carry(struct jit_builder *b, const struct jit_instruction *i)
 {
     if (i->flags_matter) {
@@ -216,7 +218,7 @@ void jit_bit(struct jit_builder *b, const struct jit_instruction *i)
 {
     struct host_operand rm = jit_open_rm(b, i);
     uint32_t reg = jit_open_reg(b, i);
-    /* With memory, a number in a register reaches beyond the operand, also on the host (J2). */
+    /* A bit offset in a register can reach beyond a memory operand, on the host too (J2). */
     if (i->reg != JIT_UNUSED && jit_has_memory(i)) {
         jit_free_flags(b);
         emit_alu_constant(b->e, HOST_CMP, i->bytes, host_direct(reg), 8 * i->bytes);
@@ -278,7 +280,8 @@ void jit_multiply(struct jit_builder *b, const struct jit_instruction *i)
     set_product_flags(b, i, reg);
 }
 
-/* The instruction works on the host's RAX and RDX, which is T0. */
+/* Emits a multiplication or division on the host's RAX and RDX (T0), and stores both as the
+ * guest's. */
 static void emit_on_pair(struct jit_builder *b, const struct jit_instruction *i,
                          struct host_operand rm)
 {
@@ -294,7 +297,8 @@ void jit_multiply_wide(struct jit_builder *b, const struct jit_instruction *i)
     set_product_flags(b, i, jit_home(X86_EAX).base);
 }
 
-/* The host divides only where it cannot fault (J3). With signs, that is a dividend of half the size and a divisor above 0. */
+/* The host divides only where it cannot fault (J3). For IDIV, the dividend must fit in its lower
+ * half and the divisor must be positive. */
 void jit_divide(struct jit_builder *b, const struct jit_instruction *i)
 {
     emit_move(b->e, i->bytes, JIT_T1, jit_open_rm(b, i));

@@ -109,7 +109,9 @@ static void add_segment_base(struct jit_builder *b, const struct jit_instruction
     }
 }
 
-/* What has to equal the tag: the page of the operand's last byte (mmu/guest_mmu.h), or that of its first with the bits that must be clear. */
+/* (address + tag_distance) & tag_mask must equal the TLB tag. That is the page of the operand's
+ * last byte (mmu/guest_mmu.h), or the page of an aligned operand together with its alignment
+ * bits. */
 static int32_t tag_distance(const struct jit_instruction *i)
 {
     return i->is_aligned ? 0 : i->rm_bytes - 1;
@@ -119,7 +121,7 @@ static int32_t tag_mask(const struct jit_instruction *i)
     return -(int32_t)MMU_PAGE_BYTES + (i->is_aligned ? i->rm_bytes - 1 : 0);
 }
 
-/* Compares T0 with the tag of the TLB's entry, and replaces it by what that adds to linear addresses. */
+/* Exits unless T0 equals the tag of a TLB entry, and then loads the entry's host offset into T0. */
 static void ask_entry(struct jit_builder *b, const struct jit_instruction *i,
                       struct host_operand entry)
 {
@@ -132,6 +134,7 @@ static void ask_entry(struct jit_builder *b, const struct jit_instruction *i,
     emit_move(b->e, 8, JIT_T0, entry);
 }
 
+/* Emits the TLB lookup for a constant address, and returns the host operand. */
 static struct host_operand at_constant(struct jit_builder *b, const struct jit_instruction *i)
 {
     uint64_t linear = constant_of(i);
@@ -147,6 +150,7 @@ static struct host_operand at_constant(struct jit_builder *b, const struct jit_i
     return host_at(JIT_T0, 0);
 }
 
+/* Emits the TLB lookup for a computed address, and returns the host operand. */
 static struct host_operand at_variable(struct jit_builder *b, const struct jit_instruction *i)
 {
     struct host_operand offset = jit_offset(b, i);
@@ -158,7 +162,7 @@ static struct host_operand at_variable(struct jit_builder *b, const struct jit_i
     }
     emit_alu_constant(b->e, HOST_AND, 8, host_direct(JIT_T0), tag_mask(i));
     ask_entry(b, i, JIT_TLB_FIELD(read));
-    /* The same terms once more, on top of T0. */
+    /* Adds the terms of the address again, now to the host offset in T0. */
     add_segment_base(b, i);
     if (offset.index == HOST_NONE && offset.base != JIT_T1) {
         return host_indexed(JIT_T0, offset.base, 0, offset.displacement);

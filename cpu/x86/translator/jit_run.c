@@ -13,10 +13,11 @@
 #include <cpuid.h>
 #endif
 
-/* No entry of a TLB has it, for no VM has that frame. */
+/* A place that matches no TLB entry, because no VM has its frame. */
 #define NO_PLACE (GUEST_PLACE_NONE >> 1)
 
-/* U3: so many contents of a frame are translated at once, and the next one after so many cycles. */
+/* The first VERSIONS_FREE contents of a frame are translated at once. The next waits
+ * WAIT_CYCLES, and the wait doubles up to VERSIONS_MAX (U3). */
 #define VERSIONS_FREE 2u
 #define VERSIONS_MAX  14u
 #define WAIT_CYCLES   UINT64_C(50000)
@@ -27,7 +28,7 @@ static enum x86_translation chosen;
 static uint64_t hidden_features;
 static struct jit_cache *cache;
 
-/* The instructions of the latest exits to plain functions, by the number of the exit. */
+/* A cache of the parsed instructions of exits to plain functions, hashed by exit number. */
 static struct parsed {
     const struct jit_exit *exit;
     struct x86_instruction instruction;
@@ -46,6 +47,7 @@ static void clear_cache(void)
     memset(parsed, 0, sizeof parsed);
 }
 
+/* Resets a processor's tables for a new generation of the cache. */
 static void forget_cache(struct jit_processor *p)
 {
     p->generation = cache->generation;
@@ -73,7 +75,8 @@ void jit_frame_changed(struct x86 *cpu, uint32_t frame, struct x86_frame_note *n
     }
 }
 
-/* 0: the frame is no RAM, or it has to wait. */
+/* Returns the index of a frame's content in the cache, or 0 if the frame is not RAM or has to
+ * wait (U3). */
 static uint32_t content_of(struct x86 *cpu, uint32_t frame)
 {
     const struct gpa gpa = {(uint64_t)frame << MMU_PAGE_SHIFT};
@@ -101,7 +104,7 @@ static bool is_fetched(struct x86 *cpu, uint32_t page)
     return processor_of(cpu)->places[page] == cpu->fetch && cpu->fetch != NO_PLACE;
 }
 
-/* The page of cpu->fetch; 0: it is the interpreter's. */
+/* Returns the cache page for cpu->fetch, or 0 if the interpreter has to run that page. */
 static uint16_t fetched_page(struct x86 *cpu)
 {
     struct jit_processor *p = processor_of(cpu);
@@ -121,7 +124,8 @@ static uint16_t fetched_page(struct x86 *cpu)
 
 /* ---- plain functions ---- */
 
-/* The instruction at cpu->eip. False: it is undefined, or crosses into the next page, and the interpreter is asked to run it. */
+/* Parses the instruction at cpu->eip. If it is undefined or crosses into the next page, leaves
+ * it to the interpreter and returns false. */
 static bool parse(struct x86 *cpu, uint32_t page, struct x86_instruction *out)
 {
     uint32_t offset = cpu->eip % MMU_PAGE_BYTES;
@@ -136,7 +140,7 @@ static bool is_system(const struct x86_instruction *i)
     return (i->row->flags & X86_ROW_SYSTEM) != 0;
 }
 
-/* Whether the loop of x86_run.c would do nothing but come here again. */
+/* Returns whether the loop of x86_run.c would only call the translator again. */
 static bool is_undisturbed(const struct x86 *cpu)
 {
     return cpu->limit >= cpu->armed && !cpu->shutdown && !cpu->asked && !cpu->halted && !cpu->nmi &&
@@ -144,7 +148,8 @@ static bool is_undisturbed(const struct x86 *cpu)
            (cpu->tap == NULL || cpu->cpl == cpu->tapped_cpl);
 }
 
-/* As x86_run.c runs a block of one instruction. False: its loop has something to do. */
+/* Runs one plain function, as x86_run.c runs a block of one instruction. Returns false if
+ * control must go back to the loop of x86_run.c. */
 static bool step(struct x86 *cpu, const struct x86_instruction *i)
 {
     uint64_t place = cpu->fetch;
@@ -171,7 +176,8 @@ static bool step(struct x86 *cpu, const struct x86_instruction *i)
 
 static const struct jit_resumption nowhere;
 
-/* jit_builder.h W4. False: the TLB does not allow stores to that page. */
+/* Moves the stack window to the page of `linear` (jit_builder.h W4). Returns false if the TLB
+ * does not allow stores to that page. */
 static bool open_window(struct x86 *cpu, uint64_t linear)
 {
     const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(linear)];
@@ -202,7 +208,8 @@ static struct jit_resumption enter_block(struct x86 *cpu, uint32_t code)
     return resume_at(cpu, code);
 }
 
-/* Finds the entry, or makes it if its time has come. */
+/* Returns the entry for a key, translating the block if it has become hot. Otherwise returns
+ * NULL. */
 static struct jit_entry *entry_of(const struct x86 *cpu, struct jit_key key)
 {
     struct jit_entry *entry = jit_cache_find(cache, key);
@@ -213,7 +220,8 @@ static struct jit_entry *entry_of(const struct x86 *cpu, struct jit_key key)
     return jit_block_translate(cache, key, x86_known(cpu, next_page, 1, GUEST_READ, cpu->cpl == 3));
 }
 
-/* The block that an exit leads to, or NULL. If possible, the exit is not taken again. */
+/* Returns the block that an exit leads to, or NULL. Links the exit or caches the target if
+ * possible, so that the exit is not taken again. */
 static const struct jit_entry *follow(struct x86 *cpu, struct jit_exit *from, struct jit_key key)
 {
     bool is_jump = from->kind <= JIT_EXIT_CAREFUL;
@@ -247,7 +255,7 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
             p->outcome = JIT_INTERPRET;
             return nowhere;
         }
-        /* x86_run.c R2. Behind the fetch one instruction runs, whatever that has cost. */
+        /* After a fetch one instruction runs, whatever the fetch has cost (x86_run.c R2). */
         if (!guest_place_holds(cpu->fetch, cpu->eip) && !x86_fetch(cpu, cpu->eip, &cpu->fetch)) {
             cpu->faulted = true;
             return nowhere;
@@ -282,7 +290,8 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
     }
 }
 
-/* The block goes on behind the instruction if all that it has checked still holds. */
+/* Runs the plain function of an exit. The block resumes after the instruction if all of its
+ * checks still hold. */
 static struct jit_resumption run_plain(struct x86 *cpu, const struct jit_exit *exit)
 {
     struct parsed *known = &parsed[(size_t)(exit - cache->exits) % PARSED];
@@ -337,7 +346,7 @@ enum jit_outcome jit_run(struct x86 *cpu)
 
 /* ---- whether to translate ---- */
 
-/* x86-64-v2 */
+/* Returns whether the host supports x86-64-v2. */
 static bool host_is_fit(void)
 {
 #if defined(__x86_64__) && defined(__LP64__)

@@ -12,7 +12,7 @@
 enum { XMM_THIRD, XMM_REG, XMM_RM, XMM_VEX };
 enum { MOVNTPS = 0x12b, MOVNTDQ = 0x1e7, MOVNTDQA = 0x22a, LDDQU = 0x1f0, PCMPISTRI = 0x660363 };
 
-/* None of these depends on MXCSR. */
+/* The operations that are translated. None of them depends on MXCSR. */
 static x86_vector_compute *const listed[] = {
     x86_vector_move,           x86_vector_move_scalar, x86_vector_move_low,
     x86_vector_move_high,      x86_vector_take_high,   x86_vector_lanes,
@@ -49,6 +49,7 @@ static bool is_256(const struct jit_instruction *i)
     return x86_vex_has(&i->op, X86_VEX_256);
 }
 
+/* Emits an exit for when SSE or AVX is disabled, once per block. */
 static void check_unit(struct jit_builder *b, const struct jit_instruction *i)
 {
     bool *is_checked = has_vex(i) ? &b->has_avx : &b->has_sse;
@@ -60,7 +61,7 @@ static void check_unit(struct jit_builder *b, const struct jit_instruction *i)
     }
 }
 
-/* Returns `host`. */
+/* Loads the guest's vector register `number` into `host`, and returns `host`. */
 static uint32_t load(struct jit_builder *b, const struct jit_instruction *i, uint32_t host,
                      uint32_t number)
 {
@@ -105,7 +106,7 @@ void jit_zero_upper(struct jit_builder *b, const struct jit_instruction *i)
     clear_upper(b, 0, X86_REGISTERS);
 }
 
-/* With the sources that ModRM does not name. */
+/* Emits the instruction, after loading the sources that ModRM does not name. */
 static void emit_itself(struct jit_builder *b, const struct jit_instruction *i, uint32_t reg,
                         struct host_operand rm)
 {
@@ -167,7 +168,8 @@ static bool is_listed(const struct x86_vector_row *row, uint32_t opcode)
            (row->flags & X86_VECTOR_MASKED) == 0;
 }
 
-/* Hints to the host's caches are left out, and LDDQU may read more than its operand. */
+/* Replaces non-temporal moves with plain moves. LDDQU is replaced too, because it may read
+ * beyond its operand. */
 static uint32_t without_hint(uint32_t opcode)
 {
     uint32_t bare = opcode & UINT16_MAX;

@@ -6,9 +6,10 @@
  *     jit_operands.c      the guest's flags, registers and memory
  *     jit_integer.c, jit_control.c, jit_vector.c, jit_bmi.c    what the rows of the table emit
  *
- *  J1. It changes no bit. Registers, memory, cycles and TLB are the interpreter's wherever a run ends, whatever is cached.
- *      The exception is a guest that maps the page that it runs in to other code, without a flush. An indirect jump within that
- *      page may then reach either code, in both engines and as in hardware.
+ *  J1. Translation changes no bit. Registers, memory, cycles and TLB equal the interpreter's
+ *      wherever a run ends, whatever is cached. The exception is a guest that remaps the page it
+ *      is running in to other code, without a flush. An indirect jump within that page may then
+ *      reach either code, in both engines and as in hardware.
  *  J2. A guest never leaves its machine. No byte of guest code is copied: only rows of the table are emitted. Each address comes
  *      from the guest's TLB, and each jump leads to code that the translator made.
  *  J3. Translated code never faults, and never changes the TLB. An instruction that might do so changes nothing, and exits to its
@@ -27,9 +28,10 @@ enum x86_translation {
      * scrambled, and the cache is small. */
     X86_TRANSLATE_SCRAMBLED,
 };
-/* Holds for processors that are made from now on. */
+/* Sets the translation mode of processors that are created from now on. */
 void x86_translator_choose(enum x86_translation translation);
-/* False on other hosts, and where the system refuses executable memory. Then the interpreter does everything. */
+/* Returns whether the host can run translated code: it must be x86-64-v2 and grant executable
+ * memory. Otherwise the interpreter does everything. */
 bool x86_translator_is_available(void);
 
 #endif

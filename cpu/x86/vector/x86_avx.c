@@ -46,6 +46,7 @@ bool x86_avx_is_aligned(const struct x86_op *op)
     return row->compute == x86_vector_move && x86_vector_is_aligned(row);
 }
 
+/* Computes and checks the address of the memory operand. Returns false after a fault. */
 static bool locate(struct x86 *cpu, const struct x86_op *op, enum guest_access access)
 {
     return x86_vector_locate(cpu, op, x86_avx_bytes(op), x86_avx_is_aligned(op), access) &&
@@ -53,7 +54,7 @@ static bool locate(struct x86 *cpu, const struct x86_op *op, enum guest_access a
             x86_probe(cpu, cpu->linear, x86_avx_bytes(op), access, cpu->cpl == 3));
 }
 
-/* X1. `w` has computed the lower half. */
+/* Computes the upper half of a 256-bit result, after `w` has computed the lower half (X1). */
 static void compute_upper(const struct x86_op *op, struct x86_vector_work *w, union ymm *result)
 {
     const struct x86_vector_row *row = x86_vector_row(op);
@@ -180,7 +181,8 @@ bool x86_avx_masked_move(struct x86 *cpu, const struct x86_op *op)
     return done;
 }
 
-/* A fault leaves the lanes before it loaded and cleared in the mask, so the instruction goes on there. */
+/* After a fault, the earlier lanes are loaded and cleared in the mask, so a restart continues at
+ * the faulting lane. */
 bool x86_avx_gather(struct x86 *cpu, const struct x86_op *op)
 {
     uint32_t lane = lane_of(op), number = op->a % X86_REGISTERS, chooser = x86_vex_register(op);

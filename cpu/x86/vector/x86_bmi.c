@@ -8,7 +8,7 @@ static uint64_t lowest(uint64_t value, uint8_t bits)
     return bits < 64 ? value & ((UINT64_C(1) << bits) - 1) : value;
 }
 
-/* Between the lowest bits of a number, and the places that the mask has. */
+/* Computes PDEP if `deposits`, and otherwise PEXT. */
 static uint64_t move_bits(uint64_t value, uint64_t mask, bool deposits)
 {
     uint64_t result = 0;
@@ -21,7 +21,8 @@ static uint64_t move_bits(uint64_t value, uint64_t mask, bool deposits)
     return result;
 }
 
-/* Of ModRM.rm and the other source. The result may have bits above its size. */
+/* Computes an operation on ModRM.rm and the other source. The result may have bits above its
+ * size. */
 static uint64_t compute(enum x86_bmi_operation operation, uint64_t rm, uint64_t other,
                         uint32_t bits)
 {

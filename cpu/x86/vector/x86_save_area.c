@@ -2,7 +2,7 @@
  *
  *     0: x87 and MXCSR      160: XMM registers      512: header      576: upper halves of the YMM registers
  *
- * XSAVE says of each part that it is in use, as a processor may. */
+ * XSAVE marks every saved component as in use, which the architecture allows. */
 #include "cpu/little_endian.h"
 #include "cpu/x86/x86_functions.h"
 #include "cpu/x86/x86_watch.h"
@@ -18,7 +18,7 @@ enum {
 
 /* What an instruction saves or restores. */
 struct request {
-    uint32_t parts; /* as XCR0 has them */
+    uint32_t parts; /* The state components, as XCR0 bits. */
     uint32_t bytes;
     bool has_long_pointers;
 };
@@ -28,7 +28,8 @@ static bool has_xsave(struct x86 *cpu)
     return (cpu->cr4 & X86_CR4_OSXSAVE) != 0 || x86_fault(cpu, X86_UD);
 }
 
-/* Makes all checks but those of the content, and reads the area. */
+/* Fills in the request, makes all checks except those of the content, and reads the area.
+ * Returns false after a fault. */
 static bool open_area(struct x86 *cpu, const struct x86_op *op, enum guest_access access,
                       struct request *r, uint8_t area[X86_XSAVE_BYTES])
 {

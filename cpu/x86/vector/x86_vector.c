@@ -37,14 +37,14 @@ static bool is_available(struct x86 *cpu, bool uses_xmm, bool uses_mmx)
                                         : !uses_mmx || x86_float_is_quiet(cpu);
 }
 
-/* MMX registers are the significands of the x87's. */
+/* Sets the x87 tags and clears TOP, because the MMX registers alias the x87's significands. */
 static void set_x87_tags(struct x86 *cpu, uint8_t valid)
 {
     cpu->x87.status &= (uint16_t)~X87_TOP;
     cpu->x87.valid = valid;
 }
 
-/* Exceptions that are found before anything is computed keep the others from being found. */
+/* An unmasked pre-computation exception suppresses the post-computation exceptions. */
 bool x86_vector_conclude(struct x86 *cpu, uint32_t raised)
 {
     uint32_t unmasked = ~cpu->mxcsr >> IEEE_MASKS_SHIFT,
@@ -102,6 +102,7 @@ bool x86_vector_store_masked(struct x86 *cpu, const struct x86_op *op,
     return done;
 }
 
+/* Executes an instruction whose destination is ModRM.reg. */
 static bool to_reg(struct x86 *cpu, const struct x86_op *op, const struct x86_vector_row *row,
                    struct x86_vector_work *w)
 {
@@ -125,6 +126,7 @@ static bool to_reg(struct x86 *cpu, const struct x86_op *op, const struct x86_ve
     return true;
 }
 
+/* Executes an instruction whose destination is ModRM.rm. */
 static bool to_rm(struct x86 *cpu, const struct x86_op *op, const struct x86_vector_row *row,
                   struct x86_vector_work *w)
 {

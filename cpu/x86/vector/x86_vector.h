@@ -6,7 +6,8 @@
  *     x86_vector_float.c    floating point           x86_vector_strings.c   PCMPxSTRx
  *     x86_vector_crypto.c   AES, PCLMULQDQ and SHA
  *
- *  V1. What computes sees values, never registers or memory. So it is the same for MMX and XMM registers, and a fault changes nothing.
+ *  V1. Compute functions see values, never registers or memory. So they serve both MMX and XMM
+ *      registers, and a fault changes nothing.
  *
  * Spec: Intel SDM Vol. 2, each instruction; Vol. 3, "Intel MMX Technology System Programming". */
 #ifndef ORRERY_CPU_X86_VECTOR_H
@@ -18,8 +19,8 @@
 struct x86_vector_work {
     union x86_vector_value a; /* the destination as it was, and the result */
     union x86_vector_value b; /* the source; what memory or a general register does not fill is 0 */
-    uint32_t width;           /* of the registers: 8 for MMX, else 16 */
-    uint32_t bytes;           /* of the operand of ModRM.rm, were it in memory */
+    uint32_t width;           /* the register size: 8 for MMX, else 16 */
+    uint32_t bytes;           /* the size that the ModRM.rm operand has in memory */
     uint32_t lane, variant, immediate;
     bool memory, quad; /* ModRM.rm is in memory; there is REX.W */
     struct ieee ieee;
@@ -27,15 +28,15 @@ struct x86_vector_work {
     const union x86_vector_value *c; /* a third source; without VEX it is XMM0 */
     /* With VEX, `a` begins as the first source. */
     bool has_vex;
-    uint32_t half;                                   /* 1 for the upper one, which comes second */
-    const union x86_vector_value *whole_a, *whole_b; /* both halves */
+    uint32_t half; /* 0 for the lower half, then 1 for the upper half */
+    const union x86_vector_value *whole_a, *whole_b; /* both halves of each source */
 };
 typedef void x86_vector_compute(struct x86_vector_work *w);
 
 enum x86_vector_place { X86_XMM, X86_MMX, X86_GENERAL };
 
 #define X86_VECTOR_STORES     0x01u /* ModRM.rm is the destination */
-#define X86_VECTOR_UNALIGNED  0x02u /* 16 bytes may lie anywhere */
+#define X86_VECTOR_UNALIGNED  0x02u /* a 16-byte operand needs no alignment */
 #define X86_VECTOR_SIZED      0x04u /* with REX.W the operand of ModRM.rm has 8 bytes instead of 4 */
 #define X86_VECTOR_ONLY_LOOKS 0x08u /* the destination stays as it is */
 #define X86_VECTOR_MASKED     0x10u /* MASKMOVQ and MASKMOVDQU */
@@ -48,9 +49,10 @@ struct x86_vector_row {
     uint8_t bytes, lane, variant, flags;
 };
 
-/* Of an operation that x86_vector_note has seen. */
+/* Returns the row of an operation that has been passed to x86_vector_note. */
 const struct x86_vector_row *x86_vector_row(const struct x86_op *op);
-/* With its map in bits 9:8, X86_OPCODE_W if it needs that, and its prefix in bits 23:16. */
+/* Returns a row's opcode, with its map in bits 9:8, X86_OPCODE_W if required, and its prefix in
+ * bits 23:16. */
 uint32_t x86_vector_opcode(const struct x86_vector_row *row);
 
 static inline bool x86_vector_is_aligned(const struct x86_vector_row *row)
@@ -58,6 +60,7 @@ static inline bool x86_vector_is_aligned(const struct x86_vector_row *row)
     return row->bytes == 16 && (row->flags & X86_VECTOR_UNALIGNED) == 0;
 }
 
+/* Returns whether REX.W widens the ModRM.rm operand to 8 bytes. */
 static inline bool x86_vector_is_doubled(const struct x86_vector_row *row, const struct x86_op *op)
 {
     return (op->form & X86_FORM_QUAD) != 0 && (row->flags & X86_VECTOR_SIZED) != 0;
@@ -69,7 +72,8 @@ static inline bool x86_vector_has_digit(const struct x86_vector_row *row)
 
 /* ---- the steps that x86_vector and x86_avx share ---- */
 
-/* As for SSE, with a source of 0. It sets members one by one, because compilers clear a whole struct of this size slowly. */
+/* Initializes `w` for an SSE instruction with a source of 0. It sets members one by one, because
+ * compilers clear a whole struct of this size slowly. */
 static inline void x86_vector_begin(struct x86_vector_work *w, struct x86 *cpu,
                                     const struct x86_op *op, const struct x86_vector_row *row)
 {
@@ -87,13 +91,14 @@ static inline void x86_vector_begin(struct x86_vector_work *w, struct x86 *cpu,
     w->has_vex = false;
     w->half = 0;
 }
-/* As x86_address. */
+/* Computes the operand's address like x86_address, and raises #GP if required alignment is
+ * missing. */
 SIM_CHECKED bool x86_vector_locate(struct x86 *cpu, const struct x86_op *op, uint32_t bytes,
                                    bool is_aligned, enum guest_access access);
 /* Stores at DS:rDI those bytes of `a` whose byte in `b` is negative. */
 SIM_CHECKED bool x86_vector_store_masked(struct x86 *cpu, const struct x86_op *op,
                                          const struct x86_vector_work *w);
-/* Notes exceptions in MXCSR. False: one is not masked. */
+/* Records exceptions in MXCSR. If any is unmasked, raises a fault and returns false. */
 SIM_CHECKED bool x86_vector_conclude(struct x86 *cpu, uint32_t raised);
 
 /* ---- lanes of 1, 2, 4 or 8 bytes ---- */
@@ -135,9 +140,10 @@ enum x86_lane_operation {
     X86_LANE_RIGHT,
     X86_LANE_RIGHT_SIGNED,
 };
-/* Lane with lane; neighbours with each other; each lane by one count, from the source or the immediate. */
+/* In order, these combine corresponding lanes, combine adjacent lanes, shift all lanes by the
+ * source, and shift all lanes by the immediate. */
 x86_vector_compute x86_vector_lanes, x86_vector_pairs, x86_vector_shift, x86_vector_shift_by;
-x86_vector_compute x86_vector_shift_each; /* by its own lane of the source */
+x86_vector_compute x86_vector_shift_each; /* shifts each lane by the matching source lane */
 /* The variant of packing is 1 for unsigned results, and that of a test 1 if only signs count. */
 x86_vector_compute x86_vector_pack, x86_vector_distances, x86_vector_least, x86_vector_test;
 /* Moves the first lane of each pair of neighbours, of both operands, to `a`, and the second one to `b`. */
@@ -168,9 +174,10 @@ enum x86_float_operation {
     X86_FLOAT_ROUND,
     X86_FLOAT_SUB_ADD,
 };
-/* As many lanes as the source has; neighbours with each other. The variant of ordering is 1 if a quiet NaN is invalid. */
+/* x86_vector_float computes as many lanes as the source has, and x86_vector_float_pairs combines
+ * adjacent lanes. The variant of x86_vector_order is 1 if a quiet NaN is invalid. */
 x86_vector_compute x86_vector_float, x86_vector_float_pairs, x86_vector_order, x86_vector_dot;
-/* The variant of a conversion: what it makes of each lane of the source, and these flags. */
+/* The variant of a conversion is the target type of each lane, ORed with the flags below. */
 enum x86_conversion {
     X86_TO_OTHER_PRECISION,
     X86_TO_SINGLE,

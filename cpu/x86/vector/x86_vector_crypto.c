@@ -13,12 +13,14 @@ static uint32_t left(uint32_t value, uint32_t count)
 
 /* ---- AES: a doubleword is a column of the state, and a byte an element of GF(2^8) ---- */
 
+/* Multiplies each byte of a column by 2 in GF(2^8). */
 static uint32_t doubled(uint32_t column)
 {
     return (column & 0x7f7f7f7f) << 1 ^ (column >> 7 & 0x01010101) * 0x1b;
 }
 
-/* The S-box is an affine map of the reciprocal. All elements but 0 are powers of 3. */
+/* Returns the S-box or its inverse, built on first use. The S-box is an affine map of the
+ * reciprocal, and all elements but 0 are powers of 3. */
 static const uint8_t *s_box(bool inverse)
 {
     static uint8_t boxes[2][256];

@@ -65,6 +65,7 @@ void x86_vector_float_pairs(struct x86_vector_work *w)
     x86_vector_float(w);
 }
 
+/* Returns whether an unmasked exception has been raised. */
 static bool is_stopped(const struct ieee *e)
 {
     return (e->raised & ~e->control >> IEEE_MASKS_SHIFT) != 0;
@@ -126,7 +127,7 @@ void x86_vector_convert(struct x86_vector_work *w)
     }
 }
 
-/* Numbers of half precision know neither DAZ, nor FTZ, nor the exception for a denormal operand. */
+/* Half precision has no DAZ, no FTZ and no denormal-operand exception. */
 void x86_vector_from_16(struct x86_vector_work *w)
 {
     w->ieee.control &= ~(uint32_t)IEEE_DENORMALS_ARE_ZERO;

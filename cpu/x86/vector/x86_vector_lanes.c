@@ -7,7 +7,7 @@ static uint64_t saturated(int64_t value, uint32_t bytes, bool is_signed)
     return (uint64_t)(value < least ? least : value > most ? most : value);
 }
 
-/* The sum of the distances between so many bytes. */
+/* Returns the sum of the absolute differences of the lowest `bytes` bytes. */
 static uint64_t distances(uint64_t a, uint64_t b, uint32_t bytes)
 {
     uint64_t sum = 0;
@@ -41,7 +41,7 @@ static uint64_t product(enum x86_lane_operation operation, uint64_t a, uint64_t 
     }
 }
 
-/* Of zero-extended lanes. The result may have bits above the lane. */
+/* Computes an operation on two zero-extended lanes. The result may have bits above the lane. */
 static uint64_t compute(enum x86_lane_operation operation, uint64_t a, uint64_t b, uint32_t bytes)
 {
     int64_t x = x86_signed(a, bytes), y = x86_signed(b, bytes);

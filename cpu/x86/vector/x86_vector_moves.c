@@ -1,4 +1,4 @@
-/* cpu/x86/vector/x86_vector_moves.c - what moves and rearranges lanes. */
+/* cpu/x86/vector/x86_vector_moves.c - the operations that move and rearrange lanes. */
 #include "cpu/x86/vector/x86_vector.h"
 
 static void copy_lane(struct x86_vector_work *w, uint32_t to, const union x86_vector_value *source,
@@ -7,14 +7,14 @@ static void copy_lane(struct x86_vector_work *w, uint32_t to, const union x86_ve
     x86_set_lane(&w->a, w->lane, to, x86_lane(source, w->lane, from));
 }
 
-/* The rest of the destination becomes 0. */
+/* Copies the source, and zeroes the rest of the destination. */
 void x86_vector_move(struct x86_vector_work *w)
 {
     w->a.halves[0] = w->bytes == 4 ? w->b.doublewords[0] : w->b.halves[0];
     w->a.halves[1] = w->bytes == 16 ? w->b.halves[1] : 0;
 }
 
-/* MOVSS and MOVSD: between registers the rest stays. */
+/* MOVSS and MOVSD. Between registers, the other lanes are preserved. */
 void x86_vector_move_scalar(struct x86_vector_work *w)
 {
     if (w->memory) {
@@ -39,7 +39,7 @@ void x86_vector_take_high(struct x86_vector_work *w)
     w->a.halves[0] = w->b.halves[1];
 }
 
-/* The variant is 1 for the upper halves. */
+/* Interleaves the lanes of the operands' lower halves, or with variant 1 of their upper halves. */
 void x86_vector_unpack(struct x86_vector_work *w)
 {
     const union x86_vector_value a = w->a;
@@ -50,7 +50,7 @@ void x86_vector_unpack(struct x86_vector_work *w)
     }
 }
 
-/* Four lanes of the source, from that of the variant on. */
+/* Shuffles four lanes of the source by the immediate. The variant is the index of the first. */
 void x86_vector_shuffle(struct x86_vector_work *w)
 {
     w->a = w->b;
@@ -59,7 +59,7 @@ void x86_vector_shuffle(struct x86_vector_work *w)
     }
 }
 
-/* The variant is the immediate of a PSHUFD that does the same. */
+/* Duplicates lanes. The variant is the immediate of the equivalent PSHUFD. */
 void x86_vector_repeat(struct x86_vector_work *w)
 {
     w->immediate = w->variant;
@@ -94,7 +94,7 @@ void x86_vector_align(struct x86_vector_work *w)
     memcpy(&w->a, both + (w->immediate < 32 ? w->immediate : 32), 16);
 }
 
-/* The variant is 1 for the left. */
+/* Shifts right by whole bytes, or left with variant 1. */
 void x86_vector_shift_bytes(struct x86_vector_work *w)
 {
     uint8_t padded[48] = {0};
@@ -111,7 +111,8 @@ void x86_vector_signs(struct x86_vector_work *w)
     }
 }
 
-/* The variant is the size of the source's lanes, and X86_EXTEND_SIGNED. */
+/* Widens lanes. The variant is the size of the source's lanes, plus X86_EXTEND_SIGNED to
+ * sign-extend. */
 void x86_vector_extend(struct x86_vector_work *w)
 {
     uint32_t from = w->variant & ~X86_EXTEND_SIGNED;
@@ -122,7 +123,8 @@ void x86_vector_extend(struct x86_vector_work *w)
     }
 }
 
-/* The variant is 1 if the signs of the third source choose, instead of the immediate. */
+/* Copies the source lanes that the immediate selects, or with variant 1 the signs of the third
+ * source. */
 void x86_vector_blend(struct x86_vector_work *w)
 {
     for (uint32_t i = 0; i * w->lane < 16; i++) {

@@ -28,7 +28,7 @@ static void read_string(const struct x86_vector_work *w, const union x86_vector_
     }
 }
 
-/* Whether place `at` of the text matches the pattern. */
+/* Returns whether the text matches the pattern at position `at`. */
 static bool matches(enum aggregation how, const struct string *pattern, const struct string *text,
                     uint32_t at, uint32_t count)
 {
