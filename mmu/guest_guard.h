@@ -1,7 +1,7 @@
 /* mmu/guest_guard.h - one guest-physical page that the processors of a VM may not store to.
  *
- * It may lie anywhere. guest_mmu_access answers a store to it with GUEST_MMU_DEVICE, also where it
- * is RAM, and the processor raises #GP. Loads and DMA are not concerned. */
+ * The page may be at any address. guest_mmu_access answers a store to it with GUEST_MMU_DEVICE,
+ * even if it is RAM, and the processor raises #GP. Loads and DMA are not affected. */
 #ifndef ORRERY_MMU_GUEST_GUARD_H
 #define ORRERY_MMU_GUEST_GUARD_H
 

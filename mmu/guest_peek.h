@@ -4,12 +4,13 @@
 
 #include "mmu/guest_mmu.h"
 
-/* By linear addresses, with the kernel's rights. Returns how many of the bytes, from the first on, are in RAM. */
+/* Reads at a linear address, with the kernel's rights. Returns how many bytes were read before
+ * the first that does not map to RAM. */
 size_t guest_peek(const struct guest_mmu *mmu, uint64_t linear, void *out, size_t length);
-/* The same through other tables than those of CR3. */
+/* Reads like guest_peek, but through the page tables at `tables` instead of CR3. */
 size_t guest_peek_through(const struct guest_mmu *mmu, struct gpa tables, uint64_t linear,
                           void *out, size_t length);
-/* Within one page. False where there is no RAM. */
+/* Reads guest-physical memory within one page. Returns false if the address is not RAM. */
 bool guest_peek_physical(const struct guest_mmu *mmu, struct gpa gpa, void *out, uint32_t length);
 
 #endif

@@ -1,9 +1,10 @@
-/* rt/links.h - what a node can tell of its own cables. */
+/* rt/links.h - the carrier state of a node's own NICs. */
 #ifndef ORRERY_RT_LINKS_H
 #define ORRERY_RT_LINKS_H
 
 #include "rt/rt.h"
 
+/* Returns whether the node has NICs and none of them has a carrier. */
 static inline bool rt_has_lost_all_links(struct rt *rt)
 {
     struct rt_nic_info nic;

@@ -26,7 +26,7 @@ void posix_load(struct rt *rt, struct rt_load *out)
     uv_free_cpu_info(cpus, count);
 }
 
-/* A number that sysfs has of a NIC; 0 where it has none. */
+/* Returns a numeric sysfs attribute of a NIC, or 0 if it is unavailable. */
 static uint64_t nic_number(const char *nic, const char *attribute)
 {
     char text[128];
@@ -40,7 +40,8 @@ static uint64_t nic_number(const char *nic, const char *attribute)
     return number > 0 ? (uint64_t)number : 0;
 }
 
-/* The gateway of the NIC's default route. A line begins with NIC, destination and gateway. */
+/* Returns the gateway of the NIC's default route, or 0. A line of /proc/net/route begins with
+ * NIC, destination and gateway. */
 static uint32_t nic_gateway(const char *nic)
 {
     char line[256], start[64];

@@ -1,7 +1,7 @@
 /* rt/posix_vms.c - the calls for VMs on a real host, which has none.
  *
- * No call hands out a VM, so those that take one have nothing to act on. Those that wait for news
- * wait until their deadline. */
+ * No call returns a VM, so the calls that take a VM have nothing to act on. The calls that wait
+ * for events wait until their deadline. */
 #include "rt/posix_parts.h"
 
 /* NOLINTBEGIN(readability-non-const-parameter): the table decides the types. */

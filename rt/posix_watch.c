@@ -1,10 +1,10 @@
-/* rt/posix_watch.c - lets a task wait for a descriptor that is not one of rt.h. */
+/* rt/posix_watch.c - lets a task wait for a file descriptor that was not opened through rt.h. */
 #include "rt/posix_streams.h"
 
 #include <unistd.h>
 
 struct posix_watch {
-    struct posix_socket socket; /* first */
+    struct posix_socket socket; /* Must be the first member. */
     struct rt_condition readable;
 };
 

@@ -1,7 +1,7 @@
-/* rt/probes.c - the section of probes, and their listeners. */
+/* rt/probes.c - the linker section of coverage marks, and their listeners. */
 #include "rt/probes.h"
 
-/* ELF linkers define these bounds. Both are null in a program without probes. */
+/* ELF linkers define these bounds. Both are null in a program without coverage marks. */
 extern const struct rt_probe probes_begin[] __asm__("__start_rt_probes") __attribute__((weak));
 extern const struct rt_probe probes_end[] __asm__("__stop_rt_probes") __attribute__((weak));
 
@@ -36,7 +36,7 @@ void rt_probes_leave(const struct rt_probe_listener *listener)
 
 void rt_probe_reached(const struct rt_probe *probe)
 {
-    /* A probe in a shared library lies outside of the section. */
+    /* Marks in shared libraries are outside the section, and are ignored. */
     for (const struct rt_probe_listener *each = listeners;
          each != NULL && index_of(probe) < index_of(probes_end); each = each->next) {
         each->reached(each->context, index_of(probe));

@@ -1,20 +1,22 @@
-/* rt/probes.h - lists and watches the probes (RT_SOMETIMES) that are linked into this program. */
+/* rt/probes.h - lists and watches the coverage marks (RT_SOMETIMES) that are linked into this
+ * program. */
 #ifndef ORRERY_RT_PROBES_H
 #define ORRERY_RT_PROBES_H
 
 #include "rt/rt.h"
 
-/* In the linker's order, on which no result may depend. */
+/* Returns all coverage marks, in the linker's order. No result may depend on that order. */
 const struct rt_probe *rt_probes_list(size_t *count);
 
-/* Gets the index of each probe that any node reaches. The storage is the caller's. */
+/* A listener receives the index of each coverage mark that any node reaches. The caller owns the
+ * struct. */
 struct rt_probe_listener {
     void (*reached)(void *context, size_t probe);
     void *context;
     struct rt_probe_listener *next;
 };
 void rt_probes_listen(struct rt_probe_listener *listener);
-/* Does nothing if it does not listen. */
+/* Removes a listener. Does nothing if it is not registered. */
 void rt_probes_leave(const struct rt_probe_listener *listener);
 
 #endif

@@ -1,14 +1,16 @@
-/* rt/reason.h - the outcome of an order, and why it was no success.
+/* rt/reason.h - the outcome of an order, and the reason why it did not succeed.
  *
- * A reason is a cause for programs and a sentence for people, in one string, so that it is returned,
- * copied and sent as any text is:
+ * A reason combines a cause for programs and a sentence for people in one string, so that it can
+ * be returned, copied and sent like any other text:
  *
  *     REASON(NO_SPACE, "%s is full")      the byte 0xFF, the cause in decimal, ':', the sentence
  *
- *  C1. No program decides anything by a sentence. It may be reworded, and may hold any name.
- *  C2. No UTF-8 text has the byte 0xFF, so no name or path passes for a cause.
- *  C3. format_text (cluster/base/format.h) joins reasons: the result has the cause of the last one,
- *      which is the most specific. printf does not, and takes reason_sentence.
+ *  C1. No code may base a decision on the sentence, which may be reworded and may contain any
+ *      name.
+ *  C2. No UTF-8 text has the byte 0xFF, so no name or path can be mistaken for a cause.
+ *  C3. format_text (cluster/base/format.h) joins reasons: the result has the cause of the last
+ *      one, which is the most specific. printf does not, so pass it the result of
+ *      reason_sentence.
  *  C4. The text of a record is the sentence alone. A kind whose cause is read has a field for it. */
 #ifndef ORRERY_RT_REASON_H
 #define ORRERY_RT_REASON_H
@@ -20,13 +22,14 @@
 enum order_outcome {
     OUTCOME_SUCCEEDED,
     OUTCOME_FAILED,
-    OUTCOME_REFUSED,  /* it has changed nothing */
-    OUTCOME_IN_DOUBT, /* it has failed, but may take effect all the same */
+    OUTCOME_REFUSED,  /* the order changed nothing */
+    OUTCOME_IN_DOUBT, /* the order failed, but may still take effect */
     OUTCOME_CANCELLED,
     ORDER_OUTCOMES
 };
 
-/* Each has a row in words/results.c. They are macros because REASON spells their numbers. */
+/* Each cause has a row in words/results.c. Causes are macros because REASON stringifies their
+ * numbers. */
 #define CAUSE_NONE            0
 #define CAUSE_UNSPECIFIED     1
 #define CAUSE_TIMEOUT         2
@@ -65,17 +68,17 @@ enum order_outcome {
 #define CAUSES                35
 
 #define REASON_LEAD          "\377"
-#define REASON_MARK_BYTES    4U /* at most */
+#define REASON_MARK_BYTES    4U /* The maximum length of a reason's prefix. */
 #define REASON_QUOTE(number) #number
 #define REASON_MARK(number)  REASON_LEAD REASON_QUOTE(number) ":"
-/* A string literal. The selection keeps a cause that does not exist from compiling. */
+/* Makes a reason as a string literal. The _Generic turns an unknown cause into a compile error. */
 /* NOLINTNEXTLINE(bugprone-macro-parentheses): literals are joined */
 #define REASON(cause, sentence) _Generic(CAUSE_##cause, int : REASON_MARK(CAUSE_##cause) sentence)
 
-/* What stands for every sentence in a test of C1. */
+/* The misleading text that replaces every sentence in a test of C1. */
 #define REASON_DECOY "refused: failed, damaged, no such file or room, lost power, is being done"
 
-/* Any other text is returned as it is. */
+/* Returns the sentence of a reason. Text that is not a reason is returned unchanged. */
 static inline const char *reason_sentence(const char *reason)
 {
     if (reason[0] != REASON_LEAD[0]) {
@@ -88,7 +91,7 @@ static inline const char *reason_sentence(const char *reason)
     return *at == ':' ? at + 1 : reason;
 }
 
-/* CAUSE_NONE for NULL, and for a text that is no reason. */
+/* Returns the cause of a reason, or CAUSE_NONE for NULL and for text that is not a reason. */
 static inline uint32_t reason_cause(const char *reason)
 {
     const char *sentence = reason != NULL ? reason_sentence(reason) : NULL;

@@ -30,9 +30,11 @@
 #define RECORD_ROWS(list)    list(RECORD_ROW, RECORD_COLUMN)
 #define RT_RECORD_ROWS(list) list(RECORD_ROW, RT_RECORD_COLUMN)
 
-/* For a pointer to a struct record. The result lives as long as the record. */
+/* Returns the values of a struct record, to be read as a `..._fields` struct. They live as long
+ * as the record. */
 #define record_fields(record) ((const void *)(record)->values)
-/* Whether its text is this word, which has a name beside the list of kinds. */
+/* Returns whether a record's text is `word`, a constant that is defined beside the list of
+ * kinds. */
 #define record_says(record, word) (strcmp((record)->text, (word)) == 0)
 
 /* clang-format off */

@@ -1,4 +1,5 @@
-/* rt/rt_callers.h - the calls of rt/rt.h that can fail or take time say which function makes them.
+/* rt/rt_callers.h - records the calling function for each call of rt/rt.h that can fail or take
+ * time.
  *
  * A scenario names such a call by that function (docs/faults.md, "At a call"), and so depends on no
  * address, line or compiler. The name is stored after the arguments have been evaluated, because

@@ -11,7 +11,7 @@
 typedef int64_t rt_time; /* nanoseconds */
 #define RT_FOREVER    INT64_MAX
 #define RT_PAGE_BYTES 4096u
-#define RT_BLOCKS     /* may block: its callers say so too */
+#define RT_BLOCKS     /* Marks a function that may block. Its callers are marked too. */
 #define RT_CHECKED    __attribute__((warn_unused_result))
 
 #define RT_ERRORS(X)                                                                               \
@@ -49,12 +49,13 @@ struct rt_page {
     uint64_t v;
 };
 struct rt_slice {
-    const void *bytes; /* the caller's bytes, or NULL: then `page` counts */
+    const void *bytes; /* The caller's bytes, or NULL if the data is in `page`. */
     struct rt_page page;
     uint32_t offset;
     uint32_t length;
 };
-/* Slices that a read fills in; grows in the ledger, reused from call to call. Start with {0}. */
+/* The slices that a read fills in. The array is charged to the node's memory ledger, and reused
+ * from call to call. Initialize with {0}. */
 struct rt_slices {
     struct rt_slice *items;
     uint32_t count, capacity;
@@ -63,18 +64,18 @@ struct rt_address {
     uint32_t ip4; /* host order */
     uint16_t port;
 };
-/* Where tasks wait; in its owner's structure, start with {0}. */
+/* A condition variable for tasks, embedded in its owner's struct. Initialize with {0}. */
 struct rt_condition {
     void *waiters[2];
 };
-/* Beside a lock, for rt_serial_enter. Start with {0}. */
+/* The state of rt_serial_enter for one lock. Initialize with {0}. */
 struct rt_serial {
     rt_time entered_at, free_at;
 };
 
 struct rt_nic_info {
     char name[32];
-    uint32_t ip4, gateway; /* host order; gateway 0: none */
+    uint32_t ip4, gateway; /* In host byte order. A gateway of 0 means none. */
     uint8_t prefix_bits;
     bool up;                  /* it has a carrier */
     uint64_t bits_per_second; /* 0: not known */
@@ -117,21 +118,23 @@ enum rt_disk_op {
     RT_DISK_BLOCK_STATUS,
     RT_DISK_COMPARE_AND_WRITE,
 };
-/* One request, the caller's storage until it is done. Many may be in flight; they complete in any order. */
+/* A disk request. The caller owns the struct and keeps it until it is done. Many may be in
+ * flight, and they complete in any order. */
 struct rt_disk_request {
     enum rt_disk_op op;
     bool fua;
-    uint64_t sector; /* of 512 bytes */
+    uint64_t sector; /* The first sector. Sectors have 512 bytes. */
     uint64_t sectors;
-    struct rt_slices
-        slices; /* write: borrowed until done; read: filled in, the caller's to release; compare-and-write: both halves */
-    uint64_t
-        allocated_sectors; /* block status: length of the extent at `sector` that has one answer */
-    bool allocated;        /* block status: its answer */
+    /* A write borrows them until done. A read fills them in, and the caller releases them.
+     * Compare-and-write has both halves. */
+    struct rt_slices slices;
+    /* Block status: the length of the uniform extent at `sector`. */
+    uint64_t allocated_sectors;
+    bool allocated; /* Block status: whether that extent is allocated. */
     bool done;
     enum rt_error error;
     struct rt_condition *completed; /* signalled when done, if not NULL */
-    void *side;                     /* the side's own */
+    void *side;                     /* Private to the runtime's implementation. */
 };
 struct rt_disk_info {
     uint64_t sectors;
@@ -151,7 +154,7 @@ struct rt_vm_info {
     uint64_t pages;
     uint32_t vcpus;
     enum rt_vm_state state;
-    bool stopped_by_lease; /* it is PAUSED for no other reason than that its lease expired */
+    bool stopped_by_lease; /* The VM is PAUSED only because its lease expired. */
     bool hangs;            /* it is RUNNING, but its guest sends no heartbeats */
     rt_time busy_ns;       /* processor time that its guest has used; only differences count */
 };
@@ -165,15 +168,16 @@ enum rt_vm_news {
 };
 struct rt_vm_event {
     char vm[64];
-    struct rt_vm *handle; /* of the instance, which may be gone */
+    struct rt_vm *handle; /* The VM's instance, which may no longer exist. */
     enum rt_vm_news what;
-    rt_time at; /* rt_uptime */
+    rt_time at; /* The time of the event, by rt_uptime. */
 };
 #define RT_VM_EVENTS_KEPT 4096u
-/* When a VM that has just arrived says where it is: `count` times, the first at once. */
+/* The schedule on which a newly arrived VM announces its location: `count` times, the first at
+ * once. */
 struct rt_announcement {
     uint32_t count;
-    rt_time spacing_ns;     /* from the first to the second */
+    rt_time spacing_ns;     /* the gap between the first two announcements */
     rt_time step_ns;        /* how much longer each further gap is */
     rt_time spacing_ns_max; /* the longest gap */
 };
@@ -199,26 +203,27 @@ struct rt_vm_memory {
     uint64_t demand; /* 0: not reported */
     uint64_t paged;  /* what the guest has beyond `assigned`: the host keeps it on disk */
     enum rt_balloon driver;
-    bool held; /* it cannot change now: the VM does not run, or migrates */
+    bool held; /* The size is fixed for now: the VM is not running, or is migrating. */
 };
 struct rt_host_memory {
     uint64_t pages;
-    uint64_t withheld; /* the host needs them for itself */
-    int64_t spare;     /* free; below 0 if VMs have memory that the host needs */
-    uint64_t room;     /* free, or what the balancer has last offered if that is more */
+    uint64_t withheld; /* The pages that the host needs for itself. */
+    int64_t spare;     /* The free pages. Negative if VMs hold memory that the host needs. */
+    uint64_t room;     /* The free pages, or the balancer's last offer if that is more. */
     uint64_t wanted;   /* to be kept free for VMs that are about to start or arrive */
 };
 
-/* What a guest wants of one of its disks; the side's storage until rt_vm_disk_done. */
+/* A guest's request to one of its disks. The runtime owns the struct, which is valid until
+ * rt_vm_disk_done. */
 struct rt_vm_disk_request {
-    struct rt_disk_request
-        io; /* as rt_disk_submit and others take it, sectors counted from the virtual disk's first */
+    /* Ready for rt_disk_submit. Sectors are relative to the virtual disk. */
+    struct rt_disk_request io;
     struct rt_vm *vm;
-    uint32_t disk; /* which of the VM's, from 0 */
+    uint32_t disk; /* The index of the disk in the VM. */
 };
 struct rt_vm_disk_info {
-    const char *
-        source; /* what the VM's configuration says that the disk lies on; borrowed until the VM is destroyed */
+    /* The configured backing store. Borrowed until the VM is destroyed. */
+    const char *source;
     uint64_t sectors;
 };
 
@@ -228,7 +233,7 @@ struct rt_vm_disk_info {
 #define RT_SCSI_DETACHED    UINT16_MAX
 struct rt_vm_scsi {
     uint32_t controllers, disk_count;
-    const uint16_t *slots; /* of each disk of the VM; ignored for those that are not SCSI disks */
+    const uint16_t *slots; /* The slot of each disk of the VM. Ignored for non-SCSI disks. */
 };
 
 /* ---- the tables that a side fills in; call them through the functions of rt.h --------------------------------------- */
@@ -383,8 +388,8 @@ struct rt {
     const struct rt_vm_table *vms;
     const struct rt_memory_table *memory; /* NULL on a side without VMs */
     const char *caller;                   /* the function that makes a call: rt/rt_callers.h */
-    const int64_t *thresholds;            /* rt/thresholds.h; NULL: all are as usual */
-    const struct rt_copy_table *copies;   /* NULL but in a scaled run */
+    const int64_t *thresholds;            /* See rt/thresholds.h. NULL selects the usual values. */
+    const struct rt_copy_table *copies;   /* NULL except in a scaled run */
     uint32_t copy_depth;                  /* see rt_copy_depth */
 };
 

@@ -10,25 +10,26 @@
 
 #include "rt/rt.h"
 
-/* Borrowed for as long as the machine runs. */
+/* The settings of a service on one machine. They stay valid for as long as the machine runs. */
 struct rt_service_settings {
     /* The IPv4 addresses of all machines that run the service, in the same order on each. */
     const uint32_t *peers;
     uint32_t peer_count;
-    uint32_t self;         /* this machine's place among them */
+    uint32_t self;         /* This machine's index in `peers`. */
     const char *arguments; /* any text; "" if none was given */
 };
 
 struct rt_service {
     const char *name;
-    /* All that it passes to rt_record. Their names begin with the service's and a dot. */
+    /* All record kinds that the service passes to rt_record. Their names begin with the
+     * service's name and a dot. */
     const struct rt_record_kind *records;
     uint32_t record_count;
-    /* Is called on a task of its own each time the machine starts. */
+    /* The service's main function. It runs on its own task each time the machine starts. */
     void (*run)(struct rt *rt, const struct rt_service_settings *settings);
 };
 
-/* Of all services of a program together. */
+/* The maximum number of record kinds, summed over all services of a program. */
 #define RT_SERVICE_RECORDS_MAX 64u
 
 /* Runs the command in `argv`, and returns its exit status. It is called once. */

@@ -1,4 +1,4 @@
-/* rt/thresholds.h - the sizes and intervals at which node software changes its course.
+/* rt/thresholds.h - the sizes and intervals at which node software changes its behavior.
  *
  * Their usual values are reached only by a cluster that is old or busy. A scenario may lower them,
  * and `orrery fuzz` does, so that a short run compacts its logs and fills its queues.
@@ -60,6 +60,7 @@
 enum rt_threshold { RT_THRESHOLD_TABLE(RT_THRESHOLD_NAME) RT_THRESHOLDS };
 #undef RT_THRESHOLD_NAME
 
+/* Returns the run's value of a threshold, or the usual value if none is set. */
 static inline uint64_t rt_threshold(const struct rt *rt, enum rt_threshold threshold)
 {
 #define RT_THRESHOLD_USUAL(name, key, unit, least, usual, meaning) usual,

@@ -1,4 +1,5 @@
-/* san/disk/array_room.h - arrays that grow with every write of a run, and so by small steps. */
+/* san/disk/array_room.h - grows arrays in small steps, for data that grows with every write of a
+ * run. */
 #ifndef ORRERY_SAN_DISK_ARRAY_ROOM_H
 #define ORRERY_SAN_DISK_ARRAY_ROOM_H
 
@@ -7,7 +8,8 @@
 
 #include <stdlib.h>
 
-/* The array, which may have moved, with room for `count` items. At most a ninth of a large one is unused. */
+/* Grows an array to hold `count` items and returns its possibly new address. At most a ninth of
+ * a large array is unused. */
 static inline void *array_with_room(void *items, uint32_t count, uint32_t *capacity,
                                     size_t item_bytes)
 {

@@ -6,29 +6,31 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A slot has a number + 1 in its low bits, and above them bits of the hash that save most looks. */
+/* A slot has a number + 1 in its low bits, and above them hash bits that avoid most comparisons. */
 #define NUMBER_BITS 23u
 #define NUMBER_MASK ((UINT32_C(1) << NUMBER_BITS) - 1)
 _Static_assert(BLOCK_BOOK_MAX < NUMBER_MASK, "a slot holds any number");
 
 #define DURATION_BITS 11u
 
-/* Packed, it has one version, and perhaps the page's first one before that. */
+/* The entry of a page. A packed entry has one version, optionally preceded by the page's first
+ * version. */
 struct block_entry {
     uint32_t page_low;
     unsigned page_high : 8;
     unsigned is_listed : 1, is_long : 1, has_first : 1, is_durable : 1;
     unsigned state : 2;
-    unsigned gone : 7; /* the one bit that is set, + 1 */
-    unsigned duration
-        : DURATION_BITS; /* tickets from `begun` to `ended`, both counted; 0: it is under way */
+    unsigned gone : 7; /* the index + 1 of the only bit of `gone`, or 0 */
+    /* ended - begun + 1, or 0 while in progress */
+    unsigned duration : DURATION_BITS;
     union {
         struct {
             uint32_t crc, begun;
-            uint32_t before; /* the CRC of the first version if it has that, else `changed_at` */
+            uint32_t before; /* the first version's CRC if `has_first`, else `changed_at` */
         };
         struct {
-            uint32_t word, versions; /* is_long */
+            /* if `is_long`: the offset in `words`, and the version count */
+            uint32_t word, versions;
         };
     };
 };
@@ -79,7 +81,7 @@ static uint32_t hash_of(uint64_t page)
     return (uint32_t)(page * UINT64_C(0x9e3779b97f4a7c15) >> 32);
 }
 
-/* Where the page is, or where it would go. */
+/* Returns the page's hash slot, or the empty slot where it belongs. */
 static uint32_t *slot_of(const struct block_book *book, uint64_t page)
 {
     uint32_t hash = hash_of(page);
@@ -185,6 +187,7 @@ static bool fits_entry(const struct block_page *page)
            (last->begun | page->changed_at) <= UINT32_MAX;
 }
 
+/* Allocates space for an unpacked page, and returns its offset in `words`. */
 static uint32_t take_words(struct block_book *book, uint32_t versions)
 {
     uint32_t *unused = &book->unused[versions - 1];

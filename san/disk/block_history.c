@@ -6,25 +6,26 @@
 
 #include <stdlib.h>
 
-/* One content that a block may have from a mark on. Several of one mark lie next to each other. */
+/* One content that a block may have from a mark on. A block's entries for one mark are adjacent. */
 struct entry {
     uint32_t place;
-    uint32_t older; /* entry of the same block, or SIM_NONE */
+    uint32_t older; /* The previous entry of the same block, or SIM_NONE. */
     uint32_t crc;
     unsigned mark : 31, unknown : 1;
 };
 
-/* Its places are numbered as the witness numbers its blocks. */
+/* A "place" is the number that the witness has given to a block. */
 struct block_history {
     struct block_witness *witness;
     bool attached;
     struct block_fill fill;
-    uint32_t per_page; /* blocks */
+    uint32_t per_page; /* The number of blocks in a page. */
     uint32_t marks;
-    /* Filled when it is detached; until then the witness knows both. */
-    uint64_t *pages;         /* by their numbers */
-    struct page_index index; /* the first place of each */
-    uint32_t *newest;        /* of each place: an entry, or SIM_NONE */
+    /* The next two fields are filled on detaching. Until then the witness provides both
+     * mappings. */
+    uint64_t *pages;         /* Maps the witness's page numbers to disk pages. */
+    struct page_index index; /* Maps a disk page to the place of its first block. */
+    uint32_t *newest;        /* The newest entry of each place, or SIM_NONE. */
     struct entry *entries;
     uint32_t place_count, place_capacity, entry_count, entry_capacity;
 };
@@ -60,6 +61,7 @@ static uint64_t page_of(const struct block_history *history, uint32_t place)
 
 /* ---- marking ---- */
 
+/* Extends `newest` to the blocks that the witness has added since the last call. */
 static void take_new_places(struct block_history *history)
 {
     while (history->attached &&
@@ -103,9 +105,9 @@ void block_history_detach(struct block_history *history)
     history->attached = false;
 }
 
-/* ---- looking back ---- */
+/* ---- queries ---- */
 
-/* Of a block whose newest entry is `at`. */
+/* Returns a block's possible contents at a mark. `at` is the block's newest entry. */
 static struct block_contents contents_at(const struct block_history *history, uint64_t block,
                                          uint32_t at, uint32_t mark)
 {
@@ -127,7 +129,8 @@ static struct block_contents contents_at(const struct block_history *history, ui
     return contents;
 }
 
-/* `first` is the place of the page's first block; SIM_NONE if it was never written. */
+/* Compares one page of the copy with a mark. `first` is the place of the page's first block, or
+ * SIM_NONE if the page was never written. */
 static void compare(const struct block_history *history, uint64_t page, uint32_t first,
                     uint32_t mark, struct block_comparison *comparison)
 {

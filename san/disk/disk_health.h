@@ -1,10 +1,10 @@
-/* san/disk/disk_health.h - ground truth about a disk that is not about its content. */
+/* san/disk/disk_health.h - ground truth about a disk's availability. */
 #ifndef ORRERY_SAN_DISK_DISK_HEALTH_H
 #define ORRERY_SAN_DISK_DISK_HEALTH_H
 
 #include "san/disk/disk.h"
 
-/* It has power, and no fault fails or holds up a read. */
+/* Returns whether the disk has power and no fault fails or stalls its reads. */
 bool disk_is_readable(const struct disk *disk);
 
 #endif

@@ -4,7 +4,8 @@
  * long it would have queued behind all the requests that the scale leaves out. */
 #include "san/disk/disk_private.h"
 
-/* A cache that is stretched would hide N times as much. It hides at most this much of a backlog. */
+/* The longest backlog that a write cache hides. Without this limit, the cache of a run at scale
+ * N would hide N times as much. */
 #define HIDDEN_NS_MAX (250 * SIM_MS)
 
 struct passage {
@@ -19,7 +20,7 @@ static sim_time least(sim_time a, sim_time b)
     return a < b ? a : b;
 }
 
-/* A stage that works on `width` requests at once. */
+/* Books the request on a stage that serves `width` requests at once, and advances its time. */
 static void pass(struct passage *passage, struct calendar *stage, sim_time takes_ns, sim_time width)
 {
     const struct booking booking = {passage->request->ticket, passage->at, takes_ns / width};
@@ -41,8 +42,8 @@ static sim_time transfer_ns(const struct passage *passage, uint64_t rate)
                             disk_medium_rate(&passage->disk->medium, rate));
 }
 
-/* Two random places are a third of their range apart, and an elevator crosses the range once for all
- * that wait. */
+/* Estimates the seek and rotation time of a request. Two random positions are a third of their
+ * range apart, and an elevator crosses the range once for all waiting requests. */
 static sim_time positioning_ns(const struct passage *passage)
 {
     const struct disk *disk = passage->disk;
@@ -54,7 +55,7 @@ static sim_time positioning_ns(const struct passage *passage)
                                    disk->model.queue_depth);
     const uint64_t distance = byte > head ? byte - head : head - byte;
     if (distance > 0 && byte == disk->calendars->ends[passage->request->op != DISK_READ]) {
-        /* The elevator serves all that waits of a sequential stream in one go. */
+        /* The elevator serves all waiting requests of a sequential stream with one seek. */
         return (half_turn_ns + disk_medium_seek_ns(&disk->medium, distance)) / (1 + waiting);
     }
     return distance == 0
@@ -84,7 +85,7 @@ static void pass_medium(struct passage *passage, bool writes)
     calendars->ends[writes] = calendars->head;
 }
 
-/* The medium works behind the cache, or reads ahead. Only a backlog delays the request. */
+/* Books a cached write or a read-ahead on the medium. Only a backlog delays the request. */
 static void pass_behind(struct passage *passage, bool writes)
 {
     struct passage behind = *passage;

@@ -1,9 +1,11 @@
-/* san/disk/extent_map.c - two layers of extents, so that a write into a long one does not cut it.
+/* san/disk/extent_map.c - two layers of extents, so that a write into a long extent does not
+ * split it.
  *
  *     patches             | x |       | y  y+1 |
  *     ground    | a  a+1   a+2   a+3   a+4  a+5   a+6 |       | z |
  *
- * The ground says which pages are allocated. Patches lie only on such pages, and hide what is below. */
+ * The ground layer determines which pages are allocated. Patches cover only allocated pages, and
+ * hide the ground below. */
 #include "san/disk/extent_map.h"
 
 #include "san/disk/extent_tree.h"
@@ -12,7 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A shorter extent is cut: it would soon be all hidden, and take its room in vain. */
+/* A shorter extent is split instead of patched, because patches would soon hide all of it and
+ * its space would be wasted. */
 #define PATCHED_PAGES_MIN 256u
 
 struct extent_layers {
@@ -45,7 +48,7 @@ void extent_skip(struct extent *extent, uint64_t count)
     extent->skipped += extent->shape == EXTENT_STRIPES ? count : 0;
 }
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 void extent_map_init(struct extent_map *map, struct page_pool *pool)
 {
@@ -159,13 +162,13 @@ void extent_map_allocate(struct extent_map *map, uint64_t first, uint64_t count)
 struct copying {
     struct extent_map *to;
     const struct extent_map *from;
-    uint64_t shift; /* from a page there to its place here */
-    /* The literals that were brought from another pool, by their identity; `to` holds them. Equal
-     * ones stay one page, such as the copies of a file system's tables. */
+    uint64_t shift; /* The destination page minus the source page. */
+    /* The literals imported from another pool, by identity. `to` holds their references. Equal
+     * literals, such as the copies of a file system's tables, stay one page. */
     struct page_index brought;
 };
 
-/* The caller owns the result. */
+/* Returns a reference to the page in the destination's pool. The caller owns it. */
 static struct page bring(struct copying *copying, struct page page)
 {
     struct page_pool *ours = copying->to->pool, *theirs = copying->from->pool;

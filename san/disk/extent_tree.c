@@ -1,4 +1,5 @@
-/* san/disk/extent_tree.c - sorted arrays: of branches, of their leaves, of their extents. */
+/* san/disk/extent_tree.c - a tree of sorted arrays with three levels: branches, leaves and
+ * extents. */
 #include "san/disk/extent_tree.h"
 
 #include <stddef.h>
@@ -9,32 +10,34 @@
 #define BRANCH_LEAVES    128u
 #define CACHE_LINE_BYTES 64u
 #define ROOM_TO_SHARE                                                                              \
-    4u /* that a full leaf's neighbour must have, to be given some of its extents */
+    4u /* The free slots that a leaf needs to take extents from a full neighbour. */
 
-/* A key has an extent's first page, its count and its shape. A longer extent takes several. */
+/* A key packs an extent's first page, count and shape. An extent longer than COUNT_MAX takes
+ * several keys. */
 #define SHAPE_BITS  2u
 #define FIRST_SHIFT 25u
 #define COUNT_MAX   ((UINT64_C(1) << (FIRST_SHIFT - SHAPE_BITS)) - 1)
 #define ROW_SHIFT   40u
 _Static_assert(EXTENT_PAGES_MAX >> (64 - FIRST_SHIFT) <= 1, "a key holds any page");
 
-/* An extent without its beginning. */
+/* An extent without its first page number. */
 struct body {
-    /* The first handle. Of stripes: their row in the tree's table, and below it how many of their pages are skipped. */
+    /* The first handle. For stripes, it is their row in the tree's table, with the number of
+     * skipped pages in the low bits. */
     uint64_t value;
     uint64_t count;
     enum extent_shape shape;
 };
 
 struct leaf {
-    uint32_t count; /* not 0 */
+    uint32_t count; /* A leaf is never empty. */
     uint64_t keys[LEAF_EXTENTS];
     uint64_t values[LEAF_EXTENTS];
 };
 
 struct extent_branch {
-    uint32_t count;                 /* not 0 */
-    uint64_t starts[BRANCH_LEAVES]; /* of each leaf, its first page */
+    uint32_t count;                 /* A branch is never empty. */
+    uint64_t starts[BRANCH_LEAVES]; /* The first page of each leaf. */
     struct leaf *leaves[BRANCH_LEAVES];
 };
 
@@ -50,21 +53,21 @@ static uint64_t least(uint64_t a, uint64_t b)
 
 /* ---- bodies ---- */
 
-/* What is left of it behind so many pages. */
+/* Returns `body` without its first `count` pages. */
 static struct body behind(struct body body, uint64_t count)
 {
     return (struct body){body.value + (body.shape == EXTENT_SAME ? 0 : count), body.count - count,
                          body.shape};
 }
 
-/* Whether `b`, put right behind `a`, can become a part of it. */
+/* Returns whether `b`, placed directly after `a`, can be merged into `a`. */
 static bool continues(struct body a, struct body b)
 {
     return a.shape == b.shape && behind(a, a.count).value == b.value &&
            a.count + b.count <= COUNT_MAX;
 }
 
-/* The handle to which it holds a reference, or zero. */
+/* Returns the handle to which a body holds a reference, or zero. */
 static struct page held_by(struct body body)
 {
     return (struct page){body.shape == EXTENT_SAME ? body.value : 0};
@@ -104,7 +107,7 @@ static void set_count(struct leaf *leaf, uint32_t slot, uint64_t count)
     leaf->keys[slot] += (count - count_in(leaf, slot)) << SHAPE_BITS;
 }
 
-/* How many of the sorted numbers are at most `page`. */
+/* Returns how many of the sorted numbers are at most `page`. */
 static uint32_t rank(const uint64_t *numbers, uint32_t count, uint64_t page)
 {
     uint32_t low = 0;
@@ -114,7 +117,7 @@ static uint32_t rank(const uint64_t *numbers, uint32_t count, uint64_t page)
     return low + (count > 0 && numbers[low] <= page);
 }
 
-/* The last of the sorted numbers that is at most `page`, or else the first. */
+/* Returns the index of the last start that is at most `page`, or 0 if there is none. */
 static uint32_t holder(const uint64_t *starts, uint32_t count, uint64_t page)
 {
     return rank(starts + 1, count - 1, page);
@@ -125,7 +128,8 @@ static bool is_holder(const uint64_t *starts, uint32_t count, uint32_t at, uint6
     return at < count && starts[at] <= page && (at + 1 == count || starts[at + 1] > page);
 }
 
-/* A search would wait for these lines one after the other. */
+/* Prefetches a range, so that a binary search does not miss on its cache lines one after
+ * another. */
 static void prefetch(const void *first, size_t bytes)
 {
     for (size_t at = 0; at < bytes; at += CACHE_LINE_BYTES) {
@@ -138,7 +142,7 @@ static struct leaf *leaf_at(const struct extent_tree *tree, struct extent_positi
     return tree->branches[at.branch]->leaves[at.leaf];
 }
 
-/* Where the extent behind `at` begins. */
+/* Returns the first page of the extent after `at`, or UINT64_MAX. */
 static uint64_t next_start(const struct extent_tree *tree, struct extent_position at)
 {
     const struct extent_branch *branch = tree->branches[at.branch];
@@ -177,13 +181,14 @@ static struct extent_position search(struct extent_tree *tree, uint64_t page)
     return at;
 }
 
-/* Behind the last extent that begins at `page` or before. Its slot is 0 only if there is none. */
+/* Returns the position after the last extent that begins at or before `page`. The slot is 0 only
+ * if there is no such extent. */
 static inline struct extent_position seek(struct extent_tree *tree, uint64_t page)
 {
     return page >= tree->hint_first && page < tree->hint_end ? tree->hint : search(tree, page);
 }
 
-/* Moves to the leaf of the extent behind it. False if there is none. */
+/* Moves `at` into the leaf that holds the next extent. Returns false if no extent follows. */
 static bool step_to_next(const struct extent_tree *tree, struct extent_position *at)
 {
     if (at->branch == tree->branch_count) {
@@ -199,7 +204,7 @@ static bool step_to_next(const struct extent_tree *tree, struct extent_position 
     return at->branch < tree->branch_count;
 }
 
-/* After the beginnings of extents in a leaf have changed. */
+/* Updates the start arrays and invalidates the hint, after extent starts in a leaf have changed. */
 static void note_start(struct extent_tree *tree, struct extent_position at)
 {
     struct extent_branch *branch = tree->branches[at.branch];
@@ -217,7 +222,8 @@ static void move_branches(struct extent_tree *tree, uint32_t to, uint32_t first)
     tree->branch_count = to + count;
 }
 
-/* Those from `first` on become the last ones of `to`, from `at` on. */
+/* Moves the leaves of `from`, starting at `first`, to index `at` of `to`, where they become the
+ * last leaves. */
 static void move_leaves(struct extent_branch *to, uint32_t at, struct extent_branch *from,
                         uint32_t first)
 {
@@ -235,7 +241,7 @@ static void move_extents(struct leaf *to, uint32_t at, const struct leaf *from, 
     memmove(&to->values[at], &from->values[first], count * sizeof *to->values);
 }
 
-/* The caller fills it, and sets its start. */
+/* Inserts an empty branch. The caller fills it and sets its start. */
 static struct extent_branch *add_branch(struct extent_tree *tree, uint32_t number)
 {
     if (tree->branch_count == tree->branch_capacity) {
@@ -252,7 +258,7 @@ static struct extent_branch *add_branch(struct extent_tree *tree, uint32_t numbe
     return tree->branches[number];
 }
 
-/* The same for a leaf. */
+/* Inserts an empty leaf. The caller fills it and sets its start. */
 static struct leaf *add_leaf(struct extent_branch *branch, uint32_t number)
 {
     SIM_ASSERT(branch->count < BRANCH_LEAVES);
@@ -273,7 +279,8 @@ static struct extent_position split_branch(struct extent_tree *tree, struct exte
                : (struct extent_position){at.branch + 1, at.leaf - full->count, at.slot};
 }
 
-/* At the end of the tree a leaf stays full, for more will follow in order. */
+/* Splits a full leaf and returns the adjusted position. On an append the old leaf stays nearly
+ * full, because more appends are likely. */
 static struct extent_position split_leaf(struct extent_tree *tree, struct extent_position at)
 {
     if (tree->branches[at.branch]->count == BRANCH_LEAVES) {
@@ -316,7 +323,8 @@ static bool has_room(const struct extent_branch *branch, uint32_t leaf)
     return leaf < branch->count && branch->leaves[leaf]->count + ROOM_TO_SHARE <= LEAF_EXTENTS;
 }
 
-/* Splits alone would leave a third of all room unused. */
+/* Makes room in a full leaf and returns the adjusted position. It prefers moving extents to a
+ * neighbour, because splits alone would leave a third of all slots unused. */
 static struct extent_position make_room(struct extent_tree *tree, struct extent_position at)
 {
     const struct extent_branch *branch = tree->branches[at.branch];
@@ -346,7 +354,7 @@ static void insert(struct extent_tree *tree, struct extent_position at, uint64_t
     tree->hint = (struct extent_position){at.branch, at.leaf, at.slot + 1};
 }
 
-/* Takes the extent behind `at` out. The position stays before the next one. */
+/* Removes the extent after `at`. The position then precedes the following extent. */
 static void take_out(struct extent_tree *tree, struct extent_position at)
 {
     struct extent_branch *branch = tree->branches[at.branch];
@@ -368,7 +376,7 @@ static void take_out(struct extent_tree *tree, struct extent_position at)
     move_branches(tree, at.branch, at.branch + 1);
 }
 
-/* ---- life ---- */
+/* ---- destruction ---- */
 
 static void free_branch(struct page_pool *pool, struct extent_branch *branch)
 {
@@ -396,7 +404,8 @@ void extent_tree_close(struct extent_tree *tree)
 
 /* ---- reading ---- */
 
-/* What is left of the extent before `at` from `page` on; no pages if it ends before. */
+/* Returns the part of the extent before `at` that starts at `page`. The result is empty if the
+ * extent ends earlier. */
 static inline struct body body_at(const struct extent_tree *tree, struct extent_position at,
                                   uint64_t page)
 {
@@ -449,7 +458,7 @@ uint64_t extent_tree_length(struct extent_tree *tree, uint64_t page)
 
 void extent_tree_expect(const struct extent_tree *tree, uint64_t page)
 {
-    if (tree->branch_count > 1) { /* less than that stays in the cache */
+    if (tree->branch_count > 1) { /* A smaller tree stays in the processor's cache. */
         const struct extent_branch *branch =
             tree->branches[holder(tree->starts, tree->branch_count, page)];
         prefetch(branch, offsetof(struct extent_branch, leaves));
@@ -467,7 +476,8 @@ uint64_t extent_tree_change(struct extent_tree *tree, uint64_t page, uint64_t en
     if (reached == page) {
         return page + extent_tree_at(tree, page, end).count;
     }
-    /* Scattered writes cut a stretch into many thousands of extents: too many to search for each. */
+    /* Walks the leaves, because scattered writes split a range into too many extents to search
+     * for each. */
     while (step_to_next(tree, &at)) {
         for (const struct leaf *leaf = leaf_at(tree, at); at.slot < leaf->count; at.slot++) {
             if (first_in(leaf, at.slot) != reached || reached >= end) {
@@ -533,7 +543,7 @@ static void fill_once(struct extent_tree *tree, uint64_t first, struct body body
     }
 }
 
-/* The same for one of any length. */
+/* Fills a hole like fill_once, with an extent of any length. */
 static void fill(struct extent_tree *tree, uint64_t first, struct body body)
 {
     for (; body.count > COUNT_MAX; body = behind(body, COUNT_MAX), first += COUNT_MAX) {

@@ -12,27 +12,29 @@ struct iscsi_pooled {
     struct iscsi_session_options options;
     struct iscsi_session *session; /* NULL until the first login */
     uint32_t users;
-    rt_time checked_at;   /* when a command was last answered, or a path check began */
-    struct path *checker; /* it got that answer, and makes the next check; NULL: any path does */
+    rt_time checked_at; /* when a command was last answered, or a path check began */
+    /* The path that got that answer makes the next check. If NULL, any path does. */
+    struct path *checker;
     bool opening;
     struct rt_condition opened;
-    enum rt_error err; /* of the last attempt to log in */
+    enum rt_error err; /* The result of the last login attempt. */
     const char *why;
 };
 
-/* Start with {0}. It holds no memory once all of its users have left. */
+/* Initialize with {0}. A pool holds no memory once all of its users have left. */
 struct iscsi_pool {
     struct iscsi_pooled *first;
 };
 
-/* `options` name one portal. Those of the first user count, and what they point to is borrowed until
- * the last one leaves. NULL: no memory. */
+/* Adds a user to the shared session for `options`, which name one portal. The first user's
+ * options apply, and what they point to is borrowed until the last user leaves. Returns NULL if
+ * out of memory. */
 struct iscsi_pooled *iscsi_pool_join(struct rt *rt, struct iscsi_pool *pool,
                                      const struct iscsi_session_options *options);
-/* Logs in, or waits for the user that is doing so. Errors as iscsi_session_open. */
+/* Logs in, or waits for the user that is doing so. Returns the errors of iscsi_session_open. */
 RT_CHECKED RT_BLOCKS enum rt_error iscsi_pool_log_in(struct rt *rt, struct iscsi_pooled *pooled,
                                                      const char **why);
-/* The last user logs out. */
+/* Removes a user from a session. The last user logs out and frees it. */
 RT_BLOCKS void iscsi_pool_leave(struct rt *rt, struct iscsi_pool *pool, struct iscsi_pooled *pooled,
                                 rt_time deadline);
 /* Asserts the invariants of all its sessions. */

@@ -1,4 +1,4 @@
-/* san/nfs/nfs_client.c - the calls of the client, and what it makes of their answers. */
+/* san/nfs/nfs_client.c - builds the client's RPC calls and parses their replies. */
 #include "san/nfs/nfs_client.h"
 
 #include "san/iscsi/iscsi_pdu.h"
@@ -8,7 +8,7 @@
 
 #define IO_BYTES    (256u << 10)
 #define CALLS_MAX   65535u /* RPC has no credits */
-#define REPLY_BYTES 32u    /* with an empty verifier, up to the attributes of a READ */
+#define REPLY_BYTES 32u    /* A READ reply up to its attributes, with an empty verifier. */
 #define WCC_BYTES   24u
 
 struct nfs_client {
@@ -22,7 +22,7 @@ struct exchange {
     struct share_call call;
     struct nfs_client *client;
     struct share_message *out;
-    struct share_reader in; /* of the answer, behind its status */
+    struct share_reader in; /* Reads the reply, starting after its status. */
 };
 
 /* ---- messages ---- */
@@ -56,6 +56,7 @@ static void begin(struct exchange *x, struct share_client *client, uint32_t proc
     nfs_put_opaque(x->out, handle->id, handle->length);
 }
 
+/* Assigns the call's RPC transaction ID. */
 static void number(struct share_client *client, struct share_call *call)
 {
     call->id = (uint32_t)++client->next_id;
@@ -71,6 +72,7 @@ static enum rt_error identify(struct share_client *client, const struct share_me
     return share_take32(&in) == RPC_REPLY ? RT_OK : RT_INVALID;
 }
 
+/* Returns how many bytes of a READ reply precede its data, or UINT32_MAX for other replies. */
 static uint32_t measure_head(void *context, struct share_reader head)
 {
     if (head.length < REPLY_BYTES) {
@@ -90,6 +92,7 @@ static void make_ping(struct share_client *client, struct share_call *call)
     put_call(client, &call->request, RPC_NFS, NFS_NULL, NFS_ANY_INCARNATION);
 }
 
+/* Sends a call and waits for the reply. Returns the reply's status as an rt_error. */
 RT_BLOCKS static enum rt_error call(struct exchange *x, uint64_t connection,
                                     struct share_wait *wait)
 {
@@ -128,7 +131,7 @@ static void take_handle(struct share_reader *in, struct share_handle *out)
     share_take_into(&handle, out->id, handle.length);
 }
 
-/* ---- greeting ---- */
+/* ---- mounting ---- */
 
 RT_BLOCKS static enum rt_error mount(struct nfs_client *client, struct share_wait *wait)
 {
@@ -145,6 +148,7 @@ RT_BLOCKS static enum rt_error mount(struct nfs_client *client, struct share_wai
     return end(&x, err);
 }
 
+/* Gets the root handle over a temporary connection to the server's separate MOUNT port. */
 RT_BLOCKS static enum rt_error mount_elsewhere(struct nfs_client *client, struct share_wait *wait)
 {
     struct share_client_options options = *client->base.options;
@@ -162,6 +166,7 @@ RT_BLOCKS static enum rt_error mount_elsewhere(struct nfs_client *client, struct
     return err;
 }
 
+/* Sets up a new connection: mounts the share, and asks for the server's transfer sizes. */
 static enum rt_error greet(struct share_client *base, struct share_wait *wait)
 {
     struct nfs_client *client = (struct nfs_client *)base;
@@ -201,7 +206,8 @@ RT_BLOCKS static enum rt_error call_on_name(struct share_client *client, uint32_
     struct exchange x;
     begin(&x, client, procedure, at);
     nfs_put_opaque(x.out, name.text, name.length);
-    if (procedure == NFS_CREATE || procedure == NFS_MKDIR) { /* of the attributes, the mode */
+    /* The only attribute set is the mode. */
+    if (procedure == NFS_CREATE || procedure == NFS_MKDIR) {
         SHARE_PUT(x.out, {procedure == NFS_CREATE ? 4 : 0, NFS_GUARDED}, {4, true},
                   {4, procedure == NFS_CREATE ? 0644 : 0755}, {20, 0});
     }
@@ -212,7 +218,8 @@ RT_BLOCKS static enum rt_error call_on_name(struct share_client *client, uint32_
     return end(&x, err);
 }
 
-/* From the root along the handle's path. With `removes` it ends at the directory of the file. */
+/* Looks up the handle's path from the root, creating missing names if the handle asks for that.
+ * With `removes`, it removes the file and leaves `at` at its directory. */
 RT_BLOCKS static enum rt_error walk(struct share_client *client, const struct share_handle *handle,
                                     bool removes, struct share_handle *at, struct share_wait *wait)
 {
@@ -263,7 +270,8 @@ static enum rt_error open_file(struct share_client *client, struct share_handle 
     return err;
 }
 
-/* A handle lasts as long as its file. */
+/* Moves a handle to the current connection. No call is needed, because an NFS handle lasts as
+ * long as its file. */
 static enum rt_error resume(struct share_client *client, struct share_handle *handle,
                             struct share_wait *wait)
 {
@@ -318,6 +326,7 @@ static enum rt_error claim(struct share_client *client, const char *path, bool k
 
 /* ---- content ---- */
 
+/* Reads a write verifier. A changed verifier counts as a loss of unstable writes. */
 static void take_verifier(struct exchange *x)
 {
     uint64_t verifier = share_take(&x->in, 8);
@@ -325,7 +334,7 @@ static void take_verifier(struct exchange *x)
     x->client->verifier = verifier;
 }
 
-/* This and the next move the start of `left` past what the server has done. */
+/* Sends one READ, and advances `left` past the bytes that the server returned. */
 RT_BLOCKS static enum rt_error read_some(struct share_client *client, struct share_handle *handle,
                                          struct rt_disk_request *request, struct share_range *left,
                                          struct share_wait *wait)
@@ -347,6 +356,7 @@ RT_BLOCKS static enum rt_error read_some(struct share_client *client, struct sha
     return end(&x, err);
 }
 
+/* Sends one WRITE, and advances `left` past the bytes that the server accepted. */
 RT_BLOCKS static enum rt_error write_some(struct share_client *client, struct share_handle *handle,
                                           const struct rt_disk_request *request,
                                           struct share_range *left, struct share_wait *wait)
@@ -386,7 +396,7 @@ RT_BLOCKS static enum rt_error write_some(struct share_client *client, struct sh
     return err;
 }
 
-/* A server may read or write less than it is asked to. */
+/* Reads or writes a whole request. It loops, because a server may transfer less than requested. */
 RT_BLOCKS static enum rt_error transfer(struct share_client *client, struct share_handle *handle,
                                         struct rt_disk_request *request, struct share_wait *wait)
 {

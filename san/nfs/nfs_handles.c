@@ -8,16 +8,18 @@
 
 #define HANDLE_BYTES 16u
 #define NAMES_MAX    262144u
-#define DEPTH_MAX    (SHARE_PATH_BYTES / 2 + 1) /* no path has more names */
+#define DEPTH_MAX    (SHARE_PATH_BYTES / 2 + 1) /* The most components that a path can have. */
 #define MISSING_NS   (5 * SHARE_SECOND_NS)
-#define FILES_OWN    256u /* that a connection may keep open, however many the others have */
-#define IDLE_LOOKS   4u
+/* The files that a connection may keep open, however many the others have. */
+#define FILES_OWN  256u
+#define IDLE_LOOKS 4u
 
 struct nfs_name {
     struct nfs_name *next;
     const struct share *share;
     uint64_t id;
-    rt_time missing_until; /* it was not found, and is not searched for again before then */
+    /* After a failed search, the file is not searched for again until then. */
+    rt_time missing_until;
     char path[];
 };
 
@@ -27,7 +29,7 @@ struct nfs_file {
     struct share_file *file;
     uint32_t users;
     bool writes, is_doomed;
-    uint32_t idle_looks; /* since it was last used */
+    uint32_t idle_looks; /* The number of idle checks since the last use. */
 };
 
 /* ---- names ---- */
@@ -93,7 +95,7 @@ void nfs_remember_renamed(struct nfs_server *server, const char *from, const str
                 to_bytes + rest_bytes <= SHARE_PATH_BYTES
                     ? rt_alloc(server->base.rt, sizeof *name + to_bytes + rest_bytes)
                     : NULL;
-            if (name != NULL) { /* or else it is searched for */
+            if (name != NULL) { /* Otherwise a later search finds the file. */
                 *name = (struct nfs_name){old->next, old->share, old->id, 0};
                 memcpy(name->path, to->path, to_bytes);
                 memcpy(name->path + to_bytes, old->path + from_bytes, rest_bytes);
@@ -117,7 +119,8 @@ uint32_t nfs_look_up(struct nfs_object *object)
     return nfs_status_of(files->kind->look_up(files, object->path, &object->status));
 }
 
-/* Below the object's path, which it leaves at the file if that is found. */
+/* Searches the tree below the object's path for the file with `id`. On success, the object has
+ * the file's path and status. */
 RT_BLOCKS static enum rt_error search(struct rt *rt, struct nfs_object *object, uint64_t id)
 {
     struct share_listing levels[DEPTH_MAX] = {0};
@@ -167,6 +170,7 @@ static uint32_t take_handle(struct nfs_request *request, const struct share **sh
     return handle.length == HANDLE_BYTES ? NFS_STALE : NFS_BADHANDLE;
 }
 
+/* Finds the file with `id` at its remembered path, or else by a search. Returns an NFS status. */
 RT_BLOCKS static uint32_t resolve(struct nfs_server *server, struct nfs_object *object, uint64_t id)
 {
     struct nfs_name *name = *find_name(server, object->share, id);
@@ -202,7 +206,7 @@ uint32_t nfs_take_object(struct nfs_request *request, struct nfs_object *out)
 
 /* ---- open files ---- */
 
-/* Closes one that is doomed. False: there is none. */
+/* Closes one unused file that is marked for closing. Returns false if there is none. */
 RT_BLOCKS static bool close_one(struct nfs_connection *connection)
 {
     for (struct nfs_file **link = &connection->files; *link != NULL; link = &(*link)->next) {
@@ -259,6 +263,8 @@ void nfs_close_idle(struct rt *rt, void *context)
     share_server_leave(server);
 }
 
+/* Returns a suitable file that the connection already has open and counts a user, or returns
+ * NULL. */
 static struct share_file *use_kept(struct nfs_connection *connection, const struct share *share,
                                    uint64_t id, bool writes)
 {
@@ -277,7 +283,8 @@ static struct share_file *use_kept(struct nfs_connection *connection, const stru
     return NULL;
 }
 
-/* Closes a file of the connection that has the most. It loses its lock, so those that were only read go first. */
+/* Closes the least recently used file of the connection that has the most. Closing drops the
+ * file's lock, so read-only opens go first. */
 RT_BLOCKS static void close_surplus(struct share_server *server)
 {
     struct nfs_connection *fullest = NULL;

@@ -7,9 +7,10 @@
 struct nfs_bar {
     struct nfs_bar *next;
     uint64_t node;
-    uint64_t up_to, stored; /* incarnations; the second is in the store */
+    uint64_t up_to, stored; /* The highest barred incarnation, in memory and in the store. */
 };
 
+/* Reads a machine name and returns its hash, which is never 0. */
 static uint64_t take_name(struct share_reader *in)
 {
     char name[NFS_MACHINE_BYTES] = "";
@@ -27,7 +28,7 @@ static struct nfs_bar *find_bar(const struct nfs_server *server, uint64_t node)
     return bar;
 }
 
-/* NULL if there is no memory. */
+/* Bars a node up to an incarnation, in memory only. Returns NULL if out of memory. */
 static struct nfs_bar *raise_bar(struct nfs_server *server, uint64_t node, uint64_t incarnation)
 {
     struct nfs_bar *bar = find_bar(server, node);
@@ -41,7 +42,8 @@ static struct nfs_bar *raise_bar(struct nfs_server *server, uint64_t node, uint6
     return bar;
 }
 
-/* Until no call of the node is under way up to that incarnation, but on that connection. */
+/* Waits until the node has no call in progress with an incarnation up to `up_to`. Calls on the
+ * connection `except` are ignored. */
 RT_BLOCKS static void await_calls(struct nfs_server *server, uint64_t node, uint64_t up_to,
                                   const struct nfs_connection *except)
 {
@@ -62,6 +64,7 @@ RT_BLOCKS static void await_calls(struct nfs_server *server, uint64_t node, uint
 
 /* ---- calls ---- */
 
+/* Makes `connection` the node's only connection, by ending the others (N1). */
 static void replace_connections(struct nfs_connection *connection, uint64_t node)
 {
     for (struct share_connection *each = connection->base.server->connections; each != NULL;
@@ -122,7 +125,8 @@ void nfs_end_call(struct nfs_request *request)
 
 /* ---- bars ---- */
 
-/* Each bar has a record of its own, so that a late write cannot lower a later one. */
+/* Makes a bar durable. Each incarnation has its own record, so that a delayed write cannot lower
+ * a newer bar. */
 RT_BLOCKS static enum rt_error store_bar(struct nfs_server *server, struct nfs_bar *bar,
                                          uint64_t incarnation)
 {
@@ -136,8 +140,8 @@ RT_BLOCKS static enum rt_error store_bar(struct nfs_server *server, struct nfs_b
     if (err == RT_OK && incarnation > bar->stored) {
         bar->stored = incarnation;
         if (before[1] > 0) {
-            (void)!share_store(&server->base, PREFIX, before,
-                               NULL); /* one that stays is harmless */
+            /* A leftover is harmless. */
+            (void)!share_store(&server->base, PREFIX, before, NULL);
         }
     }
     return err;
@@ -154,7 +158,7 @@ uint32_t nfs_bar(struct nfs_request *request)
     if (bar == NULL) {
         return NFS_DISCONNECT;
     }
-    request->incarnation = NFS_ANY_INCARNATION; /* it does not wait for itself */
+    request->incarnation = NFS_ANY_INCARNATION; /* So that this call does not wait for itself. */
     await_calls(server, node, incarnation, NULL);
     return nfs_status_of(bar->stored < incarnation ? store_bar(server, bar, incarnation) : RT_OK);
 }

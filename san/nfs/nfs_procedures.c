@@ -24,14 +24,14 @@ static void put_attributes(struct share_message *out, const struct share_status 
               {8, time});
 }
 
-/* post_op_attr */
+/* Appends the object's attributes as a post_op_attr. */
 static void describe(struct share_message *out, const struct nfs_object *object)
 {
     SHARE_PUT(out, {4, true});
     put_attributes(out, &object->status, share_hash(object->share->name));
 }
 
-/* Of sattr3 only the size counts. */
+/* Reads a sattr3 and returns its size, or NO_SIZE. The other attributes are ignored. */
 static uint64_t take_size(struct share_reader *in)
 {
     for (uint32_t i = 0; i < 3; i++) {
@@ -89,6 +89,7 @@ static uint32_t tell_access(struct nfs_request *request, struct nfs_object *obje
     return NFS_OK;
 }
 
+/* Serves FSSTAT. */
 static uint32_t tell_room(struct nfs_request *request, struct nfs_object *object)
 {
     struct share_files *files = object->share->files;
@@ -99,6 +100,7 @@ static uint32_t tell_room(struct nfs_request *request, struct nfs_object *object
     return nfs_status_of(err);
 }
 
+/* Serves PATHCONF and FSINFO. */
 static uint32_t tell_limits(struct nfs_request *request, struct nfs_object *object)
 {
     describe(request->out, object);
@@ -164,7 +166,7 @@ static uint32_t commit(struct nfs_request *request, struct share_file *file)
 
 /* ---- names ---- */
 
-/* Turns a directory into the entry whose name comes next. */
+/* Reads a name from the call and appends it to the path of `object`, which must be a directory. */
 static uint32_t take_entry(struct nfs_request *request, struct nfs_object *object)
 {
     struct share_reader name = nfs_take_opaque(&request->in, SHARE_MESSAGE_BYTES);
@@ -195,7 +197,8 @@ static uint32_t look_up(struct nfs_request *request, struct nfs_object *object)
     return status;
 }
 
-/* An exclusive creation is a guarded one: there is no place for its verifier. */
+/* Serves CREATE and MKDIR. EXCLUSIVE is treated as GUARDED, because its verifier cannot be
+ * stored. */
 static uint32_t create(struct nfs_request *request, struct nfs_object *object)
 {
     struct share_files *files = object->share->files;
@@ -276,7 +279,8 @@ static void put_entry(struct nfs_request *request, const struct nfs_object *dire
     }
 }
 
-/* It follows from the name alone, so a listing can go on after any change of its directory. */
+/* Returns an entry's READDIR cookie. It depends only on the name, so a listing can continue
+ * after any change of its directory. */
 static uint64_t cookie_of(const struct share_entry *entry)
 {
     size_t length = strlen(entry->name);
@@ -285,7 +289,7 @@ static uint64_t cookie_of(const struct share_entry *entry)
                : (share_hash(entry->name) >> 2) + 3;
 }
 
-/* By their cookies, one bit after the other. */
+/* Sorts a listing by cookie, with a binary radix sort. */
 static void sort_entries(struct share_listing *listing)
 {
     for (uint32_t bit = 0; bit < 63; bit++) {
@@ -301,7 +305,8 @@ static void sort_entries(struct share_listing *listing)
     }
 }
 
-/* One who goes on where the connection's last listing has stopped saves reading it again. */
+/* Serves READDIR and READDIRPLUS. A call that continues the connection's last listing does not
+ * read the directory again. */
 static uint32_t list(struct nfs_request *request, struct nfs_object *directory)
 {
     struct nfs_connection *connection = request->connection;
@@ -344,14 +349,15 @@ static uint32_t list(struct nfs_request *request, struct nfs_object *directory)
     return is_stuck ? NFS_TOOSMALL : NFS_OK;
 }
 
-/* ---- all of them ---- */
+/* ---- dispatch ---- */
 
 static const struct procedure {
-    /* Its first argument is a handle. With neither function it is not supported. */
+    /* The handler gets the call's first file handle as an object or as an open file. A procedure
+     * with neither handler is not supported. */
     uint32_t (*on_object)(struct nfs_request *request, struct nfs_object *object);
     uint32_t (*on_file)(struct nfs_request *request, struct share_file *file);
     bool changes;
-    uint32_t failure_words; /* the attributes that the answer to a failure leaves out */
+    uint32_t failure_words; /* The number of omitted attributes (zero words) in a failure reply. */
 } procedures[NFS_PROCEDURES] = {
     [NFS_GETATTR] = {get_attributes, NULL, false, 0},
     [NFS_SETATTR] = {set_attributes, NULL, true, 2},

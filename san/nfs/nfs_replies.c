@@ -1,6 +1,7 @@
-/* san/nfs/nfs_replies.c - keeps the replies to changes, for calls that come again (N5).
+/* san/nfs/nfs_replies.c - caches the replies to changes, for retransmitted calls (N5).
  *
- * A repetition may come on a new connection, so it is known by its address, its number and its content. */
+ * A retransmission may arrive on a new connection, so it is recognized by its address, XID and
+ * content. */
 #include "san/nfs/nfs_parts.h"
 
 #include <string.h>
@@ -12,12 +13,12 @@
 struct nfs_reply {
     struct nfs_reply *next;
     uint64_t key;
-    rt_time kept_until; /* RT_FOREVER while its call is under way */
+    rt_time kept_until; /* RT_FOREVER while its call is in progress */
     uint32_t status, length;
     uint8_t bytes[REPLY_BYTES];
 };
 
-/* Without the credential, which may have the time in it. */
+/* Returns a call's cache key. The credential is left out, because it may contain a timestamp. */
 static uint64_t key_of(const struct nfs_request *request)
 {
     struct share_reader in = share_message_reader(request->message);
@@ -26,7 +27,8 @@ static uint64_t key_of(const struct nfs_request *request)
            share_hash_bytes(in.bytes + request->in.at, in.length - request->in.at);
 }
 
-/* On its way it drops those that are too old, or too many. */
+/* Returns the cached reply for a key, or NULL. It frees the expired and surplus replies that it
+ * passes. */
 static struct nfs_reply *find_reply(struct nfs_server *server, uint64_t key)
 {
     const rt_time now = rt_now(server->base.rt);

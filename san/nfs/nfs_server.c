@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#define CALL_BYTES       32u /* up to the body of the credential */
-#define WRITE_BYTES      20u /* between the handle and the data */
+#define CALL_BYTES       32u /* The size of a call's header, up to the body of the credential. */
+#define WRITE_BYTES      20u /* The bytes of a WRITE between the handle and the data. */
 #define PROTOCOL_TCP     6u
 #define MOUNT_PATH_BYTES 1024u
 
@@ -85,7 +85,7 @@ RT_BLOCKS static uint32_t serve_bar(struct nfs_request *request)
 /* ---- calls ---- */
 
 static const struct program {
-    uint32_t number, version, first, last; /* procedures, besides NULL */
+    uint32_t number, version, first, last; /* It has the procedures `first` to `last`, and NULL. */
     uint32_t (*serve)(struct nfs_request *request);
 } programs[] = {
     {RPC_NFS, 3, NFS_GETATTR, NFS_COMMIT, nfs_carry_out_once},
@@ -94,7 +94,8 @@ static const struct program {
     {RPC_BAR, 1, NFS_BAR, NFS_CLAIM, serve_bar},
 };
 
-/* False: the connection is to end. */
+/* Dispatches a call to its program and builds the reply. Returns false if the connection must
+ * end. */
 RT_BLOCKS static bool answer(struct nfs_request *request, const struct rpc_call *call)
 {
     const struct program *program = programs, *end = programs + sizeof programs / sizeof *programs;
@@ -145,7 +146,8 @@ static void serve(struct share_connection *connection, struct share_message *mes
     share_message_close(&out);
 }
 
-/* Of a WRITE: each of the credential, the verifier and the handle tells where the next begins. */
+/* Returns how many bytes of a WRITE precede its data, as far as `head` shows, or UINT32_MAX for
+ * other calls. The credential, the verifier and the handle each have a variable length. */
 static uint32_t measure_head(void *context, struct share_reader head)
 {
     (void)context;

@@ -10,13 +10,13 @@
  *  N2. BAR is answered when the calls of that node, up to that incarnation, have ended and the bar
  *      is in the store. Later ones are refused, also after a restart.
  *  N3. The write verifier is new each time that the server starts.
- *  N4. A key is claimed by at most one connection. CLAIM ends the one that had it, and is answered
- *      when the calls of that have ended.
+ *  N4. A key is claimed by at most one connection. CLAIM ends the previous holder's connection,
+ *      and is answered when that connection's calls have ended.
  *
- * Other clients repeat a call that has no answer, under its old number:
+ * Other clients retransmit an unanswered call with the same XID:
  *
- *  N5. A repeated change waits for its first attempt, and gets the reply to that, as long as it is one
- *      of the latest and the server has not restarted. */
+ *  N5. A retransmitted change waits for its first attempt and gets the same reply, as long as
+ *      the reply is still cached and the server has not restarted. */
 #ifndef ORRERY_SAN_NFS_NFS_SERVER_H
 #define ORRERY_SAN_NFS_NFS_SERVER_H
 
@@ -24,11 +24,12 @@
 
 struct nfs_server;
 
-/* BAR is served only with `keeps_bars`. Errors of rt_listen and of the store. */
+/* Starts an NFS server. BAR is served only with `keeps_bars`. Returns the errors of rt_listen
+ * and of the store. */
 RT_CHECKED RT_BLOCKS enum rt_error nfs_server_start(struct rt *rt,
                                                     const struct share_server_options *options,
                                                     bool keeps_bars, struct nfs_server **out);
-/* Waits for what is under way, and frees it. */
+/* Waits for the calls in progress, and frees the server. */
 RT_BLOCKS void nfs_server_stop(struct nfs_server *server);
 
 #endif

@@ -17,7 +17,8 @@
 
 /* The groups of a node's AUTH_SYS credential are this mark, and the two halves of its incarnation. */
 #define NFS_NODE_MARK 0x4f525259u
-/* For calls that change nothing: no bar reaches it. Servers refuse a group of all ones. */
+/* An incarnation that no bar covers, for calls that change nothing. It is not all ones, because
+ * servers refuse such a group. */
 #define NFS_ANY_INCARNATION UINT64_C(0x7fffffff7fffffff)
 
 enum { RPC_CALL, RPC_REPLY, RPC_VERSION };
@@ -103,10 +104,10 @@ struct rpc_call {
     uint32_t flavor;
     struct share_reader credential;
 };
-/* Up to the arguments. The reader fails if it is no call. */
+/* Parses a call's header, up to the arguments. The reader fails if the message is not a call. */
 struct rpc_call rpc_take_call(struct share_reader *in);
 
-/* Of variable length, with padding. */
+/* These read and write variable-length opaque data, with its padding. */
 struct share_reader nfs_take_opaque(struct share_reader *in, uint32_t bytes_max);
 void nfs_put_opaque(struct share_message *out, const void *bytes, size_t length);
 

@@ -2,9 +2,9 @@
 #include "san/share/share_client.h"
 
 #define CONNECT_NS (2 * SHARE_SECOND_NS)
-#define RETRY_NS   (SHARE_SECOND_NS / 4) /* between two attempts to connect */
-#define QUIET_NS   (2 * SHARE_SECOND_NS) /* K3: until the ping */
-#define PING_NS    (3 * SHARE_SECOND_NS) /* ... and for its answer */
+#define RETRY_NS   (SHARE_SECOND_NS / 4) /* The pause between two attempts to connect. */
+#define QUIET_NS   (2 * SHARE_SECOND_NS) /* The silence after which a ping is sent (K3). */
+#define PING_NS    (3 * SHARE_SECOND_NS) /* The timeout of the ping. */
 
 struct share_client *share_client_new(struct rt *rt, const struct share_client_kind *kind,
                                       const struct share_client_options *options, size_t bytes)
@@ -78,7 +78,7 @@ static void unlink_call(struct share_client *client, const struct share_call *ca
     }
 }
 
-/* An orphan has no messages. */
+/* Returns whether a call is the placeholder of an abandoned change, which has no messages. */
 static bool is_orphan(const struct share_call *call)
 {
     return call->request.rt == NULL;
@@ -96,7 +96,8 @@ static void end_call(struct share_client *client, struct share_call *call)
     }
 }
 
-/* K2 */
+/* Abandons a call. A change leaves an orphan, which blocks further requests until it is answered
+ * (K2). */
 static void give_up(struct share_client *client, const struct share_call *call)
 {
     unlink_call(client, call);
@@ -117,11 +118,12 @@ static void give_up(struct share_client *client, const struct share_call *call)
 
 RT_BLOCKS static void send_request(struct share_client *client, const struct share_call *call)
 {
-    /* A failure has ended the line. */
+    /* A failed send ends the connection, so its result is not needed. */
     (void)!share_send(&client->line, &client->kind->framing, &call->request, QUIET_NS + PING_NS);
 }
 
-/* K3, for a caller that has been waiting since then. */
+/* Pings a silent server, and ends the connection if the ping times out (K3). The caller has
+ * waited from `since` on. */
 RT_BLOCKS static void watch_server(struct share_client *client, rt_time since)
 {
     rt_time now = rt_now(client->rt);
@@ -147,7 +149,8 @@ RT_BLOCKS static void watch_server(struct share_client *client, rt_time since)
     }
 }
 
-/* The last credit is kept for a ping. */
+/* Returns whether a call may be sent now. The last credit is reserved for a ping while other
+ * calls are outstanding. */
 static bool may_send(const struct share_client *client, const struct share_call *call)
 {
     return client->orphans == 0 &&
@@ -199,6 +202,7 @@ enum rt_error share_call(struct share_client *client, uint64_t connection, struc
 
 /* ---- answers ---- */
 
+/* Moves a message, and leaves `from` empty. */
 static void hand_over(struct share_message *to, struct share_message *from)
 {
     *to = *from;
@@ -206,6 +210,7 @@ static void hand_over(struct share_message *to, struct share_message *from)
     share_message_init(from, from->rt, from->is_big_endian);
 }
 
+/* Delivers a received message to its call. Returns false if the message is malformed. */
 static bool take_answer(struct share_client *client, struct share_message *message)
 {
     uint64_t id = 0;

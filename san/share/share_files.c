@@ -6,7 +6,7 @@
 bool share_path_add(char path[SHARE_PATH_BYTES], const char *name, size_t length)
 {
     size_t at = strlen(path);
-    bool is_dots = length <= 2 && memcmp(name, "..", length) == 0; /* or empty */
+    bool is_dots = length <= 2 && memcmp(name, "..", length) == 0; /* also true for "" */
     if (is_dots || length >= SHARE_NAME_BYTES || at + length + 2 > SHARE_PATH_BYTES ||
         memchr(name, '/', length) != NULL || memchr(name, 0, length) != NULL) {
         return false;
@@ -54,7 +54,7 @@ uint64_t share_hash(const char *text)
 
 struct lister {
     struct rt *rt;
-    struct share_entry **end; /* NULL: memory has run out */
+    struct share_entry **end; /* The list's tail, or NULL after an allocation failed. */
 };
 
 static void add_entry(void *context, const char *name, const struct share_status *status)

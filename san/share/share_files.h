@@ -17,13 +17,13 @@
 #define SHARE_BYTES_MAX  (UINT64_C(1) << 62)
 
 struct share_status {
-    uint64_t id; /* no other file of the share has it; never 0 */
+    uint64_t id; /* Unique within the share, and never 0. */
     uint64_t bytes;
     rt_time modified_at; /* as rt_wall_clock */
     bool is_directory;
 };
 
-/* Kinds embed these two as their first members. */
+/* Each implementation embeds these two structs as the first members of its own. */
 struct share_files {
     const struct share_files_kind *kind;
 };
@@ -39,35 +39,38 @@ struct share_range {
 
 struct share_files_kind {
     enum rt_error (*look_up)(struct share_files *files, const char *path, struct share_status *out);
-    /* `found` does not block, and is called for neither "." nor "..". */
+    /* Calls `found` for each entry of a directory except "." and "..". `found` must not block. */
     enum rt_error (*list)(struct share_files *files, const char *path,
                           void (*found)(void *context, const char *name,
                                         const struct share_status *status),
                           void *context);
-    /* IN_USE: it exists. */
+    /* Creates a file or a directory. Returns RT_IN_USE if the path exists. */
     enum rt_error (*make)(struct share_files *files, const char *path, bool is_directory);
-    /* IN_USE: a directory is not empty. WRONG_STATE, here and below: another program uses the file. */
+    /* Removes a file or a directory. Returns RT_IN_USE for a directory that is not empty. This
+     * and the following functions return RT_WRONG_STATE if another program uses the file. */
     enum rt_error (*remove)(struct share_files *files, const char *path);
-    /* IN_USE: `to` exists. */
+    /* Renames an entry. Returns RT_IN_USE if `to` exists and is not replaced. */
     enum rt_error (*rename)(struct share_files *files, const char *from, const char *to,
                             bool replaces);
     enum rt_error (*measure)(struct share_files *files, uint64_t *bytes, uint64_t *free_bytes);
-    /* Opens of one file may have the same pointer; each is closed once. A request to a file that
-     * has been removed meanwhile is CLOSED. */
+    /* Opens a file. Several opens may return the same pointer, and each needs its own close.
+     * Requests to a file that has since been removed return RT_CLOSED. */
     enum rt_error (*open)(struct share_files *files, const char *path, bool writes,
                           struct share_file **out);
 
-    /* Appends what the file has of the range; the slices are the caller's, also after a failure. */
+    /* Appends the part of the range that is inside the file. The caller owns the slices, even
+     * after a failure. */
     enum rt_error (*read)(struct share_file *file, struct share_range range, struct rt_slices *out);
-    /* The file grows if it has to. With `through` the data are durable when it returns. */
+    /* Writes a range, extending the file if needed. With `through` the data are durable on
+     * return. */
     enum rt_error (*write)(struct share_file *file, struct share_range range,
                            const struct rt_slices *data, bool through);
-    /* Makes zeroes of what the file has of the range. */
+    /* Zeroes the part of the range that is inside the file. */
     enum rt_error (*clear)(struct share_file *file, struct share_range range, bool through);
     /* Narrows the range to its first part that may hold data; to no bytes if there is none. */
     enum rt_error (*find_data)(struct share_file *file, struct share_range *range);
     enum rt_error (*flush)(struct share_file *file);
-    /* Durable when it returns. What the file gains reads as zeroes. */
+    /* Sets the file's size durably. Added bytes read as zeroes. */
     enum rt_error (*resize)(struct share_file *file, uint64_t bytes);
     void (*close)(struct share_file *file);
 };
@@ -77,17 +80,19 @@ struct share {
     const char *name;
     struct share_files *files;
     bool is_read_only;
-    bool is_continuous;    /* SMB: handles outlast the server, and all writes go through */
-    bool has_other_server; /* SMB: whose writes would break no oplock, so none is granted */
+    bool is_continuous; /* SMB: handles outlast the server, and all writes go through */
+    /* SMB: grant no oplocks, as another server's writes would not break them */
+    bool has_other_server;
 };
 
-/* Appends a name of `length` bytes. False, with the path unchanged: it is no name, or too long. */
+/* Appends a name of `length` bytes. Returns false, with the path unchanged, if the name is
+ * invalid or too long. */
 RT_CHECKED bool share_path_add(char path[SHARE_PATH_BYTES], const char *name, size_t length);
 /* Takes the last name away; the root stays the root. */
 void share_path_up(char *path);
-/* Whether `path` is `directory` or lies below it. */
+/* Returns whether `path` is `directory` or is below it. */
 bool share_path_is_within(const char *path, const char *directory);
-/* The same on every machine; for the keys of the store, and for identifiers. */
+/* Returns a hash that is the same on every machine, for store keys and identifiers. */
 uint64_t share_hash(const char *text);
 uint64_t share_hash_bytes(const uint8_t *bytes, size_t length);
 
@@ -96,7 +101,7 @@ static inline bool share_range_is_valid(struct share_range range)
     return range.offset <= SHARE_BYTES_MAX && range.bytes <= SHARE_BYTES_MAX - range.offset;
 }
 
-/* The part of the range that lies before `end`. */
+/* Returns the part of the range before `end`. */
 static inline struct share_range share_range_before(struct share_range range, uint64_t end)
 {
     uint64_t left = range.offset < end ? end - range.offset : 0;

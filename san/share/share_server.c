@@ -5,12 +5,14 @@
 
 #define CONNECTIONS_MAX 1024u
 #define WORKING_MAX     256u
-#define CROWDED_TASKS   2048u /* H3: with more in all, a connection has only WORKING_MIN */
-#define WORKING_MIN     4u
-#define BACKLOG         64u
-#define ANSWER_NS       (60 * SHARE_SECOND_NS) /* for a client that does not read */
-#define KEY_BYTES       64u
-#define RECORD_BYTES    (SHARE_PATH_BYTES + 256u)
+/* From this many tasks on, a connection gets only WORKING_MIN (H3). */
+#define CROWDED_TASKS 2048u
+#define WORKING_MIN   4u
+#define BACKLOG       64u
+/* The send timeout, for a client that does not read. */
+#define ANSWER_NS    (60 * SHARE_SECOND_NS)
+#define KEY_BYTES    64u
+#define RECORD_BYTES (SHARE_PATH_BYTES + 256u)
 
 struct job {
     struct share_connection *connection;
@@ -46,7 +48,7 @@ void share_connection_end(struct share_connection *connection)
 
 void share_answer(struct share_connection *connection, const struct share_message *message)
 {
-    /* A failure has ended the connection, and the client asks again. */
+    /* A failed send ends the connection, and the client repeats its request. */
     (void)!share_send(&connection->line, &connection->server->protocol->framing, message,
                       ANSWER_NS);
 }
@@ -102,6 +104,8 @@ RT_BLOCKS static bool take_message(struct share_connection *connection)
     return true;
 }
 
+/* Waits until fewer than `count` messages are in progress. Returns false if the wait is
+ * cancelled. */
 RT_BLOCKS static bool await_fewer(struct share_connection *connection, uint32_t count)
 {
     while (connection->working >= count) {
@@ -112,6 +116,7 @@ RT_BLOCKS static bool await_fewer(struct share_connection *connection, uint32_t 
     return true;
 }
 
+/* The task of one connection: receives its messages until it ends, and then frees it. */
 static void converse(struct rt *rt, void *context)
 {
     struct share_connection *connection = context;
@@ -121,7 +126,7 @@ static void converse(struct rt *rt, void *context)
     }
     share_connection_end(connection);
     if (!await_fewer(connection, 1)) {
-        return; /* it ends with the node */
+        return; /* The connection is freed together with the node. */
     }
     server->protocol->forget(connection);
     if (!await_fewer(connection, 1)) {
@@ -158,7 +163,7 @@ static void admit(struct share_server *server, struct rt_stream *stream, uint32_
     server->connection_count++;
 }
 
-/* Returns when to look again. */
+/* Ends the idle connections, and returns the time of the next check. */
 static rt_time end_idle(struct share_server *server)
 {
     const rt_time now = rt_now(server->rt), idle_ns = server->options->idle_ns;
@@ -189,7 +194,7 @@ static void accept_all(struct rt *rt, void *context)
     share_server_leave(portal->server);
 }
 
-/* ---- life ---- */
+/* ---- starting and stopping ---- */
 
 void share_server_init(struct share_server *server, struct rt *rt,
                        const struct share_protocol *protocol,

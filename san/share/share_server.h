@@ -4,7 +4,8 @@
  *  H1. A message that cannot be framed or understood ends its connection, and nothing else.
  *  H2. Once a connection has ended, none of its messages begins. It is freed when those that had
  *      begun are done.
- *  H3. Connections, and the messages under way on each and in all, are bounded. Further ones wait. */
+ *  H3. The number of connections is bounded, and so are the messages in progress, per connection
+ *      and in total. Further messages wait. */
 #ifndef ORRERY_SAN_SHARE_SHARE_SERVER_H
 #define ORRERY_SAN_SHARE_SHARE_SERVER_H
 
@@ -18,14 +19,14 @@ struct share_server_options {
     uint32_t portal_count;
     const struct share *shares;
     uint32_t share_count;
-    rt_time idle_ns;      /* a connection without messages is ended after about so long; 0: never */
-    rt_time file_idle_ns; /* NFS: a file without calls is closed after about so long; 0: never */
+    rt_time idle_ns;      /* The approximate idle timeout of a connection, or 0 for none. */
+    rt_time file_idle_ns; /* NFS: the approximate idle timeout of an open file, or 0 for none. */
     uint32_t files_max;   /* NFS: with more open files, one is closed for each that is opened */
-    /* May be NULL. That has happened. */
+    /* Called when a file is closed because of `files_max`. May be NULL. */
     void (*has_too_many_files)(void *context);
-    /* May be NULL. A write of the client at that address has ended. */
+    /* Called after each successful write, with the client's address. May be NULL. */
     void (*has_written)(void *context, struct share_file *file, uint32_t ip4);
-    /* May be NULL. Whether another controller has taken over the shares and the store. */
+    /* Returns whether another controller has taken over the shares and the store. May be NULL. */
     bool (*is_elsewhere)(void *context);
     void *context;
 };
@@ -37,7 +38,7 @@ struct share_connection {
     struct share_line line;
     uint32_t ip4;
     rt_time heard_at;
-    uint32_t working; /* messages */
+    uint32_t working; /* The number of messages in progress. */
     struct rt_condition changed;
 };
 struct share_server {
@@ -60,23 +61,25 @@ struct share_protocol {
     bool is_big_endian;
     size_t connection_bytes;
     RT_BLOCKS void (*serve)(struct share_connection *connection, struct share_message *message);
-    /* The connection has ended, and has no message under way. */
+    /* Frees the protocol's state of a connection that has ended and has no message in progress. */
     RT_BLOCKS void (*forget)(struct share_connection *connection);
 };
 
 void share_server_init(struct share_server *server, struct rt *rt,
                        const struct share_protocol *protocol,
                        const struct share_server_options *options);
-/* Errors of rt_listen, NO_MEMORY. share_server_stop follows in any case. */
+/* Starts accepting connections on all portals. Returns the errors of rt_listen, or RT_NO_MEMORY.
+ * share_server_stop is required even after a failure. */
 RT_CHECKED enum rt_error share_server_listen(struct share_server *server);
 /* Starts a task that share_server_stop waits for. Its last call is share_server_leave. */
 RT_CHECKED bool share_server_spawn(struct share_server *server, void (*body)(struct rt *, void *),
                                    void *context);
 void share_server_leave(struct share_server *server);
-/* Ends all connections, and waits for what is under way. The calling task is not cancelled. */
+/* Ends all connections, and waits for the work in progress. The calling task must not be
+ * cancelled. */
 RT_BLOCKS void share_server_stop(struct share_server *server);
 
-/* As the `write` of the file. */
+/* Writes to a file through its kind's `write`, and reports a success to `has_written`. */
 RT_CHECKED RT_BLOCKS enum rt_error share_write(const struct share_connection *connection,
                                                struct share_file *file, struct share_range range,
                                                const struct rt_slices *data, bool through);
@@ -84,8 +87,9 @@ RT_BLOCKS void share_answer(struct share_connection *connection,
                             const struct share_message *message);
 void share_connection_end(struct share_connection *connection);
 
-/* The store of the controllers, under PREFIX and the two numbers; with NULL the record is removed.
- * UNREACHABLE: another controller may have read the store before the change. Errors of the store. */
+/* Writes a record to the controllers' store, keyed by `prefix` and the two numbers. A NULL
+ * `record` removes the key. Returns the errors of the store, or RT_UNREACHABLE if another
+ * controller may have read the store before the change. */
 RT_CHECKED RT_BLOCKS enum rt_error share_store(struct share_server *server, const char *prefix,
                                                const uint64_t numbers[2],
                                                const struct share_message *record);
@@ -94,7 +98,8 @@ RT_CHECKED enum rt_error share_store_read(struct share_server *server, const cha
                                           enum rt_error (*found)(struct share_server *server,
                                                                  struct share_reader *record));
 
-/* Errors that a client must not be told, for its request may well succeed when it comes again. */
+/* Returns whether an error ends the connection instead of being reported, because the request
+ * may well succeed when the client repeats it. */
 static inline bool share_ends_connection(enum rt_error err)
 {
     return err == RT_UNREACHABLE || err == RT_NO_MEMORY || err == RT_CANCELLED ||

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #define LAST_FRAGMENT 0x80000000u /* RFC 5531 11, Record Marking Standard */
-#define SHORT_BYTES   512u        /* such a message is all head */
+#define SHORT_BYTES   512u        /* A message up to this size is read entirely into its head. */
 
 static uint32_t least(uint64_t a, uint32_t b)
 {
@@ -87,7 +87,7 @@ struct share_reader share_message_reader(const struct share_message *message)
         .bytes = message->head, .length = message->length, .is_big_endian = message->is_big_endian};
 }
 
-/* Where so many more bytes go; NULL after a failure. */
+/* Grows the head by `bytes` and returns the new space, or NULL after a failure. */
 static uint8_t *extend(struct share_message *out, size_t bytes)
 {
     if (!out->failed && bytes > out->capacity - out->length) {
@@ -213,7 +213,8 @@ enum rt_error share_message_take(struct share_message *message, struct share_ran
 
 /* ---- streams ---- */
 
-/* Another task may end the stream between any two reads. No piece exceeds a receive buffer. */
+/* Reads `length` more bytes into the head, in pieces that fit any receive buffer. Another task
+ * may close the stream between two reads. */
 RT_BLOCKS static enum rt_error read_head(struct rt_stream *const *stream, struct share_message *out,
                                          uint32_t length)
 {

@@ -20,12 +20,13 @@ struct share_reader {
     uint32_t length, at;
     bool is_big_endian, failed;
 };
-/* A number of 1 to 8 bytes. */
+/* Reads a number of 1 to 8 bytes. */
 uint64_t share_take(struct share_reader *in, uint32_t bytes);
-/* Points into the input; NULL after a failure. */
+/* Consumes `length` bytes and returns a pointer into the input, or NULL after a failure. */
 const uint8_t *share_take_bytes(struct share_reader *in, uint32_t length);
 void share_take_into(struct share_reader *in, void *out, uint32_t length);
-/* A reader of a part of the input, counted from its start. Both fail if the input lacks the part. */
+/* Returns a reader for a part of the input, whose offset counts from the input's start. Both
+ * readers fail if the part is out of range. */
 struct share_reader share_part(struct share_reader *in, uint64_t offset, uint64_t length);
 
 static inline uint32_t share_take32(struct share_reader *in)
@@ -37,12 +38,13 @@ static inline uint16_t share_take16(struct share_reader *in)
     return (uint16_t)share_take(in, 2);
 }
 
-/* A message in either direction. It is not copied or moved. */
+/* A message in either direction. It must not be copied or moved, because `head` may point into
+ * it. */
 struct share_message {
     struct rt *rt;
     uint8_t *head;
-    uint32_t length, capacity; /* of the head */
-    struct rt_slices data;     /* its own, unless `borrows_data` */
+    uint32_t length, capacity; /* The used and the allocated bytes of `head`. */
+    struct rt_slices data;     /* The message owns the slices, unless `borrows_data`. */
     uint32_t data_bytes;
     bool is_big_endian, borrows_data;
     bool failed; /* memory has run out */
@@ -58,13 +60,13 @@ struct share_field {
     uint64_t value;
 };
 void share_put_fields(struct share_message *out, const struct share_field *fields, size_t count);
-/* SHARE_PUT(out, {2, size}, {4, flags}) */
+/* Appends fields, as in SHARE_PUT(out, {2, size}, {4, flags}). */
 #define SHARE_PUT(out, ...)                                                                        \
     share_put_fields((out), (const struct share_field[]){__VA_ARGS__},                             \
                      sizeof((const struct share_field[]){__VA_ARGS__}) /                           \
                          sizeof(struct share_field))
 void share_put_bytes(struct share_message *out, const void *bytes, size_t length);
-/* Zeroes up to the next multiple of `step`. */
+/* Pads with zeroes up to the next multiple of `step`. */
 void share_align(struct share_message *out, uint32_t step);
 /* Replaces a field that was put before. */
 void share_patch(struct share_message *out, uint32_t at, struct share_field field);
@@ -73,11 +75,11 @@ void share_flatten(struct share_message *message);
 
 /* ---- data ---- */
 
-/* Appends pages with these bytes, or with zeroes for NULL. NO_MEMORY. */
+/* Appends pages with these bytes, or with zeroes if `bytes` is NULL. May return RT_NO_MEMORY. */
 RT_CHECKED enum rt_error share_slices_add(struct rt *rt, struct rt_slices *out,
                                           const uint8_t *bytes, uint64_t length);
-/* Appends a range of a message that was received, as pages. Only one range can be taken. INVALID:
- * the message lacks it. NO_MEMORY. */
+/* Appends a range of a received message to `out`, as pages. Only one range can be taken. Returns
+ * RT_INVALID if the range is outside the message, or RT_NO_MEMORY. */
 RT_CHECKED enum rt_error share_message_take(struct share_message *message, struct share_range range,
                                             struct rt_slices *out);
 
@@ -86,12 +88,13 @@ RT_CHECKED enum rt_error share_message_take(struct share_message *message, struc
 struct share_framing {
     /* RPC: the highest bit of the length marks the last fragment, and data are padded to 4 bytes. */
     bool has_fragments;
-    /* How many bytes of a long message are its head, as far as those read so far tell. It is asked
-     * until it wants no more. */
+    /* Returns the length of a long message's head, as far as the bytes read so far show. It is
+     * called again until it asks for no more bytes. */
     uint32_t (*measure_head)(void *context, struct share_reader head);
 };
 
-/* INVALID: it is too long, or empty. NO_MEMORY, and the errors of the stream. */
+/* Receives one message. Returns RT_INVALID if it is too long or empty, RT_NO_MEMORY, or an error
+ * of the stream. */
 RT_CHECKED RT_BLOCKS enum rt_error share_receive(struct rt_stream *const *stream,
                                                  const struct share_framing *framing, void *context,
                                                  struct share_message *out);
@@ -103,12 +106,13 @@ struct share_line {
     struct rt_condition sent;
     struct rt_slices pieces;
 };
-/* After a failure the line has ended. */
+/* Sends a message, with `patience_ns` as the timeout. A failure closes the stream. */
 RT_CHECKED RT_BLOCKS enum rt_error share_send(struct share_line *line,
                                               const struct share_framing *framing,
                                               const struct share_message *message,
                                               rt_time patience_ns);
-/* Whoever sends or receives on it gets an error. It may be repeated. */
+/* Closes the stream, so that tasks that send or receive on it get an error. Repeated calls are
+ * harmless. */
 void share_line_end(struct rt *rt, struct share_line *line);
 
 #endif

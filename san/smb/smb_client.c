@@ -1,4 +1,4 @@
-/* san/smb/smb_client.c - the requests of the client, and what it makes of their answers. */
+/* san/smb/smb_client.c - builds the client's requests and parses their responses. */
 #include "san/smb/smb_client.h"
 
 #include "san/smb/smb_wire.h"
@@ -18,14 +18,14 @@ struct smb_client {
     uint64_t session, previous_session;
     uint32_t tree;
     bool is_continuous;
-    const struct smb_client *owner; /* of the session, if this is a further channel */
+    const struct smb_client *owner; /* For an additional channel, the session's owner. Else NULL. */
 };
 
 struct exchange {
     struct share_call call;
     struct smb_client *client;
     struct share_message *out;
-    struct share_reader in; /* of the answer, behind its StructureSize */
+    struct share_reader in; /* Reads the response, starting after its StructureSize. */
     struct smb_header header;
 };
 
@@ -42,7 +42,8 @@ static void put_header(struct smb_client *client, struct share_call *call, uint1
                                                         .session = client->session});
 }
 
-/* `bytes` are those that it reads or writes. */
+/* Starts a request. `bytes` is the size of its read or write, which determines the credit
+ * charge. */
 static void begin(struct exchange *x, struct share_client *client, uint16_t command, uint64_t bytes)
 {
     share_call_init(&x->call, client);
@@ -55,6 +56,7 @@ static void begin(struct exchange *x, struct share_client *client, uint16_t comm
     put_header(x->client, &x->call, command, command == SMB_CREATE ? SMB_IS_REPLAY : 0);
 }
 
+/* Assigns the call's message ID and spends its credits. */
 static void number(struct share_client *client, struct share_call *call)
 {
     call->id = client->next_id;
@@ -82,6 +84,7 @@ static void make_ping(struct share_client *client, struct share_call *call)
     SHARE_PUT(&call->request, {2, 4}, {2, 0});
 }
 
+/* Sends a request and waits for the response. Returns its status as an rt_error. */
 RT_BLOCKS static enum rt_error call(struct exchange *x, uint64_t connection,
                                     struct share_wait *wait)
 {
@@ -106,7 +109,7 @@ static enum rt_error end(struct exchange *x, enum rt_error err)
     return share_call_end(&x->client->base, &x->call, &x->in, err);
 }
 
-/* ---- greeting ---- */
+/* ---- session setup ---- */
 
 RT_BLOCKS static enum rt_error negotiate(struct smb_client *client, struct share_wait *wait)
 {
@@ -130,7 +133,8 @@ RT_BLOCKS static enum rt_error negotiate(struct smb_client *client, struct share
     return end(&x, err);
 }
 
-/* Step 1 of NTLM negotiates, and step 3 authenticates nobody: its six fields are empty. */
+/* Sends a SESSION_SETUP with NTLM message `step`: 1 negotiates, and 3 authenticates anonymously,
+ * with six empty fields. */
 RT_BLOCKS static enum rt_error log_on(struct smb_client *client, uint32_t step,
                                       struct share_wait *wait)
 {
@@ -222,7 +226,7 @@ static void put_create(struct exchange *x, const struct share_handle *handle, en
 {
     const uint32_t name_at = SMB_HEADER_BYTES + 56;
     bool is_file = purpose != TO_MAKE_DIRECTORY;
-    bool needs_oplock = handle->writes && !x->client->is_continuous; /* to be durable */
+    bool needs_oplock = handle->writes && !x->client->is_continuous; /* for durability */
     uint32_t access = SMB_READ_ATTRIBUTES | (is_file ? SMB_READ_DATA : 0) |
                       (handle->writes ? SMB_WRITE_DATA | SMB_DELETE : 0);
     SHARE_PUT(x->out, {2, 57}, {1, 0}, {1, needs_oplock ? SMB_OPLOCK_BATCH : SMB_OPLOCK_NONE},
@@ -284,7 +288,7 @@ RT_BLOCKS static enum rt_error set_info(struct share_client *client, struct shar
     return end(&x, call(&x, handle->connection, wait));
 }
 
-/* CLOSE and FLUSH look the same. */
+/* Sends a CLOSE or a FLUSH, which have the same layout. */
 RT_BLOCKS static enum rt_error tell(struct share_client *client, struct share_handle *handle,
                                     uint16_t command, struct share_wait *wait)
 {
@@ -378,7 +382,8 @@ RT_BLOCKS static enum rt_error transfer(struct share_client *client, struct shar
     return end(&x, err);
 }
 
-/* The answer has the first range with data, if any. */
+/* Turns the response to QUERY_ALLOCATED_RANGES into a block status. The response has the first
+ * range with data, if there is one. */
 static void take_status(struct exchange *x, struct rt_disk_request *request)
 {
     const uint64_t start = request->sector * 512, end = start + request->sectors * 512;
@@ -393,6 +398,7 @@ static void take_status(struct exchange *x, struct rt_disk_request *request)
     request->allocated_sectors = until >= start + 512 ? (until - start) / 512 : 1;
 }
 
+/* Sends the IOCTL that queries a range's allocation or zeroes the range. */
 RT_BLOCKS static enum rt_error control(struct share_client *client, struct share_handle *handle,
                                        struct rt_disk_request *request, struct share_wait *wait)
 {

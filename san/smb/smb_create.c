@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#define OPENS_MAX          16384u /* of a share */
+#define OPENS_MAX          16384u /* The limit for one share. */
 #define TIMEOUT_MS         180000u
 #define TIMEOUT_MS_MAX     300000u
 #define MAXIMUM_ALLOWED    0x02000000u
@@ -19,7 +19,7 @@ struct create {
     struct smb_request *request;
     struct smb_share *share;
     struct share_files *files;
-    struct smb_grant grant; /* as it is asked for */
+    struct smb_grant grant; /* What the client requests. */
     uint32_t disposition, options;
     uint8_t oplock;
     struct smb_lease lease;
@@ -124,14 +124,16 @@ static uint32_t take_request(struct create *create)
 
 /* ---- other opens ---- */
 
+/* Returns whether the disposition truncates an existing file. */
 static bool empties(const struct create *create)
 {
     return create->disposition == SMB_SUPERSEDE || create->disposition >= SMB_OVERWRITE;
 }
 
-/* B1: 3.3.5.9.13, Handling the SMB2_CREATE_APP_INSTANCE_ID and SMB2_CREATE_APP_INSTANCE_VERSION
- * Create Contexts. A replay (3.3.5.9.10) does not get the open of its first attempt, but a new one
- * in its place, which neither makes nor empties the file a second time. */
+/* Closes the opens that this CREATE replaces (B1): 3.3.5.9.13, Handling the
+ * SMB2_CREATE_APP_INSTANCE_ID and SMB2_CREATE_APP_INSTANCE_VERSION Create Contexts. A replay
+ * (3.3.5.9.10) gets a new open in place of that of its first attempt, and does not create or
+ * truncate the file a second time. */
 RT_BLOCKS static uint32_t close_predecessors(struct create *create)
 {
     const struct smb_grant *own = &create->grant;
@@ -197,7 +199,7 @@ static uint32_t check_sharing(const struct create *create)
     return SMB_OK;
 }
 
-/* Does one step towards the end of the file's oplock. False: it has none that is in the way. */
+/* Takes one step in breaking a conflicting oplock. Returns false if the file has none. */
 RT_BLOCKS static bool break_oplock(struct create *create)
 {
     struct smb_open *open = create->share->opens;
@@ -253,13 +255,15 @@ static uint32_t check_file(struct create *create)
     return SMB_OK;
 }
 
+/* Returns whether the request's connection and tree still exist. */
 static bool is_awaited(const struct create *create)
 {
     const struct smb_request *request = create->request;
     return request->connection->base.line.stream != NULL && smb_tree_of(request) != NULL;
 }
 
-/* After OK the file exists, and no other open is in the way. */
+/* Finds or creates the file, and resolves conflicts with other opens. After SMB_OK the file
+ * exists and may be opened. */
 RT_BLOCKS static uint32_t clear_the_way(struct create *create)
 {
     for (;;) {
@@ -305,6 +309,7 @@ RT_BLOCKS static enum rt_error open_file(struct create *create, struct smb_open 
     return err;
 }
 
+/* Creates a new open, for a CREATE that is not a reconnect. */
 RT_BLOCKS static uint32_t open_anew(struct create *create, struct smb_open **out)
 {
     const struct share *share = create->share->share;
@@ -361,7 +366,8 @@ RT_BLOCKS static uint32_t reconnect(struct create *create, struct smb_open **out
         (is_second ? !is_same(guid, open->grant.create_guid) : open->is_persistent)) {
         return SMB_NAME_NOT_FOUND;
     }
-    /* The store has no leases, so after a restart a persistent handle comes back without its own. */
+    /* Leases are not stored, so after a restart a persistent handle comes back without its
+     * lease. */
     if (open->lease.version != 0 ? !smb_has_lease(open, create->grant.client, &create->lease)
                                  : create->lease.version != 0 && !open->is_persistent) {
         return SMB_NAME_NOT_FOUND;
@@ -370,7 +376,7 @@ RT_BLOCKS static uint32_t reconnect(struct create *create, struct smb_open **out
         return SMB_INVALID_PARAMETER;
     }
     if (create->share->share->is_read_only && (open->grant.access & ACCESS_TO_CHANGE) != 0) {
-        return SMB_ACCESS_DENIED; /* it was granted before a restart */
+        return SMB_ACCESS_DENIED; /* The access was granted before a restart. */
     }
     RT_REACHED("a handle is reconnected");
     smb_await_idle(create->share, open); /* B2 */

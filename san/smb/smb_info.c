@@ -1,4 +1,4 @@
-/* san/smb/smb_info.c - lists directories, and tells and changes what is known of files.
+/* san/smb/smb_info.c - lists directories, and queries and sets file information.
  *
  * A file has one time and no attributes of its own: those that a client sets are accepted and
  * forgotten. Classes have their numbers of [MS-FSCC] 2.4 and 2.5. */
@@ -67,13 +67,14 @@ void smb_put_summary(struct share_message *out, const struct share_status *statu
     SHARE_PUT(out, {8, allocation_of(status)}, {8, size_of(status)}, {4, attributes_of(status)});
 }
 
-/* Puts a text whose length is a field of 4 bytes at `length_at`. */
+/* Appends a name, and stores its length in the 4-byte field at `length_at`. */
 static void put_name(struct share_message *out, uint32_t length_at, const char *name)
 {
     share_patch(out, length_at, (struct share_field){4, smb_put_text(out, name)});
 }
 
-/* The answers to both queries begin alike. Returns where their data do. */
+/* Appends the common start of QUERY_INFO and QUERY_DIRECTORY responses. Returns the offset of
+ * the data. */
 static uint32_t begin_data(struct share_message *out)
 {
     SHARE_PUT(out, {2, 9}, {2, ANSWER_DATA_AT}, {4, 0});
@@ -85,7 +86,8 @@ static void end_data(struct share_message *out, uint32_t start)
     share_patch(out, start - 4, (struct share_field){4, out->length - start});
 }
 
-/* CLOSED: others have moved or removed its file, and its path is no longer that of the open. */
+/* Looks up an open's file by its path. Returns RT_CLOSED if another program has moved or removed
+ * the file. */
 RT_BLOCKS static enum rt_error look_up_open(struct share_files *files, const struct smb_open *open,
                                             struct share_status *out)
 {
@@ -161,7 +163,8 @@ static void put_entry(struct share_message *out, uint32_t class, const char *nam
     put_name(out, length_at, name);
 }
 
-/* Returns whether it has put any. */
+/* Appends the matching directory entries that fit in `room` bytes. Returns whether there were
+ * any. */
 static bool put_entries(struct smb_request *request, uint32_t class, uint32_t room, bool only_one)
 {
     struct share_message *out = request->out;
@@ -312,7 +315,7 @@ RT_BLOCKS static uint32_t describe_system(struct smb_request *request, uint32_t 
     case DEVICE:
         SHARE_PUT(out, {4, 7}, {4, 0x20}); /* a disk that is mounted */
         break;
-    case ATTRIBUTES: /* names are Unicode and their case counts; files are sparse */
+    case ATTRIBUTES: /* names are Unicode and case-sensitive; files are sparse */
         SHARE_PUT(out, {4, 0x47}, {4, SHARE_NAME_BYTES - 1}, {4, 0});
         put_name(out, out->length - 4, "NTFS");
         break;
@@ -369,7 +372,8 @@ RT_BLOCKS static uint32_t set_disposition(struct smb_request *request, bool dele
     return SMB_OK;
 }
 
-/* Opens know their files by path, so no other may have either name or lie below it. */
+/* Renames an open's file. Opens refer to their files by path, so this fails if another open is
+ * at or below either name. */
 RT_BLOCKS static enum rt_error move(struct smb_share *share, struct smb_open *open, const char *to,
                                     bool replaces)
 {

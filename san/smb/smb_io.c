@@ -13,7 +13,7 @@ static const struct share_files_kind *kind_of(const struct smb_request *request)
     return request->share->share->files->kind;
 }
 
-/* It has a file if it has that access. */
+/* Checks that the open is a file with the given access. After SMB_OK, `open->file` is set. */
 static uint32_t check_access(const struct smb_request *request, uint32_t access)
 {
     return request->open->is_directory                   ? SMB_INVALID_DEVICE_REQUEST
@@ -165,7 +165,7 @@ uint32_t smb_control(struct smb_request *request)
               {8, request->open->grant.id}, {4, CONTROL_DATA_AT}, {4, 0}, {4, CONTROL_DATA_AT},
               {12, 0});
     const uint32_t start = out->length;
-    uint32_t status = code == SMB_SET_SPARSE               ? SMB_OK /* all files are */
+    uint32_t status = code == SMB_SET_SPARSE               ? SMB_OK /* all files are sparse */
                       : code == SMB_SET_ZERO_DATA          ? clear(request, &input)
                       : code == SMB_QUERY_ALLOCATED_RANGES ? list_data(request, &input, room)
                                                            : SMB_INVALID_DEVICE_REQUEST;

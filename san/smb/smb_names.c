@@ -13,7 +13,8 @@ static bool is_reserved(uint8_t byte)
     return byte != 0 && strchr("\\:*?\"<>|", byte) != NULL;
 }
 
-/* 0 if no character begins here. Overlong forms and surrogates are none. */
+/* Returns the length of the UTF-8 character at `at`, or 0 if it is invalid, overlong or a
+ * surrogate. */
 static uint32_t character_bytes(const uint8_t *at)
 {
     if (at[0] < 0xc2 || at[0] > 0xf4) {
@@ -30,7 +31,7 @@ static uint32_t character_bytes(const uint8_t *at)
     return at[1] >= least && at[1] <= most ? bytes : 0;
 }
 
-/* The byte whose substitute begins here, or 0. */
+/* Returns the byte whose substitute begins at `at`, or 0. */
 static uint8_t substituted_byte(const uint8_t *at)
 {
     if (at[0] != SUBSTITUTE_LEAD || character_bytes(at) == 0 || at[1] < SUBSTITUTE_NEXT) {
@@ -69,7 +70,7 @@ static bool add_shown_name(char path[SHARE_PATH_BYTES], const char *shown)
         at += byte != 0 ? SUBSTITUTE_BYTES : 1;
     }
     stored[length] = 0;
-    /* N1. This also refuses reserved characters, and a name that is too long. */
+    /* The round trip enforces N1. It also rejects reserved characters and overlong names. */
     return strcmp(smb_show_path(stored, again), shown) == 0 && share_path_add(path, stored, length);
 }
 

@@ -1,8 +1,8 @@
 /* san/smb/smb_names.h - the names under which clients see files that SMB cannot name.
  *
- * A name in a served folder may hold characters that SMB reserves, and bytes that are no UTF-8.
- * Each such byte B is shown as the private character U+EF00 + B. The range from U+F000 is left
- * alone, because clients put their own substitutes there (Microsoft, KB 117258).
+ * A name in a served folder may hold characters that SMB reserves, and bytes that are not valid
+ * UTF-8. Each such byte B is shown as the private-use character U+EF00 + B. The range from
+ * U+F000 is left alone, because clients put their own substitutes there (Microsoft, KB 117258).
  *
  *  N1. Each stored name has one shown name, and no two have the same: where a stored name holds
  *      one of the substitutes itself, its three bytes are replaced too. */
@@ -14,9 +14,10 @@
 
 #define SMB_SHOWN_BYTES (3 * SHARE_PATH_BYTES)
 
-/* A stored name or path as UTF-8 for smb_put_text. Returns `out`. */
+/* Converts a stored name or path to the UTF-8 that clients see, for smb_put_text. Returns `out`. */
 const char *smb_show_path(const char *stored, char out[SMB_SHOWN_BYTES]);
-/* The stored path for one that a client has sent. False: no file can have it. */
+/* Converts a path that a client has sent to the stored path. Returns false if no file can have
+ * that path. */
 RT_CHECKED bool smb_take_path(struct share_reader sent, char out[SHARE_PATH_BYTES]);
 
 #endif

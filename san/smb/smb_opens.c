@@ -12,7 +12,8 @@ static struct rt *rt_of(const struct smb_share *share)
     return share->server->base.rt;
 }
 
-/* The server cancels none of its tasks. */
+/* Waits for a change of the share. The wait cannot fail, because the server cancels none of its
+ * tasks. */
 RT_BLOCKS static void await_change(struct smb_share *share)
 {
     enum rt_error err = rt_wait(rt_of(share), &share->changed, RT_FOREVER);
@@ -107,8 +108,8 @@ enum rt_error smb_store_open(struct smb_share *share, const struct smb_open *ope
     return err;
 }
 
-/* Other programs are kept out of the file while its client is awaited. A failure shows when that
- * reconnects. */
+/* Opens the file of a restored handle, to keep other programs out until its client reconnects. A
+ * failure is reported at the reconnect. */
 RT_BLOCKS static void hold_file(const struct share *share, struct smb_open *open)
 {
     const struct share_files_kind *kind = share->files->kind;
@@ -179,7 +180,8 @@ void smb_disconnect_open(struct smb_share *share, struct smb_open *open, bool ke
     rt_signal_all(rt_of(share), &share->server->base.changed);
 }
 
-/* Whether the file is to go with this open. If others remain, it goes with the last of them. */
+/* Returns whether closing this open deletes its file. If other opens remain, marks them so that
+ * the last one deletes it. */
 static bool is_last_of_doomed(struct smb_share *share, const struct smb_open *open)
 {
     bool is_doomed = open->deletes_on_close || open->is_delete_pending, is_last = true;
@@ -227,12 +229,12 @@ void smb_close_expired(struct smb_share *share)
     for (struct smb_open *open = share->opens, *next; open != NULL; open = next) {
         next = open->next;
         if (is_expired(open, rt_now(rt_of(share)))) {
-            (void)!smb_close_open(share, open); /* one that stays is tried again */
+            (void)!smb_close_open(share, open); /* A failed close is retried later. */
         }
     }
 }
 
-/* Returns when the next open expires. */
+/* Closes the expired opens of all shares. Returns when the next open expires. */
 RT_BLOCKS static rt_time expire(struct smb_server *server)
 {
     rt_time next = RT_FOREVER;

@@ -1,7 +1,8 @@
 /* san/smb/smb_oplocks.c - lets one client at a time cache a file.
  *
- * An oplock is granted only to the one open of a file, and a lease only if all its opens have that
- * lease. Any other open of its data first breaks them to none, so no later request has to. */
+ * An oplock is granted only to the sole open of a file, and a lease only if all opens of the
+ * file have that lease. Any other open of the file's data first breaks them to none, so later
+ * requests never have to. */
 #include "san/smb/smb_parts.h"
 
 #include <string.h>
@@ -47,7 +48,7 @@ bool smb_has_lease(const struct smb_open *open, const uint8_t client[SMB_GUID_BY
            memcmp(open->grant.client, client, SMB_GUID_BYTES) == 0;
 }
 
-/* One that is connected, if there is any. */
+/* A connected open is preferred. */
 struct smb_open *smb_find_lease(const struct smb_share *share, const uint8_t client[SMB_GUID_BYTES],
                                 const struct smb_lease *lease)
 {
@@ -61,8 +62,8 @@ struct smb_open *smb_find_lease(const struct smb_share *share, const uint8_t cli
     return found;
 }
 
-/* Gives the other opens of its lease what this one has. Those that wait for their client on the
- * strength of that lease expire with it. */
+/* Copies an open's lease state to the other opens of that lease. Disconnected durable opens
+ * expire when the lease stops caching handles. */
 static void spread(const struct smb_share *share, const struct smb_open *open)
 {
     for (struct smb_open *each = share->opens; each != NULL; each = each->next) {
@@ -126,7 +127,8 @@ static void put_no_oplock(struct share_message *out, const struct smb_open *open
     SHARE_PUT(out, {2, 24}, {1, SMB_OPLOCK_NONE}, {5, 0}, {8, open->grant.id}, {8, open->grant.id});
 }
 
-/* It sends without the turn, for a client that does not read must hold up nobody else. */
+/* Sends a break notification. The share's turn is released during the send, so that a client
+ * that does not read blocks nobody else. */
 RT_BLOCKS static void begin_break(struct smb_share *share, struct smb_open *open)
 {
     struct share_connection *connection = &open->connection->base;

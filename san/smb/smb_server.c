@@ -1,4 +1,4 @@
-/* san/smb/smb_server.c - takes a message apart, and has its commands carried out in their order. */
+/* san/smb/smb_server.c - splits a message into its commands, and dispatches them in order. */
 #include "san/smb/smb_parts.h"
 
 #define SMB1_MAGIC  0x424d53ffu
@@ -16,7 +16,7 @@ static const struct command {
     uint32_t (*carry_out)(struct smb_request *request); /* NULL: it is not supported */
     uint16_t structure_size;
     enum needs needs;
-    uint8_t file_id_at; /* in its body; 0: it has none */
+    uint8_t file_id_at; /* The offset of the FileId in the body, or 0 if there is none. */
 } commands[SMB_COMMANDS] = {
     [SMB_NEGOTIATE] = {smb_negotiate, 36, NOTHING, 0},
     [SMB_SESSION_SETUP] = {smb_set_up_session, 25, NOTHING, 0},
@@ -36,7 +36,8 @@ static const struct command {
     [SMB_OPLOCK_BREAK] = {smb_acknowledge_break, 24, SHARE, 8},
 };
 
-/* Two have one number, and differ in their size. */
+/* Returns a command's table entry. Oplock and lease break acknowledgements share a number, and
+ * differ in StructureSize. */
 static const struct command *command_of(uint16_t number, struct share_reader body)
 {
     static const struct command lease_break = {smb_acknowledge_lease_break, 36, SHARE, 0};
@@ -45,6 +46,7 @@ static const struct command *command_of(uint16_t number, struct share_reader bod
                : &commands[number];
 }
 
+/* Finds the open that the FileId at `at` names, and marks it busy. */
 static uint32_t take_open(struct smb_request *request, uint32_t at)
 {
     struct share_reader field = share_part(&request->in, SMB_HEADER_BYTES + at, 16);
@@ -122,7 +124,8 @@ static uint16_t grant_credits(struct smb_connection *connection, const struct sm
     return (uint16_t)granted;
 }
 
-/* A related command inherits the failure of a CREATE. */
+/* Runs one command and appends its response. `inherited` is the status of an earlier CREATE,
+ * whose failure a related command repeats. */
 RT_BLOCKS static uint32_t answer(struct smb_request *request, uint32_t inherited)
 {
     struct share_message *out = request->out;
@@ -149,7 +152,7 @@ RT_BLOCKS static uint32_t answer(struct smb_request *request, uint32_t inherited
     return status;
 }
 
-/* False: the connection is to end. */
+/* Runs all commands of a compound message. Returns false if the connection must end. */
 RT_BLOCKS static bool answer_all(struct smb_request *request)
 {
     struct share_reader all = share_message_reader(request->message);
@@ -165,7 +168,7 @@ RT_BLOCKS static bool answer_all(struct smb_request *request)
             return false;
         }
         if (request->header.command == SMB_CANCEL) {
-            return next == 0; /* it has no answer, and what it names ends by itself */
+            return next == 0; /* CANCEL has no response, and its target completes anyway. */
         }
         request->in.length = next > 0 ? next : request->in.length;
         if ((request->header.flags & SMB_IS_RELATED) == 0) {

@@ -97,7 +97,7 @@ void smb_end_session(struct smb_server *server, uint64_t id)
     smb_disconnect_opens(server, id, 0);
 }
 
-/* The message of NTLM in a token, behind its signature. */
+/* Returns a reader for the NTLM message in a token, positioned after its signature. */
 static struct share_reader find_ntlm(struct share_reader token, bool *is_wrapped)
 {
     uint32_t at = 0;
@@ -135,8 +135,8 @@ static void put_challenge(struct smb_request *request, bool is_wrapped)
     SHARE_PUT(out, {4, 0});
 }
 
-/* A further channel of the same client gets the trees that the session has now. The server does not
- * announce this, because it cannot sign. */
+/* Binds an additional channel of the same client to a session, with the trees that the session
+ * has now. The server does not advertise multichannel, because it cannot sign. */
 static uint32_t bind_session(struct smb_request *request)
 {
     struct smb_connection *own = request->connection;

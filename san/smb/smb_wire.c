@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#define WRITE_BYTES       48u /* of the fixed part of the request */
+#define WRITE_BYTES       48u /* The size of the fixed part of a WRITE request. */
 #define READ_ANSWER_BYTES 16u
 #define CONTEXT_BYTES     16u
 

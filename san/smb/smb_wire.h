@@ -152,10 +152,11 @@ struct smb_header {
     uint32_t status, flags, next, tree;
     uint64_t message_id, session;
 };
-/* The reader fails if it is none. */
+/* Parses a header. The reader fails if the input is not an SMB 2 header. */
 struct smb_header smb_take_header(struct share_reader *in);
 void smb_put_header(struct share_message *out, const struct smb_header *header);
-/* For struct share_framing: the data of a lone WRITE, and of the answer to a READ, are no head. */
+/* The `measure_head` of struct share_framing. The head is everything but the data of an
+ * uncompounded WRITE request or READ response. */
 uint32_t smb_measure_head(void *context, struct share_reader head);
 
 /* Create contexts, 2.2.13.2. */
@@ -171,16 +172,18 @@ enum smb_context {
     SMB_LEASE,
     SMB_CONTEXTS
 };
-/* The data of each that the list has; `bytes` is NULL for the others. False: it is malformed. */
+/* Sets a reader for the data of each context in the list. `bytes` is NULL for absent contexts.
+ * Returns false if the list is malformed. */
 RT_CHECKED bool smb_take_contexts(struct share_reader list, struct share_reader out[SMB_CONTEXTS]);
-/* Begins one whose data of so many bytes the caller puts next. `*last` is where the one before it
- * begins, or 0. */
+/* Appends the header of a create context, whose `bytes` of data the caller appends next. `*last`
+ * is the offset of the previous context, or 0. */
 void smb_put_context(struct share_message *out, uint32_t *last, enum smb_context context,
                      uint32_t bytes);
 
-/* From UTF-16 to UTF-8. False: it is no text, or too long. */
+/* Converts UTF-16 to UTF-8. Returns false if the text is invalid or too long. */
 RT_CHECKED bool smb_take_text(struct share_reader text, char *out, size_t capacity);
-/* The other way, with "\" for "/". Returns the bytes put. What is no UTF-8 becomes U+FFFD. */
+/* Appends UTF-8 text as UTF-16, with "\" for "/" and U+FFFD for invalid input. Returns the
+ * number of bytes appended. */
 uint32_t smb_put_text(struct share_message *out, const char *text);
 
 uint32_t smb_status_of(enum rt_error err);

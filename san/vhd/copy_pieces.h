@@ -10,7 +10,7 @@ struct copy_piece {
     uint64_t sector, sectors;
 };
 
-/* Start with {.copy, .context}. */
+/* A batch of pieces to copy. Initialize with {.copy, .context}. */
 struct copy_pieces {
     enum rt_error (*copy)(struct rt *rt, void *context, struct copy_piece piece); /* may block */
     void *context;
@@ -21,10 +21,12 @@ struct copy_pieces {
 };
 
 bool copy_pieces_are_full(const struct rt *rt, const struct copy_pieces *pieces);
-/* Adds as much of a range as there is room for, in pieces of up to `sectors_max`. Returns how much. */
+/* Adds as much of a range as fits, in pieces of up to `sectors_max`. Returns the number of
+ * sectors added. */
 uint64_t copy_pieces_add(const struct rt *rt, struct copy_pieces *pieces, struct copy_piece range,
                          uint64_t sectors_max);
-/* Returns the first error, when none is under way any more. Nobody cancels the caller. */
+/* Copies the pieces in parallel, waits for all that began, and returns the first error. The
+ * caller must not be cancelled. */
 RT_CHECKED RT_BLOCKS enum rt_error copy_pieces_run(struct rt *rt, struct copy_pieces *pieces);
 
 #endif

@@ -1,4 +1,4 @@
-/* san/vhd/vhd_driver.c - tells the format of a file, and hands each call to its driver. */
+/* san/vhd/vhd_driver.c - detects the format of a file, and dispatches each call to its driver. */
 #include "san/vhd/vhd_driver.h"
 
 #include "san/vhd/vhd_disk.h"
@@ -40,7 +40,8 @@ bool vhd_format_of_name(const char *path, enum vhd_format *out)
 bool vhd_format_of_ends(const uint8_t *first, const uint8_t *last, uint64_t bytes,
                         enum vhd_format *out)
 {
-    /* The first sector of a fixed VHD is its guest's, and so may be the last one of a VHDX. */
+    /* The first sector of a fixed VHD is guest data, and the last sector of a VHDX may be, so
+     * either can imitate the other format. */
     bool is_fixed_vhd = vhd_is_good_footer(last) && get_be32(last + VHD_FOOTER_KIND) == VHD_FIXED &&
                         get_be64(last + VHD_FOOTER_BYTES_NOW) == bytes - VHD_FOOTER_BYTES;
     *out = memcmp(first, "vhdxfile", 8) == 0 && !is_fixed_vhd ? VHD_FORMAT_VHDX : VHD_FORMAT_VHD;
@@ -63,7 +64,7 @@ enum rt_error vhd_recognise(struct rt *rt, const struct vhd_file *file, struct v
     }
     if (err == RT_OK && !vhd_format_of_ends(ends->first, ends->last, file->bytes, &format) &&
         end > VHDX_FIRST_HEADER_AT) {
-        /* A VHDX that has lost its signature is to be refused in its own terms. */
+        /* A VHDX that has lost its signature should be refused with VHDX diagnostics. */
         uint8_t start[8] = {0};
         err = vhd_file_read(rt, file, VHDX_FIRST_HEADER_AT, start, sizeof start, deadline);
         format = memcmp(start, "head", 4) == 0 ? VHD_FORMAT_VHDX : VHD_FORMAT_VHD;

@@ -1,8 +1,9 @@
-/* san/vhd/vhd_driver.h - what a format of files brings, to stand behind san/vhd/vhd.h.
+/* san/vhd/vhd_driver.h - the interface that a disk file format implements for san/vhd/vhd.h.
  *
- * Requests, chains of parents and merges are the same for all formats. A driver says where the
- * sectors of one disk lie, gives them a place, and makes durable what names them. Sectors have 512
- * bytes here, whatever the disk's own have. Calls that are named as in vhd.h do what it says. */
+ * Requests, parent chains and merges are the same for all formats. A driver locates the sectors
+ * of one disk, allocates them, and makes their metadata durable. Sectors have 512 bytes here,
+ * whatever the disk's own size is. Functions that are named as in vhd.h behave as described
+ * there. */
 #ifndef ORRERY_SAN_VHD_DRIVER_H
 #define ORRERY_SAN_VHD_DRIVER_H
 
@@ -26,11 +27,12 @@ struct vhd_driver {
     RT_BLOCKS enum rt_error (*check)(struct rt *rt, const struct vhd_file *file, bool repair,
                                      void (*found)(void *context, const struct vhd_damage *damage),
                                      void *context, rt_time deadline);
-    /* Fills in a disk that has only its file, and writes nothing. INVALID after a finding. */
+    /* Loads a disk of which only `file` is set, without writing. Returns RT_INVALID after a
+     * finding. */
     RT_BLOCKS enum rt_error (*load)(struct rt *rt, struct vhd *vhd, const struct vhd_ends *ends,
                                     bool is_damaged, struct vhd_findings *findings,
                                     rt_time deadline);
-    /* Also after `load` has failed. */
+    /* Frees the driver's state. It is also called after a failed `load`. */
     void (*unload)(struct rt *rt, struct vhd *vhd);
     void (*info)(const struct vhd *vhd, struct vhd_info *out);
 
@@ -41,34 +43,37 @@ struct vhd_driver {
     RT_BLOCKS enum rt_error (*parent_path)(struct rt *rt, const struct vhd *vhd, uint32_t index,
                                            char *out, uint32_t capacity, bool *relative,
                                            rt_time deadline);
-    /* Optional, alone: the disk's sectors are about to be written to its parent. */
+    /* Prepares for writing the disk's sectors to its parent, with exclusive use of the disk. May
+     * be NULL. */
     RT_BLOCKS enum rt_error (*begin_merge)(struct vhd *vhd, rt_time deadline);
 
     /* ---- blocks; a disk whose block_bytes is 0 has none, and is the start of its file ---- */
-    /* Whether the disk itself has the sector, and how many of the next have the same answer. */
+    /* Sets `*own` to whether the disk itself has the sector, and shortens `*sectors` to the run
+     * with the same answer. */
     RT_BLOCKS enum rt_error (*look)(struct rt *rt, struct vhd *vhd, uint64_t sector,
                                     uint64_t *sectors, bool *own, rt_time deadline);
-    /* The sector of the file for one that the disk has. VHD_NOWHERE: it is zero and has none. */
+    /* Returns the file sector that holds one of the disk's own sectors, or VHD_NOWHERE for an
+     * unallocated zero sector. */
     uint64_t (*place_of)(const struct vhd *vhd, uint64_t sector);
-    /* False: the whole block is the parent's, also after a crash. */
+    /* Returns false if the whole block is the parent's, and would be after a crash too. */
     bool (*has_block)(const struct vhd *vhd, uint32_t block);
     /* Whether data in the block need a commit to be found after a crash. */
     bool (*is_pending)(const struct vhd *vhd, uint32_t block);
-    /* Sectors of one block are about to be written: gives them a place, if they have none. */
+    /* Prepares sectors of one block for a write, allocating file space if they have none. */
     RT_BLOCKS enum rt_error (*allocate)(struct rt *rt, struct vhd *vhd, uint64_t sector,
                                         uint64_t sectors, rt_time deadline);
-    /* They were written, and are the disk's own now. */
+    /* Marks sectors as the disk's own, after they were written. */
     RT_BLOCKS enum rt_error (*mark)(struct rt *rt, struct vhd *vhd, uint64_t sector,
                                     uint64_t sectors, rt_time deadline);
-    /* Leaves blocks to the parent, durably. They lie in one group of VHD_ENTRIES, and nobody writes
-     * to them meanwhile. */
+    /* Drops blocks durably, so that they read from the parent. They must be in one group of
+     * VHD_ENTRIES, and must not be written meanwhile. */
     RT_BLOCKS enum rt_error (*drop)(struct rt *rt, struct vhd *vhd, uint32_t first, uint32_t count,
                                     rt_time deadline);
-    /* All that was written to this disk is durable, with what names it. */
+    /* Makes all writes to this disk durable, together with their metadata. */
     RT_BLOCKS enum rt_error (*commit)(struct rt *rt, struct vhd *vhd, rt_time deadline);
     RT_BLOCKS enum rt_error (*write_back)(struct rt *rt, struct vhd *vhd, rt_time deadline);
 
-    /* ---- changes of the whole ---- */
+    /* ---- operations on the whole disk ---- */
     RT_BLOCKS enum rt_error (*resize)(struct rt *rt, struct vhd *vhd, uint64_t bytes,
                                       char why[VHD_WHY_BYTES], rt_time deadline);
     RT_BLOCKS enum rt_error (*compact)(struct rt *rt, struct vhd *vhd, uint64_t *freed_bytes,
@@ -76,7 +81,8 @@ struct vhd_driver {
     RT_BLOCKS enum rt_error (*reconnect)(struct rt *rt, struct vhd *vhd,
                                          const struct vhd_create_options *options,
                                          char why[VHD_WHY_BYTES], rt_time deadline);
-    /* From block `first` on; sets `file_offset` and `bitmap_bytes`. */
+    /* Implements vhd_claim_from, starting at block `first`. Sets `file_offset` and
+     * `bitmap_bytes`. */
     RT_BLOCKS enum rt_error (*claim)(struct rt *rt, struct vhd *vhd, uint32_t first,
                                      struct vhd_claim *out, rt_time deadline);
     enum rt_error (*disown_spare_room)(struct rt *rt, struct vhd *vhd, struct vhd_room *out);
@@ -85,7 +91,7 @@ struct vhd_driver {
 extern const struct vhd_driver vhd1_driver; /* VHD, the first version: this folder */
 extern const struct vhd_driver vhdx_driver; /* san/vhdx */
 
-/* Reads the ends of a file and tells its format. A file of neither format is taken for a VHD. */
+/* Reads the ends of a file and selects its driver. A file of neither format is treated as a VHD. */
 RT_CHECKED RT_BLOCKS enum rt_error vhd_recognise(struct rt *rt, const struct vhd_file *file,
                                                  struct vhd_ends *ends,
                                                  const struct vhd_driver **out, rt_time deadline);

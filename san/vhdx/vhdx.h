@@ -1,10 +1,10 @@
-/* san/vhdx/vhdx.h - what the files of the VHDX driver share. Everybody else uses san/vhd/vhd.h.
+/* san/vhdx/vhdx.h - the internals of the VHDX driver. Other modules use san/vhd/vhd.h.
  *
  *     | identifier, 2 headers, 2 region tables | log | metadata | table | block | bitmap | ... |
  *     0                                        1 MiB; from here on in any order, in whole MiB
  *
- * A write goes to its block at once. The pages of the table (the BAT) and of sector bitmaps that
- * name it change in memory, and a commit takes them all to the file in one entry of the log:
+ * A write goes to its block at once. The affected pages of the table (the BAT) and of the sector
+ * bitmaps change in memory, and a commit writes them all to the file through one log entry:
  *
  *     flush ─► entry, flush ─► the first time: both headers name the log ─► pages, flush
  *
@@ -28,8 +28,8 @@
 #include "san/vhdx/vhdx_wire.h"
 
 #define VHDX_FILE_BYTES_MAX (UINT64_C(128) << 40)
-#define VHDX_DIRTY_MAX      126u /* pages: one sector of the log describes so many */
-#define VHDX_BITMAP_PAGES   256u /* kept in memory */
+#define VHDX_DIRTY_MAX      126u /* The most pages that one sector of the log can describe. */
+#define VHDX_BITMAP_PAGES   256u /* The most bitmap pages that are cached in memory. */
 #define VHDX_FLAWS_MAX      3u
 
 struct vhdx_span {
@@ -40,7 +40,7 @@ struct vhdx_span {
 struct vhdx_page {
     uint64_t at;
     bool is_dirty;
-    bool is_loose; /* only the list of dirty pages has it */
+    bool is_loose; /* The page is owned by the dirty list alone. */
     uint8_t bytes[VHDX_PAGE_BYTES];
 };
 
@@ -48,9 +48,9 @@ struct vhdx_header {
     uint64_t sequence;
     uint8_t file_guid[VHDX_GUID_BYTES], data_guid[VHDX_GUID_BYTES], log_guid[VHDX_GUID_BYTES];
     struct vhdx_span log;
-    uint32_t copy; /* the current one */
-    bool
-        is_unsaved; /* a write of it has failed, so the file may have these values or earlier ones */
+    uint32_t copy; /* Which of the file's two headers is current. */
+    /* A header write failed, so the file may have these values or older ones. */
+    bool is_unsaved;
 };
 
 /* The metadata items that we know. */
@@ -68,20 +68,20 @@ struct vhdx_replay {
     uint8_t *log;
     struct vhdx_update {
         struct vhdx_span span;
-        const uint8_t *page; /* in `log`; NULL: zeroes */
+        const uint8_t *page; /* The new content, in `log`, or NULL for zeroes. */
     } * updates;
     uint32_t count, entries;
-    uint64_t file_bytes; /* that the file needs afterwards */
+    uint64_t file_bytes; /* The size that the file needs after the replay. */
 };
 
 /* The log that we write. */
 struct vhdx_log {
     uint8_t guid[VHDX_GUID_BYTES];
-    uint64_t sequence; /* of the last entry; 0: the log is empty */
-    bool is_named;     /* by both headers */
+    uint64_t sequence; /* The last entry's sequence number, or 0 if the log is empty. */
+    bool is_named;     /* Both headers have the log's GUID. */
     struct vhdx_page *dirty[VHDX_DIRTY_MAX];
     uint32_t dirty_count;
-    /* Of a commit that is under way or has failed; the next one finishes it. */
+    /* The log entry of a commit that is in progress or has failed. The next commit finishes it. */
     uint8_t *entry;
 };
 
@@ -101,25 +101,26 @@ struct vhdx {
 
     struct vhdx_span table_region, metadata_region, *other_regions;
     uint32_t other_count;
-    uint32_t regions_copy; /* the one that counts */
+    uint32_t regions_copy; /* Which of the two region tables is in use. */
     uint64_t end;          /* where the next block goes */
 
-    /* A page of the table that is NULL has no offsets, and `fills` has the state of its blocks. */
+    /* The pages of the BAT. A page without any offsets may be NULL, and `fills` then has the
+     * state of its blocks. */
     struct vhdx_page **table;
     uint8_t *fills;
     uint32_t table_pages;
-    uint32_t chunk_blocks; /* that share a sector bitmap */
+    uint32_t chunk_blocks; /* The number of blocks that share a sector bitmap. */
     struct vhdx_page *bitmaps[VHDX_BITMAP_PAGES];
 
     struct vhdx_replay replay;
     struct vhdx_log log;
-    bool is_touched, has_new_data_guid; /* X5 */
+    bool is_touched, has_new_data_guid; /* FileWriteGuid, DataWriteGuid were renewed (X5). */
     bool is_dropping; /* blocks have left the table in memory, and perhaps not in the file */
-    bool is_stale;    /* a change has failed that may yet take effect: no other may follow */
-    struct vhdx_lock writing;    /* headers, the log, and the places of `bitmaps` */
-    struct vhdx_lock allocating; /* `end`; taken before `writing` */
+    bool is_stale;    /* A failed change may still take effect, so no other may follow. */
+    struct vhdx_lock writing;    /* Protects the headers, the log and the slots of `bitmaps`. */
+    struct vhdx_lock allocating; /* Protects `end`. It is taken before `writing`. */
 
-    /* Damage that the rest of the file makes up for. */
+    /* Damage that was tolerated, because the file has redundancy for it. */
     struct vhd_damage flaws[VHDX_FLAWS_MAX];
     uint32_t flaw_count;
 };
@@ -144,28 +145,32 @@ static inline struct vhd_subject vhdx_subject(struct vhd_findings *findings, con
 
 /* ---- vhdx_file.c: bytes, checksums, GUIDs, locks ---- */
 bool vhdx_is_zero(const uint8_t *bytes, size_t length);
-/* As the file is after the replay of its log. */
+/* These two return the file's size and content as they are after the replay of its log. */
 uint64_t vhdx_file_bytes(const struct vhdx *x);
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_read(const struct vhdx *x, uint64_t at, uint8_t *out,
                                              uint32_t length, rt_time deadline);
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_write_durably(struct vhdx *x, uint64_t at,
                                                       const uint8_t *bytes, uint32_t length,
                                                       rt_time deadline);
-/* Whether a span is in whole MiB, behind the headers and within the file; else a finding. */
+/* Checks that a span is in whole MiB, after the headers and within the file. Otherwise reports a
+ * finding and returns false. */
 bool vhdx_judge_span(const struct vhd_subject *subject, uint32_t field, struct vhdx_span span,
                      uint64_t file_bytes);
 uint32_t vhdx_checksum(struct rt *rt, const uint8_t *bytes, uint32_t length);
+/* Stores a structure's checksum in it. */
 void vhdx_seal(struct rt *rt, uint8_t *bytes, uint32_t length);
-/* Whether a structure has its signature of four letters and its checksum; else a finding. */
+/* Checks a structure's four-letter signature and its checksum. On a mismatch, reports a finding
+ * and returns false. */
 bool vhdx_judge_seal(struct rt *rt, const struct vhd_subject *subject, const char *signature,
                      const uint8_t *bytes, uint32_t length);
-/* Findings that end in `*out`, which keeps the first. */
+/* Returns a findings sink that stores the first finding in `*out`. */
 struct vhd_findings vhdx_capture(struct vhd_damage *out);
+/* Reports captured damage as a finding. */
 void vhdx_tell(struct vhd_findings *findings, const struct vhd_damage *damage);
 void vhdx_add_flaw(struct vhdx *x, const struct vhd_damage *damage);
-/* Between the order in which a GUID is stored and that in which it is printed. */
+/* Converts a GUID between its stored and its printed byte order. */
 void vhdx_turn_guid(uint8_t out[VHDX_GUID_BYTES], const uint8_t guid[VHDX_GUID_BYTES]);
-/* One that this file has not had. `site` is as for rt_draw. */
+/* Draws a GUID that this file has not had before. `site` is as for rt_draw. */
 void vhdx_draw_guid(const struct vhdx *x, const char *site, uint8_t out[VHDX_GUID_BYTES]);
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_lock(struct vhdx *x, struct vhdx_lock *lock,
                                              rt_time deadline);
@@ -176,8 +181,10 @@ RT_CHECKED RT_BLOCKS enum rt_error vhdx_load_header(struct vhdx *x, struct vhd_f
                                                     rt_time deadline);
 /* Writes `x->header` to both copies, the current one last. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_store_header(struct vhdx *x, rt_time deadline);
-/* X4 and X5: before any change. */
+/* Whether a change affects only the file, or also the data that the disk's user sees. */
 enum vhdx_change { VHDX_CHANGES_FILE, VHDX_CHANGES_DATA };
+/* Replays a found log and renews the headers' GUIDs if needed. Call it before any change (X4,
+ * X5). */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_touch(struct vhdx *x, enum vhdx_change change,
                                               rt_time deadline);
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_set_data_guid(struct vhdx *x,
@@ -187,34 +194,37 @@ RT_CHECKED RT_BLOCKS enum rt_error vhdx_set_data_guid(struct vhdx *x,
 /* ---- vhdx_regions.c ---- */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_load_regions(struct vhdx *x, struct vhd_findings *findings,
                                                      rt_time deadline);
-/* Into zeroes, for a new file. */
+/* Builds the region table of a new file in the zeroed buffer `out`. */
 void vhdx_make_regions(const struct vhdx *x, uint8_t out[VHDX_DIRECTORY_BYTES]);
-/* Makes both copies equal, with the table at that place. Alone. */
+/* Rewrites both region tables, with the BAT at `table`. It needs exclusive use of the disk. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_store_regions(struct vhdx *x, struct vhdx_span table,
                                                       rt_time deadline);
 
 /* ---- vhdx_metadata.c ---- */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_load_metadata(struct vhdx *x, struct vhd_findings *findings,
                                                       rt_time deadline);
-/* The used part of a metadata region, in whole pages; rt_free it. */
+/* The input and output of vhdx_make_metadata. `bytes` is the used part of a metadata region, in
+ * whole pages, and the caller frees it with rt_free. */
 struct vhdx_items {
     const struct vhdx_metadata *known;
-    const struct vhdx *of_file, *of_disk; /* whose further items it takes; each may be NULL */
+    const struct vhdx *of_file, *of_disk; /* The sources of unknown items. Each may be NULL. */
     uint8_t *bytes;
     uint32_t length;
 };
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_make_metadata(struct rt *rt, struct vhdx_items *items,
                                                       rt_time deadline);
-/* Replaces the items in the file at once. NO_SPACE also if they are too large for that. Alone. */
+/* Replaces the file's metadata items atomically. Also returns RT_NO_SPACE if they are too large
+ * for that. It needs exclusive use of the disk. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_store_metadata(struct vhdx *x,
                                                        const struct vhdx_metadata *known,
                                                        const struct vhdx *of_disk,
                                                        rt_time deadline);
 
 /* ---- vhdx_locator.c ---- */
-/* Judges the locator in `x->metadata`, and takes the linkages from it. */
+/* Validates the parent locator in `x->metadata`, and reads the linkages from it. */
 bool vhdx_load_locator(struct vhdx *x, const struct vhd_subject *subject);
-/* For the parent of `options`; rt_free it. INVALID, and `why`. */
+/* Builds `out->locator` for the parent in `options`. The caller frees it with rt_free. On
+ * RT_INVALID, `why` has the reason. */
 RT_CHECKED enum rt_error vhdx_make_locator(struct rt *rt, const struct vhd_create_options *options,
                                            struct vhdx_metadata *out, char why[VHD_WHY_BYTES]);
 bool vhdx_judge_parent(const struct vhd *vhd, const struct vhd *parent,
@@ -227,13 +237,14 @@ enum rt_error vhdx_reconnect(struct rt *rt, struct vhd *vhd,
 enum rt_error vhdx_begin_merge(struct vhd *vhd, rt_time deadline);
 
 /* ---- vhdx_table.c ---- */
-/* Entries for a disk of so many blocks. */
+/* Returns the number of BAT entries for a disk of `blocks` blocks. */
 uint32_t vhdx_entry_count(const struct vhdx *x, uint32_t blocks);
+/* Returns the BAT index of a block. */
 static inline uint32_t vhdx_block_index(const struct vhdx *x, uint32_t block)
 {
     return block + block / x->chunk_blocks;
 }
-/* Of the sector bitmap that a block belongs to. */
+/* Returns the BAT index of the sector bitmap that covers a block. */
 static inline uint32_t vhdx_bitmap_index(const struct vhdx *x, uint32_t block)
 {
     return block / x->chunk_blocks * (x->chunk_blocks + 1) + x->chunk_blocks;
@@ -243,28 +254,28 @@ static inline bool vhdx_is_bitmap_index(const struct vhdx *x, uint32_t index)
     return index % (x->chunk_blocks + 1) == x->chunk_blocks;
 }
 uint64_t vhdx_entry(const struct vhdx *x, uint32_t index);
-/* The first entry from `index` on that may have an offset; UINT32_MAX after the last. */
+/* Returns the first index from `index` on whose entry may have an offset, or UINT32_MAX. */
 uint32_t vhdx_next_entry(const struct vhdx *x, uint32_t index);
-/* Blocks only if it has to commit first. */
+/* Sets a BAT entry in memory. It blocks only if it has to commit first. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_set_entry(struct vhdx *x, uint32_t index, uint64_t entry,
                                                   rt_time deadline);
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_load_table(struct vhdx *x, struct vhd_findings *findings,
                                                    rt_time deadline);
-/* Makes the entries for so many blocks exist and be empty, in memory and in the file, whose region
- * is large enough. Alone. */
+/* Extends the BAT to `blocks` blocks with empty entries, in memory and in the file, whose region
+ * must be large enough. It needs exclusive use of the disk. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_lengthen_table(struct vhdx *x, uint32_t blocks,
                                                        rt_time deadline);
-/* To unused space in the file. Alone. */
+/* Moves the BAT to unused space in the file. It needs exclusive use of the disk. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_move_table(struct vhdx *x, struct vhdx_span to,
                                                    rt_time deadline);
 
-/* ---- vhdx_bitmaps.c: sectors are the disk's own here, and lie in one block ---- */
-/* The bit of `sector`, and how many of at most `*count` equal it. */
+/* ---- vhdx_bitmaps.c: sectors have the disk's own size here, and are within one block ---- */
+/* Reads the bit of `sector`, and shortens `*count` to the run of equal bits. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_read_bits(struct vhdx *x, uint64_t sector, uint64_t *count,
                                                   bool *bit, rt_time deadline);
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_write_bits(struct vhdx *x, uint64_t sector, uint64_t count,
                                                    bool bit, rt_time deadline);
-/* None is dirty. */
+/* Frees the cached bitmap pages, none of which may be dirty. */
 void vhdx_forget_bitmaps(struct vhdx *x);
 
 /* ---- vhdx_log.c ---- */
@@ -274,23 +285,25 @@ static inline bool vhdx_may_change(const struct vhdx *x, const struct vhdx_page 
 }
 void vhdx_make_dirty(struct vhdx *x, struct vhdx_page *page);
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_commit(struct vhdx *x, rt_time deadline);
-/* The same for who holds `writing`. */
+/* Commits like vhdx_commit, for a caller that holds `writing`. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_commit_held(struct vhdx *x, rt_time deadline);
 /* Commits, and leaves the log empty if we have written to it. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_empty_log(struct vhdx *x, rt_time deadline);
-/* Gives all these spans of whole pages the same new bytes at once. NO_SPACE also if more than
- * VHDX_DIRTY_MAX pages differ. Alone. */
+/* Atomically writes the same bytes to all of these spans of whole pages. Also returns
+ * RT_NO_SPACE if more than VHDX_DIRTY_MAX pages differ. It needs exclusive use of the disk. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_replace(struct vhdx *x, const struct vhdx_span *spans,
                                                 uint32_t count, const uint8_t *bytes,
                                                 rt_time deadline);
 
 /* ---- vhdx_replay.c ---- */
-/* With `is_damaged`, a log without a valid sequence is a flaw, and taken to be empty. */
+/* Loads the log's active sequence into `x->replay`. With `is_damaged`, a log without a valid
+ * sequence is recorded as a flaw and treated as empty. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_load_log(struct vhdx *x, bool is_damaged,
                                                  struct vhd_findings *findings, rt_time deadline);
 /* Writes `x->replay` to the file, durably, and forgets it. */
 RT_CHECKED RT_BLOCKS enum rt_error vhdx_replay_log(struct vhdx *x, rt_time deadline);
-/* Whether a byte of a block is zero because of `x->replay`; shortens `*bytes` to one answer. */
+/* Returns whether `x->replay` zeroes the byte at `at`, and shortens `*bytes` to the run with the
+ * same answer. */
 bool vhdx_replay_clears(const struct vhdx *x, uint64_t at, uint64_t *bytes);
 
 /* ---- vhdx_blocks.c: members of vhdx_driver ---- */
@@ -307,7 +320,7 @@ enum rt_error vhdx_drop(struct rt *rt, struct vhd *vhd, uint32_t first, uint32_t
                         rt_time deadline);
 
 /* ---- vhdx_space.c ---- */
-/* Tells of all that lies outside the file or on something else, and sets `x->end`. */
+/* Reports every structure that is outside the file or overlaps another, and sets `x->end`. */
 RT_CHECKED enum rt_error vhdx_judge_space(struct vhdx *x, struct vhd_findings *findings);
 enum rt_error vhdx_resize(struct rt *rt, struct vhd *vhd, uint64_t bytes, char why[VHD_WHY_BYTES],
                           rt_time deadline);
@@ -317,7 +330,7 @@ enum rt_error vhdx_claim(struct rt *rt, struct vhd *vhd, uint32_t first, struct 
 enum rt_error vhdx_disown_spare_room(struct rt *rt, struct vhd *vhd, struct vhd_room *out);
 
 /* ---- vhdx_create.c ---- */
-/* NULL, or why no disk has that size. */
+/* Returns why a disk cannot have this size, or NULL if it can. */
 const char *vhdx_wrong_size(uint64_t bytes, uint32_t sector_bytes);
 enum rt_error vhdx_create(struct rt *rt, const struct vhd_file *file,
                           const struct vhd_create_options *options, char why[VHD_WHY_BYTES],

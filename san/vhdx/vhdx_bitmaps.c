@@ -1,7 +1,7 @@
 /* san/vhdx/vhdx_bitmaps.c - which sectors of a partly present block are the disk's own.
  *
- * A sector bitmap has 1 MiB, and its first sector is the lowest bit of its first byte. Pages of
- * bitmaps are read when they are needed, and each has one place in `bitmaps`. */
+ * A sector bitmap has 1 MiB, and its first sector is the lowest bit of its first byte. Bitmap
+ * pages are read on demand into the direct-mapped cache `bitmaps`. */
 #include "san/vhdx/vhdx.h"
 
 #include "rt/thresholds.h"
@@ -13,7 +13,8 @@ static bool bit_of(const struct vhdx_page *page, uint64_t index)
     return (page->bytes[index / 8] >> index % 8 & 1) != 0;
 }
 
-/* How many bits from `first` on are `bit`; at most `count`, within the page. */
+/* Returns how many consecutive bits from `first` equal `bit`, at most `count`. The range is
+ * within the page. */
 static uint64_t run_length(const struct vhdx_page *page, uint64_t first, uint64_t count, bool bit)
 {
     uint64_t alike = bit ? UINT64_MAX : 0, at = first - first % 64;
@@ -26,7 +27,9 @@ static uint64_t run_length(const struct vhdx_page *page, uint64_t first, uint64_
     return vhdx_least(at - first, count);
 }
 
-/* Holds `writing`. The page in the way may become dirty again during the commit; then it stays. */
+/* Reads a bitmap page into its slot, committing first if the old page is dirty. If that page
+ * becomes dirty again during the commit, it stays and the caller retries. The caller holds
+ * `writing`. */
 RT_BLOCKS static enum rt_error fetch(struct vhdx *x, struct vhdx_page **slot, uint64_t at,
                                      rt_time deadline)
 {
@@ -48,7 +51,8 @@ RT_BLOCKS static enum rt_error fetch(struct vhdx *x, struct vhdx_page **slot, ui
     return err;
 }
 
-/* The page with the sector's bit, until the next call that may block. */
+/* Finds the bitmap page with the sector's bit. The page is valid until the next call that may
+ * block. */
 RT_BLOCKS static enum rt_error find_page(struct vhdx *x, uint64_t sector, rt_time deadline,
                                          struct vhdx_page **out)
 {
@@ -92,7 +96,8 @@ enum rt_error vhdx_write_bits(struct vhdx *x, uint64_t sector, uint64_t count, b
         struct vhdx_page *page = NULL;
         uint64_t first = sector % PAGE_BITS, part = vhdx_least(count, PAGE_BITS - first);
         err = find_page(x, sector, deadline, &page);
-        /* A remote medium may yet lose the zeroes that it has just shown, so they are logged. */
+        /* Zeroes are logged even if the bits read as zero, because a remote medium may still
+         * lose them. */
         if (err == RT_OK && (!bit || run_length(page, first, part, true) < part)) {
             if (!vhdx_may_change(x, page)) {
                 err = vhdx_commit(x, deadline);

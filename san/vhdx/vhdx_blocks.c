@@ -1,4 +1,4 @@
-/* san/vhdx/vhdx_blocks.c - where a disk's sectors are, and how they get a place.
+/* san/vhdx/vhdx_blocks.c - locates and allocates a disk's sectors.
  *
  *     state of a block            reads as                  a write makes it
  *     not present                 the parent's, or zeroes   partly present on a parent, else present
@@ -14,7 +14,7 @@ static uint64_t block_sectors(const struct vhd *vhd)
     return vhd->block_bytes / VHD_SECTOR_BYTES;
 }
 
-/* Sectors of 512 bytes in one of the disk's own. */
+/* Returns the number of 512-byte sectors in one logical sector of the disk. */
 static uint64_t scale_of(const struct vhd *vhd)
 {
     return vhd->sector_bytes / VHD_SECTOR_BYTES;
@@ -36,7 +36,7 @@ static uint64_t file_offset(const struct vhd *vhd, uint64_t sector)
     return vhdx_offset_of(entry_of(vhd, sector)) + sector % block_sectors(vhd) * VHD_SECTOR_BYTES;
 }
 
-/* ---- looking ---- */
+/* ---- lookup ---- */
 
 static bool is_own(const struct vhd *vhd, uint64_t entry)
 {
@@ -44,7 +44,8 @@ static bool is_own(const struct vhd *vhd, uint64_t entry)
            (vhd->kind == VHD_DIFFERENCING && vhdx_state_of(entry) != VHDX_NOT_PRESENT);
 }
 
-/* The first block from `block` on that has data or another owner; at least `end` if there is none. */
+/* Returns the first block from `block` on that has data or whose ownership differs from `own`.
+ * Returns at least `end` if there is none. */
 static uint32_t end_of_gap(const struct vhd *vhd, uint32_t block, uint32_t end, bool own)
 {
     const struct vhdx *x = vhd->state;
@@ -117,8 +118,8 @@ bool vhdx_is_pending(const struct vhd *vhd, uint32_t block)
 
 /* ---- new blocks ---- */
 
-/* Gives an entry new space at the end of the file. After a failure the next call uses that space,
- * and does not cut it off: an entry of the log may vouch for the longer file. */
+/* Allocates space for an entry at the end of the file. After a failure the space is reused
+ * instead of truncated, because a log entry may already record the longer file. */
 RT_BLOCKS static enum rt_error append(struct vhdx *x, uint32_t index, enum vhdx_state state,
                                       rt_time deadline)
 {
@@ -149,13 +150,13 @@ RT_BLOCKS static enum rt_error place_block(struct vhdx *x, uint32_t block, rt_ti
     }
     enum rt_error err =
         vhdx_has_data(vhdx_entry(x, bitmap)) ? RT_OK : append(x, bitmap, VHDX_PRESENT, deadline);
-    /* The bits of a block that is not there mean nothing, and may be left from an earlier time. */
+    /* Clears the block's bits, which are undefined while it is absent and may be stale. */
     err = err != RT_OK ? err : vhdx_write_bits(x, block * bits, bits, false, deadline);
     return err != RT_OK ? err : append(x, index, VHDX_PARTLY_PRESENT, deadline);
 }
 
-/* One bit stands for a whole sector of the disk. So before a write begins or ends within one, at
- * `edge`, that sector gets the parent's content. The request is alone in the disk. */
+/* Copies the parent's content into the logical sector at `edge`, if a write begins or ends
+ * inside it, because one bit covers the whole sector. The request has exclusive use of the disk. */
 RT_BLOCKS static enum rt_error fill_sector(struct rt *rt, struct vhd *vhd, uint64_t edge,
                                            rt_time deadline)
 {

@@ -1,11 +1,12 @@
-/* san/vhdx/vhdx_create.c - an empty disk: log, metadata and table, from 1 MiB on in this order. */
+/* san/vhdx/vhdx_create.c - creates an empty disk: log, metadata and table, in this order from 1
+ * MiB on. */
 #include "san/vhdx/vhdx.h"
 
 #include <string.h>
 
 #define CHILD_BLOCK_BYTES (2u << 20)
 #define CHILD_BLOCKS_MAX                                                                           \
-    (4u << 20) /* beyond that a child gets larger blocks, and a shorter table */
+    (4u << 20) /* A child with more blocks gets larger blocks, to keep its table short. */
 
 const char *vhdx_wrong_size(uint64_t bytes, uint32_t sector_bytes)
 {
@@ -27,14 +28,15 @@ static uint32_t usual_block_bytes(const struct vhd_create_options *options)
     return bytes;
 }
 
-/* A child is the same virtual disk as its parent, and a copy as its original. NULL: it is a new one. */
+/* Returns the VHDX whose virtual disk identity the new file inherits: the parent of a child, or
+ * the original of a copy. Returns NULL for a new disk. */
 static const struct vhdx *same_disk(const struct vhd_create_options *options)
 {
     const struct vhd *other = options->parent != NULL ? options->parent : options->original;
     return other != NULL && other->driver == &vhdx_driver ? other->state : NULL;
 }
 
-/* NULL, or what is wrong with the options. */
+/* Derives the metadata from the options. Returns what is wrong with them, or NULL. */
 static const char *describe(const struct vhd_create_options *options, const struct vhdx *same,
                             struct vhdx_metadata *out)
 {
@@ -68,7 +70,7 @@ static const char *describe(const struct vhd_create_options *options, const stru
     return vhdx_wrong_size(out->bytes, out->sector_bytes);
 }
 
-/* The blocks of a fixed disk follow its table in their order. */
+/* Writes the BAT of a fixed disk, whose blocks follow the table in order. */
 RT_BLOCKS static enum rt_error write_fixed_table(struct vhdx *x, uint8_t *buffer, rt_time deadline)
 {
     uint32_t count = vhdx_entry_count(x, x->vhd->block_count), step = VHDX_DIRECTORY_BYTES / 8;
@@ -87,7 +89,8 @@ RT_BLOCKS static enum rt_error write_fixed_table(struct vhdx *x, uint8_t *buffer
     return err;
 }
 
-/* The identifier comes last: without it the file is no disk yet. */
+/* Writes all structures of a new file. The file identifier comes last, so that an incomplete
+ * file is not a valid disk. */
 RT_BLOCKS static enum rt_error write_structures(struct vhdx *x, const struct vhdx_items *items,
                                                 uint8_t *buffer, rt_time deadline)
 {
@@ -112,6 +115,7 @@ RT_BLOCKS static enum rt_error write_structures(struct vhdx *x, const struct vhd
     return err != RT_OK ? err : vhdx_write_durably(x, 0, buffer, VHDX_PAGE_BYTES, deadline);
 }
 
+/* Chooses the GUIDs and region offsets of a new file. */
 static void lay_out(struct vhdx *x, const struct vhd_create_options *options, uint32_t items_bytes)
 {
     const struct vhd *vhd = x->vhd;

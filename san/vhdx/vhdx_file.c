@@ -1,4 +1,4 @@
-/* san/vhdx/vhdx_file.c - bytes to and from the file, checksums, GUIDs and locks. */
+/* san/vhdx/vhdx_file.c - file I/O, checksums, GUIDs and locks. */
 #include "san/vhdx/vhdx.h"
 
 #include <string.h>
@@ -129,7 +129,8 @@ void vhdx_turn_guid(uint8_t out[VHDX_GUID_BYTES], const uint8_t guid[VHDX_GUID_B
     memcpy(out + 8, guid + 8, 8);
 }
 
-/* A draw depends only on the node and the ordinal, so the ordinal tells files and moments apart. */
+/* A draw depends only on the node and the ordinal, so the ordinal mixes in the file's identity
+ * and the time. */
 void vhdx_draw_guid(const struct vhdx *x, const char *site, uint8_t out[VHDX_GUID_BYTES])
 {
     const uint64_t odd = UINT64_C(0x9e3779b97f4a7c15);
@@ -138,7 +139,7 @@ void vhdx_draw_guid(const struct vhdx *x, const char *site, uint8_t out[VHDX_GUI
         ordinal = ordinal * odd + vhdx_get64(x->header.data_guid + i);
         vhdx_put64(out + i, rt_draw(x->rt, site, ordinal) * odd ^ ordinal);
     }
-    out[7] = (uint8_t)((out[7] & 0x0f) | 0x40); /* the version and variant of a random one */
+    out[7] = (uint8_t)((out[7] & 0x0f) | 0x40); /* the version and variant of a random GUID */
     out[8] = (uint8_t)((out[8] & 0x3f) | 0x80);
 }
 

@@ -36,8 +36,9 @@ static bool take_fields(struct vhdx *x, const struct vhd_subject *subject, const
     return vhdx_judge_span(&log, VHDX_HEADER_LOG_AT, header->log, x->vhd->file.bytes);
 }
 
-/* 2.2.2: the current header is the only valid one, or the one with the higher number. Some writers
- * give both the same number, which does no harm while they are equal. */
+/* Selects and parses the current header: the only valid one, or the one with the higher sequence
+ * number (2.2.2). Some writers give both the same number, which is accepted if the headers are
+ * identical. */
 static bool choose(struct vhdx *x, struct vhd_findings *findings, const uint8_t *const copies[2])
 {
     struct vhd_damage damage[2];
@@ -111,7 +112,7 @@ enum rt_error vhdx_store_header(struct vhdx *x, rt_time deadline)
     return RT_OK;
 }
 
-/* A file that was only to be read may have been made without a log. */
+/* Appends a log region. A file that was meant to be read-only may have been created without one. */
 RT_BLOCKS static enum rt_error add_log(struct vhdx *x, rt_time deadline)
 {
     enum rt_error err = vhd_file_resize(x->rt, &x->vhd->file, x->end + VHDX_MIB, deadline);
@@ -123,6 +124,8 @@ RT_BLOCKS static enum rt_error add_log(struct vhdx *x, rt_time deadline)
     return err;
 }
 
+/* Prepares the file's first change: draws a new FileWriteGuid, replays a found log, and adds a
+ * log region if there is none. */
 RT_BLOCKS static enum rt_error begin_session(struct vhdx *x, rt_time deadline)
 {
     enum rt_error err = RT_OK;
@@ -139,7 +142,8 @@ RT_BLOCKS static enum rt_error begin_session(struct vhdx *x, rt_time deadline)
     return x->header.log.bytes == 0 ? add_log(x, deadline) : RT_OK;
 }
 
-/* `guid` is the new DataWriteGuid, or NULL. */
+/* Rewrites the headers, beginning the write session if needed. `guid` is the new DataWriteGuid,
+ * or NULL to keep the current one. */
 RT_BLOCKS static enum rt_error renew(struct vhdx *x, const uint8_t *guid, rt_time deadline)
 {
     RT_ASSERT(x->rt, !x->vhd->file.medium.info.read_only);

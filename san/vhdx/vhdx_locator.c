@@ -3,18 +3,18 @@
 
 #include <string.h>
 
-#define KEY_BYTES       24u /* enough for those that we know */
+#define KEY_BYTES       24u /* Enough for every key that we know. */
 #define GUID_TEXT_BYTES 40u
 #define PATH_UNITS      4096u
 
 static const uint8_t locator_type[] = VHDX_GUID_LOCATOR_TYPE;
 static const char linkage_keys[2][KEY_BYTES] = {"parent_linkage", "parent_linkage2"};
-/* In the order in which they are to be tried. */
+/* The keys of the parent's paths, in the order in which they are tried. */
 static const char path_keys[3][KEY_BYTES] = {"relative_path", "volume_path", "absolute_win32_path"};
 
 /* ---- pairs ---- */
 
-/* In UTF-16. */
+/* A UTF-16 string. */
 struct text {
     const uint8_t *units;
     uint32_t bytes;
@@ -49,7 +49,7 @@ static bool has_key(const struct pair *pair, const char *key)
            strcmp(text, key) == 0;
 }
 
-/* False if there is none, or it does not fit. */
+/* Gets the value of a key as UTF-8. Returns false if it is missing, empty or too long. */
 static bool find_value(const struct vhdx_metadata *metadata, const char *key, char *out,
                        uint32_t capacity)
 {
@@ -103,7 +103,8 @@ static bool parse_guid(const char *text, uint8_t *guid)
 
 /* ---- reading ---- */
 
-/* Windows leaves a second linkage of zeroes where it needs none. */
+/* Parses the locator's linkage GUIDs. Returns false if the first is missing. A second one that
+ * is missing or zero, as Windows leaves it, becomes a copy of the first. */
 static bool take_linkages(struct vhdx *x)
 {
     char text[GUID_TEXT_BYTES];
@@ -177,7 +178,7 @@ bool vhdx_judge_parent(const struct vhd *vhd, const struct vhd *parent,
     return wrong == NULL;
 }
 
-/* Leaves out what marks a long path of Windows, or all but the last name. */
+/* Strips the long-path prefix of Windows, and without `keeps_folders` also all directories. */
 static void shorten(char *path, bool keeps_folders)
 {
     size_t skip = strncmp(path, "//?/", 4) == 0 ? 4 : 0, length = strlen(path);
@@ -187,7 +188,8 @@ static void shorten(char *path, bool keeps_folders)
     memmove(path, path + skip, length - skip + 1);
 }
 
-/* The recorded paths; then their last names, because a chain is usually copied into one folder. */
+/* The candidates are the recorded paths and then their bare file names, because a chain is
+ * usually copied into one folder. */
 enum rt_error vhdx_parent_path(struct rt *rt, const struct vhd *vhd, uint32_t index, char *out,
                                uint32_t capacity, bool *relative, rt_time deadline)
 {
@@ -212,11 +214,11 @@ enum rt_error vhdx_parent_path(struct rt *rt, const struct vhd *vhd, uint32_t in
 /* What goes into a locator. */
 struct naming {
     const uint8_t *linkages[2];       /* the second may be NULL */
-    const struct vhdx_metadata *keep; /* a locator whose other pairs stay, or NULL */
-    struct text relative_path;        /* or else this */
+    const struct vhdx_metadata *keep; /* A locator whose other pairs are copied, or NULL. */
+    struct text relative_path;        /* The parent's path, used if `keep` is NULL. */
 };
 
-/* Without `locator` it only measures. */
+/* Builds a locator, or only measures it if `locator` is NULL. */
 struct builder {
     uint8_t *locator;
     uint32_t count;
@@ -316,7 +318,7 @@ enum rt_error vhdx_make_locator(struct rt *rt, const struct vhd_create_options *
     return err;
 }
 
-/* Takes the new locator of `metadata`. */
+/* Stores metadata with a new locator. Takes ownership of that locator, even on failure. */
 RT_BLOCKS static enum rt_error store_locator(struct vhdx *x, const struct vhdx_metadata *metadata,
                                              rt_time deadline)
 {

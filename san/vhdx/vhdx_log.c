@@ -1,7 +1,7 @@
-/* san/vhdx/vhdx_log.c - takes changed pages to the file through the log (vhdx.h X1 and X2).
+/* san/vhdx/vhdx_log.c - writes changed pages to the file through the log (vhdx.h X1 and X2).
  *
- * Each entry is a sequence by itself, whose tail it is. Entries take turns in the two halves of the
- * log's first MiB. */
+ * Each entry is a complete sequence, with itself as the tail. Entries alternate between the two
+ * halves of the log's first MiB. */
 #include "san/vhdx/vhdx.h"
 
 #include <string.h>
@@ -60,7 +60,7 @@ static void forget_dirty(struct vhdx *x)
     x->log.dirty_count = 0;
 }
 
-/* Takes the dirty pages as they are now; later changes wait for the next entry. */
+/* Builds a log entry from a snapshot of the dirty pages. Later changes go into the next entry. */
 static enum rt_error make_entry(struct vhdx *x)
 {
     struct vhdx_log *log = &x->log;
@@ -92,8 +92,8 @@ static enum rt_error make_entry(struct vhdx *x)
     return RT_OK;
 }
 
-/* A page may be a hole in a sparse file. It gets its space before the entry is written, so that a
- * full disk leaves no log that cannot be replayed. */
+/* Allocates those of the entry's pages that are holes in a sparse file. This precedes the entry,
+ * so that a full disk cannot leave a log that fails to replay. */
 RT_BLOCKS static enum rt_error reserve_pages(struct vhdx *x, uint32_t count, rt_time deadline)
 {
     static const uint8_t zeroes[VHDX_PAGE_BYTES];
@@ -130,7 +130,8 @@ RT_BLOCKS static enum rt_error apply_pages(struct vhdx *x, uint32_t count, rt_ti
                : vhd_file_flush(x->rt, &x->vhd->file, deadline);
 }
 
-/* Each step may be repeated, so a failure leaves the entry for the next commit. */
+/* Writes the pending entry to the log and applies it. Each step is idempotent, so a failure
+ * leaves the entry for the next commit. */
 RT_BLOCKS static enum rt_error write_entry(struct vhdx *x, rt_time deadline)
 {
     struct vhdx_log *log = &x->log;
@@ -173,6 +174,7 @@ enum rt_error vhdx_commit_held(struct vhdx *x, rt_time deadline)
     return err != RT_OK ? err : write_entry(x, deadline);
 }
 
+/* Returns whether there are uncommitted metadata changes. */
 static bool is_behind(const struct vhdx *x)
 {
     return x->log.dirty_count > 0 || x->log.entry != NULL;

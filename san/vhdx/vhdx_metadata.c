@@ -1,16 +1,16 @@
-/* san/vhdx/vhdx_metadata.c - the metadata region: a table of items, and their bytes behind it. */
+/* san/vhdx/vhdx_metadata.c - the metadata region: a table of items, followed by their data. */
 #include "san/vhdx/vhdx.h"
 
 #include <string.h>
 
-#define ITEMS_BYTES_MAX (32u << 20) /* that are copied from one disk to another */
+#define ITEMS_BYTES_MAX (32u << 20) /* The most metadata that is copied from one disk to another. */
 
 enum known { PARAMETERS, SIZE, LOGICAL, PHYSICAL, DISK, LOCATOR, KNOWN_COUNT };
 
 static const struct {
     uint8_t guid[VHDX_GUID_BYTES];
     char name[24];
-    uint32_t bytes; /* at least */
+    uint32_t bytes; /* The item's minimum size. */
     bool is_of_disk;
 } kinds[KNOWN_COUNT] = {
     [PARAMETERS] = {VHDX_GUID_PARAMETERS, "file parameters", 8, false},
@@ -26,7 +26,8 @@ static uint32_t field_of(uint32_t item)
     return VHDX_ITEMS_FIRST + item * VHDX_ITEM_BYTES;
 }
 
-/* KNOWN_COUNT for any other. A user's item may have any GUID. */
+/* Returns an item's kind, or KNOWN_COUNT if it is unknown. A user item is always unknown,
+ * because it may have any GUID. */
 static enum known kind_of(const uint8_t *item)
 {
     enum known kind =
@@ -42,12 +43,12 @@ static enum known kind_of(const uint8_t *item)
 struct reading {
     struct vhdx *x;
     struct vhd_findings *findings;
-    struct vhdx_span spans[KNOWN_COUNT]; /* in the file */
+    struct vhdx_span spans[KNOWN_COUNT]; /* Where each known item is in the file. */
     uint8_t values[LOCATOR][VHDX_GUID_BYTES];
     uint8_t table[VHDX_DIRECTORY_BYTES];
 };
 
-/* NULL, or what is wrong with it. */
+/* Validates a table entry and records its span. Returns what is wrong with it, or NULL. */
 static const char *take_item(struct reading *reading, const uint8_t *item)
 {
     const struct vhdx_span region = reading->x->metadata_region;
@@ -104,7 +105,7 @@ static bool take_items(struct reading *reading)
     return true;
 }
 
-/* Always false. */
+/* Reports an item as invalid or missing. Always returns false. */
 static bool refuse(const struct reading *reading, enum known kind, const char *words,
                    uint64_t value)
 {
@@ -121,7 +122,8 @@ static bool is_sector_size(uint32_t bytes)
     return bytes == 512 || bytes == 4096;
 }
 
-/* The data can be found without the disk's ID and physical sector size, so they may be missing. */
+/* Decodes and validates the known items. The disk's ID and physical sector size may be missing,
+ * because the data can be found without them. */
 static bool take_values(const struct reading *reading, struct vhdx_metadata *out)
 {
     uint32_t block = out->block_bytes = vhdx_get32(reading->values[PARAMETERS]);
@@ -192,7 +194,8 @@ enum rt_error vhdx_load_metadata(struct vhdx *x, struct vhd_findings *findings, 
 
 /* ---- writing ---- */
 
-/* Adds an entry to the table, and gives the place for its bytes until the next call. */
+/* Adds an entry to the table. `*out` is the space for the item's data, valid until the next
+ * call. */
 static enum rt_error add_item(struct rt *rt, struct vhdx_items *items, const uint8_t *guid,
                               uint32_t flags, uint32_t length, uint8_t **out)
 {
@@ -233,7 +236,8 @@ static enum rt_error add_known(struct rt *rt, struct vhdx_items *items, enum kno
     return err;
 }
 
-/* 2.6.1.2: items of the disk go with it into children and parents; those of the file stay. */
+/* Copies the unknown items of `from` that describe the disk (`of_disk`) or the file. Disk items
+ * pass to children and parents, while file items stay with their file (2.6.1.2). */
 RT_BLOCKS static enum rt_error add_others(struct vhdx_items *items, const struct vhdx *from,
                                           bool of_disk, rt_time deadline)
 {

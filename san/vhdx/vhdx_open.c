@@ -1,4 +1,4 @@
-/* san/vhdx/vhdx_open.c - from a file to an open disk; checks and repairs; the driver. */
+/* san/vhdx/vhdx_open.c - opens, checks and repairs VHDX files, and defines the driver. */
 #include "san/vhdx/vhdx.h"
 
 #include <string.h>
@@ -39,7 +39,7 @@ static enum rt_error load_identifier(struct vhdx *x, const uint8_t *first,
                        &bytes);
         return RT_INVALID;
     }
-    /* The name is only shown, so as much of it is taken as is text and fits. */
+    /* The creator is only displayed, so its longest valid prefix that fits is used. */
     uint32_t units = sizeof x->creator - 1;
     while (!vhd_utf16_get(first + VHDX_CREATOR, units, true, x->creator, sizeof x->creator)) {
         units--;
@@ -47,7 +47,8 @@ static enum rt_error load_identifier(struct vhdx *x, const uint8_t *first,
     return RT_OK;
 }
 
-/* 2.3.3: the log comes before all but the headers, for it may change any other structure. */
+/* Reads and validates all structures of the file. The log comes right after the headers, because
+ * it may change any other structure (2.3.3). */
 RT_BLOCKS static enum rt_error read_structures(struct vhd *vhd, struct rt *rt,
                                                const struct vhd_ends *ends, bool is_damaged,
                                                struct vhd_findings *findings, rt_time deadline)
@@ -135,7 +136,8 @@ static enum rt_error write_back(struct rt *rt, struct vhd *vhd, rt_time deadline
     return vhdx_empty_log(vhd->state, deadline);
 }
 
-/* The log keeps a locator from being torn, so the file opens. */
+/* Opens the file and reconnects it. The open works even after a crash, because the log keeps a
+ * locator from being torn. */
 static enum rt_error rewrite_header(struct rt *rt, const struct vhd_file *file,
                                     const struct vhd_create_options *options, rt_time deadline)
 {
@@ -151,7 +153,8 @@ static enum rt_error rewrite_header(struct rt *rt, const struct vhd_file *file,
 
 /* ---- checking ---- */
 
-/* The first change replays the log and writes both headers. */
+/* Repairs the file: vhdx_touch replays the log and writes both headers, and then both region
+ * tables are rewritten. */
 RT_BLOCKS static enum rt_error mend(struct vhdx *x, rt_time deadline)
 {
     enum rt_error err = vhdx_touch(x, VHDX_CHANGES_FILE, deadline);
@@ -159,7 +162,8 @@ RT_BLOCKS static enum rt_error mend(struct vhdx *x, rt_time deadline)
     return err != RT_OK ? err : vhdx_empty_log(x, deadline);
 }
 
-/* A log that waits to be replayed is no damage, but a repair replays it for other readers. */
+/* Checks a file, and optionally repairs it. An unreplayed log is not damage, but a repair
+ * replays it for other readers. */
 static enum rt_error check(struct rt *rt, const struct vhd_file *file, bool repair,
                            void (*found)(void *context, const struct vhd_damage *damage),
                            void *context, rt_time deadline)

@@ -65,6 +65,7 @@ static enum rt_error take_entries(struct vhdx *x, const struct vhd_subject *subj
     return RT_OK;
 }
 
+/* Parses the first valid region table. Damage to the other copy is recorded as a flaw. */
 static enum rt_error choose(struct vhdx *x, struct vhd_findings *findings,
                             const uint8_t *const copies[2])
 {

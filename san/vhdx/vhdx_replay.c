@@ -1,11 +1,11 @@
 /* san/vhdx/vhdx_replay.c - finds the active sequence of a log that any writer has left, and replays it.
  *
- * The log is a ring, and an entry may wrap around its end. Places in it count in sectors. */
+ * The log is a ring, and an entry may wrap around its end. Positions in it are in 4 KiB sectors. */
 #include "san/vhdx/vhdx.h"
 
 #include <string.h>
 
-#define LOG_BYTES_MAX   (64 * VHDX_MIB) /* of one that is not empty */
+#define LOG_BYTES_MAX   (64 * VHDX_MIB) /* The size limit of a log that is in use. */
 #define UPDATES_MAX     65536u
 #define PADDING_SECTORS 64u /* 2.3: an entry may be longer than its content, to keep writes apart */
 
@@ -13,7 +13,7 @@ struct ring {
     struct vhdx *x;
     uint8_t *bytes;
     uint32_t sectors;
-    uint32_t *lengths; /* of the valid entry that begins at each sector, or 0 */
+    uint32_t *lengths; /* The sectors of the valid entry that begins at each sector, or 0. */
     struct vhd_subject subject;
 };
 
@@ -72,7 +72,7 @@ static bool has_valid_parts(const struct ring *ring, uint32_t entry, uint32_t le
     return used <= length && length - used <= PADDING_SECTORS;
 }
 
-/* In sectors; 0 if no valid entry begins there. */
+/* Returns an entry's length in sectors, or 0 if no valid entry begins there. */
 static uint32_t measure_entry(const struct ring *ring, uint32_t entry)
 {
     struct rt *rt = ring->x->rt;
@@ -108,7 +108,8 @@ static uint32_t entry_after(const struct ring *ring, uint32_t entry)
     return (entry + ring->lengths[entry]) % ring->sectors;
 }
 
-/* 2.3.2: whether valid entries with consecutive numbers lead from the head's tail to it. */
+/* Returns whether valid entries with consecutive numbers lead from the head's tail to the head
+ * (2.3.2). */
 static bool is_complete(const struct ring *ring, uint32_t head)
 {
     uint32_t entry = tail_of(ring, head);
@@ -121,7 +122,7 @@ static bool is_complete(const struct ring *ring, uint32_t head)
     return entry == head && sectors <= ring->sectors;
 }
 
-/* 2.3.3: the head of the newest complete sequence; UINT32_MAX if there is none. */
+/* Returns the head of the newest complete sequence, or UINT32_MAX if there is none (2.3.3). */
 static uint32_t find_head(const struct ring *ring)
 {
     uint32_t head = UINT32_MAX;
@@ -137,7 +138,8 @@ static uint32_t find_head(const struct ring *ring)
     return head;
 }
 
-/* Puts the pages of an entry together again, in their places in the ring. */
+/* Adds an entry's updates to the replay, reassembling its pages in place in the ring. Returns
+ * false after a finding. */
 static bool take_updates(const struct ring *ring, uint32_t entry)
 {
     struct vhdx_replay *replay = &ring->x->replay;
@@ -205,6 +207,7 @@ static enum rt_error take_sequence(const struct ring *ring, uint32_t head)
     return RT_OK;
 }
 
+/* Reports a log that is in use but has no valid entry. With `is_damaged` that is only a flaw. */
 static enum rt_error judge_lost_log(struct vhdx *x, bool is_damaged, struct vhd_findings *findings)
 {
     struct vhd_damage damage;

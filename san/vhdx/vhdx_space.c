@@ -1,7 +1,9 @@
-/* san/vhdx/vhdx_space.c - what lies where in the file; making a disk larger, smaller and compact.
+/* san/vhdx/vhdx_space.c - the allocation of file space: growing, shrinking and compacting a
+ * disk.
  *
- * Each of these changes is a row of commits, and each commit leaves a valid disk with the old or the
- * new content. Space is taken before anything names it, and given back after the log is empty. */
+ * Each of these changes is a series of commits, and each commit leaves a valid disk with the old
+ * or the new content. Space is allocated before anything refers to it, and released after the
+ * log is empty. */
 #include "san/vhdx/vhdx.h"
 
 /* ---- the map ---- */
@@ -9,7 +11,7 @@
 /* A bit for each MiB of the file that is in use. */
 struct map {
     uint8_t *bits;
-    uint64_t end; /* of the last */
+    uint64_t end; /* The end of the last MiB in use. */
 };
 
 static bool is_taken(const struct map *map, uint64_t at)
@@ -17,7 +19,7 @@ static bool is_taken(const struct map *map, uint64_t at)
     return at < map->end && (map->bits[at / VHDX_MIB / 8] >> at / VHDX_MIB % 8 & 1) != 0;
 }
 
-/* False if a part was taken before. */
+/* Marks a span as used. Returns false if a part of it already was. */
 static bool take(struct map *map, struct vhdx_span span)
 {
     bool is_free = true;
@@ -49,7 +51,8 @@ static void take_region(struct map *map, struct vhd_findings *findings, const ch
     }
 }
 
-/* NULL, or what is wrong with it; a # in that is its number, a $ its place. */
+/* Validates a sector bitmap's entry and marks its space. Returns NULL, or an error text in which
+ * # is the bitmap's number and $ its offset. */
 static const char *take_bitmap(const struct vhdx *x, struct map *map, uint32_t index)
 {
     enum vhdx_state state = vhdx_state_of(vhdx_entry(x, index));
@@ -63,7 +66,8 @@ static const char *take_bitmap(const struct vhdx *x, struct map *map, uint32_t i
     return take(map, span) ? NULL : "sector bitmap # is at $, where something else is";
 }
 
-/* The same. The file may end with the disk, within the last block. */
+/* Validates and marks a block, like take_bitmap. The file may end inside the last block, where
+ * the disk ends. */
 static const char *take_block(const struct vhdx *x, struct map *map, uint32_t index)
 {
     enum vhdx_state state = vhdx_state_of(vhdx_entry(x, index));
@@ -113,7 +117,8 @@ static uint32_t count_logged_pages(const struct vhdx *x, const struct map *map)
     return count;
 }
 
-/* INVALID after findings. In any case rt_free the bits. */
+/* Builds the map of used space. Returns RT_INVALID after findings. The caller always frees
+ * `map->bits` with rt_free. */
 static enum rt_error survey(const struct vhdx *x, struct vhd_findings *findings, struct map *map)
 {
     const struct vhd_subject log = vhdx_subject(findings, "log", x->header.log.at);
@@ -139,7 +144,7 @@ static enum rt_error survey(const struct vhdx *x, struct vhd_findings *findings,
     return findings->count > before ? RT_INVALID : RT_OK;
 }
 
-/* Of a disk that is open, and therefore has no findings. */
+/* Builds the map of an open disk, which cannot have findings. */
 static enum rt_error survey_again(const struct vhdx *x, struct map *map)
 {
     struct vhd_damage damage;
@@ -149,7 +154,8 @@ static enum rt_error survey_again(const struct vhdx *x, struct map *map)
     return err;
 }
 
-/* 2.5.1.1: a block that was unmapped may keep its place, and no other may have that. */
+/* Returns whether an unmapped block still reserves its space, which no other block may then use
+ * (2.5.1.1). */
 static bool keeps_place(const struct vhdx *x, uint32_t index)
 {
     enum vhdx_state state = vhdx_state_of(vhdx_entry(x, index));
@@ -158,7 +164,7 @@ static bool keeps_place(const struct vhdx *x, uint32_t index)
            span.at > 0 && span.at < vhdx_file_bytes(x);
 }
 
-/* Where the last thing in the file ends. */
+/* Finds the end of the last used or reserved space in the file. */
 static enum rt_error find_end(const struct vhdx *x, uint64_t *out)
 {
     struct map map;
@@ -182,7 +188,7 @@ enum rt_error vhdx_judge_space(struct vhdx *x, struct vhd_findings *findings)
     return err;
 }
 
-/* What the blocks and bitmaps would take that have no place yet. */
+/* Returns the space that the unallocated blocks and bitmaps would need. */
 static uint64_t missing_bytes(const struct vhdx *x)
 {
     const struct vhd *vhd = x->vhd;
@@ -200,7 +206,7 @@ enum rt_error vhdx_disown_spare_room(struct rt *rt, struct vhd *vhd, struct vhd_
 {
     struct vhdx *x = vhd->state;
     uint64_t end = 0;
-    RT_ASSERT(rt, x->log.sequence == 0); /* its entries would vouch for the longer file */
+    RT_ASSERT(rt, x->log.sequence == 0); /* Log entries would record the longer file. */
     enum rt_error err = find_end(x, &end);
     x->end = err == RT_OK ? end : x->end;
     vhd->file.bytes = vhdx_least(vhd->file.bytes, x->end);
@@ -223,7 +229,8 @@ RT_BLOCKS static enum rt_error extend(struct vhdx *x, uint64_t bytes, rt_time de
     return err;
 }
 
-/* Ends the file behind the last thing in it. 2.6.2.1: a fixed disk keeps room for all its blocks. */
+/* Truncates the file after its last used space. A fixed disk keeps room for all its blocks
+ * (2.6.2.1). */
 RT_BLOCKS static enum rt_error cut(struct vhdx *x, rt_time deadline)
 {
     uint64_t end = 0;
@@ -233,7 +240,7 @@ RT_BLOCKS static enum rt_error cut(struct vhdx *x, rt_time deadline)
     if (err != RT_OK || end >= x->vhd->file.bytes) {
         return err;
     }
-    RT_ASSERT(x->rt, x->log.sequence == 0); /* its entries would vouch for the longer file */
+    RT_ASSERT(x->rt, x->log.sequence == 0); /* Log entries would record the longer file. */
     err = vhd_file_resize(x->rt, &x->vhd->file, end, deadline);
     x->end = err == RT_OK ? end : x->end;
     return err != RT_OK ? err : vhd_file_flush(x->rt, &x->vhd->file, deadline);
@@ -266,7 +273,7 @@ RT_BLOCKS static enum rt_error store_size(struct vhdx *x, uint64_t bytes, rt_tim
     return err != RT_OK ? err : vhdx_store_metadata(x, &metadata, x, deadline);
 }
 
-/* The last block may hold anything beyond the end of the disk. */
+/* Zeroes the part of the last block beyond the end of the disk, which may hold anything. */
 RT_BLOCKS static enum rt_error clear_last_block(struct vhdx *x, rt_time deadline)
 {
     const struct vhd *vhd = x->vhd;
@@ -300,7 +307,8 @@ RT_BLOCKS static enum rt_error grow(struct vhdx *x, uint64_t bytes, rt_time dead
     return err != RT_OK ? err : vhdx_empty_log(x, deadline);
 }
 
-/* All beyond `bytes` is zero, so it reads the same without its blocks. */
+/* Shrinks the disk. Everything beyond `bytes` is zero, so dropping those blocks first changes no
+ * content. */
 RT_BLOCKS static enum rt_error shrink(struct vhdx *x, uint64_t bytes, rt_time deadline)
 {
     uint32_t first = vhdx_entry_count(x, (uint32_t)vhd_blocks_of(bytes, x->vhd->block_bytes));
@@ -359,7 +367,8 @@ RT_BLOCKS static enum rt_error drop_spare_blocks(struct vhdx *x, rt_time deadlin
 
 #define TABLE_ITSELF UINT32_MAX
 
-/* All that can move, by its place: its MiB above its index in the table. NULL without memory. */
+/* Lists the table, blocks and bitmaps, sorted by offset. Each item has the offset in MiB in its
+ * upper half and the BAT index in its lower half. Returns NULL if out of memory. */
 static uint64_t *list_movable(const struct vhdx *x, uint32_t *count)
 {
     size_t pages = 0;
@@ -382,7 +391,8 @@ static uint64_t *list_movable(const struct vhdx *x, uint32_t *count)
     return items;
 }
 
-/* The first gap from `at` on that holds `span` and lies before it; its own place if there is none. */
+/* Returns the first gap from `at` on that is before `span` and large enough for it, or `span.at`
+ * if there is none. */
 static uint64_t find_gap(const struct map *map, uint64_t at, struct vhdx_span span)
 {
     uint64_t length = 0;
@@ -409,14 +419,14 @@ RT_BLOCKS static enum rt_error move(struct vhdx *x, uint32_t index, struct vhdx_
                : vhdx_set_entry(x, index, to | vhdx_state_of(vhdx_entry(x, index)), deadline);
 }
 
-/* The last thing in the file moves into the first gap, as long as it fits there. The places that
- * this frees lie behind all that moves later, so none is written while the file still names it. */
+/* Repeatedly moves the last item of the file into the first gap that fits. The freed space is
+ * beyond all later destinations, so nothing is overwritten while the file still refers to it. */
 RT_BLOCKS static enum rt_error pack(struct vhdx *x, rt_time deadline)
 {
     struct map map;
     uint32_t count = 0;
     RT_ASSERT(x->rt, x->vhd->exclusive && x->log.sequence == 0);
-    uint64_t *items = list_movable(x, &count), searched = 0; /* no block fits before that */
+    uint64_t *items = list_movable(x, &count), searched = 0; /* no block fits before `searched` */
     enum rt_error err = survey_again(x, &map);
     err = items != NULL ? err : RT_NO_MEMORY;
     vhdx_forget_bitmaps(x);

@@ -2,7 +2,7 @@
  *
  *     | block 0 | ... | block n-1 | their sector bitmap | block n | ... |      n: chunk_blocks
  *
- * The table of a large disk has hundreds of MiB, so only the pages that place something are kept. */
+ * The table of a large disk has hundreds of MiB, so uniform pages without offsets are not kept. */
 #include "san/vhdx/vhdx.h"
 
 #include <string.h>
@@ -30,7 +30,8 @@ static size_t field_of(uint32_t index)
     return (size_t)(index % VHDX_PAGE_ENTRIES) * 8;
 }
 
-/* Other entries may hold anything in the file. In memory they are 0. */
+/* Returns whether the disk uses a BAT index. Unused entries may hold anything in the file, and
+ * are 0 in memory. */
 static bool is_in_use(const struct vhdx *x, uint32_t index)
 {
     if (vhdx_is_bitmap_index(x, index)) {
@@ -62,6 +63,7 @@ uint32_t vhdx_next_entry(const struct vhdx *x, uint32_t index)
     return UINT32_MAX;
 }
 
+/* Serializes a page of the table. */
 static void print_page(const struct vhdx *x, uint32_t number, uint8_t out[VHDX_PAGE_BYTES])
 {
     for (uint32_t i = 0; i < VHDX_PAGE_ENTRIES; i++) {
@@ -119,6 +121,7 @@ static enum rt_error make_room(struct vhdx *x, uint32_t pages)
     return RT_OK;
 }
 
+/* Stores a page that was read from the file, or only its fill state if it is uniform. */
 static enum rt_error take_page(struct vhdx *x, uint32_t number, uint8_t *bytes)
 {
     uint32_t first = number * VHDX_PAGE_ENTRIES;
@@ -147,7 +150,7 @@ static enum rt_error take_page(struct vhdx *x, uint32_t number, uint8_t *bytes)
     return RT_OK;
 }
 
-/* A long table is mostly a hole in the file. */
+/* Advances `*number` past pages of zeroes, because a long table is mostly a hole in the file. */
 RT_BLOCKS static enum rt_error skip_zeroes(const struct vhdx *x, uint32_t *number, rt_time deadline)
 {
     uint64_t left = x->table_pages - *number, zeroes = 0;
@@ -196,7 +199,7 @@ enum rt_error vhdx_lengthen_table(struct vhdx *x, uint32_t blocks, rt_time deadl
     RT_ASSERT(x->rt, pages >= old);
     RT_ASSERT(x->rt, (uint64_t)pages * VHDX_PAGE_BYTES <= x->table_region.bytes);
     enum rt_error err = pages > x->table_pages ? make_room(x, pages) : RT_OK;
-    /* Writing a page anew gives zeroes to the entries that it has not used so far. */
+    /* Rewriting a page zeroes its previously unused entries in the file. */
     uint32_t unused = vhdx_block_index(x, x->vhd->block_count - 1) / VHDX_PAGE_ENTRIES;
     for (uint32_t number = unused; err == RT_OK && number < old; number++) {
         uint32_t index = number * VHDX_PAGE_ENTRIES;

@@ -8,10 +8,10 @@
 
 #include "rt/wire_bytes.h"
 
-#define VHDX_MIB        (UINT64_C(1) << 20) /* regions, the log and blocks are placed in these */
-#define VHDX_PAGE_BYTES 4096u               /* a sector of the log, and what it replaces */
+#define VHDX_MIB        (UINT64_C(1) << 20) /* The alignment of regions, the log and blocks. */
+#define VHDX_PAGE_BYTES 4096u /* The size of a log sector, and of the page that it replaces. */
 #define VHDX_GUID_BYTES 16u
-#define VHDX_CHECKSUM   4u /* the field, in each structure that has one: a CRC-32C */
+#define VHDX_CHECKSUM   4u /* The offset of the CRC-32C in each structure that has one. */
 
 /* A GUID as it is stored: its first three groups are little-endian. */
 #define VHDX_BYTE(value, index) ((uint8_t)((uint64_t)(value) >> 8 * (index)&0xff))
@@ -47,7 +47,7 @@ enum vhdx_header_field {
 #define VHDX_DIRECTORY_MAX    2047u       /* entries in either */
 enum vhdx_regions_field { VHDX_REGIONS_COUNT = 8, VHDX_REGIONS_FIRST = 16 };
 enum vhdx_region_field {
-    VHDX_REGION_AT = 16, /* behind its GUID */
+    VHDX_REGION_AT = 16, /* The entry begins with its GUID. */
     VHDX_REGION_LENGTH = 24,
     VHDX_REGION_REQUIRED = 28,
     VHDX_REGION_BYTES = 32,
@@ -62,14 +62,14 @@ enum vhdx_entry_field {
     VHDX_ENTRY_SEQUENCE = 16,
     VHDX_ENTRY_DESCRIPTORS = 24,
     VHDX_ENTRY_GUID = 32,
-    VHDX_ENTRY_FLUSHED_BYTES = 48, /* the file is at least so long */
-    VHDX_ENTRY_NEEDED_BYTES = 56,  /* all its structures fit into so many */
+    VHDX_ENTRY_FLUSHED_BYTES = 48, /* The file has at least this length. */
+    VHDX_ENTRY_NEEDED_BYTES = 56,  /* All of the file's structures fit in this length. */
     VHDX_ENTRY_FIRST = 64,
 };
 enum vhdx_descriptor_field {
     VHDX_DESCRIPTOR_TRAILING = 4,    /* the last 4 bytes of the page */
-    VHDX_DESCRIPTOR_LEADING = 8,     /* its first 8 */
-    VHDX_DESCRIPTOR_ZERO_LENGTH = 8, /* in their place */
+    VHDX_DESCRIPTOR_LEADING = 8,     /* the first 8 bytes of the page */
+    VHDX_DESCRIPTOR_ZERO_LENGTH = 8, /* replaces LEADING in a "zero" descriptor */
     VHDX_DESCRIPTOR_AT = 16,
     VHDX_DESCRIPTOR_SEQUENCE = 24,
     VHDX_DESCRIPTOR_BYTES = 32,
@@ -78,7 +78,7 @@ enum vhdx_data_field { VHDX_DATA_SEQUENCE_HIGH = 4, VHDX_DATA_SEQUENCE_LOW = 409
 
 /* ---- 2.4 Blocks, 2.5 BAT: entries of 64 bits, a state below an offset in MiB ---- */
 #define VHDX_BLOCK_BYTES_MAX (256u << 20)
-#define VHDX_CHUNK_SECTORS   (UINT64_C(1) << 23) /* a sector bitmap has a bit for each */
+#define VHDX_CHUNK_SECTORS   (UINT64_C(1) << 23) /* The sectors that one bitmap covers. */
 #define VHDX_PAGE_ENTRIES    (VHDX_PAGE_BYTES / 8)
 enum vhdx_state {
     VHDX_NOT_PRESENT = 0,
@@ -106,7 +106,7 @@ static inline bool vhdx_has_data(uint64_t entry)
 /* ---- 2.6.1 Metadata Table: "metadata", at the start of its region ---- */
 enum vhdx_items_field { VHDX_ITEMS_COUNT = 10, VHDX_ITEMS_FIRST = 32 };
 enum vhdx_item_field {
-    VHDX_ITEM_AT = 16, /* behind its GUID; from the start of the region */
+    VHDX_ITEM_AT = 16, /* Follows the GUID. The value is relative to the region. */
     VHDX_ITEM_LENGTH = 20,
     VHDX_ITEM_FLAGS = 24,
     VHDX_ITEM_BYTES = 32,

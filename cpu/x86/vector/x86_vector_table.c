@@ -2,8 +2,8 @@
 #include "cpu/x86/vector/x86_vector.h"
 
 struct entry {
-    struct x86_vector_row row; /* first */
-    uint16_t opcode;           /* with ModRM.reg in bits 14:12, where that belongs to it */
+    struct x86_vector_row row; /* Must be the first member. */
+    uint16_t opcode;           /* Bits 14:12 hold ModRM.reg, if that extends the opcode. */
     uint8_t prefix;
 };
 
@@ -15,7 +15,7 @@ struct entry {
 #define IMM           0x100u
 #define MEMORY        0x200u
 #define REGISTER      0x400u
-#define CYCLES(count) (((count)-1u) << 16) /* where it is not 1 */
+#define CYCLES(count) (((count)-1u) << 16) /* The default is 1 cycle. */
 
 #define TRUNCATES           X86_CONVERT_TRUNCATES
 #define MERGES              X86_CONVERT_MERGES
@@ -28,7 +28,7 @@ struct entry {
        .cycles = 1 + ((flags_) >> 16), .feature = X86_HAS_##feature_},                                                  \
       x86_vector_##compute, X86_##reg, X86_##rm, bytes, lane, variant, ((flags_) & 0xff) | ((opcode) >> 12 ? X86_VECTOR_DIGIT : 0)}, opcode, prefix}
 #define XMM(prefix, opcode, feature, bytes, ...) ROW(prefix, opcode, feature, XMM, XMM, bytes, __VA_ARGS__)
-/* For MMX registers, and with 66 for XMM registers. */
+/* Makes two rows: one for MMX registers, and one with prefix 66 for XMM registers. */
 #define TWINS(opcode, first, second, ...) ROW(0, opcode, first, MMX, MMX, 8, __VA_ARGS__), XMM(0x66, opcode, second, 16, __VA_ARGS__)
 #define LANES(opcode, feature, lane, operation, flags) TWINS(opcode, feature, SSE2, lanes, lane, X86_LANE_##operation, flags)
 #define SSSE3(opcode, compute, lane, operation, flags) TWINS(opcode, SSSE3, SSSE3, compute, lane, X86_LANE_##operation, flags)
@@ -38,7 +38,8 @@ struct entry {
     TWINS((digit) << 12 | (group), MMX, SSE2, shift_by, lane, X86_LANE_##operation, STORES | REGISTER | IMM)
 #define EXTEND(opcode, from, to) XMM(0x66, opcode, SSE41, 16 / (to) * (from), extend, to, (from) | X86_EXTEND_SIGNED, 0), \
     XMM(0x66, (opcode) + 0x10, SSE41, 16 / (to) * (from), extend, to, from, 0)
-/* Of singles, and with 66 of doubles; and with F3 and F2 of one of them. */
+/* PACKED makes the rows for singles and doubles (66). SCALAR makes those for one single (F3) and
+ * one double (F2). */
 #define PACKED(opcode, bytes, compute, variant, flags) XMM(0, opcode, SSE, bytes, compute, 4, variant, flags), XMM(0x66, opcode, SSE2, bytes, compute, 8, variant, flags)
 #define SCALAR(opcode, compute, variant, flags) XMM(0xf3, opcode, SSE, 4, compute, 4, variant, flags), XMM(0xf2, opcode, SSE2, 8, compute, 8, variant, flags)
 #define FLOAT(opcode, operation, flags) PACKED(opcode, 16, float, X86_FLOAT_##operation, flags), SCALAR(opcode, float, X86_FLOAT_##operation, flags)
@@ -49,7 +50,8 @@ struct entry {
     ROW(0x66, opcode, SSE2, MMX, XMM, 16, convert, 8, X86_TO_INTEGER | (how), CYCLES(3)), \
     ROW(0xf3, opcode, SSE, GENERAL, XMM, 4, convert, 4, X86_TO_SIZED_INTEGER | (how), CYCLES(3)), \
     ROW(0xf2, opcode, SSE2, GENERAL, XMM, 8, convert, 8, X86_TO_SIZED_INTEGER | (how), CYCLES(3))
-/* Only with VEX: with W clear, with W set, and with W for lanes of 8 bytes instead of 4. */
+/* VEX-only rows. AVX has W clear, AVX_W has W set, and in BY_W it selects 8-byte instead of
+ * 4-byte lanes. */
 #define AVX(opcode, ...) XMM(0x66, X86_OPCODE_VEX | (opcode), AVX, __VA_ARGS__)
 #define AVX_W(opcode, ...) AVX(X86_OPCODE_W | (opcode), __VA_ARGS__)
 #define BY_W(opcode, compute, variant, flags) AVX(opcode, 16, compute, 4, variant, flags), AVX_W(opcode, 16, compute, 8, variant, flags)
@@ -118,7 +120,7 @@ static const struct entry entries[] = {
     SHIFTS(0x1e1, 0x171, 4, 2, RIGHT_SIGNED), SHIFTS(0x1e2, 0x172, 4, 4, RIGHT_SIGNED),
     XMM(0x66, 0x3173, SSE2, 16, shift_bytes, 1, 0, STORES | REGISTER | IMM), XMM(0x66, 0x7173, SSE2, 16, shift_bytes, 1, 1, STORES | REGISTER | IMM),
 
-    /* What rearranges lanes. */
+    /* Shuffles, packs, blends, insertions and extractions. */
     UNPACK_LOW(0x160, 1), UNPACK_LOW(0x161, 2), UNPACK_LOW(0x162, 4), XMM(0x66, 0x16c, SSE2, 16, unpack, 8, 0, 0),
     TWINS(0x168, MMX, SSE2, unpack, 1, 1, 0), TWINS(0x169, MMX, SSE2, unpack, 2, 1, 0), TWINS(0x16a, MMX, SSE2, unpack, 4, 1, 0),
     XMM(0x66, 0x16d, SSE2, 16, unpack, 8, 1, 0), PACKED(0x114, 16, unpack, 0, 0), PACKED(0x115, 16, unpack, 1, 0),
@@ -166,7 +168,7 @@ static const struct entry entries[] = {
     XMM(0, 0x3cc, SHA, 16, sha1_rounds, 4, 0, IMM | CYCLES(6)), XMM(0, 0x2cb, SHA, 16, sha256_rounds, 4, 0, CYCLES(4)),
     SHA(0x2c8, SHA1NEXTE), SHA(0x2c9, SHA1MSG1), SHA(0x2ca, SHA1MSG2), SHA(0x2cc, SHA256MSG1), SHA(0x2cd, SHA256MSG2),
 
-    /* What SSE does not have; x86_vex.c names them. */
+    /* Instructions without an SSE form. x86_vex.c gives their mnemonics. */
     BROADCAST(0x278, 1), BROADCAST(0x279, 2), BROADCAST(0x258, 4), BROADCAST(0x259, 8), BROADCAST(0x218, 4), BROADCAST(0x219, 8),
     AVX(0x21a, 16, move, 8, 0, UNALIGNED | MEMORY), AVX(0x25a, 16, move, 8, 0, UNALIGNED | MEMORY),
     AVX(0x318, 16, insert_half, 8, 0, IMM), AVX(0x319, 16, extract_half, 8, 0, STORES | IMM), AVX(0x306, 16, permute_halves, 8, 0, IMM),

@@ -4,12 +4,12 @@
 
 enum { NONE = 1, P66 = 2, PF3 = 4, PF2 = 8, PACKED = NONE | P66, SCALAR = PF3 | PF2, ANY = 15 };
 
-/* Beside an enum x86_vex_shape. */
+/* The traits of a form, ORed with an enum x86_vex_shape. */
 enum {
     SHAPE = 3,
     V = 1 << 2, /* vvvv names an operand; otherwise it must be 1111 */
     V_UNLESS_MEMORY = 1 << 3,
-    L0 = 1 << 4, /* it is defined only so */
+    L0 = 1 << 4, /* L0, L1, W0: defined only with that value of L or W */
     L1 = 1 << 5,
     W0 = 1 << 6,
     OWN = 1 << 7, /* SSE has no such instruction, and W belongs to the opcode */
@@ -18,7 +18,7 @@ enum {
 struct form {
     uint16_t first, last; /* opcodes */
     uint8_t prefixes, traits;
-    const struct x86_row *rows; /* one for each opcode; NULL: those of x86_vector_table.c */
+    const struct x86_row *rows; /* One row per opcode, or NULL for x86_vector_table.c. */
 };
 
 #define SHARED  X86_VEX_SHARED
@@ -36,7 +36,7 @@ struct form {
 
 const struct x86_row x86_row_count_zeros[2] = {BMI(TZCNT, 2), BMI(LZCNT, 2)};
 
-/* The first one that matches counts. */
+/* The defined VEX encodings. The first matching form applies. */
 static const struct form forms[] = {
     {0x110, 0x111, SCALAR, V_UNLESS_MEMORY, NULL},  /* MOVSS */
     {0x110, 0x111, PACKED, 0, NULL},                /* MOVUPS */
