@@ -1,5 +1,5 @@
-/* sim/content_layout.h - which pages of a model guest are zero, compressible and random at the
- * start. The guest, the report and the window all ask here. */
+/* sim/content_layout.h - which pages of a model guest are initially zero, compressible and
+ * random. The guest, the report and the window all use this definition. */
 #ifndef ORRERY_SIM_CONTENT_LAYOUT_H
 #define ORRERY_SIM_CONTENT_LAYOUT_H
 
@@ -11,7 +11,8 @@
 enum content_zero_at { CONTENT_ZERO_AT_START, CONTENT_ZERO_AT_END, CONTENT_ZERO_SCATTERED };
 enum content_kind { CONTENT_ZERO, CONTENT_COMPRESSIBLE, CONTENT_RANDOM };
 
-/* Compressible pages lie before random ones. Scattered, the kinds alternate in regions. */
+/* The initial content of a guest's memory. Compressible pages come before random ones. In a
+ * scattered layout the kinds alternate by region. */
 struct content_layout {
     uint64_t pages, zero_pages, compressible_pages;
     enum content_zero_at zero_at;
@@ -22,6 +23,7 @@ struct content_run {
     uint64_t end; /* the pages up to here are of the same kind */
 };
 
+/* Returns the run at `page` if the kinds are in the order zero, compressible, random. */
 static inline struct content_run content_in_order(const struct content_layout *layout,
                                                   uint64_t page)
 {
@@ -33,7 +35,8 @@ static inline struct content_run content_in_order(const struct content_layout *l
                                    : (struct content_run){CONTENT_RANDOM, layout->pages};
 }
 
-/* Only a scattered layout goes on beyond its `pages`. */
+/* Returns the kind of a page and the end of its run. Only a scattered layout is defined beyond
+ * its `pages`. */
 static inline struct content_run content_at(const struct content_layout *layout, uint64_t page)
 {
     if (layout->zero_at == CONTENT_ZERO_AT_START) {
@@ -46,7 +49,7 @@ static inline struct content_run content_at(const struct content_layout *layout,
         struct content_run run = content_in_order(layout, page + layout->zero_pages);
         return (struct content_run){run.kind, run.end - layout->zero_pages};
     }
-    const uint64_t golden_ratio = 40503; /* of 2^16: its multiples spread evenly */
+    const uint64_t golden_ratio = 40503; /* 2^16 / phi, whose multiples spread evenly */
     uint64_t region = page / CONTENT_REGION_PAGES;
     uint64_t like_page = (region * golden_ratio & 0xffff) * layout->pages >> 16;
     return (struct content_run){content_in_order(layout, like_page).kind,

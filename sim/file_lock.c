@@ -24,21 +24,23 @@ static bool has_content(const struct stat *status)
     return S_ISREG(status->st_mode) || S_ISBLK(status->st_mode);
 }
 
-/* False: another has an exclusive lock there. */
+/* Takes a shared lock on one byte. Returns false if somebody else has an exclusive lock there. */
 static bool mark(int fd, off_t byte)
 {
     struct flock lock = {.l_type = F_RDLCK, .l_start = byte, .l_len = 1};
     return fcntl(fd, F_OFD_SETLK, &lock) == 0 || (errno != EAGAIN && errno != EACCES);
 }
 
-/* A lock of another in these bytes, where 0 bytes reach to any end. Its type is F_UNLCK if there is none. */
+/* Returns somebody else's lock in a byte range, or a lock of type F_UNLCK. A length of 0 means
+ * no upper limit. */
 static struct flock find_lock(int fd, off_t start, off_t bytes)
 {
     struct flock lock = {.l_type = F_WRLCK, .l_start = start, .l_len = bytes};
     return fcntl(fd, F_OFD_GETLK, &lock) == 0 ? lock : (struct flock){.l_type = F_UNLCK};
 }
 
-/* A shared lock of the whole file is no mark, but another reader's. NFS makes one of a flock. */
+/* Returns whether somebody else has marked a byte. A shared lock on the whole file does not
+ * count: it is another reader's, as NFS turns a flock into such a lock. */
 static bool is_marked(int fd, off_t byte)
 {
     struct flock lock = find_lock(fd, byte, 1);
@@ -92,7 +94,8 @@ int file_lock_open(const char *path, int flags)
     return open_locked(path, flags, (flags & O_ACCMODE) != O_RDONLY);
 }
 
-/* A descriptor that cannot read can set no marks, but still sees those of others. */
+/* Opens a file with a writer's lock, retrying while it is busy. An unreadable file is opened
+ * write-only: that descriptor can set no marks, but still sees those of others. */
 static int open_patiently(const char *path, int mode, int flags)
 {
     for (int waits = 0;; waits++) {

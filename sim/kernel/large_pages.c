@@ -18,9 +18,10 @@
 #define GAP_BYTES_MIN  ((size_t)16 << 10)
 
 static size_t taken_bytes;
-static void *volatile filler; /* is never used or freed */
+static void *volatile filler; /* Receives allocations that are leaked on purpose. */
 
-/* The free blocks below `border` are on small pages, which are shared with the parent. */
+/* Uses up the large free blocks below `border`, because they are on small pages shared with the
+ * parent. */
 static void fill_gaps(uintptr_t border)
 {
     for (size_t bytes = GAP_BYTES_MAX; bytes >= GAP_BYTES_MIN; bytes /= 4) {
@@ -65,7 +66,8 @@ void large_pages_take_heap(void)
     /* Left to itself, the library takes ever larger arrays into the heap, where they leave holes. */
     (void)mallopt(M_MMAP_THRESHOLD, LARGE_PAGE_BYTES);
     taken_bytes = taken_bytes < bytes ? taken_bytes : bytes;
-    /* From the large page in which the last call ended, for it took only whole ones. */
+    /* Starts at the large page in which the last call ended, because that call moved only whole
+     * pages. */
     char *first = top - (bytes - taken_bytes);
     size_t into = (uintptr_t)first % LARGE_PAGE_BYTES;
     first = taken_bytes > into ? first - into : first + (LARGE_PAGE_BYTES - into);

@@ -8,11 +8,13 @@
 
 #define LARGE_PAGE_BYTES (UINT64_C(2) << 20)
 
-/* Moves what the heap has gained since the last call. That copies it, which pays only in a long run.
- * Does nothing to a small heap, or where the C library or the kernel cannot. */
+/* Moves the heap's growth since the last call onto large pages. That copies it, which pays off
+ * only in a long run. Does nothing for a small heap, or without support from the C library and
+ * the kernel. */
 void large_pages_take_heap(void);
-/* For a forked process with a short life: what it allocates next lies on large pages of its own. One
- * of those costs as much as the faults of some fifty small ones. Its heap never shrinks again. */
+/* Makes the next allocations of a short-lived forked process use its own large pages. One large
+ * page costs as much as the faults of about fifty small pages. The heap never shrinks
+ * afterwards. */
 void large_pages_begin_heap(void);
 
 #endif

@@ -1,4 +1,5 @@
-/* sim/kernel/tally.h - what the events of a run are for. Counting changes nothing in the run. */
+/* sim/kernel/tally.h - counts the events of a run by purpose. Counting changes nothing in the
+ * run. */
 #ifndef ORRERY_SIM_TALLY_H
 #define ORRERY_SIM_TALLY_H
 
@@ -6,10 +7,10 @@
 
 struct sim;
 
-/* What the running event does, as its callback says; NULL if it has not said. */
+/* The purpose of the running event, as declared by its callback. The fields are NULL until then. */
 struct sim_purpose {
-    const char *kind; /* a literal */
-    const char *name; /* of the task, or NULL */
+    const char *kind; /* A string literal. */
+    const char *name; /* The task's name, or NULL. */
 };
 extern struct sim_purpose sim_purpose;
 
@@ -22,7 +23,8 @@ static inline void sim_event_is_of(const char *kind, const char *name)
     sim_purpose = (struct sim_purpose){kind, name};
 }
 
-/* `count` is called after each event that has come through the queue. NULL: nobody counts. */
+/* Installs `count`, which is called after each event that came through the queue. NULL turns
+ * counting off. */
 void sim_set_tally(struct sim *sim, void (*count)(void *context, struct sim_purpose purpose),
                    void *context);
 

@@ -5,17 +5,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* W3. Software takes less between two resources, and TCP's shortest time-out takes more. */
+/* A longer gap between two resources is an outage (W3). Software takes less, and TCP's shortest
+ * timeout takes more. */
 #define GAP_NS_MAX     (20 * SIM_MS)
 #define OUTAGES_NS_MAX SIM_S
-/* Saturated is what has been busy for so long, and for so many services. */
+/* A resource is saturated once it has been busy for both this long and this many service times. */
 #define SATURATED_NS       (2 * SIM_S)
 #define SATURATED_SERVICES 12
 #define CALM_AFTER_NS      (30 * SIM_S)
 #define RELIEFS_MAX        16U
 
 struct account {
-    sim_time origin; /* where both axes meet: its start, plus its outages */
+    sim_time origin; /* Where both time axes meet: the request's start plus its outages. */
     sim_time covered_until, outages_ns, queued_ns;
     sim_time locked_until, relief_at; /* in stretched time */
     bool open, saturated;
@@ -24,7 +25,7 @@ struct account {
 struct weights {
     struct sim *sim;
     sim_time scale, disturbed_at, struck_at;
-    sim_time reliefs[RELIEFS_MAX]; /* the latest that were announced */
+    sim_time reliefs[RELIEFS_MAX]; /* A ring of the announced ends of slowdowns (W5). */
     uint32_t relief_count, open_count;
     uint16_t last;
     struct account accounts[UINT16_MAX + 1];
@@ -131,7 +132,7 @@ bool ticket_is_open(const struct weights *weights, struct ticket ticket)
     return weights->accounts[ticket.v].open;
 }
 
-/* Applies W3. NULL for a request that is single. */
+/* Returns a ticket's account after updating its outages (W3), or NULL if the request is single. */
 static struct account *account_of(struct weights *weights, struct ticket ticket)
 {
     struct account *account = &weights->accounts[ticket.v];
@@ -147,6 +148,7 @@ static struct account *account_of(struct weights *weights, struct ticket ticket)
     return account->outages_ns <= OUTAGES_NS_MAX ? account : NULL;
 }
 
+/* Converts a real instant to the account's stretched time. */
 static sim_time stretched(const struct weights *weights, const struct account *account, sim_time at)
 {
     return earlier(account->origin + (later(at - account->origin, 0) * weights->scale),
@@ -251,8 +253,8 @@ static void close_a_gap(struct calendar *calendar)
     splice(calendar, best, best + 1, 0);
 }
 
-/* Takes the first free time from `wanted.from` on, in pieces if it must. Returns when that ends, and
- * since when the resource has then been busy. */
+/* Books the first free time from `wanted.from` on, in pieces if necessary. Returns the
+ * continuous busy span that ends with the booking. */
 static struct calendar_span take(struct calendar *calendar, struct calendar_span wanted)
 {
     const uint32_t first = first_reaching(calendar, wanted.from);

@@ -4,8 +4,8 @@
 
 #include "sim/machine/fiber.h"
 
-/* Where a suspended fiber keeps R15, R14, R13, R12, RBX, RBP and its return address. NULL if it runs or has not begun,
- * and on other processors than x86-64. */
+/* Returns where a suspended fiber has saved R15, R14, R13, R12, RBX, RBP and its return address.
+ * Returns NULL if the fiber is running or has not started, and on hosts other than x86-64. */
 const uint64_t *fiber_frame(const struct fiber *fiber);
 
 #endif

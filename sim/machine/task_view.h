@@ -1,4 +1,4 @@
-/* sim/machine/task_view.h - what a debugger may know of tasks. */
+/* sim/machine/task_view.h - a debugger's view of tasks. */
 #ifndef ORRERY_SIM_TASK_VIEW_H
 #define ORRERY_SIM_TASK_VIEW_H
 
@@ -11,14 +11,15 @@ struct task_view {
         TASK_IS_RUNNING,
         TASK_IS_SLEEPING,
         TASK_IS_WAITING,
-        TASK_IS_COMPUTING, /* or waits for a core */
-        TASK_IS_RECEIVING, /* by a stand-in */
+        TASK_IS_COMPUTING, /* It is using a core or waiting for one. */
+        TASK_IS_RECEIVING, /* A stand-in receives on its behalf. */
     } activity;
-    sim_time left_ns;      /* until the deadline of its wait; SIM_NEVER: there is none */
-    const uint64_t *frame; /* as fiber_frame has it */
+    sim_time left_ns;      /* The time until its wait times out, or SIM_NEVER. */
+    const uint64_t *frame; /* Its saved registers, from fiber_frame. */
 };
 struct task_view task_view(const struct task *task);
-/* The tasks that have not ended, the oldest first. `task` is NULL for the first; so is the result after the last. */
+/* Iterates over the live tasks, oldest first. Pass NULL to get the first. Returns NULL after the
+ * last. */
 const struct task *task_host_next(const struct task_host *host, const struct task *task);
 
 #endif

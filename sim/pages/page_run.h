@@ -1,13 +1,13 @@
-/* sim/pages/page_run.h - runs in arrays of page handles. A run is pattern pages whose handles follow
- * each other, as those of memory that its guest has not written to. */
+/* sim/pages/page_run.h - runs in arrays of page handles. A run consists of pattern pages with
+ * consecutive handles, like the memory that a guest has not written to. */
 #ifndef ORRERY_SIM_PAGE_RUN_H
 #define ORRERY_SIM_PAGE_RUN_H
 
 #include "sim/pages/page.h"
 
-#define PAGE_RUN_STRIDE 8u /* handles that are looked at in one step */
+#define PAGE_RUN_STRIDE 8u /* The number of handles compared in one step. */
 
-/* How many of `most` > 0 pages go on with the first. Any page is a run of one. */
+/* Returns the length of the run that starts at pages[0], from 1 to `most`. `most` must not be 0. */
 static inline uint32_t page_run_length(const struct page *pages, uint32_t most)
 {
     const uint64_t first = pages[0].v;
@@ -32,6 +32,7 @@ static inline uint32_t page_run_length(const struct page *pages, uint32_t most)
     return (uint32_t)count;
 }
 
+/* Writes the `count` handles of the run that starts with `first`. */
 static inline void page_run_spell_out(struct page first, uint32_t count, struct page *out)
 {
 #pragma GCC unroll 8
@@ -40,7 +41,7 @@ static inline void page_run_spell_out(struct page first, uint32_t count, struct 
     }
 }
 
-/* If so, none of them is zero, and none has references to count. */
+/* Returns whether all pages are patterns. If so, none is zero and none is reference-counted. */
 static inline bool page_all_patterns(const struct page *pages, uint32_t count)
 {
     struct page common = {UINT64_MAX};

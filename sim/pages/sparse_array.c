@@ -17,7 +17,8 @@ void *sparse_array_new(uint64_t bytes)
         sim_out_of_memory("the memory of the nodes");
     }
     if (bytes > HEAP_BYTES_MAX) {
-        (void)madvise(array, bytes, MADV_NOHUGEPAGE); /* they would make it real all at once */
+        /* Huge pages would commit untouched memory. */
+        (void)madvise(array, bytes, MADV_NOHUGEPAGE);
     }
     return array;
 }

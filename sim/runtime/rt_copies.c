@@ -11,6 +11,7 @@ static void on_kill(void *context)
     (void)ticket_close(weights_of(sim_of(context)), task_work(context)->own);
 }
 
+/* Sleeps for what remains of the rest after the task's previous piece. */
 static void copies_rest(struct rt *rt)
 {
     struct task *task = task_running();
@@ -33,6 +34,8 @@ static void copies_begin(struct rt *rt)
     }
 }
 
+/* Ends a piece. The outermost piece closes its ticket and returns its rest, and nested pieces
+ * return 0. */
 static rt_time copies_pass(struct rt *rt)
 {
     (void)rt;

@@ -2,16 +2,15 @@
 
 #include "vm/guest/stagger.h"
 
-#define PPB        UINT64_C(1000000000)
-#define HOUR_NS    (3600 * SIM_S)
-#define LOAD_SHIFT 41U
-#define BOOT_SHIFT 33U
-#define REST_NS                                                                                    \
-    (100 * SIM_MS) /* after a failure, so that a disk that is gone is not asked without end */
+#define PPB              UINT64_C(1000000000)
+#define HOUR_NS          (3600 * SIM_S)
+#define LOAD_SHIFT       41U
+#define BOOT_SHIFT       33U
+#define REST_NS          (100 * SIM_MS) /* The pause after a failure, to avoid spinning on a lost disk. */
 #define HANGS_NS         (250 * SIM_MS)
-#define QUIET_PER_HOUR   (UINT64_C(4) * 3600) /* vm/guest/disk_probe.h, B4 */
+#define QUIET_PER_HOUR   (UINT64_C(4) * 3600) /* A quiet load's top rate (disk_probe.h B4). */
 #define SEARCHED_SAMPLES 32U
-#define WRITE_LOOKS      256U /* for the next write of a load */
+#define WRITE_LOOKS      256U /* How many requests next_write examines. */
 
 /* ---- requests --------------------------------------------------------------------------------------------------------- */
 
@@ -40,7 +39,7 @@ static void say_failed(const struct slot *slot, sim_time latency)
                     0, values, why[slot->request.error]);
 }
 
-/* Between two requests at full size. */
+/* Returns the interval between two requests at full size, or 0 if the load is not paced. */
 static sim_time real_step(const struct load *load)
 {
     return load->spec->paced ? load->touch.step / weights_scale(load->disks->weights) : 0;
@@ -57,7 +56,7 @@ static void on_done(void *context, struct disk_request *request)
     struct ticket_bill bill = {0};
     if (load->samples != NULL) {
         bill = ticket_close(load->disks->weights, request->ticket);
-        /* It has also met saturation if queues keep the whole depth of its load waiting. */
+        /* The request also counts as saturated if queueing keeps the load's whole depth waiting. */
         bill.saturated |= load->spec->depth > 1 &&
                           load->busy + load->samples->count + 1 >= load->spec->depth &&
                           4 * bill.queued_ns > now - slot->began;
@@ -87,7 +86,8 @@ static uint64_t owner_of(const struct load *load)
            (uint64_t)load->index << LOAD_SHIFT | (uint64_t)load->disks->boot << BOOT_SHIFT;
 }
 
-/* D3. Each sector comes from the same place in its pattern as it has in its page of the disk. */
+/* Generates the data of a write (D3). Each sector has the same offset in its pattern page as in
+ * its page of the disk. */
 static void fill_data(struct slot *slot)
 {
     const struct load *load = slot->load;
@@ -163,11 +163,12 @@ static void begin(struct load *load)
 sim_time disk_load_due_at(const struct load *load)
 {
     uint64_t in_burst = load->spec->burst > 1 ? load->touch.done % load->spec->burst : 0;
-    sim_time step = load->touch.step + load->slack_ns + 1; /* it was rounded down */
+    sim_time step = load->touch.step + load->slack_ns + 1; /* `touch.step` is rounded down */
     return load->start_ns + load->touch.due - load->lead_ns - ((sim_time)in_burst * step);
 }
 
-/* D8. Returns when the rate changes next, on the guest's clock. */
+/* Adjusts the load's rate to the current phase (D8). Returns when the rate changes next, on the
+ * guest's clock. */
 static sim_time follow_phases(struct load *load, sim_time now)
 {
     const struct guest_load *places = &load->spec->places;
@@ -188,7 +189,7 @@ static sim_time follow_phases(struct load *load, sim_time now)
     return until != SIM_NEVER ? now + (until - run_time) : SIM_NEVER;
 }
 
-/* Of its oldest sample or first probe; SIM_NEVER if none is under way. */
+/* Returns when the oldest outstanding sample or request of `load->probe` began, or SIM_NEVER. */
 static sim_time waits_since(const struct load *load)
 {
     sim_time since = disk_probe_waits_since(load->probe);
@@ -198,8 +199,9 @@ static sim_time waits_since(const struct load *load)
     return since;
 }
 
-/* One request may hang alone, on a path that the others avoid. Where a second one hangs, so many
- * would that they have filled the depth by now. */
+/* Returns whether the load would be stalled at full size. One request may hang alone, on a path
+ * that the others avoid. If a second one hangs too, enough requests would hang to have filled
+ * the depth by now. */
 static bool hangs(const struct load *load, sim_time now)
 {
     if (load->second == NULL) {
@@ -237,10 +239,12 @@ void disk_load_go_on(struct load *load)
     }
 }
 
-/* ---- probes ---- */
+/* ---- test requests ---- */
 
 __extension__ typedef unsigned __int128 load_wide;
 
+/* Returns the number of the load's first write from request `from` on, searching at most
+ * WRITE_LOOKS requests. */
 static uint64_t next_write(const struct load *load, uint64_t from)
 {
     uint64_t number = from;
@@ -277,11 +281,14 @@ static sim_time next_at_full_size(void *context, bool writes)
            (sim_time)((number + 1) * HOUR_NS / load->spec->full_per_hour);
 }
 
-/* The numbers of the requests whose places a probe takes. A write takes that of the next write from there. */
+/* The numbers of the load's requests whose locations a test request uses. A write uses the
+ * location of the first write from `write` on. */
 struct models {
     uint64_t read, write;
 };
 
+/* Sets the location and size of a test request. Returns false if the load issues no requests
+ * now. */
 static bool aim_probe(const struct load *load, struct models models, struct disk_request *request)
 {
     const struct guest_disk_load *spec = load->spec;
@@ -295,7 +302,7 @@ static bool aim_probe(const struct load *load, struct models models, struct disk
     return !load->lacks_room && !hangs(load, machine_now(load->disks->place.machine));
 }
 
-/* One of the last samples, or the next. */
+/* Returns a random request number: one of the recent samples, or the next. */
 static uint64_t recent_sample(const struct load *load, uint64_t ordinal)
 {
     const uint64_t done = load->touch.done;
@@ -316,7 +323,7 @@ static bool aim_first(void *context, struct disk_request *request, uint64_t ordi
     if (disk_probe_searches(load->probe)) {
         models.write = recent_sample(load, ordinal);
     }
-    /* A write to the place of one that hangs would wait for it. */
+    /* Skips the locations of hanging writes, because a write there would wait for them. */
     for (uint32_t i = 0; i < disk_probe_under_way(load->probe); i++) {
         models.write = next_write(load, i == 0 ? done : models.write) + 1;
     }
@@ -327,7 +334,7 @@ static bool aim_first(void *context, struct disk_request *request, uint64_t ordi
 static bool aim_second(void *context, struct disk_request *request, uint64_t ordinal)
 {
     const struct load *load = context;
-    /* A write to the place of the first probe would wait for that one. */
+    /* Skips the location of the first test request, because a write there would wait for it. */
     uint64_t write = next_write(load, load->touch.done) + 1;
     if (disk_probe_searches(load->probe) && ordinal % 4 != 0) {
         write = recent_sample(load, ordinal);

@@ -1,4 +1,5 @@
-/* vm/guest/disk_load.h - the requests of one load, for vm/guest/guest_disk.c, whose rules hold. */
+/* vm/guest/disk_load.h - issues the requests of one load for vm/guest/guest_disk.c, whose rules
+ * apply. */
 #ifndef ORRERY_VM_DISK_LOAD_H
 #define ORRERY_VM_DISK_LOAD_H
 
@@ -17,21 +18,21 @@ struct load {
     struct guest_disks *disks;
     const struct guest_disk_load *spec;
     uint32_t index;
-    struct guest_load places; /* those of the spec, on the disk as large as it is now */
-    bool lacks_room;          /* D7 */
+    struct guest_load places; /* The spec's places, fitted to the disk's current size. */
+    bool lacks_room;          /* The disk is too small for the load, which issues nothing (D7). */
     struct guest_touch touch;
     struct chance chance, fua_chance;
     struct slot *slots;
     uint32_t busy;
-    uint32_t writes; /* since the last flush */
+    uint32_t writes; /* The number of writes since the last flush. */
     sim_time start_ns, lead_ns, rest_until;
-    sim_time slack_ns; /* D8: the touch has the highest rate, and a request takes so much longer */
+    sim_time slack_ns; /* Added to each step of `touch`, which has the highest rate (D8). */
     struct machine_timer timer;
-    struct disk_samples *samples; /* D9; both are NULL at full size */
+    struct disk_samples *samples; /* This and `probe` are NULL at full size (D9). */
     struct disk_probe *probe;
-    sim_time full_lead_ns; /* of a quiet load: `lead_ns` at full size */
-    struct disk_probe
-        *second; /* of another with a depth over 1: it probes while another request waits */
+    sim_time full_lead_ns; /* For a quiet load, the `lead_ns` that it has at full size. */
+    /* Other loads with a depth over 1 use it while a request waits. */
+    struct disk_probe *second;
 };
 
 struct guest_disks {
@@ -44,16 +45,16 @@ struct guest_disks {
     struct weights *weights;
     uint8_t boot;
     bool loaded, started;
-    sim_time stopped_at; /* on its clock; SIM_NEVER while it runs */
+    sim_time stopped_at; /* On the guest's clock. SIM_NEVER while the guest runs. */
 };
 
-/* Submits what the slot says: anew, or again after the guest moved. */
+/* Submits the slot's request, for the first time or again after the guest has moved. */
 void disk_load_submit(struct slot *slot);
-/* Of the next request of a paced load. */
+/* Returns when the next request of a paced load is due. */
 sim_time disk_load_due_at(const struct load *load);
-/* Begins what can begin now, and comes back when more can. */
+/* Starts all requests that can start now, and arms the timer for the next. */
 void disk_load_go_on(struct load *load);
-/* D9 */
+/* Creates the load's samples and test requests, for a scaled run (D9). */
 void disk_load_begin_sampling(struct load *load);
 
 #endif

@@ -6,15 +6,17 @@
 
 #include <stdlib.h>
 
-/* The gap between two probes grows from the first to the last, and an alarm lasts so long. */
+/* The gap between two test requests grows from GAP_NS_FIRST to GAP_NS_LAST. An alarm lasts
+ * ALARM_NS, or QUIET_ALARM_NS for a quiet load after a fault. */
 #define GAP_NS_FIRST   (40 * SIM_MS)
 #define GAP_NS_LAST    (2 * SIM_S)
 #define GAP_GROWTH     4
 #define ALARM_NS       (6 * SIM_S)
 #define QUIET_ALARM_NS (30 * SIM_S)
 #define RETRY_NS       (100 * SIM_MS)
-#define SEARCH_READS   64U /* after a partial alarm: they reach nearly each drive of a pool */
-#define PROBE_BIT      (UINT64_C(1) << 32) /* of page numbers; those of samples stay below */
+/* After a partial fault, enough to reach nearly every drive of a pool. */
+#define SEARCH_READS 64U
+#define PROBE_BIT    (UINT64_C(1) << 32) /* Keeps its pattern numbers above those of samples. */
 
 struct disk_alarm {
     struct sim *sim;
@@ -27,7 +29,7 @@ struct disk_alarm {
 struct probe_slot {
     struct disk_probe *probe;
     struct disk_request request;
-    sim_time began; /* SIM_NEVER: it is free */
+    sim_time began; /* SIM_NEVER if the slot is free. */
 };
 
 struct disk_probe {
@@ -45,6 +47,7 @@ static bool is_full(const struct disk_probe *probe)
     return probe->busy == probe->with.depth;
 }
 
+/* Arms the timer for the next test request, if one is needed. */
 static void plan(struct disk_probe *probe)
 {
     const sim_time now = machine_now(probe->with.guest);
@@ -60,7 +63,8 @@ static void plan(struct disk_probe *probe)
             machine_timer_arm(&probe->timer, at);
         }
     } else if (is_alarmed) {
-        /* Guests keep their phases, and do not all ask in the instant of an alarm. */
+        /* Guests keep their phases, so that they do not all issue requests at the instant of an
+         * alarm. */
         machine_timer_arm(&probe->timer, now + gap_ns - ((now - probe->began) % gap_ns));
     }
 }
@@ -203,11 +207,12 @@ uint32_t disk_probe_under_way(const struct disk_probe *probe)
 
 /* ---- the alarm ---- */
 
+/* Handles a raised alarm: restarts the test requests of every guest that is on. */
 static void sound(void *context)
 {
     struct disk_alarm *alarm = context;
     weights_disturb(weights_of(alarm->sim));
-    /* An order soon after a fault has rarely begun the outage. */
+    /* An order soon after a fault is rarely the cause of the outage. */
     if (alarm->omen >= OMEN_FAULT ||
         (alarm->omen == OMEN_ORDER &&
          weights_since_struck(weights_of(alarm->sim)) > QUIET_ALARM_NS)) {

@@ -1,33 +1,35 @@
 /* vm/guest/disk_probe.h - finds the outages that the few samples of a scaled run would miss.
  *
- * After anything that may begin an outage, each load and ledger makes requests of one page for some
- * seconds. They are single (sim/kernel/weights.h), count in no figure but stalls and failures, and are
- * not saved with the guest.
+ * After anything that may begin an outage, each load and ledger issues test requests of one page
+ * for some seconds. They are single (sim/kernel/weights.h), count only towards stalls and
+ * failures, and are not saved with the guest.
  *
- *  B1. Probes come no more often than the load's own requests at full size.
- *  B2. A probe writes only where the load's samples have written or will write next. So dynamic disks, the logs of
- *      replicas and the marks of mirrors are ahead by no more writes than have hung, and one.
- *  B3. A probe that fails is followed by another, until one succeeds.
- *  B4. Of a quiet load, each single request decides when a stall begins. So its probes are the very
- *      requests of the exact run: reads and writes at the same instants, and as many at once.
- *      After a fault or an order it makes them at least up to a write, and after a fault for half a minute. */
+ *  B1. Test requests come no more often than the load's own requests at full size.
+ *  B2. A test request writes only where the load's samples have written or will write next. So
+ *      dynamic disks, the logs of replicas and the marks of mirrors are ahead by at most the
+ *      number of hung writes plus one.
+ *  B3. A failed test request is followed by another, until one succeeds.
+ *  B4. In a quiet load, individual requests decide when a stall begins. So its test requests are
+ *      exactly the requests of the full-size run: reads and writes at the same instants, and as
+ *      many at once. After a fault or an order they continue at least up to a write, and after a
+ *      fault for half a minute. */
 #ifndef ORRERY_VM_DISK_PROBE_H
 #define ORRERY_VM_DISK_PROBE_H
 
 #include "san/disk/disk_request.h"
 #include "sim/machine/machine.h"
 
-/* Reaches all probes of a run. */
+/* Triggers the test requests of all loads and ledgers of a run. */
 struct disk_alarm;
 struct disk_alarm *disk_alarm_new(struct sim *sim, uint32_t origin);
-void disk_alarm_free(struct disk_alarm *alarm); /* takes NULL */
+void disk_alarm_free(struct disk_alarm *alarm); /* accepts NULL */
 enum disk_omen {
-    OMEN_CHANGE, /* the cluster has changed: a few probes */
-    OMEN_ORDER,  /* the first probes follow each other closely */
+    OMEN_CHANGE, /* the cluster has changed: a few test requests suffice */
+    OMEN_ORDER,  /* the first test requests follow each other closely */
     OMEN_FAULT,
-    OMEN_PARTIAL_FAULT, /* it may concern a small part of a disk, so reads search for that */
+    OMEN_PARTIAL_FAULT, /* the fault may affect a small part of a disk, which reads search for */
 };
-/* Only arms an event. */
+/* Raises the alarm. The call only schedules an event, and issues no request itself. */
 void disk_alarm_raise(struct disk_alarm *alarm, enum disk_omen omen);
 
 struct disk_probe_options {
@@ -35,30 +37,33 @@ struct disk_probe_options {
     struct machine *guest;
     struct page_pool *pages;
     const struct disk_port *port;
-    uint64_t content; /* the high bits of the pages that it writes */
-    sim_time gap_ns;  /* B1 */
-    uint32_t depth;   /* 1, but for B4 */
-    bool is_on_call;  /* it probes only after disk_probe_call, and not at its start or an alarm */
-    /* Sets the place of a read or write, and may change its `op` and give its data. `ordinal` differs each time. False:
-     * the load makes no requests now. */
+    uint64_t content; /* The high bits of the pattern pages that it writes. */
+    sim_time gap_ns;  /* The least time between two test requests (B1). */
+    uint32_t depth;   /* The most requests at once: 1, except for a quiet load (B4). */
+    bool is_on_call;  /* Only disk_probe_call triggers it, not its creation or an alarm. */
+    /* Sets the location of a test request, and may change its `op` and supply its data.
+     * `ordinal` differs in each call. Returns false if the load issues no requests now. */
     bool (*aim)(void *context, struct disk_request *request, uint64_t ordinal);
-    /* B4; NULL for other loads. When it makes its next request, or write, after now; or SIM_NEVER. */
+    /* Returns when a quiet load issues its next request, or with `writes` its next write, or
+     * SIM_NEVER (B4). NULL for other loads. */
     sim_time (*next)(void *context, bool writes);
     void (*answered)(void *context, sim_time took_ns); /* may be NULL */
     void *context;
 };
 struct disk_probe;
-/* For a guest that has just started or arrived: it probes at once. */
+/* Creates the source of test requests for a guest that has just started or arrived. It starts at
+ * once, unless `is_on_call`. */
 struct disk_probe *disk_probe_new(const struct disk_probe_options *options);
-void disk_probe_free(struct disk_probe *probe); /* takes NULL */
-/* It probes once, soon, unless it is about to or under way. */
+void disk_probe_free(struct disk_probe *probe); /* accepts NULL */
+/* Schedules one test request, unless one is already scheduled or in progress. */
 void disk_probe_call(struct disk_probe *probe);
-/* It probes soon, because the next request of its load is overdue. */
+/* Schedules a test request soon, because the load's next request is overdue. */
 void disk_probe_retry(struct disk_probe *probe);
-/* Whether it looks for a small part of the disk that has failed. */
+/* Returns whether the test requests are searching for a small failed part of the disk. */
 bool disk_probe_searches(const struct disk_probe *probe);
-/* On the guest's clock; SIM_NEVER while none is under way. */
+/* Returns when the oldest outstanding test request began, on the guest's clock, or SIM_NEVER. */
 sim_time disk_probe_waits_since(const struct disk_probe *probe);
+/* Returns the number of test requests in progress. */
 uint32_t disk_probe_under_way(const struct disk_probe *probe);
 
 #endif

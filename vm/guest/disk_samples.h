@@ -1,10 +1,13 @@
-/* vm/guest/disk_samples.h - the requests of a load that have ended and rest, in a scaled run.
+/* vm/guest/disk_samples.h - the completed requests of a load during their rest, in a scaled run.
  *
  * A sample stands for N requests, one after the other (sim/kernel/weights.h).
  *
- *  M1. It keeps its place in the load's depth until the last of them would have ended.
- *  M2. It is recorded when they no longer queue, so a saturated disk shows its true throughput.
- *  M3. Rests are not saved. A guest that stops records all that it has, and gets its places back. */
+ *  M1. A sample occupies a slot of the load's depth until the last of its N requests would have
+ *      ended.
+ *  M2. A sample is recorded when its N requests would have left the queues, so a saturated disk
+ *      shows its true throughput.
+ *  M3. Rests are not saved. A guest that stops records all of its samples, and frees their
+ *      slots. */
 #ifndef ORRERY_VM_DISK_SAMPLES_H
 #define ORRERY_VM_DISK_SAMPLES_H
 
@@ -19,18 +22,20 @@ struct disk_sample {
 
 struct disk_samples {
     const struct guest_disk_place *place;
-    sim_time answered_at; /* the last sample or probe */
+    sim_time answered_at; /* When the last sample or test request completed. */
     uint32_t count;
     struct disk_sample items[];
 };
 
-/* To be released with free. */
+/* Creates an empty set for up to `depth` samples. The caller frees it with free(). */
 struct disk_samples *disk_samples_new(const struct guest_disk_place *place, uint32_t depth);
 void disk_samples_add(struct disk_samples *samples, struct io_done_fields done,
                       struct ticket_bill bill);
-/* A sample or probe took so long besides queueing: records it if that may be a stall. */
+/* Notes the latency, without queueing, of a sample or test request, and records it if it may be
+ * a stall. */
 void disk_samples_note_wait(struct disk_samples *samples, sim_time waited_ns);
-/* Records and forgets what is due by that time of the guest. Returns when more is, or SIM_NEVER. */
+/* Records and removes the samples that are due at the guest's time `now`. Returns when the next
+ * is due, or SIM_NEVER. */
 sim_time disk_samples_settle(struct disk_samples *samples, sim_time now);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include "sim/assert.h"
 
-#define RETRY_NS_MAX SIM_S /* S2 */
+#define RETRY_NS_MAX SIM_S /* The longest pause after a failure within one stall (S2). */
 
 /* Ends the present stall at `until`. The next one is counted from now. */
 static bool end(struct disk_stall *stall, sim_time until, sim_time now,

@@ -1,7 +1,8 @@
 /* vm/guest/disk_stall.h - how long a guest goes without service from one of its disks.
  *
  *  S1. A stall lasts while the guest wants something of the disk and no request succeeds.
- *  S2. A request that fails does not end it, provided that the guest asks again within a second.
+ *  S2. A failed request does not end a stall, provided that the guest issues another within a
+ *      second.
  *  S3. A pause of the VM counts only for as long as its host still works on one of its requests,
  *      and no other instance of the VM has run.
  *
@@ -14,10 +15,10 @@
 
 #define DISK_STALL_NOTABLE_NS (100 * SIM_MS)
 
-/* Start with {0}. */
+/* Initialize with {0}. */
 struct disk_stall {
     uint32_t outstanding;
-    uint64_t failed; /* requests of the present stall */
+    uint64_t failed; /* The number of failed requests in the current stall. */
     sim_time since, failed_at, longest_ns;
 };
 
@@ -26,11 +27,12 @@ struct disk_stall_report {
     uint64_t failed;
 };
 
-/* Each returns true, and fills in `out`, if a stall has ended that is to be reported. */
+/* These track the guest's requests. Each returns true, and fills in `out`, if a reportable stall
+ * has ended. */
 bool disk_stall_submitted(struct disk_stall *stall, sim_time now, struct disk_stall_report *out);
 bool disk_stall_answered(struct disk_stall *stall, sim_time now, bool succeeded,
                          struct disk_stall_report *out);
-/* The instance or the run ends. */
+/* Ends the current stall, because the instance or the run ends. */
 bool disk_stall_cut_off(struct disk_stall *stall, sim_time now, struct disk_stall_report *out);
 
 #endif

@@ -11,7 +11,8 @@ static void pay_one(const struct guest_debt *debt, const struct guest_touch *wri
                     page_pattern(writer->load->page_class, debt->first_pattern + nth));
 }
 
-/* From the newest store back, until each page of the writer has its last. */
+/* Performs only the last store to each page, going backwards until all of the writer's pages are
+ * done. */
 static void pay_last_stores(const struct guest_debt *debt, const struct guest_touch *writer,
                             struct vm_memory *memory)
 {

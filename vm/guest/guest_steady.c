@@ -6,9 +6,10 @@
 
 #include "sim/assert.h"
 
-/* For the tasks of the host. If they need more than is left, the host is steady no longer. */
+/* The cores left for the host's own tasks. If they need more than is left, the host stops being
+ * steady. */
 #define CORES_SPARE 1u
-/* After it found no room, and after it lost it. */
+/* How long a host waits to try again, after it found no room and after it lost its room. */
 #define RETRY_NS      SIM_S
 #define RETRY_LOST_NS (10 * SIM_S)
 
@@ -19,7 +20,7 @@ static sim_time now_of(const struct guest_cpu *cpu)
     return sim_now(machine_sim(cpu->machine));
 }
 
-/* The cores to reserve for all members; 0 unless the host has room for them (G6). */
+/* Returns the cores to reserve for all members, or 0 if the host has no room for them (G6). */
 static uint32_t cores_needed(const struct guest_cores *cores)
 {
     const int64_t whole = GUEST_CPU_WHOLE, room = core_set_count(cores->set) - CORES_SPARE;
@@ -40,7 +41,7 @@ static uint32_t cores_needed(const struct guest_cores *cores)
     return (uint32_t)((mean + whole - 1) / whole);
 }
 
-/* ---- what is served --------------------------------------------------------------------------- */
+/* ---- accounting of processor time ---- */
 
 void guest_cpu_grant(struct guest_cpu *cpu, sim_time served_ns)
 {
@@ -49,6 +50,7 @@ void guest_cpu_grant(struct guest_cpu *cpu, sim_time served_ns)
     core_set_book(cpu->cores->set, served_ns);
 }
 
+/* Returns the processor time that a flow has used and that is not booked yet. */
 static sim_time unbooked(const struct guest_flow *flow, sim_time now)
 {
     return (sim_time)((steady_int128)(now - flow->since) * flow->rate_ppb / GUEST_CPU_WHOLE) -
@@ -153,7 +155,8 @@ static bool has_room(const struct guest_cores *cores)
     return needed > 0 && needed + CORES_SPARE <= core_set_room(cores->set) + bursting;
 }
 
-/* The other guests follow as their periods end. */
+/* Makes the host steady and reserves its cores. The other guests become steady as their periods
+ * end. */
 static void settle_host(struct guest_cores *cores)
 {
     for (struct guest_cpu *cpu = cores->members; cpu != NULL; cpu = cpu->steady.next) {

@@ -1,7 +1,7 @@
 /* vm/guest/phases.h - a value that changes over time: single phases, bursts, and a daily pattern.
  *
- * Times are run time, not a guest's own. Its users keep their office hours whether it is throttled,
- * paused or restarted, so phases have no state to save. */
+ * Times are the run's, not a guest's own. A guest's users keep their office hours even if it is
+ * throttled, paused or restarted, so phases have no state to save. */
 #ifndef ORRERY_VM_PHASES_H
 #define ORRERY_VM_PHASES_H
 
@@ -9,8 +9,8 @@
 
 struct timed_phase {
     sim_time start_ns;  /* negative if it began before the run */
-    sim_time length_ns; /* above 0; SIM_NEVER: it does not end */
-    sim_time period_ns; /* 0: once; otherwise at least the length */
+    sim_time length_ns; /* Above 0. SIM_NEVER if the phase does not end. */
+    sim_time period_ns; /* At least the length, or 0 if the phase does not repeat. */
     int64_t value;
 };
 

@@ -17,13 +17,15 @@ static uint64_t free_pages(const struct vm_host *host)
     return host_memory_free_bytes(host->memory) / PAGE_BYTES;
 }
 
-/* The most that its page tables, and the rounding of static memory to large pages, can take. */
+/* Returns the most that a VM's page tables, and the rounding of static memory to large pages,
+ * can take. */
 static uint64_t overhead_pages(const struct vm_host *host, const struct vm_spec *spec)
 {
     uint64_t tables = spec->guest.page_count / MMU_LARGE_PAGES / (MMU_LARGE_PAGES - 1) + 3;
     return (tables / MMU_LARGE_PAGES + 2) * host_memory_grain(host->memory);
 }
 
+/* Returns whether the host is keeping memory for a restart of the VM (A2). */
 static bool restarts(const struct vm_host *host, const struct vm_spec *spec)
 {
     return spec->memory != NULL && spec->memory->restart.host == host &&
@@ -31,7 +33,7 @@ static bool restarts(const struct vm_host *host, const struct vm_spec *spec)
            now_of(host) < host->admission.restarts_until;
 }
 
-/* The tasks that wait leave the two conditions by themselves. */
+/* The two conditions need no reset, because waiting tasks remove themselves. */
 void admission_reset(struct admission *admission)
 {
     admission->has_balancer = admission->has_question = false;

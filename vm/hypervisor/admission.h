@@ -14,7 +14,7 @@ struct vm_host;
 struct vm_instance;
 struct vm_spec;
 
-/* Of one host; start with {0}. */
+/* The admission state of one host. Initialize with {0}. */
 struct admission {
     bool has_balancer, has_question;
     uint64_t offered_pages, awaited_pages;
@@ -22,26 +22,27 @@ struct admission {
     struct rt_condition asked, answered;
 };
 
-/* The host has lost power. */
+/* Resets the state after the host has lost power. */
 void admission_reset(struct admission *admission);
-/* What the instance has assigned. */
+/* Returns the pages that are assigned to an instance. */
 uint64_t admission_assigned_pages(struct vm_instance *instance);
-/* What the VM would be assigned if it booted on that host now. */
+/* Returns the pages that the VM would be assigned if it booted on the host now. */
 uint64_t admission_boot_pages(const struct vm_host *host, const struct vm_spec *spec);
-/* Free memory, and what the balancer has last offered to reclaim. */
+/* Returns the host's free pages, or the balancer's last offer if that is more. */
 uint64_t admission_room_pages(const struct vm_host *host);
-/* What A1 and A2 want the balancer to keep free. */
+/* Returns the pages that the balancer should keep free for waiting and restarting VMs (A1, A2). */
 uint64_t admission_wanted_pages(const struct vm_host *host);
-/* Whether a guest is still booting there, and may give memory back afterwards. */
+/* Returns whether a guest is still booting on the host, and so may give memory back later. */
 bool admission_has_booting_guest(const struct vm_host *host);
 /* Whether admission_await would ask the balancer. */
 bool admission_must_ask(const struct vm_host *host, const struct vm_spec *spec, uint64_t pages);
-/* A1, in a task of the host. True if the VM can be created now. */
+/* Waits, in a task of the host, until the balancer has reclaimed the VM's memory (A1). Returns
+ * true if the VM can be created now. */
 RT_BLOCKS bool admission_await(struct rt *rt, struct vm_host *host, const struct vm_spec *spec,
                                uint64_t pages);
-/* A2 */
+/* Keeps the memory of an instance that has died, for its restart (A2). */
 void admission_note_death(struct vm_instance *instance);
-/* A2 for an instance that is about to be replaced by one with `pages`. */
+/* Keeps `pages` for the successor of an instance that is about to be replaced (A2). */
 void admission_keep(struct vm_instance *instance, uint64_t pages);
 
 #endif

@@ -10,7 +10,7 @@
 
 #define STATE_TAG     UINT32_C(0x42414c4e) /* "BALN" */
 #define STATE_VERSION 1u
-/* A guest that owes pages and gives none for so long counts as refusing. */
+/* A guest that is above its target and returns no page for this long counts as refusing. */
 #define REFUSAL_NS (5 * SIM_S)
 
 static uint64_t larger(uint64_t a, uint64_t b)
@@ -161,8 +161,9 @@ uint64_t balloon_next_present(const struct balloon *balloon, uint64_t page)
 
 /* ---- the guest's turn ---- */
 
-/* With the share s of its memory on disk, its work takes 1 - s + s x paging_cost times as long. A
- * PC does its own paging, so only smart paging slows it here. */
+/* Returns the share of its speed that paging leaves the guest. With the share s of its memory on
+ * disk, its work takes 1 - s + s x paging_cost times as long. A PC does its own paging, so only
+ * smart paging slows it here. */
 static int64_t speed_ppb(const struct balloon *balloon)
 {
     uint64_t used = larger(balloon->usable, balloon->spec->pc == NULL ? balloon->demand : 0);
@@ -230,7 +231,7 @@ void balloon_set_limits(struct balloon *balloon, const struct rt_memory_limits *
     }
 }
 
-/* ---- life ---- */
+/* ---- creation, destruction and saved state ---- */
 
 struct balloon *balloon_new(struct vm_instance *instance, uint64_t assigned)
 {

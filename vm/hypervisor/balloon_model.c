@@ -32,7 +32,7 @@ static void resize(struct balloon *balloon, uint64_t usable)
     balloon_resized(balloon, usable);
 }
 
-/* Returns the time until the next step. */
+/* Moves the guest's memory one step towards the target. Returns the time until the next step. */
 static sim_time follow_target(struct balloon *balloon)
 {
     const struct memory_settings *settings = balloon->spec->memory;
@@ -56,7 +56,7 @@ static sim_time follow_target(struct balloon *balloon)
     return step < owed ? STEP_NS : SIM_NEVER;
 }
 
-/* Returns the time until it may change. */
+/* Updates the guest's demand. Returns the time until it may change again. */
 static sim_time update_demand(struct balloon *balloon)
 {
     const struct memory_settings *settings = balloon->spec->memory;

@@ -1,6 +1,6 @@
 /* vm/hypervisor/balloon_pc.c - the hypervisor's side of a PC's balloon, on virtio or the VMBus.
  *
- * A PC's demand is what it has, less what it reports as available, rounded up to 2 MiB. */
+ * A PC's demand is its usable memory minus what it reports as available, rounded up to 2 MiB. */
 #include "vm/hypervisor/balloon_private.h"
 
 #include "vm/pc/pc_private.h"
@@ -8,7 +8,8 @@
 /* A guest that has reported nothing so long after its start is taken to have no driver. */
 #define DRIVER_LIMIT_NS (60 * SIM_S)
 
-/* A guest that runs out of memory takes pages without being asked, if the host has them. */
+/* Returns whether the balloon may change, and charges the host for `pages`. A guest that runs
+ * out of memory may take pages unasked, if the host has them. */
 static bool allows(void *context, uint64_t pages)
 {
     struct balloon *balloon = context;

@@ -13,25 +13,26 @@ struct balloon {
     struct vm_instance *instance;
     const struct vm_spec *spec;
     struct vm_host *host;
-    uint32_t number; /* of the instance */
+    uint32_t number; /* The instance's number. */
     struct machine_timer timer;
     struct board_balloon_host device;
     uint32_t holds;
-    int64_t share_ppb; /* of its speed that paging leaves the guest */
+    int64_t share_ppb; /* The share of its speed that paging leaves the guest. */
     struct memory_vm_fields recorded;
 
     /* Saved state. */
     uint64_t assigned, usable, target, demand;
     enum rt_balloon driver;
-    sim_time owes_since; /* guest time at which it was asked for pages, or last gave some */
+    sim_time owes_since; /* The guest's time when it was asked for pages, or last returned some. */
 };
 
 sim_time balloon_now(const struct balloon *balloon);
-/* B2 */
+/* Returns whether the instance's memory must not change now (B2). */
 bool balloon_is_held(const struct balloon *balloon);
-/* Raises `assigned` to at least so many pages. False if the host does not have them. */
+/* Raises `assigned` to at least `pages`. Returns false if the host does not have them. */
 SIM_CHECKED bool balloon_cover(struct balloon *balloon, uint64_t pages);
-/* The guest has so many pages now. The host gets back what is neither usable nor promised. */
+/* Records that the guest now has `usable` pages. The host gets back what exceeds both that and
+ * the target. */
 void balloon_resized(struct balloon *balloon, uint64_t usable);
 
 /* A driver does what is due, and returns the time until its next turn, or SIM_NEVER. */

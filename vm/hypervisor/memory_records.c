@@ -1,4 +1,4 @@
-/* vm/hypervisor/memory_records.c - the kinds. */
+/* vm/hypervisor/memory_records.c - the record kinds of dynamic memory, and the host's record. */
 #include "vm/hypervisor/memory_records.h"
 
 #include "vm/hypervisor/vm_instance.h"

@@ -10,19 +10,20 @@
 struct memory_image {
     struct memory_image *older;
     uint32_t instance;
-    sim_time paused_at; /* on its own clock */
+    sim_time paused_at; /* On the instance's own clock. */
     uint64_t disks;
-    bool has_run; /* somewhere else */
+    bool has_run; /* An instance that loaded the image has run. */
     bool has_digest;
     uint32_t digest;
 };
 
 struct watched_disks {
     uint64_t state;
-    const struct vm_host *user;  /* that put them into it; NULL: they were replaced */
-    uint32_t booted;             /* the last instance that did so */
-    uint64_t served_at_boot;     /* as served() counts */
-    struct memory_image *images; /* of the VM, at whichever site: its first spec has them */
+    /* The host that caused the state, or NULL if the content was replaced. */
+    const struct vm_host *user;
+    uint32_t booted;             /* The last instance that booted from the disks. */
+    uint64_t served_at_boot;     /* The value of served() at that boot. */
+    struct memory_image *images; /* The VM's images of all sites. Only its first spec has them. */
 };
 
 struct memory_witness {
@@ -58,6 +59,7 @@ static struct watched_disks *disks_of(const struct vm_world *world, const struct
     return &world->memory_witness->specs[spec - world->specs];
 }
 
+/* Gives a VM's disks a new state number, and returns it. */
 static uint64_t change(struct vm_world *world, const struct vm_spec *spec,
                        const struct vm_host *user)
 {
@@ -73,7 +75,7 @@ uint64_t memory_witness_disks(const struct vm_world *world, const struct vm_spec
     return world->memory_witness != NULL ? disks_of(world, spec)->state : DISKS_STATE_UNKNOWN;
 }
 
-/* Grows with each read and write of the VM that ends. */
+/* Returns a count that grows with each completed read and write of the VM. */
 static uint64_t served(struct vm_world *world, const struct vm_spec *spec)
 {
     uint64_t sum = 0;
@@ -90,7 +92,7 @@ void memory_witness_go_back(struct vm_world *world, const struct vm_spec *spec, 
     if (world->memory_witness != NULL) {
         struct watched_disks *disks = disks_of(world, spec);
         struct vm_instance *booted = vm_world_instance(world, disks->booted);
-        /* A guest that has had nothing from its disks since its boot fits any state of them. */
+        /* A guest that has completed no disk I/O since its boot fits any state of its disks. */
         if (booted != NULL && served(world, spec) == disks->served_at_boot) {
             booted->disks_state = state;
         }
@@ -114,8 +116,8 @@ static struct memory_image **images_of(const struct vm_instance *instance)
     return &world->memory_witness->specs[vm_world_number_of(world, instance->spec)].images;
 }
 
-/* That instance `number` made at the time which the clock of `instance` shows. If it ran for no time
- * between two images, they are alike, and the one that fits the disks stands for both. */
+/* Returns the image that instance `number` made at the time on the clock of `instance`, or NULL.
+ * Images of the same instant are identical, so the one that matches the disks is preferred. */
 static struct memory_image *find_image(const struct vm_instance *instance, uint32_t number)
 {
     const struct vm_world *world = instance->host->world;
@@ -168,7 +170,7 @@ void memory_witness_loads(struct vm_instance *instance, uint32_t from)
     instance->image = find_image(instance, from);
 }
 
-/* M2 */
+/* Keeps a digest of the image if no copy of it has run yet (M2). */
 void memory_witness_goes(const struct vm_instance *instance)
 {
     struct memory_image *image = instance->image;
@@ -223,7 +225,8 @@ void memory_witness_runs(struct vm_instance *instance)
     instance->disks_state = memory_witness_disks(world, instance->spec);
 }
 
-/* One that others have overtaken while it seemed to run leaves their disks as they are. */
+/* If others have changed the disks while this instance seemed to run, their state stays as it
+ * is. */
 void memory_witness_pauses(struct vm_instance *instance)
 {
     struct vm_world *world = instance->host->world;

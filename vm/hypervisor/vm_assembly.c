@@ -1,4 +1,4 @@
-/* vm/hypervisor/vm_assembly.c - builds an instance of its parts, and takes it down. */
+/* vm/hypervisor/vm_assembly.c - assembles an instance from its parts, and destroys it. */
 #include "vm/hypervisor/vm_instance_private.h"
 
 #include "sim/assert.h"
@@ -33,8 +33,8 @@ static void attach_nic(struct vm_instance *instance, uint32_t index)
                                                     .pace = instance->host->paces[spec->network],
                                                 });
     SIM_ASSERT(interface == index);
-    if (instance->spec->pc ==
-        NULL) { /* a PC has a stack of its own; this one announces where it is */
+    /* A PC has its own stack, and uses this one only for announcements. */
+    if (instance->spec->pc == NULL) {
         nic_connect_in(nic, ip_stack_sink(instance->stack, interface));
     }
     instance->nics[index].nic = nic;
@@ -104,8 +104,8 @@ static void attach_guest(struct vm_instance *instance)
     free(ports);
 }
 
-/* A translation of the PC, for the recording that asked for them. It is written within the slice: whoever runs slices of several VMs at the same
- * time has to collect them. */
+/* Records one of the PC's page walks, for a recording that asked for them. The record is written
+ * within the slice, so running slices of several VMs in parallel would require buffering it. */
 static void on_walk(void *context, uint64_t linear, enum guest_access access, bool user,
                     const struct guest_walk *shown)
 {
@@ -341,5 +341,5 @@ void vm_instance_destroy(struct vm_instance *instance)
     balloon_free(instance->balloon);
     machine_free(instance->machine);
     free(instance);
-    (void)sim_because(world->net->sim, before); /* others that go with it have the same cause */
+    (void)sim_because(world->net->sim, before); /* Instances destroyed together share one cause. */
 }

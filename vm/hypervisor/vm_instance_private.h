@@ -11,12 +11,12 @@
 struct vm_instance {
     struct vm_instance *next;
     uint32_t processor; /* 0: that of its host */ /* of the world, newest first */
-    struct vm_instance *neighbour;                /* of the host */
+    struct vm_instance *neighbour;                /* The next instance of the same host. */
     struct vm_lease lease;
     struct vm_host *host;
     const struct vm_spec *spec;
     uint32_t number;
-    uint32_t from; /* instance whose state was loaded; 0: booted here */
+    uint32_t from; /* The instance whose state was loaded, or 0 if it booted here. */
     enum vm_instance_state state;
     bool started; /* its guest has begun */
     struct vm_memory *memory;
@@ -24,8 +24,8 @@ struct vm_instance {
     struct machine *machine;
     struct ip_stack *stack;
     struct tcp_layer *tcp;
-    struct guest *guest;         /* a model, or */
-    struct pc *pc;               /* a machine */
+    struct guest *guest;         /* The model guest, or NULL for a PC. */
+    struct pc *pc;               /* The PC, or NULL for a model guest. */
     struct virtual_disks *disks; /* NULL: it has none */
     struct {
         struct nic *nic;
@@ -33,25 +33,25 @@ struct vm_instance {
         uint32_t port;
     } nics[VM_NICS_MAX];
     uint64_t stores_at_pause;
-    uint64_t disks_state;       /* memory_witness.h: that its memory belongs to */
-    struct memory_image *image; /* that it has made in this pause, or was loaded from; or NULL */
+    uint64_t disks_state;       /* The disk state that its memory belongs to (memory_witness.h). */
+    struct memory_image *image; /* The image saved in this pause or loaded from, or NULL. */
     int64_t share[GUEST_CPU_TAKERS];
     struct page_states pages;
 };
 
-/* The same for a VM at all of its sites. */
+/* Returns a VM's index, which is the same for its specs at all sites. */
 size_t vm_world_number_of(const struct vm_world *world, const struct vm_spec *spec);
-/* NULL: no instance has that number now. */
+/* Returns the instance with this number, or NULL if it does not exist. */
 struct vm_instance *vm_world_instance(const struct vm_world *world, uint32_t number);
-/* Into the lists of its world and its host, and out of them. */
+/* These add an instance to, and remove it from, the lists of its world and its host. */
 void vm_world_enlist(struct vm_instance *instance);
 void vm_world_delist(struct vm_instance *instance);
 
 /* Writes a record of the instance's VM, and returns its number. */
 uint64_t vm_instance_say(const struct vm_instance *instance, enum vm_record kind,
                          const int64_t *values);
-/* The same of a step in an instance's life: what its caller does next follows from it. Returns what
- * it followed from itself. */
+/* Writes a record like vm_instance_say, and makes it the cause of what the caller does next.
+ * Returns the previous cause. */
 uint64_t vm_instance_say_step(const struct vm_instance *instance, enum vm_record kind,
                               const int64_t *values);
 

@@ -1,4 +1,4 @@
-/* vm/hypervisor/vm_scsi.c - plugs disks in and out, and tells the guest. */
+/* vm/hypervisor/vm_scsi.c - attaches and detaches SCSI disks, and notifies the guest. */
 #include "vm/hypervisor/vm_scsi.h"
 
 #include "vm/guest/io_records.h"
@@ -43,7 +43,8 @@ static struct board_scsi_disk board_disk(const struct vm_instance *instance, uin
     return (struct board_scsi_disk){disk, vm_instance_spec(instance)->disks[disk].sectors};
 }
 
-/* Either the old slot or the new one is RT_SCSI_DETACHED. */
+/* Attaches or detaches a disk, and notifies the guest. If the slot changes, either the old or
+ * the new one is RT_SCSI_DETACHED. */
 static void replug(struct vm_instance *instance, uint32_t disk, uint16_t slot)
 {
     struct virtual_disks *disks = vm_instance_disks(instance);

@@ -1,4 +1,4 @@
-/* vm/hypervisor/vm_sizes.c - enlarges disks, and tells the guest. */
+/* vm/hypervisor/vm_sizes.c - enlarges disks, and notifies the guest. */
 #include "vm/hypervisor/vm_sizes.h"
 
 #include "vm/guest/io_records.h"
@@ -68,7 +68,7 @@ bool vm_sizes_load(struct vm_instance *instance, struct state_reader *reader)
     struct state_reader ahead = *reader;
     struct state_reader section = state_get_section(&ahead, STATE_TAG, STATE_VERSION);
     if (!state_reader_ok(&section)) {
-        return true; /* whoever reads what follows judges it */
+        return true; /* The section is optional. The next reader validates these bytes. */
     }
     *reader = ahead;
     for (uint32_t disk = 0; disk < vm_instance_spec(instance)->disk_count; disk++) {

@@ -15,7 +15,7 @@ bool vm_supervisor_allows(struct vm_instance *instance)
 
 static void on_watchdog(void *context);
 
-/* Stops the instance, or makes sure that the watchdog will. */
+/* Pauses a running instance whose lease has expired, or arms the watchdog for a valid lease. */
 static void enforce(struct vm_instance *instance)
 {
     struct vm_host *host = vm_instance_host(instance);

@@ -38,7 +38,7 @@ void vm_world_init(struct vm_world *world, struct net *net, const struct vm_spec
     SIM_ASSERT(world->ran_last != NULL);
 }
 
-/* The least that its guest may write. */
+/* Returns the smallest unit that the guest may write to a disk. */
 static enum block_size block_size_of(const struct vm_spec *spec, uint32_t disk)
 {
     const struct guest_disk_spec *use = spec->guest.disks;
@@ -231,7 +231,8 @@ static void empty_host(struct vm_host *host)
     vm_supervisor_reset(host);
 }
 
-/* Power is lost. The guests' machines have crashed before their host's: only what is built on them is left to take down. */
+/* Destroys the instances of a host that has lost power. Their machines have already crashed,
+ * before the host's. */
 static void on_host(void *context, enum machine_news news)
 {
     struct vm_host *host = context;

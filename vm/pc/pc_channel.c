@@ -5,7 +5,8 @@
 
 #define DOORBELL_PORT 1U
 
-/* C2. Moves the part of the buffer from `done` on that lies in one page; returns its length, or 0. */
+/* Copies the part of the buffer from `done` on that is in one page, with the caller's rights
+ * (C2). Returns its length, or 0 on a fault. */
 static size_t move_piece(const struct pc_call *call, uint8_t *to, const uint8_t *from, size_t done,
                          size_t length)
 {

@@ -1,5 +1,5 @@
-/* vm/pc/pc_channel.h - how the software of a PC speaks with whoever runs it: by a hypercall that any
- * of its programs may make. scenarios/guests/agent/wire.h has the guest's view.
+/* vm/pc/pc_channel.h - lets the software of a PC talk to the simulator, through a hypercall that
+ * any of its programs may make. scenarios/guests/agent/wire.h has the guest's view.
  *
  *  C1. A call is answered within its instruction. Nothing of the channel is in a PC's saved state.
  *  C2. A call reaches only memory that the caller itself could read or write at that moment. */
@@ -13,31 +13,35 @@
 struct pc_call {
     struct pc *pc;
     uint32_t what;
-    uint64_t address, length; /* of the caller's buffer, unchecked */
+    uint64_t address, length; /* The caller's buffer, not yet validated. */
 };
 
 /* Shared by the instances of a VM. */
 struct pc_channel {
     void (*boots)(void *context);
-    /* Within a slice: it may write records and arm events. Returns the answer. */
+    /* Handles a call and returns the answer. It runs within a slice, and may write records and
+     * arm events. */
     int64_t (*call)(void *context, const struct pc_call *call);
-    /* While this is set, the next instance that runs clears it, and gets a byte on its second serial port. */
+    /* A doorbell: while it is set, the next instance that runs clears it and receives a byte on
+     * its second serial port. */
     bool *rings;
     void *context;
-    /* Optional. A request goes to one of its disks: true makes it fail there and then. */
+    /* Called for each disk request, which fails at once if this returns true. May be NULL. */
     bool (*disk_refuses)(void *context, enum disk_op op);
-    /* Optional. The disk itself has failed one. */
+    /* Called when the disk itself has failed a request. May be NULL. */
     void (*disk_failed)(void *context);
-    /* Optional. Within a slice: the guest has made a request, which goes to the disk after the events of this instant. */
+    /* Called within a slice when the guest makes a request, which goes to the disk after the
+     * events of this instant. May be NULL. */
     void (*disk_asked)(void *context, enum disk_op op);
-    /* Optional. Once there is a tap at this place, all processors have it. */
+    /* Once `*tap` is set, all processors get that tap. May be NULL. */
     const struct x86_tap *const *tap;
 };
 
-/* The first `length` bytes of the buffer. False if a page of them is not there. */
+/* These read and write the first `length` bytes of the caller's buffer. They return false if a
+ * page is inaccessible. */
 SIM_CHECKED bool pc_call_read(const struct pc_call *call, void *to, size_t length);
 SIM_CHECKED bool pc_call_write(const struct pc_call *call, const void *from, size_t length);
-/* `rings` may have been set. */
+/* Wakes the PC if its channel's `rings` is set. */
 void pc_notice_ring(struct pc *pc);
 
 #endif

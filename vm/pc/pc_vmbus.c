@@ -3,7 +3,7 @@
 
 #include "vm/pc/pc_records.h"
 
-#define SECONDS_PER_SAMPLE 5 /* of the host's time */
+#define SECONDS_PER_SAMPLE 5 /* How often the guest is sent the host's time. */
 
 const char *pc_fault_text(enum vmbus_fault fault)
 {
@@ -31,7 +31,7 @@ void pc_vmbus_news(void *context, const struct vmbus_news *news)
     }
 }
 
-/* The board runs ahead of the machine (Z1). */
+/* Adds the time by which the board runs ahead of its machine (Z1). */
 sim_time pc_wall_clock(void *context)
 {
     const struct pc *pc = context;
@@ -54,7 +54,8 @@ static void watch_heartbeat(struct pc *pc, sim_time silent_ns)
     }
 }
 
-/* Whole seconds of the VM's own clock are the same on every host, and stand still in a pause. */
+/* Arms the timer for the next whole second of the VM's own clock, which is the same on every
+ * host and stops during a pause. */
 static void arm(struct pc *pc)
 {
     machine_timer_arm(&pc->second, (machine_now(pc->with.machine) / SIM_S + 1) * SIM_S);

@@ -7,7 +7,7 @@
 
 /* All processors of each instance that starts from now on get this watch, which is borrowed. */
 void pc_watch(const struct pc_spec *spec, struct x86_watch *watch);
-/* From now on `show` gets each byte that an instance writes to its first serial port, and the records do not. */
+/* Redirects the first serial port of the VM's instances from the records to `show`. */
 void pc_watch_console(const struct pc_spec *spec, void (*show)(uint8_t byte));
 
 #endif

@@ -1,4 +1,5 @@
-/* vm/pc/saved_boot.c - a saved boot is what the guest printed, the state of its board, and each page that is not zero with its frame. */
+/* vm/pc/saved_boot.c - a saved boot consists of the guest's console output, the state of its
+ * board, and each nonzero page with its frame number. */
 #include "vm/pc/saved_boot.h"
 
 #include "cpu/x86/x86_model.h"
@@ -19,9 +20,9 @@ struct maker {
     const struct boot_options *boot;
     struct board *board;
     struct page_pool *pages;
-    uint32_t first_read_only; /* of its disks */
+    uint32_t first_read_only; /* The index of the first read-only disk. */
     bool has_arrived, has_strayed;
-    struct state_writer printed; /* port and byte, and so on */
+    struct state_writer printed; /* The console output, as pairs of port and byte. */
     uint32_t request_count;
     struct {
         uint32_t disk;
@@ -91,6 +92,7 @@ static void answer_requests(struct maker *m)
     m->request_count = 0;
 }
 
+/* Runs the guest up to SAVED_BOOT_CALL. Returns false if it cannot have a saved boot (S3). */
 static bool run_to_call(struct maker *m)
 {
     char why[BOOT_WHY_BYTES];
@@ -132,7 +134,8 @@ struct order {
     const struct boot_options *boot;
 };
 
-/* Writes nothing in the case of S3. */
+/* Boots the guest on a private board and writes the saved boot. Writes nothing if the guest
+ * cannot have one (S3). */
 static void make(const void *context, struct state_writer *out)
 {
     static const struct board_ports ports = {.send = on_send,
@@ -177,7 +180,8 @@ static void make(const void *context, struct state_writer *out)
     free(m);
 }
 
-/* All that `make` takes from its order. The program, with the files that it adds to an image, is the store's concern. */
+/* Returns a digest of all inputs of `make`. The store accounts for the program itself, and for
+ * the files that the program adds to an image. */
 static uint64_t key_of(const struct board_options *o, const struct boot_options *boot)
 {
     const uint64_t numbers[] = {o->kind,       o->processors,  o->model->features,

@@ -15,8 +15,9 @@
 
 #define SAVED_BOOT_CALL 0xffu
 
-/* `board` is new, and was made with these options. What the guest has printed goes to their console. False, and nothing has changed:
- * it has to boot by itself, as do those with a balloon or SCSI controllers. */
+/* Resumes a saved boot on a new `board` that was made with `options`, and replays the guest's
+ * output to the console. Returns false, with nothing changed, if the board has to boot by
+ * itself, as boards with a balloon or SCSI controllers do. */
 SIM_CHECKED bool saved_boot_resume(struct board *board, const struct board_options *options,
                                    const struct boot_options *boot);
 

@@ -1,4 +1,4 @@
-/* vm/runtime/rt_memory.c - the table. */
+/* vm/runtime/rt_memory.c - implements the dynamic memory calls on balloons and admission. */
 #include "vm/runtime/rt_memory.h"
 
 #include "vm/hypervisor/balloon.h"
@@ -9,7 +9,7 @@ static struct vm_instance *instance_of(struct rt *rt, const struct rt_vm *vm)
     return vm_host_instance(rt_vms_host(rt), (uint32_t)(uintptr_t)vm);
 }
 
-/* NULL if the VM is gone, or the run has no dynamic memory. */
+/* Returns a VM's balloon, or NULL if the VM is gone or the run has no dynamic memory. */
 static struct balloon *balloon_of(struct rt *rt, const struct rt_vm *vm)
 {
     struct vm_instance *instance = instance_of(rt, vm);
@@ -109,7 +109,7 @@ static enum rt_error reserve(struct rt *rt, struct rt_vm *vm, uint64_t pages)
         }
     }
     if (balloon_of(rt, vm) == NULL) {
-        return RT_OK; /* it has gone meanwhile */
+        return RT_OK; /* The VM was destroyed meanwhile. */
     }
     if (pages > 0) {
         admission_keep(instance, pages);

@@ -11,15 +11,16 @@ struct bulk_stage {
     struct sim *sim;
     uint64_t rate_bps; /* 0: there is no such stage */
     uint32_t event;
-    sim_time done_at; /* when it had finished all that was taken */
+    sim_time done_at; /* When the stage finished the bytes taken so far. */
 };
 
 void bulk_stage_init(struct bulk_stage *stage, struct sim *sim, uint32_t origin, uint64_t rate_bps,
                      sim_callback *ready, void *context);
 void bulk_stage_close(struct bulk_stage *stage);
-/* Takes all of `wanted` bytes, or as many whole pages as are ready; then `ready` will be called. */
+/* Takes `wanted` bytes, or as many whole pages as are ready, and returns the byte count. After a
+ * short take, `ready` is called when there is more. */
 uint64_t bulk_stage_take(struct bulk_stage *stage, uint64_t wanted);
-/* Has `ready` called again later. */
+/* Schedules `ready` to be called after `delay_ns`. */
 void bulk_stage_put_off(struct bulk_stage *stage, sim_time delay_ns);
 
 #endif
