@@ -6,7 +6,7 @@
 #define HOUR_NS          (3600 * SIM_S)
 #define LOAD_SHIFT       41U
 #define BOOT_SHIFT       33U
-#define REST_NS          (100 * SIM_MS) /* The pause after a failure, to avoid spinning on a lost disk. */
+#define REST_NS          (100 * SIM_MS) /* After a failure, so as not to spin on a lost disk. */
 #define HANGS_NS         (250 * SIM_MS)
 #define QUIET_PER_HOUR   (UINT64_C(4) * 3600) /* A quiet load's top rate (disk_probe.h B4). */
 #define SEARCHED_SAMPLES 32U

@@ -9,9 +9,9 @@
 #include "vm/hypervisor/vm_instance.h"
 
 struct vm_instance {
-    struct vm_instance *next;
-    uint32_t processor; /* 0: that of its host */ /* of the world, newest first */
-    struct vm_instance *neighbour;                /* The next instance of the same host. */
+    struct vm_instance *next;      /* The next instance of the world, newest first. */
+    uint32_t processor;            /* The processor, or 0 for that of its host. */
+    struct vm_instance *neighbour; /* The next instance of the same host. */
     struct vm_lease lease;
     struct vm_host *host;
     const struct vm_spec *spec;
