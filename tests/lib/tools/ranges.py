@@ -10,6 +10,7 @@ refused with its place. A run that has used its CPU time is asked to stop, and h
 import json
 import os
 import re
+import signal
 import subprocess
 import sys
 from collections import Counter, defaultdict
@@ -90,6 +91,12 @@ def usage(pid: int) -> tuple[float, int]:
     return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK"), int(fields[21]) * os.sysconf("SC_PAGESIZE")
 
 
+def catches_sigterm(pid: int) -> bool:
+    """Returns whether the process handles SIGTERM, which it does once the scenario is loaded."""
+    mask = Path(f"/proc/{pid}/status").read_text().partition("SigCgt:")[2].split()[0]
+    return int(mask, 16) & (1 << (signal.SIGTERM - 1)) != 0
+
+
 def run(world: Tree) -> tuple[int, str]:
     Path("case.yaml").write_text(json.dumps(world, indent=1, ensure_ascii=False))
     limits = ["prlimit", f"--cpu={KILL_CPU_S}", "--core=0"]
@@ -104,7 +111,7 @@ def run(world: Tree) -> tuple[int, str]:
                 cpu_seconds, resident_bytes = usage(process.pid)
                 if resident_bytes > MEMORY_BYTES:  # a limit on addresses would also count the sparse tables
                     process.kill()
-                elif cpu_seconds > STOP_CPU_S and not is_stopped:
+                elif cpu_seconds > STOP_CPU_S and not is_stopped and catches_sigterm(process.pid):
                     process.terminate()
                     is_stopped = True
 
