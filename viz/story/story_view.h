@@ -3,7 +3,7 @@
  *     +--------------------+-------+        +-------------+-------------+
  *     |                    |       |        | A: world    | B: world    |
  *     | the window of      | story |        +-------------+-------------+
- *     | viz/views/views.h         |       |        | steps of A  | steps of B  |
+ *     | viz/views/views.h  |       |        | steps of A  | steps of B  |
  *     |                    |       |        +-------------+-------------+
  *     +--------------------+-------+        | timeline    | timeline    |
  *                                           +-------------+-------------+
