@@ -2,6 +2,7 @@
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members_records.h"
 #include "cluster/volumes/csv_records.h"
+#include "scenarios/guests/agent/wire.h"
 #include "testbed/language/record_names.h"
 #include "words/records/record_words.h"
 #include "words/records/value_words.h"
@@ -89,6 +90,11 @@ Test(record_words, every_state_and_reason_has_its_word)
     for (int phase = 0; phase < MEMBER_PHASES; phase++) {
         cr_expect_str_eq(value_word_of("cluster.member", "state", phase),
                          member_phase_name((enum member_phase)phase));
+    }
+    for (int state = 0; state < AGENT_STATES; state++) {
+        bool is_recorded = state != AGENT_NOT_READY;
+        cr_expect(!is_recorded || value_word_of("guest.service", "state", state) != NULL, "%d",
+                  state);
     }
     for (int reason = 0; reason < GROUP_REASONS; reason++) {
         cr_expect_not_null(value_word_of("group.moves", "reason", reason), "%d", reason);

@@ -30,6 +30,7 @@ const struct record_words guests_rows[] = {
            {"state=4", STEP_ORDINARY, "The service {text} of {part} is ready"},
            {"state=5", STEP_MAJOR, "The service {text} of {part} ends with status {status}"},
            {"state=6", STEP_ORDINARY, "The service {text} of {part} is killed"},
+           {"state=7", STEP_ORDINARY, "The service {text} of {part} finishes"},
            {NULL, STEP_MINOR, "The service {text} of {part} starts"})},
     {"guest.step", NULL, ROUTINE},
     {0},

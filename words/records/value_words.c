@@ -76,7 +76,7 @@ static const struct value_words rows[] = {
     {"guest.operation", "type", WORDS("invoked", "succeeded", "had no effect", "may have had one")},
     {"guest.service", "state",
      WORDS("is being set up", "could not be set up", "started", "", "is ready", "ended by itself",
-           "was killed")},
+           "was killed", "has finished")},
     {"memory.vm", "driver", balloon_words},
     {"mirror.drive", "state", drive_words},
     {"mirror.health", "health", health_words},
