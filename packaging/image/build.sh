@@ -172,6 +172,7 @@ remove_work() {
 
 # ---- the cache ----
 
+# testbed/language/files/image_content.c computes the same checksum.
 content_of() { # PATH...
     local path
     for path in "$@"; do

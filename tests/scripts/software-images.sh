@@ -31,6 +31,17 @@ expect_said 'has not been built from its files as they are now'
 [[ -n $(digest_of 'folder: root, files: [{from: copy/file, to: /etc/own}]') && $(in_newest 'cat 0') == one ]] || fail "files are missing: $(<said)"
 [[ -z $(find images/parts -mindepth 1 -maxdepth 1 ! -name stand-in -perm /077) ]] || fail "others can read the user's files"
 
+# ---- new inodes and times do not make an image stale, but a new mode does ----
+mkdir -p same/{a,a.b,'a b'} && echo 1 >same/a/grün && echo 2 >'same/a.b/c\d' && : >same/empty && ln -s nowhere same/link && chmod +t same/a
+echo '{extends: world.yaml, images: {plain: {folder: same, files: [{from: same/a/grün, to: /a}, {from: same/a.b, to: /b}]}}}' >same.yaml
+expect_exit 0 "$orrery" image same.yaml
+for change in 'ln same/a/grün elsewhere' 'touch same/empty' 'mv same old && cp -a old same'; do
+    eval "$change"
+    expect_exit 0 "$orrery" run same.yaml --until 1ms
+done
+chmod +x same/empty
+expect_exit 2 "$orrery" run same.yaml --until 1ms
+
 # ---- packages get the folders in /run that systemd would make; a script stands in for mmdebstrap ----
 mkdir -p bin debian/{etc,usr/lib/{tmpfiles.d,systemd/system}}
 echo 'db:x:7:8' | tee debian/etc/passwd >debian/etc/group

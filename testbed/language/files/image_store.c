@@ -1,6 +1,7 @@
 #include "testbed/language/files/image_store.h"
 
 #include "sim/assert.h"
+#include "testbed/language/files/image_content.h"
 #include "testbed/language/files/image_scripts.h"
 #include "words/program.h"
 
@@ -216,6 +217,19 @@ static const char *folder_behind(struct arena *arena, const char *link)
     return link != NULL && realpath(link, folder) != NULL ? arena_print(arena, "%s", folder) : NULL;
 }
 
+/* Returns the folder of the part that was built from sources with the same content, or NULL (I2). */
+static const char *folder_by_content(struct arena *arena, const struct image_part *part)
+{
+    if (part->arguments == NULL || part->is_fetched) {
+        return NULL;
+    }
+    const char *sum =
+        image_content_sum(arena, &part->arguments[ARGUMENT_SOURCES], part->arguments[ARGUMENT_TAG]);
+    int stem = (int)(strrchr(part->link, '-') - part->link);
+    return sum != NULL ? folder_behind(arena, arena_print(arena, "%.*s-%s", stem, part->link, sum))
+                       : NULL;
+}
+
 static bool say_unbuilt(const struct scenario *scenario, const struct scenario_image *image,
                         char *why, size_t capacity)
 {
@@ -257,8 +271,18 @@ bool image_store_locate(struct arena *arena, const struct scenario *scenario,
         folders[IMAGE_ROOT] = older[IMAGE_ROOT];
     }
     for (uint32_t i = 0; i < IMAGE_PARTS; i++) {
-        if (parts[i].name != NULL && folders[i] == NULL) {
+        if (parts[i].name == NULL || folders[i] != NULL) {
+            continue;
+        }
+        folders[i] = folder_by_content(arena, &parts[i]);
+        if (folders[i] == NULL) {
             return say_unbuilt(scenario, image, why, capacity);
+        }
+        /* The new name spares later runs the reading, unless the sources have changed meanwhile. */
+        struct image_part now[IMAGE_PARTS];
+        if (image_store_parts(arena, scenario, image, now, why, capacity) && now[i].name != NULL &&
+            strcmp(now[i].name, parts[i].name) == 0) {
+            (void)!symlink(arena_print(arena, "../parts/%s", basename(folders[i])), parts[i].link);
         }
     }
     return true;

@@ -9,8 +9,9 @@
  *
  *  I1. A part is named by the digest of its bytes, and never changes. Its folder has the time of its last use.
  *  I2. A name stands for a list of packages, or for files with their present sizes and times. So a
- *      run finds its image without reading the sources, and never finds a stale one.
- *  I3. Only packaging/image/build.sh writes parts and names. A run downloads nothing.
+ *      run finds its image without reading the sources, and never finds a stale one. If no name has
+ *      those times, the run reads the sources and finds the part by their content.
+ *  I3. Only packaging/image/build.sh writes parts. A run may add a name, and downloads nothing.
  *
  * A `packed` image is a file with a line for each of its parts, whose folders lie beside it. */
 #ifndef ORRERY_TESTBED_IMAGE_STORE_H
