@@ -256,6 +256,8 @@ static void add_recording(struct packer *packer, const char *name, const char *p
     }
 }
 
+static bool accepts(struct arena *arena, const char *folder, const void *context);
+
 bool pack_write(struct arena *arena, const struct pack_request *request)
 {
     struct packer packer = {arena, request, .end = &packer.first,
@@ -278,8 +280,8 @@ bool pack_write(struct arena *arena, const struct pack_request *request)
     if (packer.recording != NULL) {
         recording_close(packer.recording);
     }
-    return good &&
-           pack_archive_write(request->output, request->replaces, &packer.label, packer.first);
+    return good && pack_archive_write(arena, request->output, request->replaces, &packer.label,
+                                      packer.first, (struct pack_check){accepts, NULL});
 }
 
 /* ---- unpacking ---- */
@@ -310,8 +312,9 @@ static bool writes_nothing(struct arena *arena, const char *folder)
     return good;
 }
 
-static bool accepts(struct arena *arena, const char *folder)
+static bool accepts(struct arena *arena, const char *folder, const void *context)
 {
+    (void)context;
     return writes_nothing(arena, folder) &&
            writes_nothing(arena, arena_print(arena, "%s/" RECORDED, folder));
 }
@@ -319,5 +322,5 @@ static bool accepts(struct arena *arena, const char *folder)
 bool pack_unpack(struct arena *arena, const char *path, const char *folder,
                  struct pack_label *label)
 {
-    return pack_archive_unpack(arena, path, folder, accepts, label);
+    return pack_archive_unpack(arena, path, folder, (struct pack_check){accepts, NULL}, label);
 }

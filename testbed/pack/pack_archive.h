@@ -3,6 +3,7 @@
  *  Z1. A pack and an unpacked folder are each there whole, or not at all.
  *  Z2. Unpacking makes only files and folders, and only in a folder that it has made itself.
  *  Z3. An archive has exactly the files of its list, with those sizes and checksums, or is refused.
+ *  Z4. The holes of a file that is mostly zeros are not read, stored or written.
  *
  * A call that fails has said why on standard error. */
 #ifndef ORRERY_TESTBED_PACK_ARCHIVE_H
@@ -24,11 +25,18 @@ struct pack_label {
     const char *hash;     /* of its recorded run, or "" */
 };
 
-SIM_CHECKED bool pack_archive_write(const char *path, bool replaces, const struct pack_label *label,
-                                    const struct pack_member *members);
-/* `folder` must not exist. `accepts` sees the files before they get there. The label is the arena's. */
+/* Decides whether the files of a pack, unpacked into the temporary folder `draft`, are acceptable. */
+struct pack_check {
+    bool (*accepts)(struct arena *arena, const char *draft, const void *context);
+    const void *context;
+};
+
+/* Writes an archive and unpacks it again. The archive gets to `path` only if it passes the check. */
+SIM_CHECKED bool pack_archive_write(struct arena *arena, const char *path, bool replaces,
+                                    const struct pack_label *label,
+                                    const struct pack_member *members, struct pack_check check);
+/* Unpacks an archive that passes the check into `folder`, which must not exist. The arena owns the label. */
 SIM_CHECKED bool pack_archive_unpack(struct arena *arena, const char *path, const char *folder,
-                                     bool (*accepts)(struct arena *arena, const char *draft),
-                                     struct pack_label *label);
+                                     struct pack_check check, struct pack_label *label);
 
 #endif
