@@ -54,10 +54,12 @@ static const struct argp pack_parser = {
     .children = (const struct argp_child[]){{&scenario_arguments_parser, 0, NULL, 0}, {0}},
     .doc = "Pack a finding with its images and files, so that it repeats on another "
            "machine.\vFINDING is a folder that 'orrery fuzz' wrote, a scenario, or a recording. "
-           "The pack holds all that the guests see, also passwords and keys.\n\n"
+           "The pack holds all that the guests see, also passwords and keys. It is written only if "
+           "it repeats the recorded run, which takes the time of that run.\n\n"
            "Example:\n"
            "  orrery pack findings/redis-cell1-seed1-plan3 -o lost.zip\n\n"
-           "Exit status: 0 written, 2 wrong input, or an image or file is no longer as it was.",
+           "Exit status: 0 written, 2 wrong input, or a scenario, image or file is no longer as it "
+           "was.",
 };
 
 static const struct argp unpack_parser = {
@@ -108,6 +110,7 @@ int cmd_pack(int argc, char **argv)
     }
     arena_init(&arena);
     request->load = (struct scenario_options){.set = scenario.set, .set_count = scenario.set_count};
+    request->version = ORRERY_VERSION;
     request->orrery = own_version(&arena);
     if (request->output == NULL) {
         request->output = arena_print(&arena, "%s.zip", stem_of(&arena, request->input));

@@ -2,6 +2,8 @@
  *
  *  P1. The scenarios of a pack name only its own files, and write none.
  *  P2. Images and files are those of the finding. If they are no longer there, nothing is packed.
+ *  P3. A pack is written only after it was unpacked, loaded and compared with the finding. A warning
+ *      names whatever could not be compared.
  *
  * A call that fails has said why on standard error. */
 #ifndef ORRERY_TESTBED_PACK_H
@@ -15,6 +17,7 @@ struct pack_request {
     const char *cell;  /* may be NULL */
     struct scenario_options load;
     const char *output, *orrery;
+    const char *version; /* The program's version without its commit, as recordings have it. */
     bool replaces;
 };
 

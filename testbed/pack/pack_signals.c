@@ -4,7 +4,7 @@
 
 #include <signal.h>
 
-static const int numbers[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGXFSZ};
+static const int numbers[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE};
 #define NUMBER_COUNT (sizeof numbers / sizeof *numbers)
 
 static struct sigaction previous[NUMBER_COUNT];

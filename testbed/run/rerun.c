@@ -49,8 +49,7 @@ const char *rerun_note(struct recording *recording, const char *path, const char
     return out;
 }
 
-/* The recorded run was stopped by a signal: where it ended says nothing. */
-static bool was_interrupted(struct recording *recording)
+bool rerun_was_interrupted(struct recording *recording)
 {
     uint32_t ends = recording_kind_find(recording, "run.ends");
     bool interrupted = false;
@@ -70,7 +69,7 @@ bool rerun_is_same(struct recording *recording, const char *path, struct run *ru
     uint32_t recorded_count = 0, count = 0;
     const uint64_t *recorded = recording_checkpoints(recording, &recorded_count);
     const uint64_t *checkpoints = run_checkpoints(run, &count);
-    bool whole = recording_complete(recording) && !was_interrupted(recording);
+    bool whole = recording_complete(recording) && !rerun_was_interrupted(recording);
     uint64_t hash = run_result_of(run)->run_hash;
     if (whole && recording_hash(recording) != hash) {
         snprintf(out, RERUN_NOTE_BYTES,

@@ -12,6 +12,8 @@
 
 /* Whether it is of `orrery run --real`. It is moved. */
 bool rerun_is_real(struct recording *recording);
+/* Returns whether a signal stopped the recorded run. The recording is moved to its end. */
+bool rerun_was_interrupted(struct recording *recording);
 
 /* One line on what a reader should know before the run (real processes, recorded by another version, cut short, damaged), or "" for nothing. The
  * recording is moved to its end. Returns `out`. */

@@ -45,6 +45,10 @@ folder=${repeat[1]%/*}
 grep -q "${hash:-a hash}" "$folder/report.txt" || fail "the finding is another run than its command"
 grep -q 'got -Name' "$folder/script.txt" || fail "the script's output is not kept"
 grep -q 'pause-node' "$folder/played.yaml" || fail "the script's orders are not kept"
+expect_exit 0 "$orrery" pack "$folder" -o sent.zip
+expect_said "the script is not packed"
+expect_exit 0 "$orrery" unpack sent.zip
+expect_said sent/played.yaml
 
 expect_exit 0 fuzz --may-fail
 expect_exit 1 fuzz --may-fail -- -Broken

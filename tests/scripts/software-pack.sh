@@ -24,10 +24,34 @@ finding=$(dirname findings/*/minimal.yaml)
 expect_exit 1 "$orrery" run "$finding/minimal.yaml"
 hash=$(grep -o 'hash .*' out)
 
+# A recording names its image without a `digest`, also under --set.
+cp -R root old
+cat >old.yaml <<'END'
+extends: world.yaml
+images: {plain: {folder: old, files: [{from: old, to: /old, entries: [{path: file, owner: "7", mode: "600"}]}]}}
+end: {at: 1s}
+END
+expect_exit 0 "$orrery" image old.yaml
+expect_exit 0 "$orrery" run old.yaml --record old.orr
+old_hash=$(grep -o 'hash .*' out)
+echo newer >old/file
+expect_exit 0 "$orrery" image old.yaml
+for option in --force --set=end.at=1s; do
+    expect_exit 0 "$orrery" pack old.orr -o older.zip "$option"
+    expect_exit 0 "$orrery" unpack older.zip
+    expect_exit 0 "$orrery" run older/old.yaml
+    expect_said "$old_hash"
+    rm -r older older.zip
+done
+expect_exit 0 "$orrery" pack old.orr --set images.plain.folder=root
+expect_said "no boot of this image 'plain'"
+
 # The image of the finding is packed, whatever has become of its sources.
 echo two >root/file
 expect_exit 0 "$orrery" image it.yaml
 expect_exit 0 "$orrery" image --prune=0 "$finding/minimal.yaml"
+expect_exit 2 "$orrery" pack old.orr -o older.zip
+expect_said 'the cache does not have the image'
 rm -r root own.conf
 expect_exit 0 "$orrery" pack "$finding" -o lost.zip
 expect_exit 2 "$orrery" pack "$finding" -o lost.zip
@@ -75,6 +99,9 @@ write("wrong/changed", {"a": b"1"}, {"a": b"2"})
 write("wrong/longer", {"a": b"11"}, {"a": b"1"})
 write("wrong/unlisted", {"a": b"1"}, {"a": b""})
 write("wrong/missing", {}, {"a": b"1"})
+for number, (size, blocks, rest) in enumerate([(4096, [1], b""), (8192, [1, 0], b""), (1 << 63, [], b""), (8192, [0], b"1")]):
+    data = size.to_bytes(8, "big") + b"".join(block.to_bytes(8, "big") + b"1" * 4096 for block in blocks)
+    write(f"wrong/sparse{number}", {"sparse/a": data + rest}, version=2)
 write("wrong/newer", {}, version=3)
 write("wrong/console", {"it.yaml": b"{nodes: {n1: {memory: 1GiB}}, images: {i: {packed: i}}, vms: {a: {node: n1, memory: 96MiB, guest: {image: i, console: stray}}}}"})
 write("wrong/recorded-console", {"recorded/run.orr": open(f"../{sys.argv[2]}/run.orr", "rb").read()})
