@@ -246,7 +246,7 @@ static bool can_rerun(const struct packer *packer)
         return false;
     }
     const char *why = packer->request->load.set_count > 0
-                          ? "--set or --seed changes it"
+                          ? "an option changes its scenario"
                           : pack_recorded_why_no_hash(&packer->failing, packer->request->version);
     if (why != NULL) {
         terminal_complain(
