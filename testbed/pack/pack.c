@@ -88,8 +88,7 @@ static bool is_overridden(const struct packer *packer, const char *path,
 {
     struct run_input plain;
     if (packer->request->load.set_count == 0 ||
-        !run_input_open_cell(&plain, path, packer->request->cell, &(struct scenario_options){0},
-                             stderr)) {
+        !pack_inputs_open_quietly(&plain, path, packer->request->cell)) {
         return false;
     }
     bool is_same = false;

@@ -1,5 +1,6 @@
 #include "testbed/pack/pack_inputs.h"
 
+#include "sim/assert.h"
 #include "testbed/language/files/image_store.h"
 #include "testbed/language/files/replay_files.h"
 #include "testbed/language/scenario_load.h"
@@ -12,6 +13,15 @@
 #include <string.h>
 
 #define WHY_BYTES 1024U
+
+bool pack_inputs_open_quietly(struct run_input *input, const char *path, const char *cell)
+{
+    FILE *discarded = fmemopen(NULL, WHY_BYTES, "w");
+    SIM_ASSERT(discarded != NULL);
+    bool good = run_input_open_cell(input, path, cell, &(struct scenario_options){0}, discarded);
+    fclose(discarded);
+    return good;
+}
 
 /* Builds a run and lists its inputs. Only a run knows all that it reads, such as the parents of a VHD. */
 static struct run *open_run(struct arena *arena, const struct scenario *scenario,

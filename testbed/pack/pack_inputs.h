@@ -17,6 +17,9 @@ struct pack_inputs {
     const char *images;      /* The names and digests of all images. */
 };
 
+/* Opens a scenario or recording as it is stored, and prints nothing, even if that fails. */
+SIM_CHECKED bool pack_inputs_open_quietly(struct run_input *input, const char *path,
+                                          const char *cell);
 /* Lists what a run of the scenario reads. The scenario has absolute paths. */
 SIM_CHECKED bool pack_inputs_list(struct arena *arena, const struct scenario *scenario,
                                   struct pack_inputs *out);

@@ -2,6 +2,7 @@
 
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_vms.h"
+#include "testbed/pack/pack_inputs.h"
 #include "testbed/run/rerun.h"
 #include "words/terminal.h"
 
@@ -29,7 +30,7 @@ void pack_recorded_open(struct pack_recorded *recorded, struct arena *arena, con
     if (path[0] == '\0') {
         return;
     }
-    if (!run_input_is_recording(path) || !run_input_open(&recorded->input, path, NULL, stderr)) {
+    if (!run_input_is_recording(path) || !pack_inputs_open_quietly(&recorded->input, path, NULL)) {
         terminal_complain("warning: %s is not a readable recording, and is left out", path);
         return;
     }
