@@ -1,9 +1,10 @@
 # What `orrery script` runs: prepares the simulated computer, and then calls the user's script.
 # The call stands in no `try`, for that would make errors end the script that otherwise do not.
 Import-Module "$PSScriptRoot/Modules/OrreryWindows" -DisableNameChecking -ErrorAction Stop
+$OrreryNamedArguments, $OrreryOtherArguments = & $PSScriptRoot/Modules/Orrery/Split-Argument.ps1 $env:ORRERY_SCRIPT_FILE $args
 try { Enter-OrreryComputer } catch { [Orrery.Session]::Stop("cannot prepare the simulated computer: $_") }
 $global:LASTEXITCODE = 0
-& $env:ORRERY_SCRIPT_FILE @args | Out-OrreryHost
+& $env:ORRERY_SCRIPT_FILE @OrreryNamedArguments @OrreryOtherArguments | Out-OrreryHost
 if ($?) { exit 0 }
 if ($LASTEXITCODE) { [Orrery.Needs]::EndWithoutError() }
 exit ($LASTEXITCODE ? $LASTEXITCODE : 1)

@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# The arguments of a script, and the parameters of cmdlets, mean what they mean in Windows.
+# shellcheck disable=SC2016 # PowerShell's variables
+. "${0%/*}/../lib/tools/powershell-test.sh"
+
+# Compares the binding of arguments to the parameter block $1 with that of `pwsh -File`.
+expect_same_binding() {
+    echo "$1"'; "got $($PSBoundParameters.GetEnumerator() | Sort-Object Key) and $args."' >bind.ps1
+    shift
+    expect_exit 0 "$orrery" script "$data/cluster.yaml" bind.ps1 "$@"
+    expect_said "$(pwsh -NoProfile -File bind.ps1 "$@" || echo 'a binding that pwsh accepts')"
+}
+expect_same_binding 'param($Target, [switch] $Force, [Alias("q")] [switch] $Silent, [switch] $On, [bool] $Flag, $Path, $Count)' \
+    '-Fo:$false' -q:true -On first '-Flag:$false' '-Path:C:\a b' -Count 5 '-Other:$false' last
+expect_same_binding '[CmdletBinding(SupportsShouldProcess)] param($Cluster)' '-Confirm:$false' '-vb:$false'
