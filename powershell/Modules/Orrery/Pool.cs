@@ -27,6 +27,14 @@ public sealed class Pool(Part cluster)
         ["Size"] = Added.Sum(drive => drive.Number("size")), ["AllocatedSize"] = Mirrors.Sum(FootprintOf), ["FaultDomainAwarenessDefault"] = Awareness,
     }, this);
 
+    /// Returns the primordial pool of a host. Its sizes count the drives that `pool` has or can get, and are unknown without a pool.
+    public static PSObject Primordial(Pool pool) => Record.Of("Orrery.MSFT_StoragePool", "Primordial", new OrderedDictionary
+    {
+        ["FriendlyName"] = "Primordial", ["OperationalStatus"] = "OK", ["HealthStatus"] = "Healthy", ["IsPrimordial"] = true, ["IsReadOnly"] = false,
+        ["IsClustered"] = pool != null, ["Size"] = pool?.Drives.Sum(drive => drive.Number("size")) ?? Record.Unknown,
+        ["AllocatedSize"] = pool?.Added.Sum(drive => drive.Number("size")) ?? Record.Unknown, ["FaultDomainAwarenessDefault"] = "PhysicalDisk",
+    });
+
     /// `within` is the source of the object that a cmdlet was given, or null.
     public PSObject[] PhysicalDisks(object within) => [.. Drives.Select((drive, index) => (drive, index))
         .Where(each => within is Pool ? IsAdded(each.drive) : Meets(within, [NodeOf(each.drive)])).Select(each => PhysicalDisk(each.drive, each.index))];
@@ -93,6 +101,7 @@ public sealed class Pool(Part cluster)
         return Record.Of($"Orrery.MSFT_{domain.Type}", name, new OrderedDictionary
         {
             ["FriendlyName"] = name, ["SerialNumber"] = World.IdOf(name).ToString("N"), ["HealthStatus"] = health, ["OperationalStatus"] = status,
+            ["UniqueId"] = World.IdOf(name).ToString("N"), ["Manufacturer"] = "Orrery", ["PhysicalLocation"] = name,
         }, domain);
     }
 

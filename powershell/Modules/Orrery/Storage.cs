@@ -121,6 +121,7 @@ public sealed record Disk(Part Computer, int Number, Part Part)
             ["DeviceId"] = $"{Number}", ["FriendlyName"] = Model, ["Manufacturer"] = "Orrery", ["Model"] = Model, ["SerialNumber"] = Id.ToString("N"),
             ["UniqueId"] = Id.ToString("N"), ["MediaType"] = IsLun || Part == null ? "Unspecified" : Part.Text("model").StartsWith("sas") ? "HDD" : "SSD",
             ["BusType"] = Bus, ["CanPool"] = false, ["Usage"] = "Auto-Select", ["Size"] = DiskSize,
+            ["AllocatedSize"] = DiskSize, ["VirtualDiskFootprint"] = 0L, ["PhysicalLocation"] = Part?.Key ?? $"{Computer.Key}/system",
             ["HealthStatus"] = Unless(IsOnline ? "Healthy" : "Warning"), ["OperationalStatus"] = Unless(IsOnline ? "OK" : "Lost Communication"),
         },
         "msft_partition" => new()

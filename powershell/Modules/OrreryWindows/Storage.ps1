@@ -178,10 +178,8 @@ function Get-StoragePool {
         [Alias('Session')] [string[]] $CimSession, [Parameter(ValueFromPipeline)] [psobject] $InputObject)
     process {
         foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
-            $primordial = New-OrreryRecord Orrery.MSFT_StoragePool Primordial ([ordered]@{
-                    FriendlyName = 'Primordial'; OperationalStatus = 'OK'; HealthStatus = 'Healthy'; IsPrimordial = $true; IsReadOnly = $false
-                })
             $own = [Orrery.Pool]::Of($computer)
+            $primordial = [Orrery.Pool]::Primordial($own)
             foreach ($pool in $own ? ($primordial, $own.Instance) : $primordial) {
                 if ($IsPrimordial -contains $pool.IsPrimordial -and $FriendlyName.Where{ $pool.FriendlyName -like $_ }) { $pool }
             }
