@@ -13,3 +13,9 @@ expect_same_binding() {
 expect_same_binding 'param($Target, [switch] $Force, [Alias("q")] [switch] $Silent, [switch] $On, [bool] $Flag, $Path, $Count)' \
     '-Fo:$false' -q:true -On first '-Flag:$false' '-Path:C:\a b' -Count 5 '-Other:$false' last
 expect_same_binding '[CmdletBinding(SupportsShouldProcess)] param($Cluster)' '-Confirm:$false' '-vb:$false'
+
+expect_exit 0 "$orrery" script "$root/tests/cluster/pool/life.yaml" "$data/Test-StorageParameters.ps1" \
+    --set clusters.prod.pool.added-later=hv4/disk2
+expect_said 'all steps hold'
+expect_said "Windows rejects Get-StorageJob -JobState 'Runing'"
+expect_said 'Get-VirtualDisk -Name is taken for -FriendlyName'

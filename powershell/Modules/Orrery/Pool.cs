@@ -9,12 +9,29 @@ namespace Orrery;
 /// A node, or those of a rack or site.
 public sealed record FaultDomain(string Type, Part[] Nodes);
 
+// The values that the filters of the storage cmdlets take in Windows.
+public enum DriveUsage { Unknown, AutoSelect, ManualSelect, HotSpare, Retired, Journal }
+public enum StorageHealth { Healthy, Warning, Unhealthy, Unknown = 5 }
+public enum StorageJobState { New = 2, Starting, Running, Suspended, ShuttingDown, Completed, Terminated, Killed, Exception, Service, QueryPending }
+
 public sealed class Pool(Part cluster)
 {
     /// Of the cluster of a node, a drive or a volume. Null if there is none.
     public static Pool Of(Part part) => part.Kind == "disks" ? Of(NodeOf(part))
         : part.Kind is "nodes" or "volumes" && part.Cluster?.Has("pool.disks") == true ? new(part.Cluster) : null;
 
+    /// Returns the pool that the source of a storage object is related to, or null.
+    public static Pool OfSource(object source) => source switch
+    {
+        Pool pool => pool,
+        FaultDomain domain => Of(domain.Nodes[0]),
+        Disk { Part.Kind: "volumes" } disk => Of(disk.Part),
+        Part part => Of(part),
+        _ => null,
+    };
+
+    /// The node that answers for the pool: the script's computer if that is in the cluster.
+    public Part Host => World.Local.Kind == "nodes" && World.Local.Cluster == cluster ? World.Local : Nodes.FirstOrDefault(World.Answers) ?? Nodes[0];
     public Part[] Drives => [.. cluster.Texts("pool.disks").Select(World.Get)];
     public Part[] Mirrors => [.. World.Volumes.Where(volume => volume.Cluster == cluster && volume.Has("mirror"))];
     public bool IsWell => Mirrors.All(mirror => mirror.Word("health") == "healthy");
@@ -35,11 +52,12 @@ public sealed class Pool(Part cluster)
         ["AllocatedSize"] = pool?.Added.Sum(drive => drive.Number("size")) ?? Record.Unknown, ["FaultDomainAwarenessDefault"] = "PhysicalDisk",
     });
 
-    /// `within` is the source of the object that a cmdlet was given, or null.
+    // In these queries, `within` is the source of the object that a cmdlet was given, or null.
     public PSObject[] PhysicalDisks(object within) => [.. Drives.Select((drive, index) => (drive, index))
-        .Where(each => within is Pool ? IsAdded(each.drive) : Meets(within, [NodeOf(each.drive)])).Select(each => PhysicalDisk(each.drive, each.index))];
-    public PSObject[] VirtualDisks => [.. Mirrors.Select(VirtualDisk)];
-    public PSObject[] Jobs => [.. Mirrors.Where(mirror => mirror.Word("health") != "healthy" || mirror.Amount("repair.left") > 0).Select(Job)];
+        .Where(each => Includes(within, each.drive)).Select(each => PhysicalDisk(each.drive, each.index))];
+    public PSObject[] VirtualDisks(object within) => [.. MirrorsOf(within).Select(VirtualDisk)];
+    public PSObject[] Jobs(object within) =>
+        [.. MirrorsOf(within).Where(mirror => mirror.Word("health") != "healthy" || mirror.Amount("repair.left") > 0).Select(Job)];
     public bool IsInMaintenance(Part node) => Added.Any(drive => NodeOf(drive) == node && drive.Word("pool-state") == "maintenance");
 
     /// Without a type, those of all types.
@@ -52,7 +70,8 @@ public sealed class Pool(Part cluster)
                 .. IsWanted("PhysicalDisk") ? PhysicalDisks(within) : Array.Empty<PSObject>()];
     }
 
-    public PSObject[] StorageNodes(object within) => [.. Nodes.Where(node => Meets(within, [node])).Select(node =>
+    public PSObject[] StorageNodes(object within) => [.. Nodes
+        .Where(node => MirrorOf(within) is Part mirror ? Coordinates(node, mirror) : Meets(within, [node])).Select(node =>
         Record.Of("Orrery.MSFT_StorageNode", node.FullName, new OrderedDictionary
         {
             ["Name"] = node.FullName, ["Manufacturer"] = "Orrery", ["SerialNumber"] = node.Id.ToString("N"),
@@ -70,6 +89,33 @@ public sealed class Pool(Part cluster)
         Part { Kind: "disks" } drive => nodes.Contains(NodeOf(drive)),
         _ => true,
     };
+
+    static Part MirrorOf(object source) => ((source as Disk)?.Part ?? source) is Part { Kind: "volumes" } mirror ? mirror : null;
+    static bool Coordinates(Part node, Part mirror) => new Microsoft.FailoverClusters.PowerShell.ClusterSharedVolume(mirror).OwnerNode?.Part == node;
+
+    /// Returns whether a drive belongs to the source of a storage object.
+    bool Includes(object within, Part drive) => within switch
+    {
+        Pool => IsAdded(drive),
+        Part { Kind: "disks" } other => other == drive,
+        _ => MirrorOf(within) != null ? HoldsMirrors(drive) : Meets(within, [NodeOf(drive)]),
+    };
+
+    /// Returns the mirrors that belong to the source of a storage object. A storage node has the mirrors that it coordinates.
+    public Part[] MirrorsOf(object within) => within switch
+    {
+        FaultDomain { Type: "StorageNode" } node => [.. Mirrors.Where(mirror => Coordinates(node.Nodes[0], mirror))],
+        FaultDomain or Part { Kind: "disks" } => Drives.Any(drive => Includes(within, drive) && HoldsMirrors(drive)) ? Mirrors : [],
+        _ => MirrorOf(within) is Part mirror ? [mirror] : Mirrors,
+    };
+
+    /// Returns whether a drive holds data. The run does not report which mirrors that data belongs to.
+    bool HoldsMirrors(Part drive)
+    {
+        if (Mirrors.Length > 1)
+            Needs.Assume("each virtual disk is taken to use every drive that holds data");
+        return drive.Amount("pool-allocated") > 0;
+    }
 
     bool IsInUse => Mirrors.Length == 0 || Mirrors.Any(mirror => mirror.Word("health") != "offline");
     static bool IsPresent(Part drive) => drive.Word("pool-state") is "current" or "stale";
