@@ -17,6 +17,8 @@ Start-VMFailover db -AsTest -AsJob -ComputerName dr1 # need
 Reset-VMReplicationStatistics db
 (Measure-VMReplication db).AverageReplicationSize # need
 Get-StorageSubSystem Windows* | Get-Volume # need
+Get-WinEvent -FilterHashtable @{ LogName = 'System'; ProviderName = '*-VMMS'; Id = 20415 } # need
+Get-WinEvent -FilterHashtable @{ LogName = '*-VMMS-Admin'; ProviderName = 'disk'; Id = 20415 } # need
 Checkpoint-VM web one
 Get-Item (Get-VM web).HardDrives.Path # need
 $clock = [datetime]; $null = $clock::Now # need
