@@ -57,15 +57,16 @@ function Invoke-CauRun {
         [ValidateRange(0, 64)] [int] $MaxFailedNodes, [ValidateNotNullOrEmpty()] [string[]] $NodeOrder, [switch] $RequireAllNodesOnline,
         [timespan] $StopAfter, [timespan] $WarnAfter, [ValidateRange(1, 525600)] [int] $RebootTimeoutMinutes = 15,
         [ValidateSet('NoFailback', 'Immediate', 'Policy')] [string] $FailbackMode = 'Immediate',
-        [string[]] $CauPluginName, [hashtable[]] $CauPluginArguments, [pscredential] $Credential, [switch] $EnableFirewallRules,
-        [switch] $Force, [int] $MaxRetriesPerNode, [string] $PreUpdateScript, [string] $PostUpdateScript, [string] $ConfigurationName,
+        [Parameter(Position = 1)] [string[]] $CauPluginName, [hashtable[]] $CauPluginArguments,
+        [Parameter(Position = 2)] [pscredential] $Credential, [switch] $EnableFirewallRules,
+        [Alias('f')] [switch] $Force, [int] $MaxRetriesPerNode, [string] $PreUpdateScript, [string] $PostUpdateScript, [string] $ConfigurationName,
         [switch] $RunPluginsSerially, [switch] $StopOnPluginFailure, [switch] $SeparateReboots, [switch] $AttemptSoftReboot,
         [ValidateSet('ClusProp', 'FullReboot', 'SoftReboot', 'PluginCustomReboot', 'OrchestratorDefault')] [string] $RebootMode,
         [switch] $ForceSelfUpdate, [switch] $SkipUpdateChecks, [switch] $OsRollingUpgrade, [int] $SuspendRetriesPerNode,
         [ValidateRange(1, 525600)] [int] $SuspendClusterNodeTimeoutMinutes,
         [Orrery.NotSimulated()] [int] $WaitForStorageRepairTimeoutMinutes, [Orrery.NotSimulated()] [switch] $ForcePauseNoDrain,
         [Orrery.NotSimulated()] [switch] $ForcePauseAndDrain, [Orrery.NotSimulated()] [switch] $ForcePauseDrainAndReboot,
-        [Orrery.NotSimulated()] [switch] $SiteAwareUpdatingOrder, [Orrery.NotSimulated()] [switch] $ForceRecovery)
+        [Orrery.NotSimulated()] [string[]] $SiteAwareUpdatingOrder, [Alias('Recover')] [Orrery.NotSimulated()] [switch] $ForceRecovery)
     foreach ($cluster in [Find]::Clusters($PSCmdlet, 'ClusterName').Where{ [Orrery.Session]::Should($PSCmdlet, $_.Name) }) {
         $all = @($cluster.Part.Texts('nodes').ForEach{ [Find]::Node($_) })
         $down = $all.Where{ $_.State -eq 'Down' }

@@ -181,7 +181,7 @@ Adds a node that was evicted, or that the scenario lists under `joins-later`.
 #>
 function Add-ClusterNode {
     [CmdletBinding()]
-    param([Parameter(Mandatory, Position = 0)] [ValidateNotNullOrEmpty()] [string[]] $Name, [switch] $NoStorage,
+    param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string[]] $Name = [Orrery.World]::Local.Name, [switch] $NoStorage,
         [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
     process {
         foreach ($one in $Name) {

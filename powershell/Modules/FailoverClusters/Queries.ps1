@@ -176,6 +176,7 @@ function Get-ClusterAvailableDisk {
     param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string] $Cluster, [Orrery.NotSimulated()] [switch] $All,
         [Orrery.NotSimulated()] [psobject] $Disk, [Parameter(ValueFromPipeline)] [ValidateNotNull()] [psobject] $InputObject)
     process {
+        if ($InputObject -is [Orrery.Record]) { [Orrery.Session]::Lack($PSCmdlet, 'Get-ClusterAvailableDisk -Disk is not simulated') }
         foreach ($node in [Find]::Nodes($PSCmdlet)) {
             $spare = [Orrery.Disk]::On($node.Part).Where{ $_.IsSpare }
             if ($spare) { [Orrery.Session]::Lack($PSCmdlet, "$($spare[0].Part.Key) as an available disk is not simulated") }
@@ -254,9 +255,10 @@ or the resource type Virtual Machine, which has the networks for live migration.
 function Get-ClusterParameter {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string[]] $Name,
-        [Parameter(Mandatory, ValueFromPipeline)] [ClusterObject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
+        [Parameter(ValueFromPipeline)] [ValidateNotNull()] [ClusterObject] $InputObject, [ValidateNotNullOrEmpty()] [string] $Cluster)
     process {
         [Orrery.Session]::Charge($PSCmdlet)
+        if (-not $InputObject) { [Orrery.Session]::Lack($PSCmdlet, 'Get-ClusterParameter without -InputObject is not simulated') }
         $values = Get-PrivateProperty $InputObject
         if (-not $values) { [Orrery.Session]::Lack($PSCmdlet, "the parameters of '$InputObject' are not simulated") }
         foreach ($pattern in $Name ?? '*') {

@@ -290,7 +290,10 @@ function Set-VMHost {
         [Orrery.NotSimulated()] [uint32] $MaximumVirtualMachineMigrations, [Orrery.NotSimulated()] [uint32] $MaximumStorageMigrations,
         [Orrery.NotSimulated()] [string] $VirtualMachineMigrationAuthenticationType, [Orrery.NotSimulated()] [bool] $UseAnyNetworkForMigration,
         [Orrery.NotSimulated()] [string] $VirtualHardDiskPath, [Orrery.NotSimulated()] [string] $VirtualMachinePath,
-        [Orrery.NotSimulated()] [bool] $NumaSpanningEnabled, [Orrery.NotSimulated()] [bool] $EnableEnhancedSessionMode)
+        [Orrery.NotSimulated()] [bool] $NumaSpanningEnabled, [Orrery.NotSimulated()] [bool] $EnableEnhancedSessionMode,
+        [Orrery.NotSimulated()] [string] $MacAddressMinimum, [Orrery.NotSimulated()] [string] $MacAddressMaximum,
+        [Orrery.NotSimulated()] [string] $FibreChannelWwpnMinimum, [Orrery.NotSimulated()] [string] $FibreChannelWwpnMaximum,
+        [Orrery.NotSimulated()] [string] $FibreChannelWwnn, [Orrery.NotSimulated()] [timespan] $ResourceMeteringSaveInterval)
     process {
         $option = $VirtualMachineMigrationPerformanceOption
         foreach ($node in [Orrery.Given]::Computers($PSCmdlet)) {
@@ -311,7 +314,7 @@ Gets the memory of a host in MB, as that of its one NUMA node.
 function Get-VMHostNumaNode {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [Alias('NodeId')] [int] $Id,
-        [string[]] $CimSession, [pscredential[]] $Credential)
+        [string[]] $CimSession, [Parameter(Position = 1)] [pscredential[]] $Credential)
     foreach ($node in [Orrery.Given]::Computers($PSCmdlet).Where{ $Id -eq 0 }) {
         $free = $node.Number('memory')
         [FindVM]::On($node).ForEach{ $free -= $_.MemoryAssigned }
@@ -329,13 +332,13 @@ Gets the virtual switches of a host: one for each of its networks that a VM uses
 function Get-VMSwitch {
     [CmdletBinding()]
     param([Parameter(Position = 0)] [Alias('SwitchName')] [string[]] $Name, [Alias('SwitchId')] [guid[]] $Id,
-        [Orrery.NotSimulated()] [string[]] $ResourcePoolName,
+        [Parameter(Position = 1)] [Orrery.NotSimulated()] [string[]] $ResourcePoolName,
         [ValidateSet('External', 'Internal', 'Private')] [string[]] $SwitchType = 'External',
         [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     $used = [Orrery.World]::Vms.ForEach{ $_.Texts('nics') }
     foreach ($node in [Orrery.Given]::Computers($PSCmdlet).Where{ $SwitchType -contains 'External' }) {
         $networks = [Orrery.Part[]] $node.Texts('nics').Where{ $used -contains $_ }.ForEach{ [Orrery.World]::Get($_) }.Where{ -not $Id -or $Id -contains $_.Id }
-        foreach ($network in [Orrery.Given]::Pick[Orrery.Part]($PSCmdlet, 'Name', 'virtual switch', $networks, $null)) {
+        foreach ($network in [Orrery.Given]::Pick[Orrery.Part]($PSCmdlet, 'Name', 'virtual switch', $networks, { "$($args[0].Id)" -eq $args[1] })) {
             New-OrreryRecord Microsoft.HyperV.PowerShell.VMSwitch $network.Name ([ordered]@{
                     Name = $network.Name; Id = $network.Id; SwitchType = 'External'; ComputerName = $node.Name; Notes = ''
                     NetAdapterInterfaceDescription = "Orrery NIC $($network.Key)"
@@ -433,7 +436,7 @@ function Get-VHD {
         [Alias('FullName')] [string[]] $Path,
         [Parameter(ParameterSetName = 'Id', Mandatory, Position = 0, ValueFromPipeline, ValueFromPipelineByPropertyName)]
         [Alias('Id')] [guid[]] $VMId,
-        [Parameter(ParameterSetName = 'Disk', Mandatory)] [Alias('Number')] [Orrery.NotSimulated()] [uint] $DiskNumber,
+        [Parameter(ParameterSetName = 'Disk', Mandatory, Position = 0)] [Alias('Number')] [Orrery.NotSimulated()] [int] $DiskNumber,
         [Parameter(ParameterSetName = 'Object', Mandatory, ValueFromPipeline)] [Orrery.Shown] $InputObject,
         [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     process {

@@ -136,7 +136,7 @@ Tells whether a host accepts replicas: it does if it takes part in a replication
 function Get-VMReplicationServer {
     [CmdletBinding()]
     param([Parameter(Position = 0, ValueFromPipeline)] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession,
-        [pscredential[]] $Credential)
+        [Parameter(Position = 1)] [pscredential[]] $Credential)
     process {
         foreach ($node in [Orrery.Given]::Computers($PSCmdlet)) {
             $hosts = $node.Cluster ? $node.Cluster.Texts('nodes').ForEach{ [Orrery.World]::Get($_) } : @($node)

@@ -37,7 +37,8 @@ Gets the NICs of a host, each named after its network. A team counts as one.
 #>
 function Get-NetAdapter {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [string[]] $Name, [switch] $Physical, [string[]] $CimSession)
+    param([Parameter(Position = 0)] [Alias('ifAlias', 'InterfaceAlias')] [string[]] $Name, [switch] $Physical,
+        [Alias('Session')] [string[]] $CimSession, [int] $ThrottleLimit)
     foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
         $networks = [Orrery.Part[]] $computer.Adapters.ForEach{ [Orrery.World]::Get($_) }
         foreach ($network in [Orrery.Given]::Pick[Orrery.Part]($PSCmdlet, 'Name', 'adapter', $networks, $null)) {

@@ -19,6 +19,13 @@ Reset-VMReplicationStatistics db
 Get-StorageSubSystem Windows* | Get-Volume # need
 Get-WinEvent -FilterHashtable @{ LogName = 'System'; ProviderName = '*-VMMS'; Id = 20415 } # need
 Get-WinEvent -FilterHashtable @{ LogName = '*-VMMS-Admin'; ProviderName = 'disk'; Id = 20415 } # need
+Set-VMHost -MacAddressMinimum 00155D020600 # need
+Get-VHD 6 # need
+Invoke-CauRun -SiteAwareUpdatingOrder near, far # need
+Get-ClusterParameter -Cluster prod # need
+Get-Disk 0 | Get-ClusterAvailableDisk # need
+Get-VirtualDisk -IsSnapshot $true # need
+'Primordial' | Get-StoragePool # need
 Checkpoint-VM web one
 Get-Item (Get-VM web).HardDrives.Path # need
 $clock = [datetime]; $null = $clock::Now # need
