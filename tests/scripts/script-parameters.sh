@@ -19,3 +19,6 @@ expect_exit 0 "$orrery" script "$root/tests/cluster/pool/life.yaml" "$data/Test-
 expect_said 'all steps hold'
 expect_said "Windows rejects Get-StorageJob -JobState 'Runing'"
 expect_said 'Get-VirtualDisk -Name is taken for -FriendlyName'
+
+expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Parameters.ps1" --reboot-time 10s
+expect_said 'all steps hold'

@@ -87,6 +87,7 @@ function Invoke-CauRun {
             refill = $FailbackMode -eq 'Immediate'
         }
         if ($SuspendClusterNodeTimeoutMinutes) { $item.wait = "$($SuspendClusterNodeTimeoutMinutes)min" }
+        $began = [Orrery.Session]::Now
         if ($PreUpdateScript -or $PostUpdateScript) {
             $isDone = Update-EachNode $PSCmdlet $keys $item $MaxFailedNodes $StopAfter
         } else {
@@ -94,6 +95,7 @@ function Invoke-CauRun {
             if ($StopAfter) { $item['stop-after'] = "$([long] $StopAfter.TotalSeconds)s" }
             $isDone = Invoke-OrreryOrder $PSCmdlet "update $cluster" @{ patch = $item }
         }
+        if ($WarnAfter -and [Orrery.Session]::Now - $began -gt $WarnAfter) { $PSCmdlet.WriteWarning("The update of $cluster took longer than $WarnAfter.") }
         if ($isDone) {
             New-OrreryRecord Orrery.CauRun $cluster.Name ([ordered]@{
                     ClusterName = $cluster.Name; Status = 'Succeeded'

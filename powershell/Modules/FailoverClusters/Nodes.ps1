@@ -15,6 +15,7 @@ function Start-Drain([Management.Automation.PSCmdlet] $Cmdlet, [ClusterNode] $No
     if (-not $order.Name) { return $order.Complete($Cmdlet, "drain $Node") }
     [void] [Orrery.Session]::WaitUntil("$($Node.Part.Key).paused", 10)
     $others = @($Node.Cluster.Part.Texts('nodes').ForEach{ [Find]::Node($_) }.Where{ $_.State -eq 'Up' -and $_ -ne $Node })
+    if ($Target -and $Target[0] -in $others) { $others = @($Target[0]) }
     $turn = 0
     foreach ($volume in [Find]::VolumesOf($Node.Cluster).Where{ $others -and $Node -eq $_.OwnerNode }) {
         [void] [Orrery.Order]::new(@{ 'move-volume' = @{ volume = $volume.Part.Key; to = $others[$turn++ % $others.Count].Part.Key } })
@@ -136,7 +137,7 @@ function Start-ClusterNode {
     process {
         [Orrery.Session]::Refuse($PSCmdlet)
         [Orrery.Session]::Charge()
-        foreach ($one in $InputObject -and $InputObject -isnot [Cluster] ? "$InputObject" : $Name) {
+        foreach ($one in $InputObject -and $InputObject -isnot [Cluster] ? [Orrery.Given]::Texts($PSCmdlet, 'InputObject') : $Name) {
             $part = [Orrery.World]::Computer($one)
             if (-not [Orrery.World]::Answers($part) -or $part.Kind -ne 'nodes' -or -not $part.Cluster) {
                 [Orrery.Session]::Fail($PSCmdlet, "Could not start ${one}: no node of that name answers.", $one)
@@ -224,7 +225,7 @@ function Start-Cluster {
     $part = [Orrery.World]::Named([Orrery.World]::Clusters, $Name) ?? ([Orrery.World]::Computer($Name))?.Cluster
     if ($part) {
         $part.Texts('nodes').ForEach{ [Orrery.World]::StartService([Orrery.World]::Get($_)) }
-        [void] [Orrery.Session]::WaitUntil("$($part.Key).quorum", $Wait)
+        if (-not [Orrery.Session]::WaitUntil("$($part.Key).quorum", $Wait) -and $Wait -eq 0) { return [Cluster]::new($part) }
     }
     [Find]::Clusters($PSCmdlet, 'Name')
 }

@@ -28,7 +28,7 @@ function Switch-Machine([Management.Automation.PSCmdlet] $Cmdlet, [string] $Do, 
         elseif ($Do -in 'pause', 'resume' -and $state -in 'Off', 'Saved') { "it is $("$state".ToLower())" }
         if ($state -eq $Goal) {
             $Cmdlet.WriteWarning("$vm is $("$Goal".ToLower()) already.")
-            if ([Orrery.Given]::Value($Cmdlet, 'Passthru')) { $vm }
+            Complete-OrreryOrder $Cmdlet "$Do $vm" $null $vm
         } elseif ($why) {
             [Orrery.Session]::Fail($Cmdlet, "Could not $($Do -replace 'power-on', 'start') $vm on $($vm.ComputerName): $why.", $vm)
         } elseif ($vm.IsTest) {
@@ -402,7 +402,7 @@ function Get-VMHardDiskDrive {
         [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     process {
         $wanted = @($PSBoundParameters.GetEnumerator().Where{ $_.Key -like 'Controller*' })
-        foreach ($drive in [FindVM]::All($PSCmdlet).ForEach{ $_.HardDrives }) {
+        foreach ($drive in [FindVM]::All($PSCmdlet).ForEach{ ($VMSnapshot ?? $_).HardDrives }) {
             if (-not $wanted.Where{ $drive.($_.Key) -ne $_.Value }) { $drive }
         }
     }

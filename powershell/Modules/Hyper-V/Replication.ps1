@@ -293,7 +293,7 @@ function Stop-VMFailover {
         [pscredential[]] $Credential)
     process {
         foreach ($one in (Find-Replicated $PSCmdlet 'PreparedForFailover|FailedOverWaitingCompletion|Tested' | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
-            if ([Replica]::Prepared.Remove($one.Part)) { if ($Passthru) { $one }; continue }
+            if ([Replica]::Prepared.Remove($one.Part)) { Complete-OrreryOrder $PSCmdlet "stop the failover of $one" $null $one; continue }
             $order = $one.TestCopy ? [Replica]::TestOf($one.Part) : [Orrery.Order]::new(@{ 'fail-over' = @{ vm = $one.Part.Key; how = 'cancel' } })
             [void] [Replica]::Unstarted.Remove($one.Part)
             Complete-OrreryOrder $PSCmdlet "stop the failover of $one" $order $one

@@ -128,6 +128,7 @@ function Test-NetConnection {
         [Alias('RemotePort')] [int] $Port, [Parameter(Position = 1)] [string] $CommonTCPPort,
         [ValidateSet('Quiet', 'Detailed')] [string] $InformationLevel)
     process {
+        if ($CommonTCPPort) { $Port = @{ HTTP = 80; SMB = 445; RDP = 3389; WINRM = 5985 }[$CommonTCPPort] }
         $answers = [bool] (Send-Echo $ComputerName 5)
         if ($InformationLevel -eq 'Quiet') { return $answers }
         New-OrreryRecord Orrery.NetConnection $ComputerName ([ordered]@{

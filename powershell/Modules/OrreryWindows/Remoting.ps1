@@ -104,7 +104,7 @@ function Remove-PSSession {
     [CmdletBinding(SupportsShouldProcess)]
     param([Parameter(Position = 0, ValueFromPipeline)] [Alias('CimSession', 'ComputerName', 'Name', 'Id')] [object[]] $Session)
     process {
-        foreach ($one in $Session) {
+        foreach ($one in @($Session).Where{ [Orrery.Session]::Should($PSCmdlet, "$_") }) {
             $script:sessions.Where{ $one -is [Orrery.Record] ? $one.Id -eq $_.Id : "$one" -in $_.ComputerName, $_.Name, $_.Id }.ForEach{ $_.Source.State = 'Closed' }
         }
     }
