@@ -22,3 +22,4 @@ expect_said 'Get-VirtualDisk -Name is taken for -FriendlyName'
 
 expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Parameters.ps1" --reboot-time 10s
 expect_said 'all steps hold'
+expect_said 'Invoke-CauRun -MaxRetriesPerNode is not simulated, and has no effect'

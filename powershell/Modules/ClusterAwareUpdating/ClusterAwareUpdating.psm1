@@ -47,7 +47,7 @@ Drains, reboots and refills each node of a cluster in turn, and waits until that
 It gives the cluster a `patch`. Each node is away for the --reboot-time of `orrery script`. A run in
 which a node fails, or that runs out of time, is an error. Without -MaxFailedNodes it stops at the first
 node that fails. -PreUpdateScript runs on each node before its drain, and -PostUpdateScript after its refill.
-Options for plug-ins, retries and the kind of reboot change nothing.
+Options for plug-ins, retries and the kind of reboot change nothing, and a note says so.
 .EXAMPLE
 Invoke-CauRun -ClusterName prod -MaxFailedNodes 1 -Force
 #>
@@ -57,12 +57,15 @@ function Invoke-CauRun {
         [ValidateRange(0, 64)] [int] $MaxFailedNodes, [ValidateNotNullOrEmpty()] [string[]] $NodeOrder, [switch] $RequireAllNodesOnline,
         [timespan] $StopAfter, [timespan] $WarnAfter, [ValidateRange(1, 525600)] [int] $RebootTimeoutMinutes = 15,
         [ValidateSet('NoFailback', 'Immediate', 'Policy')] [string] $FailbackMode = 'Immediate',
-        [Parameter(Position = 1)] [string[]] $CauPluginName, [hashtable[]] $CauPluginArguments,
-        [Parameter(Position = 2)] [pscredential] $Credential, [switch] $EnableFirewallRules,
-        [Alias('f')] [switch] $Force, [int] $MaxRetriesPerNode, [string] $PreUpdateScript, [string] $PostUpdateScript, [string] $ConfigurationName,
-        [switch] $RunPluginsSerially, [switch] $StopOnPluginFailure, [switch] $SeparateReboots, [switch] $AttemptSoftReboot,
-        [ValidateSet('ClusProp', 'FullReboot', 'SoftReboot', 'PluginCustomReboot', 'OrchestratorDefault')] [string] $RebootMode,
-        [switch] $ForceSelfUpdate, [switch] $SkipUpdateChecks, [switch] $OsRollingUpgrade, [int] $SuspendRetriesPerNode,
+        [Parameter(Position = 1)] [Orrery.NoEffect()] [string[]] $CauPluginName, [Orrery.NoEffect()] [hashtable[]] $CauPluginArguments,
+        [Parameter(Position = 2)] [pscredential] $Credential, [Orrery.NoEffect()] [switch] $EnableFirewallRules,
+        [Alias('f')] [switch] $Force, [Orrery.NoEffect()] [int] $MaxRetriesPerNode, [string] $PreUpdateScript, [string] $PostUpdateScript,
+        [Orrery.NoEffect()] [string] $ConfigurationName,
+        [Orrery.NoEffect()] [switch] $RunPluginsSerially, [Orrery.NoEffect()] [switch] $StopOnPluginFailure,
+        [Orrery.NoEffect()] [switch] $SeparateReboots, [Orrery.NoEffect()] [switch] $AttemptSoftReboot,
+        [ValidateSet('ClusProp', 'FullReboot', 'SoftReboot', 'PluginCustomReboot', 'OrchestratorDefault')] [Orrery.NoEffect()] [string] $RebootMode,
+        [Orrery.NoEffect()] [switch] $ForceSelfUpdate, [Orrery.NoEffect()] [switch] $SkipUpdateChecks,
+        [Orrery.NoEffect()] [switch] $OsRollingUpgrade, [Orrery.NoEffect()] [int] $SuspendRetriesPerNode,
         [ValidateRange(1, 525600)] [int] $SuspendClusterNodeTimeoutMinutes,
         [Orrery.NotSimulated()] [int] $WaitForStorageRepairTimeoutMinutes, [Orrery.NotSimulated()] [switch] $ForcePauseNoDrain,
         [Orrery.NotSimulated()] [switch] $ForcePauseAndDrain, [Orrery.NotSimulated()] [switch] $ForcePauseDrainAndReboot,

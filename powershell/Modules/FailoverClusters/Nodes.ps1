@@ -152,6 +152,7 @@ function Start-ClusterNode {
                 [Orrery.Session]::Lack($PSCmdlet, "starting the cluster service of $part, which a fault has stopped, is not simulated")
             }
             [Orrery.World]::StartService($part)
+            if ($ForceQuorum -and $ClearQuarantine) { [Orrery.Needs]::Assume('-ClearQuarantine is not simulated with -ForceQuorum, and has no effect') }
             $action = $ForceQuorum ? 'force-quorum' : $ClearQuarantine ? 'join' : $null
             if ($action -and -not (Invoke-OrreryOrder $PSCmdlet "start $part" @{ $action = $part.Key })) { continue }
             [void] [Orrery.Session]::WaitUntil("$($part.Key).quorum and $($part.Key).membership == up", $Wait)

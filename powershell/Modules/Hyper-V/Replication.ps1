@@ -15,6 +15,9 @@ function Find-Replicated([Management.Automation.PSCmdlet] $Cmdlet, [string] $Sta
 }
 
 function Select-Replication([Management.Automation.PSCmdlet] $Cmdlet) {
+    if ([Orrery.Given]::Value($Cmdlet, 'ReplicationMode') -eq 'TestReplica') {
+        [Orrery.Needs]::Assume('-ReplicationMode TestReplica is not simulated: test copies are not listed')
+    }
     $filters = @($Cmdlet.MyInvocation.BoundParameters.GetEnumerator().Where{ $_.Key -match '^Replication|ServerName$' })
     foreach ($vm in Find-Replicated $Cmdlet) {
         $replication = [VMReplication]::new($vm)
@@ -70,6 +73,7 @@ function Invoke-Replicate([Management.Automation.PSCmdlet] $Cmdlet, [string] $Do
         if ($server -and [Orrery.World]::Computer($server) -notin $vm.OtherHost, $null -and [Orrery.World]::Computer($server).Cluster -notin @($vm.OtherHost.Cluster).Where{ $_ }) {
             [Orrery.Session]::Lack($Cmdlet, "replication to $server is not in the scenario")
         }
+        if ($server -and -not [Orrery.World]::Computer($server)) { [Orrery.Needs]::Assume("-ReplicaServerName $server is taken for $($vm.OtherHost)") }
         if ($vm.IsThird) { [Orrery.Session]::Lack($Cmdlet, 'orders to an extended replica are not simulated') }
         if ($Do -eq 'reverse' -and -not $vm.IsActive) { [Orrery.Session]::Fail($Cmdlet, "Could not reverse the replication of ${vm}: it has not failed over to $($vm.ComputerName).", $vm); continue }
         if ($Do -eq 'reverse') { [void] [Replica]::Uncompleted.Remove($vm.Part) }
@@ -104,7 +108,7 @@ function Resume-VMReplication {
     param([Parameter(ParameterSetName = 'Name', Mandatory, Position = 0, ValueFromPipeline)] [Alias('Name')] [string[]] $VMName,
         [Parameter(ParameterSetName = 'VM', Mandatory, Position = 0, ValueFromPipeline)] [Alias('VMReplication')] [Orrery.Shown[]] $VM,
         [Alias('Relationship')] [VMReplicationRelationshipType] $ReplicationRelationshipType, [Alias('Resync')] [switch] $Resynchronize,
-        [switch] $Continue, [Alias('ResyncStart')] [Orrery.NotSimulated()] [datetime] $ResynchronizeStartTime, [switch] $AsJob,
+        [Orrery.NoEffect()] [switch] $Continue, [Alias('ResyncStart')] [Orrery.NotSimulated()] [datetime] $ResynchronizeStartTime, [switch] $AsJob,
         [switch] $Passthru, [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     process { Invoke-Replicate $PSCmdlet ($Resynchronize ? 'resync' : 'resume') ($Resynchronize ? '' : 'Suspended|Error|WaitingForStartResynchronize') }
 }

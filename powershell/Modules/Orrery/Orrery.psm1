@@ -45,6 +45,7 @@ function Invoke-OrreryOrder([Management.Automation.PSCmdlet] $Cmdlet, [string] $
 # The same for a cmdlet with -AsJob and -Passthru, whose output it writes. Without an order there is nothing to wait for.
 function Complete-OrreryOrder([Management.Automation.PSCmdlet] $Cmdlet, [string] $What, $Order, $Result) {
     if ([Orrery.Given]::Value($Cmdlet, 'AsJob')) {
+        if ([Orrery.Given]::Value($Cmdlet, 'Passthru')) { [Orrery.Needs]::Assume('-Passthru is not simulated with -AsJob: the job has no output') }
         $job = [Orrery.SimulatedJob]::new($Cmdlet.MyInvocation.MyCommand.Name, $What, [Orrery.Order] $Order)
         $Cmdlet.JobRepository.Add($job)
         $job

@@ -18,6 +18,9 @@ public class ClusterException(string message) : Exception(message);
 /// Marks a parameter that Windows has and the simulation lacks.
 public sealed class NotSimulatedAttribute : Attribute;
 
+/// Marks a parameter that has an effect in Windows and none here. The cmdlet runs, and a note names the parameter.
+public sealed class NoEffectAttribute : Attribute;
+
 public static class Session
 {
     internal const long Millisecond = 1_000_000, Second = 1000 * Millisecond, Hour = 3600 * Second, Never = long.MaxValue;
@@ -158,14 +161,19 @@ public static class Session
         Report(cmdlet, new ErrorRecord(exception, category == ErrorCategory.ObjectNotFound ? "ObjectNotFound" : "OperationFailed", category, target));
     }
 
-    /// Ends the command if it was given a parameter that is marked [NotSimulated()].
+    /// Ends the command if it was given a parameter that is marked [NotSimulated()], and prints a note for each [NoEffect()].
     public static void Refuse(PSCmdlet cmdlet)
     {
         CommandInfo command = cmdlet.MyInvocation.MyCommand;
         foreach ((string name, object value) in cmdlet.MyInvocation.BoundParameters)
-            if (value is not SwitchParameter { IsPresent: false } && command.Parameters.TryGetValue(name, out ParameterMetadata parameter) &&
-                parameter.Attributes.OfType<NotSimulatedAttribute>().Any())
+        {
+            if (value is SwitchParameter { IsPresent: false } || !command.Parameters.TryGetValue(name, out ParameterMetadata parameter))
+                continue;
+            if (parameter.Attributes.OfType<NotSimulatedAttribute>().Any())
                 Lack(cmdlet, $"{command.Name} -{name} is not simulated");
+            if (parameter.Attributes.OfType<NoEffectAttribute>().Any())
+                Needs.Assume($"{command.Name} -{name} is not simulated, and has no effect");
+        }
     }
 
     public static void Lack(PSCmdlet cmdlet, string what) =>

@@ -31,7 +31,8 @@ function Restart-Computer {
     param([Parameter(Position = 0, ValueFromPipeline)]
         [Alias('CN', 'Server', 'IPAddress')] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [object] $Credential,
         [Alias('f')] [switch] $Force, [switch] $Wait, [Alias('TimeoutSec')] [int] $Timeout = -1,
-        [ValidateSet('Wmi', 'WinRM', 'PowerShell')] [string] $For, [int] $Delay, [string] $Protocol, [string] $WsmanAuthentication,
+        [ValidateSet('Wmi', 'WinRM', 'PowerShell')] [Orrery.NoEffect()] [string] $For, [Orrery.NoEffect()] [int] $Delay, [string] $Protocol,
+        [string] $WsmanAuthentication,
         [Alias('Authentication')] [string] $DcomAuthentication, [string] $Impersonation, [int] $ThrottleLimit,
         [switch] $AsJob)
     process {
@@ -97,8 +98,9 @@ function Test-Connection {
     [CmdletBinding()]
     param([Parameter(Mandatory, Position = 0, ValueFromPipeline)]
         [Alias('ComputerName', 'CN', 'IPAddress', 'Server', 'Destination')] [string[]] $TargetName, [int] $Count = 4, [switch] $Quiet,
-        [int] $Delay = 1, [int] $TimeoutSeconds = 4, [Alias('Size', 'Bytes')] [int] $BufferSize,
-        [Alias('TimeToLive', 'TTL')] [int] $MaxHops, [switch] $IPv4, [switch] $Ping, [int] $TcpPort)
+        [int] $Delay = 1, [int] $TimeoutSeconds = 4, [Alias('Size', 'Bytes')] [Orrery.NoEffect()] [int] $BufferSize,
+        [Alias('TimeToLive', 'TTL')] [Orrery.NoEffect()] [int] $MaxHops, [switch] $IPv4, [switch] $Ping, [int] $TcpPort)
+    begin { [Orrery.Session]::Refuse($PSCmdlet) }
     process {
         foreach ($name in $TargetName) {
             $answers = @(foreach ($number in 1..$Count) {
@@ -128,6 +130,7 @@ function Test-NetConnection {
         [Alias('RemotePort')] [int] $Port, [Parameter(Position = 1)] [string] $CommonTCPPort,
         [ValidateSet('Quiet', 'Detailed')] [string] $InformationLevel)
     process {
+        if (-not $ComputerName) { [Orrery.Needs]::Assume('Test-NetConnection without -ComputerName tests this computer, not the Internet') }
         if ($CommonTCPPort) { $Port = @{ HTTP = 80; SMB = 445; RDP = 3389; WINRM = 5985 }[$CommonTCPPort] }
         $answers = [bool] (Send-Echo $ComputerName 5)
         if ($InformationLevel -eq 'Quiet') { return $answers }

@@ -78,14 +78,17 @@ Win32_Volume, Win32_DiskDrive, Win32_TimeZone, Win32_QuickFixEngineering, MSClus
 #>
 function Get-CimInstance {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [Alias('Class')] [string] $ClassName, [Parameter(Position = 1)] [string[]] $Property, [string] $Query,
+    param([Parameter(Position = 0)] [Alias('Class')] [string] $ClassName, [Parameter(Position = 1)] [Orrery.NoEffect()] [string[]] $Property,
+        [string] $Query,
         [string] $Filter, [Alias('NS')] [string] $Namespace, [Alias('Cn', 'ServerName')] [ValidateNotNullOrEmpty()] [string[]] $ComputerName,
         [Parameter(ValueFromPipeline)] [string[]] $CimSession, [object] $Credential, [string] $Authentication, [string] $Impersonation,
-        [switch] $EnableAllPrivileges, [int] $OperationTimeoutSec)
+        [switch] $EnableAllPrivileges, [Orrery.NoEffect()] [int] $OperationTimeoutSec)
     process {
         if ($Query -match '(?s)^\s*select\s.*?\sfrom\s+(\w+)\s*(?:where\b(.*))?$') { $ClassName, $Filter = $Matches[1], $Matches[2] }
         $class = $script:classes.Keys -eq ($ClassName -replace '^CIM_', 'Win32_') | Select-Object -First 1
         if (-not $class) { [Orrery.Session]::Lack($PSCmdlet, $ClassName ? "the WMI class $ClassName is not simulated" : "the WMI query `"$Query`" is not simulated") }
+        $own = $class -like 'MSCluster_*' ? 'root\MSCluster' : 'root\cimv2'
+        if ($Namespace -and $Namespace.Replace('/', '\') -ne $own) { [Orrery.Needs]::Assume("-Namespace $Namespace is taken for $own") }
         foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
             foreach ($values in @(& $script:classes[$class] $computer $class)) {
                 if (-not [Orrery.Wql]::Holds($Filter, $values)) { continue }

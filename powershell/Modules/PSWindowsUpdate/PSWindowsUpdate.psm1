@@ -8,9 +8,10 @@ Lists the one update that a computer lacks. With -Install, or as Install-Windows
 #>
 function Get-WindowsUpdate {
     [CmdletBinding(SupportsShouldProcess)]
-    param([Parameter(ValueFromPipeline)] [string[]] $ComputerName, [switch] $Install, [switch] $Download, [switch] $AcceptAll,
+    param([Parameter(ValueFromPipeline)] [string[]] $ComputerName, [switch] $Install, [Orrery.NoEffect()] [switch] $Download, [switch] $AcceptAll,
         [switch] $AutoReboot, [switch] $IgnoreReboot, [switch] $MicrosoftUpdate, [switch] $WindowsUpdate, [switch] $IgnoreUserInput,
-        [switch] $ForceInstall, [string[]] $Category, [string[]] $NotCategory, [string] $NotTitle, [string[]] $NotKBArticleID,
+        [switch] $ForceInstall, [Orrery.NoEffect()] [string[]] $Category, [Orrery.NoEffect()] [string[]] $NotCategory,
+        [Orrery.NoEffect()] [string] $NotTitle, [Orrery.NoEffect()] [string[]] $NotKBArticleID,
         [int] $RecurseCycle)
     process {
         $installs = $Install -or $MyInvocation.InvocationName -match 'Install'
