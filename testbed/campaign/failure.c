@@ -1,6 +1,7 @@
 /* testbed/campaign/failure.c - the signature of a failed run. */
 #include "testbed/campaign/failure.h"
 
+#include "testbed/judge/judge_data_loss.h"
 #include "testbed/report/report_script.h"
 #include "testbed/report/report_workloads.h"
 
@@ -43,25 +44,44 @@ static void judge_by_oracles(const struct run_result *result, struct failure *fa
     }
 }
 
+/* The signature is empty unless the expectation has failed. */
+static struct failure failure_of_expectation(const struct run_result *result, uint32_t index)
+{
+    struct judge_expectation expectation;
+    judge_expectation(result->judge, index, &expectation);
+    if (expectation.held != TRUTH_FALSE) {
+        return (struct failure){.at = SIM_NEVER};
+    }
+    const char *text = result->scenario->expect[index].text;
+    struct failure failure = {.at = expectation.decided_at};
+    snprintf(failure.signature, sizeof failure.signature, "%s", text);
+    snprintf(failure.message, sizeof failure.message, "expected %.280s" REPORT_BUT_IT_WAS "%.200s",
+             text, expectation.actual);
+    const struct report_text answer = report_wrong_answer(result, text);
+    size_t used = strlen(failure.message);
+    if (answer.length > 0 && used + strlen("; ") + answer.length < sizeof failure.message) {
+        memcpy(stpcpy(failure.message + used, "; "), answer.bytes, answer.length + 1);
+    }
+    return failure;
+}
+
 static void judge_by_expectations(const struct run_result *result, struct failure *failure)
 {
     for (uint32_t i = 0; i < result->scenario->expect_count && failure->signature[0] == '\0'; i++) {
-        struct judge_expectation expectation;
-        judge_expectation(result->judge, i, &expectation);
-        if (expectation.held == TRUTH_FALSE) {
-            const char *text = result->scenario->expect[i].text;
-            failure->at = expectation.decided_at;
-            snprintf(failure->signature, sizeof failure->signature, "%s", text);
-            snprintf(failure->message, sizeof failure->message,
-                     "expected %.280s" REPORT_BUT_IT_WAS "%.200s", text, expectation.actual);
-            const struct report_text answer = report_wrong_answer(result, text);
-            size_t used = strlen(failure->message);
-            if (answer.length > 0 &&
-                used + strlen("; ") + answer.length < sizeof failure->message) {
-                memcpy(stpcpy(failure->message + used, "; "), answer.bytes, answer.length + 1);
-            }
+        *failure = failure_of_expectation(result, i);
+    }
+}
+
+struct failure failure_beyond_recovery(const struct run_result *result)
+{
+    for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
+        struct failure failure = failure_of_expectation(result, i);
+        if (failure.signature[0] != '\0' &&
+            (failure.at < result->simulated_ns || judge_failed_by_data_loss(result->judge, i))) {
+            return failure;
         }
     }
+    return (struct failure){.at = SIM_NEVER};
 }
 
 static void judge_by_script(const struct run_result *result, struct failure *failure)

@@ -15,6 +15,9 @@ struct failure {
 };
 
 struct failure failure_of(const struct run_result *result);
+/* Returns the first failed expectation that more time for recovery could not have met: it was
+ * decided before the end of the run, or data was lost. The signature is empty if there is none. */
+struct failure failure_beyond_recovery(const struct run_result *result);
 /* Appends the words of `text` to `out`, each after a space, as far as they fit. It leaves out the
  * names of parts, the numbers, and the unit or noun that follows a number. */
 void failure_generalize(const struct scenario *scenario, const char *text,

@@ -1,7 +1,8 @@
 /* testbed/fuzz/trials/trial_child.c - writes, runs and judges one variant.
  *
  * Its output is a struct plan, the scenario's text with its final zero, and a run summary whose
- * `extra` is a struct trial_verdict, the sightings, the points, and the number of those. */
+ * `extra` is a struct trial_verdict, the sightings, the points, and the number of those. The
+ * failure in that verdict replaces the summary's if a fault has not healed. */
 #include "testbed/fuzz/trials/trial_child.h"
 
 #include "sim/assert.h"
@@ -16,10 +17,12 @@
 #include "testbed/judge/judge_replica.h"
 #include "testbed/judge/judge_volumes.h"
 #include "testbed/language/action.h"
+#include "testbed/language/property_table.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_growth.h"
 #include "testbed/language/scenario_images.h"
 #include "testbed/language/scenario_load.h"
+#include "testbed/language/yaml/yaml_flow.h"
 #include "testbed/oracles/trackers/order_terms.h"
 #include "testbed/world/service_crash.h"
 #include "testbed/world/world.h"
@@ -46,10 +49,63 @@ struct play {
 
 /* ---- in the child ---- */
 
-static bool is_undone(const struct judge_item *action, const struct judge_item *undo)
+static uint32_t timeline_index(const struct run_result *result, const struct yaml_node *injected)
 {
-    return action->started_at == SIM_NEVER || action->outcome == OUTCOME_REFUSED ||
-           (undo->started_at != SIM_NEVER && undo->outcome == OUTCOME_SUCCEEDED);
+    return scenario_find(result->scenario, yaml_tree_get(injected, "as")->text).index;
+}
+
+/* Returns whether `undo` starts or resumes a machine that is running at the end of the run. */
+static bool is_running_again(const struct run_result *result, const struct yaml_node *undo)
+{
+    const struct yaml_node *power = yaml_tree_get(undo, "power");
+    if (power == NULL || strcmp(yaml_tree_get(power, "do")->text, "power-off") == 0) {
+        return false;
+    }
+    struct scenario_part machine =
+        scenario_find(result->scenario, yaml_tree_get(power, "machine")->text);
+    const struct property_row *row = property_find(PROPERTY_CLASS(machine.kind), "state");
+    if (row == NULL) {
+        return false;
+    }
+    struct expression_value state = judge_value(result->judge, machine, row);
+    return state.known && strcmp(state.word, "running") == 0;
+}
+
+/* Returns whether an injected order that equals `undo` has succeeded at or after `since`. */
+static bool has_equal_success(const struct run_result *result, const struct sketch *sketch,
+                              const struct yaml_node *undo, sim_time since)
+{
+    const char *word = action_of(&result->scenario->timeline[timeline_index(result, undo)])->word;
+    const struct yaml_node *wanted = yaml_tree_get(undo, word);
+    struct arena arena = {0};
+    bool found = false;
+    for (const struct yaml_node *node = sketch_injected(sketch);
+         node != NULL && wanted != NULL && !found; node = node->next) {
+        const struct yaml_node *order = yaml_tree_get(node, word);
+        const struct judge_item *item = judge_item(result->judge, timeline_index(result, node));
+        found = order != NULL && item->ended_at != SIM_NEVER && item->started_at >= since &&
+                item->outcome == OUTCOME_SUCCEEDED &&
+                strcmp(yaml_flow_text(&arena, order), yaml_flow_text(&arena, wanted)) == 0;
+    }
+    arena_close(&arena);
+    return found;
+}
+
+/* Returns whether nothing is left of the action before the item `node`, which is to undo it. Where
+ * faults overlap, that item can fail because another has done its work. */
+static bool is_undone(const struct run_result *result, const struct sketch *sketch,
+                      const struct yaml_node *node)
+{
+    uint32_t index = timeline_index(result, node);
+    const struct judge_item *action = judge_item(result->judge, index - 1);
+    const struct judge_item *undo = judge_item(result->judge, index);
+    if (action->started_at == SIM_NEVER || action->outcome == OUTCOME_REFUSED ||
+        (action->outcome == OUTCOME_FAILED && action->cause == CAUSE_WRONG_STATE)) {
+        return true; /* The action had no effect. */
+    }
+    return undo->started_at != SIM_NEVER &&
+           (undo->outcome == OUTCOME_SUCCEEDED || is_running_again(result, node) ||
+            has_equal_success(result, sketch, node, action->ended_at));
 }
 
 /* Replication that has met disks of two sizes waits for an administrator, also once they are equal. */
@@ -112,14 +168,14 @@ static void judge_injected(const struct run_result *result, const struct sketch 
     sim_time last = 0;
     verdict->healed = sketch->injected == 0 || !reboots_late(result, recovery_ns);
     for (const struct yaml_node *node = sketch_injected(sketch); node != NULL; node = node->next) {
-        uint32_t index = scenario_find(result->scenario, yaml_tree_get(node, "as")->text).index;
+        uint32_t index = timeline_index(result, node);
         const struct judge_item *item = judge_item(result->judge, index);
         sim_time at = item->ended_at != SIM_NEVER ? item->ended_at : item->started_at;
         last = at != SIM_NEVER ? MAX(last, at) : last;
         if (yaml_tree_get(node, "fault") != NULL && ends_late(result, index, recovery_ns)) {
             verdict->healed = false;
         }
-        if ((sketch_is_undo(node) && !is_undone(judge_item(result->judge, index - 1), item)) ||
+        if ((sketch_is_undo(node) && !is_undone(result, sketch, node)) ||
             has_stopped_replication(result, node) || has_filled_storage(result, index)) {
             verdict->healed = false;
         }
@@ -152,9 +208,7 @@ static void write_orders(const struct run_result *result, const struct sketch *s
 {
     const struct scenario *scenario = result->scenario;
     const struct yaml_node *injected = sketch_injected(sketch);
-    uint32_t end = injected != NULL
-                       ? scenario_find(scenario, yaml_tree_get(injected, "as")->text).index
-                       : scenario->item_count;
+    uint32_t end = injected != NULL ? timeline_index(result, injected) : scenario->item_count;
     for (uint32_t i = 0; i < end; i = scenario_next_listed(scenario, i)) {
         const struct scenario_item *item = &scenario->timeline[i];
         const struct judge_item *seen = judge_item(result->judge, i);
@@ -172,7 +226,8 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
 {
     const struct play *play = context;
     const struct trial_child *child = play->child;
-    struct trial_verdict verdict = {.simulated_ns = result->simulated_ns,
+    struct trial_verdict verdict = {.failure = failure_beyond_recovery(result),
+                                    .simulated_ns = result->simulated_ns,
                                     .onset = onset_of(result),
                                     .ended_early = play->ended_early,
                                     .forked = play->forked,
@@ -442,6 +497,20 @@ static void make_one_line(char *text)
     }
 }
 
+/* Sets the status and the failure. An expectation for the end of the run assumes that every fault
+ * is over. If one is not, only the failure that the child has put into the verdict counts. */
+static void take_failure(struct trial_verdict *verdict, const struct run_summary *summary)
+{
+    if (summary->status == COMMAND_FAILED && !verdict->healed &&
+        summary->failure.at >= verdict->simulated_ns) {
+        verdict->status = trial_failed(verdict) ? COMMAND_FAILED : COMMAND_UNKNOWN;
+        verdict->onset = 0; /* It may belong to another expectation. */
+    } else {
+        verdict->status = summary->status;
+        verdict->failure = summary->failure;
+    }
+}
+
 struct trial trial_child_read(const struct job_end *end)
 {
     struct trial trial = {.verdict = verdict_of_abort(end)};
@@ -456,20 +525,13 @@ struct trial trial_child_read(const struct job_end *end)
     if (run_summary_take(end->output + at, end->length - at, &summary)) {
         SIM_ASSERT(summary.extra_length >= sizeof trial.verdict);
         memcpy(&trial.verdict, summary.extra, sizeof trial.verdict);
-        trial.verdict.status = summary.status;
-        trial.verdict.failure = summary.failure;
+        take_failure(&trial.verdict, &summary);
         trial.verdict.has_needs = summary.has_needs;
         trial.sightings = summary.extra + sizeof trial.verdict;
         const char *last = summary.extra + summary.extra_length - sizeof trial.point_count;
         memcpy(&trial.point_count, last, sizeof trial.point_count);
         trial.points = last - (trial.point_count * sizeof(struct point));
         trial.sighting_count = (size_t)(trial.points - trial.sightings) / sizeof(struct sighting);
-    }
-    /* An expectation at the end assumes that every fault is over. */
-    if (trial.verdict.status == COMMAND_FAILED && !trial.verdict.crashed && !trial.verdict.healed &&
-        trial.verdict.failure.at >= trial.verdict.simulated_ns) {
-        trial.verdict.status = COMMAND_UNKNOWN;
-        trial.verdict.failure = (struct failure){.at = SIM_NEVER};
     }
     make_one_line(trial.verdict.failure.message);
     return trial;
