@@ -12,6 +12,7 @@
 #include "words/terminal.h"
 #include "words/text_file.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,9 +35,31 @@ static bool is_taken(const struct fuzz *fuzz, const char *folder)
     return false;
 }
 
-/* As in "findings/cluster-seed1-plan17". */
-static const char *folder_name(struct fuzz *fuzz, const struct fuzz_subject *subject,
-                               const char *suffix)
+/* Creates the folder, and returns false if it belongs to another finding. Of campaigns that run at
+ * the same time, only one succeeds with mkdir. Other errors are reported when a file is written. */
+static bool claim_folder(struct fuzz *fuzz, const char *folder, const char *plan)
+{
+    (void)durable_name_make_folder(fuzz->options.artifacts, 0777);
+    if (mkdir(folder, 0777) == 0) {
+        (void)durable_name_sync(folder);
+        return true;
+    }
+    if (errno != EEXIST || plan == NULL) {
+        return true;
+    }
+    struct text_error error;
+    size_t length = 0;
+    char *old = text_file_read(arena_print(&fuzz->arena, "%s/plan.yaml", folder),
+                               YAML_TREE_BYTES_MAX, TEXT_STRICT, &length, &error);
+    bool is_same = old != NULL && strcmp(old, plan) == 0;
+    free(old);
+    return is_same;
+}
+
+/* Creates a folder such as "findings/cluster-seed1-plan17", and returns its path. The folder of
+ * another campaign is used again only if its plan.yaml has the text `plan`, or `plan` is NULL. */
+static const char *make_folder(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                               const char *suffix, const char *plan)
 {
     struct arena *arena = &fuzz->arena;
     const char *base = basename(subject->file);
@@ -48,7 +71,7 @@ static const char *folder_name(struct fuzz *fuzz, const struct fuzz_subject *sub
     const char *name = arena_print(arena, "%s/%s-seed%" PRIu64 "-%s", fuzz->options.artifacts, stem,
                                    subject->rules.seed, suffix);
     const char *folder = name;
-    for (uint32_t i = 2; is_taken(fuzz, folder); i++) {
+    for (uint32_t i = 2; is_taken(fuzz, folder) || !claim_folder(fuzz, folder, plan); i++) {
         folder = arena_print(arena, "%s-%u", name, i);
     }
     return folder;
@@ -75,9 +98,9 @@ static void set_file(struct fuzz *fuzz, struct fuzz_finding *finding, struct rep
     finding->repeat = command_text(fuzz, options);
 }
 
-/* Writes the scenario that shows the finding from now on, under a comment that ends with `notes`. */
-static void write_scenario(struct fuzz *fuzz, struct fuzz_finding *finding, const char *name,
-                           const char *notes, const char *text)
+/* Sets the scenario that shows the finding, under a comment that ends with `notes`. */
+static void set_scenario(struct fuzz *fuzz, struct fuzz_finding *finding, const char *notes,
+                         const char *text)
 {
     char time[QUANTITY_TEXT_BYTES];
     const char *moment = "";
@@ -88,25 +111,19 @@ static void write_scenario(struct fuzz *fuzz, struct fuzz_finding *finding, cons
     }
     finding->text = arena_print(&fuzz->arena, "# Failure: %s.\n%s%s%s",
                                 finding->verdict.failure.message, moment, notes, text);
+}
+
+static void write_scenario(struct fuzz *fuzz, struct fuzz_finding *finding, const char *name)
+{
     set_file(fuzz, finding, (struct repeat_options){.file = path_in(fuzz, finding, name)});
     fuzz->write_failed |= !output_write_text(finding->file, finding->text);
 }
 
-/* Removes what an earlier campaign left in the folder, unless that has shrunk the very plan that
- * this one will not shrink. */
-static void remove_stale(struct fuzz *fuzz, const struct fuzz_finding *finding, const char *plan)
+/* Removes the files that an earlier campaign wrote when it shrank the same plan, and that this one
+ * may not write again. */
+static void remove_stale(struct fuzz *fuzz, const struct fuzz_finding *finding)
 {
-    struct text_error error;
-    size_t length = 0;
-    char *old = text_file_read(path_in(fuzz, finding, "plan.yaml"), YAML_TREE_BYTES_MAX,
-                               TEXT_STRICT, &length, &error);
-    bool same = old != NULL && strstr(old, plan) != NULL;
-    free(old);
-    if (same && (finding->known || fuzz->options.no_shrink)) {
-        return;
-    }
-    static const char *const stale[] = {"minimal.yaml", "passing.yaml", "run.orr", "passing.orr",
-                                        "guests.log"};
+    static const char *const stale[] = {"passing.yaml", "run.orr", "passing.orr", "guests.log"};
     for (size_t i = 0; i < sizeof stale / sizeof stale[0]; i++) {
         (void)unlink(path_in(fuzz, finding, stale[i]));
     }
@@ -149,10 +166,10 @@ const struct fuzz_finding *finding_note(struct fuzz *fuzz, struct fuzz_subject *
                                          .set_count = fuzz->options.load.set_count});
         return finding;
     }
-    finding->folder = folder_name(fuzz, subject, arena_print(&fuzz->arena, "plan%" PRIu64, plan));
-    (void)durable_name_make_folder(finding->folder, 0777); /* writing the file reports a failure */
-    remove_stale(fuzz, finding, trial->text);
-    write_scenario(fuzz, finding, "plan.yaml", "", trial->text);
+    set_scenario(fuzz, finding, "", trial->text);
+    finding->folder =
+        make_folder(fuzz, subject, arena_print(&fuzz->arena, "plan%" PRIu64, plan), finding->text);
+    write_scenario(fuzz, finding, "plan.yaml");
     return finding;
 }
 
@@ -160,8 +177,7 @@ void finding_keep_unjudged(struct fuzz *fuzz, struct fuzz_subject *subject, cons
                            const char *text)
 {
     if (subject->unjudged_folder == NULL) {
-        subject->unjudged_folder = folder_name(fuzz, subject, "unjudged");
-        (void)durable_name_make_folder(subject->unjudged_folder, 0777);
+        subject->unjudged_folder = make_folder(fuzz, subject, "unjudged", NULL);
     }
     fuzz->write_failed |= !output_write_text(
         arena_print(&fuzz->arena, "%s/%s.yaml", subject->unjudged_folder, kind), text);
@@ -211,7 +227,8 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
     }
     finding->minimal = result->complete;
     finding->items = finding->minimal ? item_lines(&fuzz->arena, sketch) : NULL;
-    write_scenario(fuzz, finding, "minimal.yaml", notes, sketch_text(sketch));
+    set_scenario(fuzz, finding, notes, sketch_text(sketch));
+    write_scenario(fuzz, finding, "minimal.yaml");
 }
 
 void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
@@ -226,6 +243,7 @@ void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
     struct shrink_result result = shrink(&fuzz->runner, &sketch, &subject->worlds, finding->picks,
                                          &finding->verdict, &subject->rules);
     booted_close(&fuzz->runner); /* a recording begins at time 0 */
+    remove_stale(fuzz, finding);
     if (!result.verdict.timed_out) {
         set_file(fuzz, finding,
                  (struct repeat_options){.file = path_in(fuzz, finding, "minimal.yaml")});
