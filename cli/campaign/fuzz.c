@@ -9,7 +9,6 @@
 #include "cli/script/script_fuzz.h"
 #include "sim/assert.h"
 #include "testbed/campaign/output_write.h"
-#include "testbed/fuzz/fuzz_json.h"
 #include "testbed/fuzz/fuzz_output.h"
 #include "testbed/fuzz/plans/budget.h"
 
@@ -285,17 +284,6 @@ static int print_plan(struct fuzz_arguments *a)
     return fuzz_status(&a->fuzz);
 }
 
-static bool resume(struct fuzz_arguments *a)
-{
-    struct fuzz earlier = {0};
-    bool good = fuzz_results_spare(&a->results, a->resume) && fuzz_json_merge(&earlier, a->resume);
-    if (good) {
-        fuzz_resume(&a->fuzz, &earlier);
-    }
-    fuzz_close(&earlier);
-    return good;
-}
-
 static int search(struct fuzz_arguments *a)
 {
     struct fuzz *fuzz = &a->fuzz;
@@ -304,6 +292,7 @@ static int search(struct fuzz_arguments *a)
         return COMMAND_WRONG_INPUT;
     }
     fuzz->options.baseline = a->results.baseline;
+    fuzz_results_enable_saves(&a->results, fuzz);
     command_line_catch_signals(on_signal);
     fuzz_run(fuzz, fuzz_results_quiet(&a->results) ? NULL : fuzz_output_subject);
     return fuzz_results_write(&a->results, fuzz);
@@ -331,7 +320,7 @@ int cmd_fuzz(int argc, char **argv)
     if (argp_parse(&whole, argc, argv, 0, NULL, &a) == 0 && !a.bad_path) {
         scenario_files_sort(&a.files);
         if (script_fuzz_open(&a.script, &a.fuzz.runner) && fuzz_load(&a.fuzz, &a.files) &&
-            (a.resume == NULL || resume(&a))) {
+            (a.resume == NULL || fuzz_results_resume(&a.results, &a.fuzz, a.resume))) {
             status = a.plan > 0 ? print_plan(&a) : search(&a);
         }
         script_fuzz_close(&a.script);

@@ -3,12 +3,14 @@
 
 #include "cli/base/output_check.h"
 #include "cli/campaign/campaign_options.h"
+#include "testbed/campaign/json_file.h"
 #include "testbed/campaign/output_write.h"
 #include "testbed/fuzz/fuzz_json.h"
 #include "testbed/fuzz/fuzz_output.h"
 #include "words/terminal.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 enum { OPTION_JUNIT = 512, OPTION_JSON, OPTION_HTML, OPTION_BASELINE, OPTION_WRITE_BASELINE };
 
@@ -75,6 +77,49 @@ static bool is_standard_output(const char *path)
     return path != NULL && strcmp(path, "-") == 0;
 }
 
+bool fuzz_results_resume(struct fuzz_results *results, struct fuzz *fuzz, const char *path)
+{
+    struct fuzz earlier = {0};
+    json_t *document = fuzz_results_spare(results, path) ? json_file_read(path) : NULL;
+    bool good = document != NULL && fuzz_json_merge_document(&earlier, document, path);
+    if (good) {
+        bool in_place =
+            !is_standard_output(results->json) && output_check_same(results->json, path);
+        results->earlier = in_place ? json_incref(document) : NULL;
+        fuzz_resume(fuzz, &earlier, in_place);
+    }
+    json_decref(document);
+    fuzz_close(&earlier);
+    return good;
+}
+
+/* Returns whether the output takes only one document, as a pipe or an open descriptor does. */
+static bool is_stream(const char *path)
+{
+    static const char *const descriptors[] = {"/dev/std", "/dev/fd/", "/proc/"};
+    for (size_t i = 0; i < sizeof descriptors / sizeof descriptors[0]; i++) {
+        if (strncmp(path, descriptors[i], strlen(descriptors[i])) == 0) {
+            return true;
+        }
+    }
+    struct stat status;
+    return is_standard_output(path) || (stat(path, &status) == 0 && !S_ISREG(status.st_mode));
+}
+
+static bool save_json(void *context, const struct fuzz *fuzz)
+{
+    const struct fuzz_results *results = context;
+    return fuzz_json_write(fuzz, results->earlier, results->json);
+}
+
+void fuzz_results_enable_saves(struct fuzz_results *results, struct fuzz *fuzz)
+{
+    if (results->json != NULL && !is_stream(results->json)) {
+        fuzz->save = save_json;
+        fuzz->save_context = results;
+    }
+}
+
 bool fuzz_results_quiet(const struct fuzz_results *results)
 {
     return is_standard_output(results->junit) || is_standard_output(results->json) ||
@@ -102,12 +147,13 @@ int fuzz_results_write(const struct fuzz_results *results, struct fuzz *fuzz)
     *failed |= results->html != NULL && !output_write(results->html, fuzz_output_html, fuzz);
     *failed |= results->junit != NULL && !output_write(results->junit, fuzz_output_junit, fuzz);
     *failed |= results->write_baseline != NULL && !write_baseline(results->write_baseline, fuzz);
-    *failed |= results->json != NULL && !fuzz_json_write(fuzz, results->json);
+    *failed |= results->json != NULL && !fuzz_json_write(fuzz, results->earlier, results->json);
     return fuzz_status(fuzz);
 }
 
 void fuzz_results_close(struct fuzz_results *results)
 {
+    json_decref(results->earlier);
     test_baseline_free(results->baseline);
     test_baseline_free(results->write_baseline);
 }

@@ -9,12 +9,22 @@ shift 2
 shard=${SHARD:-${SLURM_ARRAY_TASK_ID:-$((${JOB_COMPLETION_INDEX:?or SHARD must be set} + 1))}}
 file=$results/shard-$shard.json
 mkdir -p "$results"
-rm -f "$file"
-if [ -e "$results/campaign.json" ]; then
-    set -- "$@" --resume "$results/campaign.json"
+
+is_unfinished() {
+    grep -qs '^ "unfinished": true' "$file"
+}
+
+# A job that was killed goes on from what it has saved.
+if is_unfinished; then
+    set -- "$@" --resume "$file"
+else
+    rm -f "$file"
+    if [ -e "$results/campaign.json" ]; then
+        set -- "$@" --resume "$results/campaign.json"
+    fi
 fi
 
-# A finding is a result, which merge.sh reports. The job fails only if it leaves no results, so
+# A finding is a result, which merge.sh reports. The job fails only if it does not finish, so
 # that a scheduler does not run the same plans again.
 orrery fuzz --shard "$shard/$shards" --json "$file" --artifacts "$results/findings" "$@" ||
-    [ -s "$file" ]
+    { [ -s "$file" ] && ! is_unfinished; }

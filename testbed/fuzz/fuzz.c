@@ -174,7 +174,13 @@ uint64_t fuzz_series_plan(const struct fuzz_series *series, uint64_t index)
     return series->after + series->shard + 1 + (index * series->shard_count);
 }
 
-static void resume_subject(struct fuzz_subject *subject, const struct fuzz_subject *earlier)
+uint64_t fuzz_series_end(const struct fuzz_series *series)
+{
+    return series->after + (series->count * series->shard_count);
+}
+
+static void resume_subject(struct fuzz_subject *subject, const struct fuzz_subject *earlier,
+                           bool in_place)
 {
     if (earlier->tried == NULL) {
         terminal_complain("%s: is not in the resumed campaign, and starts with plan 1",
@@ -182,6 +188,10 @@ static void resume_subject(struct fuzz_subject *subject, const struct fuzz_subje
     }
     for (const struct fuzz_series *each = earlier->tried; each != NULL; each = each->next) {
         uint64_t last = each->count > 0 ? fuzz_series_plan(each, each->count - 1) : each->after;
+        if (in_place && !each->merged && each->shard == subject->tried->shard &&
+            each->shard_count == subject->tried->shard_count) {
+            last = fuzz_series_end(each); /* This keeps clear of the other shards' plans (Z3). */
+        }
         if (each->seed == subject->tried->seed) {
             subject->tried->after = MAX(subject->tried->after, last);
         }
@@ -196,11 +206,11 @@ static void resume_subject(struct fuzz_subject *subject, const struct fuzz_subje
     }
 }
 
-void fuzz_resume(struct fuzz *fuzz, struct fuzz *earlier)
+void fuzz_resume(struct fuzz *fuzz, struct fuzz *earlier, bool in_place)
 {
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
         char *file = utf8_repair(subject->file); /* as JSON has it */
-        resume_subject(subject, fuzz_subject(earlier, file, subject->cell, NULL));
+        resume_subject(subject, fuzz_subject(earlier, file, subject->cell, NULL), in_place);
         free(file);
     }
 }
@@ -233,7 +243,8 @@ int fuzz_subject_status(const struct fuzz_subject *subject)
 int fuzz_status(const struct fuzz *fuzz)
 {
     int status = fuzz->write_failed ? COMMAND_WRONG_INPUT : COMMAND_HELD;
-    status = command_worse(status, fuzz->incomplete ? COMMAND_UNKNOWN : COMMAND_HELD);
+    status = command_worse(status,
+                           fuzz->incomplete || fuzz->unfinished ? COMMAND_UNKNOWN : COMMAND_HELD);
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         status = command_worse(status, fuzz_subject_status(each));
     }

@@ -5,9 +5,12 @@
  *  Z1. All scenarios are loaded and run without faults before the first plan.
  *  Z2. A failing plan is on disk as soon as it is known.
  *  Z3. Plans are numbered from 1 and dealt out to shards in turn, so no two shards count the same.
- *      A campaign that resumes another goes on behind the highest number that was tried.
+ *      A campaign that resumes another goes on behind the highest number that was tried. A shard
+ *      that resumes its own file in place goes on with its own next plan.
  *  Z4. Plans are bred in generations. All parents of one are chosen before it starts, so no plan
- *      depends on the number of jobs. Each shard breeds by itself. */
+ *      depends on the number of jobs. Each shard breeds by itself.
+ *  Z5. With `save`, the results so far are saved at the start, at each new finding, every few
+ *      seconds, and before guests boot in the campaign's own process. */
 #ifndef ORRERY_TESTBED_FUZZ_H
 #define ORRERY_TESTBED_FUZZ_H
 
@@ -47,6 +50,7 @@ struct fuzz_series {
     const char *options; /* all others that plans depend on */
     const char *source;  /* the file that it was read from, or NULL */
     bool merged;         /* that file was itself a merge */
+    bool unfinished;     /* That file was saved while its search was running. */
 };
 
 /* A scenario, or one cell of a scenario that varies. */
@@ -93,16 +97,21 @@ struct fuzz_options {
     const struct draft *const *given; /* `runs` plans instead of those of the schedule, or NULL */
 };
 
-/* The caller sets the first two members, and zeroes the rest. */
+/* The caller sets the first two members, may set `save` and its context, and zeroes the rest. */
 struct fuzz {
     struct fuzz_options options;
     struct trial_runner runner;
+    /* Saves the results so far (Z5), and returns false after a message. May be NULL. */
+    bool (*save)(void *context, const struct fuzz *fuzz);
+    void *save_context;
+    double next_save; /* The time of wall_clock_seconds at which a save is due. */
     struct fuzz_status_line line;
     struct arena arena;
     struct fuzz_subject *subjects;
     struct coverage coverage; /* of all subjects, with the features that none has reached */
     bool merged;              /* it was read from files */
-    bool incomplete;          /* a shard is missing from them */
+    bool incomplete;          /* A shard is missing from those files, or did not finish. */
+    bool unfinished;          /* The search is still running. */
     bool write_failed;
 };
 
@@ -112,14 +121,17 @@ bool fuzz_load(struct fuzz *fuzz, const struct scenario_files *files);
  * `source` is the file of results that `file` was read from, or NULL. */
 struct fuzz_subject *fuzz_subject(struct fuzz *fuzz, const char *file, const char *cell,
                                   const char *source);
-/* Z3. Also takes over the plans that the earlier campaign kept for breeding. */
-void fuzz_resume(struct fuzz *fuzz, struct fuzz *earlier);
+/* Z3. Also takes over the plans that the earlier campaign kept for breeding.
+ * `in_place` says that the results will be added to the earlier campaign's file. */
+void fuzz_resume(struct fuzz *fuzz, struct fuzz *earlier, bool in_place);
 /* Blocks. Calls `done`, unless it is NULL, when a subject has all its results. */
 void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject));
 /* Instead of fuzz_run: one plan of the first subject, or NULL after a message. Blocks. */
 const char *fuzz_plan_text(struct fuzz *fuzz, uint64_t number);
 /* The number of a plan, by its index in the series. */
 uint64_t fuzz_series_plan(const struct fuzz_series *series, uint64_t index);
+/* Returns the `after` of a series that continues this one in the same shard. */
+uint64_t fuzz_series_end(const struct fuzz_series *series);
 /* Exit statuses. A subject is COMMAND_UNKNOWN if its plans had no faults, none had a verdict,
  * or it is out of time. */
 int fuzz_subject_status(const struct fuzz_subject *subject);

@@ -130,12 +130,14 @@ static void set_coverage(json_t *subject, const struct coverage *coverage)
     }
 }
 
-static json_t *subject_json(const struct fuzz_subject *subject)
+static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *subject)
 {
+    int status = command_worse(fuzz_subject_status(subject),
+                               fuzz->unfinished ? COMMAND_UNKNOWN : COMMAND_HELD);
     json_t *object = json_object();
     set_text(object, "file", subject->file);
     set_text(object, "cell", subject->cell);
-    set_count(object, "status", (uint64_t)fuzz_subject_status(subject));
+    set_count(object, "status", (uint64_t)status);
     set_count(object, "plans", subject->plans);
     scale_note_json(object, subject->scale, NULL);
     set_count(object, "bred", subject->bred);
@@ -166,21 +168,37 @@ static json_t *subject_json(const struct fuzz_subject *subject)
     return object;
 }
 
-static json_t *never_reached(const struct coverage *coverage, enum feature_kind kind)
+/* The campaign's coverage lacks the subject that is still being searched, so this reads `subjects`. */
+static bool is_reached(const json_t *subjects, const struct feature *feature)
+{
+    bool reached = feature->plans > 0;
+    for (size_t i = 0; i < json_array_size(subjects) && !reached; i++) {
+        const json_t *coverage = json_object_get(json_array_get(subjects, i), "coverage");
+        const json_t *counts = json_object_get(coverage, fuzz_json_kinds[feature->kind]);
+        reached = json_integer_value(json_object_get(counts, feature->name)) > 0;
+    }
+    return reached;
+}
+
+static json_t *never_reached(const struct coverage *coverage, const json_t *subjects,
+                             enum feature_kind kind)
 {
     json_t *names = json_array();
     for (uint32_t i = 0; i < coverage->count; i++) {
-        if (coverage->features[i].kind == kind && coverage->features[i].plans == 0) {
+        if (coverage->features[i].kind == kind && !is_reached(subjects, &coverage->features[i])) {
             json_array_append_new(names, json_output_text(coverage->features[i].name));
         }
     }
     return names;
 }
 
-bool fuzz_json_write(const struct fuzz *fuzz, const char *path)
+static json_t *campaign_json(const struct fuzz *fuzz)
 {
     json_t *document = json_pack("{s:i, s:s, s:i}", "schema", FUZZ_JSON_SCHEMA, "orrery",
                                  ORRERY_VERSION, "status", fuzz_status(fuzz));
+    if (fuzz->unfinished) {
+        json_object_set_new(document, "unfinished", json_true());
+    }
     set_count(document, "seed", fuzz->options.rules.seed);
     set_count(document, "shard", fuzz->options.shard + 1);
     set_count(document, "shards", fuzz->options.shard_count);
@@ -189,13 +207,45 @@ bool fuzz_json_write(const struct fuzz *fuzz, const char *path)
     json_object_set_new(document, "cpu_seconds", json_real(fuzz->runner.cpu_seconds));
     json_t *subjects = nest(document, "scenarios", json_array());
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
-        json_array_append_new(subjects, subject_json(each));
+        json_array_append_new(subjects, subject_json(fuzz, each));
     }
     json_t *never = nest(document, "never_reached", json_object());
     for (enum feature_kind kind = FEATURE_PROBE; kind <= FEATURE_RECORD; kind++) {
-        nest(never, fuzz_json_kinds[kind], never_reached(&fuzz->coverage, kind));
+        nest(never, fuzz_json_kinds[kind], never_reached(&fuzz->coverage, subjects, kind));
     }
-    bool good = json_file_write(path, document);
+    return document;
+}
+
+/* Returns the sum of the two campaigns, or NULL after a message. The file of a shard remains the
+ * file of a shard, so that `orrery merge` still checks that the others are there. */
+static json_t *resumed_json(const struct fuzz *fuzz, json_t *earlier, const char *path)
+{
+    struct fuzz sum = {.options.shard_count = 1,
+                       .runner.signal = fuzz->runner.signal,
+                       .unfinished = fuzz->unfinished,
+                       .write_failed = fuzz->write_failed};
+    json_t *latest = campaign_json(fuzz);
+    json_t *document = NULL;
+    json_output_protect(latest);
+    if (fuzz_json_merge_document(&sum, earlier, path) &&
+        fuzz_json_merge_document(&sum, latest, path)) {
+        fuzz_json_join_series(&sum);
+        sum.merged = json_is_true(json_object_get(earlier, "merged"));
+        if (!sum.merged) {
+            sum.options.shard = fuzz->options.shard;
+            sum.options.shard_count = fuzz->options.shard_count;
+        }
+        document = campaign_json(&sum);
+    }
+    json_decref(latest);
+    fuzz_close(&sum);
+    return document;
+}
+
+bool fuzz_json_write(const struct fuzz *fuzz, json_t *earlier, const char *path)
+{
+    json_t *document = earlier != NULL ? resumed_json(fuzz, earlier, path) : campaign_json(fuzz);
+    bool good = document != NULL && json_file_write(path, document);
     json_decref(document);
     return good;
 }

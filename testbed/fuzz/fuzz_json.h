@@ -6,6 +6,8 @@
 
 #include "testbed/fuzz/fuzz.h"
 
+#include <jansson.h>
+
 #define FUZZ_JSON_SCHEMA 1
 /* For jansson: a kept plan is [moment, machine, seed, picks, injections], and each of the last is
  * [row, target, details, move, step, at, delay, duration]. */
@@ -13,11 +15,19 @@
 
 extern const char *const fuzz_json_kinds[FEATURE_KINDS];
 
-/* Both return false after a message. */
-bool fuzz_json_write(const struct fuzz *fuzz, const char *path);
+/* These functions return false after a message. */
+
+/* Replaces the file atomically. Unless `earlier` is NULL, the file gets the sum of that document
+ * and the campaign which has resumed it. */
+bool fuzz_json_write(const struct fuzz *fuzz, json_t *earlier, const char *path);
 /* Adds the file's results to `fuzz`. It is an error if a plan would be counted twice. */
 bool fuzz_json_merge(struct fuzz *fuzz, const char *path);
-/* After the last file: reports each shard that is missing, and sets `incomplete`. */
+/* Does the same with a document that has been read from `path`. */
+bool fuzz_json_merge_document(struct fuzz *fuzz, json_t *document, const char *path);
+
+/* Joins each series to the one before it, if it continues that one in the same shard. */
+void fuzz_json_join_series(struct fuzz *fuzz);
+/* After the last file: reports each shard that is missing or unfinished, and sets `incomplete`. */
 void fuzz_json_check_shards(struct fuzz *fuzz);
 
 #endif

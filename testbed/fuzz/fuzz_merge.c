@@ -22,6 +22,7 @@ struct reader {
     const char *path;
     const char *place; /* "scenarios[2]: ", or "" */
     json_t *document;
+    bool unfinished; /* The document was saved while its search was running. */
     bool failed;
 };
 
@@ -177,6 +178,7 @@ static void merge_series(struct reader *r, struct fuzz_subject *subject, const j
     series->options = has(object, "options") ? text_at(r, object, "options") : "";
     series->source = r->path;
     series->merged = json_is_true(json_object_get(r->document, "merged"));
+    series->unfinished = r->unfinished;
     if (!expect(r, series->shard < series->shard_count, "shard") ||
         !expect(r, count <= COUNT_MAX / series->shard_count, "plans")) {
         return;
@@ -193,6 +195,24 @@ static void merge_series(struct reader *r, struct fuzz_subject *subject, const j
         }
     }
     *link = series;
+}
+
+static bool continues(const struct fuzz_series *later, const struct fuzz_series *earlier)
+{
+    return has_same_plans(earlier, later) && later->shard == earlier->shard &&
+           later->shard_count == earlier->shard_count && later->after == fuzz_series_end(earlier);
+}
+
+void fuzz_json_join_series(struct fuzz *fuzz)
+{
+    for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
+        for (struct fuzz_series *each = subject->tried; each != NULL; each = each->next) {
+            while (each->next != NULL && continues(each->next, each)) {
+                each->count += each->next->count;
+                each->next = each->next->next;
+            }
+        }
+    }
 }
 
 static bool has_shard(const struct fuzz_subject *subject, const struct fuzz_series *like,
@@ -213,6 +233,13 @@ void fuzz_json_check_shards(struct fuzz *fuzz)
     for (const struct fuzz_subject *subject = fuzz->subjects; subject != NULL && !fuzz->incomplete;
          subject = subject->next) {
         for (const struct fuzz_series *each = subject->tried; each != NULL; each = each->next) {
+            bool is_last_of_file = each->next == NULL || each->next->source != each->source;
+            if (each->unfinished && is_last_of_file) {
+                terminal_complain(
+                    "%s: its search did not finish; the plans that it saved are counted",
+                    each->source);
+                fuzz->incomplete = true;
+            }
             uint32_t next = (each->shard + 1) % each->shard_count;
             if (!each->merged && !has_shard(subject, each, next)) {
                 terminal_complain("%s: shard %u/%u is missing, or ran with other options than %s",
@@ -320,7 +347,8 @@ static void merge_subject(struct reader *r, const json_t *object)
     /* A campaign that ran out of time has no plan, and yet a status of its own. */
     subject->out_of_time =
         subject->plans == 0 && json_array_size(json_object_get(object, "findings")) == 0 &&
-        (subject->out_of_time || optional_count(r, object, "status") == COMMAND_UNKNOWN);
+        (subject->out_of_time ||
+         (!r->unfinished && optional_count(r, object, "status") == COMMAND_UNKNOWN));
     subject->bred += optional_count(r, object, "bred");
     subject->ended_early += optional_count(r, object, "ended_early");
     subject->checked += optional_count(r, object, "checked");
@@ -355,12 +383,13 @@ static void merge_subject(struct reader *r, const json_t *object)
     }
 }
 
-bool fuzz_json_merge(struct fuzz *fuzz, const char *path)
+bool fuzz_json_merge_document(struct fuzz *fuzz, json_t *document, const char *path)
 {
-    struct reader r = {.fuzz = fuzz, .path = path, .place = "", .document = json_file_read(path)};
-    if (r.document == NULL) {
-        return false;
-    }
+    struct reader r = {.fuzz = fuzz,
+                       .path = path,
+                       .place = "",
+                       .document = document,
+                       .unfinished = json_is_true(json_object_get(document, "unfinished"))};
     const json_t *subjects = list_at(&r, r.document, "scenarios");
     expect(&r, json_array_size(subjects) > 0, "scenarios");
     expect(&r, number_at(&r, r.document, "schema", COUNT_MAX) == FUZZ_JSON_SCHEMA, "schema");
@@ -374,6 +403,13 @@ bool fuzz_json_merge(struct fuzz *fuzz, const char *path)
         r.place = arena_print(&fuzz->arena, "scenarios[%zu]: ", i);
         merge_subject(&r, json_array_get(subjects, i));
     }
-    json_decref(r.document);
     return !r.failed;
+}
+
+bool fuzz_json_merge(struct fuzz *fuzz, const char *path)
+{
+    json_t *document = json_file_read(path);
+    bool good = document != NULL && fuzz_json_merge_document(fuzz, document, path);
+    json_decref(document);
+    return good;
 }

@@ -31,6 +31,15 @@
 /* So much of the time that is left, at most, is lost with one job that --for ends. */
 #define JOB_SHARE 8
 
+/* A kill loses the verdicts since the last save, and those that wait for an earlier plan's verdict.
+ * The time between saves and the intended length of a job keep that below a minute (Z5). */
+#define SAVE_SECONDS      5.0
+#define SAVED_JOB_SECONDS 20.0
+/* Large results are saved less often, with pauses of this many times the length of a save. The
+ * longest pause also follows a save that has failed. */
+#define SAVE_PAUSE_FACTOR 50
+#define SAVE_SECONDS_MAX  30.0
+
 struct search {
     struct fuzz *fuzz;
     struct fuzz_subject *subject;
@@ -46,6 +55,9 @@ struct search {
     /* With --plan: the one that is printed. Those before it run only for what it needs of them. */
     uint64_t printed;
     double deadline;
+    /* The runner's totals before the subject's first plan. */
+    uint64_t runs_before;
+    double cpu_before;
     bool over;
 };
 
@@ -54,6 +66,28 @@ static double clock_of(const struct fuzz *fuzz)
 {
     return fuzz->options.counts_cpu ? fuzz->runner.cpu_seconds + ((double)clock() / CLOCKS_PER_SEC)
                                     : wall_clock_seconds();
+}
+
+/* Saves the results so far (Z5). The search goes on after a failure, for a later save may succeed. */
+static void save(struct fuzz *fuzz)
+{
+    if (fuzz->save == NULL) {
+        return;
+    }
+    double began = wall_clock_seconds();
+    bool is_saved = fuzz->save(fuzz->save_context, fuzz);
+    double now = wall_clock_seconds();
+    double pause = MAX(SAVE_SECONDS, SAVE_PAUSE_FACTOR * (now - began));
+    fuzz->next_save = now + (is_saved ? MIN(pause, SAVE_SECONDS_MAX) : SAVE_SECONDS_MAX);
+}
+
+static void on_progress(void *context, const struct run_progress *progress)
+{
+    struct fuzz *fuzz = context;
+    if (wall_clock_seconds() >= fuzz->next_save) {
+        save(fuzz);
+    }
+    fuzz_status_line_show(&fuzz->line, progress);
 }
 
 static uint64_t plan_number(const struct search *search, uint32_t index)
@@ -106,6 +140,7 @@ static bool take_control(void *context, uint32_t index, const struct trial *tria
     struct search *search = context;
     if (trial_failed(&trial->verdict)) {
         finding_note(search->fuzz, search->subject, 0, trial);
+        save(search->fuzz);
     }
     return true;
 }
@@ -193,8 +228,12 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     }
     fuzz_evidence_note(search->fuzz, subject, trial);
     uint64_t number = search->drafts[index]->number;
-    bool unexpected = failed && !finding_note(search->fuzz, subject, number, trial)->known;
-    search->over = unexpected && search->fuzz->options.fail_fast;
+    const struct fuzz_finding *finding =
+        failed ? finding_note(search->fuzz, subject, number, trial) : NULL;
+    if (finding != NULL && finding->count == 1) {
+        save(search->fuzz);
+    }
+    search->over = finding != NULL && !finding->known && search->fuzz->options.fail_fast;
 }
 
 static bool take_plan(void *context, uint32_t index, const struct trial *trial)
@@ -277,6 +316,15 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
     return subject->findings == NULL;
 }
 
+/* Returns the runs per CPU second of the subject's plans, or before the first, of all runs. */
+static double plans_per_second(const struct search *search)
+{
+    const struct trial_runner *runner = &search->fuzz->runner;
+    uint64_t runs = runner->runs - search->runs_before;
+    return runs > 0 ? (double)runs / MAX(runner->cpu_seconds - search->cpu_before, 1e-3)
+                    : (double)runner->runs / MAX(runner->cpu_seconds, 1e-3);
+}
+
 /* Large jobs share more of their runs, and small ones keep all processors busy to the end. */
 static uint32_t job_plans_max(const struct search *search, uint32_t count)
 {
@@ -287,6 +335,9 @@ static uint32_t job_plans_max(const struct search *search, uint32_t count)
         double left = search->deadline - clock_of(search->fuzz);
         plans =
             MIN(plans, left / JOB_SHARE * (double)runner->runs / MAX(runner->cpu_seconds, 1e-3));
+    }
+    if (search->fuzz->save != NULL) {
+        plans = MIN(plans, SAVED_JOB_SECONDS * plans_per_second(search));
     }
     return (uint32_t)MAX(plans, 1);
 }
@@ -348,6 +399,7 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
     }
     struct fuzz_subject *subject = search->subject;
     if (size > 0 && shares_boots(subject)) {
+        save(search->fuzz);
         booted_park(&search->fuzz->runner, &subject->sketch, first_fork);
     }
     if (search->fuzz->runner.booted.run != NULL && search->fuzz->options.given == NULL) {
@@ -406,6 +458,7 @@ static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
     double began = clock_of(fuzz);
     fuzz->runner.deadline = 0;
     for (struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
+        save(fuzz); /* Shrinking may boot guests in this process. */
         fuzz->line.stage = FUZZ_SHRINKING;
         finding_conclude(fuzz, subject, each);
         if (fuzz->options.confirm && subject->scale.by > 1) {
@@ -433,8 +486,10 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
     double end = clock_of(fuzz) + fuzz->options.seconds;
     uint32_t sound = 0;
     fuzz->runner.arena = &fuzz->arena;
-    fuzz->runner.look = fuzz_status_line_show;
-    fuzz->runner.look_context = &fuzz->line;
+    fuzz->runner.look = on_progress;
+    fuzz->runner.look_context = fuzz;
+    fuzz->unfinished = true;
+    save(fuzz);
     fuzz->runner.deadline = cuts_runs ? end + GRACE_SECONDS : 0;
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
         if (passes_without_faults(fuzz, subject)) {
@@ -459,13 +514,16 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
         run_plans(&(struct search){.fuzz = fuzz,
                                    .subject = subject,
                                    .count = share_of(&fuzz->options),
-                                   .deadline = timed ? share_end : 0});
+                                   .deadline = timed ? share_end : 0,
+                                   .runs_before = fuzz->runner.runs,
+                                   .cpu_before = fuzz->runner.cpu_seconds});
         subject->out_of_time = subject->plans == 0 && trial_is_overdue(&fuzz->runner);
         conclude_coverage(fuzz, subject);
         end += conclude_findings(fuzz, subject);
         subject->wall_seconds = wall_clock_seconds() - began;
         hand_over(fuzz, subject, done);
     }
+    fuzz->unfinished = false;
 }
 
 const char *fuzz_plan_text(struct fuzz *fuzz, uint64_t number)
