@@ -24,6 +24,12 @@ char *shipped_scenario(char *argument)
     return installed("scenarios/*.yaml", argument);
 }
 
+char *shipped_scenario_or_folder(char *argument)
+{
+    bool may_lead_up = strstr(argument, "/..") != NULL;
+    return may_lead_up ? shipped_scenario(argument) : installed("scenarios/*[!./]*", argument);
+}
+
 char *shipped_example(char *argument)
 {
     return installed("scenarios/*/*", argument);

@@ -231,7 +231,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         a->plan = parse_count(state, "plan", arg, 1, INT64_MAX);
         return 0;
     case ARGP_KEY_ARG:
-        arg = shipped_scenario(arg);
+        arg = shipped_scenario_or_folder(arg);
         a->bad_path |= !scenario_files_add(&a->files, arg);
         return 0;
     case ARGP_KEY_END:

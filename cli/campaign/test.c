@@ -136,7 +136,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         take_tolerance(state, a, arg);
         return 0;
     case ARGP_KEY_ARG:
-        arg = shipped_scenario(arg);
+        arg = shipped_scenario_or_folder(arg);
         if (!scenario_files_add(&a->files, arg)) {
             a->bad_path = true;
         }

@@ -18,7 +18,16 @@ if [[ -n $orrery ]]; then
     expect_exit 0 ../destination/usr/bin/orrery run ../destination/usr/share/orrery/scenarios/live-migration.yaml
     expect_said 'PASS  web moved node1 -> node2'
     expect_exit 0 "$scratch/destination/usr/bin/orrery" run "$scratch/destination/usr/share/orrery/scenarios/live-migration.yaml" --quiet
-    # So do the guests that come with it.
+    # test and fuzz find a shipped folder, but not scenarios/ itself.
+    mkdir "$scratch/destination/usr/share/orrery/scenarios/few"
+    echo '{nodes: {node1: {memory: 1GiB}}, vms: {a: {node: node1, memory: 1MiB}}, end: {at: 1s}}' >"$scratch/destination/usr/share/orrery/scenarios/few/one.yaml"
+    expect_exit 0 ../destination/usr/bin/orrery test scenarios/few
+    expect_exit 0 ../destination/usr/bin/orrery fuzz scenarios/few/ --runs 5 --artifacts "$scratch/findings"
+    for folder in scenarios scenarios/ scenarios// scenarios/. scenarios/few/.. scenarios/none; do
+        expect_exit 2 ../destination/usr/bin/orrery test $folder
+    done
+    rm -r "$scratch/destination/usr/share/orrery/scenarios/few"
+    # The guests that come with it run from anywhere too.
     cat >"$scratch/like.yaml" <<'SCENARIO'
 nodes: {node1: {memory: 1GiB}}
 vms: {quiet: {node: node1, memory: 256MiB, guest: {like: idle}}}
