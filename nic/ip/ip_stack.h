@@ -20,7 +20,7 @@
 
 #define IP_INTERFACES_MAX 8u
 #define ARP_ENTRIES       1024u
-#define ARP_PENDING       3u
+#define ARP_PENDING       101u /* The default of unres_qlen in Linux (ip-sysctl). */
 #define IP_REASSEMBLIES   16u
 #define UDP_PAYLOAD_MAX   65507u
 

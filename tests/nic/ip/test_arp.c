@@ -39,7 +39,7 @@ static const struct arp_case {
 } arp_cases[] = {
     {"asked once", 1, 5, SIM_MS, SIM_S, 1, 0, 5, 5, 0},
     {"nobody there: three requests, then lost", 9, 1, SIM_S, 10 * SIM_S, 3, 0, 0, 0, 1},
-    {"nobody there: the oldest gives way", 9, 5, SIM_MS, 2 * SIM_S, 2, 0, 0, 0, 2},
+    {"nobody there: the oldest gives way", 9, ARP_PENDING + 2, SIM_MS, 2 * SIM_S, 2, 0, 0, 0, 2},
     {"nobody there: all are lost in the end", 9, 5, SIM_MS, 10 * SIM_S, 3, 0, 0, 0, 5},
     {"nobody there, and asked anew later", 9, 2, 5 * SIM_S, 10 * SIM_S, 6, 0, 0, 0, 2},
     {"used within the minute: probed", 1, 2, 59 * SIM_S, 65 * SIM_S, 1, 1, 2, 2, 0},

@@ -177,8 +177,9 @@ static const struct {
 } special_pings[] = {
     {"three and no more", SIM_MS, SIM_S, 3, 0, 0, 3, 3, 0, 1},
     {"66,000: the sequence number wraps", 50 * SIM_US, SIM_S, 66000, 0, 0, 66000, 66000, 0, 1},
-    /* 101 are sent before the neighbour is known, of which ARP keeps ARP_PENDING. */
-    {"replies take 100 ms", SIM_MS, SIM_S, 500, 100 * SIM_MS, 0, 500, 402, 98, 1},
+    /* 101 and 151 pings are sent before the neighbour is known, and ARP keeps ARP_PENDING. */
+    {"replies take 100 ms", SIM_MS, SIM_S, 500, 100 * SIM_MS, 0, 500, 500, 0, 1},
+    {"replies take 150 ms", SIM_MS, SIM_S, 500, 150 * SIM_MS, 0, 500, 450, 50, 1},
     {"replies take longer than the time-out", SIM_MS, 90 * SIM_MS, 500, 100 * SIM_MS, 0, 500, 0,
      500, 1},
     {"replies come long after the time-out", SIM_MS, 10 * SIM_MS, 50, 100 * SIM_MS, 0, 50, 0, 50,
