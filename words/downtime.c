@@ -104,3 +104,46 @@ bool downtime_lease_expired(struct downtime *vm, sim_time cut_off_since)
     vm->down_since = since;
     return true;
 }
+
+/* ---- the downtime of one migration ---- */
+
+void downtime_move_stops(struct downtime_move *move, sim_time now)
+{
+    if (move->phase == DOWNTIME_MOVE_PREPARES) {
+        move->phase = DOWNTIME_MOVE_STOPS;
+        move->since = now;
+    }
+}
+
+bool downtime_move_paused(struct downtime_move *move, sim_time now, bool host_hangs)
+{
+    if (move->phase != DOWNTIME_MOVE_STOPS || move->has_ended || host_hangs) {
+        return false;
+    }
+    move->phase = DOWNTIME_MOVE_DOWN;
+    move->since = now;
+    return true;
+}
+
+bool downtime_move_given(struct downtime_move *move)
+{
+    if (move->phase != DOWNTIME_MOVE_STOPS) {
+        return false;
+    }
+    move->phase = DOWNTIME_MOVE_DOWN;
+    return true;
+}
+
+bool downtime_move_runs(struct downtime_move *move)
+{
+    if (move->phase != DOWNTIME_MOVE_DOWN) {
+        return false;
+    }
+    move->phase = DOWNTIME_MOVE_UP;
+    return true;
+}
+
+void downtime_move_ends(struct downtime_move *move)
+{
+    move->has_ended = true;
+}

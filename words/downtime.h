@@ -8,7 +8,11 @@
  *      answered a heartbeat, until an instance runs.
  *  D3. Whatever is done to a VM on a host that hangs, it stays down until the thaw.
  *  D4. A VM that ran on until its lease expired was down from the moment that nobody reached it.
- *  D5. While a cluster runs two instances of a VM, the end of either is no outage. */
+ *  D5. While a cluster runs two instances of a VM, the end of either is no outage.
+ *  D6. A migration's downtime is the first pause of its VM between the step that stops the VM and
+ *      the migration's end. It lasts until the VM runs again, on any node.
+ *  D7. If the VM is handed over without such a pause, it was paused already, and the downtime
+ *      begins with that step. */
 #ifndef ORRERY_WORDS_DOWNTIME_H
 #define ORRERY_WORDS_DOWNTIME_H
 
@@ -59,5 +63,32 @@ enum downtime_change downtime_own_power(struct downtime *vm, sim_time now, enum 
 /* `group.lease-expired` of the node of the last instance, which has had no link on any of the VM's
  * networks since then, or has one (SIM_NEVER). True if `down_since` is earlier now (D4). */
 bool downtime_lease_expired(struct downtime *vm, sim_time cut_off_since);
+
+/* ---- the downtime of one migration (D6, D7) ---- */
+
+/* The state starts as {0}. */
+struct downtime_move {
+    enum {
+        DOWNTIME_MOVE_PREPARES,
+        DOWNTIME_MOVE_STOPS,
+        DOWNTIME_MOVE_DOWN,
+        DOWNTIME_MOVE_UP
+    } phase;
+    sim_time since; /* The start of the downtime, or before that, of the step that stops the VM. */
+    bool has_ended;
+};
+
+/* Takes `migration.step` for stop-copy or save. */
+void downtime_move_stops(struct downtime_move *move, sim_time now);
+/* Takes `vm.paused`, and returns whether the downtime begins. On a host that hangs, the pause comes
+ * from an expired lease and does not count. */
+bool downtime_move_paused(struct downtime_move *move, sim_time now, bool host_hangs);
+/* Takes the source's `migration.handover` at the commit point. Returns whether that reveals a
+ * downtime, which began at `since` (D7). */
+bool downtime_move_given(struct downtime_move *move);
+/* Takes `vm.runs`, and returns whether the downtime ends. */
+bool downtime_move_runs(struct downtime_move *move);
+/* Takes the end of the migration, whatever its outcome. A downtime in progress continues. */
+void downtime_move_ends(struct downtime_move *move);
 
 #endif

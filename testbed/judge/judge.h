@@ -14,6 +14,7 @@
 #include "sim/recording/recorder.h"
 #include "testbed/language/expression.h"
 #include "testbed/language/property_table.h"
+#include "words/downtime.h"
 #include "words/histogram.h"
 
 #define JUDGE_ACTUAL_BYTES 160u
@@ -50,6 +51,7 @@ struct judge_migration {
     enum judge_step step;
     sim_time started, ended_at, step_at[JUDGE_STEPS];
     sim_time paused_at, resumed_at; /* of the VM, in this migration */
+    struct downtime_move downtime;  /* The state of the rule that decides those two times. */
     uint32_t from_node;
     uint32_t to_node;      /* SIM_NONE before a drain has chosen it */
     uint32_t resumed_node; /* where it ran again; SIM_NONE */

@@ -52,6 +52,7 @@ void judge_end_migration(struct judge *judge, uint32_t item, sim_time now, struc
     struct judge_migration *m = &judge->items[item].migration;
     list_move(judge, item);
     m->ended = true;
+    downtime_move_ends(&m->downtime);
     m->completed = result.outcome == OUTCOME_SUCCEEDED;
     m->is_refused_by_target = result.outcome == OUTCOME_REFUSED && m->step >= JUDGE_RESERVE;
     m->ended_at = now;
@@ -87,6 +88,9 @@ static void take_step(void *context, const struct record *record)
             m->step = (enum judge_step)step;
             m->step_at[step] = record->time;
         }
+    }
+    if (m->step == JUDGE_STOP_COPY || m->step == JUDGE_SAVE) {
+        downtime_move_stops(&m->downtime, record->time);
     }
 }
 
@@ -129,10 +133,9 @@ static void take_handover(void *context, const struct record *record)
     }
     m->lost_at_target |= record_says(record, HANDOVER_OWNED_BEFORE_RESTART) && !m->arrived;
     m->source_forgot |= record_says(record, HANDOVER_FREED);
-    if (record_says(record, HANDOVER_GIVEN) && !m->paused_known) { /* it was paused before */
-        sim_time stopped = m->step_at[m->has_final ? JUDGE_STOP_COPY : JUDGE_SAVE];
-        m->paused_known = stopped != SIM_NEVER;
-        m->paused_at = stopped;
+    if (record_says(record, HANDOVER_GIVEN) && downtime_move_given(&m->downtime)) {
+        m->paused_known = true;
+        m->paused_at = m->downtime.since;
     }
 }
 
@@ -246,17 +249,14 @@ void judge_end_with_node(struct judge *judge, uint32_t node, sim_time now)
 
 /* ---- VMs ------------------------------------------------------------------------------------------------------------------------- */
 
-/* A pause before the last round is not the migration's, nor is one while its source cleans up. */
-static void note_pause(struct judge *judge, uint32_t vm, sim_time now)
+static void note_pause(struct judge *judge, uint32_t vm, sim_time now, bool host_hangs)
 {
     for (uint32_t n = 0; n < judge->move_count; n++) {
         uint32_t i = judge->moves[n];
         const struct scenario_item *item = &judge->scenario->timeline[i];
         struct judge_migration *m = &judge->items[i].migration;
-        if (item->action.migrate.vm == vm && m->step >= JUDGE_STOP_COPY && !m->ended &&
-            !m->arrived) {
+        if (item->action.migrate.vm == vm && downtime_move_paused(&m->downtime, now, host_hangs)) {
             m->paused_known = true;
-            m->running_known = false;
             m->paused_at = now;
             judge_migration_changed(judge, i);
         }
@@ -315,7 +315,7 @@ static void note_run(struct judge *judge, uint32_t vm, uint32_t node, bool is_lo
         }
         m->arrived |= is_loaded && node == m->to_node && m->handover_given + m->handover_owned > 0;
         settle_presumed(judge, i);
-        if (m->paused_known && !m->running_known) {
+        if (downtime_move_runs(&m->downtime)) {
             m->running_known = true;
             m->resumed_at = now;
             m->resumed_node = node;
@@ -459,10 +459,8 @@ static void take_vm_paused(void *context, const struct record *record)
     }
     v->state = JUDGE_VM_PAUSED;
     stands_still(judge, part.index, record->time);
-    /* On a node that hangs no migration pauses a VM, but the end of the lease does. */
-    if (judge->nodes[judge_part_of(judge, (uint32_t)said->host).index] != JUDGE_FROZEN) {
-        note_pause(judge, part.index, record->time);
-    }
+    uint32_t node = judge_part_of(judge, (uint32_t)said->host).index;
+    note_pause(judge, part.index, record->time, judge->nodes[node] == JUDGE_FROZEN);
     judge_changed(judge, part);
 }
 

@@ -272,7 +272,8 @@ struct history_move {
     sim_time waits;              /* for its turn, from then on; SIM_NEVER: it did not */
     sim_time from;               /* its first step; SIM_NEVER: none yet */
     sim_time until;
-    sim_time paused, resumed; /* SIM_NEVER: not yet */
+    sim_time paused, resumed;      /* SIM_NEVER: not yet */
+    struct downtime_move downtime; /* The state of the rule that decides those two times. */
     bool completed;
     const char *how;  /* it ended; "" */
     const char *rule; /* why pre-copy ended; "" */

@@ -21,23 +21,11 @@ void history_move_reaches(struct history_book *book, uint32_t index, uint32_t ma
     }
 }
 
-/* A pause before it stops the VM is not its own. */
-static bool has_stopped(const struct history_move *move)
-{
-    for (uint32_t i = move->step_count; i > 0; i--) {
-        const char *step = move->steps[i - 1].name;
-        if (strcmp(step, MIGRATION_STEP_STOP_COPY) == 0 || strcmp(step, MIGRATION_STEP_SAVE) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void history_move_paused(struct history_book *book, uint32_t index, sim_time at)
 {
     struct history_move *move = move_at(book, index);
-    if (move != NULL && move->paused == SIM_NEVER && move->until == SIM_NEVER &&
-        has_stopped(move)) {
+    if (move != NULL && downtime_move_paused(&move->downtime, at,
+                                             book->history.vms[move->vm].downtime.host_hangs)) {
         move->paused = at;
     }
 }
@@ -45,7 +33,7 @@ void history_move_paused(struct history_book *book, uint32_t index, sim_time at)
 void history_move_resumed(struct history_book *book, uint32_t index, sim_time at)
 {
     struct history_move *move = move_at(book, index);
-    if (move != NULL && move->paused != SIM_NEVER && move->resumed == SIM_NEVER) {
+    if (move != NULL && downtime_move_runs(&move->downtime)) {
         move->resumed = at;
     }
 }
@@ -55,6 +43,7 @@ static void end_move(struct history_book *book, struct history_move *move, sim_t
                      const char *how)
 {
     move->until = at;
+    downtime_move_ends(&move->downtime);
     move->how = history_text(book, how);
     if (move->action != SIM_NONE && book->history.actions[move->action].until == SIM_NEVER) {
         book->history.actions[move->action].until = at;
@@ -142,6 +131,9 @@ static void take_step(struct history_book *book, const struct record *record)
         book->places[book->history.vms[move->vm].origin].move =
             (uint32_t)(move - book->history.moves);
     }
+    if (record_says(record, MIGRATION_STEP_STOP_COPY) || record_says(record, MIGRATION_STEP_SAVE)) {
+        downtime_move_stops(&move->downtime, record->time);
+    }
     HISTORY_ADD(book, move->steps, move->step_count) =
         (struct history_step){.at = record->time, .name = history_text(book, record->text)};
 }
@@ -155,7 +147,7 @@ static void take_round(struct history_book *book, const struct record *record)
     }
     sim_time took = history_lasted(said->took, record->time);
     struct history_round round = {.number = history_u32(said->round),
-                                  .last = has_stopped(move),
+                                  .last = move->downtime.phase != DOWNTIME_MOVE_PREPARES,
                                   .from = record->time - took,
                                   .until = record->time,
                                   .pages = history_count(said->pages),
@@ -221,6 +213,9 @@ static void take_handover(struct history_book *book, const struct record *record
     uint32_t machine = history_machine(book, record->origin, true);
     HISTORY_ADD(book, move->stages, move->stage_count) = (struct history_stage){
         .at = record->time, .machine = machine, .name = history_text(book, record->text)};
+    if (record_says(record, HANDOVER_GIVEN) && downtime_move_given(&move->downtime)) {
+        move->paused = move->downtime.since;
+    }
     if (machine != move->source && move->target == SIM_NONE) {
         move->target = machine;
     }

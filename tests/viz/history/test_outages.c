@@ -51,7 +51,7 @@ static void compare_moves(const struct run_result *result, const struct history 
             continue;
         }
         const struct judge_migration *told = judge_migration(result->judge, item.index);
-        cr_expect(!told->completed || !drawn->completed || !told->running_known ||
+        cr_expect(!told->running_known ||
                       drawn->resumed - drawn->paused == told->resumed_at - told->paused_at,
                   "%s: the window has another downtime for %s", result->scenario->file, name);
     }
@@ -139,10 +139,13 @@ static uint32_t compare(const char *file)
 
 Test(outages, are_those_of_the_report)
 {
-    static const char *const files[] = {
-        "scenarios/cluster/host-cut-off.yaml", "scenarios/regress/hang-outlives-failover.yaml",
-        "tests/data/golden/small-migration.yaml", "tests/data/golden/source-crash.yaml",
-        "tests/viz/history/ordered-twice.yaml"};
+    static const char *const files[] = {"scenarios/cluster/host-cut-off.yaml",
+                                        "scenarios/regress/hang-outlives-failover.yaml",
+                                        "tests/data/golden/small-migration.yaml",
+                                        "tests/data/golden/source-crash.yaml",
+                                        "tests/viz/history/ordered-twice.yaml",
+
+                                        "scenarios/regress/second-pause-hides-downtime.yaml"};
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
         cr_expect_gt(compare(files[i]), 0, "%s", files[i]);
     }
