@@ -13,12 +13,6 @@
 
 /* ---- kinds ----------------------------------------------------------------------------------------------------------------------- */
 
-/* What belongs to one target, or to several. */
-static const char *whose(const struct scenario_fault *fault)
-{
-    return fault->links.count + fault->machines.count + fault->luns.count > 1 ? "their" : "its";
-}
-
 static bool names_several(const struct scenario_fault *fault)
 {
     switch (fault->written) {
@@ -30,9 +24,17 @@ static bool names_several(const struct scenario_fault *fault)
         return fault->machines.count > 1;
     case SCENARIO_FAULT_DISK:
         return fault->disks.count > 1;
+    case SCENARIO_FAULT_LUN:
+        return fault->luns.count > 1;
     default:
         return false;
     }
+}
+
+/* What belongs to one target, or to several. */
+static const char *whose(const struct scenario_fault *fault)
+{
+    return names_several(fault) ? "their" : "its";
 }
 
 static void add_bursts(struct report_text *text, const struct scenario_fault *fault)

@@ -117,3 +117,16 @@ expect_exit 0 "$orrery" run slow.yaml
 denies 'had no disk'
 expect_exit 0 "$orrery" run slow.yaml --set 'timeline=[{at: 20s, fault: {disk: node1/disk1, stuck: true, for: 35s}}]'
 says 'had no disk'
+
+# A fault with several targets is reported in the plural.
+cat >plural.yaml <<'END'
+networks: {lan: 1Gbit/s}
+sans: {array: {portals: [lan], disks: [1GiB, 1GiB], luns: {lun1..lun2: 100MiB}}}
+nodes: {node1: {memory: 16MiB, nics: [lan]}}
+timeline:
+  - {at: 1s, fault: {disk: [array/disk1, array/disk2], read-errors: 10%, for: 1s}}
+  - {at: 3s, fault: {disk: array/disk1, read-errors: 20%, for: 1s}}
+END
+expect_exit 0 "$orrery" run plural.yaml --verbose
+says 'disk2 failed 10% of their reads'
+says 'disk1 failed 20% of its reads'
