@@ -209,12 +209,19 @@ static void tell(const struct teller *teller, uint32_t item)
     }
 }
 
+static uint32_t relocated_vm(const struct scenario_item *item)
+{
+    const struct fail_over *order = action_arguments(item);
+    return order->vm;
+}
+
 const struct action action_fail_over = {
     .word = "fail-over",
     .traits = ACTION_USES_SETTINGS | ACTION_OF_REPLICA,
     .meaning = "Stop a VM and start it elsewhere.",
     .map = &map,
     .check = check,
+    .relocated_vm = relocated_vm,
     .properties = &properties,
     .start = start,
     .subject = subject,

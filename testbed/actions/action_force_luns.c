@@ -114,6 +114,12 @@ static void name_force(struct report_text *text, const struct scenario *scenario
     report_add(text, "taking the LUNs of %s by force", scenario->vms[order->vm].name);
 }
 
+static uint32_t relocated_vm(const struct scenario_item *item)
+{
+    const struct force_luns *order = action_arguments(item);
+    return order->to != SIM_NONE ? order->vm : SIM_NONE;
+}
+
 const struct action action_force_luns = {
     .word = "force-luns",
     .traits = ACTION_HARM_LASTS,
@@ -122,6 +128,7 @@ const struct action action_force_luns = {
     .start = start_force,
     .subject = name_force,
     .check = check,
+    .relocated_vm = relocated_vm,
     .wake = dead_host_wake,
     .common_properties = &order_properties,
     .tell = order_tell,

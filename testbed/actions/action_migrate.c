@@ -227,7 +227,8 @@ static void check_processor(const struct scenario *scenario, const struct scenar
     }
     const struct scenario_node *from = &scenario->nodes[vm->node];
     const char *refused = cpu_table_refuses_vm(from->cpu, to->cpu, vm->guest.compatible);
-    if (refused != NULL && vm->cluster == SIM_NONE) { /* a cluster may boot it anywhere */
+    /* A VM that is relocated boots again, on the processor of its new node. */
+    if (refused != NULL && !timeline_may_relocate(scenario, migrate->vm, SIM_NEVER)) {
         complaint_about(to)(diagnostics, loader_place(migrate->source, "to"),
                             "'%s' cannot run on '%s', which has %s (%s) than '%s', where it starts "
                             "(%s)",

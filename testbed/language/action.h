@@ -61,6 +61,8 @@ struct action {
                     struct diagnostics *diagnostics);
     /* After all rules, if they found no error: appends the items that it may fire itself. */
     void (*add_steps)(struct scenario *scenario, uint32_t item, struct diagnostics *diagnostics);
+    /* Returns the VM that the item may put on another node without a migration, or SIM_NONE. */
+    uint32_t (*relocated_vm)(const struct scenario_item *item);
     /* Its properties besides `start` and `end`, and those that it shares with its family. */
     const struct property_set *properties, *common_properties;
     /* It changes a lasting setting, so at 0s `orrery validate` takes it for configuration. */

@@ -68,3 +68,22 @@ for size in 1MiB 64GiB; do
     expect_exit 0 "$orrery" run "$scratch/full.yaml"
     expect_said 'db never ran, because hv had no memory'
 done
+
+# Only an earlier order that takes a VM elsewhere excuses a migration to its first node or to another processor.
+check_timeline() { # STATUS ITEMS [OPTION...]
+    expect_exit "$1" "$orrery" check scenarios/regress/migration-back-after-force-luns.yaml \
+        --set 'expect=[]' --set "timeline=[$2]" "${@:3}"
+}
+back='{at: 9s, live-migrate: {vm: db, to: h1}}'
+for order in 'at: 5s, force-luns: db' 'at: 10s, force-luns: {vm: db, to: h2}'; do
+    check_timeline 2 "{$order}, $back"
+    expect_said "is on 'h1' already"
+done
+check_timeline 0 "{when: db.state == lost, force-luns: {vm: db, to: h2}}, $back"
+node='memory: 16MiB, nics: [lan], disks: [1GiB]'
+nodes="nodes={h1: {$node, cpu: intel/haswell}, h2..h3: {$node, cpu: intel/nehalem}}"
+onward='{at: 9s, live-migrate: {vm: db, to: h3}}'
+check_timeline 2 "$onward" --set "$nodes"
+expect_said "cannot run on 'h3'"
+check_timeline 0 "{at: 5s, force-luns: {vm: db, to: h2}}, $onward" --set "$nodes"
+check_timeline 0 "{at: 5s, fail-over: {vm: db, how: planned}}, $back" --set "$nodes" --set 'vms.db.replica={to: h2}'

@@ -38,6 +38,17 @@ bool nics_are_known(const struct scenario_indices *nics)
 
 /* ---- migrations ---------------------------------------------------------------------------------------------------- */
 
+bool timeline_may_relocate(const struct scenario *scenario, uint32_t vm, sim_time by)
+{
+    bool may = scenario->vms[vm].cluster != SIM_NONE;
+    for (uint32_t i = 0; i < scenario->item_count && !may; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        may = action_of(item)->relocated_vm != NULL && action_of(item)->relocated_vm(item) == vm &&
+              (item->trigger != SCENARIO_AT || item->at_ns <= by);
+    }
+    return may;
+}
+
 /* Whether the first migration of a VM leads to where it is. Later ones are not judged: what came of the first is not known here. */
 static void check_first_migrations(struct scenario *scenario, struct diagnostics *diagnostics)
 {
@@ -59,12 +70,12 @@ static void check_first_migrations(struct scenario *scenario, struct diagnostics
         }
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        /* A cluster may have moved its VM by then. */
-        if (first[i] == SIM_NONE || unclear[i] || scenario->vms[i].cluster != SIM_NONE) {
+        if (first[i] == SIM_NONE || unclear[i]) {
             continue;
         }
         const struct scenario_migrate *migrate = &scenario->timeline[first[i]].action.migrate;
-        if (migrate->to != SIM_NONE && migrate->to == scenario->vms[i].node) {
+        if (migrate->to != SIM_NONE && migrate->to == scenario->vms[i].node &&
+            !timeline_may_relocate(scenario, i, scenario->timeline[first[i]].at_ns)) {
             diagnostics_error(diagnostics, loader_place(migrate->source, "to"),
                               "'%s' is on '%s' already", scenario->vms[i].name,
                               scenario->nodes[migrate->to].name);
