@@ -7,7 +7,8 @@
  *      succeeds has patched each node that it has not left out.
  *  N3. Until the first fault, a cluster boots no VM while one of its `start-after` is switched off.
  *  N4. A cluster leaves a VM failed only after more than `restarts` failures in one `restart-period`.
- *  N5. In its first period it restarts in place no more often, unless a fault makes its node forget them. */
+ *  N5. In its first period it restarts in place no more often during one stay on a node, unless a
+ *      fault makes that node forget the count. */
 #include "cluster/groups/groups_records.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/vms/vms_records.h"
@@ -39,6 +40,8 @@ struct vm_failures {
     sim_time gone_at;  /* its last instance */
     sim_time first_at; /* the instance was gone that failed first */
     int64_t count, in_place, booted_epoch, failed_epoch;
+    uint32_t owner;   /* The origin of the node that owns the VM. */
+    int64_t on_owner; /* The restarts in place since the VM came to that node. */
 };
 
 struct state {
@@ -212,6 +215,10 @@ static void take_owned(void *context, const struct record *record)
     const struct oracle_run *oracle = context;
     const struct group_owned_fields *said = record_fields(record);
     struct vm_failures *vm = &state_of(oracle)->failures[said->vm];
+    if (vm->owner != record->origin) {
+        vm->owner = record->origin;
+        vm->on_owner = 0;
+    }
     if (said->reason == REASON_VM_FAILED) {
         struct failure *failure = arena_alloc(oracle->arena, sizeof *failure);
         *failure = (struct failure){vm->last, record->time};
@@ -258,8 +265,9 @@ static void take_restart(void *context, const struct record *record)
     bool is_in_place =
         failures->failed_epoch == said->epoch && said->epoch == failures->booted_epoch + 1;
     failures->in_place = is_in_place ? failures->in_place + 1 : 0;
+    failures->on_owner = is_in_place ? failures->on_owner + 1 : 0;
     failures->booted_epoch = said->epoch;
-    if (failures->in_place > vm->failover.restarts && failures->in_place == failures->count &&
+    if (failures->on_owner > vm->failover.restarts && failures->in_place == failures->count &&
         record->time - failures->first_at < vm->failover.restart_period_ns / 2 &&
         state_of(oracle)->fault_at < failures->first_at - TOUCHES_ECHO_NS &&
         calm_has_healed(calm_of(oracle))) {
