@@ -366,6 +366,7 @@ void judge_add_items(struct judge *judge, uint32_t first)
 {
     const struct scenario *scenario = judge->scenario;
     for (uint32_t i = first; i < scenario->item_count; i++) {
+        judge_index_item(judge, i);
         judge->items[i].started_at = SIM_NEVER;
         judge->items[i].ended_at = SIM_NEVER;
         judge_video_init(&judge->items[i].video);
@@ -412,6 +413,7 @@ struct judge *judge_new(const struct scenario *scenario, struct recorder *record
     judge->links = take(scenario_wire_count(scenario), sizeof *judge->links);
     judge->networks = take(scenario->network_count, sizeof *judge->networks);
     judge->expectations = take(scenario->expect_count, sizeof *judge->expectations);
+    judge_open_index(judge);
     judge_add_items(judge, 0);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         judge->vms[i].node = SIM_NONE;
@@ -494,6 +496,7 @@ void judge_finish(struct judge *judge, sim_time now)
             vm->longest_pause = now - vm->still_since;
         }
     }
+    judge_finish_index(judge);
     judge_finish_facts(judge);
     judge->over = true;
     judge_finish_expectations(judge);

@@ -13,6 +13,7 @@ struct judge_item {
     uint32_t cause;
     char how[192];
     struct judge_migration migration;
+    bool is_listed_move;    /* The item is in the judge's list of open migrations. */
     struct judge_ping ping; /* also of requests: sent, answered, failed, gaps */
     struct judge_latency latency;
     struct judge_video video;

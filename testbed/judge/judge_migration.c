@@ -20,6 +20,45 @@
 
 /* ---- migrations ---------------------------------------------------------------------------------------------------------------- */
 
+/* Adds a migration to judge->moves, unless it is there. */
+static void list_move(struct judge *judge, uint32_t item)
+{
+    if (judge->items[item].is_listed_move) {
+        return;
+    }
+    judge->items[item].is_listed_move = true;
+    uint32_t at = judge->move_count++;
+    for (; at > 0 && judge->moves[at - 1] > item; at--) {
+        judge->moves[at] = judge->moves[at - 1];
+    }
+    judge->moves[at] = item;
+}
+
+/* Returns whether a record about a VM, a node or a connection can still change a migration. */
+static bool is_open(const struct judge *judge, uint32_t item)
+{
+    const struct scenario_item *order = &judge->scenario->timeline[item];
+    const struct judge_migration *m = &judge->items[item].migration;
+    bool may_arrive = !m->arrived && m->handover_given + m->handover_owned > 0;
+    bool may_be_made_good =
+        order->of_drain && !m->completed && judge->items[order->drain].ended_at == SIM_NEVER;
+    return !m->ended || m->is_presumed || m->flow != 0 || m->downtime.phase == DOWNTIME_MOVE_DOWN ||
+           may_arrive || may_be_made_good;
+}
+
+static void drop_closed_moves(struct judge *judge)
+{
+    uint32_t kept = 0;
+    for (uint32_t n = 0; n < judge->move_count; n++) {
+        uint32_t item = judge->moves[n];
+        judge->items[item].is_listed_move = is_open(judge, item);
+        if (judge->items[item].is_listed_move) {
+            judge->moves[kept++] = item;
+        }
+    }
+    judge->move_count = kept;
+}
+
 /* The migration whose request number a record has, which is about to change. */
 static void *find_migration(void *context, const struct record *record)
 {
@@ -31,20 +70,11 @@ static void *find_migration(void *context, const struct record *record)
         judge->items[request - 1].migration.given_up) {
         return NULL;
     }
+    if (judge->items[request - 1].migration.ended) { /* A late record may open it again. */
+        list_move(judge, (uint32_t)(request - 1));
+    }
     judge_migration_changed(judge, (uint32_t)(request - 1));
     return &judge->items[request - 1].migration;
-}
-
-static void list_move(struct judge *judge, uint32_t item)
-{
-    if (judge->items[item].migration.ordered || judge->items[item].migration.ended) {
-        return;
-    }
-    uint32_t at = judge->move_count++;
-    for (; at > 0 && judge->moves[at - 1] > item; at--) {
-        judge->moves[at] = judge->moves[at - 1];
-    }
-    judge->moves[at] = item;
 }
 
 void judge_end_migration(struct judge *judge, uint32_t item, sim_time now, struct result result)
@@ -74,6 +104,7 @@ static void take_ordered(void *context, const struct record *record)
         return;
     }
     struct scenario_part node = judge_part_of(judge, record->origin);
+    drop_closed_moves(judge);
     list_move(judge, (uint32_t)(said->request - 1));
     m->ordered = true;
     m->started = record->time;

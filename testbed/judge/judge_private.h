@@ -3,6 +3,7 @@
  *     judge.c             which part a record speaks of, who takes it; actions and machines
  *     judge_migration.c   migrations and VMs
  *     judge_traffic.c     pings, requests, bulk transfers, frames, connections
+ *     judge_index.c       items by kind, and migrations by time
  *     facts.c             the table of features that bring their own facts
  *     judge_value.c       what a property is worth now
  *     judge_watch.c       conditions that somebody waits for
@@ -112,7 +113,9 @@ struct judge {
     bool *in_sequence; /* by kind of record: a sequence waits for it */
     uint32_t kind_count;
     struct judge_item *items;
-    /* The migrations that were ordered or have ended, by rising item: few of the items of a drain. */
+    struct judge_index *index;
+    /* The migrations that were ordered or have ended, by rising item. Those that only their own
+     * records can still change are dropped from the list. */
     uint32_t *moves, move_count;
     struct judge_vm *vms;
     struct judge_work *work; /* by VM */
@@ -185,6 +188,10 @@ void *judge_find_item(void *context, const struct record *record);
 /* The context of these is the judge. */
 extern const struct reading judge_migration_readings[], judge_traffic_readings[],
     judge_guest_readings[], judge_pc_readings[];
+
+void judge_open_index(struct judge *judge);
+void judge_index_item(struct judge *judge, uint32_t item);
+void judge_finish_index(struct judge *judge);
 
 void judge_open_facts(struct judge *judge);
 void judge_finish_facts(struct judge *judge);

@@ -5,6 +5,7 @@
 #include "nic/net_records.h"
 #include "san/disk/disk.h"
 #include "san/disk/disk_records.h"
+#include "testbed/judge/judge_index.h"
 #include "testbed/judge/judge_private.h"
 #include "testbed/language/guest_records.h"
 #include "testbed/language/run_records.h"
@@ -144,8 +145,9 @@ static void take_ended(void *context, const struct record *record)
 static void judge_take_hit(void *context, const struct record *record)
 {
     struct judge *judge = context;
-    for (uint32_t i = 0; record->cause != 0 && i < judge->scenario->item_count;
-         i = scenario_next_listed(judge->scenario, i)) {
+    const struct judge_items faults = judge_items_of(judge, SCENARIO_FAULT);
+    for (uint32_t n = 0; record->cause != 0 && n < faults.count; n++) {
+        uint32_t i = faults.items[n];
         if (judge->items[i].fault_first <= record->cause &&
             record->cause <= judge->items[i].fault_last &&
             !fault_is(&judge->scenario->timeline[i].action.fault, FAULT_STRIKES)) {
@@ -236,11 +238,12 @@ static void judge_take_link_totals(void *context, const struct record *record)
 /* The bulk transfer whose sender has this end of a connection, or SIM_NONE. */
 static uint32_t bulk_of(const struct judge *judge, struct scenario_part end, uint64_t flow)
 {
-    for (uint32_t i = 0; i < judge->scenario->item_count;
-         i = scenario_next_listed(judge->scenario, i)) {
+    const struct judge_items transfers = judge_items_of(judge, SCENARIO_BULK);
+    for (uint32_t n = 0; n < transfers.count; n++) {
+        uint32_t i = transfers.items[n];
         const struct scenario_item *item = &judge->scenario->timeline[i];
-        if (item->kind == SCENARIO_BULK && judge->items[i].bulk_flow == flow &&
-            item->action.bulk.from.kind == end.kind && item->action.bulk.from.index == end.index) {
+        if (judge->items[i].bulk_flow == flow && item->action.bulk.from.kind == end.kind &&
+            item->action.bulk.from.index == end.index) {
             return i;
         }
     }
@@ -267,13 +270,13 @@ static void count_connection(struct judge *judge, struct scenario_part part,
                              const struct record *record)
 {
     const struct net_tcp_opened_fields *said = record_fields(record);
-    for (uint32_t i = 0; i < judge->scenario->item_count;
-         i = scenario_next_listed(judge->scenario, i)) {
+    const struct judge_items requests = judge_items_of(judge, SCENARIO_REQUEST);
+    for (uint32_t n = 0; n < requests.count; n++) {
+        uint32_t i = requests.items[n];
         const struct scenario_item *item = &judge->scenario->timeline[i];
         struct judge_item *j = &judge->items[i];
         uint32_t server = (uint32_t)said->peer_address;
-        if (item->kind == SCENARIO_REQUEST && j->started_at != SIM_NEVER &&
-            item->action.request.from.kind == part.kind &&
+        if (j->started_at != SIM_NEVER && item->action.request.from.kind == part.kind &&
             item->action.request.from.index == part.index &&
             item->action.request.port == said->peer_port &&
             (j->server == 0 || j->server == server)) {
