@@ -52,6 +52,21 @@ struct judge_items judge_items_of(const struct judge *judge, enum scenario_actio
     return (struct judge_items){list->items, list->count};
 }
 
+uint32_t judge_next_of(const struct judge *judge, enum scenario_action_kind kind, uint32_t from)
+{
+    const struct kind_list *list = &judge->index->kinds[kind];
+    uint32_t low = 0, high = list->count;
+    while (low < high) {
+        uint32_t middle = low + ((high - low) / 2);
+        if (list->items[middle] < from) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low < list->count ? list->items[low] : SIM_NONE;
+}
+
 /* ---- by time ---- */
 
 struct start {

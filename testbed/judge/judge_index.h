@@ -16,9 +16,12 @@ struct judge_items {
 
 /* Returns the items of one kind in the timeline's order, without the steps of drains and checkups. */
 struct judge_items judge_items_of(const struct judge *judge, enum scenario_action_kind kind);
+/* Returns the first of those items whose index is at least `from`, or SIM_NONE. */
+uint32_t judge_next_of(const struct judge *judge, enum scenario_action_kind kind, uint32_t from);
 
 /* Returns all migrations that were in progress at some instant from `from` to `until`, inclusive.
- * The list may hold other migrations too. Call this after judge_finish. */
+ * The list is sorted by `started`, and may hold other migrations too.
+ * Call this after judge_finish. */
 struct judge_items judge_moves_around(const struct judge *judge, sim_time from, sim_time until);
 
 /* Returns the summed durations of the migrations from and to a node. Call this after judge_finish. */

@@ -130,4 +130,20 @@ static inline bool action_has(const struct scenario_item *item, uint32_t traits)
         action_of(item) == &action_##name;                                                         \
     })
 
+static inline enum scenario_action_kind action_kind_of(const struct action *action)
+{
+    uint32_t kind = 0;
+    while (action_table[kind] != action) {
+        kind++;
+    }
+    return (enum scenario_action_kind)kind;
+}
+
+/* Returns the kind of an action that has no enum constant: action_kind(fail_over). */
+#define action_kind(name)                                                                          \
+    __extension__({                                                                                \
+        extern const struct action action_##name;                                                  \
+        action_kind_of(&action_##name);                                                            \
+    })
+
 #endif

@@ -4,6 +4,7 @@
 #include "testbed/judge/judge_carried.h"
 #include "testbed/judge/judge_cluster.h"
 #include "testbed/judge/judge_groups.h"
+#include "testbed/judge/judge_index.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_memory.h"
 #include "testbed/judge/judge_mirrors.h"
@@ -67,12 +68,13 @@ static struct scenario_migration_rules rules_at(const struct survey *s, uint32_t
 {
     struct scenario_migration_rules rules = s->scenario->nodes[node].migration;
     sim_time latest = 0;
-    for (uint32_t i = 0; i < s->scenario->item_count; i = scenario_next_listed(s->scenario, i)) {
+    const struct judge_items changes = judge_items_of(s->judge, action_kind(set_migration));
+    for (uint32_t n = 0; n < changes.count; n++) {
+        uint32_t i = changes.items[n];
         const struct scenario_item *item = &s->scenario->timeline[i];
         const sim_time began = judge_action_start(s->judge, i);
         struct scenario_part changed = {SCENARIO_NODE, SIM_NONE};
-        if (action_is(item, set_migration) && has_succeeded(s, i) && began >= latest &&
-            began <= at) {
+        if (has_succeeded(s, i) && began >= latest && began <= at) {
             read_argument(item, "node", &changed, sizeof changed);
         }
         if (changed.index == node) {

@@ -3,6 +3,7 @@
 
 #include "nic/frame.h"
 #include "nic/link/link.h"
+#include "testbed/judge/judge_index.h"
 #include "testbed/judge/judge_precopy.h"
 #include "testbed/language/rules/policy_rules.h"
 #include "testbed/language/scenario_machines.h"
@@ -105,12 +106,25 @@ static bool competes(const struct view *view, uint32_t item)
            (view->target ? receiver == view->m->to_node : sender == view->m->from_node);
 }
 
+/* Returns the first item from `from` on that has a flow, or SIM_NONE. */
+static uint32_t next_flow(const struct run_result *result, uint32_t from)
+{
+    static const enum scenario_action_kind kinds[] = {SCENARIO_BULK, SCENARIO_VIDEO,
+                                                      SCENARIO_REQUEST};
+    uint32_t first = SIM_NONE;
+    for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
+        uint32_t item = judge_next_of(result->judge, kinds[k], from);
+        first = item < first ? item : first;
+    }
+    return first;
+}
+
 /* Such traffic stops when the VM is paused. */
 static bool is_only_own(const struct view *view)
 {
     bool any = false;
-    for (uint32_t i = 0; i < view->result->scenario->item_count;
-         i = scenario_next_listed(view->result->scenario, i)) {
+    for (uint32_t i = next_flow(view->result, 0); i != SIM_NONE;
+         i = next_flow(view->result, i + 1)) {
         if (!competes(view, i)) {
             continue;
         }
@@ -128,8 +142,8 @@ void contention_add_names(const struct run_result *result, uint32_t item,
     struct view view = view_of(result, item, judge_precopy(result->judge, item)->total);
     bool unnamed = contention->other_percent > contention->storage_percent + 1;
     uint32_t count = 0;
-    for (uint32_t i = 0; unnamed && i < result->scenario->item_count;
-         i = scenario_next_listed(result->scenario, i)) {
+    for (uint32_t i = next_flow(result, 0); unnamed && i != SIM_NONE;
+         i = next_flow(result, i + 1)) {
         if (competes(&view, i) && count++ < NAMES_MAX) {
             report_add(text, "%s%s", count > 1 ? ", " : "", result->scenario->timeline[i].name);
         }
@@ -191,7 +205,10 @@ struct contention contention_of(const struct run_result *result, uint32_t item)
 static uint64_t migrations_on_link(const struct view *view)
 {
     uint64_t count = 1;
-    for (uint32_t i = 0; i < view->result->scenario->item_count; i++) {
+    const struct judge_items moves =
+        judge_moves_around(view->result->judge, view->until, view->until);
+    for (uint32_t n = 0; n < moves.count; n++) {
+        uint32_t i = moves.items[n];
         const struct judge_migration *m = judge_migration(view->result->judge, i);
         count +=
             m != view->m && m->ordered && m->network == view->m->network &&

@@ -1,5 +1,6 @@
 /* testbed/report/report_migrations.c - the table of one migration's rounds, and that of many migrations. */
 #include "sim/assert.h"
+#include "testbed/judge/judge_index.h"
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_timeline.h"
@@ -146,19 +147,28 @@ static void add_summary(struct report_table *table, const struct run_result *res
     report_row(table, NULL);
 }
 
+static bool began_before(const struct run_result *result, uint32_t item, uint32_t other)
+{
+    sim_time at = judge_action_start(result->judge, item);
+    sim_time other_at = judge_action_start(result->judge, other);
+    return at < other_at || (at == other_at && item < other);
+}
+
 /* Migrations that began, the earliest first, of one instant in the order of the scenario; the caller frees the list. */
 static uint32_t *migrations_in_order(const struct run_result *result, uint32_t *count)
 {
     uint32_t *items = calloc((size_t)result->scenario->item_count + 1, sizeof *items);
     SIM_ASSERT(items != NULL);
     *count = 0;
-    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+    /* This list is sorted by when the sources received the orders, so few entries move. */
+    const struct judge_items moves = judge_moves_around(result->judge, 0, SIM_NEVER);
+    for (uint32_t n = 0; n < moves.count; n++) {
+        uint32_t i = moves.items[n];
         if (!report_is_begun_migration(result, i)) {
             continue;
         }
         uint32_t at = (*count)++;
-        while (at > 0 && judge_action_start(result->judge, items[at - 1]) >
-                             judge_action_start(result->judge, i)) {
+        while (at > 0 && began_before(result, i, items[at - 1])) {
             items[at] = items[at - 1];
             at--;
         }

@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "testbed/judge/judge_groups.h"
+#include "testbed/judge/judge_index.h"
 #include "testbed/judge/judge_precopy.h"
 #include "testbed/language/action.h"
 #include "testbed/language/rules/policy_rules.h"
@@ -129,27 +130,18 @@ static bool began(const struct run_result *result, uint32_t item)
            judge_action_start(result->judge, item) != SIM_NEVER;
 }
 
-/* For each move, those that were under way when it began, itself included. Most items of drains never begin. */
-static void take_at_once(struct extent *extent, const struct run_result *result, uint32_t moves)
+/* Counts the migrations that were in progress when this one began, itself included. */
+static void take_at_once(struct extent *extent, const struct run_result *result, uint32_t item)
 {
-    struct span {
-        sim_time from, until;
-    } *spans = calloc(moves + 1, sizeof *spans);
-    SIM_ASSERT(spans != NULL);
-    for (uint32_t i = 0, count = 0; count < moves; i++) {
+    const sim_time at = judge_migration(result->judge, item)->started;
+    const struct judge_items moves = judge_moves_around(result->judge, at, at);
+    int64_t count = 1;
+    for (uint32_t n = 0; n < moves.count; n++) {
+        uint32_t i = moves.items[n];
         const struct judge_migration *m = judge_migration(result->judge, i);
-        if (began(result, i)) {
-            spans[count++] = (struct span){m->started, m->ended ? m->ended_at : SIM_NEVER};
-        }
+        count += i != item && began(result, i) && (!m->ended || m->ended_at > at);
     }
-    for (uint32_t i = 0; i < moves; i++) {
-        int64_t count = 0;
-        for (uint32_t k = 0; k < moves; k++) {
-            count += k == i || (spans[k].from <= spans[i].from && spans[k].until > spans[i].from);
-        }
-        take(extent, AT_ONCE, count);
-    }
-    free(spans);
+    take(extent, AT_ONCE, count);
 }
 
 static void take_move(struct extent *extent, const struct run_result *result, uint32_t item)
@@ -411,11 +403,11 @@ void report_validate(const struct run_result *result, struct report_validated *o
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
         if (began(result, i)) {
             take_move(&extent, result, i);
+            take_at_once(&extent, result, i);
             moves++;
             copies += judge_migration(result->judge, i)->round_count > 0;
         }
     }
-    take_at_once(&extent, result, moves);
     const struct own_move *own = judge_own_moves(result->judge);
     while (own != NULL && own->request == 0) {
         own = own->next;

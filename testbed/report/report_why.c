@@ -3,6 +3,7 @@
 #include "nic/frame.h"
 #include "nic/link/link.h"
 #include "sim/assert.h"
+#include "testbed/judge/judge_index.h"
 #include "testbed/judge/judge_precopy.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/report/why_causes.h"
@@ -74,17 +75,14 @@ uint64_t report_capacity_bps(const struct scenario_network *network)
 /* How many migrations shared the link while its pages went: on average, 100 for each. */
 static uint64_t sharing_of(const struct why_facts *facts)
 {
-    const struct scenario *scenario = facts->result->scenario;
     sim_time began = facts->m->step_at[JUDGE_PRE_COPY];
     uint64_t together = 0;
     if (began == SIM_NEVER || facts->end <= began) {
         return 100;
     }
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        if (!scenario_action_moves_one(item->kind)) {
-            continue;
-        }
+    const struct judge_items moves = judge_moves_around(facts->result->judge, began, facts->end);
+    for (uint32_t n = 0; n < moves.count; n++) {
+        uint32_t i = moves.items[n];
         const struct judge_migration *other = judge_migration(facts->result->judge, i);
         bool same_link =
             other->from_node == facts->m->from_node || other->to_node == facts->m->to_node;
@@ -101,23 +99,12 @@ static uint64_t sharing_of(const struct why_facts *facts)
 /* The busier of the two nodes: its software's processor time over the time that its migrations took. */
 static void find_busy(struct why_facts *facts)
 {
-    const struct scenario *scenario = facts->result->scenario;
     uint32_t nodes[2] = {facts->m->from_node, facts->m->to_node};
     for (uint32_t n = 0; n < 2; n++) {
-        uint64_t working = 0;
         if (nodes[n] == SIM_NONE) {
             continue;
         }
-        for (uint32_t i = 0; i < scenario->item_count; i++) {
-            const struct scenario_item *item = &scenario->timeline[i];
-            if (!scenario_action_moves_one(item->kind)) {
-                continue;
-            }
-            const struct judge_migration *m = judge_migration(facts->result->judge, i);
-            if (m->ordered && (m->from_node == nodes[n] || m->to_node == nodes[n])) {
-                working += (uint64_t)(end_of(facts->result, m) - m->started);
-            }
-        }
+        uint64_t working = judge_node_migrating_ns(facts->result->judge, nodes[n]);
         uint64_t percent =
             report_percent((uint64_t)judge_node_busy(facts->result->judge, nodes[n]), working);
         if (percent > facts->busy_percent) {
@@ -388,7 +375,7 @@ static bool met(const struct why_facts *facts, uint32_t index)
     const struct scenario_item *item = &facts->result->scenario->timeline[index];
     const char *how = NULL;
     sim_time began = judge_action_start(facts->result->judge, index);
-    if (item->kind != SCENARIO_FAULT || began == SIM_NEVER) {
+    if (began == SIM_NEVER) {
         return false;
     }
     bool before_its_end = began < facts->end || (began == facts->end && !facts->m->completed);
@@ -431,7 +418,9 @@ static void add_faults(const struct why_facts *facts, struct report_text *text)
 {
     const struct scenario *scenario = facts->result->scenario;
     uint32_t repetitions;
-    for (uint32_t i = 0; i < scenario->item_count; i += repetitions) {
+    const struct judge_items faults = judge_items_of(facts->result->judge, SCENARIO_FAULT);
+    for (uint32_t n = 0; n < faults.count; n += repetitions) {
+        uint32_t i = faults.items[n];
         uint32_t first = SIM_NONE, times = 0;
         repetitions = scenario->timeline[i].repetitions;
         SIM_ASSERT(scenario->timeline[i].repetition == 1);

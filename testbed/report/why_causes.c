@@ -1,6 +1,7 @@
 /* testbed/report/why_causes.c - for each cause, when it applies and what the report says of it. */
 #include "testbed/report/why_causes.h"
 
+#include "testbed/judge/judge_index.h"
 #include "testbed/judge/judge_precopy.h"
 #include "testbed/judge/judge_sharing.h"
 #include "testbed/language/rules/fault_rules.h"
@@ -236,9 +237,11 @@ static bool link_is_degraded(const struct why_facts *facts)
     if (facts->rounds == 0 || facts->m->network == SIM_NONE || began == SIM_NEVER) {
         return false;
     }
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
+    const struct judge_items faults = judge_items_of(facts->result->judge, SCENARIO_FAULT);
+    for (uint32_t n = 0; n < faults.count; n++) {
+        uint32_t i = faults.items[n];
         const struct scenario_item *item = &scenario->timeline[i];
-        if (item->kind != SCENARIO_FAULT || !slows_a_link_of(facts, &item->action.fault)) {
+        if (!slows_a_link_of(facts, &item->action.fault)) {
             continue;
         }
         const char *how = NULL;
@@ -365,7 +368,10 @@ static sim_time longest_spacing_wait(const struct why_facts *facts)
     if (node == SIM_NONE || scenario->nodes[node].migration.spacing_ns == 0) {
         return 0;
     }
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
+    const struct judge_items moves =
+        judge_moves_around(facts->result->judge, facts->m->started, facts->end);
+    for (uint32_t n = 0; n < moves.count; n++) {
+        uint32_t i = moves.items[n];
         const struct judge_migration *m = judge_migration(facts->result->judge, i);
         if (!m->completed || m->from_node != node || m->step_at[JUDGE_CONFIGURE] == SIM_NEVER ||
             m->started > facts->end || m->ended_at < facts->m->started) {
@@ -402,7 +408,10 @@ static void tell_spacing(const struct why_facts *facts, struct report_text *text
 static bool followed_another(const struct why_facts *facts)
 {
     const struct judge_migration *m = facts->m;
-    for (uint32_t i = 0; i < facts->result->scenario->item_count; i++) {
+    const struct judge_items moves =
+        judge_moves_around(facts->result->judge, m->started, m->step_at[JUDGE_PRE_COPY]);
+    for (uint32_t n = 0; n < moves.count; n++) {
+        uint32_t i = moves.items[n];
         const struct judge_migration *other = judge_migration(facts->result->judge, i);
         bool same_pair = (other->from_node == m->from_node && other->to_node == m->to_node) ||
                          (other->from_node == m->to_node && other->to_node == m->from_node);
