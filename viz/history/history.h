@@ -137,6 +137,7 @@ struct history_stay {
     uint32_t machine;
     uint64_t instance;
     enum history_stay_kind kind; /* LEFT: it ran here, and the other instance took over */
+    uint32_t first_open;         /* All stays before this index had ended when this stay began. */
 };
 
 struct history_vm {

@@ -49,8 +49,9 @@ uint32_t history_event_find(const struct history *history, uint64_t id)
 uint32_t history_stay_at(const struct history_vm *vm, sim_time at)
 {
     uint32_t paused = SIM_NONE;
-    for (uint32_t i = COUNT_UNTIL(vm->stays, vm->stay_count, struct history_stay, from, at); i > 0;
-         i--) {
+    uint32_t begun = COUNT_UNTIL(vm->stays, vm->stay_count, struct history_stay, from, at);
+    uint32_t first = begun > 0 ? vm->stays[begun - 1].first_open : 0;
+    for (uint32_t i = begun; i > first; i--) {
         const struct history_stay *stay = &vm->stays[i - 1];
         if (stay->until > at && stay->kind == HISTORY_RUNS) {
             return i - 1;

@@ -31,6 +31,10 @@ static uint32_t begin_stay(struct history_book *book, const struct history_place
         }
         vm->stays[last].until = stay.from;
     }
+    stay.first_open = vm->stay_count > 0 ? vm->stays[vm->stay_count - 1].first_open : 0;
+    while (stay.first_open < vm->stay_count && vm->stays[stay.first_open].until <= stay.from) {
+        stay.first_open++;
+    }
     history_map_set(book, &book->stays, stay.instance, vm->stay_count);
     HISTORY_ADD(book, vm->stays, vm->stay_count) = stay;
     return vm->stay_count - 1;
