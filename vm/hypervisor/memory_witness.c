@@ -10,7 +10,8 @@
 struct memory_image {
     struct memory_image *older;
     uint32_t instance;
-    sim_time paused_at; /* On the instance's own clock. */
+    uint32_t instance_max; /* The highest `instance` of this image and all older ones. */
+    sim_time paused_at;    /* On the instance's own clock. */
     uint64_t disks;
     bool has_run; /* An instance that loaded the image has run. */
     bool has_digest;
@@ -123,7 +124,7 @@ static struct memory_image *find_image(const struct vm_instance *instance, uint3
     const struct vm_world *world = instance->host->world;
     struct memory_image *found = NULL;
     for (struct memory_image *image = world->memory_witness != NULL ? *images_of(instance) : NULL;
-         image != NULL; image = image->older) {
+         image != NULL && image->instance_max >= number; image = image->older) {
         if (image->instance == number && image->paused_at == machine_now(instance->machine) &&
             (found == NULL || image->disks == memory_witness_disks(world, instance->spec))) {
             found = image;
@@ -161,6 +162,8 @@ void memory_witness_saves(const struct vm_instance *instance)
                                    .instance = instance->number,
                                    .paused_at = machine_now(instance->machine),
                                    .disks = instance->disks_state};
+    uint32_t older_max = image->older != NULL ? image->older->instance_max : 0;
+    image->instance_max = older_max > image->instance ? older_max : image->instance;
     *images_of(instance) = image;
     vm_world_instance(instance->host->world, instance->number)->image = image;
 }
