@@ -15,33 +15,54 @@ struct memory {
     struct memory *next;
     int64_t instance, life;
     uint32_t node;
-    uint32_t overtaken_on; /* the node on which the VM has run since, or SIM_NONE */
+    uint32_t overtaken_on; /* the node on which the VM ran next, or SIM_NONE */
 };
+
+/* The memories of one VM. The second list grows with each migration, and is rarely searched. */
+struct memories {
+    struct memory *current, *overtaken;
+};
+
+static const struct memory *find_memory(const struct memory *list, int64_t instance)
+{
+    while (list != NULL && list->instance != instance) {
+        list = list->next;
+    }
+    return list;
+}
 
 /* Whatever the ends of a migration have told each other, the guest would go back in time. */
 static void check_overtaking(struct oracle_run *oracle, const struct instance *instance,
                              sim_time now)
 {
-    struct memory **first = (struct memory **)oracle->state + instance->vm;
+    struct memories *all = (struct memories *)oracle->state + instance->vm;
     int64_t from = instance->ran ? instance->number : instance->from;
     int64_t life = instance_life(oracle, instance);
-    for (struct memory *memory = *first; memory != NULL; memory = memory->next) {
+    const struct memory *stale = from != 0 && find_memory(all->current, from) == NULL
+                                     ? find_memory(all->overtaken, from)
+                                     : NULL;
+    if (stale != NULL) {
+        oracle_check(oracle, now, false, "%s resumes on %s from before it ran on %s",
+                     oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node),
+                     oracle_node_name(oracle, stale->overtaken_on));
+    }
+    for (struct memory **link = &all->current; *link != NULL;) {
+        struct memory *memory = *link;
         const struct instance *other = instances_find(oracle, instance->vm, memory->instance);
-        if (memory->instance == from && memory->overtaken_on != SIM_NONE) {
-            oracle_check(oracle, now, false, "%s resumes on %s from before it ran on %s",
-                         oracle_vm_name(oracle, instance->vm),
-                         oracle_node_name(oracle, instance->node),
-                         oracle_node_name(oracle, memory->overtaken_on));
-        }
         if (other != instance && (other == NULL || !other->running) && memory->life == life &&
             !clusters_forced_apart(oracle, instance->node, memory->node)) {
             memory->overtaken_on = instance->node;
+            *link = memory->next;
+            memory->next = all->overtaken;
+            all->overtaken = memory;
+        } else {
+            link = &memory->next;
         }
     }
     if (!instance->ran) {
         struct memory *own = arena_alloc(oracle->arena, sizeof *own);
-        *own = (struct memory){*first, instance->number, life, instance->node, SIM_NONE};
-        *first = own;
+        *own = (struct memory){all->current, instance->number, life, instance->node, SIM_NONE};
+        all->current = own;
     }
 }
 
@@ -96,7 +117,7 @@ static const struct reading readings[] = {
 
 static void *open_state(struct oracle_run *oracle)
 {
-    return arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof(struct memory *));
+    return arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof(struct memories));
 }
 
 const struct oracle_row commit_oracle = {
