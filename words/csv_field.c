@@ -13,7 +13,8 @@ static bool is_number(const char *text)
     return *end == '\0' && text[strspn(text, "+-.0123456789eE")] == '\0';
 }
 
-/* Some spreadsheets trim a field before they look at it. */
+/* Returns whether a spreadsheet would take the text for a formula. Leading blanks are skipped,
+ * because some spreadsheets trim a field first. */
 static bool starts_formula(const char *text)
 {
     return strspn(text + strspn(text, " \n"), "=+-@\t\r") > 0 && !is_number(text);

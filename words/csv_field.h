@@ -1,4 +1,5 @@
-/* words/csv_field.h - one field of a CSV file, which a spreadsheet shows and never runs.
+/* words/csv_field.h - writes a field of a CSV file so that a spreadsheet never runs it as a
+ * formula.
  *
  * Text that would start a formula gets an apostrophe in front. Numbers stay numbers. Control
  * characters other than tabs and line ends become U+FFFD, because a table may go to a terminal. */

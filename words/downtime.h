@@ -1,13 +1,16 @@
-/* words/downtime.h - when a VM is down. The judge asks this during a run, and the window when it
- * reads a recording, so that both give one figure for an outage.
+/* words/downtime.h - decides when a VM is down. The judge uses it during a run, and the window
+ * when it reads a recording, so that both give the same figure for an outage.
  *
- * There is a function for each kind of record that matters. It returns what has changed.
+ * There is a function for each relevant kind of record. Each updates the VM's state and returns
+ * what has changed.
  *
  *  D1. A VM that has never run is not down.
- *  D2. It is down from the moment that its instance or its host stops, or that its guest last
+ *  D2. A VM is down from the moment that its instance or its host stops, or that its guest last
  *      answered a heartbeat, until an instance runs.
- *  D3. Whatever is done to a VM on a host that hangs, it stays down until the thaw.
- *  D4. A VM that ran on until its lease expired was down from the moment that nobody reached it.
+ *  D3. A VM on a host that hangs stays down until the host thaws, whatever is done to the VM
+ *      there.
+ *  D4. A VM that kept running until its lease expired was down from the moment that it became
+ *      unreachable.
  *  D5. While a cluster runs two instances of a VM, the end of either is no outage.
  *  D6. A migration's downtime is the first pause of its VM between the step that stops the VM and
  *      the migration's end. It lasts until the VM runs again, on any node.
@@ -20,48 +23,52 @@
 #include "words/power_state.h"
 
 struct downtime_instance {
-    int64_t number; /* 0: there is none */
-    uint32_t node;  /* as the reader numbers them */
+    int64_t number; /* 0 if there is no instance. */
+    uint32_t node;  /* The node, in the caller's numbering. */
 };
 
-/* Of one VM. It starts as {0}. */
+/* The downtime state of one VM. Initialize it with {0}. */
 struct downtime {
-    struct downtime_instance last;  /* that runs, or ran last */
-    struct downtime_instance first; /* that runs beside it (D5) */
+    struct downtime_instance last;  /* The instance that runs, or ran last. */
+    struct downtime_instance first; /* An earlier instance that still runs beside `last` (D5). */
     sim_time runs_since;
-    sim_time down_since; /* while it `is_down` */
+    sim_time down_since; /* Valid while `is_down` is set. */
     bool is_down;
-    bool is_stopped, is_frozen; /* the last instance itself, whatever its host does */
+    /* The state of the last instance itself, independent of its host. */
+    bool is_stopped, is_frozen;
     bool host_hangs;
 };
 
 enum downtime_change {
     DOWNTIME_SAME,
-    DOWNTIME_DOWN, /* from now on, or for one more reason */
+    DOWNTIME_DOWN, /* The VM went down, or is down for one more reason. */
     DOWNTIME_UP,
     DOWNTIME_DOUBLED,
     DOWNTIME_FIRST_GOES_ON,
     DOWNTIME_SECOND_GOES_ON,
 };
 
-/* `vm.runs`. `is_peer`: its node is in one cluster with that of the last instance. */
+/* Handles `vm.runs`. `is_peer` says that the instance's node is in the same cluster as the node
+ * of the last instance. */
 enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
                                    struct downtime_instance instance, bool is_peer);
-/* `vm.paused`, `vm.gone` and `pc.stopped`. */
+/* Handles `vm.paused`, `vm.gone` and `pc.stopped`. */
 enum downtime_change downtime_stops(struct downtime *vm, sim_time now, int64_t instance);
-/* `pc.heartbeat`, which says that the guest has been silent since then, or else (SIM_NEVER) that it
+/* Handles `pc.heartbeat`. `silent_since` is when the guest last answered, or SIM_NEVER if it
  * answers again. */
 enum downtime_change downtime_heartbeat(struct downtime *vm, int64_t instance,
                                         sim_time silent_since);
-/* `machine.watchdog` of the node of the last instance. */
+/* Handles `machine.watchdog` of the node of the last instance. */
 enum downtime_change downtime_watchdog(struct downtime *vm, sim_time now);
 
-/* `machine.state` of the node of the last instance, and of the VM itself. */
+/* Handles `machine.state` of the node of the last instance. */
 enum downtime_change downtime_host_power(struct downtime *vm, sim_time now, enum power_state power);
+/* Handles `machine.state` of the VM itself. */
 enum downtime_change downtime_own_power(struct downtime *vm, sim_time now, enum power_state power);
 
-/* `group.lease-expired` of the node of the last instance, which has had no link on any of the VM's
- * networks since then, or has one (SIM_NEVER). True if `down_since` is earlier now (D4). */
+/* Handles `group.lease-expired` of the node of the last instance. `cut_off_since` is when that
+ * node lost its last link on the VM's networks, or SIM_NEVER if it still has one. Returns true
+ * if `down_since` has moved earlier (D4). */
 bool downtime_lease_expired(struct downtime *vm, sim_time cut_off_since);
 
 /* ---- the downtime of one migration (D6, D7) ---- */

@@ -1,4 +1,4 @@
-/* words/file_name.c - makes any text the name of a file. */
+/* words/file_name.c - converts any text to a file name. */
 #include "words/file_name.h"
 
 #include "sim/crc32c.h"

@@ -5,12 +5,13 @@
 #include <limits.h>
 #include <stdbool.h>
 
-/* Paths, or "" for what the folder lacks. */
+/* The paths of the failing and the passing run. A path is "" if the folder lacks that run. */
 struct finding_files {
     char failing[PATH_MAX], passing[PATH_MAX];
 };
 
-/* False if `path` is no folder. With `or_scenarios`, a scenario stands in for a missing recording. */
+/* Finds the recordings in the folder `path`. With `or_scenarios`, a scenario file is used in
+ * place of a missing recording. Returns false if `path` is not a folder. */
 bool finding_files_find(const char *path, bool or_scenarios, struct finding_files *out);
 
 #endif

@@ -4,13 +4,17 @@
 
 #include "words/arena.h"
 
-/* `path` as seen from `folder`, without "." and "NAME/..". It asks no file system. */
+/* Resolves `path` against `folder`, and removes "." and "NAME/..". It works on the text alone,
+ * without the file system. */
 const char *host_folder_join(struct arena *arena, const char *folder, const char *path);
-/* Of two such paths: the second from the first on, or NULL if it lies outside. */
+/* Returns `path` relative to `folder`, or NULL if it is outside the folder. Both must be
+ * normalized as by host_folder_join. */
 const char *host_folder_within(const char *folder, const char *path);
-/* The sorted paths of the entries that match an extended pattern of fnmatch(3), up to a NULL. */
+/* Returns the sorted paths of the folder's entries that match an extended pattern of fnmatch(3).
+ * The list ends with NULL. */
 const char **host_folder_paths(struct arena *arena, const char *folder, const char *pattern);
-/* With all that is in it. It follows no link, and enters no other file system. False and errno. */
+/* Removes a folder and all its content, without following links or entering other file systems.
+ * Returns false and sets errno on failure. */
 bool host_folder_remove(const char *folder);
 
 #endif

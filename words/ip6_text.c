@@ -1,4 +1,4 @@
-/* words/ip6_text.c - cuts brackets, zone and prefix off, and asks the C library. */
+/* words/ip6_text.c - strips brackets, zone and prefix, and parses the rest with the C library. */
 #include "words/ip6_text.h"
 
 #include <arpa/inet.h>

@@ -6,7 +6,8 @@
 
 #define IP6_TEXT_REFUSAL "is an IPv6 address, and only IPv4 is supported"
 
-/* As in "::1", "[::1]:3260", "fe80::1%eth0" and "2001:db8::/64". */
+/* Returns whether the text is an IPv6 address, such as "::1", "[::1]:3260", "fe80::1%eth0" or
+ * "2001:db8::/64". */
 bool ip6_text_is_address(const char *text);
 
 #endif

@@ -36,7 +36,8 @@ json_t *json_output_text(const char *text)
     return string;
 }
 
-/* A new reference to the value, or to its replacement. */
+/* Returns a new reference to the protected value, or to the string that replaces a large
+ * integer. */
 static json_t *protected_value(json_t *value)
 {
     if (!json_output_is_exact(json_integer_value(value))) {
@@ -57,7 +58,8 @@ void json_output_protect(json_t *container)
     }
 }
 
-/* Jansson hands over whole characters, and has escaped those below U+0020 in strings. */
+/* Writes a chunk of JSON with its control characters escaped. Jansson passes whole characters,
+ * and has already escaped those below U+0020 in strings. */
 static int put_escaped(const char *text, size_t length, void *out)
 {
     size_t plain = 0;

@@ -12,14 +12,17 @@
 /* Makes a lack of memory inside jansson end the program, instead of leaving values out. */
 void json_output_init(void);
 
+/* Returns whether the integer is within 2^53 of zero, so that a double holds it exactly. */
 bool json_output_is_exact(int64_t value);
-/* A string of any bytes, such as a file name (utf8_repair). A new reference. */
+/* Returns a new JSON string for a text of arbitrary bytes, such as a file name (see
+ * utf8_repair). */
 json_t *json_output_text(const char *text);
-/* Replaces the integers in an object or array that are not exact by strings. */
+/* Replaces each integer beyond 2^53 in an object or array, at any depth, with a string. */
 void json_output_protect(json_t *container);
-/* As json_dumpf, but it escapes every character that would steer a terminal (utf8_is_control). */
+/* Works like json_dumpf, but escapes every character that could control a terminal
+ * (utf8_is_control). */
 int json_output_print(const json_t *value, FILE *out, size_t flags);
-/* json_output_protect, then json_output_print. */
+/* Calls json_output_protect on the document, and prints it with json_output_print. */
 int json_output_dump(json_t *document, FILE *out, size_t flags);
 
 #endif

@@ -30,7 +30,8 @@ bool numeral_starts(const char *text)
     return digits_at(text + (*text == '.')) > 0;
 }
 
-/* The end of the whole part, including its groups of thousands. */
+/* Returns the end of a number's integer part, including its groups of thousands. Sets
+ * out->doubtful_mark if the mark is ambiguous. */
 static const char *whole_end(const char *text, struct numeral *out)
 {
     size_t leading = digits_at(text);

@@ -4,8 +4,8 @@
  *     1,500,000   1.500.000   1 500   1'500   1_500   thousands, in groups of three digits
  *     1,500.25   1.500,25                           both
  *
- * One point or comma before exactly three digits (1,500) may be either. It is read as a fraction,
- * and `doubtful_mark` leaves the decision to the caller. */
+ * A single point or comma before exactly three digits (1,500) may mark a fraction or thousands.
+ * It is read as a fraction, and `doubtful_mark` lets the caller decide. */
 #ifndef ORRERY_TESTBED_NUMERAL_H
 #define ORRERY_TESTBED_NUMERAL_H
 
@@ -16,10 +16,10 @@ __extension__ typedef unsigned __int128 numeral_wide;
 /* The value is mantissa / 10^decimals. */
 struct numeral {
     numeral_wide mantissa;
-    size_t length; /* of its text */
+    size_t length; /* The length of the number's text. */
     uint32_t decimals;
     bool negative, fraction;
-    char doubtful_mark; /* '.', ',' or 0 */
+    char doubtful_mark; /* The ambiguous '.' or ',', or 0 if there is none. */
 };
 
 bool numeral_starts(const char *text);

@@ -1,4 +1,5 @@
-/* words/order_lines.h - what the window and `orrery viz` say to each other, a line in each packet.
+/* words/order_lines.h - the protocol between the window and `orrery viz`, with one line per
+ * packet.
  *
  *     window ──► "order NS ITEM"   an item of the timeline as JSON, given at that instant
  *                "extend NS ITEM"  the same, at the very end of the run
@@ -6,11 +7,12 @@
  *            ◄── "again TEXT"      the recording has begun anew, with that order or without it
  *                "said TEXT"       nothing runs again; for people
  *
- * Each line of the window gets one answer, and the window sends no other before it has that. */
+ * Each line from the window gets one answer, and the window waits for that answer before it
+ * sends another line. */
 #ifndef ORRERY_WORDS_ORDER_LINES_H
 #define ORRERY_WORDS_ORDER_LINES_H
 
-/* The variable of the window's environment that has the number of its end of the socket. */
+/* The environment variable that gives the window the descriptor of its end of the socket. */
 #define ORDER_LINES_VARIABLE "ORRERY_ORDERS_FD"
 #define ORDER_LINES_BYTES    1024U
 

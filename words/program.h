@@ -1,10 +1,11 @@
-/* words/program.h - the running program, as a command that it prints has to name it. */
+/* words/program.h - the name of the running program, for the commands that messages suggest. */
 #ifndef ORRERY_WORDS_PROGRAM_H
 #define ORRERY_WORDS_PROGRAM_H
 
-/* "orrery", or a user's own program as it was called: only that one has the user's services. */
+/* Returns "orrery", or the name by which a user's own program was called, because only that
+ * program has the user's services. */
 const char *program_name(void);
-/* `name` is borrowed. */
+/* Sets the name that program_name returns. `name` is borrowed. */
 void program_set_name(const char *name);
 
 #endif

@@ -1,4 +1,5 @@
-/* Reasons that node software records, in the terms that reports use (report_add_reason).
+/* Rewords the reasons that node software records into the terms that reports use
+ * (report_add_reason).
  *
  * The text of a record is part of the run hash, so it cannot be reworded where it is written. */
 #include "words/report_text.h"
@@ -7,7 +8,8 @@
 
 #define TIMED_OUT "nothing moved on the connection for too long"
 
-/* At each position the first row that matches applies. */
+/* Pairs of a recorded phrase and its replacement. At each position of a text, the first matching
+ * row applies. */
 static const char *const phrases[][2] = {
     {"its disks did not become still: " TIMED_OUT, "its disk requests timed out"},
     {TIMED_OUT, "timed out after 5 s"}, /* any other time-out is named in the record */

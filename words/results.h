@@ -10,7 +10,7 @@
 struct result {
     enum order_outcome outcome;
     uint32_t cause;
-    const char *sentence; /* "done", "refused: node1 is off" */
+    const char *sentence; /* The result in words, such as "done" or "refused: node1 is off". */
 };
 
 enum cause_class {
@@ -26,7 +26,7 @@ enum cause_class {
 
 struct cause_row {
     enum cause_class class;
-    bool is_transient; /* it ends with the fault, or with the rival order */
+    bool is_transient; /* The cause ends when the fault or the competing order ends. */
     const char *meaning;
 };
 
@@ -36,13 +36,15 @@ extern const char *const outcome_words[ORDER_OUTCOMES + 1];
 extern const char *const cause_words[CAUSES + 1];
 extern const char *const cause_class_words[CAUSE_CLASSES + 1];
 
-/* A success has no cause, and any other outcome has one. The sentence is borrowed. */
+/* Returns a result whose cause fits its outcome: a success has CAUSE_NONE, and any other outcome
+ * has at least CAUSE_UNSPECIFIED. The sentence is borrowed. */
 struct result result_with(enum order_outcome outcome, uint32_t cause, const char *sentence);
-/* The same from a reason. */
+/* Works like result_with, taking the cause and the sentence from a reason (rt/reason.h). */
 struct result result_of(enum order_outcome outcome, const char *reason);
-/* How the sentence of most results begins: "failed in doubt". */
+/* Returns the words with which the sentences of most results with this outcome begin, such as
+ * "failed in doubt". */
 const char *result_lead(enum order_outcome outcome);
-/* The sentence without that lead and its colon. */
+/* Returns the result's sentence without the leading result_lead and its colon. */
 const char *result_detail(struct result result);
 
 #endif

@@ -11,7 +11,7 @@
 
 void terminal_write(FILE *out, const char *text, size_t length)
 {
-    size_t plain = 0; /* where the bytes begin that are yet to be written, and need no change */
+    size_t plain = 0; /* The start of the unwritten bytes that need no change. */
     for (size_t at = 0, taken = 0; at < length; at += taken) {
         uint32_t character = utf8_decode(text + at, length - at, &taken);
         if (character != UTF8_INVALID && !utf8_is_control(character)) {

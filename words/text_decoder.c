@@ -55,7 +55,8 @@ static uint32_t unit_at(const struct text_decoder *decoder, uint32_t offset)
     return unit;
 }
 
-/* D1: the widest encoding in which the text starts with a byte order mark or with ASCII. */
+/* Chooses the widest encoding in which the text starts with a byte order mark or with ASCII
+ * (D1). */
 static void detect_encoding(struct text_decoder *decoder)
 {
     for (decoder->unit_bytes = 4; decoder->unit_bytes > 1; decoder->unit_bytes /= 2) {
@@ -92,7 +93,8 @@ static void refuse_control(struct text_decoder *decoder, uint32_t character)
     FAIL(decoder, "the control character U+%04X is not allowed in text; %s", character, advice);
 }
 
-/* D2. Returns the number of bytes written. */
+/* Writes one character as UTF-8, normalizing line ends and dropping marks (D2). Returns the
+ * number of bytes written. */
 static size_t put_character(struct text_decoder *decoder, uint32_t character, char *out)
 {
     bool completes_crlf = character == '\n' && decoder->after_cr;
@@ -136,7 +138,7 @@ static size_t put_invalid(struct text_decoder *decoder, char *out)
     return 1;
 }
 
-/* The first pending character; UTF8_INVALID if it is invalid or incomplete. */
+/* Returns the first pending character, or UTF8_INVALID if it is invalid or incomplete. */
 static uint32_t peek(const struct text_decoder *decoder, size_t *taken)
 {
     if (decoder->unit_bytes == 1) {
@@ -168,7 +170,7 @@ static size_t drain(struct text_decoder *decoder, bool at_end, char *out)
     while (decoder->unit_bytes != 0 && decoder->pending_count > 0 && !has_failed(decoder)) {
         size_t taken = 0;
         uint32_t character = peek(decoder, &taken);
-        if (decoder->after_ctrl_z) { /* it was not the last character */
+        if (decoder->after_ctrl_z) { /* The Ctrl-Z was not the last character. */
             decoder->after_ctrl_z = false;
             written += put_character(decoder, CTRL_Z, out + written);
             continue;

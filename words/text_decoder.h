@@ -17,8 +17,10 @@
 #define TEXT_DECODED_BYTES(length) ((length) + (length) / 2 + 8)
 
 enum text_mode {
-    TEXT_STRICT,  /* control characters and invalid UTF-8 are errors */
-    TEXT_LENIENT, /* they are passed on, for formats with fields that may hold any byte */
+    TEXT_STRICT, /* control characters and invalid UTF-8 are errors */
+    /* control characters and invalid UTF-8 pass through, for formats whose fields may hold any
+     * byte */
+    TEXT_LENIENT,
 };
 
 struct text_error {
@@ -33,7 +35,8 @@ struct text_decoder {
     bool after_cr, after_ctrl_z;
     uint8_t pending[4]; /* the start of an incomplete character */
     uint32_t pending_count;
-    struct text_error error; /* its line and column follow the text until there is a cause */
+    /* Its line and column track the current position until an error occurs. */
+    struct text_error error;
 };
 
 void text_decoder_init(struct text_decoder *decoder, enum text_mode mode);
@@ -41,8 +44,8 @@ void text_decoder_init(struct text_decoder *decoder, enum text_mode mode);
 size_t text_decoder_feed(struct text_decoder *decoder, const uint8_t *bytes, size_t length,
                          bool is_last, char *out);
 
-/* Decodes a whole text, or the part before its first error. `length` is that of the input, then
- * that of the result, which is zero-terminated. The caller frees it. */
+/* Decodes a whole text, or the part before its first error. `*length` is the length of the input
+ * on entry, and of the result on return. The result is zero-terminated, and the caller frees it. */
 SIM_CHECKED char *text_decode(const void *bytes, size_t *length, enum text_mode mode,
                               struct text_error *error);
 

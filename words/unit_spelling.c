@@ -8,7 +8,8 @@
 
 #include "sim/assert.h"
 
-/* A spelling that stands in two rows is ambiguous. Micro is the micro sign or the Greek letter. */
+/* The other spellings of each unit. A spelling that is in two rows is ambiguous. Micro may be
+ * the micro sign or the Greek letter. */
 static const struct {
     enum quantity_kind kind;
     const char *name, *spellings;
@@ -46,7 +47,8 @@ static const struct prefix {
     {"T", "Ti", "T|tera", "Ti|tebi"},
 };
 
-/* Steps over the longest of the spellings that the text starts with, in any case. */
+/* Advances `*text` past the longest of the '|'-separated spellings that it starts with, ignoring
+ * case. Returns whether any matched. */
 static bool take(const char **text, const char *spellings)
 {
     size_t longest = 0;
@@ -72,7 +74,8 @@ static void add(struct unit_meanings *out, const char *prefix, const char *unit)
     snprintf(out->names[out->count++], UNIT_SPELLING_BYTES, "%s%s", prefix, unit);
 }
 
-/* Steps over a prefix. For a binary one, or none, both names of the result are the same. */
+/* Advances `*text` past a unit prefix, and returns the prefix. For a binary prefix, or none,
+ * both names in the result are the same. */
 static struct prefix take_prefix(const char **text)
 {
     for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++) {
@@ -93,7 +96,8 @@ static struct prefix take_prefix(const char **text)
     return (struct prefix){.decimal = "", .binary = ""};
 }
 
-/* "G" and "KB" are powers of 1,024 in some programs and of 1,000 in others. */
+/* Adds the units that a spelling of a size can mean. "G" and "KB" get two meanings, because they
+ * are powers of 1,024 in some programs and of 1,000 in others. */
 static void spell_size(const char *written, struct unit_meanings *out)
 {
     const char *rest = written;
@@ -110,7 +114,8 @@ static void spell_size(const char *written, struct unit_meanings *out)
     add(out, prefix.decimal, "B");
 }
 
-/* A lone b is a bit and B a byte, unless the rest shows that the writer ignores case. */
+/* Adds the units that a spelling of a rate can mean. A lone b is a bit and B a byte, unless the
+ * rest shows that the writer ignores case. */
 static void spell_rate(const char *written, struct unit_meanings *out)
 {
     const char *rest = written;

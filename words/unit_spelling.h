@@ -9,7 +9,8 @@
 #define UNIT_SPELLING_BYTES 32u
 
 struct unit_meanings {
-    uint32_t count; /* 0: unknown; 2: ambiguous */
+    /* The number of meanings: 0 if the spelling is unknown, 2 if it is ambiguous. */
+    uint32_t count;
     char names[2][UNIT_SPELLING_BYTES];
 };
 

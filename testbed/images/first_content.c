@@ -6,11 +6,14 @@
 
 #define SECTOR_BYTES 512u
 
-/* `count` pages of `used` from its first on, as the patterns from `base` on. */
+/* Maps `count` pages of the disk, starting at `first`, to their place in the file, and fills
+ * them with consecutive patterns starting at `base`. If blocks have bitmaps, full bitmaps go
+ * between the blocks. */
 static void lay_out(struct extent_map *file_pages, const struct vhd_claim *claim, uint64_t first,
                     uint64_t count, struct page base)
 {
-    uint64_t before = first - claim->offset / PAGE_BYTES; /* in its first block */
+    /* The pages before `first` in its block. */
+    uint64_t before = first - claim->offset / PAGE_BYTES;
     struct extent extent = {.first = claim->file_offset / PAGE_BYTES + before,
                             .count = count,
                             .shape = EXTENT_RUN,
@@ -29,6 +32,8 @@ static void lay_out(struct extent_map *file_pages, const struct vhd_claim *claim
     page_unref(file_pages->pool, extent.gap);
 }
 
+/* Lays out the `used` pages, and then overwrites the first `stale_pages` of them with other
+ * patterns. */
 static void lay_out_used(struct extent_map *file_pages, const struct vhd_claim *claim,
                          const struct first_content *content)
 {
@@ -50,7 +55,7 @@ enum rt_error first_content_place_used(struct rt *rt, struct vhd *vhd,
         return RT_OK;
     }
     vhd_info(vhd, &info);
-    if (info.kind == VHD_FIXED) { /* a new one has its blocks in order */
+    if (info.kind == VHD_FIXED) { /* A new fixed disk has its blocks in order. */
         err = vhd_extent(rt, vhd, claim.offset, &extent, RT_FOREVER);
         claim.file_offset = extent.file_offset;
     } else {

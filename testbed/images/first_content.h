@@ -1,7 +1,8 @@
-/* testbed/images/first_content.h - puts what a disk begins with into the form in which it is stored.
+/* testbed/images/first_content.h - writes the initial content of a disk in the disk's storage
+ * format.
  *
- * Its `used` data are never written page by page. A VHD or VHDX only gets the entries of its table,
- * and the data become one or two extents of the file. */
+ * The `used` data of a disk are never written page by page. A VHD or VHDX only gets the entries
+ * of its block table, and the data become one or two extents of the file. */
 #ifndef ORRERY_TESTBED_IMAGES_FIRST_CONTENT_H
 #define ORRERY_TESTBED_IMAGES_FIRST_CONTENT_H
 
@@ -9,13 +10,14 @@
 #include "san/disk/block_witness.h"
 #include "testbed/images/memory_disk.h"
 
-/* Start with {0}: zeroes. */
+/* The initial content of a disk. The value {0} describes a disk of zeroes. */
 struct first_content {
-    /* At the disk's start, a file that image_reader_open takes; or NULL. It ends before `used`. */
+    /* The image at the start of the disk, in a format that image_reader_open accepts, or NULL.
+     * The image ends before `used` begins. */
     const uint8_t *image;
     uint64_t image_bytes;
-    struct block_fill used; /* at its end */
-    uint64_t stale_pages;   /* so many of those hold other patterns, as in an old backup */
+    struct block_fill used; /* The pattern pages at the end of the disk. */
+    uint64_t stale_pages;   /* How many pages of `used` hold other patterns, as in an old backup. */
 };
 
 static inline bool first_content_is_empty(const struct first_content *content)
@@ -23,16 +25,19 @@ static inline bool first_content_is_empty(const struct first_content *content)
     return content->image == NULL && content->used.count == 0;
 }
 
-/* For a new disk, in this order. The caller copies `file_pages`, by pages of the file, into the file
- * between the two calls. */
+/* Allocates the blocks for the `used` data in a new VHD, and puts the data into `file_pages`,
+ * which is indexed by page of the file. The caller copies `file_pages` into the file, and then
+ * calls first_content_write_image. */
 RT_CHECKED enum rt_error first_content_place_used(struct rt *rt, struct vhd *vhd,
                                                   const struct first_content *content,
                                                   struct extent_map *file_pages);
+/* Writes the content's image, if there is one, to the start of the VHD's disk. */
 RT_CHECKED enum rt_error first_content_write_image(struct rt *rt, struct vhd *vhd,
                                                    const struct first_content *content);
 
-/* Makes an empty part of a disk or LUN hold it: as it is if `shape` has no kind, or else in a file
- * (cluster/storage/storage_vhd.h). NO_SPACE. */
+/* Writes the content into an empty area of a disk or LUN: raw if `shape` has no kind, and
+ * otherwise as a VHD file (cluster/storage/storage_vhd.h). Returns RT_NO_SPACE if the area is
+ * too small. */
 RT_CHECKED enum rt_error first_content_fill_area(struct memory_disk *area,
                                                  struct storage_vhd_shape shape,
                                                  const struct first_content *content);

@@ -1,4 +1,4 @@
-/* testbed/images/image_reader.c - asks san/vhd where a disk's data lie in its file. */
+/* testbed/images/image_reader.c - uses san/vhd to find a disk's data in its file. */
 #include "testbed/images/image_reader.h"
 
 #include "san/scsi/scsi_device.h"
@@ -87,7 +87,7 @@ static void read_page(struct image_reader *reader, uint8_t page[PAGE_BYTES])
     while (at < page_end && at < reader->bytes) {
         if (at >= extent->offset + extent->bytes) {
             enum rt_error err = vhd_extent(&reader->node.rt, reader->vhd, at, extent, RT_FOREVER);
-            SIM_ASSERT(err == RT_OK); /* opening has found every block within the file */
+            SIM_ASSERT(err == RT_OK); /* Opening has checked that every block is within the file. */
         }
         uint64_t end = extent->offset + extent->bytes;
         if (extent->allocated) {

@@ -20,7 +20,7 @@ uint64_t memory_disk_page_count(const struct memory_disk *disk)
     return (disk->bytes + PAGE_BYTES - 1) / PAGE_BYTES;
 }
 
-/* Takes over the reference. Zeroes take no space. */
+/* Stores a page in the map, taking over the caller's reference. The zero page becomes a hole. */
 static void put_handle(struct extent_map *pages, uint64_t number, struct page page)
 {
     if (page_same_handle(page, page_zero())) {
@@ -42,7 +42,8 @@ uint64_t memory_disk_next_data(const struct memory_disk *disk, uint64_t page, ui
     return page;
 }
 
-/* A page that repeats the one before it is kept once: empty tables and full bitmaps are long. */
+/* Stores a copy of `bytes` as a page. A page that equals the previous page shares its memory,
+ * because empty tables and full bitmaps are long. */
 static void put_page(struct extent_map *pages, uint64_t number, const uint8_t *bytes)
 {
     struct page before = number > 0 ? extent_map_get(pages, number - 1) : page_zero();
@@ -79,7 +80,7 @@ void memory_disk_close(struct memory_disk *disk)
     extent_map_close(&disk->pages);
 }
 
-/* How much of [at, end) lies in the first page. */
+/* Returns how many bytes of [at, end) are in the page that contains `at`. */
 static uint32_t piece_at(uint64_t at, uint64_t end)
 {
     uint64_t room = PAGE_BYTES - at % PAGE_BYTES;
@@ -149,6 +150,8 @@ static void write_slice(struct memory_disk *disk, uint64_t at, const struct rt_s
     }
 }
 
+/* Answers a block status request: whether the page at `at` is allocated, and for how many
+ * sectors that status holds. */
 static void tell_status(const struct memory_disk *disk, uint64_t at, uint64_t end,
                         struct rt_disk_request *request)
 {
@@ -159,6 +162,7 @@ static void tell_status(const struct memory_disk *disk, uint64_t at, uint64_t en
         ((page * PAGE_BYTES < end ? page * PAGE_BYTES : end) - at) / SECTOR_BYTES;
 }
 
+/* Executes a request to the disk's medium. */
 static enum rt_error run(struct rt *rt, void *context, struct rt_disk_request *request,
                          rt_time deadline)
 {

@@ -1,4 +1,4 @@
-/* testbed/images/memory_folder.c - a list of memory disks with names, which can grow. */
+/* testbed/images/memory_folder.c - a list of named memory disks that can grow. */
 #include "testbed/images/memory_folder.h"
 
 #include <stdlib.h>
@@ -43,6 +43,7 @@ struct memory_file *memory_folder_add(struct memory_folder *folder, const char *
     return file;
 }
 
+/* Returns the link that points to the named file, or the NULL link at the end of the list. */
 static struct memory_file **find(struct memory_folder *folder, const char *name)
 {
     struct memory_file **link = &folder->files;
@@ -70,6 +71,7 @@ static enum rt_error open_file(struct folder *base, const char *name, bool write
     return RT_OK;
 }
 
+/* Unlinks and frees a file. */
 static void drop(struct memory_file **link)
 {
     struct memory_file *file = *link;

@@ -18,13 +18,15 @@ struct memory_folder {
     struct folder folder;
     struct page_pool *pool;
     struct memory_file *files;
-    /* Optional: the content of a file that is opened and is not here yet. False if there is none. */
+    /* An optional callback that supplies the content of a file that is opened but is not yet in
+     * the folder. It returns false if there is no such file. */
     bool (*fetch)(void *context, const char *name, struct sparse_file *out);
     void *context;
 };
 
+/* Returns an empty folder whose files use `pool`. */
 struct memory_folder memory_folder_of(struct page_pool *pool);
-/* A new file of zeroes. */
+/* Adds a file of zeroes to the folder, and returns the file. */
 struct memory_file *memory_folder_add(struct memory_folder *folder, const char *name,
                                       uint64_t bytes);
 void memory_folder_close(struct memory_folder *folder);

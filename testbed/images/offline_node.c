@@ -75,6 +75,7 @@ static void copy_out(struct rt *rt, struct rt_page page, uint32_t offset, uint32
     page_copy_out(node_of(rt)->pool, (struct page){page.v}, offset, length, out);
 }
 
+/* Makes one page from slices whose lengths add up to a page. */
 static enum rt_error make(struct rt *rt, const struct rt_slice *items, uint32_t count,
                           struct rt_page *out)
 {

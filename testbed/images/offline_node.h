@@ -13,10 +13,10 @@
 #include "sim/pages/page.h"
 
 struct offline_node {
-    struct rt rt;           /* first */
-    struct page_pool *pool; /* borrowed; an rt_page is a handle of it */
-    uint64_t allocations;   /* that are alive */
-    uint64_t draws;         /* a counter that stands in for chance */
+    struct rt rt;           /* Must be the first member. */
+    struct page_pool *pool; /* The borrowed pool to which the node's rt_page handles refer. */
+    uint64_t allocations;   /* The number of allocations that have not been freed. */
+    uint64_t draws;         /* A counter that takes the place of random numbers. */
 };
 
 struct offline_node offline_node_of(struct page_pool *pool);

@@ -24,7 +24,7 @@ struct reader {
     size_t length, capacity, limit;
 };
 
-/* These functions return 0 or an errno. */
+/* Appends `number` to the result, followed by `page` unless that is NULL. Returns 0 or an errno. */
 static int append(struct reader *reader, uint64_t number, const uint8_t *page)
 {
     if (reader->length / ENTRY_BYTES >= reader->limit / PAGE_BYTES) {
@@ -47,6 +47,8 @@ static int append(struct reader *reader, uint64_t number, const uint8_t *page)
     return 0;
 }
 
+/* Reads up to STEP_BYTES at `at`, and appends the pages that are not zero. Returns 0 or an
+ * errno. */
 static int read_step(struct reader *reader, uint64_t at, uint64_t size)
 {
     static const uint8_t zeroes[PAGE_BYTES];
@@ -68,7 +70,8 @@ static int read_step(struct reader *reader, uint64_t at, uint64_t size)
     return error;
 }
 
-/* Where the next data at or behind `at` are, and how many bytes; 0 if there are none. */
+/* Moves `*at` to the next data at or after that offset. Returns the length of the data, or 0 if
+ * none are left. */
 static uint64_t next_run(int fd, uint64_t *at, uint64_t size)
 {
     off_t data = lseek(fd, (off_t)*at, SEEK_DATA);
@@ -80,9 +83,10 @@ static uint64_t next_run(int fd, uint64_t *at, uint64_t size)
     return hole > data ? (uint64_t)(hole - data) : 0;
 }
 
-/* Reading a file that is far too large would take minutes, so a sample of its pages decides: one
- * from each of SAMPLES equal parts. The margin is more than four standard deviations, and whatever
- * is within it is read. */
+/* Returns whether a sample shows that the file has more nonzero data than the limit. Reading a
+ * file that is far too large would take minutes. The sample has one page from each of SAMPLES
+ * equal parts. The error bound is more than four standard deviations, and a file within the
+ * bound is read. */
 static bool is_surely_too_large(const struct reader *reader, uint64_t size)
 {
     static const uint8_t zeroes[PAGE_BYTES];
@@ -115,6 +119,7 @@ static bool is_surely_too_large(const struct reader *reader, uint64_t size)
     return hits > margin && (hits - margin) * part > reader->limit;
 }
 
+/* Appends the size of the file and all its nonzero pages. Returns 0 or an errno. */
 static int read_pages(struct reader *reader, uint64_t size)
 {
     int error = size <= SPARSE_FILE_BYTES_MAX && !is_surely_too_large(reader, size)

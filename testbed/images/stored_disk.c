@@ -10,7 +10,7 @@ static uint64_t least(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
-/* As far as both disks reach. */
+/* Copies a range of bytes between disks, stopping at the end of either disk. */
 static void copy(struct memory_disk *to, uint64_t at, const struct memory_disk *from,
                  uint64_t from_at, uint64_t bytes)
 {
@@ -31,6 +31,8 @@ static void copy(struct memory_disk *to, uint64_t at, const struct memory_disk *
     }
 }
 
+/* Copies the allocated data of the VHD in `file` into `content`. Returns false if the VHD is
+ * unreadable. */
 static bool unpack_vhd(struct memory_disk *file, struct memory_disk *content, bool *needs_parent)
 {
     struct offline_node node = offline_node_of(file->pages.pool);
@@ -77,11 +79,11 @@ bool stored_disk_from_area(const struct memory_disk *area, struct memory_disk *c
 
 #define EXTENTS_AT_ONCE 512u
 
-/* Goes through the extents of a file. Begin with the first two members. */
+/* An iterator over the extents of a file. Initialize only `image` and `inode`. */
 struct extent_walk {
     struct volume_image *image;
     uint32_t inode, count, next;
-    uint64_t end; /* sector of the file, behind the extents so far */
+    uint64_t end; /* The sector of the file that follows the extents returned so far. */
     struct ext4_extent extents[EXTENTS_AT_ONCE];
 };
 
@@ -100,7 +102,8 @@ static const struct ext4_extent *next_extent(struct extent_walk *walk)
     return extent;
 }
 
-/* False if there is no such file, or it is empty; then there is nothing to close. */
+/* Reads a file of the volume into `out`. Returns false if the file is missing or empty; `out`
+ * then needs no closing. */
 static bool read_file(struct volume_image *image, const char *path, struct ext4_file *entry,
                       struct memory_disk *out)
 {

@@ -13,7 +13,8 @@ struct opening {
     char why[2 * VHD_CHAIN_PATH_BYTES + VHD_WHY_BYTES];
 };
 
-/* `path` counts from the directory of `beside`. NULL if there is no such file. */
+/* Opens the file of a new link. `path` is relative to the directory of `beside`. Returns NULL if
+ * there is no such file. */
 static struct vhd_chain *open_file(struct opening *opening, const char *beside, const char *path)
 {
     struct vhd_chain *link = calloc(1, sizeof *link);
@@ -30,6 +31,7 @@ static struct vhd_chain *open_file(struct opening *opening, const char *beside, 
     return link;
 }
 
+/* Opens or reopens the link's VHD, on top of its parent if the link has one. */
 static bool open_vhd(struct opening *opening, struct vhd_chain *link)
 {
     char why[VHD_WHY_BYTES] = "the file is empty";
@@ -47,7 +49,7 @@ static bool open_vhd(struct opening *opening, struct vhd_chain *link)
     return false;
 }
 
-/* True also if it needs none. */
+/* Finds the disk's parent. Returns true if the parent was found, or if the disk has none. */
 static bool find_parent(struct opening *opening, struct vhd_chain *link)
 {
     char named[VHD_CHAIN_PATH_BYTES];
@@ -67,7 +69,8 @@ static bool find_parent(struct opening *opening, struct vhd_chain *link)
     return link->parent != NULL || info.kind != VHD_DIFFERENCING;
 }
 
-/* Each disk is opened alone to find its parent, and then again on top of it. */
+/* Opens all disks of the chain. Each disk is opened alone to find its parent, and then again on
+ * top of the parent. */
 static bool follow(struct opening *opening, struct vhd_chain *chain)
 {
     struct vhd_chain *links[VHD_CHAIN_MAX];

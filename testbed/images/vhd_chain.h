@@ -13,12 +13,14 @@ struct vhd_chain {
     char path[VHD_CHAIN_PATH_BYTES];
 };
 
-/* On an offline_node. NULL and a message if a file is missing, is damaged, or is another disk. */
+/* Opens a VHD and all its parents, on an offline_node. Returns NULL and a message in `why` if a
+ * file is missing, is damaged, or is not the disk that its child expects. */
 struct vhd_chain *vhd_chain_open(struct rt *rt, struct folder *folder, const char *path, char *why,
                                  size_t why_capacity);
-/* Writes nothing. NULL is fine. */
+/* Closes the chain without writing anything. `chain` may be NULL. */
 void vhd_chain_close(struct rt *rt, struct vhd_chain *chain);
-/* Writes its content into an empty file, as one dynamic VHD. */
+/* Writes the content of the chain into an empty file, as one dynamic VHD, or as a VHDX if it is
+ * too large for a VHD. */
 RT_CHECKED enum rt_error vhd_chain_flatten(struct rt *rt, const struct vhd_chain *chain,
                                            struct folder_file *file);
 

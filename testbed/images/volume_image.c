@@ -13,13 +13,15 @@
 
 #define SECTOR_BYTES 512u
 
+/* Derives a 16-byte identifier from a name. */
 static void identify(const char *name, uint8_t identifier[16])
 {
     put_be64(identifier, page_digest(name, strlen(name)));
     put_be64(identifier + 8, page_digest(identifier, 8));
 }
 
-/* Words an error of a call about `what`, unless the call has done so. */
+/* Returns whether `err` is RT_OK. Otherwise writes a message about `what` into image->why,
+ * unless the failed call has already written one. */
 static bool succeeded(struct volume_image *image, enum rt_error err, const char *what)
 {
     if (err != RT_OK && image->why[0] == '\0') {
@@ -56,7 +58,8 @@ bool volume_image_format(struct volume_image *image, struct memory_disk *disk, c
                      ext4_mount(&image->node.rt, &medium, &image->fs, image->why, RT_FOREVER), "");
 }
 
-/* Files that people take for images of a file system. */
+/* Adds a hint to image->why if the medium has a format that people mistake for an image of a
+ * file system. */
 static void explain_other_format(struct volume_image *image)
 {
     static const struct {
@@ -110,7 +113,7 @@ bool volume_image_open(struct volume_image *image, struct memory_disk *disk)
 void volume_image_close(struct volume_image *image)
 {
     if (image->fs != NULL) {
-        /* If it fails, the journal still holds everything. */
+        /* If unmounting fails, the journal still holds everything. */
         (void)!ext4_unmount(image->fs, RT_FOREVER);
         ext4_free(image->fs);
         image->fs = NULL;
@@ -170,7 +173,8 @@ struct file {
     struct vhd *vhd;
 };
 
-/* Up to a page of a request, within one extent or one hole. Only files without holes are written. */
+/* Executes the next piece of a request and advances `*done`. A piece is at most a page, within
+ * one extent or one hole. Only files without holes may be written. */
 static enum rt_error run_piece(struct rt *rt, const struct file *file,
                                struct rt_disk_request *request, uint64_t *done)
 {
@@ -302,7 +306,8 @@ static bool fits_parent(struct file *child, const char *path, const struct file 
     return true;
 }
 
-/* The files are open on return, as far as `count` says. */
+/* Opens the first link of the chain and all its parents. On return, even after a failure, the
+ * first chain->count files are open. */
 static bool open_chain(struct volume_image *image, struct file *files, struct volume_chain *chain)
 {
     for (struct volume_link *link = chain->links;; link++) {
@@ -345,6 +350,7 @@ bool volume_image_chain(struct volume_image *image, const char *path, struct vol
     return good;
 }
 
+/* Creates an empty file and the directories above it. */
 static enum rt_error create_file(struct file *file, const char *path)
 {
     for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
@@ -389,7 +395,7 @@ static bool create_vhd(struct file *file, const struct volume_vhd *vhd)
     return succeeded(image, err, vhd->path);
 }
 
-/* Copies pages of the file, by their numbers in it, onto the volume. */
+/* Copies `pages`, which are indexed by page of the file, into the file's extents on the volume. */
 static bool put_pages(const struct file *file, const struct extent_map *pages)
 {
     const uint64_t page_sectors = PAGE_BYTES / SECTOR_BYTES;
@@ -431,7 +437,8 @@ static bool write_content(struct file *file, const struct volume_vhd *vhd)
     return ok;
 }
 
-/* The layout is that of cluster/volumes/csv_disk.c: zeroes, and for a VHD a copy of the footer at the end. */
+/* Extends the file by room for further blocks. The layout is that of cluster/volumes/csv_disk.c:
+ * zeroes, and for a VHD a copy of the footer at the end. */
 static enum rt_error add_spare_room(struct file *file, uint64_t bytes)
 {
     struct rt *rt = &file->image->node.rt;

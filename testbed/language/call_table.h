@@ -6,7 +6,8 @@
 
 #include "rt/rt.h"
 
-/* NAME, name, the error that a fault gives it (OK: a correct caller gets none), and whether it HANGS. */
+/* Each row has the call's name in upper and in lower case, the error that an injected fault
+ * returns (OK if a correct caller never gets an error), and whether the call can hang. */
 /* clang-format off */
 #define CALL_TABLE(ROW) \
     ROW(ALLOC, alloc, NO_MEMORY, AT_ONCE) \
@@ -48,7 +49,7 @@ enum call_name { CALL_TABLE(CALL_NAME) CALL_NAMES };
 #undef CALL_NAME
 
 struct call_row {
-    const char *word; /* "rt_store_put" */
+    const char *word; /* The name of the call, such as "rt_store_put". */
     enum rt_error error;
     bool hangs;
 };

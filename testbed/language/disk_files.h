@@ -5,7 +5,8 @@
 #include "cluster/storage/storage_vhd.h"
 #include "testbed/language/scenario_vms.h"
 
-/* Of the disk's own file; its kind is 0 if it has none. The format is that of its snapshots too. */
+/* Returns the format, kind and size of the disk's own file. The kind is 0 if the disk has no
+ * file. The disk's snapshots have the same format. */
 static inline struct storage_vhd_shape disk_file_shape(const struct scenario_vm_disk *disk)
 {
     bool is_vhdx = scenario_as_is_vhdx(disk->as) || scenario_disk_largest(disk) > VHD_BYTES_MAX;
@@ -21,7 +22,7 @@ static inline const char *disk_file_suffix(const struct scenario_vm_disk *disk)
     return scenario_as_is_vhdx(disk->as) ? "vhdx" : "vhd";
 }
 
-/* NULL, or why a disk of that size cannot lie so. */
+/* Returns why a disk of this size cannot be stored in the form `as`, or NULL if it can. */
 static inline const char *disk_file_obstacle(enum scenario_disk_as as, int64_t size_bytes)
 {
     if (as < SCENARIO_AS_VHD || size_bytes <= VHD_BYTES_MAX) {

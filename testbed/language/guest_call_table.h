@@ -7,22 +7,24 @@
 
 #include "testbed/language/call_table.h"
 
-/* How the first arguments name the object. */
+/* How the first arguments of a call identify the object that it works on. */
 enum guest_call_object { NAMES_NOTHING, NAMES_DESCRIPTOR, NAMES_PATH, NAMES_FOLDER_AND_PATH };
 
-/* What a call can leave behind, for others to see. */
+/* The externally visible effect that a call can have. */
 enum guest_effect {
     EFFECT_NONE,
-    EFFECT_CHANGE, /* of a file or a folder */
+    EFFECT_CHANGE, /* The call changes a file or a folder. */
     EFFECT_SYNC,
     EFFECT_SEND,
     EFFECT_DISK_WRITE,
     EFFECT_DISK_FLUSH,
     EFFECTS,
-    EFFECT_BY_FLAGS /* in the table: a change if the argument behind the path creates or truncates */
+    /* Only in the table: a change if the flags after the path create or truncate. */
+    EFFECT_BY_FLAGS
 };
 
-/* Number, word, object and effect. Requests to disks have numbers that Linux does not use. */
+/* Each row has the call's number, word, object and effect. Requests to disks have numbers that
+ * Linux does not use. */
 /* clang-format off */
 #define GUEST_CALL_TABLE(ROW) \
     ROW(0, "read", DESCRIPTOR, NONE) \
@@ -77,13 +79,14 @@ enum guest_effect {
 enum { GUEST_DISK_WRITE = 510, GUEST_DISK_FLUSH, GUEST_CALL_NUMBERS };
 
 struct guest_call_row {
-    const char *word; /* NULL: the table lacks that number */
+    const char *word; /* NULL if the table has no call with this number. */
     enum guest_call_object object;
     enum guest_effect effect;
 };
 extern const struct guest_call_row guest_call_table[GUEST_CALL_NUMBERS];
 
-/* The `name` of a scenario's call is an enum call_name, or this. */
+/* Converts the number of a guest call to the `name` of a scenario's call. Lower values of `name`
+ * are an enum call_name. */
 #define GUEST_CALL_NAME(number) ((int)CALL_NAMES + (int)(number))
 const char *call_word(int name);
 

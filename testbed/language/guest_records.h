@@ -1,6 +1,7 @@
-/* testbed/language/guest_records.h - what the software of guests says and does (testbed/agents).
+/* testbed/language/guest_records.h - the records of the output and activity of guest software
+ * (testbed/agents).
  *
- * The origin is the VM, or the action that runs the command or has the operation. */
+ * The origin of a record is the VM, or the action that runs the command or owns the operation. */
 #ifndef ORRERY_TESTBED_GUEST_RECORDS_H
 #define ORRERY_TESTBED_GUEST_RECORDS_H
 
@@ -74,13 +75,16 @@ enum guest_checkup {
     GUEST_CHECKUP_NOT_JUDGED
 };
 
-/* "SIGSEGV" for a status of 139, as shells and the agent give it. NULL if it stands for no signal. */
+/* Returns the signal that an exit status from a shell or the agent stands for, such as "SIGSEGV"
+ * for 139. Returns NULL if the status stands for no signal. */
 const char *guest_signal_name(int64_t status);
-/* "is ready", for an enum agent_state. */
+/* Returns the words for an enum agent_state, such as "is ready". */
 const char *guest_state_words(int64_t state);
 
-/* Whether it shows a bug, and whether it shows what was hoped for. */
+/* Returns whether the record shows a bug: an `unreachable` assertion was reached, or an `always`
+ * assertion was false. */
 bool guest_assertion_fails(const struct guest_assertion_fields *said);
+/* Returns whether a `reachable` assertion was reached, or a `sometimes` assertion was true. */
 bool guest_assertion_is_met(const struct guest_assertion_fields *said);
 
 #endif

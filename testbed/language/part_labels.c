@@ -14,13 +14,14 @@
 #include <string.h>
 
 struct bearer {
-    struct scenario_label *label; /* NULL: its kind has no labels */
+    struct scenario_label *label; /* NULL if parts of this kind have no labels. */
     const struct yaml_node *source;
     const struct scenario_name *name;
 };
 
 #define BEARER(item) ((struct bearer){.label = &(item)->label, .source = (item)->source})
 
+/* Returns the label and the YAML source of a part. */
 static struct bearer bearer_of(const struct scenario *scenario, struct scenario_part part)
 {
     switch (part.kind) {
@@ -65,14 +66,16 @@ const char *part_shown(const struct scenario *scenario, struct scenario_part par
     return label != NULL ? label->shown : scenario_part_name(scenario, part);
 }
 
-/* Controls, and the marks that break a line or turn the direction of all that follows. */
+/* Returns whether a character would disturb the display: the replacement character, a control
+ * from 0x7f on, or a mark that breaks the line or changes the text direction. */
 static bool disturbs(uint32_t code)
 {
     return code == UTF8_REPLACEMENT || (code >= 0x7f && code < 0xa0) ||
            (code >= 0x2028 && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069);
 }
 
-/* Each run of blanks and disturbing characters becomes one space, and none at either end. */
+/* Returns a copy of `text` in which each run of blanks and control characters is one space, with
+ * no space at either end. */
 static const char *on_one_line(struct arena *arena, const char *text)
 {
     size_t length = strlen(text), used = 0;
@@ -100,7 +103,8 @@ static int by_label(const void *a, const void *b)
     return order != 0 ? order : strcmp(x->name->name, y->name->name);
 }
 
-/* `before` has the label that sorts before it, or is NULL. */
+/* Reports a label that is empty, too long or ambiguous (L1). `before` is the previous part in
+ * label order, or NULL. */
 static void check(const struct scenario *scenario, const struct bearer *bearer,
                   const struct bearer *before, struct diagnostics *diagnostics)
 {

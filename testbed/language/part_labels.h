@@ -1,16 +1,17 @@
-/* testbed/language/part_labels.h - the labels of parts: what people call them.
+/* testbed/language/part_labels.h - the labels of parts, which are their display names.
  *
- * Scenarios, properties and file names know a part by its name alone. A label is for whoever reads.
+ * Scenarios, properties and file names refer to a part only by its name. A label is only for
+ * human readers.
  *
- *  L1. No two parts are shown alike, by their labels or by a label and a name. */
+ *  L1. No part's label is displayed the same as the label or the name of another part. */
 #ifndef ORRERY_TESTBED_PART_LABELS_H
 #define ORRERY_TESTBED_PART_LABELS_H
 
 #include "testbed/language/scenario.h"
 
-/* NULL if the part has none. */
+/* Returns the part's label, or NULL if it has none. */
 const struct scenario_label *part_label(const struct scenario *scenario, struct scenario_part part);
-/* Its label, or else its name. */
+/* Returns the text to display for a part: its label, or its name if it has no label. */
 const char *part_shown(const struct scenario *scenario, struct scenario_part part);
 /* Decides how labels are shown, and checks their length and L1. */
 void part_labels_apply(struct scenario *scenario, struct diagnostics *diagnostics);

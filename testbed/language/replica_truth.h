@@ -1,6 +1,6 @@
 /* testbed/language/replica_truth.h - what the hardware side records about replicas.
  *
- * As those of node software, each record begins with the fields {vm, site}. */
+ * Each record begins with the fields {vm, site}, like the replica records of node software. */
 #ifndef ORRERY_TESTBED_REPLICA_TRUTH_H
 #define ORRERY_TESTBED_REPLICA_TRUTH_H
 
@@ -48,9 +48,10 @@ enum replica_occasion {
     REPLICA_AFTER_TEST,
 };
 
-/* The sites of a VM rank by its failovers: the primary, the former one, and perhaps a third. A site
- * comes first with a failover to it, or when the primary yields to it; and last when it cancels. */
+/* Moves a site to the first rank, after a failover to the site or when the primary yields to it.
+ * The sites of a VM are ranked: the primary, the former primary, and perhaps a third site. */
 void replica_rank_first(uint32_t site, uint32_t *primary, uint32_t *former);
+/* Moves a site to the last rank, after the site has cancelled its failover. */
 void replica_rank_last(uint32_t site, uint32_t site_count, uint32_t *primary, uint32_t *former);
 
 #endif

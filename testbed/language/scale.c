@@ -16,25 +16,29 @@
 /* TCP needs a few frames in a queue, and in its buffers, to keep a link busy. */
 #define QUEUE_FRAMES_MIN 16
 #define BUFFER_BYTES_MIN (128 * 1024)
-/* A longer queue lets transfers run in trains. It may have that length if frames wait no more than
- * this much longer in it than at full size. */
+/* A longer queue lets transfers send their frames in trains. A divided queue may keep up to
+ * QUEUE_BYTES_WANTED, provided that frames wait at most QUEUE_EXTRA_MS longer in it than at full
+ * size. */
 #define QUEUE_BYTES_WANTED (1024 * 1024)
 #define QUEUE_EXTRA_MS     5
-/* A short window, and what is in flight of it while the reader waits for its next piece. */
+/* The size of a shortened TCP window, and how much of that window is in flight while the reader
+ * waits for its next piece. */
 #define WINDOW_BYTES_SHORT (64 * 1024)
 #define FLIGHT_BYTES_SHORT (INT64_C(28) * 1024)
-/* The port of a fast switch has room for several windows at full size. Short ones rarely recover
- * from a loss without a time-out, so it keeps room for two from each node of a cluster. */
+/* At full size, the port queue of a fast switch holds several TCP windows. Short windows rarely
+ * recover from a loss without a timeout, so the divided queue keeps room for two windows from
+ * each node of a cluster. */
 #define DEEP_QUEUE_BYTES_MIN (INT64_C(34) * WINDOW_BYTES_SHORT)
-/* A migration works on one batch of pages while the one before it is sent, so batches shrink with
- * the buffers. Smaller ones would only cost time, unless each page takes long to compress. */
+/* A migration prepares one batch of pages while the previous batch is sent, so batches shrink
+ * with the buffers. Batches below this size would only cost time, unless each page takes long to
+ * compress. */
 #define BATCH_PAGES_MIN 16
 
 enum treatment {
     KEPT,
     DIVIDED,
-    DIVIDED_BYTES,  /* a size that need not be whole pages */
-    DIVIDED_BUFFER, /* down to BUFFER_BYTES_MIN */
+    DIVIDED_BYTES,  /* Divided, without rounding to whole pages. */
+    DIVIDED_BUFFER, /* Divided, but not below BUFFER_BYTES_MIN. */
     MULTIPLIED,
 };
 
@@ -70,7 +74,7 @@ static const struct exception {
     {"nodes.NAME.migration", "page-cost", MULTIPLIED},
     {"policy", "page-cost", MULTIPLIED},
     {"policy", "zero-page-cost", MULTIPLIED},
-    /* Left to scale_decided. */
+    /* These keys are left to scale_decided. */
     {"networks.NAME", "queue", KEPT},
     {"networks.NAME", "port-queue", KEPT},
     {"lines.NAME", "queue", KEPT},
@@ -81,6 +85,7 @@ static const struct exception {
 };
 #define EXCEPTIONS (sizeof exceptions / sizeof *exceptions)
 
+/* Returns how a key is scaled: as its entry in `exceptions` says, or else by its unit (X1). */
 static enum treatment treatment_of(const struct schema_map *map, const struct schema_key *key)
 {
     for (size_t i = 0; i < EXCEPTIONS; i++) {
@@ -94,7 +99,8 @@ static enum treatment treatment_of(const struct schema_map *map, const struct sc
     return extensive ? DIVIDED : KEPT;
 }
 
-/* In whole units, and not below `least` unless it was. */
+/* Divides `value` and rounds down to a multiple of `unit`. The result is at least `least`; a
+ * value that is already below `least` is unchanged. */
 static int64_t divide(int64_t value, int64_t divisor, int64_t unit, int64_t least)
 {
     int64_t part = value / divisor / unit * unit;
@@ -102,6 +108,8 @@ static int64_t divide(int64_t value, int64_t divisor, int64_t unit, int64_t leas
     return part > floor ? part : floor;
 }
 
+/* Divides the value of a key. Sizes and counts do not drop below the key's minimum, and a size
+ * of whole pages or sectors keeps that alignment. */
 static int64_t divide_key(const struct schema_key *key, int64_t value, int64_t divisor)
 {
     if (key->unit != QUANTITY_SIZE) {
@@ -112,10 +120,11 @@ static int64_t divide_key(const struct schema_key *key, int64_t value, int64_t d
     return divide(value, divisor, unit, key->min > unit ? key->min : unit);
 }
 
+/* Returns `value` scaled according to the key's treatment. */
 static int64_t treat(const struct schema_map *map, const struct schema_key *key, int64_t value,
                      int64_t divisor)
 {
-    if (value <= 0) { /* absent, or a word for "none" */
+    if (value <= 0) { /* The key is absent, or has a word that means "none". */
         return value;
     }
     switch (treatment_of(map, key)) {
@@ -140,7 +149,8 @@ int64_t scale_value(const struct schema_map *map, const struct schema_key *key, 
 
 /* ---- after the rules -------------------------------------------------------------------------- */
 
-/* The rules take the constants that a scenario leaves out from a named policy. */
+/* Scales the constants of a migration policy and sets its batch size. This must follow the
+ * rules, because they fill in omitted constants from a named policy. */
 static void divide_policy(struct scenario_policy *policy, bool compresses, int64_t divisor)
 {
     for (uint32_t i = 0; i < schema_key_count(&schema_policy); i++) {
@@ -154,7 +164,8 @@ static void divide_policy(struct scenario_policy *policy, bool compresses, int64
         (uint32_t)divide(MIGRATION_BATCH_PAGES, divisor, 1, compresses ? 1 : BATCH_PAGES_MIN);
 }
 
-/* A limit for each GiB counts whole ones, and has to come out as at full size. */
+/* Adjusts the policy's time limit per GiB so that the total limit is the same as at full size.
+ * The limit counts memory rounded up to whole GiB. */
 static void keep_time_limit(struct scenario_policy *policy, int64_t small_bytes, int64_t divisor)
 {
     int64_t small_gib = (small_bytes + GIB - 1) / GIB,
@@ -163,12 +174,14 @@ static void keep_time_limit(struct scenario_policy *policy, int64_t small_bytes,
     *limit = *limit / small_gib <= INT64_MAX / gib ? *limit / small_gib * gib : INT64_MAX;
 }
 
+/* Divides a positive value, rounding to the nearest integer but not to 0. Other values are
+ * unchanged. */
 static int64_t divide_evenly(int64_t value, int64_t divisor)
 {
     return value > 0 ? divide(value + (divisor / 2), divisor, 1, 1) : value;
 }
 
-/* Requests keep their size, and become fewer. */
+/* Divides the request rates and the burst length of an I/O load. The requests keep their size. */
 static void divide_io(struct scenario_io *io, int64_t divisor)
 {
     const bool is_even = io->requests_per_hour > 0 && io->phases.count == 0 && io->burst <= 1;
@@ -182,7 +195,7 @@ static void divide_io(struct scenario_io *io, int64_t divisor)
     }
 }
 
-/* `rate_bps` is divided already. */
+/* Returns the scaled size of a queue of `bytes`. `rate_bps` must be divided already. */
 static int64_t divide_queue(int64_t bytes, int64_t rate_bps, int64_t mtu_bytes, int64_t divisor)
 {
     int64_t allowed = bytes / divisor + rate_bps / 8 * QUEUE_EXTRA_MS / 1000;
@@ -191,7 +204,7 @@ static int64_t divide_queue(int64_t bytes, int64_t rate_bps, int64_t mtu_bytes, 
     return divide(bytes, divisor, 1, wanted > least ? wanted : least);
 }
 
-/* Returns the largest MTU. */
+/* Scales the queues of all networks and lines. Returns the largest MTU. */
 static int64_t divide_queues(struct scenario *small)
 {
     int64_t mtu_bytes = 0;
@@ -216,13 +229,15 @@ static int64_t divide_queues(struct scenario *small)
     return mtu_bytes;
 }
 
+/* Returns whether a shortened TCP window can keep a link of this rate and round trip busy. */
 static bool fills_with_short_window(int64_t rate_bps, sim_time round_trip_ns)
 {
     return round_trip_ns <= FLIGHT_BYTES_SHORT * 8 * SIM_S / rate_bps;
 }
 
-/* Where several senders meet at one port, their windows decide how long its queue gets. With fewer
- * frames than at full size it is better to keep them short than to lose frames all the time. */
+/* Reduces small receive buffers to WINDOW_BYTES_SHORT, if that window still fills every link.
+ * Where several senders meet at one port, their windows decide the length of its queue. A
+ * divided queue holds fewer frames, so longer windows would lose frames all the time. */
 static void shorten_windows(struct scenario *small)
 {
     bool fills = true;
@@ -240,6 +255,7 @@ static void shorten_windows(struct scenario *small)
     }
 }
 
+/* Records the full-size TCP buffer sizes in `small`. */
 static void keep_buffers(struct scenario_tcp *small, const struct scenario_tcp *full)
 {
     small->full_send_bytes = full->send_buffer_bytes;
@@ -280,6 +296,8 @@ void scale_decided(struct scenario *small, const struct scenario *full)
 
 /* ---- the table -------------------------------------------------------------------------------- */
 
+/* Marks each exception whose key exists in `map`. `context` is an array with one flag per
+ * exception. */
 static void tick_off(void *context, const struct schema_map *map)
 {
     bool *found = context;

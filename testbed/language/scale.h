@@ -20,60 +20,72 @@
 #include <stdio.h>
 
 #define SCALE_MAX  4096
-#define SCALE_AUTO (SCALE_MAX + 1) /* as the value of the key */
+#define SCALE_AUTO (SCALE_MAX + 1) /* The value of the `scale` key that stands for `auto`. */
 
 struct report_text;
 struct scenario_item;
 
-/* The N of `scale: N`, or what `auto` has chosen; 1 for a scenario that is run at full size. */
+/* Returns the N of `scale: N`, or the scale that `auto` has chosen. Returns 1 for a scenario
+ * that runs at full size. */
 static inline int64_t scale_of(const struct scenario *scenario)
 {
     const int64_t scale = scenario->scale == SCALE_AUTO ? scenario->chosen_scale : scenario->scale;
     return scale > 1 ? scale : 1;
 }
 
-/* For the loader: what a value becomes. It keeps those that scale_decided changes. */
+/* Returns the scaled value of a key, for the loader. Values that scale_decided changes later are
+ * returned unchanged. */
 int64_t scale_value(const struct schema_map *map, const struct schema_key *key, int64_t value,
                     int64_t divisor);
-/* What a place holds that is not divided, and whether its disks can outgrow it at full size. */
+/* The contents of a storage place whose size is not divided, and whether the place's disks can
+ * outgrow it at full size. */
 struct scale_room {
     int64_t fixed_bytes;
-    int64_t spare_bytes;  /* by which its files grow ahead of need, besides */
-    int64_t unused_bytes; /* of both, about so much stays free */
+    int64_t spare_bytes;  /* The additional space that growing files allocate ahead of need. */
+    int64_t unused_bytes; /* An estimate of how much of the fixed and spare bytes stays free. */
     bool can_fill;
 };
 struct scale_room scale_room(const struct scenario *full, struct scenario_part part);
-/* Before the rules: enlarges each place by that, and fits the ranges of loads to their requests. */
+/* Enlarges each place of `small` by its scale_room, and aligns the range of each I/O load to its
+ * requests. Call it before the loader's rules run. */
 void scale_make_room(struct scenario *small, const struct scenario *full);
-/* After the rules: divides what they decided, and what depends on several keys. */
+/* Divides the values that the loader's rules have decided, and the values that depend on several
+ * keys. Call it after the rules have run. */
 void scale_decided(struct scenario *small, const struct scenario *full);
 
-/* Processor time of a run at full size: what a scale divides, and what it leaves. */
+/* The estimated processor time of a run at full size, split into the part that a scale divides
+ * and the part that stays fixed. */
 struct scale_work {
     int64_t divided_ms, fixed_ms;
-    int64_t seconds;              /* that it simulates */
-    bool copies;                  /* its timeline copies data on storage */
-    bool copies_vms, moves_disks; /* an order that is no repair; a `move-storage` */
+    int64_t seconds; /* The simulated duration of the run. */
+    bool copies;     /* The timeline copies data on storage. */
+    /* An order other than a repair copies data; the timeline has a `move-storage`. */
+    bool copies_vms, moves_disks;
     bool moves_memory;
 };
 struct scale_work scale_work(const struct scenario *scenario);
+/* Returns whether the timeline item copies data on storage. */
 bool scale_item_copies(const struct scenario *scenario, const struct scenario_item *item);
-/* The value of one of its keys; NULL if its action has none of that name and type. */
+/* Returns a pointer to the value of the item's key `name`, or NULL if the item's action has no
+ * key of that name and type. */
 const void *scale_item_argument(const struct scenario_item *item, const char *name,
                                 enum schema_type type);
-/* The one VM that it names, or SIM_NONE. */
+/* Returns the VM that the item's `vm` key names, or SIM_NONE. */
 uint32_t scale_item_vm(const struct scenario *scenario, const struct scenario_item *item);
-/* Whether the run is scaled, and the guest writes to its disks. */
+/* Returns whether the run is scaled and the VM's guest writes to its disks, so that only a
+ * sample of the writes is simulated. */
 bool scale_thins_writes(const struct scenario *scenario, uint32_t vm);
-/* The slowest of the fastest networks of the hosts that have VMs. */
+/* Takes the fastest network of each host that has VMs, and returns the lowest of these rates. */
 int64_t scale_host_bps(const struct scenario *scenario);
-/* How long a MiB takes on the slowest disk and on that network. */
+/* Returns how long one MiB takes to be written to the slowest disk and to be sent at
+ * scale_host_bps. */
 sim_time scale_piece_ns(const struct scenario *scenario);
 
-/* True, with the reason, if the scenario has something that cannot be divided. */
+/* Returns true, and adds the reason to `why`, if the scenario contains something that cannot be
+ * divided. */
 bool scale_is_refused(const struct scenario *scenario, struct report_text *why);
 
-/* Asserts that each exception names a key of the schema. */
+/* Asserts that each exception to X1 names a key of the schema. */
 void scale_check(void);
 
 #endif

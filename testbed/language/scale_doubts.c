@@ -15,11 +15,16 @@
 #include <string.h>
 
 #define UNPACED_PER_HOUR (INT64_C(10000) * 3600)
-#define POOL_WAIT_NS     (15 * SIM_S) /* after that a pool does without a drive */
-#define REDIRECTED_NS    (60 * SIM_S) /* after that a node gives a redirected request up */
-#define UNTOLD_NS        (2 * SIM_S)  /* no shorter stall is promised */
-#define FLUSHED_PIECES   32 /* the new blocks of a VHD whose entries may wait for a flush */
-#define POOL_WRITES      4  /* in a row, with marks and tables, for one of a guest */
+/* How long a pool waits for a drive before it continues without the drive. */
+#define POOL_WAIT_NS (15 * SIM_S)
+/* How long a node waits before it gives up a redirected request. */
+#define REDIRECTED_NS (60 * SIM_S)
+/* The error bound of stalls: a scaled run may miss shorter stalls. */
+#define UNTOLD_NS (2 * SIM_S)
+/* The number of new VHD blocks whose table entries may wait for a flush. */
+#define FLUSHED_PIECES 32
+/* Consecutive pool writes per guest write, including marks and tables. */
+#define POOL_WRITES 4
 
 static int64_t least(int64_t a, int64_t b)
 {
@@ -31,13 +36,15 @@ static int64_t larger(int64_t a, int64_t b)
     return a > b ? a : b;
 }
 
+/* Records that `cause` may change a stall by `stall_ns`. Does nothing if `stall_ns` is 0. */
 static void add_doubt(struct scale_doubts *doubts, enum scale_doubt cause, sim_time stall_ns)
 {
     doubts->causes |= stall_ns > 0 ? (uint32_t)cause : 0U;
     doubts->stall_ns = larger(doubts->stall_ns, stall_ns);
 }
 
-/* The next fault of the timeline from `*at` on, or NULL. */
+/* Returns the next fault of the timeline from index `*at` on and advances `*at`, or returns NULL
+ * at the end. The checkup's faults are skipped. */
 static const struct scenario_fault *next_fault(const struct scenario *scenario, uint32_t *at)
 {
     while (*at < scenario->item_count) {
@@ -50,11 +57,13 @@ static const struct scenario_fault *next_fault(const struct scenario *scenario, 
     return NULL;
 }
 
+/* Returns the fault's duration, or SIM_NEVER if it has none. */
 static sim_time length_of(const struct scenario_fault *fault)
 {
     return fault->for_ns > 0 ? fault->for_ns : SIM_NEVER;
 }
 
+/* Returns whether the fault stops a machine from responding. */
 static bool silences(const struct scenario_fault *fault)
 {
     static const enum fault_kind kinds[] = {FAULT_CRASH, FAULT_FREEZE, FAULT_REBOOT,
@@ -82,6 +91,7 @@ static int64_t all_writes_per_hour(const struct scenario_guest *guest)
     return writes;
 }
 
+/* Returns whether the guest has an I/O load that writes non-sequentially. */
 static bool scatters(const struct scenario_guest *guest)
 {
     bool does = false;
@@ -102,6 +112,7 @@ static bool has_growing_disk(const struct scenario_vm *vm)
 
 /* ---- dead paths ---- */
 
+/* Returns whether a portal of the array can be reached from `network`. */
 static bool leads_to(const struct scenario *scenario, uint32_t network,
                      const struct scenario_san *san)
 {
@@ -109,6 +120,7 @@ static bool leads_to(const struct scenario *scenario, uint32_t network,
            scenario_nic_towards(scenario, &san->portals, network) != SIM_NONE;
 }
 
+/* Returns whether any of the links or lines belongs to a network that reaches the array. */
 static bool any_leads_to(const struct scenario *scenario, const struct scenario_parts *links,
                          const struct scenario_san *san)
 {
@@ -145,6 +157,7 @@ static bool may_cut_a_path(const struct scenario *scenario, const struct scenari
     }
 }
 
+/* Returns whether the array has several paths and a fault of the timeline may cut one of them. */
 static bool may_lose_a_path(const struct scenario *scenario, const struct scenario_san *san)
 {
     const struct scenario_fault *fault = NULL;
@@ -198,7 +211,8 @@ sim_time scale_longest_freeze(const struct scenario *scenario)
     return longest;
 }
 
-/* By an order, or by a fault other than `but`. */
+/* Returns whether an order, or a fault other than `but`, may cause the volume's I/O to be
+ * redirected. */
 static bool may_redirect(const struct scenario *scenario, uint32_t volume,
                          const struct scenario_san *san, const struct scenario_fault *but)
 {
@@ -216,7 +230,9 @@ static bool may_redirect(const struct scenario *scenario, uint32_t volume,
     return may;
 }
 
-/* TCP doubles its time-out, so it may stay silent after a fault for as long again. */
+/* Returns the longest stall that a fault may cause for the volume's redirected I/O, or 0 if that
+ * stall is within the error bound. TCP doubles its timeout, so a connection may stay silent for
+ * twice the fault's duration. */
 static sim_time redirected_doubt_ns(const struct scenario *scenario, uint32_t volume,
                                     const struct scenario_san *san)
 {
@@ -233,7 +249,7 @@ static sim_time redirected_doubt_ns(const struct scenario *scenario, uint32_t vo
 
 /* ---- NFS ---- */
 
-/* NULL unless the disk lies on one. */
+/* Returns the NFS share that stores the disk, or NULL if the disk is stored elsewhere. */
 static const struct scenario_file_share *nfs_share_of(const struct scenario *scenario,
                                                       const struct scenario_vm_disk *disk)
 {
@@ -264,13 +280,15 @@ bool scale_doubts_order(const struct scenario *scenario, const struct scenario_i
     if (vm == SIM_NONE || !uses_nfs(scenario, &scenario->vms[vm])) {
         return false;
     }
-    /* NFS knows no holes, so a move reads each block of a growing file whole. */
+    /* NFS does not report holes, so a move reads each block of a growing file in full. */
     return (action_of(item)->traits & clears) != 0 ||
            (strcmp(action_of(item)->word, "move-storage") == 0 &&
             has_growing_disk(&scenario->vms[vm]));
 }
 
-/* A host that opens a growing file clears its spare room (cluster/storage/growing_file.h). */
+/* Returns whether a timeline item may make a host clear a range of the VM's disk file. If the
+ * file `grows`, any item that may concern the VM counts, because a host that opens a growing
+ * file clears its spare room (cluster/storage/growing_file.h). */
 static bool may_clear(const struct scenario *scenario, uint32_t vm, bool grows)
 {
     bool may = false;
@@ -296,7 +314,8 @@ static uint32_t count_common(const struct scenario_parts *all, const struct scen
     return count;
 }
 
-/* And leaves others, which then wait for it. */
+/* Returns whether the fault stops some, but not all, of the cluster's nodes from responding. The
+ * other nodes then wait for them. */
 static bool silences_a_node(const struct scenario_fault *fault,
                             const struct scenario_cluster *cluster)
 {
@@ -305,7 +324,7 @@ static bool silences_a_node(const struct scenario_fault *fault,
     return silences(fault) && count > 0 && count < cluster->nodes.count;
 }
 
-/* Whether it takes as many links down as the nodes have networks for heartbeats. */
+/* Returns whether the fault takes down at least as many links as a node has heartbeat networks. */
 static bool may_cut_off_a_node(const struct scenario *scenario, const struct scenario_fault *fault,
                                const struct scenario_cluster *cluster)
 {
@@ -322,13 +341,15 @@ static bool may_cut_off_a_node(const struct scenario *scenario, const struct sce
            fault->links.count >= networks;
 }
 
-/* Whether a write meets one of so many parts within the margin of stalls, in 19 of 20 runs. */
+/* Returns whether, in 19 of 20 runs, a write of the VM reaches a given one of `parts` drives or
+ * nodes within the error bound of stalls. */
 static bool meets_soon(const struct scenario_vm *vm, int64_t parts, int64_t copies)
 {
     return 3 * QUANTITY_HOUR_NS / (all_writes_per_hour(&vm->guest) + 1) * parts / copies <=
            UNTOLD_NS;
 }
 
+/* Adds DOUBT_POOL for each fault that slows or hangs a part of the pool that stores `volume`. */
 static void doubt_pool(struct scale_doubts *doubts, const struct scenario *scenario,
                        const struct scenario_vm *vm, const struct scenario_volume *volume)
 {
@@ -353,13 +374,14 @@ static void doubt_pool(struct scale_doubts *doubts, const struct scenario *scena
             add_doubt(doubts, DOUBT_POOL, meets_soon(vm, parts, volume->copies) ? 0 : wait_ns);
         }
     }
-    /* Some slabs may then have no copy left. */
+    /* If as many parts hang as there are copies, some slabs may have no copy left. */
     add_doubt(doubts, DOUBT_POOL, hung >= volume->copies ? SIM_NEVER : 0);
 }
 
 /* ---- growing disks ---- */
 
-/* A write at random may take a new block. */
+/* Estimates how much the VM's disk `number` grows in `seconds`. Each random write may allocate a
+ * new block. */
 static int64_t growth_bytes(const struct scenario_vm *vm, uint32_t number, int64_t seconds)
 {
     const struct scenario_vm_disk *disk = &vm->disks[number];
@@ -376,6 +398,7 @@ static int64_t growth_bytes(const struct scenario_vm *vm, uint32_t number, int64
     return bytes;
 }
 
+/* Estimates the space that the VM's disk `number` occupies after `seconds`. */
 static int64_t final_bytes(const struct scenario_vm *vm, uint32_t number, int64_t seconds)
 {
     const struct scenario_vm_disk *disk = &vm->disks[number];
@@ -384,7 +407,8 @@ static int64_t final_bytes(const struct scenario_vm *vm, uint32_t number, int64_
     return scenario_as_grows(disk->as) ? least(bytes, disk->size_bytes) : disk->size_bytes;
 }
 
-/* Until another node coordinates the volume of that disk, if it may need one meanwhile. */
+/* Returns how long another node takes to become the coordinator of the disk's volume, if a fault
+ * may remove a node and the disk's file may have to grow in that time. Returns 0 otherwise. */
 static sim_time growth_doubt_ns(const struct scenario *scenario, const struct scenario_vm *vm,
                                 uint32_t number)
 {
@@ -406,8 +430,10 @@ static sim_time growth_doubt_ns(const struct scenario *scenario, const struct sc
                : 0;
 }
 
-/* Reads of the empty part of a growing disk need no storage, and a divided one has few empty blocks.
- * So at full size an outage may go unnoticed until a write, which takes this long in 19 of 20 runs. */
+/* Returns how long an outage may go unnoticed by the VM at full size, or 0 if that time is
+ * within the error bound. Reads of the empty part of a growing disk need no storage, and a
+ * divided disk has few empty blocks. So at full size only the next write may notice the outage;
+ * it comes within the returned time in 19 of 20 runs. */
 static sim_time unnoticed_ns(const struct scenario *scenario, const struct scenario_vm *vm)
 {
     const struct scenario_fault *fault = NULL;
@@ -478,20 +504,21 @@ static bool may_fill_any(const struct scenario *scenario)
     return may;
 }
 
-/* ---- the whole ---- */
+/* ---- all causes together ---- */
 
 sim_time scale_doubts_merge(const struct scenario *scenario, uint32_t vm, sim_time took_ns)
 {
     const struct scenario_guest *guest = &scenario->vms[vm].guest;
-    /* A write then comes during most of its pieces. */
+    /* At this rate, a guest write arrives during most pieces of the merge. */
     if (all_writes_per_hour(guest) > QUANTITY_HOUR_NS / 2 / scale_piece_ns(scenario)) {
         return SIM_NEVER;
     }
-    /* A step gathers scattered blocks until a request of the guest comes. */
+    /* A merge step gathers scattered blocks until a guest request arrives. */
     return scatters(guest) ? took_ns / 2 : 0;
 }
 
-/* NFS, and a policy that keeps to one path, send all requests of a node the same way. */
+/* Returns whether a node spreads the disk's requests over several paths. NFS and the
+ * failover-only policy use a single path. */
 static bool spreads_requests(const struct scenario *scenario, const struct scenario_vm_disk *disk,
                              uint32_t array)
 {
@@ -500,7 +527,8 @@ static bool spreads_requests(const struct scenario *scenario, const struct scena
                : scenario->sans[array].paths != SCENARIO_PATHS_FAILOVER_ONLY;
 }
 
-/* For a late first copy, or to resynchronise after the crash of a host. */
+/* Returns whether replication may scan a fragmented disk of the VM, either for a delayed first
+ * copy or to resynchronise after a host crash. */
 static bool may_scan_fragments(const struct scenario *scenario, const struct scenario_vm *vm)
 {
     const struct scenario_fault *fault = NULL;

@@ -9,6 +9,8 @@
 /* The hypervisor hands out memory in regions of this size. */
 #define VM_BYTES_MIN (INT64_C(2) << 20)
 
+/* Returns why the VM cannot be scaled, as the rest of a sentence that begins with its name, or
+ * NULL if it can be scaled. */
 static const char *refusal_of_vm(const struct scenario *scenario, const struct scenario_vm *vm)
 {
     const int64_t scale = scale_of(scenario);

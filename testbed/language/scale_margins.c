@@ -55,7 +55,8 @@ static bool has_faults_of_requests(const struct scenario *scenario)
     return found;
 }
 
-/* Of the networks that migrations prefer. */
+/* Returns the lowest rate among the networks that migrations list first in `over`, or
+ * scale_host_bps if no migration lists a network. */
 static int64_t slowest_bps(const struct scenario *scenario)
 {
     int64_t bps = INT64_MAX;
@@ -69,7 +70,8 @@ static int64_t slowest_bps(const struct scenario *scenario)
     return bps < INT64_MAX ? bps : scale_host_bps(scenario);
 }
 
-/* A short last round keeps the rate of those before it, even if a fault has waited for the pause. */
+/* Returns the downtime error that a triggered rate fault may cause. In a scaled run, a short
+ * last round keeps the rate of the earlier rounds, even if the fault starts at the pause. */
 static sim_time slowed_round_ns(const struct scenario *scenario, int64_t scale)
 {
     sim_time longest = 0;
@@ -99,8 +101,10 @@ sim_time scale_piece_ns(const struct scenario *scenario)
     return longest + (8 * MIB * SIM_S / scale_host_bps(scenario));
 }
 
-/* Calendars serve in order. They do not know how a cache or an elevator gathers requests, which copy
- * of a mirror is less busy, or whether the reads and writes of a move overlap on a full link. */
+/* Returns the relative error bound of copy times. The calendars that model storage in a scaled
+ * run serve requests in order. They do not model how a cache or an elevator merges requests,
+ * which copy of a mirror is less busy, or whether the reads and writes of a move overlap on a
+ * full link. */
 static int64_t copy_percent(const struct scenario *scenario)
 {
     const bool moves_disks = scale_work(scenario).moves_disks;
@@ -118,7 +122,8 @@ static int64_t copy_percent(const struct scenario *scenario)
     return percent;
 }
 
-/* A storage move on SMB takes some 30 requests to find a fragment, which a single sample leaves. */
+/* Returns the absolute error bound of copy times, in pieces. A storage move on SMB needs about
+ * 30 requests to find a fragment, and a single sampled write can create a fragment. */
 static int64_t copy_pieces(const struct scenario *scenario, bool moves_disks)
 {
     bool has_smb = false;
@@ -130,7 +135,7 @@ static int64_t copy_pieces(const struct scenario *scenario, bool moves_disks)
 
 struct scale_margins scale_margins(const struct scenario *scenario, int64_t scale)
 {
-    /* A page on the link, and in the hands of both hosts. */
+    /* The time to send one page and to process it on both hosts. */
     const sim_time page_ns =
         scale * ((8 * SIM_S * PAGE_BYTES / slowest_bps(scenario)) + (6 * SIM_US));
     const sim_time piece_ns = scale * scale_piece_ns(scenario);

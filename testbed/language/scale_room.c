@@ -19,11 +19,13 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"
 
-#define VHDX_HEAD_BYTES (5 * MIB) /* headers, log, metadata and table */
+#define VHDX_HEAD_BYTES (5 * MIB) /* The headers, log, metadata and block table of a VHDX. */
 #define SPARE_BYTES     ((int64_t)GROWING_STEP_BYTES_MIN)
 #define DRIVE_SLABS_MIN 16
 #define STATE_BYTES     ((int64_t)SAVED_VM_STATE_MAX + MIB)
 
+/* Returns the part of a disk file that is not divided: its headers, and one block if the format
+ * has blocks. */
 static int64_t fixed_bytes(const struct scenario_vm_disk *disk)
 {
     if (scenario_as_is_vhdx(disk->as)) {
@@ -32,13 +34,16 @@ static int64_t fixed_bytes(const struct scenario_vm_disk *disk)
     return MIB + (scenario_as_grows(disk->as) ? VHD_BLOCK_BYTES : 0);
 }
 
-/* What its file takes beyond its data and its spare room. Half of the last block is empty. */
+/* Estimates the space that the disk's file occupies beyond its data and its spare room. Half of
+ * the last block is assumed to be empty. */
 static int64_t taken_bytes(const struct scenario_vm_disk *disk)
 {
     const int64_t head_bytes = scenario_as_is_vhdx(disk->as) ? VHDX_HEAD_BYTES : MIB;
     return head_bytes - MIB + ((fixed_bytes(disk) - head_bytes) / 2);
 }
 
+/* Returns the space that the divided disk's file allocates ahead of need, or 0 if the file does
+ * not grow. */
 static int64_t spare_bytes(const struct scenario *full, const struct scenario_vm_disk *disk)
 {
     const int64_t bytes =
@@ -63,7 +68,8 @@ struct scale_room scale_room(const struct scenario *full, struct scenario_part p
                 continue;
             }
             if (disk->as == SCENARIO_AS_WHOLE) {
-                return (struct scale_room){0}; /* the guest sees its size */
+                /* The guest sees the size of this place, so it must not be enlarged. */
+                return (struct scale_room){0};
             }
             room.fixed_bytes += (fixed_bytes(disk) + (number == 0 ? STATE_BYTES : 0)) *
                                 (vm->folder.name != NULL ? 2 : 1);
@@ -80,7 +86,7 @@ struct scale_room scale_room(const struct scenario *full, struct scenario_part p
     room.unused_bytes = room.fixed_bytes - taken;
     room.can_fill = promised_bytes > place.size_bytes;
     if (room.can_fill && scale_may_fill(full, part)) {
-        room.spare_bytes = 0; /* guests would use it up, and so fill the place later */
+        room.spare_bytes = 0; /* Guests would use the spare room, and so fill the place too late. */
     }
     return room;
 }
@@ -90,8 +96,9 @@ static void enlarge(int64_t *bytes, int64_t by)
     *bytes += *bytes != QUANTITY_ABSENT ? by : 0;
 }
 
-/* Small slabs spread the data over the drives as at full size, which a repair needs. But they cut
- * large requests into pieces, so they stay large where an order copies disks. */
+/* Returns the slab size of the divided pool. Small slabs spread the data over the drives as at
+ * full size, which a repair needs. But they split large requests, so slabs stay large if an
+ * order copies disks. */
 static int64_t slab_bytes(const struct scenario *full, const struct scenario_pool *pool)
 {
     int64_t bytes = pool->slab_bytes / scale_of(full);
@@ -103,7 +110,8 @@ static int64_t slab_bytes(const struct scenario *full, const struct scenario_poo
     return bytes > pool->region_bytes ? bytes - (bytes % pool->region_bytes) : pool->region_bytes;
 }
 
-/* Adds to a place, and to all that it lies on. */
+/* Adds the place's scale_room to its size, and enlarges the LUN, disk or pool drives that store
+ * it. */
 static void add_room(struct scenario *small, const struct scenario *full, struct scenario_part part)
 {
     const struct scenario_place place = scenario_place(full, part);
@@ -118,7 +126,7 @@ static void add_room(struct scenario *small, const struct scenario *full, struct
         enlarge(&small->luns[place.lun]->size_bytes, bytes);
     }
     if (place.disk != SIM_NONE) {
-        /* The least size of a share or a LUN may have rounded it up. */
+        /* The divided share or LUN may have been rounded up to its minimum size. */
         const int64_t least = part.kind == SCENARIO_SHARE ? (int64_t)EXT4_BYTES_MIN : MIB;
         enlarge(&small->disks[place.disk]->size_bytes,
                 bytes + (part.kind != SCENARIO_DISK ? least : 0));
@@ -134,7 +142,8 @@ static void add_room(struct scenario *small, const struct scenario *full, struct
     }
 }
 
-/* Requests keep their size. The range of a load begins at the next whole one. */
+/* Moves the start of the load's range up to the next request boundary, and shortens the range to
+ * match. This is needed because ranges are divided while requests keep their size. */
 static void fit_requests(struct scenario_io *io)
 {
     const int64_t step = io->align_bytes > 0 ? io->align_bytes : io->size_bytes;

@@ -1,6 +1,8 @@
-/* testbed/language/scale_work.c - guesses from a file alone what its run at full size costs.
+/* testbed/language/scale_work.c - estimates the cost of a full-size run from the scenario file
+ * alone.
  *
- * The guess may be off by a factor of two or three, which moves `scale: auto` by a step or two. */
+ * The estimate may be off by a factor of two or three, which moves `scale: auto` by a step or
+ * two. */
 #include "testbed/language/scale.h"
 
 #include "cluster/replica/replica.h"
@@ -14,22 +16,22 @@
 
 #include <string.h>
 
-/* Processor time, in microseconds. */
+/* The processor time that simulating each unit of work takes, in microseconds. */
 #define REQUEST_US      10
-#define REQUEST_KIB_US  4 /* so many KiB of a request cost one more */
+#define REQUEST_KIB_US  4 /* A request costs one more microsecond per this many KiB. */
 #define MOVED_MIB_US    40
 #define COPIED_MIB_US   150
 #define REPAIRED_MIB_US 500
 #define HOST_SECOND_US  30
 #define UNPACED_IOPS    10000
 
-/* Sums over the VMs, in MiB and for each second. */
+/* Sums over the VMs. `requests_us` and `mirrored_writes` are per simulated second. */
 struct totals {
     int64_t memory_mib, data_mib, pooled_mib, unsent_mib, replicated_mib;
     int64_t requests_us, mirrored_writes;
 };
 
-/* What an item does. */
+/* The duration of one timeline item, and the data that it transfers. */
 struct job {
     int64_t seconds, moved_mib, copied_mib, repaired_mib;
 };
@@ -107,12 +109,14 @@ uint32_t scale_item_vm(const struct scenario *scenario, const struct scenario_it
     return vm != NULL && *vm < scenario->vm_count ? *vm : SIM_NONE;
 }
 
+/* Returns the item's duration key `name` in seconds, or 0 if the key is absent. */
 static int64_t seconds_of(const struct scenario_item *item, const char *name)
 {
     const int64_t *ns = scale_item_argument(item, name, SCHEMA_QUANTITY);
     return ns != NULL ? larger(*ns, 0) / SIM_S : 0;
 }
 
+/* Returns whether the item's action is named `word`. */
 static bool is(const struct scenario_item *item, const char *word)
 {
     return strcmp(action_of(item)->word, word) == 0;
@@ -136,6 +140,7 @@ bool scale_item_copies(const struct scenario *scenario, const struct scenario_it
            is(item, "move-storage") || is(item, "replace-disk");
 }
 
+/* Estimates the item's duration and how much data it moves, copies and repairs. */
 static struct job job_of(const struct scenario *scenario, const struct totals *all,
                          const struct scenario_item *item)
 {
@@ -167,8 +172,8 @@ static struct job job_of(const struct scenario *scenario, const struct totals *a
         job.copied_mib = copies ? own.memory_mib + (moves_disks ? own.data_mib : 0) : 0;
     }
     if (is(item, "patch") || is(item, "shut-down") || item->kind == SCENARIO_FAULT) {
-        job.repaired_mib =
-            job.seconds * all->mirrored_writes / 2; /* a region for each that is missed */
+        /* Each missed write leaves one region to repair. */
+        job.repaired_mib = job.seconds * all->mirrored_writes / 2;
     }
     return job;
 }
@@ -187,10 +192,11 @@ struct scale_work scale_work(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         add_vm(&all, scenario, &scenario->vms[i]);
     }
-    const int64_t link_mib = larger(scale_host_bps(scenario) / 8 / MIB, 1); /* a second */
+    const int64_t link_mib = larger(scale_host_bps(scenario) / 8 / MIB, 1); /* MiB per second. */
     const int64_t disk_mib = larger(SIM_S / scale_piece_ns(scenario), 1);
     int64_t last = 0;
-    int64_t chained = 0; /* items with a condition mostly wait for each other */
+    /* The total seconds of items with a condition, which mostly wait for each other. */
+    int64_t chained = 0;
     int64_t data_ms = 0;
     for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
         const struct scenario_item *item = &scenario->timeline[i];
@@ -205,7 +211,7 @@ struct scale_work scale_work(const struct scenario *scenario)
         data_ms += ((job.moved_mib * MOVED_MIB_US) + (job.copied_mib * COPIED_MIB_US) +
                     (job.repaired_mib * REPAIRED_MIB_US)) /
                    1000;
-        if (crashes_a_host(item)) { /* the replicas of its VMs are resynchronised */
+        if (crashes_a_host(item)) { /* The replicas of the host's VMs are resynchronised. */
             all.unsent_mib += all.replicated_mib / scenario->node_count;
         }
         work.copies_vms |= job.copied_mib > 0 && (action_of(item)->traits & ACTION_OF_REPLICA) == 0;

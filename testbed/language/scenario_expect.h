@@ -9,10 +9,12 @@
 struct expression;
 
 enum scenario_end_kind {
-    SCENARIO_END_AFTER_LAST, /* `after_last_ns` after every item has fired and every action that ends by itself (all but
-                              * ping without count, request, faults without `for`) has ended */
+    /* The run ends `after_last_ns` after every item has fired and every action that ends by
+     * itself has ended. All actions end by themselves except ping without count, request, and
+     * faults without `for`. */
+    SCENARIO_END_AFTER_LAST,
     SCENARIO_END_AT,
-    SCENARIO_END_WHEN, /* `then_ns` after `when` became true */
+    SCENARIO_END_WHEN, /* The run ends `then_ns` after `when` became true. */
 };
 
 struct scenario_end {
@@ -27,12 +29,12 @@ struct scenario_end {
 
 enum scenario_expect_kind {
     SCENARIO_EXPECT_UNSET,
-    SCENARIO_EXPECT_THAT, /* `holds`, judged at the end                                             */
+    SCENARIO_EXPECT_THAT, /* `holds` is true at the end of the run. */
     SCENARIO_EXPECT_NEVER, /* `holds` is false at each change of what it reads                       */
     SCENARIO_EXPECT_ALWAYS, /* `holds` is true at each change of what it reads                        */
     SCENARIO_EXPECT_WITHIN, /* `holds` becomes true at most `within_ns` after the instant that `after` became true */
     SCENARIO_EXPECT_SEQUENCE, /* the steps happen in their order, all within `within_ns` of the first */
-    SCENARIO_EXPECT_REACHES, /* node software reaches a probe whose text is `probe` */
+    SCENARIO_EXPECT_REACHES, /* Node software reaches the coverage mark whose text is `probe`. */
 };
 
 enum scenario_step_kind { SCENARIO_STEP_UNSET, SCENARIO_STEP_CONDITION, SCENARIO_STEP_RECORD };
@@ -42,12 +44,12 @@ struct scenario_step {
     const struct yaml_node *source;
     enum scenario_step_kind kind;
     struct expression *holds;
-    const char *record;          /* name of its kind */
-    const char *of;              /* a name or glob as written, or NULL: whosoever */
-    const char *record_text;     /* a glob that its text matches, or NULL: any */
-    struct scenario_part *parts; /* that `of` names, in the order of kind and index */
+    const char *record;          /* The name of the record kind. */
+    const char *of;              /* The record's origin, as a name or glob; NULL for any origin. */
+    const char *record_text;     /* A glob that the record's text must match; NULL for any text. */
+    struct scenario_part *parts; /* The parts that `of` names, sorted by kind and index. */
     uint32_t part_count;
-    const char *words; /* "move.end", "net.tcp_timeout of node1" */
+    const char *words; /* The step in words, such as "move.end" or "net.tcp_timeout of node1". */
 };
 
 struct scenario_expect {
@@ -55,8 +57,8 @@ struct scenario_expect {
     const char *
         text; /* as written, for report and JSON: "within 10s after outage.end: web.state == running" */
     enum scenario_expect_kind kind;
-    struct expression *holds; /* NULL of a sequence and a probe */
-    int64_t within_ns;        /* of a sequence, QUANTITY_ABSENT: however long it takes */
+    struct expression *holds; /* NULL for a sequence or a coverage mark. */
+    int64_t within_ns;        /* For a sequence, QUANTITY_ABSENT means no time limit. */
     struct expression *after;
     struct scenario_step *steps;
     uint32_t step_count;
@@ -66,9 +68,9 @@ struct scenario_expect {
 /* ---- tables of cells ----------------------------------------------------------------------------------------------- */
 
 #define SCENARIO_COLUMNS_MAX      16u
-#define SCENARIO_COLUMN_BYTES_MAX 200u /* what one shows, as written */
+#define SCENARIO_COLUMN_BYTES_MAX 200u /* The maximum length of a column's `show` text. */
 
-/* A column. */
+/* A column of the table of cells. */
 struct scenario_column {
     const struct yaml_node *source;
     struct expression *show; /* a value, or a condition */
@@ -77,7 +79,7 @@ struct scenario_column {
 
 enum scenario_best_kind { SCENARIO_BEST_UNSET, SCENARIO_BEST_MIN, SCENARIO_BEST_MAX };
 
-/* Which cell is marked. */
+/* The criterion by which one cell of the table is marked as the best. */
 struct scenario_best {
     const struct yaml_node *source; /* NULL: not given */
     enum scenario_best_kind kind;

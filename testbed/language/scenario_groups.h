@@ -30,23 +30,27 @@ struct scenario_balance {
     int64_t above_ppb, gain_ppb;
 };
 
-/* What a scenario may say of a shutdown besides enum groups_shutdown. */
+/* The shutdown choices that a scenario has in addition to enum groups_shutdown. */
 enum { SCENARIO_SHUTDOWN_CONDITIONAL = SHUTDOWN_CLUSTER + 1, SCENARIO_SHUTDOWN_AS_CLUSTER };
-/* The first is AS_CLUSTER, which a cluster cannot say. */
+/* The words for the shutdown choices. The first is AS_CLUSTER, which is not valid for a cluster. */
 extern const struct schema_choice schema_shutdown_choices[];
 
 extern const struct schema_map schema_failover, schema_placement, schema_balance;
 
-/* Why the VM can never run on a node. Its disks have their places. */
+/* Returns the reason, if any, why the VM can never run on a node. The VM's disks must have been
+ * placed. */
 enum obstacle group_rules_obstacle(const struct scenario *scenario, uint32_t vm, uint32_t node);
-/* How badly a node suits a VM that names none, by its owners and its classes; lower is better. */
+/* Rates a node for a VM that names no node, by the VM's owners and classes. A lower value is
+ * better. */
 int64_t group_rules_dislike(const struct scenario *scenario, const struct scenario_vm *vm,
                             uint32_t node);
-/* Runs after the rules for storage. */
+/* Checks the settings for placement, balancing and failover. It runs after the rules for
+ * storage. */
 void group_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);
-/* How long a VM of a cluster waits for a silent node. */
+/* Returns how long a clustered VM waits for a silent node. */
 int64_t group_rules_isolation(const struct scenario *scenario, const struct scenario_vm *vm);
-/* How long a node is isolated that is silent when its cluster starts after a loss of power. */
+/* Returns the isolation time of a node that is silent when its cluster starts after a loss of
+ * power. */
 int64_t group_rules_cold_isolation(const struct scenario *scenario,
                                    const struct scenario_cluster *cluster);
 

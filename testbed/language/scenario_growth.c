@@ -20,7 +20,8 @@ void scenario_make_room(struct scenario *scenario, uint32_t items)
         arena_alloc(&scenario->arena, scenario_item_capacity(scenario) * sizeof *before);
     memcpy(scenario->timeline, before, scenario->item_count * sizeof *before);
     const struct scenario_name *names = scenario->names;
-    size_t name_room = scenario->name_count + (2 * (size_t)items); /* repetitions have two */
+    /* A repetition may have two names. */
+    size_t name_room = scenario->name_count + (2 * (size_t)items);
     scenario->names = arena_alloc(&scenario->arena, name_room * sizeof *names);
     memcpy(scenario->names, names, scenario->name_count * sizeof *names);
 }
@@ -35,7 +36,7 @@ static bool is_same_layout(const struct scenario_layout *a, const struct scenari
     return a->location_count == b->location_count && a->plugs == b->plugs;
 }
 
-/* In all that the rules derive from the timeline. */
+/* Returns whether two VMs agree in everything that the rules derive from the timeline. */
 static bool is_same_vm(const struct scenario_vm *a, const struct scenario_vm *b)
 {
     return a->memory_bytes == b->memory_bytes && a->guest.service_count == b->guest.service_count &&
@@ -43,6 +44,7 @@ static bool is_same_vm(const struct scenario_vm *a, const struct scenario_vm *b)
            is_same_layout(a->layout, b->layout);
 }
 
+/* Returns whether each quantifier matches equally many parts in both expressions. */
 static bool reads_same_parts(const struct expression *a, const struct expression *b)
 {
     for (uint32_t i = 0; a != NULL && i < a->quantifier_count; i++) {
@@ -56,7 +58,7 @@ static bool reads_same_parts(const struct expression *a, const struct expression
 static bool watches_same_parts(const struct scenario_expect *a, const struct scenario_expect *b)
 {
     if (a->kind == SCENARIO_EXPECT_THAT) {
-        return true; /* it is judged at the end, and not watched */
+        return true; /* This kind is judged at the end, and is not watched. */
     }
     bool same = reads_same_parts(a->holds, b->holds) && reads_same_parts(a->after, b->after);
     for (uint32_t i = 0; i < a->step_count && same; i++) {
@@ -66,17 +68,19 @@ static bool watches_same_parts(const struct scenario_expect *a, const struct sce
     return same;
 }
 
-/* The port of a bulk transfer may displace those that earlier ones were given. */
+/* Returns whether the item's trigger and action allow adding it to a running scenario. A bulk
+ * transfer is refused, because its port may displace the ports of earlier transfers. */
 static bool can_be_added(const struct scenario_item *item, enum scenario_growth growth)
 {
     bool waits = item->trigger == SCENARIO_WHEN || item->trigger == SCENARIO_CALL;
-    /* Such as a snapshot. is_same_vm sees whether its VM had the folder before. */
+    /* A snapshot, for example, creates only a folder. is_same_vm checks that the VM already had
+     * the folder. */
     bool wants_only_folder = growth == GROWTH_LAST && action_of(item)->declare == NULL;
     return (!waits || growth == GROWTH_LAST) && item->kind != SCENARIO_BULK &&
            (action_of(item)->create == NULL || growth == GROWTH_REAL || wants_only_folder);
 }
 
-/* The number that an item of a load has, or will have, in the running scenario. */
+/* Returns the index that an item of `load` has, or will have, in the running scenario. */
 static uint32_t number_of(const struct scenario *scenario, const struct scenario *load,
                           uint32_t first, uint32_t item)
 {
@@ -89,8 +93,9 @@ static bool is_new_name(const struct scenario_name *name, uint32_t first)
     return name->part.kind == SCENARIO_ACTION && name->part.index >= first;
 }
 
-/* What the loader cannot see in an excerpt: names that are taken, the limits of a timeline, and
- * where earlier items have left disks. */
+/* Returns whether an excerpt suffices for adding its new items. It checks what the loader cannot
+ * see in an excerpt: names that are taken, the limits of a timeline, and where earlier items
+ * have left disks. */
 static bool is_enough(const struct scenario *scenario, const struct scenario *excerpt,
                       uint32_t first)
 {
@@ -142,8 +147,8 @@ static void take_items(struct scenario *scenario, const struct scenario *from, u
            (end - first) * sizeof *scenario->timeline);
 }
 
-/* Each lender holds a whole world, so only those are kept that have lent an item which is under way.
- * All other added items are those of the newest lender, which is the first in the list. */
+/* Frees the older lenders that have no item in progress, because each lender holds a whole
+ * world. Their items are replaced by those of the newest lender, which is the first in the list. */
 static void return_items(struct scenario *scenario,
                          bool (*is_under_way)(const void *context, uint32_t item),
                          const void *context)
@@ -169,6 +174,8 @@ static void return_items(struct scenario *scenario,
     take_items(scenario, newest, scenario->first_lent, end);
 }
 
+/* Takes `written`, the names and the expectations that are judged at the end from a whole load
+ * (G4). */
 static void take_whole(struct scenario *scenario, const struct scenario *whole)
 {
     scenario->written = whole->written;
@@ -182,7 +189,8 @@ static void take_whole(struct scenario *scenario, const struct scenario *whole)
     }
 }
 
-/* An item of an excerpt, with the numbers that items have in the running scenario. */
+/* Returns an item of an excerpt, with its references to other items converted to the indices of
+ * the running scenario. */
 static struct scenario_item renumbered(const struct scenario *scenario,
                                        const struct scenario *excerpt, uint32_t first,
                                        struct scenario_item item)
@@ -255,5 +263,6 @@ void scenario_grow(struct scenario *scenario, struct scenario *load, uint32_t fi
     }
     scenario->item_room -= added;
     scenario->item_count += added;
-    load->item_count = scenario->item_count; /* of a lender: the end of what it has lent */
+    /* In a lender, this marks the end of the lent items. */
+    load->item_count = scenario->item_count;
 }

@@ -1,15 +1,18 @@
 /* testbed/language/scenario_images.h - images, the services of guests that have one, and the
  * actions that run commands there.
  *
- * The rules S1 to S6 of scenario.h hold here. Images and services are no parts: their names are their own. */
+ * The rules S1 to S6 of scenario.h hold here. Images and services are not parts, so their names
+ * are separate from the names of parts. */
 #ifndef ORRERY_TESTBED_SCENARIO_IMAGES_H
 #define ORRERY_TESTBED_SCENARIO_IMAGES_H
 
 #include "testbed/language/scenario.h"
 
-#define SCENARIO_COMMAND_BYTES_MAX  8192U
-#define SCENARIO_SETTINGS_BYTES_MAX 65536U /* of a service's `env`, `entrypoint` and `command` */
-#define SCENARIO_CHECKUP_NS         (60 * SIM_S) /* that servers have to recover, by default */
+#define SCENARIO_COMMAND_BYTES_MAX 8192U
+/* The size limit for a service's `env`, `entrypoint` and `command`. */
+#define SCENARIO_SETTINGS_BYTES_MAX 65536U
+/* The default time in which servers must recover. */
+#define SCENARIO_CHECKUP_NS (60 * SIM_S)
 
 /* An element of a list of texts. */
 struct scenario_word {
@@ -55,10 +58,11 @@ struct scenario_image {
     const char *oci, *tag, *folder, *packed;
     struct scenario_image_file *files;
     uint32_t file_count;
-    const char *digest; /* that it had when the file was written, or NULL */
+    const char *digest; /* The image's digest when the scenario was written, or NULL. */
     bool resumes;
-    bool needs_xfs, has_containers; /* decided: for one of its guests */
-    const char *const *folders;     /* of its parts, if a caller has chosen them; else NULL */
+    bool needs_xfs, has_containers; /* Derived: true if it holds for any guest with this image. */
+    /* The folders of the image's parts, if a caller has chosen them; otherwise NULL. */
+    const char *const *folders;
 };
 
 enum scenario_milestone { SCENARIO_HAS_STARTED, SCENARIO_IS_READY, SCENARIO_HAS_FINISHED };
@@ -66,7 +70,7 @@ enum scenario_milestone { SCENARIO_HAS_STARTED, SCENARIO_IS_READY, SCENARIO_HAS_
 struct scenario_dependency {
     const struct yaml_node *source;
     uint32_t vm;
-    const char *service; /* NULL: all of the VM's */
+    const char *service; /* NULL means all services of the VM. */
     enum scenario_milestone until;
 };
 
@@ -89,7 +93,7 @@ struct scenario_exec {
     const struct yaml_node *source;
     uint32_t vm;
     const char *run, *user;
-    int64_t timeout_ns; /* or QUANTITY_ABSENT */
+    int64_t timeout_ns; /* QUANTITY_ABSENT if not given. */
 };
 
 enum scenario_servers_checkup {
@@ -98,7 +102,8 @@ enum scenario_servers_checkup {
     SCENARIO_CHECKS_WRITES
 };
 
-/* It has `add`, or `write` and `read`, or `run`. */
+/* The arguments of the action `workload`, which has either `add`, or `write` and `read`, or
+ * `run`. */
 struct scenario_workload {
     const struct yaml_node *source;
     uint32_t vm;
@@ -110,20 +115,22 @@ struct scenario_workload {
     int64_t checkup_ns;
 };
 
-/* NULL if the item has another action. */
+/* Returns the arguments of a `workload` item, or NULL if the item has another action. */
 const struct scenario_workload *scenario_workload_of(const struct scenario_item *item);
+/* Returns the arguments of an `exec` item, or NULL if the item has another action. */
 const struct scenario_exec *scenario_exec_of(const struct scenario_item *item);
-/* Whether any guest has a channel (vm/pc/pc_channel.h): a PC with ACPI does. */
+/* Returns whether any guest has a channel (vm/pc/pc_channel.h). Every PC with ACPI has one. */
 bool scenario_has_channels(const struct scenario *scenario);
-/* Whether any guest has an image. */
+/* Returns whether any guest has an image. */
 bool scenario_boots_images(const struct scenario *scenario);
-/* The index of a guest's service, or SIM_NONE. */
+/* Returns the index of the guest's service with this name, or SIM_NONE. */
 uint32_t scenario_program_find(const struct scenario_guest *guest, const char *name);
 bool scenario_guest_has_container(const struct scenario_guest *guest);
-/* A bit for each service of its VM that it waits for. */
+/* Returns a mask of the services of dependency->vm that the dependency waits for. */
 uint32_t scenario_dependency_services(const struct scenario *scenario,
                                       const struct scenario_dependency *dependency);
-/* How many of its `files` are no `text`, and so lie on a disk. */
+/* Returns how many of the image's `files` are not given as `text`, and are therefore stored on a
+ * disk. */
 uint32_t scenario_image_stored_files(const struct scenario_image *image);
 
 #endif

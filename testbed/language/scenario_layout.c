@@ -40,7 +40,8 @@ bool scenario_folder_moves(const struct scenario_vm *vm)
     return vm->layout != NULL && vm->layout->locations[vm->disk_count].disk == &vm->folder;
 }
 
-/* A cluster chooses nodes by the settings, so each has to reach all that the VM may have. */
+/* The result is false for a clustered VM. A cluster chooses nodes by the VM's settings, so each
+ * node has to reach every disk that the VM may have. */
 bool scenario_disk_changes(const struct scenario_vm *vm, uint32_t number)
 {
     return vm->layout != NULL && vm->cluster == SIM_NONE &&
@@ -87,6 +88,7 @@ enum scenario_disk_as scenario_destination_as(const struct scenario *scenario,
     return as;
 }
 
+/* Returns whether `disk` is stored on the destination's place. */
 static bool is_at(const struct scenario *scenario, const struct scenario_destination *to,
                   const struct scenario_vm_disk *disk)
 {

@@ -15,7 +15,8 @@ struct scenario_layout {
     uint32_t part_count, location_count, capacity;
     struct scenario_location {
         uint32_t part;
-        const struct scenario_vm_disk *disk; /* NULL: the VM cannot be saved at first */
+        /* NULL for the saved state of a VM that initially cannot be saved. */
+        const struct scenario_vm_disk *disk;
     } * locations;
     bool plugs; /* disks or controllers are added or removed */
 };
@@ -23,38 +24,42 @@ struct scenario_layout {
 /* Where an action sends the disks of a VM. */
 struct scenario_destination {
     const struct yaml_node *source;
-    const char *key; /* that names the place */
+    const char *key; /* The YAML key that names the place. */
     uint32_t vm;
-    uint32_t disk;     /* from 0; SIM_NONE: all but pass-through disks */
+    uint32_t disk;     /* The disk's number from 0, or SIM_NONE for all but pass-through disks. */
     const char *place; /* "local", or the name of a disk, LUN or volume */
     uint32_t node;     /* the target of a migration, or SIM_NONE */
     bool converts;
-    enum scenario_disk_as as; /* if it converts */
+    enum scenario_disk_as as; /* The new form, if `converts` is set. */
 };
 
-/* Walks all locations that the VM's disks may ever have, also without a layout. The cursor starts
- * at 0. NULL after the last one. `number` may be NULL. */
+/* Returns the next of all locations that the VM's disks may ever have, or NULL after the last.
+ * The VM need not have a layout. The cursor starts at 0. `number` receives the disk's number,
+ * and may be NULL. */
 const struct scenario_vm_disk *scenario_next_location(const struct scenario_vm *vm,
                                                       uint32_t *cursor, uint32_t *number);
-/* Whether the disk has more than one location. */
+/* Returns whether the disk has more than one location. */
 bool scenario_disk_moves(const struct scenario_vm *vm, uint32_t number);
-/* Whether the folder of its snapshots is a part: the one after the disks. */
+/* Returns whether the VM's snapshot folder is a part of the layout. If so, the folder follows
+ * the disks. */
 bool scenario_folder_moves(const struct scenario_vm *vm);
-/* Whether only the run knows if a node has to reach the disk's first location. */
+/* Returns whether the disk may move or be unplugged, so that only the run can tell if a node has
+ * to reach the disk's first location. */
 bool scenario_disk_changes(const struct scenario_vm *vm, uint32_t number);
 
-/* At first. */
+/* Returns the number of SCSI controllers that the VM starts with. */
 uint32_t scenario_scsi_controllers(const struct scenario_vm *vm);
 
+/* Returns whether this part of the VM's layout is sent to the destination. */
 bool scenario_destination_takes(const struct scenario *scenario,
                                 const struct scenario_destination *to, uint32_t part);
-/* How the part is stored there. */
+/* Returns the form in which the part is stored at the destination. */
 enum scenario_disk_as scenario_destination_as(const struct scenario *scenario,
                                               const struct scenario_destination *to, uint32_t part);
-/* Its location there; SIM_NONE if none has been reserved. */
+/* Returns the part's location at the destination, or SIM_NONE if none has been reserved. */
 uint32_t scenario_destination_find(const struct scenario *scenario,
                                    const struct scenario_destination *to, uint32_t part);
-/* The location of the area for saved state on a place, or SIM_NONE. */
+/* Returns the location of the saved-state area on a place, or SIM_NONE. */
 uint32_t scenario_saved_on(const struct scenario_layout *layout, struct scenario_part place);
 
 #endif

@@ -9,18 +9,20 @@
 struct scenario_options {
     const char *const *set; /* "path=value", in order */
     uint32_t set_count;
-    const char *directory; /* NULL: that of the file (`.` for a text) */
-    bool
-        ignore_files; /* do not look whether files that the scenario names can be read (a recording has them) */
-    bool
-        whole_files; /* read them to their end: what a run would refuse is an error here (replay_files.h) */
+    const char *directory; /* NULL means the file's directory, or `.` for a text. */
+    /* Do not check that the files named by the scenario are readable (a recording contains
+     * them). */
+    bool ignore_files;
+    /* Read the named files to the end, and report what a run would refuse (replay_files.h). */
+    bool whole_files;
 };
 
-/* The scenario, or NULL when `diagnostics` has at least one error; a file that varies is one (testbed/language/load/cells.h). `options` may be NULL. */
+/* Loads a scenario file. Returns NULL if `diagnostics` has at least one error. A file that has
+ * `vary` is an error here (see testbed/language/load/cells.h). `options` may be NULL. */
 SIM_CHECKED struct scenario *scenario_load_file(const char *path,
                                                 const struct scenario_options *options,
                                                 struct diagnostics *diagnostics);
-/* The same from memory; `name` is what messages call it. */
+/* Loads a scenario from memory, like scenario_load_file. Messages use `name` as the file name. */
 SIM_CHECKED struct scenario *scenario_load_text(const char *name, const char *text, size_t length,
                                                 const struct scenario_options *options,
                                                 struct diagnostics *diagnostics);

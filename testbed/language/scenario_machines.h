@@ -16,15 +16,16 @@ struct scenario_tcp {
     const struct yaml_node *source;
     enum scenario_tcp_profile profile;
     enum scenario_congestion congestion;
-    int64_t rto_initial_ns, rto_min_ns, rto_max_ns; /* QUANTITY_ABSENT: as the profile has it */
+    int64_t rto_initial_ns, rto_min_ns, rto_max_ns; /* QUANTITY_ABSENT means the profile's value. */
     int64_t send_buffer_bytes, receive_buffer_bytes;
-    int64_t full_send_bytes, full_receive_bytes; /* no keys: scale.c keeps them; else 0 */
+    /* The buffer sizes before scaling, which scale.c saves here; otherwise 0. They have no keys. */
+    int64_t full_send_bytes, full_receive_bytes;
 };
 
 struct scenario_clock {
     const struct yaml_node *source;
-    int64_t offset_ns; /* of the wall clock; may be negative */
-    int64_t drift_ppb; /* of the monotonic rate */
+    int64_t offset_ns; /* The offset of the wall clock, which may be negative. */
+    int64_t drift_ppb; /* The rate error of the monotonic clock. */
 };
 
 enum scenario_cpu {
@@ -67,13 +68,13 @@ struct scenario_migration_rules {
     int64_t max_per_pair;
     int64_t max_storage_moves; /* 0: no limit */
     enum { SCENARIO_UNFIT_IS_ERROR, SCENARIO_UNFIT_REFUSES } unfit_target;
-    int64_t max_at_once, compress_workers;         /* 0: no limit; no compression */
-    int64_t setup_ns, switch_over_ns, clean_up_ns; /* what the product takes for itself */
-    int64_t spacing_ns;                            /* from one beginning to the next */
-    enum scenario_when_busy when_busy;             /* never SCENARIO_AS_NODE */
+    int64_t max_at_once, compress_workers; /* 0 means no limit and no compression, respectively. */
+    int64_t setup_ns, switch_over_ns, clean_up_ns; /* The product's own overhead in each phase. */
+    int64_t spacing_ns; /* The time from the start of one migration to the start of the next. */
+    enum scenario_when_busy when_busy; /* never SCENARIO_AS_NODE */
     enum scenario_transport transport;
     int64_t streams, bandwidth_bps, compress_bps; /* each may be QUANTITY_ABSENT */
-    int64_t page_cost_ns; /* decided; QUANTITY_ABSENT: only the calls of rt take time */
+    int64_t page_cost_ns; /* Derived. With QUANTITY_ABSENT, only the calls of rt take time. */
 };
 
 struct scenario_node_replica {
@@ -81,7 +82,7 @@ struct scenario_node_replica {
     int64_t max_transfers; /* 0: no limit */
 };
 
-/* The memory that a host keeps for itself: a size, and a share of all that it has. */
+/* The memory that a host keeps for itself: a fixed size, and a share of its total memory. */
 struct scenario_reserve {
     const struct yaml_node *source;
     int64_t size_bytes, share_ppb;
@@ -95,20 +96,20 @@ struct scenario_node {
     int64_t cores;
     int64_t memory_bytes;
     struct scenario_reserve reserve;
-    struct scenario_indices nics; /* networks */
+    struct scenario_indices nics; /* The network of each NIC. */
     enum scenario_paging paging;
     enum scenario_dirty_log dirty_log;
     struct scenario_tcp tcp;
     struct scenario_clock clock;
     struct scenario_migration_rules migration;
     struct scenario_node_replica replica;
-    enum scenario_version version; /* decided: its cluster's, unless it names one */
+    enum scenario_version version; /* Defaults to the version of the node's cluster. */
     int64_t disk_timeout_ns;
     struct scenario_disk *disks;
     uint32_t disk_count;
-    uint32_t cluster;   /* decided: that it belongs to, or SIM_NONE */
-    const char *rack;   /* or NULL */
-    int64_t copy_depth; /* or QUANTITY_ABSENT */
+    uint32_t cluster;   /* Derived: the node's cluster, or SIM_NONE. */
+    const char *rack;   /* NULL if the node names no rack. */
+    int64_t copy_depth; /* QUANTITY_ABSENT if not given. */
 };
 
 struct scenario_client {
@@ -118,14 +119,15 @@ struct scenario_client {
     struct scenario_indices nics;
     struct scenario_tcp tcp;
     struct scenario_clock clock;
-    int64_t vlan; /* QUANTITY_ABSENT: it is in all */
+    int64_t vlan; /* QUANTITY_ABSENT if the client is in all VLANs. */
 };
 
-/* What the node keeps of its memory, and what that leaves for VMs. Both are whole pages. */
+/* Returns the bytes of memory that the node keeps for itself, a multiple of the page size. */
 int64_t scenario_node_reserve(const struct scenario_node *node);
+/* Returns the bytes of memory that the node has left for VMs, a multiple of the page size. */
 int64_t scenario_node_room(const struct scenario_node *node);
 
-/* The words of the scenario for its choices, as docs and reports print them. */
+/* These return the scenario's word for a choice, as the documentation and reports print it. */
 const char *scenario_cpu_word(enum scenario_cpu cpu);
 const char *scenario_paging_word(enum scenario_paging paging);
 const char *scenario_dirty_log_word(enum scenario_dirty_log dirty_log);

@@ -14,7 +14,7 @@ struct schema_map;
 /* A VM's `dynamic-memory`, and the action `set-memory`, where each value may be absent. */
 struct scenario_dynamic_memory {
     const struct yaml_node *source; /* NULL: the VM's memory is static */
-    uint32_t vm;                    /* of the action */
+    uint32_t vm;                    /* The VM that `set-memory` changes. */
     int64_t minimum_bytes, maximum_bytes, buffer_ppb, priority;
 };
 
@@ -36,16 +36,17 @@ extern const struct schema_map schema_dynamic_memory, schema_set_memory, schema_
 
 /* Decides memory_bytes of each VM, so it runs before all other rules. */
 void memory_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);
-/* Checks the limits that the VM, or an action on it, gives. */
+/* Checks the memory limits that a VM, or an action on the VM, specifies. */
 void memory_rules_check_limits(const struct scenario_vm *vm,
                                const struct scenario_dynamic_memory *limits,
                                struct diagnostics *diagnostics);
-/* The least that the VM runs with. */
+/* Returns the least memory with which the VM runs. */
 int64_t scenario_least_memory(const struct scenario_vm *vm);
-/* What its guest demands outside of phases; 0: not known. Without a `demand`, a guest with dynamic
- * memory needs what its workload touches, and at least its minimum. */
+/* Returns the guest's memory demand outside of phases, or 0 if it is unknown. Without a
+ * `demand`, a guest with dynamic memory needs what its workload touches, and at least its
+ * minimum. */
 int64_t scenario_base_demand(const struct scenario_vm *vm);
-/* Whether any VM has dynamic memory or a demand. */
+/* Returns whether any VM has dynamic memory or a `demand`. */
 bool scenario_tracks_memory(const struct scenario *scenario);
 
 #endif

@@ -13,12 +13,13 @@ struct scenario;
  * the other end towards this NIC, `from` is what this NIC sends. The two links of a cable share their wire: what happens
  * `to` one end happens `from` the other. */
 struct scenario_link {
-    const char *name;             /* "node2/migration" */
+    const char *name;             /* The full name, such as "node2/migration". */
     struct scenario_part machine; /* node, client or controller */
     uint32_t nic;                 /* position in the machine's nics */
     uint32_t network;
-    uint32_t member;    /* of a team, from 0; the links of a team follow each other */
-    uint32_t at_switch; /* into scenario.switches; SIM_NONE where the network has only one */
+    uint32_t member; /* The position in a NIC team, from 0. The links of a team are consecutive. */
+    /* An index into scenario.switches, or SIM_NONE if the network has only one switch. */
+    uint32_t at_switch;
 };
 
 enum scenario_network_kind {
@@ -44,32 +45,38 @@ struct scenario_network {
     enum scenario_framing framing;
     enum scenario_network_kind kind;
     bool rdma;
-    int64_t queue_bytes;      /* of each NIC, frames not yet started */
-    int64_t port_queue_bytes; /* the same of each switch port; on a cable, `queue_bytes` */
-    int64_t ageing_ns;        /* of the switch's address table */
+    int64_t queue_bytes; /* The size of each NIC's queue of frames that wait to be sent. */
+    /* The queue size of each switch port; on a cable it equals `queue_bytes`. */
+    int64_t port_queue_bytes;
+    int64_t ageing_ns; /* The lifetime of an entry in the switch's address table. */
     struct scenario_subnet subnet;
     struct scenario_qos qos;
     struct scenario_team team;
     int64_t switches;
-    /* Decided. */
-    uint32_t router; /* its subnet in scenario.routes; SIM_NONE where no line ends here */
-    uint32_t site;   /* scenario_site_holding */
+    /* The loader derives the fields below. */
+    /* The network's subnet in scenario.routes, or SIM_NONE if no line ends here. */
+    uint32_t router;
+    uint32_t site; /* The network's site, as scenario_site_holding returns it. */
 };
 
-/* Whether it carries only storage, and drops no frame for want of room. */
+/* Returns whether the network is a storage fabric, which carries only storage traffic and drops
+ * no frame for lack of room. */
 static inline bool scenario_is_fabric(const struct scenario_network *network)
 {
     return network->kind == SCENARIO_FIBRE_CHANNEL || network->kind == SCENARIO_SAS;
 }
 
-/* The networks that a node, client, controller or VM has NICs on; an array's enclosure has none. */
+/* Returns the networks on which a node, client, controller or VM has NICs. An array's enclosure
+ * has none. */
 const struct scenario_indices *scenario_part_nics(const struct scenario *scenario,
                                                   struct scenario_part machine);
-/* The MAC that goes with the `host`-th address of a network, from 1: nodes have the first, then clients, controllers, VMs. */
+/* Returns the MAC for the `host`-th address of a network, counted from 1. Nodes have the first
+ * addresses, followed by clients, controllers and VMs. */
 uint64_t scenario_mac(uint32_t network, uint32_t host);
-/* Whose it is; SCENARIO_NO_PART: nobody's. */
+/* Returns the machine that has this MAC, or SCENARIO_NO_PART. */
 struct scenario_part scenario_machine_of_mac(const struct scenario *scenario, uint64_t mac);
-/* The link of a node's, client's or controller's NIC; SIM_NONE if it has none on that network. */
+/* Returns the link of a node, client or controller on a network, or SIM_NONE if the machine has
+ * no NIC there. */
 uint32_t scenario_link_find(const struct scenario *scenario, struct scenario_part machine,
                             uint32_t network);
 

@@ -33,10 +33,11 @@ struct scenario_part {
     uint32_t index;
 };
 
-/* What people call a part. */
+/* The display name of a part. */
 struct scenario_label {
-    const char *text;  /* NULL: it has none */
-    const char *shown; /* decided: the text on one line, without control characters; or its name */
+    const char *text; /* NULL if the part has no label. */
+    /* Derived: the text on one line without control characters, or else the part's name. */
+    const char *shown;
 };
 
 struct scenario_indices {
@@ -44,7 +45,7 @@ struct scenario_indices {
     uint32_t count;
 };
 
-/* Parts of several kinds, names with `*` expanded; each once. */
+/* A list of parts of any kinds, without duplicates. Names with `*` have been expanded. */
 struct scenario_parts {
     struct scenario_part *items;
     uint32_t count;

@@ -154,10 +154,10 @@ struct scenario_volume scenario_file_system(const struct scenario *scenario,
                                     .size_bytes = QUANTITY_ABSENT};
 }
 
-/* ---- all of them ---- */
+/* ---- all kinds of places ---- */
 
 static const struct {
-    /* Changes what differs from `nowhere`. */
+    /* Sets the fields of `out` that differ from `nowhere`. */
     void (*describe)(const struct scenario *scenario, uint32_t index, struct scenario_place *out);
     bool (*reaches)(const struct scenario *scenario, uint32_t index, uint32_t node);
 } rows[SCENARIO_PART_KINDS] = {

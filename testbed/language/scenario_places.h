@@ -1,8 +1,9 @@
-/* testbed/language/scenario_places.h - what the disks of VMs lie on, whatever its kind.
+/* testbed/language/scenario_places.h - one interface to all kinds of storage that hold the disks
+ * of VMs.
  *
  * A *place* is a part of the scenario that `place:` may name: a disk of a node, a LUN, a shared
- * volume or a share. Each kind is a row of scenario_places.c. All other code asks what a place is like, and
- * not which kind it is; scripts/check-walls.sh sees to that. */
+ * volume or a share. Each kind is a row of scenario_places.c. All other code tests the
+ * attributes of a place, and not its kind; scripts/check-walls.sh enforces that. */
 #ifndef ORRERY_TESTBED_SCENARIO_PLACES_H
 #define ORRERY_TESTBED_SCENARIO_PLACES_H
 
@@ -14,29 +15,33 @@
 
 struct scenario_place {
     const char *name;
-    const char *medium;     /* the name of what has its blocks: of a volume, that is its LUN */
+    const char *medium; /* The name of the part that holds the blocks, such as a volume's LUN. */
     enum storage_kind kind; /* for the settings of node software */
 
-    bool holds_files; /* else each disk of a VM takes a range of its blocks */
-    bool is_remote;   /* several nodes may reach it, so it can hold the state of a VM that moves */
-    bool has_one_owner;          /* one node at a time has it, with all its VMs */
-    bool is_blank, has_image;    /* of one that holds files */
-    uint32_t cluster;            /* only its VMs may lie there; SIM_NONE: any */
-    struct scenario_part server; /* the node or the array that it is in; of a mirror, its cluster */
-    uint32_t lun;                /* under it, or SIM_NONE */
-    int64_t mount_ns, unmount_ns; /* of that */
+    bool holds_files; /* If false, each disk of a VM takes a range of the place's blocks. */
+    /* Several nodes may reach the place, so it can hold the state of a VM that moves. */
+    bool is_remote;
+    bool has_one_owner;       /* One node at a time owns the place and runs all VMs on it. */
+    bool is_blank, has_image; /* The initial state of a place that holds files. */
+    uint32_t cluster; /* The cluster whose VMs alone may use the place, or SIM_NONE for any VM. */
+    /* The node or array that contains the place; for a mirror, the cluster. */
+    struct scenario_part server;
+    uint32_t lun;                 /* The underlying LUN, or SIM_NONE. */
+    int64_t mount_ns, unmount_ns; /* The times to mount and unmount the underlying LUN. */
 
-    uint32_t disk; /* that has all its blocks, or SIM_NONE */
+    uint32_t disk; /* The disk that holds all blocks of the place, or SIM_NONE. */
     int64_t start_bytes, size_bytes;
-    int64_t *taken_bytes; /* NULL if it is unusable, for a reason that has been reported */
+    /* The counter of allocated space. NULL if the place is unusable, for a reason that has been
+     * reported. */
+    int64_t *taken_bytes;
 };
 
-/* A bit for each kind of part that is a place. */
+/* Returns a mask with a bit for each kind of part that is a place. */
 uint32_t scenario_place_kinds(void);
 bool scenario_is_place(struct scenario_part part);
 bool scenario_is_local(const char *place);
 
-/* Of a part that is no place, all is false, NULL or SIM_NONE. */
+/* Describes a place. If the part is not a place, all fields are false, NULL or SIM_NONE. */
 struct scenario_place scenario_place(const struct scenario *scenario, struct scenario_part part);
 struct scenario_place scenario_place_of(const struct scenario *scenario,
                                         const struct scenario_vm_disk *disk);
@@ -44,21 +49,24 @@ struct scenario_place scenario_volume_place(const struct scenario *scenario,
                                             const struct scenario_volume *volume);
 bool scenario_reaches(const struct scenario *scenario, uint32_t node, struct scenario_part place);
 
-/* Whether it lies on the drives of several nodes. */
+/* Returns whether the place is stored on the drives of several nodes. */
 static inline bool scenario_place_is_mirror(struct scenario_place place)
 {
     return place.server.kind == SCENARIO_CLUSTER;
 }
 
-/* The places that hold files, numbered together: the volumes, then the shares. */
+/* Returns the number of places that hold files. They are numbered together: first the volumes,
+ * then the shares. */
 uint32_t scenario_file_system_count(const struct scenario *scenario);
 struct scenario_part scenario_file_system_at(const struct scenario *scenario, uint32_t number);
 uint32_t scenario_file_system_number(const struct scenario *scenario, struct scenario_part part);
-/* The keys that say what it holds at the start. Those of a share are a plain volume's. */
+/* Returns the settings that give a file system's initial content. A share is described as a
+ * plain volume. */
 struct scenario_volume scenario_file_system(const struct scenario *scenario,
                                             struct scenario_part part);
 
-/* The array or file server that a witness is on; a client is its own. */
+/* Returns the array or file server that holds a witness. A witness that is a client is returned
+ * unchanged. */
 static inline struct scenario_part scenario_witness_server(const struct scenario *scenario,
                                                            struct scenario_part witness)
 {
@@ -72,12 +80,13 @@ static inline bool scenario_same_part(struct scenario_part a, struct scenario_pa
     return a.kind == b.kind && a.index == b.index;
 }
 
-/* The array that it is in, or SIM_NONE. */
+/* Returns the array that contains the place, or SIM_NONE. */
 static inline uint32_t scenario_place_array(struct scenario_place place)
 {
     return place.server.kind == SCENARIO_SAN ? place.server.index : SIM_NONE;
 }
 
+/* Returns the free bytes of a place, or 0 if the place is unusable. */
 static inline int64_t scenario_place_left(struct scenario_place place)
 {
     return place.taken_bytes != NULL ? place.size_bytes - *place.taken_bytes : 0;

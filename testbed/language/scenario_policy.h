@@ -6,7 +6,8 @@
 
 #include "testbed/language/scenario_parts.h"
 
-/* Constants of a migration policy (cluster/migration/migration_policy.h). Loaded: all of them decided. */
+/* The preset from which a migration policy takes its constants
+ * (cluster/migration/migration_policy.h). After loading, every constant has a value. */
 enum scenario_policy_like {
     SCENARIO_POLICY_LIKE_DERIVED, /* only while loading */
     SCENARIO_POLICY_HYPER_V,
@@ -22,7 +23,7 @@ enum scenario_remedy {
     SCENARIO_REMEDY_ABORT,
     SCENARIO_REMEDY_THROTTLE,
 };
-/* Which of a rule's ways, in the order of the reference. */
+/* The chosen variant of a policy rule, in the order in which the reference lists the variants. */
 enum scenario_policy_way {
     SCENARIO_POLICY_DERIVED, /* only while loading */
     SCENARIO_POLICY_FIRST,
@@ -43,8 +44,8 @@ struct scenario_policy {
     int64_t threshold_max_ns, threshold_steps, threshold_after, threshold_every_ns;
     int64_t sync_every_ns, page_cost_ns, zero_page_cost_ns;
     int64_t silence_timeout_ns, disk_wait_ns;
-    uint32_t batch_pages; /* no key: scale.c decides it; else 0 */
-    bool has_page_cost;   /* decided: `page-cost` is not that of `like` */
+    uint32_t batch_pages; /* Set by scale.c, and otherwise 0. It has no key. */
+    bool has_page_cost;   /* Derived: `page-cost` differs from that of the `like` preset. */
 };
 
 #endif

@@ -6,7 +6,7 @@
 
 struct yaml_node;
 
-/* Of a class of traffic or of a VM. What is left out is QUANTITY_ABSENT. */
+/* The QoS settings of a traffic class or a VM. An omitted value is QUANTITY_ABSENT. */
 struct scenario_share {
     const struct yaml_node *source;
     int64_t weight, minimum_bps, maximum_bps, priority, vlan;
@@ -32,7 +32,7 @@ struct scenario_qos {
 };
 
 enum scenario_team_balance {
-    SCENARIO_TEAM_AS_HOST, /* of the switch only */
+    SCENARIO_TEAM_AS_HOST, /* Valid only for `switch_balance`. */
     SCENARIO_TEAM_FAILOVER,
     SCENARIO_TEAM_PORTS,
     SCENARIO_TEAM_ADDRESSES,
@@ -46,7 +46,7 @@ struct scenario_team {
     int64_t detect_ns;
 };
 
-/* How many links each node has to the network. */
+/* Returns how many links each node has to the network. */
 static inline uint32_t scenario_team_size(const struct scenario_team *team)
 {
     return team->nics > 1 ? (uint32_t)team->nics : 1;

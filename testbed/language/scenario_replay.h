@@ -9,15 +9,17 @@
 
 /* What a guest replays, by `trace` or by `like`. */
 struct scenario_replay {
-    const char *file; /* as `trace` has it, or "like: NAME"; the name of the input in recordings */
+    /* The value of `trace`, or "like: NAME". Recordings use it as the name of the input. */
+    const char *file;
     enum scenario_like like; /* SCENARIO_LIKE_NONE: `file` is relative to the scenario */
     int64_t speed_ppb, start_ns, offset_bytes;
-    int64_t copies; /* side by side from `offset_bytes` on */
+    int64_t copies; /* The number of copies of the trace, side by side from `offset_bytes` on. */
     enum scenario_page_class page_class;
 };
-/* False where it replays nothing. */
+/* Describes the trace that the guest replays. Returns false if the guest replays none. */
 bool scenario_guest_replay(const struct scenario_guest *guest, struct scenario_replay *out);
-/* Where that file lies; written to `out` (PATH_MAX). False if the path is too long, or what is shipped is not there. */
+/* Writes the path of the trace file to `out` (PATH_MAX). Returns false if the path is too long,
+ * or a shipped trace is missing. */
 SIM_CHECKED bool scenario_replay_path(const struct scenario *scenario,
                                       const struct scenario_replay *replay, char *out,
                                       size_t capacity);

@@ -1,10 +1,11 @@
 /* testbed/language/scenario_replica.h - a VM's `replica`. scenario.h includes this file.
  *
- * For each further site the rules make a *standby*: the same VM with the node or cluster, the NICs
- * and the disks that it has there. Standbys are no parts, and not in scenario.vms: nothing names them.
+ * For each further site the rules make a *standby*: the same VM with the node or cluster, the
+ * NICs and the disks that it has there. Standbys are not parts and are not in scenario.vms, so
+ * nothing can name them.
  *
- * A *site VM* is a VM at one of its sites: the VM itself, or a standby. Whoever places disks or
- * builds hardware goes through the site VMs. A VM's own site VM has the VM's index. */
+ * A *site VM* is a VM at one of its sites: the VM itself, or a standby. Code that places disks
+ * or builds hardware iterates over the site VMs. A VM's own site VM has the VM's index. */
 #ifndef ORRERY_TESTBED_SCENARIO_REPLICA_H
 #define ORRERY_TESTBED_SCENARIO_REPLICA_H
 
@@ -54,35 +55,40 @@ struct scenario_journal {
 };
 
 struct scenario_replica {
-    struct scenario_replica_site second; /* first, so that both have the same keys */
+    /* Must be the first member, so that both structs can use the same keys. */
+    struct scenario_replica_site second;
     struct scenario_replica_site third;
     bool compress;
     int64_t rate_bps, consistent_ns;
     struct scenario_first_copy first_copy;
     struct scenario_resync resync;
     struct scenario_journal journal;
-    /* Decided, and the same in a VM and its standbys but for `site`. */
-    uint32_t site_count; /* 0: it is not replicated */
+    /* The loader derives the fields below. Except for `site`, they are equal in a VM and its
+     * standbys. */
+    uint32_t site_count; /* 0 if the VM is not replicated. */
     uint32_t site;
     uint32_t site_vms[SCENARIO_SITES_MAX];
 };
 
-/* The settings for receiving at a site. The first site, after a failover, has the second's. */
+/* Returns the settings with which a site receives changes. After a failover, the first site uses
+ * the settings of the second. */
 const struct scenario_replica_site *scenario_site(const struct scenario_replica *replica,
                                                   uint32_t site);
-/* The name of its node or cluster. */
+/* Returns the name of the node or cluster at one of the VM's sites. */
 const char *scenario_site_name(const struct scenario *scenario, uint32_t vm, uint32_t site);
-/* The site that a node belongs to; 0 if it belongs to no further one. */
+/* Returns which of the VM's sites a node belongs to. Returns 0 if the node is at none of the
+ * further sites. */
 uint32_t scenario_site_of(const struct scenario *scenario, uint32_t vm, uint32_t node);
 
 uint32_t scenario_site_vm_count(const struct scenario *scenario);
 struct scenario_vm *scenario_site_vm(const struct scenario *scenario, uint32_t site_vm);
 uint32_t scenario_site_vm_of(const struct scenario *scenario, const struct scenario_vm *vm);
-/* The site VM that describes the VM on that node: its index, and itself. */
+/* Returns the index of the site VM that describes the VM on this node. */
 uint32_t scenario_site_vm_on(const struct scenario *scenario, uint32_t vm, uint32_t node);
+/* Returns the site VM that describes the VM on this node. */
 const struct scenario_vm *scenario_vm_on(const struct scenario *scenario, uint32_t vm,
                                          uint32_t node);
-/* The VM that a site VM is, or stands by for. */
+/* Returns the index of the VM to which a site VM belongs. */
 uint32_t scenario_vm_original(const struct scenario *scenario, uint32_t site_vm);
 
 #endif

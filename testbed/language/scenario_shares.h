@@ -8,22 +8,22 @@
 #include "testbed/language/scenario.h"
 #include "testbed/language/scenario_storage.h"
 
-/* A part of one of its server's disks, which the loader chooses, with a file system on it. */
+/* A share: a file system on a range of one of the server's disks. The loader chooses the disk. */
 struct scenario_file_share {
     const struct yaml_node *source;
-    const char *given; /* "vms" */
+    const char *given; /* The name as written, such as "vms". */
     struct scenario_label label;
     int64_t size_bytes;
     enum { SCENARIO_SMB, SCENARIO_NFS } protocol;
     bool is_continuous;
     enum { SCENARIO_MOUNT_HARD, SCENARIO_MOUNT_SOFT } mount;
     int64_t timeout_ns;
-    /* Decided. */
-    const char *name;    /* "filer/vms" */
-    uint32_t server;     /* into scenario.sans */
-    uint32_t disk;       /* into scenario.disks */
-    int64_t start_bytes; /* there */
-    int64_t taken_bytes; /* by disks of VMs */
+    /* The loader derives the fields below. */
+    const char *name;    /* The full name, such as "filer/vms". */
+    uint32_t server;     /* An index into scenario.sans. */
+    uint32_t disk;       /* An index into scenario.disks. */
+    int64_t start_bytes; /* The share's offset on the disk. */
+    int64_t taken_bytes; /* The space that disks of VMs take. */
 };
 
 static inline bool scenario_is_file_server(const struct scenario *scenario, uint32_t san)

@@ -1,4 +1,5 @@
-/* testbed/language/scenario_sites.c - where machines are, and who reaches whom. */
+/* testbed/language/scenario_sites.c - finds the sites of machines, and the routes between
+ * machines. */
 #include "testbed/language/scenario_sites.h"
 
 #include "nic/ip/routes.h"
@@ -26,7 +27,8 @@ uint32_t scenario_site_holding(const struct scenario *scenario, struct scenario_
     return SIM_NONE;
 }
 
-/* 0 from a network to itself; UINT32_MAX without a route. */
+/* Returns the cost of the route between two networks: 0 from a network to itself, and UINT32_MAX
+ * if there is no route. */
 static uint32_t cost_of(const struct scenario *scenario, uint32_t from, uint32_t to)
 {
     if (from == SIM_NONE || to == SIM_NONE) {
@@ -81,7 +83,8 @@ static bool is_fabric(const struct scenario *scenario, uint32_t network)
     return network != SIM_NONE && scenario_is_fabric(&scenario->networks[network]);
 }
 
-/* As the portals of an array are. Other machines do not meet on a fabric. */
+/* Returns whether all these networks are fabrics, as an array's portals may be. Other machines
+ * do not reach each other over a fabric. */
 static bool are_all_fabrics(const struct scenario *scenario, const struct scenario_indices *nics)
 {
     uint32_t i = 0;

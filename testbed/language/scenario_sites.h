@@ -1,5 +1,5 @@
-/* testbed/language/scenario_sites.h - sites, the lines between networks, and the switches of a network;
- * and who reaches whom over them.
+/* testbed/language/scenario_sites.h - sites, the lines between networks, the switches of a
+ * network, and the routes over them.
  *
  * The rules S1 to S6 of scenario.h hold here. schema_sites.c has the keys, site_rules.c checks them. */
 #ifndef ORRERY_TESTBED_SCENARIO_SITES_H
@@ -27,36 +27,38 @@ struct scenario_line {
 
 /* One of the switches of a network that has several. */
 struct scenario_switch {
-    const char *name; /* "lan/2" */
+    const char *name; /* The full name, such as "lan/2". */
     uint32_t network;
-    uint32_t number; /* from 0 */
+    uint32_t number; /* The position in the network, from 0. */
 };
 
-/* The site of a node, client, array, controller or network; SIM_NONE where it is at none. A network is
- * at a site if its machines are at no other. */
+/* Returns the site of a node, client, array, controller or network, or SIM_NONE if the part is
+ * at no site. A network is at a site if none of its machines is at another site. */
 uint32_t scenario_site_holding(const struct scenario *scenario, struct scenario_part part);
 
-/* The way between two networks while all lines work. */
+/* The route between two networks while all lines work. */
 struct scenario_route {
-    bool exists;      /* also from a network to itself */
-    uint64_t lines;   /* a bit for each that it takes */
-    int64_t rate_bps; /* of its slowest part, the two networks included */
-    int64_t delay_ns; /* of its lines together */
+    bool exists;      /* Also true from a network to itself. */
+    uint64_t lines;   /* A bit for each line on the route. */
+    int64_t rate_bps; /* The rate of the slowest segment, including the two networks. */
+    int64_t delay_ns; /* The total delay of the lines. */
 };
 struct scenario_route scenario_route(const struct scenario *scenario, uint32_t from, uint32_t to);
-/* The network among `nics` by which a machine reaches `network`, as its stack chooses: that one itself,
- * else the one with the best route. SIM_NONE if there is none. */
+/* Returns the network among `nics` by which a machine's stack reaches `network`: `network`
+ * itself, or else the network with the best route. Returns SIM_NONE if there is none. */
 uint32_t scenario_nic_towards(const struct scenario *scenario, const struct scenario_indices *nics,
                               uint32_t network);
-/* The network among `to` at which a machine with the NICs `from` finds the other: the first of its own
- * that they share, else the one with the best route. SIM_NONE if there is none. */
+/* Returns the network among `to` at which a machine with the NICs `from` reaches a machine with
+ * the NICs `to`: the first network of `from` that both share, or else the network with the best
+ * route. Returns SIM_NONE if there is none. */
 uint32_t scenario_meeting(const struct scenario *scenario, const struct scenario_indices *from,
                           const struct scenario_indices *to);
-/* The network by which a node uses the portal at this position of an array's `portals`, or SIM_NONE. A
- * node crosses lines only to an array with which it shares no network. */
+/* Returns the network by which a node uses the portal at this position of an array's `portals`,
+ * or SIM_NONE. A node crosses lines only to an array with which it shares no network. */
 uint32_t scenario_path_to_portal(const struct scenario *scenario, uint32_t node, uint32_t san,
                                  uint32_t position);
-/* How an error says that two machines do not meet: "have no network in common", and what lines add to that. */
+/* Returns the words by which an error says that two machines cannot reach each other: "have no
+ * network in common", with an addition if the scenario has lines. */
 const char *scenario_apart_words(const struct scenario *scenario);
 
 /* Checks sites and lines, and computes the routes. Runs once the subnets are decided. */

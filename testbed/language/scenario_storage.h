@@ -6,7 +6,7 @@
 
 #include "testbed/language/scenario_machines.h"
 
-/* A disk of a node or an array. */
+/* Which unflushed writes a disk of a node or an array keeps when it loses power. */
 enum scenario_kept {
     SCENARIO_KEEPS_AS_MODEL,
     SCENARIO_KEEPS_NONE,
@@ -17,44 +17,47 @@ enum scenario_kept {
 struct scenario_disk {
     const struct yaml_node *source;
     struct scenario_label label;
-    int model; /* number in disk_models (san/disk/disk.h) */
+    int model; /* An index into disk_models (san/disk/disk.h). */
     int64_t size_bytes;
-    int64_t space_bytes;      /* thin: that can be in use at once; QUANTITY_ABSENT: all */
-    enum scenario_kept keeps; /* of what was not flushed, when power is lost */
-    int64_t atomic_bytes;     /* what that does not tear */
+    /* The space of a thin disk that can be in use at once; QUANTITY_ABSENT for all of it. */
+    int64_t space_bytes;
+    enum scenario_kept keeps; /* Which unflushed writes survive a power loss. */
+    int64_t atomic_bytes;     /* The unit of writing that a power loss does not tear. */
     bool lazy_cache;
-    int64_t iops, latency_ns, throughput_bps; /* of a data sheet, or QUANTITY_ABSENT */
-    /* Decided. */
-    const char *name; /* "node2/disk1" */
+    int64_t iops, latency_ns, throughput_bps; /* Figures from a data sheet, or QUANTITY_ABSENT. */
+    /* The loader derives the fields below. */
+    const char *name; /* The full name, such as "node2/disk1". */
     struct scenario_part machine;
-    int64_t taken_bytes; /* by disks of VMs, or by LUNs */
-    bool is_pooled;      /* the pool of its node's cluster has all of it */
-    int64_t count;       /* as written: the loader has made so many */
+    int64_t taken_bytes; /* The space that disks of VMs, or LUNs, take. */
+    bool is_pooled;      /* The whole disk belongs to the pool of its node's cluster. */
+    int64_t count;       /* The `count` as written; the loader has made that many disks. */
 };
 
+/* Returns whether the scenario gives data sheet figures for the disk. */
 static inline bool scenario_disk_has_sheet(const struct scenario_disk *disk)
 {
     return disk->iops > 0 || disk->latency_ns > 0 || disk->throughput_bps > 0;
 }
 
-/* A logical unit of an array: a part of one of its disks, which the loader chooses. */
+/* A logical unit of an array: a range of one of the array's disks. The loader chooses the disk. */
 struct scenario_lun {
     const struct yaml_node *source;
-    const char *given; /* "vms" */
+    const char *given; /* The name as written, such as "vms". */
     struct scenario_label label;
     int64_t size_bytes;
-    struct scenario_parts
-        nodes; /* that may see it. Loaded: those that reach the array, where none is given */
+    /* The nodes that may see the LUN; by default, all that reach the array. */
+    struct scenario_parts nodes;
     bool shared;
     int64_t mount_ns, unmount_ns;
-    /* Decided. */
-    const char *name;    /* "array/vms" */
-    uint32_t san;        /* whose it is */
-    uint32_t number;     /* its LUN there */
-    uint32_t disk;       /* into scenario.disks */
-    int64_t start_bytes; /* there */
-    int64_t taken_bytes; /* by disks of VMs */
-    uint32_t cluster;    /* that reserves it, or SIM_NONE; a witness is not reserved */
+    /* The loader derives the fields below. */
+    const char *name;    /* The full name, such as "array/vms". */
+    uint32_t san;        /* The array that has the LUN. */
+    uint32_t number;     /* The LUN's number in the array. */
+    uint32_t disk;       /* An index into scenario.disks. */
+    int64_t start_bytes; /* The LUN's offset on the disk. */
+    int64_t taken_bytes; /* The space that disks of VMs take. */
+    /* The cluster that reserves the LUN, or SIM_NONE. A witness is not reserved. */
+    uint32_t cluster;
 };
 
 struct scenario_file_share; /* scenario_shares.h */
@@ -74,35 +77,37 @@ struct scenario_san {
     int64_t controllers, cores;
     enum scenario_path_policy paths;
     int64_t path_timeout_ns;
-    int64_t link_down_ns; /* takes the place of that on fabrics; else QUANTITY_ABSENT */
-    int64_t max_burst_bytes, first_burst_bytes, outstanding_r2ts; /* or QUANTITY_ABSENT */
+    int64_t link_down_ns; /* Replaces `path_timeout_ns` on fabrics; otherwise QUANTITY_ABSENT. */
+    int64_t max_burst_bytes, first_burst_bytes, outstanding_r2ts; /* Each may be QUANTITY_ABSENT. */
     bool digests;
-    bool keeps_reservations; /* after a loss of all its power */
+    bool keeps_reservations; /* Reservations survive a total power loss of the array. */
     struct scenario_tcp tcp;
     struct scenario_disk *disks;
     uint32_t disk_count;
     struct scenario_lun *luns;
     uint32_t lun_count;
-    struct scenario_file_share *shares; /* of a file server, which has none of the keys of iSCSI */
+    /* The shares of a file server, which has none of the iSCSI keys. */
+    struct scenario_file_share *shares;
     uint32_t share_count;
-    uint32_t first_controller; /* into scenario.controllers */
-    uint32_t first_lun;        /* into scenario.luns */
+    uint32_t first_controller; /* An index into scenario.controllers. */
+    uint32_t first_lun;        /* An index into scenario.luns. */
     int64_t takeover_ns;
 };
 
-/* How long a node waits on a silent path, and the key that says so. */
+/* Returns how long a node waits on a silent path. */
 static inline int64_t scenario_path_wait(const struct scenario_san *san)
 {
     return san->link_down_ns != QUANTITY_ABSENT ? san->link_down_ns : san->path_timeout_ns;
 }
 
+/* Returns the key that sets the time of scenario_path_wait. */
 static inline const char *scenario_path_wait_key(const struct scenario_san *san)
 {
     return san->link_down_ns != QUANTITY_ABSENT ? "link-down-timeout" : "path-timeout";
 }
 
 struct scenario_controller {
-    const char *name; /* "array/controller1" */
+    const char *name; /* The full name, such as "array/controller1". */
     uint32_t san;
     struct scenario_indices nics; /* the portals of its array */
 };

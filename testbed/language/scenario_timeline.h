@@ -10,8 +10,8 @@
 
 struct expression;
 
-/* `over`, where the action has one, is a network that both ends have a NIC on: as written, or else the first of the
- * sender's NICs for which that holds. */
+/* The arguments of `ping`. In every action that has it, `over` is a network on which both ends
+ * have a NIC. It defaults to the first such network among the sender's NICs. */
 struct scenario_ping {
     const struct yaml_node *source;
     struct scenario_part from, to; /* node, client or VM */
@@ -30,13 +30,15 @@ struct scenario_request {
     uint32_t over;
     int64_t port;
     int64_t size_bytes, response_bytes;
-    enum scenario_pace pace; /* which of the two is given, the other is QUANTITY_ABSENT */
-    int64_t every_ns;        /* start of request to start of the next; late ones follow at once */
-    int64_t think_ns;        /* end of response to start of the next */
-    int64_t timeout_ns;      /* then the connection is given up and made again */
+    /* Which of `every_ns` and `think_ns` is given; the other is QUANTITY_ABSENT. */
+    enum scenario_pace pace;
+    int64_t every_ns; /* The time between the starts of requests. A late request follows at once. */
+    int64_t think_ns; /* The time from the end of a response to the next request. */
+    int64_t timeout_ns; /* After this time the connection is dropped and opened again. */
 };
 
-/* The player's machine is `to`; what serves it is a service of the guest of `from`. */
+/* The arguments of `video`. The player runs on `to`, and the server is a service of the guest of
+ * `from`. */
 struct scenario_video {
     const struct yaml_node *source;
     struct scenario_part from, to;
@@ -53,8 +55,8 @@ enum scenario_bulk_congestion { SCENARIO_BULK_AS_MACHINE, SCENARIO_BULK_CUBIC, S
 
 struct scenario_bulk_disk {
     const struct yaml_node *source; /* NULL: none */
-    int model;                      /* number in disk_models */
-    int64_t rate_bps;               /* QUANTITY_ABSENT: the model's */
+    int model;                      /* An index into disk_models. */
+    int64_t rate_bps;               /* QUANTITY_ABSENT means the model's rate. */
 };
 
 struct scenario_bulk_compress {
@@ -71,13 +73,13 @@ struct scenario_bulk {
     struct scenario_bulk_disk from_disk, to_disk;
     struct scenario_bulk_compress compress;
     int64_t port;
-    enum scenario_congestion congestion; /* of the sender, decided */
+    enum scenario_congestion congestion; /* Derived: the sender's congestion control. */
     enum scenario_bulk_congestion congestion_as_written;
     bool close; /* closes the connection when all is acknowledged */
 };
 
 struct scenario_compress {
-    const struct yaml_node *source; /* NULL: as the source node has it */
+    const struct yaml_node *source; /* NULL means the source node's setting. */
     int64_t workers;
 };
 
@@ -86,44 +88,49 @@ enum scenario_zero_pages { SCENARIO_ZEROES_WRITTEN, SCENARIO_ZEROES_SKIPPED };
 struct scenario_migrate {
     const struct yaml_node *source;
     uint32_t vm;
-    uint32_t
-        to; /* node; SIM_NONE: a drain chooses it when it comes to that (its record drain.moves says which) */
-    struct scenario_indices
-        over; /* networks, tried in this order; those that the source node lacks are passed over */
-    int64_t rounds;        /* the policy's, where it has a limit: another way to write it */
-    int64_t threshold_ns;  /* the same */
+    /* The target node, or SIM_NONE if a drain chooses the target later (see its record
+     * drain.moves). */
+    uint32_t to;
+    /* The networks to try, in order. Networks that the source node lacks are skipped. */
+    struct scenario_indices over;
+    int64_t rounds;        /* A shorthand for the policy's limit on rounds, if it has one. */
+    int64_t threshold_ns;  /* A shorthand for the policy's threshold. */
     int64_t time_limit_ns; /* QUANTITY_ABSENT: none */
     enum scenario_when_busy when_busy; /* SCENARIO_AS_NODE: the source node's rule */
     int64_t priority;
-    enum scenario_zero_pages zero_pages; /* of a quick one: it has neither policy nor compression */
+    /* For a quick migration, which has neither policy nor compression. */
+    enum scenario_zero_pages zero_pages;
     struct scenario_policy policy;
     struct scenario_compress compress;
-    const char *storage; /* where its disks go; NULL: they stay */
+    const char *storage; /* The place to which the VM's disks move, or NULL if they stay. */
 };
 
 enum scenario_method { SCENARIO_LIVE, SCENARIO_QUICK, SCENARIO_BY_PRIORITY };
 
-/* The migrations of its VMs are items of their own, right behind its repetitions: one for each VM of the scenario, in their order, fired
- * when the drain comes to that VM. */
-/* A return is a drain the other way: `node` is the one that is filled, and `to` names it alone. */
+/* The arguments of a drain. Its migrations are separate items that directly follow the drain's
+ * repetitions: one for each VM of the scenario, in order. Each fires when the drain reaches its
+ * VM. */
+/* A return is a drain in reverse: `node` is the node that is filled, and `to` contains only that
+ * node. */
 struct scenario_drain {
     const struct yaml_node *source;
     uint32_t node;
-    struct scenario_indices to;   /* never empty */
-    struct scenario_indices over; /* as written; empty: for each target its own */
-    int64_t parallel;             /* QUANTITY_ABSENT: as the pairs allow */
+    struct scenario_indices to; /* The target nodes; never empty. */
+    /* The networks as written. If empty, each target has its own default. */
+    struct scenario_indices over;
+    int64_t parallel; /* QUANTITY_ABSENT means as many as the limits per pair of nodes allow. */
     int64_t time_limit_ns;
     struct scenario_policy policy;
     struct scenario_compress compress;
     enum scenario_method method;
     int takes_storage;   /* not 0: VMs take their local disks along */
-    uint32_t first_move; /* index into timeline */
-    uint32_t undoes;     /* of a return: index into timeline of the drain; else SIM_NONE */
+    uint32_t first_move; /* The timeline index of the drain's first migration. */
+    uint32_t undoes;     /* For a return, the timeline index of the drain; otherwise SIM_NONE. */
 };
 
 struct scenario_cancel {
     const struct yaml_node *source;
-    uint32_t migration; /* index into timeline, of a migration */
+    uint32_t migration; /* The timeline index of the migration. */
 };
 
 enum scenario_power_verb {
@@ -133,7 +140,7 @@ enum scenario_power_verb {
     SCENARIO_REBOOT,
     SCENARIO_FREEZE,
     SCENARIO_THAW,
-    SCENARIO_PAUSE, /* VMs only, as is resume */
+    SCENARIO_PAUSE, /* Pause and resume apply only to VMs. */
     SCENARIO_RESUME,
 };
 
@@ -153,21 +160,22 @@ struct scenario_stop {
     uint32_t what; /* index into timeline: a ping, request, bulk, video or fault */
 };
 
-/* The keyboard of a VM that is a machine. */
+/* The arguments of `console`, which types on the keyboard of a VM that is an emulated machine. */
 struct scenario_console {
     const struct yaml_node *source;
     uint32_t vm;
-    const char *wait_for, *send; /* or NULL */
+    const char *wait_for, *send; /* Either may be NULL. */
 };
 
-/* A row of action_table (action.h). Only those that other modules single out have a name here. */
+/* An index into action_table (action.h). Only the actions that other modules treat specially
+ * have a name here. */
 enum scenario_action_kind {
     SCENARIO_ACTION_UNSET,
     SCENARIO_PING,
     SCENARIO_REQUEST,
     SCENARIO_BULK,
     SCENARIO_MIGRATE,
-    SCENARIO_QUICK_MIGRATE, /* its action is a scenario_migrate, too */
+    SCENARIO_QUICK_MIGRATE, /* Its arguments are also a scenario_migrate. */
     SCENARIO_CANCEL,
     SCENARIO_FAULT,
     SCENARIO_POWER,
@@ -175,14 +183,15 @@ enum scenario_action_kind {
     SCENARIO_STOP,
     SCENARIO_VIDEO,
     SCENARIO_DRAIN,
-    SCENARIO_RETURN, /* its action is a scenario_drain, too */
+    SCENARIO_RETURN, /* Its arguments are also a scenario_drain. */
     SCENARIO_CONSOLE,
-    SCENARIO_ACTIONS_MAX = 256 /* sizes a few arrays */
+    SCENARIO_ACTIONS_MAX = 256 /* The size of arrays that are indexed by action. */
 };
 
 enum scenario_trigger { SCENARIO_TRIGGER_UNSET, SCENARIO_AT, SCENARIO_WHEN, SCENARIO_CALL };
 
-/* The calls of rt/rt.h that a machine's software makes, or those of a guest. A text that is NULL matches any. */
+/* A pattern for the calls of rt/rt.h that a machine's software makes, or for the calls of a
+ * guest. A NULL text matches anything. */
 struct scenario_call {
     const struct yaml_node *source;
     struct scenario_part machine;
@@ -192,16 +201,19 @@ struct scenario_call {
     int64_t from_ns;
 };
 
-/* An item: at `at_ns`, or `delay_ns` after `when` became true for the nth time (each change from not true to true counts, and
- * being true at the start of the run) or after the nth `call`, the action is done. One that fires several times is as many items (timeline_expand.h). */
+/* An item of the timeline. Its action starts at `at_ns`, or `delay_ns` after the nth `call` or
+ * the nth time that `when` became true. Each change to true counts, and so does being true at
+ * the start of the run. An item that fires several times is expanded into that many items
+ * (timeline_expand.h). */
 struct scenario_item {
     const struct yaml_node *source;
-    const char *
-        name; /* `as`, or the action's word and its number among its kind from 1: "ping1"; of repetitions with "-1" and so on */
-    const char *given;       /* that name without the repetition */
+    /* The value of `as`, or the action's word and its number among items of its kind, such as
+     * "ping1". Repetitions get "-1" and so on appended. */
+    const char *name;
+    const char *given;       /* The name without the suffix of the repetition. */
     bool named;              /* the file has `as` */
-    uint32_t repetition;     /* from 1 */
-    uint32_t repetitions;    /* 1: fires once */
+    uint32_t repetition;     /* The number of this repetition, from 1. */
+    uint32_t repetitions;    /* 1 if the item fires once. */
     int64_t every_ns, times; /* as written; QUANTITY_ABSENT: not given */
     enum scenario_trigger trigger;
     int64_t at_ns;
@@ -210,9 +222,10 @@ struct scenario_item {
     int64_t delay_ns;
     int64_t nth;
     enum scenario_action_kind kind;
-    bool of_checkup; /* an order that a checkup may give; these come behind all other items */
-    bool of_drain;   /* fired by a drain, which it is a part of: ... */
-    uint32_t drain;  /* ... index into timeline */
+    /* The item is an order that a checkup may give. Such items follow all others. */
+    bool of_checkup;
+    bool of_drain;  /* The item is part of a drain, which fires it. */
+    uint32_t drain; /* The timeline index of the drain, if `of_drain` is set. */
     union {
         struct scenario_ping ping;
         struct scenario_request request;
@@ -230,9 +243,9 @@ struct scenario_item {
 };
 
 const char *scenario_action_word(enum scenario_action_kind kind); /* "ping", ... "live-migrate" */
-/* A drain or a return: one with migrations of its own. */
+/* Returns whether the action is a drain or a return, which have migrations of their own. */
 bool scenario_action_moves_many(enum scenario_action_kind kind);
-/* A migration of one VM, live or quick. */
+/* Returns whether the action is a live or quick migration of one VM. */
 bool scenario_action_moves_one(enum scenario_action_kind kind);
 
 #endif

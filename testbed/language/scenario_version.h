@@ -2,7 +2,7 @@
 #ifndef ORRERY_TESTBED_SCENARIO_VERSION_H
 #define ORRERY_TESTBED_SCENARIO_VERSION_H
 
-/* In the order of their release. versions.h says what each stands for. */
+/* The versions, in the order of their release. versions.h says what each stands for. */
 enum scenario_version {
     SCENARIO_VERSION_NONE,
     SCENARIO_VERSION_2008_R2,

@@ -21,16 +21,17 @@ struct scenario_content {
     enum content_zero_at zero_at;
 };
 
-/* A writer, or a reader. The range lies within the VM's memory and both ends are whole pages. */
+/* A load that writes or reads guest memory. Its range is within the VM's memory, and both ends
+ * are page-aligned. */
 struct scenario_load {
     const struct yaml_node *source;
     int64_t pages_bytes; /* size of the range */
-    int64_t start_bytes; /* where it begins */
+    int64_t start_bytes; /* start of the range */
     int64_t touch_per_hour;
     enum scenario_order order;
     enum scenario_page_class page_class; /* what a written page becomes; not for readers */
-    int64_t spread_bytes;                /* above 0: the pages are scattered over so much memory */
-    struct scenario_phases phases;       /* of touch_per_hour */
+    int64_t spread_bytes;          /* If above 0, the pages are scattered over this much memory. */
+    struct scenario_phases phases; /* The changes of `touch_per_hour` over time. */
 };
 
 /* A dirty rate as it was measured. */
@@ -40,15 +41,15 @@ struct scenario_dirty {
     int64_t long_rate_bps, long_interval_ns;
     int64_t working_set_bytes, spread_bytes;
     enum scenario_page_class page_class;
-    struct scenario_phases phases; /* of rate_bps */
+    struct scenario_phases phases; /* The changes of `rate_bps` over time. */
 };
 
 struct scenario_trace {
-    const struct yaml_node *source; /* NULL: the guest replays none */
+    const struct yaml_node *source; /* NULL if the guest replays no trace. */
     const char *file;               /* as written: relative to scenario.directory */
     int64_t speed_ppb;              /* 2 * QUANTITY_WHOLE_PPB: intervals last half as long */
     int64_t start_ns;               /* begin this far into the trace, in its own time */
-    int64_t offset_bytes;           /* frame 0 of the trace lies here in RAM; whole pages */
+    int64_t offset_bytes;           /* The page-aligned RAM address of frame 0 of the trace. */
     enum scenario_page_class page_class;
 };
 
@@ -74,27 +75,28 @@ struct scenario_service {
 /* Requests of a guest to one of its disks. */
 struct scenario_io {
     const struct yaml_node *source;
-    int64_t disk; /* of the VM, from 1 */
+    int64_t disk; /* The number of the VM's disk, from 1. */
     int64_t size_bytes, depth;
     int64_t align_bytes; /* QUANTITY_ABSENT: as size_bytes */
     enum scenario_order order;
     int64_t writes_ppb;
-    int64_t fua_ppb;               /* of the writes; QUANTITY_ABSENT: none */
-    int64_t burst;                 /* requests; QUANTITY_ABSENT: each comes alone */
-    int64_t requests_per_hour;     /* QUANTITY_ABSENT: as fast as they are answered */
-    struct scenario_phases phases; /* of requests_per_hour */
-    int64_t flush_every;           /* writes; 0: never */
+    int64_t fua_ppb;           /* The share of writes with FUA; QUANTITY_ABSENT for none. */
+    int64_t burst;             /* The requests per burst; QUANTITY_ABSENT for single requests. */
+    int64_t requests_per_hour; /* QUANTITY_ABSENT: as fast as they are answered */
+    struct scenario_phases phases; /* The changes of `requests_per_hour` over time. */
+    int64_t flush_every;           /* The number of writes between flushes; 0 for no flushes. */
     int64_t start_bytes;
     int64_t span_bytes; /* QUANTITY_ABSENT: to the end */
     enum scenario_page_class page_class;
-    int64_t
-        full_per_hour; /* in a divided scenario: its requests at full size, if they come evenly */
+    /* In a scaled-down scenario, the request rate at full size, if the requests are evenly
+     * spaced. */
+    int64_t full_per_hour;
 };
 
 struct scenario_ledger {
     const struct yaml_node *source;
     int64_t disk;
-    int64_t records; /* that it has room for */
+    int64_t records; /* The number of records that the ledger has room for. */
     int64_t batch;
     int64_t every_ns;
     int64_t start_bytes;
@@ -114,14 +116,15 @@ enum scenario_boot_kind {
     SCENARIO_BOOT_DISK
 };
 
-/* What a PC boots. One of the five is given, and `kind` says which. */
+/* What a PC boots. One of `kernel`, `multiboot`, `rom`, `program` and `disk` is given, and
+ * `kind` says which. */
 struct scenario_boot {
     const struct yaml_node *source;
     int kind;
-    const char *kernel, *multiboot, *rom; /* files */
-    int program;                          /* into guest_programs */
-    const char *disk;                     /* a file: what the first disk holds */
-    const char *initrd;                   /* or the module of a Multiboot image */
+    const char *kernel, *multiboot, *rom; /* File names. */
+    int program;                          /* An index into guest_programs. */
+    const char *disk;                     /* The file with the content of the first disk. */
+    const char *initrd;                   /* The initrd, or the module of a Multiboot image. */
     const char *symbols;                  /* a System.map or ELF file */
     const char *cmdline; /* `{address}` and `{prefix}` stand for those of the VM's first NIC */
 };
@@ -130,40 +133,42 @@ struct scenario_guest {
     const struct yaml_node *source;
     enum scenario_machine machine;
     bool compatible;
-    /* Of a PC. */
-    int cpu; /* into the processor models: x86_model_at */
+    /* The settings of a PC. */
+    int cpu; /* The processor model, as an index for x86_model_at. */
     int64_t clock_hz;
-    const char *date; /* or NULL */
+    const char *date; /* NULL if not given. */
     enum scenario_pc_board board;
     enum scenario_pc_nic nic;
     enum scenario_pc_bus disk_controller, balloon_device;
-    int64_t heartbeat_timeout_ns; /* or QUANTITY_ABSENT */
+    int64_t heartbeat_timeout_ns; /* May be QUANTITY_ABSENT. */
     struct scenario_boot boot;
-    const char *
-        console; /* the file that gets what it writes; from the current directory, like other outputs */
-    /* Of a PC with an image: scenario_images.h. */
+    /* The file that receives the console output. Like other outputs, it is relative to the
+     * current directory. */
+    const char *console;
+    /* The settings of a PC with an image (scenario_images.h). */
     const char *image_name;
-    const struct scenario_image *image; /* decided */
-    struct scenario_program *programs;  /* its `services` */
+    const struct scenario_image *image; /* Derived from `image_name`. */
+    struct scenario_program *programs;  /* The guest's `services`. */
     uint32_t program_count;
     struct scenario_word *writable, *tmpfs, *aliases;
     uint32_t writable_count, tmpfs_count, alias_count;
     const char *hostname;
     int file_system; /* enum scenario_file_system */
-    /* Of a model. */
+    /* The settings of a model guest. */
     struct scenario_content content;
     struct scenario_load *writers;
     uint32_t writer_count;
     struct scenario_dirty dirty;
-    const struct scenario_load *all_writers; /* decided: `writers`, then the one for `dirty` */
+    /* Derived: `writers`, followed by the writer for `dirty`. */
+    const struct scenario_load *all_writers;
     uint32_t all_writer_count;
-    int64_t time_of_day_ns; /* when the run starts */
+    int64_t time_of_day_ns; /* The time of day at which the run starts. */
     struct scenario_load *reads;
     uint32_t read_count;
     struct scenario_trace trace;
     enum scenario_like like;
-    int64_t scale;          /* of `like`: so many copies of the guest, side by side */
-    int64_t like_speed_ppb; /* of `like`, as of a trace */
+    int64_t scale;          /* The number of copies of the `like` guest, side by side. */
+    int64_t like_speed_ppb; /* The replay speed of the `like` guest, as for a trace. */
     int64_t load_ppb;       /* share of each vCPU that is used */
     struct scenario_demand demand;
     struct scenario_balloon balloon;
@@ -176,7 +181,7 @@ struct scenario_guest {
     uint32_t ledger_count;
 };
 
-/* How a disk of a VM lies on what it lies on. */
+/* The form in which a disk of a VM is stored on its place. */
 enum scenario_disk_as {
     SCENARIO_AS_PART,
     SCENARIO_AS_WHOLE,
@@ -198,29 +203,30 @@ static inline bool scenario_as_is_vhdx(enum scenario_disk_as as)
     return as == SCENARIO_AS_VHDX || as == SCENARIO_AS_FIXED_VHDX;
 }
 
-/* A disk of a VM: a part of a disk or a LUN, which the loader chooses. */
+/* A disk of a VM. It occupies a range of a disk or LUN, which the loader chooses. */
 struct scenario_vm_disk {
     const struct yaml_node *source;
     int64_t size_bytes;
     const char
         *place; /* "local": the first disk of its node with room; or the name of a disk or LUN */
     enum scenario_disk_as as;
-    const char *file, *parent; /* on a shared volume; NULL: not given */
-    int64_t used_bytes;        /* data at its end that it has from the start */
+    const char *file, *parent; /* Paths on a shared volume, or NULL if not given. */
+    int64_t used_bytes;        /* The amount of initial data at the end of the disk. */
     enum scenario_page_class page_class;
     bool replicate;
     int bus;       /* enum scenario_bus of testbed/language/scenario_layout.h */
-    bool attached; /* at first */
-    /* Decided. */
-    int64_t grown_bytes; /* the most that a `resize-disk` gives it at any site; 0: none names it */
-    bool is_created;     /* by an `add-disk`, which is its source */
-    const char *name;    /* "web/disk1": what node software calls it */
-    struct scenario_part on; /* its place (scenario_places.h); SCENARIO_NO_PART: it has none */
-    int64_t start_bytes;     /* on the disk under that */
-    int64_t takes_bytes;     /* there: more than its size for a VHD */
-    int64_t
-        share_bytes;  /* not 0: all that its dynamic file gets of a place that is overcommitted */
-    const char *path; /* of its file, where its place holds files; else NULL */
+    bool attached; /* The disk is attached at the start. */
+    /* The loader derives the fields below. */
+    /* The largest size that a `resize-disk` gives the disk at any site, or 0 if none does. */
+    int64_t grown_bytes;
+    bool is_created;         /* An `add-disk` creates the disk, and is its `source`. */
+    const char *name;        /* "web/disk1": what node software calls it */
+    struct scenario_part on; /* The disk's place (scenario_places.h), or SCENARIO_NO_PART. */
+    int64_t start_bytes;     /* The offset on the disk that underlies the place. */
+    int64_t takes_bytes;     /* The space taken on the place; for a VHD, more than `size_bytes`. */
+    /* If not 0, the most space that the dynamic file gets on an overcommitted place. */
+    int64_t share_bytes;
+    const char *path; /* The path of the disk's file if the place holds files; otherwise NULL. */
 };
 
 static inline bool scenario_disk_is_placed(const struct scenario_vm_disk *disk)
@@ -228,6 +234,7 @@ static inline bool scenario_disk_is_placed(const struct scenario_vm_disk *disk)
     return disk->on.kind != SCENARIO_NO_PART;
 }
 
+/* Returns the largest size that the disk ever has. */
 static inline int64_t scenario_disk_largest(const struct scenario_vm_disk *disk)
 {
     return disk->grown_bytes > 0 ? disk->grown_bytes : disk->size_bytes;
@@ -270,9 +277,9 @@ struct scenario_vm {
     const struct yaml_node *source;
     const char *name;
     struct scenario_label label;
-    uint32_t node;    /* where it starts */
-    uint32_t cluster; /* that keeps it running, or SIM_NONE */
-    bool running;     /* at the start */
+    uint32_t node;    /* The node on which the VM starts. */
+    uint32_t cluster; /* The cluster that keeps the VM running, or SIM_NONE. */
+    bool running;     /* The VM runs at the start. */
     bool starts_with_node;
     int stop_action; /* enum vms_stop_action */
     enum { SCENARIO_FULL_FAILS, SCENARIO_FULL_PAUSES } when_full;
@@ -280,9 +287,9 @@ struct scenario_vm {
     enum { SCENARIO_STATE_NONE, SCENARIO_STATE_IF_SAVED, SCENARIO_STATE_ALWAYS } state_file;
     struct scenario_snapshots snapshots;
     struct scenario_failover failover;
-    int64_t startup_bytes; /* its `memory` */
+    int64_t startup_bytes; /* The value of the key `memory`. */
     struct scenario_dynamic_memory dynamic;
-    int64_t memory_bytes; /* decided: the most that it can ever have */
+    int64_t memory_bytes; /* Derived: the most memory that the VM can ever have. */
     int64_t dirty_page_bytes;
     int64_t vcpus;
     struct scenario_indices nics;
@@ -293,26 +300,30 @@ struct scenario_vm {
     uint32_t disk_count;
     int64_t scsi_controllers;
     int online_resize;              /* enum resize_online */
-    struct scenario_layout *layout; /* decided; NULL if its disks never change */
+    struct scenario_layout *layout; /* Derived; NULL if the VM's disks never change. */
     struct scenario_vm_from {
-        const struct yaml_node *source; /* NULL: it does not come from a folder */
+        const struct yaml_node *source; /* NULL if the VM does not come from a folder. */
         const char *folder;
         int is_clone;
     } from;
-    /* Decided: where its snapshots lie; without a name if it never has any. */
+    /* Derived: where the VM's snapshots are stored. The name is NULL if the VM never has any. */
     struct scenario_vm_disk folder;
-    bool awaits_import; /* decided: it is off until then */
+    bool awaits_import; /* Derived: the VM is off until it is imported. */
     struct scenario_replica replica;
-    struct scenario_vm_disk journal;  /* decided, if it is replicated */
-    struct scenario_indices networks; /* decided: of its NICs at any site, and of its test copies */
-    struct scenario_vm_disk saved;    /* decided: where it can be saved, if it is placed */
+    struct scenario_vm_disk journal; /* Derived: the journal of a replicated VM. */
+    /* Derived: the networks of the VM's NICs at all sites, and of its test copies. */
+    struct scenario_indices networks;
+    /* Derived: the area for saved state, which is usable only if it is placed. */
+    struct scenario_vm_disk saved;
 };
 
-/* What the VM holds of a shared volume while it is on, as the file `saved`; else 0. */
+/* Returns the space that the file `saved` reserves on a shared volume while the VM is on, or 0
+ * if it reserves none. */
 int64_t scenario_state_file_bytes(const struct scenario *scenario, const struct scenario_vm *vm);
 
-const char *scenario_pc_cpu(const struct scenario_guest *guest); /* of cpu/x86/x86_model.h */
-const char *scenario_boot_program(
-    const struct scenario_boot *boot); /* of cpu/boot/guest_programs.h */
+/* A model name from cpu/x86/x86_model.h. */
+const char *scenario_pc_cpu(const struct scenario_guest *guest);
+/* A program name from cpu/boot/guest_programs.h. */
+const char *scenario_boot_program(const struct scenario_boot *boot);
 
 #endif

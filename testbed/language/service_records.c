@@ -1,4 +1,4 @@
-/* testbed/language/service_records.c - the table. */
+/* testbed/language/service_records.c - the table of the record kinds of each service. */
 #include "testbed/language/service_records.h"
 
 #include "cluster/disks/disks_records.h"

@@ -8,8 +8,9 @@
 #include "testbed/language/scenario_vms.h"
 #include "vm/guest/guest_disk.h"
 
-/* Of disk `number` of a site VM; the same for a VM and its standbys. No load writes
- * these patterns: they have the bit above GUEST_DISK_BIT too. */
+/* Returns the pattern pages for disk `number` of a site VM. They are the same for a VM and its
+ * standbys. No load writes these patterns, because they also have the bit above GUEST_DISK_BIT
+ * set. */
 static inline struct block_fill used_data_of(const struct scenario *scenario, uint32_t site_vm,
                                              uint32_t number)
 {

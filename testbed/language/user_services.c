@@ -18,7 +18,7 @@ static bool is_name(const char *text)
     return length > 0 && length <= NAME_LENGTH_MAX && text[0] >= 'a' && text[length] == '\0';
 }
 
-/* What is wrong with a kind of record; NULL if nothing is. */
+/* Returns what is wrong with one of the service's record kinds, or NULL if the kind is valid. */
 static const char *fault_of_record(const struct rt_service *service, uint32_t index)
 {
     const struct rt_record_kind *kind = &service->records[index];

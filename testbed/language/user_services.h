@@ -15,15 +15,16 @@ struct scenario_software {
     const char *arguments;
 };
 
-/* Is called once, before any scenario is loaded. False, with a message, if they break a rule of
- * rt/service.h. They are borrowed. */
+/* Registers the services, which are borrowed. Call it once, before any scenario is loaded.
+ * Returns false and a message in `why` if a service breaks a rule of rt/service.h. */
 bool user_services_register(const struct rt_service *services, uint32_t count, char *why,
                             size_t capacity);
-/* NULL past the last one, or if none has that name. */
+/* Returns the registered service at `index`, or NULL past the last. */
 const struct rt_service *user_service_at(uint32_t index);
+/* Returns the registered service with this name, or NULL. */
 const struct rt_service *user_service_named(const char *name);
 
-/* The rows of service_records, and then one for each of these services. */
+/* These iterate over the rows of service_records, followed by one row for each user service. */
 uint32_t all_service_records_count(void);
 struct service_records all_service_records_at(uint32_t index);
 

@@ -145,7 +145,8 @@ static const struct version_source maintenance = {
     "http://windowsitpro.com/windows/"
     "q-whats-difference-between-redirected-access-and-maintenance-mode-cluster-shared-volume-csv"};
 
-/* The defaults are those without a version, and of 2008 R2, 2012, 2012 R2, 2016, 2019, 2022, 2025. */
+/* Each row lists its defaults in this order: without a version, 2008 R2, 2012, 2012 R2, 2016,
+ * 2019, 2022, 2025. */
 const struct version_row version_rows[] = {
     /* ---- heartbeats and votes ---- */
     {"clusters",
@@ -432,7 +433,7 @@ const struct version_row version_rows[] = {
      {NULL, "900ms", "900ms", "900ms", "900ms", "900ms", "900ms", "900ms"},
      .source = &finn,
      .test = "drain"},
-    /* ---- what a cluster does unasked ---- */
+    /* ---- what a cluster does automatically ---- */
     {"vms",
      "failover.protected-networks",
      "ClusterMonitored",

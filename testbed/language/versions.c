@@ -40,7 +40,8 @@ const struct version_row *version_row_of(const char *key)
 
 /* ---- from a row to its keys ---- */
 
-/* The key that the path begins with. Afterwards `path` is the rest, or NULL. */
+/* Returns the key that `*path` begins with, and advances `*path` to the rest, or to NULL at the
+ * end. */
 static const struct schema_key *take_key(const struct schema_map *map, const char **path)
 {
     char name[NAME_BYTES];
@@ -74,7 +75,8 @@ static void *item_in(const void *object, const struct schema_key *parts, uint32_
     return items + index * parts->map->bytes;
 }
 
-/* The word `auto` asks for the default. */
+/* Returns the YAML value that the scenario gives for the setting, or NULL if the default
+ * applies. The word `auto` asks for the default. */
 static const struct yaml_node *given_in(const struct version_setting *setting, const void *object)
 {
     const struct yaml_node *source = *(const struct yaml_node *const *)object;
@@ -97,6 +99,8 @@ struct walk {
     void *context;
 };
 
+/* Follows `path` from `object`, through every element of any list, and visits the settings at
+ * its end. */
 static void descend(struct walk *walk, const struct schema_map *map, void *object, const char *path)
 {
     const struct schema_key *key = take_key(map, &path);
@@ -130,7 +134,8 @@ static const struct yaml_node *written_in(const struct yaml_node *map, const cha
     return map != NULL && map->kind == YAML_NODE_MAPPING ? yaml_tree_get(map, key) : NULL;
 }
 
-/* Each action has a struct of its own, so this goes by what is written. */
+/* Visits the row's setting in a timeline item, with the version of the item's VM. It reads the
+ * YAML, because each action has a different struct. */
 static void visit_action(struct walk *walk, const struct scenario *scenario,
                          const struct scenario_item *item)
 {
@@ -159,7 +164,7 @@ static void find_version(const struct scenario *scenario, uint32_t index,
     } else if (strcmp(row->part, "nodes") == 0) {
         setting->version = scenario->nodes[index].version;
         is_alone = true;
-        for (uint32_t i = 0; i < scenario->cluster_count; i++) { /* nodes are not yet claimed */
+        for (uint32_t i = 0; i < scenario->cluster_count; i++) { /* node.cluster is not set yet. */
             is_alone = is_alone && !scenario_lists_node(&scenario->clusters[i].nodes, index);
         }
     } else {
@@ -241,7 +246,7 @@ static void print_value(FILE *out, const char *text)
     (void)fprintf(out, text != NULL ? "`%s`" : "%s", text != NULL ? text : "-");
 }
 
-/* A version is named where the value changes. */
+/* Prints the row's defaults, naming each version in which the value changes. */
 static void print_defaults(FILE *out, const struct version_row *row)
 {
     for (enum scenario_version version = 1; version < SCENARIO_VERSIONS; version++) {
@@ -258,6 +263,7 @@ static void print_defaults(FILE *out, const struct version_row *row)
     }
 }
 
+/* Prints which versions can set the row's key, and to which values. */
 static void print_refusals(FILE *out, const struct version_row *row)
 {
     const struct version_range *range = &row->range;

@@ -23,55 +23,61 @@ struct version_source {
 
 struct version_row {
     const char *part;     /* "clusters", "nodes", "vms", or "timeline" for an action on a VM */
-    const char *key;      /* the path from there, without the names of volumes */
-    const char *property; /* as Windows calls it; NULL: it is no setting there */
-    /* NULL: the default of the key itself. A row may have none, and only say what is refused. */
+    const char *key;      /* The key's path within the part, without the names of volumes. */
+    const char *property; /* The name in Windows, or NULL if Windows has no such setting. */
+    /* The default under each version, where NULL means the key's own default. A row without
+     * defaults only says what is refused. */
     const char *defaults[SCENARIO_VERSIONS];
-    enum scenario_version since; /* earlier versions have only their default */
+    /* The first version that can set the key; earlier ones have only their default. */
+    enum scenario_version since;
     struct version_word {
         const char *word;
         enum scenario_version since;
-    } new_words[2];                    /* choices that earlier versions lack */
-    enum scenario_version alone_until; /* a node outside a cluster has no later default */
+    } new_words[2]; /* choices that earlier versions lack */
+    /* A node outside a cluster keeps this version's default in later versions. */
+    enum scenario_version alone_until;
     struct version_range {
-        enum scenario_version until; /* the last for which it holds */
+        enum scenario_version until; /* The last version to which the range applies. */
         const char *least, *most;
     } range;
-    bool implied; /* whoever writes the map around the key has chosen its value */
-    const struct version_source *source, *also; /* the second may be NULL */
-    const char *ours; /* what no source gives, and Orrery has chosen; may be NULL */
+    bool implied; /* Writing the enclosing map counts as giving the key. */
+    const struct version_source *source, *also; /* `also` may be NULL. */
+    const char *ours; /* What Orrery has chosen because no source gives it; may be NULL. */
     const char *test;
 };
 
-/* Ends with a NULL key. */
+/* The table, which ends with a row whose key is NULL. */
 extern const struct version_row version_rows[];
-/* The key has to have a row. */
+/* Returns the row of a key, which must have one. */
 const struct version_row *version_row_of(const char *key);
-/* "Windows Server 2012 R2" */
+/* Returns the full name of a version, such as "Windows Server 2012 R2". */
 const char *version_name(enum scenario_version version);
 
-/* The key of a row in one cluster, volume, node or VM. */
+/* One occurrence of a row's key, in a cluster, volume, node or VM. */
 struct version_setting {
     const struct version_row *row;
     const struct schema_map *map;
     const struct schema_key *key;
     void *member;
-    const struct yaml_node *given; /* NULL: it is left to its default */
+    const struct yaml_node *given; /* NULL if the key is left to its default. */
     enum scenario_version version;
-    enum scenario_version defaults_of; /* the same, but for `alone_until` */
+    /* The version whose defaults apply: `version`, limited by `alone_until`. */
+    enum scenario_version defaults_of;
 };
-/* Visits the settings of the row in its part with this index: one, or one for each volume. */
+/* Calls `visit` for the row's setting in the part with this index. For a key of volumes, calls
+ * it once per volume. */
 void version_visit(const struct scenario *scenario, const struct version_row *row, uint32_t index,
                    void (*visit)(void *context, const struct version_setting *setting),
                    void *context);
-/* How many such parts the scenario has. */
+/* Returns how many parts of the kind row->part the scenario has. */
 uint32_t version_part_count(const struct scenario *scenario, const struct version_row *row);
-/* As a scenario would write it; NULL if the key is then left out. */
+/* Returns the row's default under a version, as a scenario would write it. Returns NULL if the
+ * default is to omit the key. */
 const char *version_default(const struct version_row *row, enum scenario_version version);
-/* Whether some version has a default of its own for this key of the schema. */
+/* Returns whether some version has its own default for this key of the schema. */
 bool version_sets(const struct schema_key *key);
 
-/* For docs/versions.md. */
+/* Prints the content of docs/versions.md. */
 void version_print_table(FILE *out);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include "sim/assert.h"
 
-#define ONE (UINT64_C(1) << 60) /* of fixed-point fractions */
+#define ONE (UINT64_C(1) << 60) /* The value 1 in fixed point. */
 
 __extension__ typedef unsigned __int128 wide;
 
@@ -19,7 +19,8 @@ static uint64_t times(uint64_t a, uint64_t b)
     return (uint64_t)((wide)a * b / ONE);
 }
 
-/* e^-(t/w) as a fraction of ONE: the series for a 1,024th of the exponent, squared ten times. */
+/* Returns e^-(t/w) as a fraction of ONE. It evaluates the series for a 1,024th of the exponent,
+ * and squares the result ten times. */
 static uint64_t decay(uint64_t t, uint64_t w)
 {
     SIM_ASSERT(w > 0);

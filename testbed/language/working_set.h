@@ -8,20 +8,22 @@
 
 #include "sim/types.h"
 
-/* So many writes for each page dirty 99% of a set, which counts as all of it. */
+/* This many writes per page dirty 99% of a set, which counts as the whole set. */
 #define WORKING_SET_PASSES_MAX 5u
 
-/* a * b / c without overflow in between, and at most 2^60. */
+/* Returns a * b / c, capped at 2^60. The product cannot overflow. */
 uint64_t working_set_scale(uint64_t a, uint64_t b, uint64_t c);
+/* Returns how much of a set is dirty after `writes` random writes. */
 uint64_t working_set_distinct(uint64_t set, uint64_t writes);
-/* The inverse: the writes that dirty `distinct` of the set. */
+/* Returns the writes that are needed to dirty `distinct` of the set. It is the inverse of
+ * working_set_distinct. */
 uint64_t working_set_writes(uint64_t set, uint64_t distinct);
 
 struct working_set_sample {
     sim_time interval_ns;
     uint64_t distinct;
 };
-/* The set that explains both samples, or `most` if it would be larger. */
+/* Returns the size of the working set that explains both samples, capped at `most`. */
 uint64_t working_set_fit(struct working_set_sample shorter, struct working_set_sample longer,
                          uint64_t most);
 

@@ -47,7 +47,7 @@ const struct record_words cluster_rows[] = {
      STEP(STEP_MAJOR, "{part} becomes the owner of {text}")},
     {"group.reverted", NULL, ORDINARY},
     {"group.stops", "stops {text}", ORDINARY},
-    /* viz/history/history_clusters.c says more */
+    /* viz/history/history_clusters.c adds details to this record's words. */
     {"group.waits", "a VM cannot start: {text}", STEP(STEP_MAJOR, "{guest} cannot start: {text}")},
     {"order.commits", NULL, ROUTINE},
     {"order.dropped", "drops an order: {text}", ORDINARY},

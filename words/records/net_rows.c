@@ -7,7 +7,7 @@ const struct record_words net_rows[] = {
     {"net.arp_claimed", NULL, ROUTINE},
     {"net.egress_shared", "{text} sent {bytes} of {all_bytes} on a busy link", ROUTINE},
     {"net.frame_changed", NULL, STEP(STEP_SYMPTOM, "A frame on {part} is {text}")},
-    /* viz/history/history_vms.c says more */
+    /* viz/history/history_vms.c adds details to this record's words. */
     {"net.frame_lost", "frame dropped: {text}",
      STEPS({"queue", STEP_SYMPTOM, "The queue of {part} is full and drops a frame"},
            {NULL, STEP_ROUTINE, NULL})},

@@ -1,8 +1,9 @@
-/* words/records/record_words.h - what people read of each kind of record: one row each.
+/* words/records/record_words.h - the human-readable wording of records, with one row per kind.
  *
- * In phrases and sentences, {name} is the value of a field, {text} the record's text, and {reason}
- * the same through report_add_reason. {name?one|other} is `one` where the value is not 0. A
- * sentence may also have {part}, the record's origin, and {guest}, the VM that it concerns.
+ * In phrases and sentences, {name} is the value of a field, {text} is the record's text, and
+ * {reason} is that text reworded by report_add_reason. {name?one|other} gives `one` if the field
+ * is not 0, and `other` otherwise. A sentence may also have {part}, the record's origin, and
+ * {guest}, the VM that the record concerns.
  *
  *  W1. Each of Orrery's kinds has one row, and a row names only fields that its kind has. Kinds of
  *      users' services have none. */
@@ -13,29 +14,32 @@
 
 /* How much a record matters to the story of a run. */
 enum step_weight {
-    STEP_ROUTINE, /* never told: counters, checks, and what happens all the time */
-    STEP_SYMPTOM, /* comes in bursts, which are told once: time-outs, lost pings */
+    STEP_ROUTINE, /* Never reported: counters, checks, and events that happen all the time. */
+    STEP_SYMPTOM, /* Occurs in bursts, each of which is reported once: time-outs, lost pings. */
     STEP_MINOR,
     STEP_ORDINARY,
     STEP_MAJOR,
 };
 
 struct step_rule {
-    const char *when; /* the record's text, or "field=N"; NULL fits any record */
+    const char *when; /* The record text to match, or "field=N". NULL matches any record. */
     enum step_weight weight;
-    const char *sentence; /* NULL: one is made of the phrase, or of the kind's meaning */
+    /* If NULL, a sentence is made from the phrase or from the kind's meaning. */
+    const char *sentence;
 };
 
 struct record_words {
     const char *kind;
-    /* Follows the name of the part in a list of events. NULL: the kind's name and text are shown. */
+    /* The words that follow the part's name in a list of events. If NULL, the kind's name and
+     * the record's text are shown. */
     const char *phrase;
-    const struct step_rule *steps; /* the first that fits applies; the last fits any record */
+    /* The first matching rule applies; the last rule matches any record. */
+    const struct step_rule *steps;
 };
 
-/* The rows by number; NULL behind the last. */
+/* Returns the row at `index`, or NULL past the last row. */
 const struct record_words *record_words_at(uint32_t index);
-/* NULL for a kind without a row. */
+/* Returns the row of a record kind, or NULL if the kind has none. */
 const struct record_words *record_words_find(const char *kind);
 
 #endif

@@ -13,7 +13,7 @@ const struct record_words run_rows[] = {
     {"checkup.result", "{failed?|its demands held}{text}", ROUTINE},
     {"drain.stays", "{text}", STEP(STEP_MAJOR, "{text}")},
     {"fault.hits", NULL, ROUTINE},
-    /* viz/history/history_actions.c says more */
+    /* viz/history/history_actions.c adds details to this record's words. */
     {"fault.starts", "{text}", STEP(STEP_MAJOR, NULL)},
     {"fault.stops", "{text}", STEP(STEP_MINOR, "The fault on {text} ends")},
     {"machine.state", "is {text}",

@@ -8,7 +8,7 @@ const struct record_words storage_rows[] = {
      STEPS({"unflushed=0", STEP_ROUTINE, NULL},
            {NULL, STEP_MAJOR, "{part} loses power with {unflushed} not flushed"})},
     {"disk.totals", NULL, ROUTINE},
-    /* viz/history/history_disks.c says more */
+    /* viz/history/history_disks.c adds details to several of the `io` records. */
     {"io.saturated", "a request met a saturated disk or link", ROUTINE},
     {"io.held", "a request took {lasted}", ROUTINE},
     {"io.done", "{bytes} in {latency}", ROUTINE},

@@ -21,9 +21,9 @@ struct value_words {
     const char *const *words;
 };
 
-/* The rows by number; NULL behind the last. */
+/* Returns the row at `index`, or NULL past the last row. */
 const struct value_words *value_words_at(uint32_t index);
-/* NULL if the field has no words, or none for this value. */
+/* Returns the word for a value of a record's field, or NULL if the field or the value has none. */
 const char *value_word_of(const char *kind, const char *field, int64_t value);
 
 #endif

@@ -15,7 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Behind the bytes of a boot. */
+/* The trailer that follows a saved boot in its file, and validates it (O1). */
 struct seal {
     uint64_t key, program, checksum;
 };
@@ -33,7 +33,7 @@ static void unmap(struct boot_file file)
     }
 }
 
-/* 0: it cannot be read. */
+/* Returns the digest of the running executable, or 0 if the executable cannot be read. */
 static uint64_t digest_of_program(void)
 {
     static uint64_t digest;
@@ -50,6 +50,8 @@ static struct seal seal_of(uint64_t key, struct boot_file boot)
     return (struct seal){key, digest_of_program(), crc32c(0, boot.bytes, boot.length)};
 }
 
+/* Maps a saved boot and marks the file as used. Returns false if the file is missing or its seal
+ * is wrong. */
 static bool read_boot(const char *path, uint64_t key, struct boot_file *out)
 {
     struct boot_file file = {0};
@@ -66,7 +68,8 @@ static bool read_boot(const char *path, uint64_t key, struct boot_file *out)
     return false;
 }
 
-/* O3. What a killed writer has left counts as a file, too. */
+/* Removes the least recently used file if the folder has too many (O3). The temporary files of
+ * killed writers count, too. */
 static void remove_oldest(const char *folder)
 {
     DIR *files = opendir(folder);
@@ -91,7 +94,8 @@ static void remove_oldest(const char *folder)
     closedir(files);
 }
 
-/* Under another name first, for other processes may have the old file mapped. O1 makes a sync needless. */
+/* Writes a saved boot under a temporary name and then renames it, because other processes may
+ * have the old file mapped. Because of O1, no sync is needed. */
 static void write_boot(struct arena *arena, const char *path, uint64_t key, struct boot_file boot)
 {
     const struct seal seal = seal_of(key, boot);
@@ -107,6 +111,8 @@ static void write_boot(struct arena *arena, const char *path, uint64_t key, stru
     }
 }
 
+/* Returns the boot for `key` from memory or the cache, or else calls `make` and stores the
+ * result. */
 static struct boot_file get(bool uses_cache, uint64_t key, boot_maker *make, const void *context)
 {
     for (const struct known *each = known; each != NULL; each = each->next) {

@@ -41,7 +41,8 @@ const char *image_cache_note(struct arena *arena, const char *folder, const char
     return arena_copy(arena, line, strcspn(line, "\n"));
 }
 
-/* Of a part without `source`, a name tells the kind. */
+/* Returns the description in the part's file `source`. Without that file, returns the part's
+ * kind, taken from a name that links to the part. */
 static const char *source_of(struct arena *arena, const char *folder, ino_t inode,
                              const char **names)
 {
@@ -82,7 +83,8 @@ uint64_t image_cache_boot_bytes(struct arena *arena)
     return bytes_of(paths_in(arena, "boots", HEX_16 "*"));
 }
 
-/* Tries each of `all` as the part `index`, and so on for the further ones. */
+/* Searches `all` for parts to fill `folders` from `index` on, so that they match the image's
+ * digest. Returns whether it found a match. */
 static bool combine(const struct image_cache_part *all, const struct scenario_image *image,
                     const char *folders[IMAGE_PARTS], uint32_t index)
 {

@@ -17,7 +17,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Of what build.sh makes. Archives of format 1 have a script in place of their settings. */
+/* The format versions of the parts that build.sh makes. Archives of format 1 have a script in
+ * place of their settings. */
 #define FORMAT         1U
 #define ARCHIVE_FORMAT 2U
 
@@ -47,7 +48,8 @@ static uint64_t mix_text(uint64_t digest, const char *text)
     return mix(digest, page_digest(text, strlen(text)));
 }
 
-/* I2. A sum, because folders list their files in any order. Returns 0 or an errno. */
+/* Adds a hash of the metadata of every file under `path` to `*sum` (I2). The hashes are summed
+ * because folders list their files in any order. Returns 0 or an errno. */
 static int add_stamps(char *path, uint64_t *sum)
 {
     FTS *walk = fts_open((char *[]){path, NULL}, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
@@ -108,7 +110,8 @@ static struct image_part packages_part(struct arena *arena, const char *kind,
     return part;
 }
 
-/* The part has its sources as the scenario names them. */
+/* Names a part after the current state of its source files, and replaces the sources, given as
+ * in the scenario, with absolute paths. Returns false if a source cannot be read. */
 static bool name_files(struct arena *arena, const struct scenario *scenario,
                        struct image_part *part, char *why, size_t capacity)
 {
@@ -134,6 +137,7 @@ static bool name_files(struct arena *arena, const struct scenario *scenario,
     return true;
 }
 
+/* Reads the list of parts of a packed image. */
 static bool packed_parts(struct arena *arena, const struct scenario *scenario,
                          const struct scenario_image *image, struct image_part parts[IMAGE_PARTS],
                          char *why, size_t capacity)
@@ -211,6 +215,7 @@ bool image_store_matches(const struct scenario_image *image, const char *const f
     return digest != NULL && strtoull(digest, NULL, 16) == digest_of(image, folders);
 }
 
+/* Returns the folder that a link leads to, or NULL. */
 static const char *folder_behind(struct arena *arena, const char *link)
 {
     char folder[PATH_MAX];
@@ -230,6 +235,7 @@ static const char *folder_by_content(struct arena *arena, const struct image_par
                        : NULL;
 }
 
+/* Writes the message for an image that is not built, and returns false. */
 static bool say_unbuilt(const struct scenario *scenario, const struct scenario_image *image,
                         char *why, size_t capacity)
 {
@@ -290,14 +296,16 @@ bool image_store_locate(struct arena *arena, const struct scenario *scenario,
 
 /* ---- bytes ---- */
 
-/* I1 lets all runs of a process, and its children, share them. */
+/* The files that are mapped so far. Parts never change (I1), so all runs of a process, and its
+ * children, share the mappings. */
 static struct mapping {
     struct mapping *next;
     struct boot_file file;
     char path[];
 } * mappings;
 
-/* One file of an archive in cpio's format "newc": Linux's Documentation/driver-api/early-userspace/buffer-format.rst. */
+/* Appends a file to an archive in cpio's format "newc". See Linux's
+ * Documentation/driver-api/early-userspace/buffer-format.rst. */
 static void add_member(FILE *out, const char *name, const void *bytes, size_t length)
 {
     static const char zeros[4];
@@ -308,7 +316,8 @@ static void add_member(FILE *out, const char *name, const void *bytes, size_t le
     fwrite(zeros, 1, (size_t)(-ftell(out) & 3), out);
 }
 
-/* What belongs to this version of Orrery is in no cache. */
+/* Returns a copy of the initrd with the init script, the agent and its library appended. These
+ * belong to this version of Orrery, so they are not cached. */
 static struct boot_file with_agent(struct boot_file initrd)
 {
     const struct boot_file agent = boot_program("agent"), library = boot_program("voidstar");
@@ -357,7 +366,7 @@ static bool map_file(const char *folder, const char *name, struct boot_file *out
     if (!image_store_map(path, out)) {
         return false;
     }
-    (void)utimensat(AT_FDCWD, folder, NULL, 0); /* I1 */
+    (void)utimensat(AT_FDCWD, folder, NULL, 0); /* Records the use (I1). */
     *out = strcmp(name, "initrd") == 0 ? with_agent(*out) : *out;
     struct mapping *mapping = malloc(sizeof *mapping + strlen(path) + 1);
     SIM_ASSERT(mapping != NULL);

@@ -1,4 +1,4 @@
-/* testbed/language/files/vm_folder.c - reads the VHDs of exported VMs, and tries their chains. */
+/* testbed/language/files/vm_folder.c - reads the VHDs of exported VMs, and checks their chains. */
 #include "testbed/language/files/vm_folder.h"
 
 #include "rt/reason.h"
@@ -15,13 +15,13 @@
 #include <string.h>
 
 #define WHY_BYTES      (PATH_MAX + 256)
-#define DATA_BYTES_MAX ((size_t)16 << 30) /* of one file, without its zeroes */
+#define DATA_BYTES_MAX ((size_t)16 << 30) /* The limit on the nonzero data of one file. */
 
 struct reader {
     struct replay_files *files;
     const struct scenario *scenario;
-    const char *directory; /* NULL: names are paths */
-    char why[WHY_BYTES];   /* of the last file that could not be read */
+    const char *directory; /* NULL if the names of files are already paths. */
+    char why[WHY_BYTES];   /* Why the last file could not be read. */
 };
 
 static bool fetch(void *context, const char *name, struct sparse_file *out)
@@ -63,6 +63,7 @@ static enum rt_error open_all(struct tree *tree)
     return err != RT_OK ? err : tree_open_all(tree);
 }
 
+/* Reads and checks the folder of one VM, and sets the VM's identity. */
 static bool read_one(struct vm_source *source, struct reader *reader, const struct scenario_vm *vm,
                      char *why, size_t why_capacity)
 {
@@ -87,6 +88,7 @@ static bool read_one(struct vm_source *source, struct reader *reader, const stru
     return err == RT_OK;
 }
 
+/* Returns false and a message if an imported VM has the identity of another VM. */
 static bool are_distinct(struct vm_folders *folders, const struct scenario *scenario, char *why,
                          size_t why_capacity)
 {

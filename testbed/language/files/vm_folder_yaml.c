@@ -12,7 +12,7 @@ static bool is_a(const struct yaml_node *node, enum yaml_kind kind)
     return node != NULL && node->kind == kind;
 }
 
-/* ---- a folder may come from anybody, so it names no file outside of itself ---- */
+/* ---- a folder is untrusted, so it may name no file outside of itself ---- */
 
 static void check_file(struct arena *arena, struct diagnostics *diagnostics, const char *path,
                        const struct yaml_node *node)
@@ -41,6 +41,8 @@ static const struct yaml_node *first_of(const struct yaml_node *map, const char 
     return yaml_tree_get(map, key) != NULL ? yaml_tree_get(map, key)->first_child : NULL;
 }
 
+/* Reports every key of vm.yaml that could name a file outside the folder. Returns true if there
+ * is none. */
 static bool stays_inside(struct arena *arena, struct diagnostics *diagnostics, const char *path,
                          const struct yaml_node *root)
 {
@@ -110,7 +112,8 @@ struct yaml_node *vm_folder_configuration(struct arena *arena, struct diagnostic
     return stays_inside(arena, diagnostics, path, root) ? root : NULL;
 }
 
-/* Disks are laid over each other one by one, so that a scenario need only say where they lie. */
+/* Merges the exported disks into the scenario's disks by position, so that a scenario need only
+ * say where each disk is stored. */
 static void inherit_disks(struct yaml_node *own, struct yaml_node *exported)
 {
     struct yaml_node *disk = own->first_child;
@@ -133,7 +136,7 @@ static void inherit(struct arena *arena, struct diagnostics *diagnostics, struct
     const struct yaml_node *named =
         is_a(from, YAML_NODE_MAPPING) ? yaml_tree_get(from, "folder") : from;
     if (!is_a(named, YAML_NODE_SCALAR) || yaml_tree_is_null(named)) {
-        return; /* the loader says what is wrong with it */
+        return; /* The loader reports this error. */
     }
     const char *path = yaml_extends_join(arena, named->directory, named->text);
     struct yaml_node *root = vm_folder_configuration(

@@ -20,11 +20,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SPARE_BYTES_MAX  (UINT64_C(64) << 20) /* a first step of growth ahead of need */
-#define METADATA_BYTES   (UINT64_C(1) << 20)  /* ample for the directory and extents of a file */
-#define EXTENTS_FEW      1024u                /* a node fills the holes between so many by itself */
-#define EXTENTS_MAX      (CSV_LIST_MAX / CSV_EXTENT_WORDS)
-#define MODEL_BYTES      (UINT64_C(64) << 30) /* of a volume in miniature, and of each of its files */
+/* The most room that is allocated in advance for a VHD to grow. */
+#define SPARE_BYTES_MAX (UINT64_C(64) << 20)
+#define METADATA_BYTES  (UINT64_C(1) << 20) /* ample for the directory and extents of a file */
+/* Up to this many extents, a node fills the holes of a file itself. */
+#define EXTENTS_FEW 1024u
+#define EXTENTS_MAX (CSV_LIST_MAX / CSV_EXTENT_WORDS)
+/* The sizes of a miniature volume, and of each of its files. */
+#define MODEL_BYTES      (UINT64_C(64) << 30)
 #define MODEL_FILE_BYTES (UINT64_C(1) << 20)
 #define FILE_EXTRA_BYTES (UINT64_C(256) << 20) /* ample for tables, logs and spare room */
 #define WHY_BYTES        (2 * VOLUME_IMAGE_WHY_BYTES)
@@ -41,17 +44,19 @@ struct maker {
     struct replay_files *files;
     const struct scenario *scenario;
     struct scenario_volume keys;
-    const struct scenario_volume *volume; /* those */
-    struct scenario_part on;              /* the same, as a place */
-    const char *subject; /* of the error: the volume or the disk that is being made */
+    const struct scenario_volume *volume; /* Points to `keys`. */
+    struct scenario_part on;              /* The volume that is being made, as a place. */
+    const char *subject; /* The name of the volume or disk that is being made, for errors. */
     struct volume_image image;
-    bool only_checks;          /* nobody will use the volumes */
-    bool in_miniature;         /* this one has its files by name, but they are small and empty */
-    uint64_t most_bytes;       /* that its files can need */
-    uint32_t disks_left;       /* of this volume, whose VHDs are yet to be made */
-    uint64_t hole_bytes;       /* that nodes will fill when they open the disks of the image */
-    struct use *uses;          /* of the files of the image */
-    struct source_place place; /* of the error */
+    bool only_checks; /* The volumes are made only to find errors. */
+    /* The current volume's files have their real names, but are small and empty. */
+    bool in_miniature;
+    uint64_t most_bytes; /* The most space that the volume's files can need. */
+    uint32_t disks_left; /* The number of VHDs still to be made on this volume. */
+    /* The size of the holes that nodes will fill when they open the image's disks. */
+    uint64_t hole_bytes;
+    struct use *uses;          /* Which disks use which files of the image. */
+    struct source_place place; /* The position of the error in the scenario. */
     char why[WHY_BYTES];
 };
 
@@ -74,6 +79,7 @@ struct lodger {
     const struct scenario_vm_disk *disk;
 };
 
+/* Returns whether the VM is replicated and its first copy is already done at the start. */
 static bool is_in_step(const struct scenario_vm *vm)
 {
     return vm->replica.site_count > 0 && vm->replica.first_copy.by == REPLICA_SEED_DONE;
@@ -91,7 +97,8 @@ static bool has_content(const struct maker *maker, const struct lodger *lodger)
     return lodger->disk->used_bytes > 0 || gets_boot_image(maker, lodger);
 }
 
-/* A node makes the file of a replica's disk itself, if that begins empty. */
+/* Calls `visit` for each disk on the current volume, and returns false as soon as a call does.
+ * Replica disks that begin empty are skipped, because a node creates their files. */
 static bool for_each_disk(struct maker *maker,
                           bool (*visit)(struct maker *maker, const struct lodger *lodger))
 {
@@ -132,7 +139,8 @@ static bool get_content(struct maker *maker, const struct lodger *lodger, bool w
 
 /* ---- disks that the image holds ---- */
 
-/* A file is known by its inode, because it may have several names. */
+/* Records that a disk uses a file, and refuses a file that is both written and shared. Files are
+ * compared by inode, because a file may have several names. */
 static bool claim(struct maker *maker, const struct scenario_vm_disk *disk,
                   const struct volume_link *link, bool writes)
 {
@@ -158,7 +166,8 @@ static bool claim(struct maker *maker, const struct scenario_vm_disk *disk,
     return true;
 }
 
-/* What a VM does not see would be left behind by a move, a replica or an export. */
+/* Refuses a chain that is smaller than the disk, or has data beyond the disk's size. A move, a
+ * replica or an export would leave such data behind. */
 static bool check_size(struct maker *maker, const struct scenario_vm_disk *disk,
                        const struct volume_chain *chain)
 {
@@ -183,7 +192,8 @@ static bool check_size(struct maker *maker, const struct scenario_vm_disk *disk,
     return true;
 }
 
-/* Filling many holes one by one would leave two extents for each, so such a file is written anew. */
+/* Checks that the volume has room to fill the holes of a file. A file with many extents is
+ * rewritten, because filling its holes one by one would leave two extents for each. */
 static bool settle_holes(struct maker *maker, const struct scenario_vm_disk *disk, const char *path,
                          bool writes)
 {
@@ -239,6 +249,8 @@ static void forget_uses(struct maker *maker)
     maker->hole_bytes = 0;
 }
 
+/* Checks the disk's file or parent if the volume's image holds it, and counts the disks whose
+ * files must still be made. */
 static bool look_in_image(struct maker *maker, const struct lodger *lodger)
 {
     const struct scenario_vm_disk *disk = lodger->disk;
@@ -266,7 +278,8 @@ static bool look_in_image(struct maker *maker, const struct lodger *lodger)
     return check_chain(maker, disk, path);
 }
 
-/* A move makes its file anew, so it must not meet one that the image holds. */
+/* Refuses an image that holds a file at the target path of a storage move, because the move
+ * creates that file. */
 static bool check_move_targets(struct maker *maker)
 {
     for (uint32_t i = 0; i < maker->scenario->vm_count; i++) {
@@ -312,7 +325,8 @@ static bool add_vhd(struct maker *maker, const struct lodger *lodger, struct vol
            refuse(maker, disk->source, key, "%s", maker->image.why);
 }
 
-/* A parent is made as a fixed VHD, so that reading it costs what reading a full disk does. */
+/* Makes the disk's file if it is fixed, or else its parent, if any. A parent is made as a fixed
+ * VHD, so that reading it costs as much as reading a full disk. */
 static bool add_fixed(struct maker *maker, const struct lodger *lodger)
 {
     const struct scenario_vm_disk *disk = lodger->disk;
@@ -321,7 +335,8 @@ static bool add_fixed(struct maker *maker, const struct lodger *lodger)
            add_vhd(maker, lodger, (struct volume_vhd){.path = path, .kind = VHD_FIXED});
 }
 
-/* A disk's spare room is at most half of its share of the free space. */
+/* Makes the disk's dynamic or differencing file. Its spare room is at most half of its share of
+ * the free space. */
 static bool add_growing(struct maker *maker, const struct lodger *lodger)
 {
     const struct scenario_vm_disk *disk = lodger->disk;
@@ -339,7 +354,8 @@ static bool add_growing(struct maker *maker, const struct lodger *lodger)
                             .spare_bytes = spare});
 }
 
-/* One that would leave the volume full is left out; volume_rules.c has warned. */
+/* Makes the state files of the VMs that run at the start. A file that would fill the volume is
+ * left out; volume_rules.c has warned of that. */
 static bool add_state_files(struct maker *maker)
 {
     uint64_t kept_bytes = (uint64_t)maker->volume->pause_below_bytes + METADATA_BYTES;
@@ -367,7 +383,8 @@ static void add_parent(struct maker *maker, const struct lodger *lodger, const c
     maker->out->parents = parent;
 }
 
-/* Only an image can have chains that the scenario does not describe. */
+/* Adds the ancestors of a disk to the list of parents. The chain is read only from a volume with
+ * an image, because the scenario describes all other chains. */
 static bool list_parents(struct maker *maker, const struct lodger *lodger)
 {
     struct volume_chain chain;
@@ -413,6 +430,8 @@ static bool open_image(struct maker *maker, struct memory_disk *disk)
            refuse(maker, volume->source, "image", "%s: %s", volume->image, maker->image.why);
 }
 
+/* Adds the most space that a disk can need to `most_bytes`. Returns false if the disk has a boot
+ * image, or the sum is too large for ext4. */
 static bool add_most_bytes(struct maker *maker, const struct lodger *lodger)
 {
     const struct scenario_vm_disk *disk = lodger->disk;
@@ -421,8 +440,9 @@ static bool add_most_bytes(struct maker *maker, const struct lodger *lodger)
     return !gets_boot_image(maker, lodger) && maker->most_bytes <= EXT4_BYTES_MAX;
 }
 
-/* A large volume takes seconds to make. If its disks would fit when all are full, only the names of
- * their files can be wrong; a state file that does not fit is no error. */
+/* Returns whether a large volume would hold its disks even if all were full. Such a volume takes
+ * seconds to make, and a miniature suffices to check it: only file names can be wrong, and a
+ * state file that does not fit is no error. */
 static bool plainly_fits(struct maker *maker, uint64_t bytes)
 {
     uint32_t below = scenario_place(maker->scenario, maker->on).disk;
@@ -452,7 +472,8 @@ static bool make_volume_of(struct maker *maker, struct memory_disk *disk, uint64
     return ok;
 }
 
-/* An error is always that of the real volume. */
+/* Makes the current volume, or a miniature if that suffices for a check. If the miniature fails,
+ * the real volume is made, so that errors describe the real volume. */
 static bool make_volume(struct maker *maker, struct memory_disk *disk)
 {
     uint64_t bytes = (uint64_t)(maker->volume->size_bytes != QUANTITY_ABSENT
@@ -472,7 +493,8 @@ static bool make_volume(struct maker *maker, struct memory_disk *disk)
 
 /* ---- other places ---- */
 
-/* The world puts the boot image of a VM onto such a disk itself; that of a standby goes in here. */
+/* Makes the initial content of a disk whose place holds no files. Only a standby gets its boot
+ * image here; the world writes the boot image of a VM itself. */
 static bool make_area(struct maker *maker, const struct lodger *lodger)
 {
     const struct scenario_vm_disk *disk = lodger->disk;
@@ -507,9 +529,9 @@ static bool make_areas(struct maker *maker)
     return true;
 }
 
-/* ---- all of them ---- */
+/* ---- all places ---- */
 
-/* Whether a thin disk holds all that has been made on it. */
+/* Checks that a thin disk has space for all the content that has been made on it. */
 static bool check_space(struct maker *maker, uint32_t index)
 {
     const struct scenario *scenario = maker->scenario;

@@ -20,7 +20,7 @@ struct volume_parent {
     char path[];
 };
 
-/* A part of a disk or LUN that does not begin empty. */
+/* An area of a disk or LUN that has initial content. */
 struct volume_area {
     struct volume_area *next;
     const struct scenario_vm_disk *disk;
@@ -30,17 +30,19 @@ struct volume_area {
 struct volume_files {
     struct volume_area *areas;
     struct page_pool *pool;
-    struct memory_disk *volumes; /* by scenario_file_system_at */
+    struct memory_disk *volumes; /* Indexed as in scenario_file_system_at. */
     uint32_t volume_count;
-    uint64_t (*unknown_disks)[VM_DISKS_MAX / 64]; /* by VM: a bit for each disk from an image */
+    /* For each VM, a bit for each disk that comes from a volume's image. */
+    uint64_t (*unknown_disks)[VM_DISKS_MAX / 64];
     struct volume_parent *parents;
 };
 
-/* False and a message if a volume cannot be made. volume_files_close follows in any case. */
+/* Makes the initial content of all volumes and areas. Returns false and a message in `why` if a
+ * volume cannot be made. Call volume_files_close afterwards in either case. */
 SIM_CHECKED bool volume_files_make(struct volume_files *out, struct replay_files *files,
                                    const struct scenario *scenario, char *why, size_t why_capacity);
 void volume_files_close(struct volume_files *volumes);
-/* Says what volume_files_make would, at its place in the scenario. */
+/* Reports any error of volume_files_make as a diagnostic at its place in the scenario. */
 void volume_files_check(struct replay_files *files, const struct scenario *scenario,
                         struct diagnostics *diagnostics);
 

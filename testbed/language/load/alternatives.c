@@ -2,7 +2,8 @@
 
 #include "testbed/language/schema.h"
 
-/* What `over` names itself, the merge replaces or removes. */
+/* Removes a key from `base`, unless `over` has it too, in which case the merge replaces or
+ * removes it. */
 static void remove_unless_named(struct yaml_node *base, const struct yaml_node *over,
                                 const char *name)
 {
@@ -11,6 +12,7 @@ static void remove_unless_named(struct yaml_node *base, const struct yaml_node *
     }
 }
 
+/* Removes from `base` the alternatives to the key `chosen`, and the keys that depend on them. */
 static void remove_rivals(const struct schema_map *map, const struct schema_key *chosen,
                           struct yaml_node *base, const struct yaml_node *over)
 {
@@ -54,7 +56,7 @@ static void make_room(const struct schema_map *map, struct yaml_node *base,
 void alternatives_make_room(struct yaml_node *base, const struct yaml_node *over)
 {
     make_room(&schema_scenario, base, over);
-    /* The rules refuse this pair, which is no group of the schema. */
+    /* `at` and `at-most` are no group of the schema, but the rules refuse them together. */
     const struct yaml_node *end = yaml_tree_get(over, "end"), *at = yaml_tree_get(end, "at");
     if (at != NULL && !yaml_tree_is_null(at)) {
         remove_unless_named(yaml_tree_get(base, "end"), end, "at-most");

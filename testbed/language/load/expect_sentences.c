@@ -43,7 +43,7 @@ static void put(const struct sentence *sentence, struct yaml_node *map, const ch
     yaml_tree_put(map, key, value->place, value);
 }
 
-/* A condition, or "RECORD of PART: TEXT". */
+/* Parses a step of a sequence: a condition, or "RECORD of PART: TEXT". */
 static struct yaml_node *read_step(const struct sentence *sentence, char *words)
 {
     struct yaml_node *step = node_new(sentence, YAML_NODE_MAPPING);
@@ -57,7 +57,7 @@ static struct yaml_node *read_step(const struct sentence *sentence, char *words)
     return step;
 }
 
-/* NULL if the text has none of the forms. */
+/* Parses a sentence into a map. Returns NULL if the text has none of the known forms. */
 static struct yaml_node *read_sentence(const struct sentence *sentence)
 {
     struct yaml_node *map = node_new(sentence, YAML_NODE_MAPPING);

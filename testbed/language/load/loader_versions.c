@@ -1,5 +1,5 @@
-/* testbed/language/load/loader_versions.c - gives keys the defaults of their version, and warns of
- * values that it would refuse (testbed/language/versions.h). */
+/* testbed/language/load/loader_versions.c - gives keys the defaults of their version, and warns
+ * of values that the version would refuse (testbed/language/versions.h). */
 #include "sim/pages/page.h"
 #include "testbed/language/cpu_table.h"
 #include "testbed/language/load/loader_private.h"
@@ -21,9 +21,12 @@ union value {
 
 struct pass {
     struct loader *loader;
-    const struct yaml_node *warned; /* a range of parts has one place, and gets one warning */
+    /* The value that was checked last. The parts of a range share it, and get one warning. */
+    const struct yaml_node *warned;
 };
 
+/* Parses `text` as a value of the setting's key into `member`, and scales it in a divided
+ * scenario. */
 static void fill(struct loader *loader, const struct version_setting *setting, const char *text,
                  void *member)
 {
@@ -36,7 +39,8 @@ static void fill(struct loader *loader, const struct version_setting *setting, c
     }
 }
 
-/* Below 0 if the given value is less than the text, 0 if it is the same. */
+/* Compares the setting's value with the value in `text`. Returns 0 if they are equal. For a
+ * quantity, the result is negative if the setting is less. */
 static int compare(struct loader *loader, const struct version_setting *setting, const char *text)
 {
     union value value = {0};
@@ -62,6 +66,7 @@ static bool is_too_new(struct loader *loader, const struct version_setting *sett
            (text == NULL || compare(loader, setting, text) != 0);
 }
 
+/* Warns if the version would refuse the given value. */
 static void check(struct pass *pass, const struct version_setting *setting)
 {
     const struct version_row *row = setting->row;
@@ -108,7 +113,8 @@ static void hand_versions_to_nodes(struct scenario *scenario)
     }
 }
 
-/* Whoever raises one of the two limits does not want to be held back by the other. */
+/* Makes `max-per-pair` and `max-at-once` agree, so that raising one limit is not defeated by the
+ * default of the other. */
 static void reconcile_limits(struct scenario_migration_rules *rules)
 {
     if (rules->max_per_pair == QUANTITY_ABSENT) {
@@ -119,7 +125,8 @@ static void reconcile_limits(struct scenario_migration_rules *rules)
     }
 }
 
-/* Hyper-V either compresses or uses SMB. */
+/* Turns off the default compression if the transport is SMB, because Hyper-V either compresses
+ * or uses SMB. */
 static void reconcile_transport(struct scenario_migration_rules *rules)
 {
     if (rules->transport == SCENARIO_TRANSPORT_SMB &&
@@ -128,7 +135,8 @@ static void reconcile_transport(struct scenario_migration_rules *rules)
     }
 }
 
-/* Pages have a cost with a version, or with a key of fast networks. A processor that is named goes first. */
+/* Sets the default cost of migrating a page. Pages have a cost only if the node has a version,
+ * or a key for fast networks. An explicit `cpu` takes precedence over the version. */
 static void decide_page_cost(struct scenario_node *node, int64_t divisor)
 {
     struct scenario_migration_rules *rules = &node->migration;
@@ -145,7 +153,8 @@ static void decide_page_cost(struct scenario_node *node, int64_t divisor)
     }
 }
 
-/* No real host is so small that this matters, but the nodes of examples are. */
+/* Limits the default reserve to a fraction of the node's memory. This matters only for the tiny
+ * nodes of examples. */
 static void limit_reserve(struct scenario_node *node)
 {
     int64_t most = node->memory_bytes / RESERVE_PARTS / PAGE_BYTES * PAGE_BYTES;

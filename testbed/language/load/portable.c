@@ -13,12 +13,14 @@
 struct move {
     struct arena *arena;
     const struct scenario *scenario;
-    const char *folder; /* canonical, and ends with a slash; NULL: paths become absolute */
-    bool stays;         /* in the scenario's own folder */
-    const char *prefix; /* of absolute paths, or NULL */
+    /* The canonical destination, ending with a slash. If NULL, paths become absolute. */
+    const char *folder;
+    bool stays;         /* The destination is the scenario's own folder. */
+    const char *prefix; /* A prefix for absolute paths, or NULL. */
 };
 
-/* A variable can make `node1..node1` of a range, where a person would write `node1`. */
+/* Shortens a range of one name, such as `node1..node1`, to `node1`. Variables can produce such
+ * ranges. */
 static const char *plain_key(struct arena *arena, const char *key)
 {
     struct name_range range;
@@ -44,7 +46,8 @@ static struct yaml_node *copy_tree(struct arena *arena, const struct yaml_node *
 
 /* ---- paths ------------------------------------------------------------------------------------ */
 
-/* With a slash at its end; NULL if it is not there. */
+/* Returns the canonical path of a folder with a trailing slash, or NULL if the folder does not
+ * exist. */
 static const char *canonical_folder(struct arena *arena, const char *folder)
 {
     char path[PATH_MAX];
@@ -54,7 +57,8 @@ static const char *canonical_folder(struct arena *arena, const char *folder)
     return arena_print(arena, "%s%s", path, path[1] == '\0' ? "" : "/");
 }
 
-/* A file that is a link stays one: the parent of a disk image is looked for beside the link. */
+/* Makes a path absolute. A link in the last component is not resolved, because the parent of a
+ * disk image is searched for beside the link. */
 static const char *absolute_path(struct arena *arena, const char *path)
 {
     const char *slash = strrchr(path, '/');
@@ -64,7 +68,8 @@ static const char *absolute_path(struct arena *arena, const char *path)
     return folder != NULL ? arena_print(arena, "%s%s", folder, name) : path;
 }
 
-/* Both are absolute. A path that shares only the root with the folder stays so. */
+/* Returns `path` relative to `folder`; both must be absolute. A path that shares only the root
+ * with the folder stays absolute. */
 static const char *seen_from(struct arena *arena, const char *folder, const char *path)
 {
     size_t shared = 0;
@@ -96,13 +101,13 @@ static void move_path(const struct move *move, struct yaml_node *node)
         file = is_relative ? seen_from(move->arena, move->folder, file) : file;
         file = move->prefix != NULL ? arena_print(move->arena, "%s%s", move->prefix, file) : file;
     }
-    char *text = utf8_repair(file); /* YAML holds nothing else */
+    char *text = utf8_repair(file); /* YAML must be valid UTF-8. */
     node->text = arena_copy(move->arena, text, strlen(text));
     node->style = YAML_STYLE_QUOTED;
     free(text);
 }
 
-/* Every path in the value of `key`. */
+/* Rewrites every path in `node`, which is the value of `key`. */
 static void move_paths(const struct move *move, const struct schema_key *key,
                        struct yaml_node *node)
 {

@@ -1,20 +1,20 @@
 /* testbed/language/load/portable.h - a loaded scenario as one file that can be stored elsewhere.
  *
- * It has what the file extends, `--set`, and the values of its cell in it, and keeps the author's
- * ranges and shorthands. */
+ * The file incorporates the files that the scenario extends, `--set`, and the values of the
+ * cell. It keeps the author's ranges and shorthands. */
 #ifndef ORRERY_TESTBED_PORTABLE_H
 #define ORRERY_TESTBED_PORTABLE_H
 
 #include "testbed/language/scenario.h"
 
-/* A copy of its tree, which borrows texts from the scenario. Paths lead to their files from
- * `folder`; they are absolute where that is NULL. */
+/* Returns a copy of the scenario's tree, which borrows texts from the scenario. Paths are
+ * rewritten to work from `folder`, or are absolute if `folder` is NULL. */
 struct yaml_node *portable_tree(struct arena *arena, const struct scenario *scenario,
                                 const char *folder);
-/* The same with absolute paths, which have `prefix` before them. */
+/* Works like portable_tree, but makes paths absolute and puts `prefix` before them. */
 struct yaml_node *portable_tree_below(struct arena *arena, const struct scenario *scenario,
                                       const char *prefix);
-/* Such a tree as text, in which no dollar calls a variable. */
+/* Prints a portable tree as text, with each dollar sign escaped. */
 const char *portable_text(struct arena *arena, const struct yaml_node *root);
 
 #endif

@@ -9,19 +9,24 @@
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/schema_maps.h"
 
-/* A run is not scaled if it is guessed to take less than this; */
+/* A run is not scaled if its estimated processor time is below this limit. */
 #define EXACT_MS   2000
-#define BROKEN_MS  10000 /* if its faults break connections; */
-#define DOUBTED_MS 60000 /* if a scale could not tell its stalls. */
-/* Else this much is left of what can be divided, which then costs double; */
+#define BROKEN_MS  10000 /* The limit if faults break connections. */
+#define DOUBTED_MS 60000 /* The limit if a scaled run could not estimate the stalls. */
+/* The chosen scale reduces the divisible work to this time. In a scaled run, that work then
+ * costs twice as much. */
 #define DIVIDED_MS 500
-#define COPYING_MS 1500 /* if its orders copy data, whose margins grow fastest. */
+/* The target if orders copy data; the error bounds of copies grow fastest. */
+#define COPYING_MS 1500
 #define CHOSEN_MIN 8
-#define CHOSEN_MAX 1024 /* the largest in the table of exact against scaled runs */
-/* A full frame then takes less than TCP's shortest time-out. */
+#define CHOSEN_MAX 1024 /* The largest scale in the table that compares exact and scaled runs. */
+/* The lowest rate of a divided link. At this rate a full frame takes less than TCP's shortest
+ * timeout. */
 #define LINK_BPS_MIN 250000
-#define FIXED_SHARE  8 /* of a place that can fill, this part may have a fixed size */
+/* At most 1/FIXED_SHARE of a place that can fill may be contents of fixed size. */
+#define FIXED_SHARE 8
 
+/* Returns whether every network and line keeps at least LINK_BPS_MIN at this scale. */
 static bool links_bear(const struct scenario *scenario, int64_t scale)
 {
     bool bear = true;
@@ -34,6 +39,8 @@ static bool links_bear(const struct scenario *scenario, int64_t scale)
     return bear;
 }
 
+/* Returns whether, at this scale, contents of fixed size take at most 1/FIXED_SHARE of each
+ * place that can fill. */
 static bool places_bear(const struct scenario *scenario, int64_t scale)
 {
     bool bear = true;
@@ -70,6 +77,7 @@ int64_t scale_at_most(const struct scenario *scenario, int64_t most)
     return 1;
 }
 
+/* Returns the estimated processor time up to which the scenario runs at full size. */
 static int64_t exact_ms_max(const struct scenario *scenario)
 {
     if (scale_doubts(scenario) != 0) {

@@ -12,7 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* It starts from the resolved text, so that VMs lie where they would at full size. */
+/* Loads the divided scenario from the resolved text, so that VMs are placed as they would be at
+ * full size. */
 static struct scenario *load(const struct scenario *scenario, struct diagnostics *diagnostics)
 {
     const struct scenario_options options = {.directory = scenario->directory,
@@ -28,7 +29,8 @@ static struct scenario *load(const struct scenario *scenario, struct diagnostics
     return small;
 }
 
-/* The length of the size that `text` begins with, such as "16MiB" or "1.50 GiB"; 0 for none. */
+/* Parses a size such as "16MiB" or "1.50 GiB" at the start of `text`. Returns its length, or 0
+ * if there is no size. */
 static size_t scan_size(const char *text, int64_t *bytes)
 {
     char size[QUANTITY_TEXT_BYTES], error[QUANTITY_ERROR_BYTES];
@@ -43,7 +45,8 @@ static size_t scan_size(const char *text, int64_t *bytes)
     return quantity_parse(QUANTITY_SIZE, size, bytes, error) ? length : 0;
 }
 
-/* The loader's rules do not know that they look at a divided scenario, and name its sizes. */
+/* Appends a message of the loader with each size multiplied by `scale`. The loader's rules quote
+ * the sizes of the divided scenario. */
 static void add_multiplied(struct report_text *out, const char *message, int64_t scale)
 {
     while (*message != '\0') {
@@ -81,7 +84,8 @@ struct scenario *scenario_divided(const struct scenario *scenario, char *why, si
     if (small == NULL) {
         struct source_place place = loader_place(scenario->source, "scale");
         char where[40] = "";
-        if (place.source == scenario->source->place.source) { /* and not in an option */
+        /* `scale` is in the file, not in an option. */
+        if (place.source == scenario->source->place.source) {
             snprintf(where, sizeof where, ":%u:%u: it", place.line, place.column);
         }
         snprintf(why, capacity, "%s%s cannot be scaled by %lld: %s", scenario->file, where,

@@ -4,7 +4,8 @@
 
 #include "testbed/language/scenario.h"
 
-/* The caller frees the result. NULL, and a message, if the scenario cannot be divided by its scale. */
+/* Returns the scenario divided by its scale, which the caller frees. Returns NULL and a message
+ * in `why` if the scenario cannot be divided. */
 SIM_CHECKED struct scenario *scenario_divided(const struct scenario *scenario, char *why,
                                               size_t capacity);
 

@@ -14,7 +14,7 @@
 #define METRIC_OTHER   10000
 #define METRIC_STEP    100
 
-/* ---- who is on which ---- */
+/* ---- which machines are on which networks ---- */
 
 static bool is_on(const struct scenario *scenario, struct scenario_part machine, uint32_t network)
 {
@@ -42,7 +42,8 @@ static uint32_t members_on(const struct scenario *scenario, const struct scenari
     return count;
 }
 
-/* Replaces the networks that the file names with all that a member is on. */
+/* Extends cluster->networks from the networks that the file names to all networks on which a
+ * member has a NIC. */
 static void list_networks(struct scenario *scenario, struct scenario_cluster *cluster,
                           struct diagnostics *diagnostics)
 {
@@ -85,7 +86,8 @@ static bool is_used(const struct scenario_cluster_network *network)
 
 /* ---- networks that lines join ---- */
 
-/* Whether the nodes on the first network are not on the second, and use the first to get there. */
+/* Returns whether every member on the network `from` uses `from` to reach the network `to`. A
+ * member on both networks makes the result false. */
 static bool leads_to(const struct scenario *scenario, const struct scenario_cluster *cluster,
                      uint32_t from, uint32_t to)
 {
@@ -98,6 +100,8 @@ static bool leads_to(const struct scenario *scenario, const struct scenario_clus
     return true;
 }
 
+/* Returns whether the network at `position` can join the group of networks that begins at
+ * `first`. */
 static bool can_join(const struct scenario *scenario, const struct scenario_cluster *cluster,
                      uint32_t position, uint32_t first)
 {
@@ -140,7 +144,7 @@ struct scenario_route cluster_network_reach(const struct scenario *scenario,
     return worst;
 }
 
-/* How many nodes use the networks that are joined with the one at `first`. */
+/* Returns how many nodes use the group of joined networks that begins at position `first`. */
 static uint32_t users_of(const struct scenario *scenario, const struct scenario_cluster *cluster,
                          uint32_t first)
 {
@@ -164,6 +168,7 @@ static bool has_common_network(const struct scenario *scenario,
     return false;
 }
 
+/* Returns a mask of the members on the networks that share the number of the network at `first`. */
 static uint32_t members_numbered_as(const struct scenario *scenario,
                                     const struct scenario_cluster *cluster, uint32_t first)
 {
@@ -178,7 +183,8 @@ static uint32_t members_numbered_as(const struct scenario *scenario,
     return set;
 }
 
-/* A mesh without switches has many networks, of which each node is on a few. Returns how many numbers are used. */
+/* Sets `numbered_as` of each network, and returns how many numbers are used. A mesh without
+ * switches may have too many networks; cables without a common node then share a number. */
 static uint32_t number_networks(const struct scenario *scenario, struct scenario_cluster *cluster)
 {
     struct scenario_cluster_network *all = cluster->networks;
@@ -217,7 +223,8 @@ bool scenario_are_far_apart(const struct scenario *scenario, const struct scenar
 
 /* ---- roles and metrics ---- */
 
-/* Storage networks are decided last: they carry heartbeats only if no other network can. */
+/* Gives a role to each network that has none. Storage networks are decided last: they carry
+ * heartbeats only if no other network can. */
 static void decide_roles(const struct scenario *scenario, struct scenario_cluster *cluster)
 {
     for (uint32_t i = 0; i < cluster->network_count; i++) {
@@ -246,19 +253,21 @@ static void decide_roles(const struct scenario *scenario, struct scenario_cluste
     }
 }
 
-/* How long a request of 64 KiB takes between its farthest nodes. Delays count in whole milliseconds, so
- * that the length of a cable decides nothing. */
+/* Returns how long a request of 64 KiB takes between the farthest nodes of a network. Delays
+ * count in whole milliseconds, so that the length of a cable decides nothing. */
 static sim_time slowness_of(const struct scenario *scenario, const struct scenario_cluster *cluster,
                             const struct scenario_cluster_network *use)
 {
     struct scenario_route reach = cluster_network_reach(scenario, cluster, use);
-    sim_time cable_ns = scenario->networks[use->network].delay_ns; /* absent if it was refused */
+    /* Absent if the given delay was invalid. */
+    sim_time cable_ns = scenario->networks[use->network].delay_ns;
     sim_time delay_ns = reach.delay_ns + (cable_ns > 0 ? 2 * cable_ns : 0);
     return (INT64_C(8) << 16) * SIM_S / (reach.rate_bps > 0 ? reach.rate_bps : 1) +
            2 * (delay_ns - delay_ns % SIM_MS);
 }
 
-/* A network for the cluster alone is preferred, unless one that clients use too is faster. */
+/* Returns whether the network is for the cluster alone, and no network that clients also use is
+ * faster. */
 static bool is_preferred(const struct scenario *scenario, const struct scenario_cluster *cluster,
                          const struct scenario_cluster_network *use)
 {
@@ -272,6 +281,8 @@ static bool is_preferred(const struct scenario *scenario, const struct scenario_
     return use->role == SCENARIO_ROLE_CLUSTER;
 }
 
+/* Returns a network's default metric: the base of its class, plus a step for each better network
+ * of that class. With `breaks_ties`, the earlier of two equal networks is better. */
 static int64_t automatic_metric(const struct scenario *scenario,
                                 const struct scenario_cluster *cluster,
                                 const struct scenario_cluster_network *use, bool breaks_ties)
@@ -411,7 +422,8 @@ void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster 
         struct scenario_cluster_network *use = &cluster->networks[i];
         const int64_t automatic = automatic_metric(scenario, cluster, use, true);
         use->metric = use->metric != QUANTITY_ABSENT ? use->metric : automatic;
-        /* A resolved scenario gives all metrics, and has to mean the same. */
+        /* A given metric that equals the default counts as omitted, because a resolved scenario
+         * gives all metrics and must behave like the original. */
         use->storage_rank = use->metric != automatic
                                 ? use->metric
                                 : automatic_metric(scenario, cluster, use, false);

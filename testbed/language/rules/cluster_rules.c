@@ -1,4 +1,5 @@
-/* testbed/language/rules/cluster_rules.c - what the schema cannot say of clusters: members, networks, witness, VMs and LUNs fit together. */
+/* testbed/language/rules/cluster_rules.c - checks that the members, networks, witness, VMs and
+ * LUNs of clusters fit together. */
 #include "testbed/language/scenario_clusters.h"
 
 #include <string.h>
@@ -106,14 +107,16 @@ static void decide_witness(const struct scenario *scenario, struct scenario_clus
 
 /* ---- where VMs start ---- */
 
-/* What the VMs that have a node so far have taken. */
+/* The resources taken by the VMs that have been assigned a node so far. */
 struct dealing {
-    int64_t
-        *free_bytes; /* by node, with its reserve: that bars a VM, but does not move the others */
-    uint32_t *lun_owners; /* by LUN: the node of its VMs, or SIM_NONE */
+    /* The free memory of each node, including its reserve. The reserve can exclude a node, but
+     * does not affect the order of nodes. */
+    int64_t *free_bytes;
+    uint32_t *lun_owners; /* For each LUN, the node of its VMs, or SIM_NONE. */
 };
 
-/* The LUN under a disk, if it belongs to one node at a time; else SIM_NONE. */
+/* Returns the LUN under a disk if that LUN belongs to one node at a time, and otherwise
+ * SIM_NONE. */
 static uint32_t owned_lun(const struct scenario *scenario, const struct scenario_vm_disk *disk)
 {
     struct scenario_part part = scenario_find(scenario, disk->place != NULL ? disk->place : "");
@@ -144,7 +147,9 @@ static bool has_networks_of(const struct scenario *scenario, struct scenario_par
     return true;
 }
 
-/* The owner of its LUN, else the member with the most free memory. If none suits, the first, so that the rules for VMs say what it lacks. */
+/* Chooses the node on which a VM starts: the owner of the VM's LUN, or else the best rated
+ * member, with ties going to the most free memory. If no member suits, returns the first, so
+ * that the rules for VMs report what is missing. */
 static uint32_t choose_node(const struct scenario *scenario, const struct scenario_vm *vm,
                             const struct dealing *dealing)
 {
@@ -177,6 +182,7 @@ static uint32_t choose_node(const struct scenario *scenario, const struct scenar
     return best != SIM_NONE ? best : nodes->items[0].index;
 }
 
+/* Assigns a node to each clustered VM that names none, and checks the nodes that are named. */
 static void deal_vms(struct scenario *scenario, struct diagnostics *diagnostics)
 {
     struct dealing dealing;
@@ -197,7 +203,7 @@ static void deal_vms(struct scenario *scenario, struct diagnostics *diagnostics)
                 !vm->running && vm->startup_bytes > 0 ? vm->startup_bytes : 0;
         }
     }
-    /* Those that are off come last: they take no memory from one that runs. */
+    /* VMs that are off are placed last, so that they take no memory from running VMs. */
     uint32_t count = scenario_site_vm_count(scenario);
     for (uint32_t turn = 0; turn < 2 * count; turn++) {
         struct scenario_vm *vm = scenario_site_vm(scenario, turn % count);
@@ -236,9 +242,10 @@ void cluster_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
 
 /* ---- LUNs ---- */
 
-/* What a LUN is used for. Only disks of VMs share one, and only within one cluster or outside of all. */
+/* What a LUN is used for. Only disks of VMs may share a LUN, and their VMs must all be in the
+ * same cluster or all in none. */
 struct lun_use {
-    const char *words; /* NULL: nothing so far */
+    const char *words; /* The use in words, or NULL if the LUN is unused so far. */
     uint32_t cluster;
     bool holds_disks;
 };

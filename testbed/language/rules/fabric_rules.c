@@ -1,4 +1,5 @@
-/* testbed/language/rules/fabric_rules.c - decides what a fabric is like, and keeps others off it. */
+/* testbed/language/rules/fabric_rules.c - sets the defaults of fabrics, and refuses other
+ * traffic on them. */
 #include "testbed/language/rules/fabric_rules.h"
 
 #include "testbed/language/loader.h"
@@ -19,7 +20,8 @@ static bool is_fabric(const struct scenario *scenario, uint32_t network)
     return network != SIM_NONE && scenario_is_fabric(&scenario->networks[network]);
 }
 
-/* Credits keep a sender from overrunning a port. Here frames wait in queues without a limit. */
+/* Gives a fabric unlimited queues, and refuses queue sizes and teams. The queues model the
+ * credits that keep a real sender from overrunning a port. */
 static void decide_network(struct scenario_network *network, struct diagnostics *diagnostics)
 {
     const char *key = network->queue_bytes > 0                 ? "queue"
@@ -75,7 +77,7 @@ void fabric_rules_decide(struct scenario *scenario, struct diagnostics *diagnost
     }
 }
 
-/* ---- who uses them ---- */
+/* ---- the users of fabrics ---- */
 
 struct checker {
     const struct scenario *scenario;
@@ -90,7 +92,8 @@ static void refuse(const struct checker *checker, uint32_t network, struct sourc
                       checker->scenario->networks[network].name);
 }
 
-/* The `over` of a fault stands beside `between`, and may cut a fabric. */
+/* The `over` of a fault, which accompanies `between`, is exempt, because a fault may cut a
+ * fabric. */
 void fabric_rules_check_name(const struct scenario *scenario, const struct schema_key *key,
                              struct scenario_part part, struct source_place place,
                              struct diagnostics *diagnostics)
@@ -101,6 +104,7 @@ void fabric_rules_check_name(const struct scenario *scenario, const struct schem
     }
 }
 
+/* Reports an error if any of the networks is a fabric. */
 static void keep_off(const struct checker *checker, const struct scenario_indices *networks,
                      const struct yaml_node *source, const char *key)
 {

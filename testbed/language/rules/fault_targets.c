@@ -64,6 +64,7 @@ static void decide_switch(struct scenario *scenario, struct scenario_fault *faul
     }
 }
 
+/* Puts the machines at the fault's site into `between`, and all other machines into `others`. */
 static void divide_machines(struct scenario *scenario, struct scenario_fault *fault)
 {
     static const enum scenario_part_kind kinds[] = {SCENARIO_NODE, SCENARIO_CLIENT,
@@ -79,7 +80,8 @@ static void divide_machines(struct scenario *scenario, struct scenario_fault *fa
     }
 }
 
-/* Routers lose their power with their site. Of a site that is cut off, the lines within it stay. */
+/* Lists the lines that go down with a site. If the site loses power, so do its routers, and all
+ * its lines fail. If the site is cut off, the lines within it keep working. */
 static void cut_lines(struct scenario *scenario, struct scenario_fault *fault)
 {
     bool is_cut_off = has(fault, FAULT_PARTITION) && !fault->one_way;
@@ -106,7 +108,7 @@ static void decide_site(struct scenario *scenario, struct scenario_fault *fault,
     refuse(fault, "and", "makes sense only beside 'between'", diagnostics);
     refuse(fault, "over", "makes sense only beside 'between'", diagnostics);
     if (fault->site == SIM_NONE) {
-        return; /* reported */
+        return; /* The error has been reported. */
     }
     if (of_paths) {
         divide_machines(scenario, fault);

@@ -11,8 +11,9 @@
 
 #include <string.h>
 
-#define PAGE       INT64_C(4096)
-#define KEPT_SHARE 8 /* of the free space, this part stays free for journals and snapshots */
+#define PAGE INT64_C(4096)
+/* One part in this many of the free space is kept for journals and snapshots. */
+#define KEPT_SHARE 8
 
 __extension__ typedef __int128 wide;
 
@@ -21,7 +22,8 @@ static int64_t units_for(int64_t bytes, int64_t unit)
     return (bytes + unit - 1) / unit;
 }
 
-/* A file with its length before it (cluster/storage/storage_vhd.h), and with all blocks from `offset` on. */
+/* Returns the space that the disk takes with all blocks from `offset` on allocated. This
+ * includes the length that precedes a file (cluster/storage/storage_vhd.h). */
 static int64_t space_from(const struct scenario_vm_disk *disk, int64_t offset)
 {
     int64_t bytes = scenario_disk_largest(disk);
@@ -35,14 +37,14 @@ static int64_t space_from(const struct scenario_vm_disk *disk, int64_t offset)
     int64_t blocks = units_for(offset > 0 ? disk->size_bytes : bytes, block) - offset / block;
     int64_t entries = units_for(bytes, block);
     if (scenario_as_is_vhdx(disk->as)) {
-        /* Headers, log, metadata, and less than 9 bytes of table for a block. A table that grows
-         * may leave each of its smaller sizes behind. */
+        /* A VHDX has headers, a log, metadata, and less than 9 bytes of table per block. A table
+         * that grows may leave a copy of each smaller size behind. */
         int64_t table = units_for(entries * 9, MIB);
         table = disk->grown_bytes > 0 ? table * (table + 1) / 2 : table;
         return PAGE + (3 + table) * MIB + blocks * block;
     }
-    /* Footers and header, the table, and a page of bitmap before each block. A table that grows
-     * leaves the room of a block or two unused. */
+    /* A VHD has footers, a header, the table, and a page of bitmap before each block. A table
+     * that grows leaves the room of a block or two unused. */
     blocks += disk->grown_bytes > 0 ? 2 : 0;
     return 4 * PAGE + units_for(entries * 4, PAGE) * PAGE + blocks * (block + PAGE);
 }
@@ -71,7 +73,7 @@ int64_t file_space_taken(const struct scenario_vm_disk *disk, int64_t left_bytes
     if (disk->share_bytes > 0 || whole <= left_bytes) {
         return disk->share_bytes > 0 ? disk->share_bytes : whole;
     }
-    /* It comes later, by a storage move. */
+    /* The disk has no share, because it arrives later, by a storage move. */
     int64_t most = (left_bytes - left_bytes / KEPT_SHARE) / PAGE * PAGE;
     return most > least ? most : least;
 }
@@ -80,8 +82,8 @@ int64_t file_space_taken(const struct scenario_vm_disk *disk, int64_t left_bytes
 
 struct place {
     const char *name;
-    int64_t size, whole, least; /* the last two: sums over its disks */
-    int64_t saved;              /* for the saved state of their VMs */
+    int64_t size, whole, least; /* `whole` and `least` are sums over the place's disks. */
+    int64_t saved;              /* The space for the saved state of the VMs on the place. */
     bool keeps_room;
 };
 
@@ -90,7 +92,8 @@ struct lodger {
     struct place *place;
 };
 
-/* Places are the disks of machines, and then the LUNs. NULL for a volume, or after an error. */
+/* Returns the entry of `places` on which a disk will be stored. `places` has the disks of
+ * machines, followed by the LUNs. Returns NULL for a volume, or after an error. */
 static struct place *place_for(const struct scenario *scenario, struct place *places,
                                const struct scenario_vm *vm, const struct scenario_vm_disk *disk)
 {
@@ -127,7 +130,8 @@ static bool has_snapshots(const struct scenario *scenario)
     return false;
 }
 
-/* Adds the VM's disks to their places. Returns how many they are. */
+/* Adds the VM's disks to the sums of their places, and lists them in `out`. Returns how many
+ * were listed. */
 static uint32_t lodge(const struct scenario *scenario, struct place *places,
                       const struct scenario_vm *vm, struct lodger *out)
 {
@@ -157,6 +161,7 @@ static bool is_overcommitted(const struct place *place)
     return place->whole > place->size && place->least <= place->size;
 }
 
+/* Returns the space that a dynamic disk gets on an overcommitted place. */
 static int64_t share_of(const struct lodger *lodger, bool keeps_room)
 {
     const struct place *place = lodger->place;
@@ -200,7 +205,7 @@ void file_space_share_out(struct scenario *scenario)
             pins = pins || is_overcommitted(lodger->place);
         }
     }
-    /* The shares hold only if each local disk lies where it was counted. */
+    /* Pin each local disk to the place on which it was counted, or the shares would not hold. */
     for (const struct lodger *lodger = lodgers; pins && lodger < lodgers + count; lodger++) {
         lodger->disk->place = lodger->place->name;
     }

@@ -29,7 +29,7 @@ static const char other_keywords[] =
 struct translation {
     const struct scenario *scenario;
     FILE *out;
-    bool expects_host; /* the qualifier in force takes a host or a network, */
+    bool expects_host; /* The current qualifier takes a host or a network. */
     bool expects_net, expects_mac;
     bool after_ether;
     char error[WHY_BYTES], warning[WHY_BYTES];
@@ -50,7 +50,7 @@ static bool is_keyword(const char *word)
              strncmp(word, "icmp6-", 6) == 0));
 }
 
-/* A number, or an IPv4, IPv6 or MAC address. */
+/* Returns whether a word is a number, or an IPv4, IPv6 or MAC address. */
 static bool is_numeric(const char *word, bool may_be_mac)
 {
     bool may_be_hex = may_be_mac || strchr(word, ':') != NULL || strncasecmp(word, "0x", 2) == 0;
@@ -62,7 +62,7 @@ static bool is_machine(struct scenario_part part)
     return part.kind == SCENARIO_NODE || part.kind == SCENARIO_CLIENT || part.kind == SCENARIO_VM;
 }
 
-/* A guest that runs its own code can send anything. */
+/* Returns whether any guest is a PC. Such a guest runs its own code, and can send any frame. */
 static bool has_pcs(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
@@ -89,7 +89,8 @@ static bool is_unused_address(const struct scenario *scenario, const char *word)
     return true;
 }
 
-/* A machine's number on one of its networks, from which both of its addresses there follow. */
+/* Returns a machine's host number on one of its networks. Its IP and MAC addresses there derive
+ * from that number. */
 static uint32_t host_number(const struct scenario *scenario, struct scenario_part machine,
                             uint32_t network)
 {
@@ -177,7 +178,7 @@ static void translate_word(struct translation *t, const char *word)
     fputs(word, t->out);
 }
 
-/* The filter with addresses for names; the caller frees it. */
+/* Returns the filter with machine names replaced by addresses. The caller frees the result. */
 static char *translate(struct translation *t, const char *expression)
 {
     char *text = NULL, word[WHY_BYTES];

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The count if it is not there. */
+/* Returns the position of `item` in the list, or the list's count if the item is missing. */
 static uint32_t position_in(const struct scenario_indices *list, uint32_t item)
 {
     uint32_t at = 0;
@@ -22,7 +22,8 @@ static uint32_t position_in(const struct scenario_indices *list, uint32_t item)
 static bool is_possible(const struct scenario_vm *vm, uint32_t node)
 {
     const struct scenario_indices *possible = &vm->failover.possible;
-    bool misspelt = position_in(possible, SIM_NONE) < possible->count; /* and reported */
+    /* That error has been reported. */
+    bool misspelt = position_in(possible, SIM_NONE) < possible->count;
     return possible->count == 0 || misspelt || position_in(possible, node) < possible->count;
 }
 
@@ -50,7 +51,7 @@ static bool is_same_class(const char *a, const char *b)
     return a != NULL && b != NULL && strcmp(a, b) == 0;
 }
 
-/* The order of cluster/groups/placement.h, as one number. */
+/* The result encodes the order of cluster/groups/placement.h as one number. */
 int64_t group_rules_dislike(const struct scenario *scenario, const struct scenario_vm *vm,
                             uint32_t node)
 {
@@ -117,7 +118,7 @@ static void check_vm(const struct scenario *scenario, const struct scenario_vm *
     }
 }
 
-/* A VM that this one waits for and that has not started; SIM_NONE if there is none. */
+/* Returns the first VM in `start-after` that has not started, or SIM_NONE. */
 static uint32_t first_awaited(const struct scenario_vm *vm, const bool *started)
 {
     for (uint32_t i = 0; i < vm->failover.start_after.count; i++) {
@@ -128,7 +129,8 @@ static uint32_t first_awaited(const struct scenario_vm *vm, const bool *started)
     return SIM_NONE;
 }
 
-/* Starts all that can start. Whoever is left waits for a circle, and following it leads there. */
+/* Reports a cycle in `start-after`. It first marks every VM that can start. Any VM that remains
+ * depends on a cycle, so following its dependencies leads into the cycle. */
 static void check_start_order(struct scenario *scenario, struct diagnostics *diagnostics)
 {
     bool *started = arena_alloc(&scenario->arena, scenario->vm_count * sizeof *started);
@@ -156,6 +158,7 @@ static void check_start_order(struct scenario *scenario, struct diagnostics *dia
                       vm->name, scenario->vms[first_awaited(vm, started)].name);
 }
 
+/* Reports a LUN group with more VMs than can fail over together. */
 static void check_bundles(const struct scenario *scenario, struct diagnostics *diagnostics)
 {
     uint32_t *bundles = storage_companies(scenario);
@@ -182,7 +185,8 @@ int64_t group_rules_isolation(const struct scenario *scenario, const struct scen
                : scenario->clusters[vm->cluster].isolation_ns;
 }
 
-/* A node is fenced as a whole, so it is given up after the shortest time that a VM would wait. */
+/* Sets the cluster's isolation time for nodes to the shortest time that any VM would wait,
+ * because a node is fenced as a whole. Warns if other VMs would wait longer. */
 static void decide_isolation(struct scenario *scenario, uint32_t index,
                              struct diagnostics *diagnostics)
 {
@@ -221,8 +225,9 @@ static bool lies_on_a_volume(const struct scenario_vm *vm)
     return i < vm->disk_count;
 }
 
-/* That node may only be cut off. So `start-wait` shortens its isolation only if all its VMs are paused
- * by then in any case: their leases can then end early, and nobody notices. */
+/* The silent node may be running and merely cut off. So `start-wait` shortens its isolation only
+ * if all its VMs are certain to be paused by then, because their leases can then end early
+ * without any effect. */
 int64_t group_rules_cold_isolation(const struct scenario *scenario,
                                    const struct scenario_cluster *cluster)
 {

@@ -16,7 +16,7 @@
 #define MEMORY_MIN         (96 * MIB)
 #define DATA_BYTES_MIN     (16 * MIB)
 #define XFS_BYTES_MIN      (300 * MIB)
-#define TEXT_BYTES_MAX     131072U /* of the files of an image */
+#define TEXT_BYTES_MAX     131072U /* The limit on the total `text` of an image's files. */
 #define HOSTNAME_BYTES_MAX 64U
 #define ALIAS_BYTES_MAX    253U
 #define CLOCK_HZ           INT64_C(2000000000)
@@ -44,7 +44,8 @@ static void check_guest_path(const char *path, struct source_place place,
     }
 }
 
-/* Nothing but a name and a version, so that it is no option or pattern of apt. */
+/* Returns whether `text` is a package name with an optional version, and therefore not an option
+ * or pattern of apt. */
 static bool is_package(const char *text)
 {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyz0123456789+-.";
@@ -57,6 +58,7 @@ static bool is_package(const char *text)
     return length >= 2 && strchr("+-.", text[0]) == NULL && *rest == '\0';
 }
 
+/* Returns whether `text` is given, and is too long or does not match the glob `pattern`. */
 static bool is_unlike(const char *text, const char *pattern)
 {
     return text != NULL &&
@@ -82,7 +84,7 @@ static bool stays_in_folder(const char *path)
            fnmatch("..", path, FNM_LEADING_DIR) != 0 && fnmatch("*/..", path, FNM_LEADING_DIR) != 0;
 }
 
-/* Returns how much of SCENARIO_ENTRIES_BYTES_MAX the file's entries take. */
+/* Checks the file's entries, and returns how much of SCENARIO_ENTRIES_BYTES_MAX they take. */
 static size_t check_entries(const struct scenario_image_file *file, struct diagnostics *diagnostics)
 {
     size_t bytes = 0;
@@ -260,8 +262,9 @@ static int choice_of(const struct schema_choice *choices, const char *word)
     return choices->value;
 }
 
-/* Each instruction of a boot costs time, so Linux is told what it would measure or test.
- * Programs keep their addresses, and with them their translated code. */
+/* Returns the kernel command line for an image. Each instruction of a boot costs time, so Linux
+ * is given the values that it would measure, and skips its tests. Address randomization is off,
+ * so that the translated code of programs stays valid. */
 static const char *kernel_arguments(struct arena *arena, const struct scenario_image *image,
                                     int64_t clock_hz)
 {

@@ -61,7 +61,7 @@ static bool warn_of_overlap(struct written ledger, struct written other,
     return true;
 }
 
-/* Stops at the guest's first overlap. */
+/* Warns of the first load or ledger of a guest that overlaps a ledger. */
 static void warn_of_overwritten_ledgers(const struct scenario_guest *guest,
                                         struct diagnostics *diagnostics)
 {

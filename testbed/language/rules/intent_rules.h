@@ -4,7 +4,8 @@
 
 #include "testbed/language/scenario.h"
 
-/* The scenario has passed all other rules. */
+/* Warns of items that never happen, and of loads that overwrite a ledger. The scenario must have
+ * passed all other rules. */
 void intent_rules_warn(const struct scenario *scenario, struct diagnostics *diagnostics);
 
 #endif

@@ -14,7 +14,8 @@
 
 #include <string.h>
 
-#define LOCATIONS_MAX 16384u /* of a VM's disks; with those for saved state they fit 16 bits */
+/* The most locations of a VM's disks. With those for saved state, an index still fits 16 bits. */
+#define LOCATIONS_MAX 16384u
 
 static void add_location(struct scenario *scenario, struct scenario_layout *layout, uint32_t part,
                          const struct scenario_vm_disk *disk)
@@ -30,7 +31,8 @@ static void add_location(struct scenario *scenario, struct scenario_layout *layo
     layout->locations[layout->location_count++] = (struct scenario_location){part, disk};
 }
 
-/* Gives the VM a layout. False after an error, here or in its disks. */
+/* Gives the VM a layout unless it has one, and checks the number `disk`. Returns false after an
+ * error, including an earlier error in the VM's disks. */
 static bool need_layout(struct scenario *scenario, struct scenario_vm *vm, int64_t disk,
                         const struct yaml_node *source, struct diagnostics *diagnostics)
 {
@@ -75,7 +77,7 @@ static void decide_bus(struct scenario_vm_disk *disk, struct diagnostics *diagno
     if (disk->is_created) {
         return;
     }
-    /* A disk that no map describes has no defaults. */
+    /* The schema's default is not applied to a disk that is written without a map. */
     disk->attached =
         disk->attached || disk->source == NULL || yaml_tree_get(disk->source, "attached") == NULL;
     if (!disk->attached && disk->bus == SCENARIO_IDE) {
@@ -243,7 +245,9 @@ static bool shares_owned_lun(const struct scenario *scenario, const struct scena
     return false;
 }
 
-/* A cluster knows from the start which VMs move together, and which nodes can run them. */
+/* Returns why a clustered VM's disk cannot move from `from` to `to`, or NULL if it can. A
+ * cluster fixes at the start which VMs move together and which nodes can run them, so a move
+ * must not change either. */
 static const char *cluster_obstacle(const struct scenario *scenario, const struct scenario_vm *vm,
                                     const struct scenario_vm_disk *from,
                                     const struct scenario_vm_disk *to)
@@ -266,6 +270,7 @@ static const char *cluster_obstacle(const struct scenario *scenario, const struc
     return NULL;
 }
 
+/* Returns why the disks cannot move to the destination, or NULL if they can. */
 static const char *obstacle(const struct scenario *scenario, const struct scenario_destination *to)
 {
     const struct scenario_vm *vm = &scenario->vms[to->vm];
@@ -289,6 +294,8 @@ static const char *obstacle(const struct scenario *scenario, const struct scenar
     return movable == 0 ? "a pass-through disk stays where it is" : NULL;
 }
 
+/* Returns true if `why_not` is NULL. Otherwise reports it as the reason why the disks cannot
+ * move. */
 static bool allows(const struct scenario *scenario, const struct scenario_destination *to,
                    const char *why_not, struct diagnostics *diagnostics)
 {
@@ -300,7 +307,8 @@ static bool allows(const struct scenario *scenario, const struct scenario_destin
     return why_not == NULL;
 }
 
-/* The target, or any node, if it reaches the place. Otherwise SIM_NONE. */
+/* Returns a node that reaches the destination's place: the migration's target if there is one,
+ * or else any node. Returns SIM_NONE if there is no such node. */
 static uint32_t node_at(const struct scenario *scenario, const struct scenario_destination *to)
 {
     struct scenario_part place = scenario_find(scenario, to->place);
@@ -379,7 +387,7 @@ void layout_rules_move(struct scenario *scenario, const struct scenario_destinat
     }
 }
 
-/* Whether the VM begins on the node, or the timeline may take it there with its disks. */
+/* Returns whether the VM starts on the node, or the timeline may move it there with its disks. */
 static bool may_come_to(const struct scenario *scenario, uint32_t vm, uint32_t node)
 {
     bool comes = scenario->vms[vm].node == node;
@@ -445,7 +453,8 @@ void layout_rules_drain(struct scenario *scenario, const struct scenario_item *i
     }
 }
 
-/* The VM can be saved beside its disks, wherever there is room behind all of them. */
+/* Reserves an area for saved state on each place that the VM's disks move to, if room is left
+ * after all disks. */
 static void reserve_saved(struct scenario *scenario, const struct scenario_vm *vm)
 {
     const struct scenario_vm_disk *disk;

@@ -6,39 +6,47 @@
 
 #include "testbed/language/scenario_layout.h"
 
-/* Before the disks are placed. Calls `create` of all actions. */
+/* Calls `create` of all actions, and decides the bus of each disk. It runs before the disks are
+ * placed. */
 void layout_rules_create(struct scenario *scenario, struct diagnostics *diagnostics);
-/* For `create`: gives the VM `count` more disks like this one, which are not attached. */
+/* Gives the VM `count` copies of `disk`, which are not attached. An action calls this from
+ * `create`. */
 void layout_rules_add_disks(struct scenario *scenario, struct scenario_vm *vm,
                             struct scenario_vm_disk disk, uint32_t count);
-/* For `create`: disk `number`, from 1, may grow to `bytes`. Room for that is reserved wherever it
- * lies, except on shared volumes. */
+/* Notes that disk `number`, counted from 1, may grow to `bytes`. Room for that is reserved
+ * wherever the disk is stored, except on shared volumes. An action calls this from `create`. */
 void layout_rules_grow(struct scenario_vm *vm, int64_t number, int64_t bytes,
                        const struct yaml_node *source, struct diagnostics *diagnostics);
-/* After the disks have their first places. Calls `declare` of all actions. */
+/* Checks the buses, calls `declare` of all actions, and reserves areas for saved state. It runs
+ * after the disks have their initial places. */
 void layout_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);
 
-/* For `declare`: the VM's disks or controllers are added or removed. `disk` counts from 1, and may
- * be QUANTITY_ABSENT. */
+/* Declares that disks or controllers of the VM are added or removed. `disk` counts from 1, and
+ * may be QUANTITY_ABSENT. An action calls this from `declare`. */
 void layout_rules_plug(struct scenario *scenario, uint32_t vm, int64_t disk,
                        const struct yaml_node *source, struct diagnostics *diagnostics);
-/* The same at the other sites of a replicated VM. */
+/* Works like layout_rules_plug, for the other sites of a replicated VM. */
 void layout_rules_plug_elsewhere(struct scenario *scenario, uint32_t vm,
                                  const struct yaml_node *source, struct diagnostics *diagnostics);
-/* For `declare`, after layout_rules_grow: each of the VM's sites keeps the sizes in a layout. */
+/* Gives the VM a layout at each of its sites, to hold the sizes of its disks, and checks that
+ * the disk's format allows `bytes`. An action calls this from `declare`, after
+ * layout_rules_grow. */
 void layout_rules_resize(struct scenario *scenario, uint32_t vm, int64_t number, int64_t bytes,
                          const struct yaml_node *source, struct diagnostics *diagnostics);
-/* For `declare`: its disks move. */
+/* Checks a move of a VM's disks, and reserves room at the destination. An action calls this from
+ * `declare`. */
 void layout_rules_move(struct scenario *scenario, const struct scenario_destination *to,
                        struct diagnostics *diagnostics);
 
-/* For `declare` of a drain or return: reserves room on its targets for the disks that go along. */
+/* Reserves room on the targets of a drain or return for the disks that move with their VMs.
+ * Those actions call this from `declare`. */
 void layout_rules_drain(struct scenario *scenario, const struct scenario_item *item,
                         struct diagnostics *diagnostics);
 
 /* Makes the folder of a VM's snapshots a part of its layout, so that it moves with all its disks. */
 void layout_rules_add_folder(struct scenario *scenario, struct scenario_vm *vm);
-/* Reserves the destinations of the timeline for the parts that have none there yet. */
+/* Calls `declare` of all actions, which reserves a location at each destination for the parts
+ * that have none there yet. */
 void layout_rules_reserve(struct scenario *scenario, struct diagnostics *diagnostics);
 
 #endif

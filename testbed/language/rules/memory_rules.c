@@ -6,7 +6,8 @@
 
 #include "sim/pages/page.h"
 
-/* Each node reserves addresses for all of them. */
+/* The limit on the sum of all VMs' maximums, because each node reserves address space for all of
+ * them. */
 #define ALL_MAXIMA_BYTES_MAX (64 * TIB)
 
 static int64_t larger(int64_t a, int64_t b)
@@ -96,7 +97,8 @@ void memory_rules_check_limits(const struct scenario_vm *vm,
     }
 }
 
-/* The highest maximum that it ever has, but no more than a node could give it. */
+/* Returns the size of a VM's address space: the highest maximum that the VM ever has, limited to
+ * the memory of the largest node. */
 static int64_t address_space_of(const struct scenario *scenario, uint32_t index)
 {
     const struct scenario_vm *vm = &scenario->vms[index];

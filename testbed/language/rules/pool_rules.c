@@ -29,7 +29,7 @@ static bool lists(const struct scenario_parts *disks, uint32_t disk)
     return false;
 }
 
-/* NULL if the member is in none. */
+/* Returns the name of a member's fault domain, or NULL if the member is in none. */
 static const char *domain_name(const struct scenario *scenario,
                                const struct scenario_cluster *cluster, uint32_t member)
 {
@@ -45,7 +45,8 @@ static const char *domain_name(const struct scenario *scenario,
     }
 }
 
-/* The first member that is in the same. */
+/* Returns the number of a member's fault domain, which is the number of the first member in that
+ * domain. */
 static uint32_t domain_of(const struct scenario *scenario, const struct scenario_cluster *cluster,
                           uint32_t member)
 {
@@ -86,7 +87,8 @@ static void check_domains(const struct scenario *scenario, const struct scenario
     }
 }
 
-/* Returns how many nodes have a drive in the pool from the start. */
+/* Checks the pool's drives and marks them as pooled. Returns how many nodes have a drive in the
+ * pool from the start. */
 static uint32_t take_drives(const struct scenario *scenario, const struct scenario_cluster *cluster,
                             struct diagnostics *diagnostics)
 {
@@ -158,7 +160,7 @@ static void add_drives(struct scenario *scenario, const struct scenario_cluster 
 {
     const struct scenario_parts *disks = &cluster->pool.disks;
     layout->drives = arena_alloc(&scenario->arena, disks->count * sizeof *layout->drives);
-    /* These are in the order of their nodes. */
+    /* scenario->disks is sorted by node, so the drives will be too. */
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         const struct scenario_disk *disk = scenario->disks[i];
         if (disk->is_pooled && member_with(cluster, disk) != SIM_NONE) {
@@ -241,7 +243,8 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
     }
     const uint64_t region_sectors = (uint64_t)pool->region_bytes / POOL_SECTOR_BYTES;
     const struct pool_mirror *unfit = NULL;
-    /* Nodes that join later get copies from the start only if the others cannot have them all. */
+    /* Nodes that join later get copies from the start only if the other nodes cannot hold all
+     * copies. */
     for (uint32_t attempt = cluster->joins_later.count == 0; attempt < 2; attempt++) {
         *layout = (struct pool_layout){
             .region_sectors = region_sectors,
@@ -263,7 +266,8 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
     cluster->pool.layout = layout->mirror_count > 0 ? layout : NULL;
 }
 
-/* False after an error of the schema. */
+/* Returns whether all sizes that the layout needs are valid. They may not be after a schema
+ * error. */
 static bool are_values_known(const struct scenario *scenario,
                              const struct scenario_cluster *cluster)
 {

@@ -4,8 +4,8 @@
 
 #include "testbed/language/scenario.h"
 
-/* Takes the drives, and decides the layout of each pool that has mirrors. Runs once nodes have their
- * clusters, and before the disks of VMs get their places. */
+/* Assigns the drives to their pools, and decides the layout of each pool that has mirrors. It
+ * runs after nodes are assigned to clusters, and before the disks of VMs are placed. */
 void pool_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);
 
 #endif

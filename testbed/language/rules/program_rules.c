@@ -12,7 +12,8 @@
 
 #define VARIABLE_NAME_BYTES_MAX 255U
 
-/* At most, in an order to the agent. */
+/* Returns the most bytes that `text` takes in an order to the agent, after its placeholders are
+ * expanded. */
 static size_t bytes_of(const char *text)
 {
     size_t bytes = strlen(text) + 2;
@@ -22,7 +23,7 @@ static size_t bytes_of(const char *text)
     return bytes;
 }
 
-/* These two return bytes_of their texts. */
+/* Checks the list of words under `key`. Returns their total size according to bytes_of. */
 static size_t check_words(const struct scenario_program *program, const char *key,
                           const struct scenario_word *words, uint32_t count,
                           struct diagnostics *diagnostics)
@@ -41,6 +42,8 @@ static size_t check_words(const struct scenario_program *program, const char *ke
     return bytes;
 }
 
+/* Checks the names in a service's `env`. Returns the most bytes that the variables take in an
+ * order. */
 static size_t check_variables(const struct scenario_program *program,
                               struct diagnostics *diagnostics)
 {
@@ -141,7 +144,8 @@ static void check_guest(const struct scenario *scenario, const struct scenario_g
     }
 }
 
-/* `started` has a bit for each service of each VM. */
+/* Returns whether all dependencies of a service have started. `started` has a mask of services
+ * for each VM. */
 static bool can_start(const struct scenario *scenario, const struct scenario_program *program,
                       const uint32_t *started)
 {

@@ -4,7 +4,8 @@
 
 #include "testbed/language/scenario_images.h"
 
-/* When each guest has found its image. */
+/* Checks the services of all guests, and that their dependencies have no cycle. It runs after
+ * each guest's image has been looked up. */
 void program_rules_check(struct scenario *scenario, struct diagnostics *diagnostics);
 
 #endif

@@ -22,7 +22,8 @@ static void check_share(const struct scenario_network *network, const struct sce
     }
 }
 
-/* Adds a minimum to those of one NIC, and reports the one with which they no longer fit. */
+/* Adds a share's minimum to the bandwidth that is reserved on one NIC. Reports the first minimum
+ * with which the sum exceeds `rate_bps`. */
 static void reserve(const struct scenario_network *network, const struct scenario_share *share,
                     int64_t *reserved_bps, int64_t rate_bps, struct diagnostics *diagnostics)
 {
@@ -40,7 +41,9 @@ static void reserve(const struct scenario_network *network, const struct scenari
     }
 }
 
-/* Returns what the host's own classes reserve. docs/internals/network.md has the sources of the weights. */
+/* Fills in the default weights of the traffic classes, and checks their shares. Returns the
+ * bandwidth that the host's own classes reserve. docs/internals/network.md has the sources of
+ * the weights. */
 static int64_t check_classes(struct scenario_network *network, struct diagnostics *diagnostics)
 {
     struct scenario_qos *qos = &network->qos;

@@ -6,7 +6,7 @@
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 
-/* Each node keeps two copies of the database there. */
+/* Each node keeps two copies of the cluster database on a disk witness. */
 #define WITNESS_BYTES_PER_NODE (INT64_C(1) << 20)
 
 bool scenario_lists_node(const struct scenario_parts *nodes, uint32_t node)
@@ -71,6 +71,7 @@ static void check_are_members(const struct scenario *scenario,
     }
 }
 
+/* Checks that the cluster starts with at least one node that has a vote. */
 static void check_founders(const struct scenario_cluster *cluster, struct diagnostics *diagnostics)
 {
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {

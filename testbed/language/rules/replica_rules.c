@@ -1,4 +1,5 @@
-/* testbed/language/rules/replica_rules.c - what the schema cannot say of a VM's replica. */
+/* testbed/language/rules/replica_rules.c - the rules for a VM's replica that the schema cannot
+ * express. */
 #include "testbed/language/rules/replica_rules.h"
 
 #include "cluster/replica/replica.h"
@@ -84,7 +85,7 @@ static bool check_disks(const struct scenario_vm *vm, struct diagnostics *diagno
             return false;
         }
         if (disk->size_bytes == QUANTITY_ABSENT) {
-            return false; /* reported */
+            return false; /* The error has been reported. */
         }
     }
     if (replicated == 0) {
@@ -213,7 +214,8 @@ static void add_sites(struct scenario *scenario, uint32_t index, struct diagnost
                  "'%s' comes from a folder, so its replica cannot begin in step", vm->name);
     }
     for (uint32_t i = 0; i < vm->disk_count; i++) {
-        vm->disks[i].replicate &= vm->disks[i].attached; /* disks that are added later stay out */
+        /* Disks that are added later are not replicated. */
+        vm->disks[i].replicate &= vm->disks[i].attached;
     }
     replica->site_vms[replica->site_count++] = index;
     if (!check_disks(vm, diagnostics) ||
@@ -248,7 +250,7 @@ void replica_rules_add_standbys(struct scenario *scenario, struct diagnostics *d
 
 /* ---- journals ---- */
 
-/* Whether the site VM belongs to a replicated VM and all its disks have their places. */
+/* Returns whether the site VM belongs to a replicated VM and all its disks have been placed. */
 static bool is_placed(const struct scenario_vm *vm)
 {
     bool placed = vm->replica.site_count > 0 && vm->node != SIM_NONE;
@@ -258,7 +260,8 @@ static bool is_placed(const struct scenario_vm *vm)
     return placed;
 }
 
-/* The journal has to be reachable wherever the VM is, and to move with its disks. */
+/* Returns the name of the journal's place, or NULL after an error. The journal is stored with
+ * the VM's disks, because it has to be reachable wherever the VM is, and to move with them. */
 static const char *journal_place(const struct scenario *scenario, const struct scenario_vm *vm,
                                  struct diagnostics *diagnostics)
 {
@@ -281,7 +284,8 @@ static const char *journal_place(const struct scenario *scenario, const struct s
     return NULL;
 }
 
-/* Journals that have no size share what is left on their place, also with snapshots. */
+/* Returns the default size of a journal. It is at most an equal share of the place's free space,
+ * which other journals and the VM's snapshots also need. */
 static int64_t journal_size(const struct scenario *scenario, uint32_t site_vm,
                             struct scenario_part on)
 {
@@ -353,6 +357,7 @@ uint32_t replica_network(const struct scenario *scenario, uint32_t vm, uint32_t 
     return reaches ? scenario_nic_towards(scenario, theirs, over) : SIM_NONE;
 }
 
+/* Checks that a standby is on a different node and cluster than the VM's earlier sites. */
 static bool check_apart(const struct scenario *scenario, const struct scenario_vm *standby,
                         struct diagnostics *diagnostics)
 {
@@ -360,7 +365,7 @@ static bool check_apart(const struct scenario *scenario, const struct scenario_v
         const struct scenario_vm *other =
             scenario_site_vm(scenario, standby->replica.site_vms[site]);
         if (other->node == SIM_NONE) {
-            return false; /* reported */
+            return false; /* The error has been reported. */
         }
         bool either_is_cluster = other->cluster != SIM_NONE || standby->cluster != SIM_NONE;
         if (other->node == standby->node ||

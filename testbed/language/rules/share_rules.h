@@ -1,4 +1,4 @@
-/* testbed/language/rules/share_rules.h - the keys of shares that do not go together. */
+/* testbed/language/rules/share_rules.h - reports conflicting settings of file shares. */
 #ifndef ORRERY_TESTBED_SHARE_RULES_H
 #define ORRERY_TESTBED_SHARE_RULES_H
 

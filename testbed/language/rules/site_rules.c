@@ -6,7 +6,8 @@
 #include "testbed/language/rules/timeline_rules.h"
 #include "testbed/language/scenario_networks.h"
 
-/* What a router's queue holds unless the file says otherwise: so long a time, within two bounds. */
+/* By default a router's queue holds 1/QUEUE_PER_SECOND seconds of traffic, within these two
+ * bounds. */
 #define QUEUE_PER_SECOND 20
 #define QUEUE_BYTES_MIN  (INT64_C(64) << 10)
 #define QUEUE_BYTES_MAX  (INT64_C(64) << 20)
@@ -51,7 +52,7 @@ static bool check_line(const struct scenario *scenario, const struct scenario_li
 {
     struct source_place place = loader_place(line->source, "between");
     if (!nics_are_known(&line->between) || yaml_tree_get(line->source, "between") == NULL) {
-        return false; /* reported */
+        return false; /* The error has been reported. */
     }
     if (line->between.count != 2) {
         diagnostics_error(diagnostics, place,
@@ -71,6 +72,7 @@ static bool check_line(const struct scenario *scenario, const struct scenario_li
     return line->rate_bps > 0 && line->between.items[0] != line->between.items[1];
 }
 
+/* Returns the network's subnet in `routes`, adding the subnet on first use. */
 static uint32_t router_of(struct scenario_network *network, struct routes *routes)
 {
     if (network->router == SIM_NONE) {

@@ -36,7 +36,8 @@ void snapshot_rules_want_imported(struct scenario *scenario)
     }
 }
 
-/* False also after an error that others have reported. */
+/* Returns whether the VM can have snapshots, and reports why not. Also returns false if an
+ * earlier error has left the VM or a disk unplaced. */
 static bool can_have_folder(const struct scenario_vm *vm, struct diagnostics *diagnostics)
 {
     const char *obstacle = NULL;
@@ -58,7 +59,8 @@ static bool can_have_folder(const struct scenario_vm *vm, struct diagnostics *di
     return is_placed && obstacle == NULL;
 }
 
-/* Its files are put onto the disks before the run. */
+/* Checks a VM whose imported files are put onto its disks before the run, which rules out
+ * `space` and `used`. */
 static void check_in_place(const struct scenario *scenario, const struct scenario_vm *vm,
                            struct diagnostics *diagnostics)
 {
@@ -76,15 +78,15 @@ static void check_in_place(const struct scenario *scenario, const struct scenari
     }
 }
 
-/* ---- where ---- */
+/* ---- the place of a folder ---- */
 
 static int64_t left_beside(const struct scenario *scenario, const struct scenario_vm_disk *disk)
 {
     return scenario_place_left(scenario_place_of(scenario, disk));
 }
 
-/* The first disk of a node that has room. Every host has a system disk, which is modelled only
- * when it is needed here. */
+/* Returns the first disk of the VM's node that has room for a folder. If there is none, adds the
+ * node's system disk, which every host has but which is modelled only when it is needed here. */
 static uint32_t find_local_disk(struct scenario *scenario, const struct scenario_vm *vm,
                                 struct diagnostics *diagnostics)
 {
@@ -121,7 +123,8 @@ static uint32_t find_local_disk(struct scenario *scenario, const struct scenario
     return count;
 }
 
-/* The place of its first disk that is a file; without disks, its cluster's first volume. */
+/* Returns the place of the VM's first disk that is a file. For a VM without disks, returns its
+ * cluster's first usable volume. Otherwise returns SCENARIO_NO_PART. */
 static struct scenario_part find_files(const struct scenario *scenario,
                                        const struct scenario_vm *vm)
 {
@@ -163,7 +166,7 @@ static void choose_place(struct scenario *scenario, struct scenario_vm *vm,
     }
 }
 
-/* ---- how large ---- */
+/* ---- the size of a folder ---- */
 
 static bool has_folder(const struct scenario_vm *vm)
 {
@@ -176,17 +179,20 @@ static bool has_moves(const struct scenario_vm *vm)
     return scenario_next_location(vm, &cursor, NULL) != NULL;
 }
 
-/* Walks the places of a folder: its first, and those that the VM's disks move to. */
+/* Iterates over the places of a folder: its initial place, and the places that the VM's disks
+ * move to. Returns NULL at the end. */
 static const struct scenario_vm_disk *next_place(const struct scenario_vm *vm, uint32_t *cursor)
 {
     if (*cursor == 0) {
-        *cursor = vm->disk_count + 1; /* the location in between is no disk's */
+        *cursor = vm->disk_count + 1; /* The skipped location is not a disk's. */
         return &vm->folder;
     }
     return scenario_next_location(vm, cursor, NULL);
 }
 
-/* An equal part for each folder that may come there. Files on a volume take space as they grow. */
+/* Returns the space that one folder gets on a place: an equal share for each folder that may be
+ * stored there. On a volume, each folder may use all free space, because files take space only
+ * as they grow. */
 static int64_t share_at(const struct scenario *scenario, const struct scenario_vm_disk *place)
 {
     int64_t sharers = 0;
@@ -204,6 +210,7 @@ static int64_t share_at(const struct scenario *scenario, const struct scenario_v
            FOLDER_UNIT_BYTES;
 }
 
+/* Sets the folder's size to its smallest share on any of its places. */
 static void measure(const struct scenario *scenario, struct scenario_vm *vm,
                     struct diagnostics *diagnostics)
 {
@@ -221,7 +228,8 @@ static void measure(const struct scenario *scenario, struct scenario_vm *vm,
     }
 }
 
-/* A storage move copies blocks, so on a volume a folder that moves is a VHD with a file system. */
+/* Reserves the folder's space, and adds the folder to the layout if the VM's disks move. A
+ * storage move copies blocks, so on a volume a folder that moves is a VHD with a file system. */
 static void reserve(struct scenario *scenario, struct scenario_vm *vm)
 {
     struct scenario_vm_disk *folder = &vm->folder;

@@ -1,4 +1,5 @@
-/* testbed/language/rules/software_rules.c - a user's service exists, and its machines share a network. */
+/* testbed/language/rules/software_rules.c - checks that a user's service exists, and that its
+ * machines share a network. */
 #include "testbed/language/user_services.h"
 
 #include "testbed/language/loader.h"

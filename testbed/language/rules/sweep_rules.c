@@ -1,4 +1,4 @@
-/* testbed/language/rules/sweep_rules.c - reads where the fault of a sweep strikes. */
+/* testbed/language/rules/sweep_rules.c - parses the injection points of a sweep. */
 #include "testbed/language/rules/sweep_rules.h"
 
 #include "testbed/language/loader.h"
@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+/* Returns the rest of `text` after `prefix`, or NULL if `text` does not begin with it. */
 static const char *after(const char *text, const char *prefix)
 {
     size_t length = strlen(prefix);
@@ -55,7 +56,8 @@ static void check_frames(const struct scenario *scenario, struct scenario_sweep 
     }
 }
 
-/* `NAME.step` */
+/* Handles `each NAME.step`: finds the migration whose name is the first `length` bytes of
+ * `name`. */
 static void check_steps(const struct scenario *scenario, struct scenario_sweep *sweep,
                         const char *name, size_t length, struct diagnostics *diagnostics)
 {
@@ -80,7 +82,8 @@ static void check_steps(const struct scenario *scenario, struct scenario_sweep *
     }
 }
 
-/* The fault of a sweep has no trigger but the sweep. */
+/* Refuses trigger keys in the fault of a sweep, because the sweep decides when the fault is
+ * injected. */
 static void check_fault(struct scenario_sweep *sweep, struct diagnostics *diagnostics)
 {
     const struct scenario_fault *fault = &sweep->fault;
@@ -99,9 +102,10 @@ void sweep_point_check(struct scenario *scenario, struct diagnostics *diagnostic
 {
     struct scenario_sweep *sweep = &scenario->sweep;
     if (sweep->source == NULL || sweep->at == NULL || sweep->fault.source == NULL) {
-        return; /* nothing there, or said to be missing */
+        return; /* There is no sweep, or a missing key has been reported. */
     }
-    sweep->fault = scenario->timeline[sweep->item].action.fault; /* with what its rules decided */
+    /* This copy has the values that the fault's rules derived. */
+    sweep->fault = scenario->timeline[sweep->item].action.fault;
     check_fault(sweep, diagnostics);
     const char *each = after(sweep->at, "each ");
     const char *rest = each != NULL ? each : "";

@@ -4,9 +4,11 @@
 
 #include "testbed/language/scenario.h"
 
-/* Reads `at` of a scenario's sweep and says what is wrong with it. After names are known. */
+/* Parses the key `at` of the scenario's sweep, and reports errors in the sweep. It runs after
+ * names have been resolved. */
 void sweep_point_check(struct scenario *scenario, struct diagnostics *diagnostics);
-/* Whether item `item` is the fault of a sweep over frames that is itself a fault of single frames. */
+/* Returns whether `item` is the fault of a sweep over frames, and is a per-frame fault on the
+ * link whose frames are counted. */
 bool sweep_point_picks_frames(const struct scenario *scenario, uint32_t item);
 
 #endif

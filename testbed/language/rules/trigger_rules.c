@@ -21,9 +21,9 @@ bool fault_trigger_suits(enum fault_kind kind)
     return (fault_table[kind].ways & FAULT_PICKS) != 0;
 }
 
-/* ---- what may be wrong ----------------------------------------------------------------------------------------------------- */
+/* ---- checks ---- */
 
-/* The first of the words that pick frames, or NULL. */
+/* Returns the first of the fault's keys that select frames, or NULL. */
 static const char *first_word(const struct scenario_fault *fault)
 {
     return fault->nth != QUANTITY_ABSENT               ? "nth"
@@ -38,7 +38,7 @@ void fault_trigger_check_words(const struct scenario *scenario, const struct sce
 {
     const char *word = first_word(fault);
     if (word == NULL || fault->target != SCENARIO_FAULT_LINK) {
-        return; /* beside another target the word itself is wrong, and said to be */
+        return; /* With another target, the key has already been reported. */
     }
     const char *second = NULL;
     if (fault->nth != QUANTITY_ABSENT && fault->every_kth != QUANTITY_ABSENT) {
@@ -121,7 +121,7 @@ void trigger_check_call(const struct scenario *scenario, const struct scenario_c
     }
 }
 
-/* Why the item cannot have this fault of calls, or NULL. */
+/* Returns why the item cannot have this call fault, or NULL if it can. */
 static const char *call_objection(const struct scenario_item *item, enum fault_kind kind)
 {
     const struct scenario_fault *fault = &item->action.fault;

@@ -1,23 +1,24 @@
-/* testbed/language/rules/trigger_rules.h - checks the words by which a fault picks single frames. */
+/* testbed/language/rules/trigger_rules.h - checks the keys by which a fault selects single
+ * frames or calls. */
 #ifndef ORRERY_TESTBED_TRIGGER_RULES_H
 #define ORRERY_TESTBED_TRIGGER_RULES_H
 
 #include "testbed/language/scenario.h"
 
-/* Whether the fault picks single frames. */
+/* Returns whether the fault has a key that selects single frames. */
 bool fault_trigger_wanted(const struct scenario_fault *fault);
-/* Whether a kind of fault is one of single frames, that a trigger can pick. */
+/* Returns whether a fault kind acts on single frames, which a trigger can select. */
 bool fault_trigger_suits(enum fault_kind kind);
-/* Says what is wrong with the trigger of a fault: a filter that libpcap refuses, words that exclude each other, a kind of fault that is none
- * of single frames. */
+/* Reports errors in the trigger of a fault: a filter that libpcap refuses, keys that exclude
+ * each other, or a fault kind that does not act on single frames. */
 void fault_trigger_check_words(const struct scenario *scenario, const struct scenario_fault *fault,
                                struct diagnostics *diagnostics);
 
 struct scenario_call;
-/* Whether its machine makes such calls, and they have its keys. */
+/* Checks that the machine of a `call` makes such calls, and that the given keys apply to them. */
 void trigger_check_call(const struct scenario *scenario, const struct scenario_call *call,
                         struct diagnostics *diagnostics);
-/* What `call-fails` and `call-hangs` need of their item. */
+/* Checks that an item with `call-fails` or `call-hangs` has a suitable trigger and target. */
 void fault_trigger_check_call(const struct scenario_item *item, struct diagnostics *diagnostics);
 
 #endif

@@ -12,7 +12,8 @@
 #include <string.h>
 #include <strings.h>
 
-#define METADATA_SHARE 32 /* of a volume, at most, is taken by its file system */
+/* A file system's metadata take at most one part in this many of a volume. */
+#define METADATA_SHARE 32
 
 bool volume_path_normalise(const struct scenario_volume *volume, const char *given,
                            char out[CSV_PATH_BYTES])
@@ -84,7 +85,7 @@ static void check_volume(const struct scenario *scenario, const struct scenario_
 
 /* ---- disks ---- */
 
-/* The image that a disk begins with, or "". */
+/* Returns the name of the boot image that a disk begins with, or "". */
 static const char *boot_image_of(const struct scenario_vm *vm, const struct scenario_vm_disk *disk)
 {
     const struct scenario_boot *boot = &vm->guest.boot;
@@ -131,7 +132,8 @@ static void decide_paths(struct scenario *scenario, const struct scenario_vm *vm
     }
 }
 
-/* The same file, or one of them lies below the other. */
+/* Returns whether two paths are equal, or one is inside the other. A NULL path collides with
+ * nothing. */
 static bool collide(const char *a, const char *b)
 {
     if (a == NULL || b == NULL) {
@@ -143,7 +145,8 @@ static bool collide(const char *a, const char *b)
     return (*a == '\0' || *a == '/') && (*b == '\0' || *b == '/');
 }
 
-/* Returns whether the paths that a disk names go together with those of another. */
+/* Checks that the file and parent of `disk` do not conflict with those of `other`. Returns false
+ * after reporting a conflict. */
 static bool check_pair(const struct scenario_vm *vm, const struct scenario_vm_disk *disk,
                        const struct scenario_vm *other_vm, const struct scenario_vm_disk *other,
                        struct diagnostics *diagnostics)
@@ -185,12 +188,13 @@ static bool check_apart(const struct scenario *scenario, const struct scenario_v
     return ok;
 }
 
-/* This is an estimate, because the volume is made only for a run. */
+/* Warns if the state files of VMs do not fit on a file system. The free space is an estimate,
+ * because the volume is made only for a run. */
 static void check_state_files(const struct scenario *scenario, uint32_t index,
                               struct diagnostics *diagnostics)
 {
     if (diagnostics_count(diagnostics) > 0) {
-        return; /* a size that was refused is no number */
+        return; /* After an error, sizes may be absent. */
     }
     const struct scenario_part on = scenario_file_system_at(scenario, index);
     const struct scenario_volume keys = scenario_file_system(scenario, on), *volume = &keys;

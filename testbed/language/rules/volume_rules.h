@@ -5,14 +5,16 @@
 #include "cluster/volumes/csv.h"
 #include "testbed/language/scenario_clusters.h"
 
-/* The path from the volume's root, with slashes. False: it is too long, or not inside the volume. */
+/* Converts a path to one from the volume's root, with slashes. Returns false if the path is too
+ * long, or is not inside the volume. */
 bool volume_path_normalise(const struct scenario_volume *volume, const char *given,
                            char out[CSV_PATH_BYTES]);
-/* The same, with an error at `place` if it is false. */
+/* Works like volume_path_normalise, and reports a bad path at `place`. */
 bool volume_path_check(const struct scenario_volume *volume, const char *given,
                        char out[CSV_PATH_BYTES], struct source_place place,
                        struct diagnostics *diagnostics);
-/* Runs once the disks of VMs have their places. Decides their paths and those of their parents. */
+/* Checks the volumes, and decides the paths of VM disks and their parents. It runs after the
+ * disks have been placed. */
 void volume_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);
 
 #endif

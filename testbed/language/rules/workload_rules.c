@@ -8,8 +8,8 @@
 #define PAGE                 ((int64_t)PAGE_BYTES)
 #define PHASES_MAX           1000u
 #define TOUCHES_PER_HOUR_MAX ((uint64_t)QUANTITY_HOUR_NS)
-/* An open working set is so many times the measured amount. Three of the four shipped traces of a
- * busy guest dirty 3.4 to 3.9 times as much in 10 s as in 1 s. */
+/* An unspecified working set is assumed to be this many times the measured amount. Three of the
+ * four shipped traces of a busy guest dirty 3.4 to 3.9 times as much in 10 s as in 1 s. */
 #define ASSUMED_SET_FACTOR 4
 
 static bool given(int64_t quantity)
@@ -123,7 +123,8 @@ struct scenario_load workload_writer(struct arena *arena, const struct scenario_
         phases[i] = dirty->phases.decided.items[i];
         phases[i].value = touches_per_hour(dirty, phases[i].value, set_bytes);
     }
-    /* A working set has been written before, so it lies beside the zero pages if it fits there. */
+    /* The guest has written its working set before, so the set avoids the zero pages if there is
+     * room. */
     int64_t start = vm->guest.content.zero_at == CONTENT_ZERO_AT_START ? zero_bytes(vm) : 0;
     int64_t last_start =
         vm->memory_bytes - whole_pages(given(spread_bytes) ? spread_bytes : set_bytes);
@@ -138,6 +139,8 @@ struct scenario_load workload_writer(struct arena *arena, const struct scenario_
     };
 }
 
+/* Returns the working set that explains both `rate` and `long-rate`, and reports rates that
+ * contradict each other. */
 static int64_t fit_set(const struct scenario_vm *vm, struct diagnostics *diagnostics)
 {
     const struct scenario_dirty *dirty = &vm->guest.dirty;
@@ -188,7 +191,7 @@ static void add_dirty_writer(struct scenario *scenario, struct scenario_vm *vm,
     phase_rules_apply(scenario, guest, &dirty->phases, diagnostics);
     if (!given(dirty->rate_bps) || !given(dirty->interval_ns) || !given(guest->content.zero_ppb) ||
         (given(dirty->long_rate_bps) && !given(dirty->long_interval_ns))) {
-        return; /* the loader has reported it */
+        return; /* The loader has reported the missing value. */
     }
     struct scenario_load *all =
         arena_alloc(&scenario->arena, (guest->writer_count + 1) * sizeof *all);

@@ -13,11 +13,14 @@ void phase_rules_apply(struct scenario *scenario, const struct scenario_guest *g
 void workload_rules_apply(struct scenario *scenario, struct scenario_vm *vm,
                           struct diagnostics *diagnostics);
 
-/* The smallest working set that can show the measured dirty rates, in bytes of whole pages. */
+/* Returns the smallest working set that can produce the measured dirty rates, in bytes rounded
+ * up to pages. */
 int64_t workload_least_set(const struct scenario_dirty *dirty);
-/* The memory that the VM's `dirty` may write to: what is not zero, or the least set if that is more. */
+/* Returns the largest working set for the VM's `dirty`: its `spread`, or else the memory that is
+ * not zero, but at least workload_least_set. */
 int64_t workload_largest_set(const struct scenario_vm *vm);
-/* The writer that shows the VM's `dirty` with this working set. Its phases are in the arena. */
+/* Returns the writer that produces the VM's `dirty` rate with this working set. Its phases are
+ * allocated in `arena`. */
 struct scenario_load workload_writer(struct arena *arena, const struct scenario_vm *vm,
                                      int64_t set_bytes, int64_t spread_bytes);
 

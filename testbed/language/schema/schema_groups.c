@@ -1,4 +1,5 @@
-/* testbed/language/schema_groups.c - rows of the schema: failover, placement and balance of VMs. */
+/* testbed/language/schema/schema_groups.c - rows of the schema: failover, placement and balance
+ * of VMs. */
 #include "testbed/language/scenario_groups.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/language/schema_maps.h"

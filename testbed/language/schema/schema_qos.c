@@ -138,7 +138,7 @@ const struct schema_map schema_qos = {
                "      cluster: {priority: 7, vlan: 11}\n",
 };
 
-/* The host has all but the first. */
+/* The first choice is valid only for `switch-balance`. */
 static const struct schema_choice balance_choices[] = {
     {"as-host", SCENARIO_TEAM_AS_HOST, "as `balance`"},
     {"ports", SCENARIO_TEAM_PORTS, "each VM and each class of the host keeps to one NIC"},

@@ -10,7 +10,7 @@
 
 #define COLUMNS 100U
 
-/* About the length of the node and its key on one line. */
+/* Returns the approximate width of the node and its key when printed on one line. */
 static size_t width_of(const struct yaml_node *node)
 {
     size_t width = node->key != NULL ? strlen(node->key) + 2 : 0;

@@ -1,11 +1,13 @@
-/* testbed/language/yaml/yaml_print.h - a tree as a YAML file, laid out as scenarios are written. */
+/* testbed/language/yaml/yaml_print.h - prints a tree as a YAML file, in the usual layout of
+ * scenarios. */
 #ifndef ORRERY_TESTBED_YAML_PRINT_H
 #define ORRERY_TESTBED_YAML_PRINT_H
 
 #include "testbed/language/yaml/yaml_tree.h"
 
-/* A text, in the arena, that is read back as the same mapping. Each entry of a top-level key gets
- * a line, and a map that is too long for one is broken into lines. */
+/* Returns YAML text, allocated in `arena`, that parses to the same mapping as `root`. Each entry
+ * of a top-level key gets a line, and a map that is too long for one line is broken into
+ * several. */
 const char *yaml_print(struct arena *arena, const struct yaml_node *root);
 
 #endif

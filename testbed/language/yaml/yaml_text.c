@@ -14,7 +14,7 @@
 
 enum { ESCAPE_BYTES = 6, PAIR_BYTES = 2 * ESCAPE_BYTES };
 
-/* The value of the four-digit escape at `text`, or 0. */
+/* Returns the value of the four-digit escape at `text`, or 0 if there is none. */
 static uint32_t escape_at(const char *text)
 {
     char digits[5] = "";
@@ -25,13 +25,15 @@ static uint32_t escape_at(const char *text)
     return (uint32_t)strtoul(digits, NULL, 16);
 }
 
+/* Returns the character that an escaped surrogate pair at `text` stands for, or UTF8_INVALID. */
 static uint32_t pair_at(const char *text)
 {
     uint32_t high = escape_at(text);
     return high == 0 ? UTF8_INVALID : utf8_join_surrogates(high, escape_at(text + ESCAPE_BYTES));
 }
 
-/* Spaces behind the closing quote keep the rest of the line in its columns. */
+/* Rewrites each surrogate pair of a quoted string as one eight-digit escape, in place. Spaces
+ * after the closing quote keep the rest of the line in its columns. */
 static void rewrite_quoted(char *start, const char *end)
 {
     char *out = start;
@@ -50,6 +52,8 @@ static void rewrite_quoted(char *start, const char *end)
     memset(out, ' ', (size_t)(end - out));
 }
 
+/* Changes each surrogate pair into escapes that libyaml accepts. Returns whether there was any
+ * pair. */
 static bool mask_pairs(char *text)
 {
     bool found = false;
@@ -62,7 +66,8 @@ static bool mask_pairs(char *text)
     return found;
 }
 
-/* libyaml counts characters, not bytes. */
+/* Advances by `count` UTF-8 characters, because libyaml's positions count characters and not
+ * bytes. */
 static char *skip_characters(char *at, size_t count)
 {
     for (; count > 0 && *at != '\0'; count--) {
