@@ -4,13 +4,14 @@
 
 #include <string.h>
 
-/* For the items of a copy. A drain takes one more for each VM. */
+/* The timeline slots reserved for the items that a copy adds. Each drain needs one more slot per
+ * VM. */
 #define ROOM_ITEMS  64U
 #define ROOM_DRAINS 4U
 
 struct checkpoint checkpoint_open(struct scenario *scenario, struct run_options options)
 {
-    char why[256]; /* a run from time 0 says it again */
+    char why[256]; /* Ignored: a run from time 0 reports the same error. */
     if (scenario == NULL) {
         return (struct checkpoint){0};
     }
@@ -35,7 +36,8 @@ struct run *checkpoint_branch(const struct checkpoint *checkpoint, struct scenar
     return can ? checkpoint->run : NULL;
 }
 
-/* Behind it come the output and what was said, each with its final zero. */
+/* The header of a serialized result. The job's output and its standard error follow, each
+ * terminated by a zero byte. */
 struct head {
     struct job_end end;
     size_t said_length;

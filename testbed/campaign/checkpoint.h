@@ -1,13 +1,15 @@
-/* testbed/campaign/checkpoint.h - a run that stands still in a process, and copies of it that go on.
+/* testbed/campaign/checkpoint.h - a run that is parked in a process, and forked copies that
+ * continue from that state.
  *
  *     run ───── parked ───────── parked ────► ...
  *               │    │           │
  *             fork  fork        fork: a copy gets further items (run_branch), and runs to its own end
  *
- *  K1. A copy has the run hash of its scenario when that runs from time 0.
- *  K2. The parked run only goes forward, and one copy lives at a time. What a copy breaks is its own.
- *  K3. Nothing here finishes or frees the run: most checkpoints are in a job (jobs.h), and end with it.
- *      Copies would share its outputs, so it has none. */
+ *  K1. A copy ends with the same run hash as a run of the copy's scenario from time 0.
+ *  K2. The parked run only moves forward, and only one copy exists at a time. A failure in a
+ *      copy does not affect the parked run.
+ *  K3. This module never finishes or frees the run: most checkpoints belong to a job (jobs.h)
+ *      and end with its process. The run has no outputs, because the copies would share them. */
 #ifndef ORRERY_TESTBED_CHECKPOINT_H
 #define ORRERY_TESTBED_CHECKPOINT_H
 
@@ -16,21 +18,25 @@
 
 struct checkpoint {
     struct scenario *scenario;
-    struct run *run; /* NULL: there is none, and copies start at time 0 */
+    struct run *run; /* NULL if no run was built; copies then start at time 0. */
     bool is_over;
 };
 
-/* Builds the run of a scenario, which it takes over and may be NULL. */
+/* Builds a run of the scenario, parked at time 0. The checkpoint takes ownership of `scenario`,
+ * which may be NULL. */
 struct checkpoint checkpoint_open(struct scenario *scenario, struct run_options options);
-/* Runs all that comes before `time`, and the instant 0 in any case. */
+/* Runs all events before `time`. The events at time 0 are run even if `time` is 0. */
 void checkpoint_advance(struct checkpoint *checkpoint, sim_time time);
-/* In a copy: the run as one of `longer`, which the checkpoint's scenario then owns. NULL, with
- * nothing changed, if the further items of `longer` would have changed the past. */
+/* In a forked copy, adds the extra timeline items of `longer` to the parked run and returns the
+ * run. The checkpoint's scenario then owns `longer`. Returns NULL and changes nothing if the run
+ * is missing or over, or if the extra items would have changed its past. */
 struct run *checkpoint_branch(const struct checkpoint *checkpoint, struct scenario *longer);
 
-/* How the job that has a checkpoint passes the end of a copy on to its own parent. */
+/* Serializes the result of a copy, so that the job that holds the checkpoint can forward it to
+ * its parent process. */
 void checkpoint_write_end(const struct job_end *end, FILE *out);
-/* Returns the number of bytes that it took; 0 if they have not all come. `end` borrows from them. */
+/* Parses one result that checkpoint_write_end wrote. Returns the number of bytes consumed, or 0
+ * if the result is still incomplete. The strings of `end` point into `bytes`. */
 size_t checkpoint_read_end(const char *bytes, size_t length, struct job_end *end);
 
 #endif

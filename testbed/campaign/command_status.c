@@ -1,4 +1,4 @@
-/* testbed/campaign/command_status.c - which of two exit statuses counts. */
+/* testbed/campaign/command_status.c - ranks exit statuses by severity. */
 #include "testbed/campaign/command_status.h"
 
 #include <stddef.h>

@@ -28,6 +28,7 @@ void failure_generalize(const struct scenario *scenario, const char *text,
     }
 }
 
+/* Fills in `failure` from the oracle that failed earliest, if any failed. */
 static void judge_by_oracles(const struct run_result *result, struct failure *failure)
 {
     for (uint32_t i = 0; i < ORACLES; i++) {
@@ -65,6 +66,7 @@ static struct failure failure_of_expectation(const struct run_result *result, ui
     return failure;
 }
 
+/* Fills in `failure` from the first failed expectation, unless it already has a signature. */
 static void judge_by_expectations(const struct run_result *result, struct failure *failure)
 {
     for (uint32_t i = 0; i < result->scenario->expect_count && failure->signature[0] == '\0'; i++) {
@@ -84,6 +86,7 @@ struct failure failure_beyond_recovery(const struct run_result *result)
     return (struct failure){.at = SIM_NEVER};
 }
 
+/* Overwrites the message and the signature with the failure of the run's script. */
 static void judge_by_script(const struct run_result *result, struct failure *failure)
 {
     struct report_text text = {0};

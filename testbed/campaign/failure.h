@@ -7,13 +7,16 @@
 #define FAILURE_TEXT_BYTES 512U
 
 struct failure {
-    /* Equal for runs that fail in the same way: the expectation, the assertion, or the earliest
-     * oracle and its message without names and numbers. Empty if the run did not fail. */
+    /* A text that is equal for runs that fail in the same way. It is the expectation, the
+     * assertion, or the earliest failed oracle and its message without names and numbers. It is
+     * empty if the run did not fail. */
     char signature[FAILURE_TEXT_BYTES];
     char message[FAILURE_TEXT_BYTES];
-    sim_time at; /* SIM_NEVER: at the end, or not known */
+    sim_time at; /* When the run failed; SIM_NEVER if at its end or unknown. */
 };
 
+/* Returns how a finished run failed. A failed script takes precedence over the oracles, and the
+ * oracles over the expectations. */
 struct failure failure_of(const struct run_result *result);
 /* Returns the first failed expectation that more time for recovery could not have met: it was
  * decided before the end of the run, or data was lost. The signature is empty if there is none. */

@@ -5,9 +5,11 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-/* A new reference, or NULL after a message with the place of the error. */
+/* Parses a JSON file and returns a new reference. On an error, prints a message with its
+ * position and returns NULL. */
 json_t *json_file_read(const char *path);
-/* As output_write. */
+/* Writes the document through output_write, so a file is written whole or not at all. Returns
+ * false after printing an error. */
 bool json_file_write(const char *path, json_t *document);
 
 #endif

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Ends of lines, too, survive in an attribute. */
+/* Newlines are escaped too, so that they survive inside an attribute. */
 void junit_text(FILE *out, const char *text)
 {
     char *copy = utf8_repair(text);
@@ -31,8 +31,9 @@ void junit_attribute(FILE *out, const char *name, const char *value)
     fputc('"', out);
 }
 
-/* Jenkins takes it for a Java class, and splits it at its last dot. So folders become packages:
- * "ci/v1.2/move.yaml" is "ci.v1_2.move". */
+/* Writes the path of a file as the `classname` attribute. Jenkins treats the value as a Java
+ * class name and splits it at the last dot, so folders become packages: "ci/v1.2/move.yaml"
+ * becomes "ci.v1_2.move". */
 static void put_classname(FILE *out, const char *file)
 {
     size_t leading = strspn(file, "./");

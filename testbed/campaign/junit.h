@@ -17,11 +17,13 @@ struct junit_counts {
 
 void junit_open_suite(FILE *out, uint32_t id, const char *name, time_t began,
                       const struct junit_counts *counts);
-/* Leaves the tag open: the caller goes on with ">" or "/>". */
+/* Starts a <testcase> tag and leaves it open: the caller continues with ">" or "/>". */
 void junit_open_case(FILE *out, const char *file, const char *name, double seconds);
+/* Ends the tag that junit_open_case left open, and marks the test case as skipped. */
 void junit_close_skipped(FILE *out, const char *message);
-/* Both take any bytes. */
+/* Writes an attribute with its value escaped. The value may contain any bytes. */
 void junit_attribute(FILE *out, const char *name, const char *value);
+/* Writes text escaped for XML. The text may contain any bytes. */
 void junit_text(FILE *out, const char *text);
 
 #endif

@@ -1,4 +1,4 @@
-/* testbed/campaign/metric_moves.c - finds, weighs and prints the metrics that moved. */
+/* testbed/campaign/metric_moves.c - finds, ranks and prints the metrics that moved. */
 #include "testbed/campaign/metric_moves.h"
 
 #include "sim/assert.h"
@@ -14,17 +14,17 @@
 
 #define NAME_BYTES  256U
 #define VALUE_BYTES 128U
-#define ROWS_SHOWN  10U  /* of a run, unless more are beyond a tolerance */
-#define NOTICEABLE  0.01 /* an outcome that moves by less is no news */
+#define ROWS_SHOWN  10U  /* Rows printed per run, unless more moves exceed a tolerance. */
+#define NOTICEABLE  0.01 /* The least relative change that ranks as an outcome. */
 
 enum rank { RANK_OUTCOME, RANK_OTHER };
 
 struct move {
     char *metric;
-    json_t *was, *is; /* NULL: there is none */
+    json_t *was, *is; /* The old and the new value; NULL where the metric is absent. */
     const struct tolerance *broken;
     enum rank rank;
-    double size; /* relative to the old value */
+    double size; /* The size of the change, relative to the old value. */
 };
 
 struct moved_run {
@@ -41,7 +41,8 @@ static bool ends_with(const char *text, const char *end)
     return length >= strlen(end) && strcmp(text + length - strlen(end), end) == 0;
 }
 
-/* Also gives the name without its unit. */
+/* Returns the kind of quantity that the metric's name implies, and writes the name without its
+ * unit suffix to `bare`. */
 static enum quantity_kind kind_of(const char *metric, char bare[NAME_BYTES])
 {
     (void)snprintf(bare, NAME_BYTES, "%s", metric);
@@ -91,7 +92,8 @@ static double difference_of(const struct move *move)
     return fabs((double)json_integer_value(move->is) - (double)json_integer_value(move->was));
 }
 
-/* A word that changes and a metric that is gone are beyond any tolerance; a new metric is not. */
+/* Returns whether the move exceeds the tolerance. A changed text value and a metric that has
+ * disappeared exceed any tolerance; a new metric exceeds none. */
 static bool is_beyond(const struct move *move, const struct tolerance *tolerance)
 {
     if (!json_is_integer(move->was) || !json_is_integer(move->is)) {
@@ -104,8 +106,9 @@ static bool is_beyond(const struct move *move, const struct tolerance *tolerance
            (double)tolerance->limit * fabs((double)json_integer_value(move->was));
 }
 
-/* ---- weighing ---- */
+/* ---- ranking ---- */
 
+/* Returns whether the metric measures something that the users of a cluster would notice. */
 static bool is_outcome(const char *metric)
 {
     static const char *const patterns[] = {
@@ -124,6 +127,8 @@ static bool is_outcome(const char *metric)
     return false;
 }
 
+/* Builds the move of one metric, with its size, its rank and the tolerance that it exceeds, if
+ * any. */
 static struct move move_of(const struct metric_moves *moves, const char *metric, json_t *was,
                            json_t *is)
 {
@@ -143,6 +148,7 @@ static struct move move_of(const struct metric_moves *moves, const char *metric,
     return move;
 }
 
+/* Compares moves for qsort, the most important first. */
 static int by_weight(const void *first, const void *second)
 {
     const struct move *a = first;
@@ -174,9 +180,9 @@ void metric_moves_sort(struct metric_moves *moves)
     }
 }
 
-/* ---- words ---- */
+/* ---- formatting ---- */
 
-/* A value as the report would say it. */
+/* Formats a metric's value as the report does, or as a plain integer if `exactly` is set. */
 static void say_value(const char *metric, const json_t *value, bool exactly, char out[VALUE_BYTES])
 {
     char bare[NAME_BYTES];
@@ -198,10 +204,11 @@ struct said_move {
     char was[VALUE_BYTES], is[VALUE_BYTES], change[VALUE_BYTES];
 };
 
+/* Formats the old value, the new value and the change in percent. */
 static struct said_move say_move(const struct move *move)
 {
     struct said_move said = {0};
-    /* Exactly, if the two would look alike. */
+    /* If the rounded values look the same, the second pass prints them exactly. */
     for (int exactly = 0; exactly < 2 && strcmp(said.was, said.is) == 0; exactly++) {
         say_value(move->metric, move->was, exactly, said.was);
         say_value(move->metric, move->is, exactly, said.is);
@@ -214,6 +221,8 @@ static struct said_move say_move(const struct move *move)
     return said;
 }
 
+/* Returns a sentence about the run's moves beyond a tolerance, of which there must be at least
+ * one. The caller frees the sentence. */
 static char *breach_of(const struct moved_run *run)
 {
     const struct move *first = run->moves;
@@ -233,7 +242,7 @@ static char *breach_of(const struct moved_run *run)
     return breach;
 }
 
-/* ---- the whole ---- */
+/* ---- collecting and printing runs ---- */
 
 char *metric_moves_add(struct metric_moves *moves, const char *run, json_t *was, json_t *is)
 {

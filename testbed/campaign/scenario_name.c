@@ -16,13 +16,14 @@ static char *join(const char *first, const char *second)
     return text;
 }
 
-/* The path may end before a cell or a seed. */
+/* Returns whether `rest` can follow the path in a name: it is empty, or starts a cell or a seed. */
 static bool may_end_path(const char *rest)
 {
     return *rest == '\0' || strncmp(rest, " [", 2) == 0 || strncmp(rest, " seed ", 6) == 0;
 }
 
-/* `folder` is "" or ends with a slash. NULL if the name begins with no file's path. */
+/* Resolves the name's path relative to `folder`, which is "" or ends with a slash. Returns a new
+ * string, or NULL if the name does not begin with the path of an existing file. */
 static char *resolve_in(const char *folder, const char *name)
 {
     char path[PATH_MAX];
@@ -37,7 +38,8 @@ static char *resolve_in(const char *folder, const char *name)
     return NULL;
 }
 
-/* The real path of the folder that a file is in, or is to be in, with a slash at its end. */
+/* Writes the real path of the file's folder to `out`, with a trailing slash. The file need not
+ * exist. Returns false if the folder cannot be resolved. */
 static bool folder_of(const char *file, char out[PATH_MAX + 1])
 {
     char folder[PATH_MAX];

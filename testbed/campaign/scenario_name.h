@@ -1,16 +1,19 @@
 /* testbed/campaign/scenario_name.h - the names of runs in files that outlive a campaign.
  *
- * A name is the path of a scenario, and may go on with a cell and a seed: "a.yaml [rate=1Gbit/s]
- * seed 3". A scenario is the same under any path. Both functions return a text to be freed. */
+ * A name is the path of a scenario, optionally followed by a cell and a seed: "a.yaml
+ * [rate=1Gbit/s] seed 3". Different paths to one file name the same scenario. Both functions
+ * return a string that the caller frees. */
 #ifndef ORRERY_TESTBED_SCENARIO_NAME_H
 #define ORRERY_TESTBED_SCENARIO_NAME_H
 
-/* The name with the real, absolute path of its file; a copy if there is no such file. A relative
- * path counts from the working directory. If it names nothing there and was read from the file
- * `source`, it counts from that file's folder, or from the nearest one above. `source` may be NULL. */
+/* Returns the name with the real, absolute path of its file, or an unchanged copy if no such
+ * file exists. A relative path is tried from the working directory, then from the folder of
+ * `source`, and then from each folder above. `source` is the file that the name was read from,
+ * or NULL. */
 char *scenario_name_resolve(const char *name, const char *source);
-/* The name as it is kept in the file `source`, so that it holds in another checkout too: an
- * absolute path becomes one from the working directory, or from the folder of `source`. */
+/* Returns the name in the form to store in the file `source`, so that it is valid in another
+ * checkout too. Where possible, an absolute path is made relative to the working directory or to
+ * the folder of `source`. */
 char *scenario_name_to_keep(const char *name, const char *source);
 
 #endif

@@ -3,7 +3,7 @@
 #ifndef ORRERY_TESTBED_WALL_CLOCK_H
 #define ORRERY_TESTBED_WALL_CLOCK_H
 
-/* Seconds of real time since some instant in the past. */
+/* Returns the seconds of real time since an arbitrary instant in the past. */
 double wall_clock_seconds(void);
 
 #endif

@@ -19,6 +19,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+/* Returns whether this campaign already uses the folder for a finding or for unjudged plans. */
 static bool is_taken(const struct fuzz *fuzz, const char *folder)
 {
     for (const struct fuzz_subject *subject = fuzz->subjects; subject != NULL;
@@ -91,6 +92,7 @@ static const char *command_text(struct fuzz *fuzz, struct repeat_options options
     return text;
 }
 
+/* Sets the finding's scenario file and the command that reproduces it. */
 static void set_file(struct fuzz *fuzz, struct fuzz_finding *finding, struct repeat_options options)
 {
     options.script_words = fuzz->runner.script_words;
@@ -183,6 +185,7 @@ void finding_keep_unjudged(struct fuzz *fuzz, struct fuzz_subject *subject, cons
         arena_print(&fuzz->arena, "%s/%s.yaml", subject->unjudged_folder, kind), text);
 }
 
+/* Writes passing.yaml, and runs it to record passing.orr. */
 static void write_passing(struct fuzz *fuzz, const struct fuzz_finding *finding, const char *text)
 {
     struct sketch sketch;
@@ -194,6 +197,7 @@ static void write_passing(struct fuzz *fuzz, const struct fuzz_finding *finding,
     sketch_close(&sketch);
 }
 
+/* Returns the sketch's injected items as YAML, one per line. */
 static const char *item_lines(struct arena *arena, const struct sketch *sketch)
 {
     const char *lines = "";
@@ -203,6 +207,8 @@ static const char *item_lines(struct arena *arena, const struct sketch *sketch)
     return lines;
 }
 
+/* Updates the finding with the result of shrinking. Writes minimal.yaml, and passing.yaml if a
+ * similar plan passes. */
 static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struct sketch *sketch,
                           const struct shrink_result *result)
 {
@@ -242,7 +248,7 @@ void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
     sketch_from_text(&sketch, finding->text, finding->injected);
     struct shrink_result result = shrink(&fuzz->runner, &sketch, &subject->worlds, finding->picks,
                                          &finding->verdict, &subject->rules);
-    booted_close(&fuzz->runner); /* a recording begins at time 0 */
+    booted_close(&fuzz->runner); /* A recording must begin at time 0. */
     remove_stale(fuzz, finding);
     if (!result.verdict.timed_out) {
         set_file(fuzz, finding,

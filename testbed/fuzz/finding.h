@@ -1,15 +1,19 @@
-/* testbed/fuzz/finding.h - the failures of a campaign, each kind once, and their folders. */
+/* testbed/fuzz/finding.h - the findings of a campaign, one for each failure signature, and their
+ * folders. */
 #ifndef ORRERY_TESTBED_FINDING_H
 #define ORRERY_TESTBED_FINDING_H
 
 #include "testbed/fuzz/fuzz.h"
 
-/* The link to the subject's finding with this signature, or the null link behind the last. */
+/* Returns the list link that points to the subject's finding with this signature, or the NULL
+ * link at the end of the list. */
 struct fuzz_finding **finding_link(struct fuzz_subject *subject, const char *signature);
-/* Counts a failed plan. The first with its signature is written to plan.yaml in a new folder. */
+/* Counts a failed plan and returns its finding. The first plan with a given signature is written
+ * to plan.yaml in a new folder. */
 const struct fuzz_finding *finding_note(struct fuzz *fuzz, struct fuzz_subject *subject,
                                         uint64_t plan, const struct trial *trial);
-/* Shrinks it, and writes minimal.yaml, passing.yaml, their recordings and the reports. Blocks. */
+/* Shrinks the finding, and writes minimal.yaml, passing.yaml, their recordings and the reports.
+ * The call blocks. */
 void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
                       struct fuzz_finding *finding);
 /* Runs the scenario of a scaled finding at full size, and sets `full_size`. Blocks. */

@@ -45,6 +45,7 @@ struct fuzz_subject *fuzz_subject(struct fuzz *fuzz, const char *file, const cha
     return subject;
 }
 
+/* Creates an empty series for this shard, which records the options that its plans depend on. */
 static struct fuzz_series *new_series(struct fuzz *fuzz, const struct plan_rules *rules)
 {
     const struct fuzz_options *o = &fuzz->options;
@@ -64,7 +65,8 @@ static struct fuzz_series *new_series(struct fuzz *fuzz, const struct plan_rules
     return series;
 }
 
-/* The last subject of a file owns `cells`. */
+/* Adds one cell of a scenario as a subject. Returns false if its worlds are invalid. The last
+ * subject of a file owns `cells`. */
 static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
                         struct scenario_cells *cells, uint32_t cell)
 {
@@ -85,7 +87,9 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
            worlds_check(&subject->worlds);
 }
 
-/* Says which image is missing. The run of a plan would not know the file that names it. */
+/* Returns whether all guest images of the scenario are available, and otherwise prints which
+ * image is missing. This is checked here because the run of a plan does not know the original
+ * file. */
 static bool has_its_images(const struct scenario *scenario, bool is_skipped)
 {
     struct boot_options boot;
@@ -101,6 +105,8 @@ static bool has_its_images(const struct scenario *scenario, bool is_skipped)
     return true;
 }
 
+/* Adds a subject for each selected cell of the file, and returns false on an error. A file that
+ * was found by walking a folder is only skipped if it is incomplete or lacks an image. */
 static bool load_file(struct fuzz *fuzz, const struct scenario_file *file)
 {
     struct diagnostics *diagnostics = diagnostics_new();
@@ -158,7 +164,7 @@ bool fuzz_load(struct fuzz *fuzz, const struct scenario_files *files)
     observer_list(&fuzz->coverage);
     for (const struct scenario_file *file = files->items; file < files->items + files->count;
          file++) {
-        /* `orrery fuzz .` leaves its earlier findings alone. */
+        /* `orrery fuzz .` must not fuzz the findings of earlier campaigns. */
         if (!file->walked || !is_below(file->path, fuzz->options.artifacts)) {
             good = load_file(fuzz, file) && good;
         }
@@ -209,7 +215,7 @@ static void resume_subject(struct fuzz_subject *subject, const struct fuzz_subje
 void fuzz_resume(struct fuzz *fuzz, struct fuzz *earlier, bool in_place)
 {
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
-        char *file = utf8_repair(subject->file); /* as JSON has it */
+        char *file = utf8_repair(subject->file); /* JSON stores the path as valid UTF-8. */
         resume_subject(subject, fuzz_subject(earlier, file, subject->cell, NULL), in_place);
         free(file);
     }

@@ -6,6 +6,8 @@
 
 #include <inttypes.h>
 
+/* Counts a plan that was not fully judged for the reason `kind`, and saves the first such plan.
+ * With `is_of_ending`, the saved scenario includes the plan's ending. */
 static void note_gap(struct fuzz *fuzz, struct fuzz_subject *subject, const struct trial *trial,
                      const char *kind, bool is_of_ending)
 {
@@ -49,7 +51,9 @@ void fuzz_evidence_note(struct fuzz *fuzz, struct fuzz_subject *subject, const s
     }
 }
 
-/* Those with plans and their counts, or those without. Empty if there is none. */
+/* Returns `title` and a list of features of one kind: the reached features with their plan
+ * counts if `has_plans` is set, and otherwise the unreached features. The text is empty if no
+ * feature qualifies. */
 static struct report_text list(const struct coverage *coverage, enum feature_kind kind,
                                bool has_plans, const char *title)
 {

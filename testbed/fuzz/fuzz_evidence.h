@@ -4,9 +4,11 @@
 
 #include "testbed/fuzz/fuzz.h"
 
-/* Counts a plan's checkup and its excuses, and keeps the first plan of each kind that was not fully judged. */
+/* Counts the checkup and the skip reasons of a plan that did not fail. For each reason why plans
+ * were not fully judged, it saves the first such plan. */
 void fuzz_evidence_note(struct fuzz *fuzz, struct fuzz_subject *subject, const struct trial *trial);
-/* Calls `line` with each of a few sentences. */
+/* Summarizes how thoroughly the subject's plans were judged, calling `line` once for each
+ * sentence. */
 void fuzz_evidence_tell(const struct fuzz_subject *subject, FILE *out,
                         void (*line)(FILE *out, const char *text));
 

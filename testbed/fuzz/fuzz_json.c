@@ -37,7 +37,8 @@ static void set_text(json_t *object, const char *key, const char *text)
     }
 }
 
-/* Puts a new container into an object, and lends it to the caller. */
+/* Stores a new container in the object under `key`, and returns a borrowed reference to the
+ * container. */
 static json_t *nest(json_t *object, const char *key, json_t *container)
 {
     json_object_set_new(object, key, container);
@@ -81,7 +82,8 @@ static json_t *series_json(const struct fuzz_series *series)
     return object;
 }
 
-/* As one string, which keeps it on one line. */
+/* Encodes a plan that is kept for mutation. The JSON is wrapped in a string, so that it stays on
+ * one line. */
 static json_t *parent_json(const struct plan_parent *parent)
 {
     const struct plan *plan = &parent->plan;

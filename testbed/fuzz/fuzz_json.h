@@ -1,6 +1,7 @@
 /* testbed/fuzz/fuzz_json.h - the results of a campaign as JSON, and the merging of such files.
  *
- * docs/formats/results.md lists the fields. Files of version 0.2.0 have no coverage, and merge too. */
+ * docs/formats/results.md lists the fields. Files of version 0.2.0 have no coverage, but can
+ * still be merged. */
 #ifndef ORRERY_TESTBED_FUZZ_JSON_H
 #define ORRERY_TESTBED_FUZZ_JSON_H
 
@@ -9,8 +10,8 @@
 #include <jansson.h>
 
 #define FUZZ_JSON_SCHEMA 1
-/* For jansson: a kept plan is [moment, machine, seed, picks, injections], and each of the last is
- * [row, target, details, move, step, at, delay, duration]. */
+/* The jansson format of one injection: [row, target, details, move, step, at, delay, duration].
+ * A plan that is kept for mutation is [moment, machine, seed, picks, injections]. */
 #define FUZZ_JSON_INJECTION "[s, i, i, i, i, I, I, I]"
 
 extern const char *const fuzz_json_kinds[FEATURE_KINDS];
@@ -20,7 +21,8 @@ extern const char *const fuzz_json_kinds[FEATURE_KINDS];
 /* Replaces the file atomically. Unless `earlier` is NULL, the file gets the sum of that document
  * and the campaign which has resumed it. */
 bool fuzz_json_write(const struct fuzz *fuzz, json_t *earlier, const char *path);
-/* Adds the file's results to `fuzz`. It is an error if a plan would be counted twice. */
+/* Adds the file's results to `fuzz`. Returns false after printing an error, for example if a
+ * plan would be counted twice. */
 bool fuzz_json_merge(struct fuzz *fuzz, const char *path);
 /* Does the same with a document that has been read from `path`. */
 bool fuzz_json_merge_document(struct fuzz *fuzz, json_t *document, const char *path);

@@ -12,20 +12,23 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Bounds for what a file may say, far enough from overflow for all sums. */
+/* Upper bounds for the values in a file, low enough that no sum overflows. */
 #define COUNT_MAX   (UINT64_C(1) << 48)
 #define TIME_NS_MAX (8760 * QUANTITY_HOUR_NS)
 
-/* After the first error it reports no more, and each read gives a harmless value. */
+/* The state of reading one results file. Only the first error is reported, and a failed read
+ * returns a harmless value. */
 struct reader {
     struct fuzz *fuzz;
     const char *path;
-    const char *place; /* "scenarios[2]: ", or "" */
+    const char *place; /* The prefix for messages, such as "scenarios[2]: ", or "". */
     json_t *document;
     bool unfinished; /* The document was saved while its search was running. */
     bool failed;
 };
 
+/* Returns `holds`. If it is false, marks the file as invalid and reports `key`, unless an error
+ * was already reported. */
 static bool expect(struct reader *r, bool holds, const char *key)
 {
     if (!holds && !r->failed) {
@@ -37,7 +40,8 @@ static bool expect(struct reader *r, bool holds, const char *key)
     return holds;
 }
 
-/* Large integers are strings (json_output.h), and other programs rewrite 5 as 5.0. */
+/* Reads an integer from 0 to `max`, or reports an error and returns 0. It also accepts strings,
+ * which hold large integers (json_output.h), and reals, because other programs rewrite 5 as 5.0. */
 static uint64_t number_at(struct reader *r, const json_t *object, const char *key, uint64_t max)
 {
     const json_t *value = json_object_get(object, key);
@@ -83,6 +87,7 @@ static const json_t *list_at(struct reader *r, const json_t *object, const char 
 
 /* ---- findings ---- */
 
+/* Returns the exit status for a finding's type. It is the inverse of fuzz_output_type. */
 static int status_of(struct reader *r, const char *type)
 {
     int status = COMMAND_ORACLE;
@@ -93,7 +98,8 @@ static int status_of(struct reader *r, const char *type)
     return status;
 }
 
-/* The order of the files plays no part in which example is kept. */
+/* Returns whether `a` is a simpler example of a failure than `b`. Plan and seed break ties, so
+ * that the order of the files does not decide which example is kept. */
 static bool is_simpler(const struct fuzz_finding *a, const struct fuzz_finding *b)
 {
     if (a->minimal != b->minimal) {
@@ -105,6 +111,8 @@ static bool is_simpler(const struct fuzz_finding *a, const struct fuzz_finding *
     return a->plan != b->plan ? a->plan < b->plan : a->seed < b->seed;
 }
 
+/* Reads a finding into the subject. If the subject already has its signature, the counts are
+ * added and the simpler example is kept. */
 static void merge_finding(struct reader *r, struct fuzz_subject *subject, const json_t *object)
 {
     struct fuzz_finding next = {.minimal = json_is_true(json_object_get(object, "minimal"))};
@@ -143,12 +151,14 @@ static void merge_finding(struct reader *r, struct fuzz_subject *subject, const 
 
 /* ---- which plans were tried ---- */
 
+/* Returns whether a plan number means the same plan in both series. */
 static bool has_same_plans(const struct fuzz_series *a, const struct fuzz_series *b)
 {
     return a->seed == b->seed && strcmp(a->options, b->options) == 0;
 }
 
-/* A plan that is in both, or 0. The remainders of a's numbers repeat after b->shard_count. */
+/* Returns the number of a plan that is in both series, or 0. It suffices to test b->shard_count
+ * plans of `a`, because their remainders then repeat. */
 static uint64_t common_plan(const struct fuzz_series *a, const struct fuzz_series *b)
 {
     uint64_t first_a = fuzz_series_plan(a, 0);
@@ -166,6 +176,8 @@ static uint64_t common_plan(const struct fuzz_series *a, const struct fuzz_serie
     return 0;
 }
 
+/* Reads a series of `count` plans into the subject. It is an error if the series overlaps an
+ * earlier series. */
 static void merge_series(struct reader *r, struct fuzz_subject *subject, const json_t *object,
                          uint64_t count)
 {
@@ -215,6 +227,7 @@ void fuzz_json_join_series(struct fuzz *fuzz)
     }
 }
 
+/* Returns whether the subject has the series of `shard` from the same campaign as `like`. */
 static bool has_shard(const struct fuzz_subject *subject, const struct fuzz_series *like,
                       uint32_t shard)
 {
@@ -227,7 +240,8 @@ static bool has_shard(const struct fuzz_subject *subject, const struct fuzz_seri
     return false;
 }
 
-/* Each gap is named by its first shard. One that an earlier merge has reported is history. */
+/* Only the first shard of each gap is named. A gap that an earlier merge has reported is not
+ * reported again. */
 void fuzz_json_check_shards(struct fuzz *fuzz)
 {
     for (const struct fuzz_subject *subject = fuzz->subjects; subject != NULL && !fuzz->incomplete;
@@ -252,7 +266,8 @@ void fuzz_json_check_shards(struct fuzz *fuzz)
 
 /* ---- coverage ---- */
 
-/* A kind of fault that this version does not have is left out. */
+/* Appends one injection to the plan, and returns false if it is malformed. A fault kind that
+ * this version does not know is skipped. */
 static bool read_injection(json_t *list, struct plan *plan)
 {
     struct injection next = {0};
@@ -276,6 +291,7 @@ static bool read_injection(json_t *list, struct plan *plan)
     return good;
 }
 
+/* Parses a plan that was kept for mutation, and offers it as the feature's parent. */
 static void merge_parent(struct reader *r, struct feature *feature, const char *text)
 {
     struct plan_parent parent = {0};
@@ -344,7 +360,8 @@ static void merge_subject(struct reader *r, const json_t *object)
                          ? number_at(r, json_object_get(object, "scaled"), "by", SCALE_MAX)
                          : 1;
     scale_note_join(&subject->scale, (struct scale_note){.by = (int64_t)scale});
-    /* A campaign that ran out of time has no plan, and yet a status of its own. */
+    /* A campaign that ran out of time has no plans, so only its stored status shows what
+     * happened. */
     subject->out_of_time =
         subject->plans == 0 && json_array_size(json_object_get(object, "findings")) == 0 &&
         (subject->out_of_time ||
@@ -376,7 +393,7 @@ static void merge_subject(struct reader *r, const json_t *object)
         merge_series(r, subject, series, number_at(r, series, "plans", plans));
     }
     if (tried == NULL) {
-        merge_series(r, subject, r->document, plans); /* version 0.2.0 */
+        merge_series(r, subject, r->document, plans); /* Version 0.2.0 has no "tried" list. */
     }
     for (enum feature_kind kind = 0; kind < FEATURE_KINDS; kind++) {
         merge_features(r, subject, object, kind);

@@ -31,6 +31,7 @@ const char *fuzz_output_type(int status)
     return types[status];
 }
 
+/* Returns the reason why the subject's status is COMMAND_UNKNOWN, in words. */
 static const char *why_unknown(const struct fuzz_subject *subject)
 {
     if (subject->out_of_time) {
@@ -69,6 +70,8 @@ static void print_finding(const struct fuzz_finding *finding)
     }
 }
 
+/* Prints how many kinds of injection points were tried, the remarks on workloads, and the
+ * expectations and guest assertions that were never reached. */
 static void print_reach(const struct coverage *coverage)
 {
     struct coverage_tally points = coverage_tally(coverage, FEATURE_POINT);
@@ -192,12 +195,14 @@ bool fuzz_output_totals(const void *context, FILE *out)
 
 /* ---- JUnit ---- */
 
+/* Returns whether JUnit reports the finding as a failure rather than as an error. */
 static bool is_failure(const struct fuzz_finding *finding)
 {
     return test_outcome_of(finding->verdict.status) == TEST_FAILED;
 }
 
-/* Named by its signature, so that a CI server recognizes it under another seed. */
+/* Writes a finding as a test case. The case is named after the signature, so that a CI server
+ * recognizes the same finding under another seed. */
 static void put_finding(FILE *out, const struct fuzz_subject *subject,
                         const struct fuzz_finding *finding)
 {
@@ -223,6 +228,8 @@ static void put_line(FILE *out, const char *text)
     fputc('\n', out);
 }
 
+/* Writes a subject as a test suite, with one test case for each finding, or a single case if
+ * there are no findings. */
 static void put_subject(FILE *out, const struct fuzz_subject *subject, uint32_t id)
 {
     struct junit_counts counts = {.seconds = subject->wall_seconds};

@@ -9,18 +9,20 @@ struct fuzz_totals {
     struct scale_note scale;
 };
 struct fuzz_totals fuzz_output_count(const struct fuzz *fuzz);
-/* The word that `orrery test` has for failures with this exit status. */
+/* Returns the word that `orrery test` uses for failures with this exit status. */
 const char *fuzz_output_type(int status);
 
-/* On standard output. */
+/* Prints the results of one subject on standard output. */
 void fuzz_output_subject(const struct fuzz_subject *subject);
 
-/* For output_write; `context` is a struct fuzz. docs/fuzzing.md describes the documents. */
+/* These three functions are callbacks for output_write, with a struct fuzz as `context`.
+ * docs/fuzzing.md describes the documents that they print. */
 bool fuzz_output_totals(const void *context, FILE *out);
 bool fuzz_output_junit(const void *context, FILE *out);
 bool fuzz_output_html(const void *context, FILE *out);
 
-/* Also of a subject that was read from a file, which has no rules. */
+/* Returns whether the subject has guests that boot server images. This also works for a subject
+ * that was read from a results file and so has no rules. */
 bool fuzz_output_has_servers(const struct fuzz_subject *subject);
 
 #endif

@@ -1,4 +1,5 @@
-/* testbed/fuzz/fuzz_page.c - a page of what a campaign found, covered, and never reached. */
+/* testbed/fuzz/fuzz_page.c - writes the HTML page that shows what a campaign found, covered, and
+ * never reached. */
 #include "testbed/fuzz/fuzz_output.h"
 
 #include "testbed/campaign/command_status.h"
@@ -10,18 +11,20 @@
 
 #include <string.h>
 
-#define FINDINGS_TOLD 3U /* beside the verdict */
+#define FINDINGS_TOLD 3U /* The number of new findings shown beside the verdict. */
 
 struct section {
     const char *title, *caption;
     enum feature_kind kind;
-    /* Features are grouped by their name up to this character; for '/', up to the last one. */
+    /* Features are grouped by the part of their name before this character. For '/', the last
+     * occurrence counts. */
     char separator;
-    bool listed;      /* those that were never reached are known too */
-    bool is_open;     /* its groups need no click */
-    const char *only; /* what the names of its features begin with, or NULL */
+    bool listed;      /* Unreached features are known too, so "N of M" can be shown. */
+    bool is_open;     /* The groups are expanded from the start. */
+    const char *only; /* The name prefix of the section's features, or NULL for all. */
 };
 
+/* Writes escaped text between two pieces of raw HTML. */
 static void put_text(FILE *out, const char *before, const char *text, const char *after)
 {
     fputs(before, out);
@@ -56,6 +59,7 @@ static struct coverage_tally tally_of(const struct section *section,
     return tally;
 }
 
+/* Returns the length of the prefix of `name` that names the feature's group. */
 static size_t group_length(const struct section *section, const char *name)
 {
     size_t head = strcspn(name, ":");
@@ -72,6 +76,7 @@ static bool is_in_group(const struct section *section, const struct feature *fea
            strncmp(feature->name, group, strlen(group)) == 0;
 }
 
+/* Writes the description of the record kind `name`, if such a kind exists. */
 static void put_meaning(FILE *out, const char *before, const char *name, const char *after)
 {
     struct record_name record;
@@ -93,7 +98,8 @@ static void put_feature(FILE *out, const struct feature *feature, const char *gr
     fputs("</span></li>\n", out);
 }
 
-/* One line with a bar. Probes that were missed in code that did run are shown without a click. */
+/* Writes one group of features as an expandable line with a bar. If some coverage marks of the
+ * group were reached, the missed marks stay visible while the line is collapsed. */
 static void put_group(FILE *out, const struct section *section, const struct coverage *coverage,
                       const char *group)
 {
@@ -151,7 +157,8 @@ static void put_section(FILE *out, const struct section *section, const struct c
     arena_close(&arena);
 }
 
-/* Then the software under test is the user's, and the coverage of Orrery's own says nothing. */
+/* Returns whether all subjects run server images. The software under test is then the user's, so
+ * the coverage of Orrery's own code is irrelevant. */
 static bool is_of_servers(const struct fuzz *fuzz)
 {
     bool is = fuzz->subjects != NULL;
@@ -161,7 +168,7 @@ static bool is_of_servers(const struct fuzz *fuzz)
     return is;
 }
 
-/* What the plans were made of and judged by. */
+/* Writes the sections that count the plans by fault kind, by oracle and by range value. */
 static void put_plans(FILE *out, const struct fuzz *fuzz)
 {
     static const struct section sections[] = {
@@ -249,6 +256,7 @@ static void put_verdict(FILE *out, const struct fuzz *fuzz)
             *fuzz->runner.signal != 0 ? " A signal stopped the campaign." : "");
 }
 
+/* Writes the section's headline figure: the number of its features that were reached. */
 static void put_figure(FILE *out, const struct section *section, const struct coverage *coverage)
 {
     struct coverage_tally tally = tally_of(section, coverage);
@@ -312,7 +320,8 @@ static void put_findings(FILE *out, const struct fuzz_subject *subject)
     fputs("</section>\n", out);
 }
 
-/* Each of these lists ends with a section without a title. */
+/* The coverage sections for cluster scenarios, for server scenarios, and for both. Each list
+ * ends with an entry that has no title. */
 static const struct section of_clusters[] = {
     {"Probes",
      "The rare paths that node software marks with RT_SOMETIMES. Open a line to see how many "

@@ -18,17 +18,19 @@
 #include <sys/param.h>
 #include <time.h>
 
-/* Generations start small, to learn early, and then grow, to keep many processors busy. */
+/* The bounds on the size of a generation of mutated plans. Generations start small for early
+ * feedback, and then grow to keep many processors busy. */
 #define GENERATION_MIN 32U
 #define GENERATION_MAX 1024U
 /* A plan is taken to hang if it needs this many times the CPU time of the runs without faults. */
 #define HANG_FACTOR             50
 #define HANG_FACTOR_WITH_RANGES 500
 #define HANG_SECONDS_MIN        10.0
-/* When the time of --for is over, runs that are under way may take this much longer. */
+/* When the time of --for is over, runs in progress may take this much longer. */
 #define GRACE_SECONDS 3.0
 
-/* So much of the time that is left, at most, is lost with one job that --for ends. */
+/* A job is sized to take at most 1/JOB_SHARE of the remaining time, which limits the work lost
+ * when --for ends the job. */
 #define JOB_SHARE 8
 
 /* A kill loses the verdicts since the last save, and those that wait for an earlier plan's verdict.
@@ -44,15 +46,19 @@ struct search {
     struct fuzz *fuzz;
     struct fuzz_subject *subject;
     struct schedule *schedule;
-    uint64_t next;  /* the index, in the subject's series, of the next plan to get into a batch */
-    uint64_t count; /* of plans that are wanted */
-    /* Of breeding: the generation's first index and its end, and the parents of its plans. */
+    uint64_t next;  /* The index, in the subject's series, of the next plan to put into a batch. */
+    uint64_t count; /* The number of plans to run. */
+    /* The current generation of mutated plans, as series indices from `first` up to but
+     * excluding `behind`. */
     uint64_t first, behind;
-    struct plan_parent *parents; /* one without faults stands for none */
-    /* The batch that runs. It also has the scouts of other shards and nights. */
+    /* One per plan of the generation; an entry without faults means no parent. */
+    struct plan_parent *parents;
+    /* The drafts of the current batch, and the parent of each mutated plan. The batch also
+     * includes the tracing runs of other shards and of resumed campaigns. */
     const struct draft **drafts;
     const struct plan_parent **bred;
-    /* With --plan: the one that is printed. Those before it run only for what it needs of them. */
+    /* The number of the plan that --plan prints, or 0. Earlier plans run only if that plan
+     * depends on their results. */
     uint64_t printed;
     double deadline;
     /* The runner's totals before the subject's first plan. */
@@ -61,7 +67,7 @@ struct search {
     bool over;
 };
 
-/* What the campaign's time is measured by. */
+/* Returns the seconds on the clock that limits the campaign: CPU time or wall time. */
 static double clock_of(const struct fuzz *fuzz)
 {
     return fuzz->options.counts_cpu ? fuzz->runner.cpu_seconds + ((double)clock() / CLOCKS_PER_SEC)
@@ -90,11 +96,14 @@ static void on_progress(void *context, const struct run_progress *progress)
     fuzz_status_line_show(&fuzz->line, progress);
 }
 
+/* Returns the number of the plan at `index` in the current generation. */
 static uint64_t plan_number(const struct search *search, uint32_t index)
 {
     return fuzz_series_plan(search->subject->tried, search->first + index);
 }
 
+/* Returns whether this shard is responsible for the plan. With --plan and no mutation, it is
+ * responsible for no plan. */
 static bool is_own(const struct search *search, uint64_t number)
 {
     const struct fuzz_series *series = search->subject->tried;
@@ -103,7 +112,8 @@ static bool is_own(const struct search *search, uint64_t number)
            (search->printed == 0 || search->fuzz->options.breed);
 }
 
-/* Chooses its parents (Z4), and returns its size. A third of the plans still start from scratch. */
+/* Chooses the parents for the next generation of mutated plans (Z4), and returns the
+ * generation's size. A third of the plans get no parent and start from scratch. */
 static uint32_t begin_generation(struct search *search)
 {
     struct fuzz_subject *subject = search->subject;
@@ -127,6 +137,8 @@ static uint32_t begin_generation(struct search *search)
     return size;
 }
 
+/* Turns the sketch into plan 0, the control run, which has no faults but includes the recovery
+ * time. */
 static void write_control(void *context, uint32_t index, struct plan *plan)
 {
     (void)index;
@@ -134,6 +146,7 @@ static void write_control(void *context, uint32_t index, struct plan *plan)
     *plan = plan_write(&subject->sketch, &subject->worlds, &subject->rules, 0, NULL);
 }
 
+/* Records a finding if the run without faults has failed. */
 static bool take_control(void *context, uint32_t index, const struct trial *trial)
 {
     (void)index;
@@ -145,6 +158,7 @@ static bool take_control(void *context, uint32_t index, const struct trial *tria
     return true;
 }
 
+/* Returns the coverage feature for one value of a range, and adds it if it is new. */
 static struct feature *world_feature(struct fuzz_subject *subject, uint32_t range, uint32_t value)
 {
     const struct yaml_vary_name *of = &subject->worlds.ranges[range];
@@ -153,6 +167,7 @@ static struct feature *world_feature(struct fuzz_subject *subject, uint32_t rang
     return coverage_feature(&subject->coverage, FEATURE_WORLD, name);
 }
 
+/* Returns the coverage feature for the injection point's kind, and adds it if it is new. */
 static struct feature *point_feature(struct fuzz_subject *subject, const struct point *point)
 {
     char name[FEATURE_NAME_BYTES];
@@ -162,11 +177,14 @@ static struct feature *point_feature(struct fuzz_subject *subject, const struct 
     return coverage_feature(&subject->coverage, FEATURE_POINT, name);
 }
 
+/* Adds what a plan has reached to the subject's coverage, and offers the plan as a parent for
+ * mutation. */
 static void take_coverage(struct search *search, const struct draft *draft,
                           const struct trial *trial)
 {
     struct fuzz_subject *subject = search->subject;
-    /* A stored parent has no room for a call. */
+    /* A plan with a targeted fault cannot be a parent, because a stored parent cannot hold a
+     * call trigger. */
     bool fertile = search->fuzz->options.breed && trial->plan.count > 0 &&
                    draft->step != DRAFT_STRIKE && !trial_failed(&trial->verdict);
     if (trial->plan.has_strike && !trial->verdict.missed_call) {
@@ -188,7 +206,8 @@ static void take_coverage(struct search *search, const struct draft *draft,
     }
 }
 
-/* Lists the values that were never drawn, and adds the subject's coverage to the campaign's. */
+/* Adds features for the range values that were never drawn, and then adds the subject's coverage
+ * to the campaign's. */
 static void conclude_coverage(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
     for (uint32_t i = 0; i < subject->worlds.range_count; i++) {
@@ -206,6 +225,7 @@ static void conclude_coverage(struct fuzz *fuzz, struct fuzz_subject *subject)
     }
 }
 
+/* Adds a finished plan to the subject's counters, and records a finding if the plan failed. */
 static void count_plan(struct search *search, uint32_t index, const struct trial *trial)
 {
     struct fuzz_subject *subject = search->subject;
@@ -236,6 +256,8 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     search->over = finding != NULL && !finding->known && search->fuzz->options.fail_fast;
 }
 
+/* Handles the result of one plan, and passes the injection points of a tracing run to the
+ * schedule. Returns whether the search continues. */
 static bool take_plan(void *context, uint32_t index, const struct trial *trial)
 {
     struct search *search = context;
@@ -254,7 +276,8 @@ static bool take_plan(void *context, uint32_t index, const struct trial *trial)
     return !search->over;
 }
 
-/* Runs the scenario as it is written. Its length is the window for faults. */
+/* Runs the scenario as it is written, and derives from that run the time window for faults.
+ * Returns the run's verdict. */
 static struct trial_verdict measure_window(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
     struct trial_batch batch = {.sketch = &subject->sketch, .count = 1};
@@ -264,13 +287,16 @@ static struct trial_verdict measure_window(struct fuzz *fuzz, struct fuzz_subjec
     subject->rules.window_ns =
         subject->rules.has_servers ? verdict.window.end : verdict.simulated_ns;
     if (verdict.status == COMMAND_UNKNOWN && verdict.window.obstacle[0] != '\0') {
-        struct failure *failure = &verdict.failure; /* no plan could be judged either */
+        /* Report a finding, since no plan could be judged either. */
+        struct failure *failure = &verdict.failure;
         snprintf(failure->message, sizeof failure->message, "%s", verdict.window.obstacle);
         memcpy(failure->signature, failure->message, sizeof failure->signature);
     }
     return verdict;
 }
 
+/* Returns the CPU limit for each run: the user's limit, or else a multiple of `plain_seconds`,
+ * the cost of the runs without faults. */
 static double cpu_limit(const struct fuzz *fuzz, const struct fuzz_subject *subject,
                         double plain_seconds)
 {
@@ -279,13 +305,14 @@ static double cpu_limit(const struct fuzz *fuzz, const struct fuzz_subject *subj
                                        : MAX(HANG_SECONDS_MIN, factor * plain_seconds);
 }
 
-/* Whether all its trials are forks of one booted run. */
+/* Returns whether all trials of the subject are forks of one booted run. */
 static bool shares_boots(const struct fuzz_subject *subject)
 {
     return subject->rules.has_servers && subject->worlds.range_count == 0;
 }
 
-/* As it is written, and when it runs for as long as a plan does. */
+/* Returns whether the scenario passes without faults, both as written and when extended by the
+ * recovery time. Also sets the subject's CPU limit. */
 static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
     struct search search = {.fuzz = fuzz, .subject = subject};
@@ -293,12 +320,14 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
     fuzz->line.subject = subject;
     fuzz->line.stage = FUZZ_AS_WRITTEN;
     fuzz->runner.cpu_limit = fuzz->options.cpu_limit;
-    /* A crash in these boots would take other subjects with it, and only a child can be held to a limit. */
+    /* Boot in this process only if there is one subject and no CPU limit: a crash here would end
+     * the other subjects too, and a limit can only be enforced on a child. */
     bool boots_first =
         shares_boots(subject) && fuzz->subjects->next == NULL && fuzz->options.cpu_limit <= 0;
     double boots = boots_first ? booted_boot(&fuzz->runner, &subject->sketch) : 0;
     struct trial first = {.verdict = measure_window(fuzz, subject)};
-    /* Servers run with other disks and another checkup, so the user's file may not repeat a failure. */
+    /* Keep the text that ran. Servers run with other disk settings and another checkup, so the
+     * user's file may not reproduce the failure. */
     if (subject->rules.has_servers && first.verdict.status != COMMAND_UNKNOWN &&
         trial_failed(&first.verdict)) {
         first.text = sketch_text(&subject->sketch);
@@ -325,7 +354,8 @@ static double plans_per_second(const struct search *search)
                     : (double)runner->runs / MAX(runner->cpu_seconds, 1e-3);
 }
 
-/* Large jobs share more of their runs, and small ones keep all processors busy to the end. */
+/* Returns how many of `count` plans one job may hold. Large jobs share more of a common prefix,
+ * while small jobs keep all processors busy to the end. */
 static uint32_t job_plans_max(const struct search *search, uint32_t count)
 {
     const struct trial_runner *runner = &search->fuzz->runner;
@@ -348,7 +378,8 @@ static bool may_go_on(const struct search *search)
            !trial_is_overdue(&search->fuzz->runner);
 }
 
-/* Bred plans take the places of random ones. */
+/* Returns the parent to mutate in place of this draft, or NULL if the draft runs unchanged. Only
+ * random plans are replaced. It starts a new generation when necessary. */
 static const struct plan_parent *parent_of(struct search *search, const struct draft *draft)
 {
     if (!search->fuzz->options.breed || !is_own(search, draft->number)) {
@@ -362,6 +393,7 @@ static const struct plan_parent *parent_of(struct search *search, const struct d
     return draft->step == DRAFT_FAULTS && !draft->scouts && parent->plan.count > 0 ? parent : NULL;
 }
 
+/* Writes the plan that --plan asks for into the subject's sketch, and ends the search. */
 static void write_printed(struct search *search, const struct draft *draft)
 {
     struct fuzz_subject *subject = search->subject;
@@ -377,7 +409,8 @@ static void write_printed(struct search *search, const struct draft *draft)
     search->over = true;
 }
 
-/* Runs drafts up to the end of the round or of a generation. Returns how many it has passed. */
+/* Runs drafts up to the end of the round or of the generation. Returns the number of drafts
+ * consumed, including the skipped drafts of other shards. */
 static uint32_t run_batch(struct search *search, const struct draft *const *drafts, uint32_t count)
 {
     uint32_t passed = 0;
@@ -446,13 +479,15 @@ static void run_plans(struct search *search)
     free(search->parents);
 }
 
+/* Returns the number of plans per scenario that this shard runs. */
 static uint64_t share_of(const struct fuzz_options *options)
 {
     return (options->runs / options->shard_count) +
            (options->shard < options->runs % options->shard_count);
 }
 
-/* Returns how long it took, which does not count against --for. */
+/* Shrinks the subject's findings, and confirms them if requested. Returns the seconds spent,
+ * which do not count against --for. */
 static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
     double began = clock_of(fuzz);
@@ -470,6 +505,7 @@ static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
     return clock_of(fuzz) - began;
 }
 
+/* Erases the status line, and passes the finished subject to `done` unless that is NULL. */
 static void hand_over(struct fuzz *fuzz, const struct fuzz_subject *subject,
                       void (*done)(const struct fuzz_subject *subject))
 {

@@ -10,7 +10,8 @@
 #include <unistd.h>
 
 #define ERASE_LINE "\r\033[K"
-/* Of CPU time: when the pace of a run is known well enough, and what makes a plan worth a warning. */
+/* The CPU time after which a run's speed is known well enough, and the CPU time per plan that
+ * causes a warning. */
 #define JUDGED_SECONDS 0.4
 #define DEAR_SECONDS   2.0
 
@@ -22,6 +23,7 @@ void fuzz_status_line_erase(struct fuzz_status_line *line)
     }
 }
 
+/* Warns once per subject if the speed of the run without faults predicts expensive plans. */
 static void tell_cost(struct fuzz_status_line *line, const struct run_progress *run)
 {
     struct fuzz_subject *subject = line->subject;
@@ -32,7 +34,7 @@ static void tell_cost(struct fuzz_status_line *line, const struct run_progress *
     }
     subject->cost_told = true;
     if (subject->rules.has_servers) {
-        return; /* the pace of their boots says nothing about a plan */
+        return; /* The speed of booting does not predict the cost of a plan. */
     }
     char simulated[QUANTITY_TEXT_BYTES];
     char cost[QUANTITY_TEXT_BYTES];

@@ -1,7 +1,8 @@
-/* testbed/fuzz/fuzz_status_line.h - what a campaign says on standard error while it runs.
+/* testbed/fuzz/fuzz_status_line.h - the progress that a running campaign prints on standard
+ * error.
  *
- * A terminal gets a line that overwrites itself. If a plan is dear, that is said as soon as it is
- * known, and then a file gets a line now and then, too. */
+ * A terminal gets one line that is overwritten. If plans are expensive, a warning is printed as
+ * soon as their cost is known; from then on a file also gets a periodic progress line. */
 #ifndef ORRERY_TESTBED_FUZZ_STATUS_LINE_H
 #define ORRERY_TESTBED_FUZZ_STATUS_LINE_H
 
@@ -20,11 +21,12 @@ enum fuzz_stage {
 struct fuzz_status_line {
     struct fuzz_subject *subject;
     enum fuzz_stage stage;
-    double next_line; /* for a file, in wall seconds; 0 before the first call */
+    double next_line; /* The wall time of the next line for a file; 0 before the first call. */
     bool shown;
 };
 
-/* For trial_runner.look; `context` is the line. */
+/* Updates the status line. It is the callback for trial_runner.look, with a struct
+ * fuzz_status_line as `context`. */
 void fuzz_status_line_show(void *context, const struct run_progress *run);
 void fuzz_status_line_erase(struct fuzz_status_line *line);
 

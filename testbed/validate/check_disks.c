@@ -16,7 +16,8 @@
 
 enum lun_use { LUN_FOREIGN, LUN_FREE, LUN_OF_VMS, LUN_OF_VOLUME, LUN_OF_WITNESS };
 
-/* By the file as written, because the cluster may not have been created. */
+/* Returns what the cluster under test uses the LUN for, or LUN_FOREIGN if others use it. It
+ * reads the scenario as written, because the cluster may not have been created. */
 static enum lun_use use_of(const struct validator *v, uint32_t lun)
 {
     const struct scenario *written = v->written;
@@ -45,6 +46,7 @@ static enum lun_use use_of(const struct validator *v, uint32_t lun)
     return use;
 }
 
+/* Returns whether any node under test is allowed to see the LUN. */
 static bool is_seen(const struct validator *v, uint32_t lun)
 {
     for (uint32_t i = 0; i < v->nodes.count; i++) {
@@ -55,7 +57,8 @@ static bool is_seen(const struct validator *v, uint32_t lun)
     return false;
 }
 
-/* Returns the fewest paths that a node with access has. */
+/* Reports each node that cannot see or open the LUN, or cannot use all paths to it. Returns the
+ * smallest number of paths among the nodes that have access. */
 static uint32_t judge_access(struct validator *v, const struct lun_probe *probe, enum lun_use use)
 {
     const struct scenario_san *array = &v->scenario->sans[v->scenario->luns[probe->lun]->san];
@@ -127,6 +130,8 @@ void check_disks(struct validator *v)
 
 /* ---- latency ---- */
 
+/* Times writes and reads from each node to the LUN, and reports failed or slow requests.
+ * `context` points to the longest latency so far. */
 static void time_requests(struct lun_probe *probe, void *context)
 {
     struct validator *v = probe->trial->v;
@@ -169,6 +174,8 @@ void check_latency(struct validator *v)
 
 /* ---- multipath ---- */
 
+/* Powers a controller off, or hangs the nodes' NICs on a network (all NICs, if the network is
+ * routed). */
 static void break_part(struct trial *trial, struct scenario_part part)
 {
     if (part.kind == SCENARIO_CONTROLLER) {
@@ -184,7 +191,8 @@ static void break_part(struct trial *trial, struct scenario_part part)
     }
 }
 
-/* Returns the longest that a node which got over it had to wait. */
+/* Runs a trial in which `part` fails and each node then writes to the LUN, and warns about nodes
+ * that lose access. Returns the longest wait among the nodes whose write succeeded. */
 static sim_time write_without(struct validator *v, uint32_t lun, struct scenario_part part,
                               const char *remedy)
 {

@@ -14,13 +14,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Unless it is asked for, the check is brief if the trials times their requests a second are more. */
+/* If the number of trials times their requests per second exceeds this limit, the check runs in
+ * its brief form, unless the user has selected it. */
 #define WORK_MAX        4000
 #define WORK_OF_VM      10
 #define WORK_OF_UNPACED 10000
-/* Of more, some stand for others, unless the check is asked for by its full name. */
+/* With more failures than this, only representative ones are tried, unless the user selects the
+ * check by its full name. */
 #define ALL_TRIALS_MAX 64U
 
+/* Estimates the cost of one trial, in small requests per simulated second. */
 static int64_t work_of_trial(const struct scenario *scenario)
 {
     int64_t work = 0;
@@ -40,7 +43,8 @@ static int64_t work_of_trial(const struct scenario *scenario)
     return work;
 }
 
-/* For `scale: auto`. The added writes stand for N too, and have to stay a small part of the load. */
+/* Chooses the scale of the trials for `scale: auto`. The writes that a trial adds also stand for
+ * N each, and must stay a small part of the load. */
 static int64_t scale_of_trials(const struct scenario *scenario)
 {
     const int64_t work = work_of_trial(scenario);
@@ -49,9 +53,9 @@ static int64_t scale_of_trials(const struct scenario *scenario)
                : 1;
 }
 
-/* ---- the choice ---- */
+/* ---- choosing the failures ---- */
 
-/* The node at the end of a cable, or SIM_NONE. */
+/* Returns the node at the end of a cable, or SIM_NONE if `part` is not a node's cable. */
 static uint32_t host_of(const struct scenario *scenario, struct scenario_part part)
 {
     return part.kind == SCENARIO_LINK && scenario->links[part.index].machine.kind == SCENARIO_NODE
@@ -59,6 +63,8 @@ static uint32_t host_of(const struct scenario *scenario, struct scenario_part pa
                : SIM_NONE;
 }
 
+/* Returns whether the part is not redundant: the checkup expects harm from its loss, or a VM
+ * would lose a network. */
 static bool lacks_spare(const struct trial *trial, struct scenario_part part)
 {
     const struct scenario *scenario = trial->world->scenario;
@@ -72,7 +78,8 @@ static bool lacks_spare(const struct trial *trial, struct scenario_part part)
     return lacks;
 }
 
-/* The requests that a drive has had, or the VMs behind a cable. */
+/* Returns how heavily a part is used: the number of requests of a drive, or the number of VMs on
+ * a cable's host. */
 static uint64_t weight_of(const struct trial *trial, struct scenario_part part)
 {
     if (part.kind == SCENARIO_DISK) {
@@ -86,7 +93,8 @@ static uint64_t weight_of(const struct trial *trial, struct scenario_part part)
     return vms;
 }
 
-/* What the host of a cable does for others: a bit if it leads, and one if it coordinates volumes. */
+/* Returns the roles of a cable's host: bit 0 if it leads its cluster, and bit 1 if it
+ * coordinates a volume. */
 static uint32_t roles_of(const struct trial *trial, struct scenario_part part)
 {
     const struct scenario *scenario = trial->scenario;
@@ -103,6 +111,7 @@ static uint32_t roles_of(const struct trial *trial, struct scenario_part part)
     return roles;
 }
 
+/* Returns whether a trial of `a` also covers `b`. */
 static bool stands_for(const struct failures *all, const struct failure_case *a,
                        const struct failure_case *b)
 {
@@ -112,7 +121,8 @@ static bool stands_for(const struct failures *all, const struct failure_case *a,
                0;
 }
 
-/* Parts without a spare come first, so that an interrupted check has tried them. */
+/* Orders failure cases for qsort. Parts without a spare come first, so that even an interrupted
+ * check has tried them. */
 static int by_urgency(const void *left, const void *right)
 {
     const struct failure_case *a = *(struct failure_case *const *)left,
@@ -135,6 +145,8 @@ struct choice {
     uint32_t count, done, lasting;
 };
 
+/* Selects the cases to try, the most urgent first, and sets `tried_as` of each case that they
+ * cover. */
 static struct choice choose(struct failures *all)
 {
     const struct validator *v = all->v;
@@ -166,6 +178,7 @@ static struct choice choose(struct failures *all)
 
 /* ---- the trials ---- */
 
+/* Runs in a forked process: tries one failure and writes the resulting harm to `out`. */
 static int try_in_copy(void *context, uint32_t index, FILE *out)
 {
     const struct choice *choice = context;
@@ -174,6 +187,8 @@ static int try_in_copy(void *context, uint32_t index, FILE *out)
     return 0;
 }
 
+/* Stores the result of one trial and reports its findings. Returns false if the validation was
+ * interrupted. */
 static bool take_harm(void *context, uint32_t index, const struct job_end *end)
 {
     struct choice *choice = context;
@@ -224,7 +239,8 @@ static const char *summary_of(const struct choice *choice)
     return WORDS(v, "tried %u %s; %u left VMs down", choice->done, which, choice->lasting);
 }
 
-/* Before there is a trial, so without regard to roles. */
+/* Estimates how many trials the failures need. The roles of hosts are ignored, because they are
+ * unknown until a trial runs. */
 static uint32_t guess_trials(const struct scenario *scenario, const struct single_failure *listed,
                              uint32_t count)
 {

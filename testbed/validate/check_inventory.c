@@ -1,4 +1,5 @@
-/* testbed/validate/check_inventory.c - lists nodes, networks and NICs, and what nobody uses. */
+/* testbed/validate/check_inventory.c - lists nodes, networks and NICs, and finds unused
+ * networks. */
 #include "testbed/validate/trial.h"
 
 #include "testbed/language/part_labels.h"
@@ -12,7 +13,8 @@
 
 static const char *const use_words[NIC_USES] = {"host", "cluster", "migration", "iscsi", "vms"};
 
-/* Findings use names, because their remedies are changes of the file. */
+/* Adds a table of the parts' names and labels. Findings use the names, because their remedies
+ * are changes to the scenario file. */
 static void list_labels(struct validator *v)
 {
     static const char *const headings[] = {"name", "label", NULL};
@@ -105,7 +107,8 @@ static void list_network(struct validator *v, struct report_table *table, uint32
     const struct scenario_network *network = &v->scenario->networks[index];
     char figure[REPORT_FIGURE_BYTES];
     report_cell(table, "%s", network->name);
-    if (scenario_is_fabric(network)) { /* the addresses are those of the iSCSI that stands in */
+    /* A fabric's addresses belong to the iSCSI that models it, so they are not shown. */
+    if (scenario_is_fabric(network)) {
         report_cell(table, "a fabric");
         report_cell(table, "%s", report_rate((uint64_t)network->rate_bps, figure));
         report_row(table, NULL);
@@ -174,7 +177,8 @@ static void list_nic(const struct trial *trial, struct report_table *table, uint
     report_row(table, NULL);
 }
 
-/* It gets there over lines, or the network belongs to another site. */
+/* Returns whether the member needs no NIC on the network, because it reaches the network over
+ * lines, or because the network belongs to another site. */
 static bool is_far_from(const struct validator *v, uint32_t member, uint32_t network)
 {
     const struct scenario *scenario = v->scenario;
@@ -185,6 +189,7 @@ static bool is_far_from(const struct validator *v, uint32_t member, uint32_t net
            (own != its && own != SIM_NONE && its != SIM_NONE);
 }
 
+/* Returns the set of members that have a NIC on the network. */
 static uint32_t members_on(const struct validator *v, uint32_t network)
 {
     uint32_t set = 0;
@@ -195,7 +200,8 @@ static uint32_t members_on(const struct validator *v, uint32_t network)
     return set;
 }
 
-/* Whether each two nodes have a network of their own, as in a cluster without storage switches. */
+/* Returns whether each pair of nodes has a network of its own, as in a cluster without storage
+ * switches. */
 static bool has_full_mesh(const struct validator *v)
 {
     for (uint32_t a = 0; a < v->nodes.count; a++) {

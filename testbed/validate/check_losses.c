@@ -13,6 +13,7 @@
 
 #include <string.h>
 
+/* Returns the YAML of a fault that crashes the machine. */
 static const char *crash_of(struct validator *v, const char *machine)
 {
     return WORDS(v, "fault: {machine: '%s', crash: true}", machine);
@@ -31,7 +32,7 @@ uint32_t survivors_of(struct validator *v, const char *fault)
 {
     struct trial trial;
     if (!trial_start(&trial, v, (struct trial_plan){.last_step = STEP_CLUSTER, .action = fault})) {
-        return all_members(v); /* the check is CHECK_UNKNOWN */
+        return all_members(v); /* The check's result is already CHECK_UNKNOWN. */
     }
     trial_wait(&trial, trial_action_time(v) + trial_regroup_time(v));
     if (trial_quorate_members(&trial) != running_members(&trial)) {
@@ -83,7 +84,8 @@ static const char *quorum_remedy(const struct scenario_cluster *cluster)
                          : "Make sure that every node reaches all other nodes.";
 }
 
-/* The pool's quorum counts drives. */
+/* Returns whether the node holds more than half of the pool's initial drives. The pool's quorum
+ * counts drives. */
 static bool has_most_drives(const struct scenario_cluster *cluster, uint32_t node)
 {
     const struct pool_layout *layout = cluster->pool.layout;
@@ -129,14 +131,16 @@ void check_quorum(struct validator *v)
 
 /* ---- spare memory ---- */
 
-/* VMs that have no other node are left to check_placement. */
+/* Returns whether the VM should run again after the member `lost` crashes. VMs that can run on
+ * no other node are left to check_placement. */
 static bool should_survive(const struct validator *v, uint32_t vm, uint32_t lost)
 {
     return (v->vm_members[vm] & ~(1u << lost)) != 0 && v->scenario->vms[vm].running &&
            v->scenario->vms[vm].failover.priority != PRIORITY_NO_AUTO_START;
 }
 
-/* The same for a VM of a trial, which may have more of them than the file. */
+/* Like should_survive, for a VM index of a trial. VMs that the trial has added to those of the
+ * file should always survive. */
 static bool is_wanted(const struct trial *trial, uint32_t vm, uint32_t lost)
 {
     const struct scenario *file = trial->v->scenario;
@@ -147,11 +151,13 @@ static bool is_wanted(const struct trial *trial, uint32_t vm, uint32_t lost)
     return own.kind != SCENARIO_VM || should_survive(trial->v, own.index, lost);
 }
 
+/* Returns whether the VM should survive the loss of the member, but is not running. */
 static bool is_down(const struct trial *trial, uint32_t vm, uint32_t lost)
 {
     return judge_vm(trial->judge, vm)->state != JUDGE_VM_RUNNING && is_wanted(trial, vm, lost);
 }
 
+/* Returns the total startup memory of the VMs for which is_down holds. */
 static uint64_t memory_down(const struct trial *trial, uint32_t lost)
 {
     uint64_t bytes = 0;
@@ -161,30 +167,34 @@ static uint64_t memory_down(const struct trial *trial, uint32_t lost)
     return bytes;
 }
 
-#define SETTLING_NS_MAX (600 * SIM_S) /* of all VMs, one after the other */
+#define SETTLING_NS_MAX (600 * SIM_S) /* Limits the sum of the settling times of all VMs. */
 
-/* Until a VM that has started has the memory that it will keep, and the cluster knows it. */
+/* Returns how long a started VM with dynamic memory takes to reach its steady size and the
+ * cluster takes to learn of it. Returns 0 for static memory. */
 static sim_time time_to_settle(const struct scenario_vm *vm)
 {
     return vm->dynamic.source != NULL ? vm->guest.balloon.after_ns + 30 * SIM_S : 0;
 }
 
-/* What the crashes of all nodes have shown, so that like findings are told as one. */
+/* Why a VM stayed down. The results of all crashes are grouped by this kind, so that similar
+ * findings are reported as one. */
 enum down_kind { DOWN_WAITS, DOWN_GAVE_WAY, DOWN_SLOW, DOWN_KINDS };
 struct losses {
     struct down {
-        uint32_t crashes; /* the set of members after whose crash VMs stayed down */
+        uint32_t crashes; /* The set of members after whose crash VMs stayed down. */
         bool *vms;
         bool has_one_reason;
-        /* Of the crash after which most memory was down, and its first VM. */
+        /* These fields describe the crash that left the most memory down, and the first VM that
+         * it left down. */
         uint64_t bytes;
         uint32_t worst, vm;
         const char *why;
-    } down[DOWN_KINDS][2]; /* the second: VMs of low priority */
-    sim_time longest;      /* downtime of the VMs that came back */
+    } down[DOWN_KINDS][2]; /* The second index is 1 for VMs of low priority. */
+    sim_time longest;      /* The longest downtime among the VMs that came back. */
 };
 
-/* All VMs may run, and still have less than they demand. */
+/* Waits for dynamic memory to settle, and returns by how many bytes the VMs fall short of their
+ * demand. There may be a shortfall even if all VMs run. */
 static int64_t memory_lacking(struct trial *trial, uint32_t lost)
 {
     sim_time settling = 0;
@@ -219,7 +229,8 @@ static void check_pressure(struct trial *trial, uint32_t lost)
     }
 }
 
-/* An upper bound: the slowest VM, followed by all that wait for others. */
+/* Returns an upper bound on the time to start all VMs: the slowest VM, followed by all VMs that
+ * wait for others. */
 static sim_time time_to_start(const struct scenario *scenario)
 {
     sim_time slowest = 0, waiting = 0;
@@ -236,6 +247,7 @@ static sim_time time_to_start(const struct scenario *scenario)
     return slowest + waiting;
 }
 
+/* Records that the VM stayed down after the member `lost` crashed, and why. */
 static void note_down(struct losses *losses, const struct trial *trial, uint32_t vm, uint32_t lost)
 {
     struct validator *v = trial->v;
@@ -305,8 +317,8 @@ static bool start_cluster(struct trial *trial, struct validator *v,
     return true;
 }
 
-/* Lets a member crash, and waits until all VMs run again or there is no more hope of that. Returns
- * the longest downtime of those that do. */
+/* Crashes the member `lost`, and waits until all VMs run again or the time limit passes. Returns
+ * the longest downtime among the VMs that came back. */
 static sim_time crash(struct trial *trial, uint32_t lost)
 {
     const sim_time limit = trial->now + trial_recovery_time(trial->v, trial->scenario) +
@@ -326,13 +338,17 @@ static sim_time crash(struct trial *trial, uint32_t lost)
     return longest;
 }
 
-/* Starting a cluster costs more than a crash, so each crash gets a copy of the process. */
+/* A series of crashes that share one started cluster. Starting a cluster costs more than a
+ * crash, so each crash runs in a forked process. */
 struct crashes {
     struct trial trial;
-    uint32_t members, left; /* sets; the second has those from the first fatal crash on */
+    /* The set of members to crash, and its subset from the first fatal crash on. */
+    uint32_t members, left;
     sim_time longest;
 };
 
+/* Runs in a forked process: crashes the `index`-th member of the set. Writes the longest
+ * downtime to `out` only if all VMs come back with enough memory. */
 static int crash_in_copy(void *context, uint32_t index, FILE *out)
 {
     struct crashes *crashes = context;
@@ -348,6 +364,8 @@ static int crash_in_copy(void *context, uint32_t index, FILE *out)
     return 0;
 }
 
+/* Receives the result of one crash. Returns false, to stop the series, at the first fatal crash
+ * or after a signal. */
 static bool take_crash(void *context, uint32_t index, const struct job_end *end)
 {
     struct crashes *crashes = context;
@@ -369,6 +387,8 @@ static bool take_crash(void *context, uint32_t index, const struct job_end *end)
     return true;
 }
 
+/* Tries the crash of each of `members` separately, until a crash is fatal: it leaves VMs down or
+ * short of memory. */
 static struct crashes crash_each(struct validator *v, uint32_t members,
                                  const struct trial_growth *growth)
 {
@@ -392,6 +412,7 @@ uint32_t first_fatal_crash(struct validator *v, uint32_t members, const struct t
     return left != 0 ? (uint32_t)__builtin_ctz(left) : MEMBER_NONE;
 }
 
+/* Crashes the member `lost` in a new trial, and records the VMs that stay down or lack memory. */
 static void fail_over_from(struct validator *v, struct losses *losses, uint32_t lost)
 {
     struct trial trial;
@@ -428,9 +449,10 @@ void check_spare_memory(struct validator *v)
     members &= ~v->vital_members;
     v->progress.trial_count = (uint32_t)__builtin_popcount(members);
     const struct crashes crashes = crash_each(v, members, NULL);
-    v->progress.trial--; /* the fatal one is repeated */
+    v->progress.trial--; /* The fatal crash is repeated below. */
     struct losses losses = {.longest = crashes.longest};
-    for (uint32_t left = crashes.left; left != 0; left &= left - 1) { /* these may have findings */
+    /* Only these crashes may produce findings. */
+    for (uint32_t left = crashes.left; left != 0; left &= left - 1) {
         fail_over_from(v, &losses, (uint32_t)__builtin_ctz(left));
     }
     for (uint32_t kind = 0; kind < DOWN_KINDS; kind++) {

@@ -12,14 +12,16 @@
 
 struct test_move {
     bool completed;
-    const char *rival;     /* the traffic to storage on its network, or NULL */
-    const char *processor; /* what the target has, if that was the obstacle */
+    const char *rival; /* The storage traffic that shares the migration's network, or NULL. */
+    /* Describes the target's processor if it is incompatible; NULL otherwise. */
+    const char *processor;
     const char *why, *network;
     uint64_t bps;
     int64_t network_bps;
 };
 
-/* The test VM is on the networks of the real ones, so that it avoids them as they would. */
+/* Returns the YAML keys of the test VM. It is attached to the networks of the real VMs, so that
+ * its migration avoids those networks as theirs would. */
 static const char *describe_vm(struct validator *v, uint32_t from, uint32_t to)
 {
     const struct scenario *scenario = v->scenario;
@@ -41,6 +43,8 @@ static const char *describe_vm(struct validator *v, uint32_t from, uint32_t to)
                  member_name(v, from), nics.bytes);
 }
 
+/* Migrates the test VM between two members in a new trial, and fills `out`. Returns false if the
+ * trial cannot start. */
 static bool migrate(struct validator *v, uint32_t from, uint32_t to, struct test_move *out)
 {
     const struct trial_plan plan = {
@@ -126,7 +130,9 @@ void check_migration(struct validator *v)
     }
 }
 
-/* A VM may come to boot on any node. Where there is none yet, the finding is about those to come. */
+/* Warns that VMs without `compatible` cannot migrate to an older processor, as `way` describes.
+ * Every VM of the cluster counts, because it may later boot on any node. A cluster without VMs
+ * gets one general warning. */
 static void report_older(struct validator *v, const char *way)
 {
     bool has_vms = false;

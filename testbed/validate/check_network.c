@@ -7,18 +7,19 @@
 #define PING_TIMEOUT_NS    (5 * SIM_S)
 #define SLOW_ROUND_TRIP_NS (500 * SIM_MS)
 #define PING_ID            0x7661u
-#define PING_HEADER_BYTES  28u /* IP and ICMP */
+#define PING_HEADER_BYTES  28u /* The IP and ICMP headers. */
 #define SMALL_PACKET_BYTES 36u
 
 struct probe {
     struct world_machine *from;
     struct ip4 to;
     uint32_t packet_bytes;
-    uint32_t enough; /* it ends after so many replies */
+    uint32_t enough; /* The probe stops after this many replies. */
     uint16_t sequence;
     struct rt_condition answered;
     uint32_t replies;
-    sim_time round_trip_ns; /* of the last, which has not waited for ARP */
+    /* The round trip of the last reply; the first may include an ARP lookup. */
+    sim_time round_trip_ns;
 };
 
 static void on_reply(void *context, struct ip4 source, uint16_t identifier, uint16_t sequence,
@@ -50,6 +51,8 @@ RT_BLOCKS static enum rt_error send_pings(struct rt *rt, void *context)
     return RT_OK;
 }
 
+/* Sends up to PINGS pings from a member to the NIC `to`, stopping after `enough` replies, and
+ * returns the result. */
 static struct probe ping(struct trial *trial, uint32_t member, const struct scenario_link *to,
                          uint32_t packet_bytes, uint32_t enough)
 {
@@ -61,7 +64,8 @@ static struct probe ping(struct trial *trial, uint32_t member, const struct scen
     return probe;
 }
 
-/* NULL if the node has no NIC there, or has left it to its VMs. */
+/* Returns the member's link on the network, or NULL if the node has no NIC there or the NIC is
+ * not bound for the host's use. */
 static const struct scenario_link *host_link(const struct trial *trial, uint32_t member,
                                              uint32_t network)
 {
@@ -71,9 +75,9 @@ static const struct scenario_link *host_link(const struct trial *trial, uint32_t
                : NULL;
 }
 
-/* ---- who is to blame ---- */
+/* ---- attributing problems to nodes ---- */
 
-/* By member: the set of those with which it has a certain trouble. */
+/* For each member: the set of peers with which it has a given problem. */
 struct pairs {
     uint32_t with[MEMBERS_MAX];
 };
@@ -84,7 +88,8 @@ static void pairs_add(struct pairs *pairs, uint32_t a, uint32_t b)
     pairs->with[b] |= 1u << a;
 }
 
-/* One bad NIC spoils many pairs, so the member that is in most of them comes first. */
+/* Reports the pairs that have a problem, grouped by member. One bad NIC affects many pairs, so
+ * the member that is in the most pairs is reported first. */
 static void report_pairs(struct validator *v, struct pairs pairs, enum check_result result,
                          const char *trouble, const char *network, const char *remedy)
 {
@@ -115,9 +120,10 @@ static void report_pairs(struct validator *v, struct pairs pairs, enum check_res
     }
 }
 
-/* ---- reach ---- */
+/* ---- reachability ---- */
 
-/* Returns the longest round trip. */
+/* Pings between all pairs of nodes on the network, and reports unreachable, lossy and slow
+ * pairs. Returns the longest round trip. */
 static sim_time reach_on(struct trial *trial, uint32_t network)
 {
     struct validator *v = trial->v;
@@ -173,7 +179,8 @@ void check_reach(struct validator *v)
 
 /* ---- MTU ---- */
 
-/* The largest packet that is answered; `mtu` also if none is, which other checks report. */
+/* Returns the size of the largest ping that is answered, up to `mtu`. Also returns `mtu` if no
+ * ping is answered, because other checks report that case. */
 static uint32_t path_mtu(struct trial *trial, uint32_t member, const struct scenario_link *to,
                          uint32_t mtu)
 {
@@ -197,6 +204,8 @@ static const char *mtu_remedy(struct validator *v, uint32_t largest)
                  largest);
 }
 
+/* Checks that packets of the network's full MTU pass between the nodes, and from the nodes to
+ * storage portals. */
 static void mtu_on(struct trial *trial, uint32_t network)
 {
     struct validator *v = trial->v;

@@ -1,4 +1,4 @@
-/* testbed/validate/check_order.c - finds steps of the set-up that were taken before what they need.
+/* testbed/validate/check_order.c - finds set-up steps whose prerequisites are missing.
  *
  * The order is: connect the initiators, present the disks, create the cluster, add the VMs. */
 #include "testbed/language/scenario_places.h"
@@ -11,7 +11,8 @@
 
 #include <string.h>
 
-/* The value of a key, or of the short form of its map; NULL if there is none. */
+/* Returns the text of `key` in `map`, or the text of `map` itself if it is written in short form
+ * as a scalar. Returns NULL if there is none. */
 static const char *text_of(const struct yaml_node *map, const char *key)
 {
     const struct yaml_node *node =
@@ -24,6 +25,7 @@ static bool is_missing(const struct validator *v, const char *name)
     return name != NULL && scenario_find(v->written, name).kind == SCENARIO_NO_PART;
 }
 
+/* Reports that `part` cannot be set up because `needed` does not exist. */
 static void too_early(struct validator *v, const char *part, const char *needed, const char *remedy)
 {
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
@@ -32,6 +34,8 @@ static void too_early(struct validator *v, const char *part, const char *needed,
                 remedy);
 }
 
+/* Checks that the witness or LUN `name`, which `user` needs, exists, and that all nodes of the
+ * cluster have access to the LUN. */
 static void check_cluster_disk(struct validator *v, const struct scenario_cluster *cluster,
                                const char *user, const char *name)
 {

@@ -1,6 +1,6 @@
 /* testbed/validate/check_pool.c - the capacity of a pool, its reserve, and its fault domains.
  *
- * The reserve that Microsoft advises is a drive for each node, up to four. */
+ * Microsoft advises a reserve of one drive per node, up to four drives. */
 #include "cluster/pool/pool_layout.h"
 #include "testbed/language/scenario_machines.h"
 #include "testbed/language/scenario_sites.h"
@@ -11,7 +11,8 @@
 #define RESERVE_DRIVES_MAX 4U
 #define DOMAINS_MAX        32U
 
-/* In slots, of the drives that the pool has from the start. */
+/* The capacity of a group of drives, in slots. Only drives that the pool has from the start are
+ * counted. */
 struct room {
     int64_t all, free, largest;
     uint32_t drives, members;
@@ -42,7 +43,8 @@ bool uses_pool(const struct validator *v)
            v->written->clusters[v->cluster].pool.source != NULL;
 }
 
-/* A mirror with as many copies in each domain can move none to another. */
+/* Warns about each drive that could not be rebuilt within its own fault domain. A mirror that
+ * has equally many copies in each domain cannot move a copy to another domain. */
 static void check_rebuilds(struct validator *v, const struct room *domains, uint32_t domain_count)
 {
     const struct pool_layout *layout = layout_of(v);
@@ -61,6 +63,7 @@ static void check_rebuilds(struct validator *v, const struct room *domains, uint
     }
 }
 
+/* Returns whether two members are in different racks (with `by_rack`) or at different sites. */
 static bool are_apart(const struct validator *v, uint32_t a, uint32_t b, bool by_rack)
 {
     const struct scenario_part one = v->nodes.items[a], other = v->nodes.items[b];
@@ -71,6 +74,8 @@ static bool are_apart(const struct validator *v, uint32_t a, uint32_t b, bool by
                          scenario_site_holding(v->scenario, other);
 }
 
+/* Warns if one fault domain holds most drives of the pool, or if the pool places copies without
+ * regard to its racks or sites. */
 static void check_domains(struct validator *v, const struct room *whole, const struct room *domains)
 {
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];

@@ -1,5 +1,6 @@
-/* testbed/validate/check_replicas.c - whether the sites of replicas could take over: their memory,
- * their space, and the lines to them. These checks compute, for a trial would have to last hours. */
+/* testbed/validate/check_replicas.c - checks whether the sites of replicas have the memory, the
+ * space and the line capacity to take over. These checks calculate their results, because a
+ * trial would have to last hours. */
 #include "cluster/groups/placement.h"
 #include "cluster/replica/replica.h"
 #include "nic/ip/routes.h"
@@ -15,10 +16,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define HOUR_S           INT64_C(3600)
-#define PAYLOAD_PERCENT  93 /* of a line's rate, after the headers of Ethernet, IP, TCP and HTTP */
-#define BUSY_PERCENT     70 /* beyond this, catching up takes over twice as long as the outage */
-#define COMPRESSED_SHARE 4  /* compressible pages shrink to about a quarter */
+#define HOUR_S INT64_C(3600)
+/* The share of a line's rate that is left after Ethernet, IP, TCP and HTTP headers. */
+#define PAYLOAD_PERCENT 93
+/* Above this utilization, catching up takes over twice as long as the outage. */
+#define BUSY_PERCENT     70
+#define COMPRESSED_SHARE 4 /* Compressible pages shrink to about a quarter. */
 
 static int64_t least(int64_t a, int64_t b)
 {
@@ -55,7 +58,8 @@ static int largest_first(const void *a, const void *b)
     return x->bytes != y->bytes ? (x->bytes > y->bytes ? -1 : 1) : x->site_vm < y->site_vm ? -1 : 1;
 }
 
-/* Of the nodes that may run the standby, the one with the largest of these amounts. */
+/* Returns the node with the largest entry in `bytes` among the nodes that may run the standby
+ * VM. */
 static uint32_t roomiest(const struct scenario *scenario, uint32_t site_vm, const int64_t *bytes)
 {
     uint32_t best = scenario_site_vm(scenario, site_vm)->node;
@@ -123,7 +127,8 @@ int64_t replicas_memory(const struct validator *v)
 
 /* ---- how much changes ---- */
 
-/* Writes that go on for `seconds`; a page that is written twice counts once. */
+/* Returns how many bytes change when `per_hour` bytes an hour are written for `seconds`. The
+ * result is at most `span_bytes`, because a page that is written twice counts once. */
 static int64_t changed_bytes(int64_t per_hour, int64_t seconds, int64_t span_bytes)
 {
     return per_hour / HOUR_S > span_bytes / seconds
@@ -131,8 +136,8 @@ static int64_t changed_bytes(int64_t per_hour, int64_t seconds, int64_t span_byt
                : least(per_hour * seconds / HOUR_S, span_bytes);
 }
 
-/* An upper bound for what a guest changes on its replicated disks in so long. A load without a rate
- * may change all that it covers. */
+/* Returns an upper bound on the bytes that a guest changes on its replicated disks in `seconds`.
+ * A load without a rate may change its whole range. */
 static int64_t changes_of(const struct scenario_vm *vm, int64_t seconds, bool compressed)
 {
     int64_t bytes = 0;
@@ -176,7 +181,8 @@ static int64_t interval_s(const struct scenario_vm *standby)
 
 /* ---- space ---- */
 
-/* What is asked of a place in which files grow, or of a thin disk. */
+/* The bytes that are required of a file system or a thin disk, initially and after a day of
+ * growth. */
 struct demand {
     int64_t at_first, in_a_day;
     bool has_replica;
@@ -188,6 +194,8 @@ static void add_demand(struct demand *demand, int64_t at_first, int64_t later, i
     demand->in_a_day += least(at_first + later, most);
 }
 
+/* Reports a place that holds a replica and whose `space` is too small: a failure if it is too
+ * small at once, a warning if within a day. */
 static void judge_demand(struct validator *v, const struct demand *demand, const char *part,
                          const char *name, int64_t space)
 {
@@ -202,7 +210,8 @@ static void judge_demand(struct validator *v, const struct demand *demand, const
     }
 }
 
-/* The journal holds the changes of an interval while they arrive, and an undo log for each point. */
+/* Returns the bytes that the standby's journal needs: the changes of one interval while they
+ * arrive, plus an undo log for each recovery point. */
 static int64_t journal_demand(const struct scenario *scenario, const struct scenario_vm *standby)
 {
     const struct scenario_vm *vm = original_of(scenario, standby);
@@ -226,13 +235,15 @@ static void check_journal(struct validator *v, const struct scenario_vm *standby
     }
 }
 
-/* By disk of a machine, then by file system. */
+/* Adds the space that the VM's disks need to `demands`, which has an entry for each physical
+ * disk, followed by an entry for each file system. */
 static void add_disks(struct validator *v, const struct scenario_vm *vm, struct demand *demands)
 {
     const struct scenario *scenario = v->replicated;
     bool is_standby = vm->replica.site > 0;
     const struct scenario_vm *original = is_standby ? original_of(scenario, vm) : vm;
-    int64_t changes = changes_of(original, 24 * HOUR_S, false); /* counted on its first disk */
+    /* Assigned to the VM's disks in order, until each is full. */
+    int64_t changes = changes_of(original, 24 * HOUR_S, false);
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const struct scenario_vm_disk *disk = &vm->disks[i];
         struct scenario_part place = disk->on;
@@ -328,7 +339,7 @@ struct replica_space replicas_space_on(const struct validator *v, const char *na
 
 /* ---- lines ---- */
 
-/* A line, or the network on which a site receives. */
+/* The capacity and replication load of a line, or of the link on which a site receives. */
 struct carrier {
     const char *name;
     int64_t rate_bps, changes_bps, data_bytes;
@@ -343,6 +354,8 @@ static void add_traffic(struct carrier *carrier, const char *name, int64_t rate_
     carrier->data_bytes += vm->data_bytes;
 }
 
+/* Returns the replication traffic towards one standby, with the replica's own `rate` as the
+ * capacity. */
 static struct carrier traffic_of(const struct scenario *scenario, const struct scenario_vm *standby)
 {
     const struct scenario_vm *vm = original_of(scenario, standby);
@@ -393,7 +406,8 @@ static void list_carrier(struct validator *v, struct report_table *table,
     report_row(table, NULL);
 }
 
-/* The node that receives for the standby, or SIM_NONE if no other does in the place of a lost one. */
+/* Returns the node that receives the standby's changes when the node `lost` is down, or SIM_NONE
+ * if no node can take over. */
 static uint32_t receiver_of(const struct scenario *scenario, uint32_t site_vm, uint32_t lost)
 {
     uint32_t own = scenario_site_vm(scenario, site_vm)->node;
@@ -410,12 +424,14 @@ static uint32_t carrier_count(const struct scenario *scenario)
     return scenario->line_count + scenario->link_count;
 }
 
-/* Fills in the lines and then the links. What has no way left stops, and loads nothing.
- * Of a line the busier direction counts. */
+/* Fills `carriers` with the replication load of each line and then of each link, with
+ * `lost_node` down. A replica that has no route left adds no load. For a line, the busier
+ * direction counts. */
 static void load_carriers(const struct scenario *scenario, uint32_t lost_node,
                           struct carrier *carriers)
 {
-    struct carrier backwards[64] = {{0}}; /* a route has a bit for each line */
+    /* A route has one bit per line, so there are at most 64. */
+    struct carrier backwards[64] = {{0}};
     memset(carriers, 0, carrier_count(scenario) * sizeof *carriers);
     for (uint32_t site_vm = scenario->vm_count; site_vm < scenario_site_vm_count(scenario);
          site_vm++) {
@@ -456,14 +472,16 @@ static void load_carriers(const struct scenario *scenario, uint32_t lost_node,
 /* The carrier with the largest share of its rate in use, in any of the cases that were tried. */
 struct bottleneck {
     struct carrier carrier;
-    const char *without; /* the part that had failed, or NULL */
+    const char *without; /* The name of the part that had failed in that case, or NULL. */
 };
 
+/* Returns by how many percent the changes can grow before the carrier is full. */
 static int64_t growth_percent(const struct carrier *carrier)
 {
     return (carrier->rate_bps - 1) * 100 / carrier->changes_bps - 100;
 }
 
+/* Updates `worst` if one of the carriers has less headroom. `without` names the failed part. */
 static void narrow(struct bottleneck *worst, const struct carrier *carriers, uint32_t count,
                    const char *without)
 {
@@ -476,6 +494,7 @@ static void narrow(struct bottleneck *worst, const struct carrier *carriers, uin
     }
 }
 
+/* Returns a shallow copy of the scenario whose routes avoid the line. */
 static struct scenario without_line(struct validator *v, uint32_t line)
 {
     struct scenario scenario = *v->replicated;
@@ -503,6 +522,7 @@ struct names replicas_that_need(struct validator *v, uint32_t line)
     return vms;
 }
 
+/* Updates `worst` for the loss of each node and of each line. `carriers` is scratch space. */
 static void try_losses(struct validator *v, struct bottleneck *worst, struct carrier *carriers)
 {
     const struct scenario *scenario = v->replicated;
@@ -517,6 +537,7 @@ static void try_losses(struct validator *v, struct bottleneck *worst, struct car
     }
 }
 
+/* Reports the replication headroom of the bottleneck. */
 static void tell_bottleneck(struct validator *v, const struct bottleneck *worst)
 {
     const struct carrier *carrier = &worst->carrier;

@@ -1,11 +1,11 @@
-/* testbed/validate/check_reservations.c - what fencing rests on: persistent reservations,
- * arbitration, and the failover of a disk. */
+/* testbed/validate/check_reservations.c - checks what fencing depends on: persistent
+ * reservations, arbitration, and the failover of a disk. */
 #include "testbed/language/scenario_storage.h"
 #include "testbed/validate/lun_probe.h"
 
 #define REPAIR "Fencing depends on this. Repair the array or the path to it, or use another LUN."
 
-/* A script has two actors, and ends with a step that has no `doing`. */
+/* The two roles in a script of disk commands. A script ends with a step whose `doing` is NULL. */
 enum actor { OWNER, RIVAL };
 struct step {
     enum actor who;
@@ -44,6 +44,8 @@ static const struct step finds_data[] = {
     {0},
 };
 
+/* Runs a script with these members in the two roles. At the first unexpected result, reports a
+ * failure and returns false. */
 static bool play(struct lun_probe *probe, const struct step *script, uint32_t owner, uint32_t rival)
 {
     struct validator *v = probe->trial->v;
@@ -70,6 +72,7 @@ static uint32_t first_of(uint32_t set)
 
 /* ---- reservations ---- */
 
+/* Lets each member in turn preempt the LUN's owner, and checks that the old owner is fenced. */
 static void preempt_in_turn(struct lun_probe *probe, void *context)
 {
     uint32_t owner = first_of(probe->members);
@@ -83,6 +86,7 @@ static void preempt_in_turn(struct lun_probe *probe, void *context)
     }
 }
 
+/* Checks that a reservation of the LUN survives a power cut of its array. */
 static void cut_power(struct validator *v, uint32_t lun)
 {
     const struct scenario_part array = {SCENARIO_SAN, v->scenario->luns[lun]->san};
@@ -123,7 +127,8 @@ void check_reservations(struct validator *v)
 
 /* ---- arbitration ---- */
 
-/* MEMBER_NONE unless exactly one wins, and all agree on which. */
+/* Lets `members` issue the command at the same time, and returns the winner. Unless exactly one
+ * member wins and all members agree on the winner, reports a failure and returns MEMBER_NONE. */
 static uint32_t race(struct lun_probe *probe, uint32_t members, enum lun_command command,
                      uint32_t holder)
 {
@@ -147,6 +152,7 @@ static uint32_t race(struct lun_probe *probe, uint32_t members, enum lun_command
     return MEMBER_NONE;
 }
 
+/* Lets all members race to reserve the LUN, and then lets the losers race to preempt the winner. */
 static void arbitrate(struct lun_probe *probe, void *context)
 {
     (void)context;
@@ -168,6 +174,8 @@ void check_arbitration(struct validator *v)
 
 /* ---- failover ---- */
 
+/* Crashes each owner of the LUN in turn, and checks that the next member can take over and read
+ * the data. */
 static void crash_in_turn(struct lun_probe *probe, void *context)
 {
     struct trial *trial = probe->trial;

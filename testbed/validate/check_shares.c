@@ -1,5 +1,5 @@
-/* testbed/validate/check_shares.c - whether VMs on shares outlast the loss of a part of their file
- * server, and how much room the shares have left. */
+/* testbed/validate/check_shares.c - checks whether VMs on shares survive the loss of a part of
+ * their file server, and how much room the shares have left. */
 #include "testbed/validate/trial.h"
 
 #include "testbed/judge/judge_disks.h"
@@ -12,7 +12,8 @@
 
 #define PATIENCE_NS (60 * SIM_S)
 
-/* By the file as written, because the VMs may not have been set up. */
+/* Returns whether a VM of the cluster or of its nodes has a disk on the share. It reads the
+ * scenario as written, because the VMs may not have been set up. */
 static bool is_used(const struct validator *v, uint32_t share)
 {
     const struct scenario *written = v->written;
@@ -38,7 +39,8 @@ bool uses_shares(const struct validator *v)
     return found;
 }
 
-/* The members that are on the same networks as this one, which therefore stands for them. */
+/* Returns the set of members that are on exactly the same networks as `member`. A test from
+ * `member` covers all of them. */
 static uint32_t members_like(const struct validator *v, uint32_t member)
 {
     uint32_t set = all_members(v);
@@ -58,14 +60,15 @@ struct share_test {
     struct validator *v;
     const struct scenario_file_share *share;
     uint32_t members;
-    sim_time longest; /* of the stalls that ended */
+    sim_time longest; /* The longest stall from which the test VM recovered. */
 };
 
 struct loss {
     const char *fault, *words, *remedy;
 };
 
-/* A VM on the first of the members writes to the share while a part fails. */
+/* Runs a trial in which a VM on the first of the test's members writes to the share while a part
+ * fails. Reports a finding if the writes fail or do not resume. */
 static void write_through(struct share_test *test, struct loss loss)
 {
     struct validator *v = test->v;
@@ -124,7 +127,8 @@ static void fail_each_part(struct share_test *test)
     }
 }
 
-/* A fixed disk has taken its room, and a dynamic one needs room for its data. */
+/* Reports the share's space headroom. Fixed disks are already counted in `taken_bytes`; the data
+ * of dynamic disks is subtracted here. */
 static void margin_of_share(struct validator *v, const struct scenario_file_share *share)
 {
     const struct scenario *scenario = v->scenario;
@@ -155,7 +159,7 @@ void check_shares(struct validator *v)
         for (uint32_t left = all_members(v); left != 0; left &= ~test.members) {
             const uint32_t first = (uint32_t)__builtin_ctz(left);
             test.members = members_like(v, first);
-            /* system.placement tells of nodes that have no way there. */
+            /* The check system.placement reports nodes that cannot reach the share. */
             if (scenario_reaches(v->scenario, v->nodes.items[first].index,
                                  scenario_find(v->scenario, test.share->name))) {
                 fail_each_part(&test);

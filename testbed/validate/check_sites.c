@@ -13,9 +13,10 @@
 
 #include <string.h>
 
-/* A preferred network is a poor choice if another is so many times as fast. */
+/* A preferred network is a poor choice if another network is faster by this factor. */
 #define MUCH_FASTER 4
-/* Each change of the cluster database, and each redirected request, waits for a round trip. */
+/* A network with this one-way delay counts as distant. The delay matters because each change of
+ * the cluster database, and each redirected request, waits for a round trip. */
 #define FAR_NS (2 * SIM_MS)
 
 static const struct scenario_cluster *cluster_of(const struct validator *v)
@@ -28,6 +29,7 @@ static const char *name_of(const struct validator *v, const struct scenario_clus
     return v->scenario->networks[use->network].name;
 }
 
+/* Returns the names of the members that are not in `survivors`. */
 static const char *losers_of(struct validator *v, uint32_t survivors)
 {
     return survivors == 0 ? "all nodes" : member_names(v, all_members(v) & ~survivors);
@@ -35,6 +37,7 @@ static const char *losers_of(struct validator *v, uint32_t survivors)
 
 /* ---- the choice of networks ---- */
 
+/* Returns the cluster's route over the network, including the delay of the links at both ends. */
 static struct scenario_route reach_of(const struct validator *v,
                                       const struct scenario_cluster_network *use)
 {
@@ -53,7 +56,8 @@ static const char *speed_words(struct validator *v, const struct scenario_cluste
                                            time_words(v, 2 * reach.delay_ns));
 }
 
-/* Among those that the cluster uses; NULL if there is none. */
+/* Returns a network in use by the cluster that has a much higher rate or a much lower delay than
+ * `use`, or NULL if there is none. */
 static const struct scenario_cluster_network *much_better_than(
     const struct validator *v, const struct scenario_cluster_network *use)
 {
@@ -119,6 +123,7 @@ static bool has_vms(const struct validator *v, uint32_t network)
     return false;
 }
 
+/* Crashes the switch in a trial, and warns if any node loses quorum. */
 static void lose_switch(struct validator *v, const char *name, const char *words,
                         const char *remedy)
 {
@@ -132,7 +137,8 @@ static void lose_switch(struct validator *v, const char *name, const char *words
     }
 }
 
-/* check_redundancy has tried the loss of a network that has one switch and no teams. */
+/* Warns if VMs or quorum depend on a single switch of the network. A network with one switch and
+ * no teams needs no trial here, because check_redundancy has tried its loss. */
 static void check_switches_of(struct validator *v, uint32_t index)
 {
     const struct scenario_network *network = &v->scenario->networks[index];
@@ -184,7 +190,8 @@ static uint32_t site_of_witness(const struct validator *v)
                                  scenario_witness_server(v->scenario, cluster_of(v)->witness));
 }
 
-/* Whether VMs have disks on the LUN or share, and each of those has a replica at another site. */
+/* Returns whether VMs have disks on the LUN or share `medium`, and each of these VMs has a
+ * replica outside of `site`. */
 static bool is_replicated_away(const struct validator *v, const char *medium, uint32_t site)
 {
     const struct scenario *all = v->replicated;
@@ -209,6 +216,7 @@ static bool is_replicated_away(const struct validator *v, const char *medium, ui
     return is_used;
 }
 
+/* Warns if the storage place is at `site` and its VMs are not all replicated to another site. */
 static void check_place_at(struct validator *v, struct scenario_part part, uint32_t site)
 {
     const struct scenario_place place = scenario_place(v->scenario, part);
@@ -222,6 +230,7 @@ static void check_place_at(struct validator *v, struct scenario_part part, uint3
     }
 }
 
+/* Returns whether a VM of the cluster has a disk on the place `name`. */
 static bool holds_disks(const struct validator *v, const char *name)
 {
     bool has = false;
@@ -248,7 +257,8 @@ static void check_storage_at(struct validator *v, uint32_t site)
     }
 }
 
-/* Only those steps that have not been taken. */
+/* Returns the remedy for a site that is a single point of failure. It advises a witness at a
+ * third site only if the cluster does not have one. */
 static const char *site_remedy(const struct validator *v)
 {
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
@@ -262,6 +272,8 @@ static const char *site_remedy(const struct validator *v)
                       "a third that both reach by lines of their own.";
 }
 
+/* Warns about storage that would be lost with the site, and about nodes elsewhere that lose
+ * quorum when the site crashes. */
 static void lose_site(struct validator *v, uint32_t site)
 {
     const char *name = v->scenario->sites[site].name;
@@ -281,6 +293,7 @@ static void lose_site(struct validator *v, uint32_t site)
     }
 }
 
+/* Takes the line down in a trial, and warns if any node loses quorum. */
 static void lose_line(struct validator *v, const struct scenario_line *line)
 {
     uint32_t survivors = survivors_of(v, WORDS(v, "fault: {line: '%s', down: true}", line->name));

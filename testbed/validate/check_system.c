@@ -24,7 +24,8 @@
 
 struct clock_reading {
     struct sim *sim;
-    sim_time wall_error_ns, uptime_error_ns; /* ahead of true time, from an arbitrary zero */
+    /* How far each clock is ahead of true time, plus an arbitrary offset. */
+    sim_time wall_error_ns, uptime_error_ns;
 };
 
 static enum rt_error read_clock(struct rt *rt, void *context)
@@ -35,7 +36,7 @@ static enum rt_error read_clock(struct rt *rt, void *context)
     return RT_OK;
 }
 
-/* Returns the set of members that answered. */
+/* Reads the clocks of all members into `readings`. Returns the set of members that answered. */
 static uint32_t read_clocks(struct trial *trial, struct clock_reading *readings)
 {
     uint32_t answered = 0;
@@ -128,6 +129,7 @@ void check_formation(struct validator *v)
     trial_end(&trial);
 }
 
+/* Returns the value of a part's property as a word, or "offline" if the value is unknown. */
 static const char *word_of(const struct trial *trial, struct scenario_part part,
                            const char *property)
 {
@@ -136,7 +138,8 @@ static const char *word_of(const struct trial *trial, struct scenario_part part,
     return value.known ? value.word : "offline";
 }
 
-/* No single failure takes space away: it takes the whole volume, or nothing. */
+/* Reports the free space of the cluster's fullest volume as headroom. Failures are not
+ * considered, because a single failure takes away either the whole volume or no space at all. */
 static void margin_of_volumes(const struct trial *trial, const struct scenario_cluster *cluster)
 {
     struct validator *v = trial->v;
@@ -150,8 +153,8 @@ static void margin_of_volumes(const struct trial *trial, const struct scenario_c
         struct room room = {.name = cluster->volumes[i].name,
                             .bytes = (int64_t)volume->bytes,
                             .replica_bytes = replicas.fixed_bytes + replicas.growing_bytes};
-        const int64_t left =
-            (int64_t)volume->free_bytes - room.replica_bytes; /* the trial has none */
+        /* The trial runs without replicas. */
+        const int64_t left = (int64_t)volume->free_bytes - room.replica_bytes;
         room.free_bytes = left > 0 ? left : 0;
         room.free_ppm = room.free_bytes / (room.bytes / 1000000 + 1);
         fullest = room.bytes > 0 && room.free_ppm < fullest.free_ppm ? room : fullest;
@@ -167,7 +170,8 @@ static void margin_of_volumes(const struct trial *trial, const struct scenario_c
     }
 }
 
-/* What the VMs have written counts, whatever their volumes have free. */
+/* Reports the space headroom of each thin disk that the cluster's VMs use. It depends on the
+ * data that the VMs have written, not on the free space of their volumes. */
 static void margins_of_thin_disks(struct validator *v)
 {
     const struct validator *parent = v->parent != NULL ? v->parent : v;
@@ -244,7 +248,8 @@ static bool has_carrier(const struct world_link *link)
     return !link_is_down(link->team != NULL ? team_carrier(link->team) : link->from);
 }
 
-/* The cluster's own rules, and what the trials have shown of the node. */
+/* Returns what prevents the VM from running on the member, or OBSTACLE_NONE. It applies the
+ * cluster's own rules, and what the trials have shown about the node. */
 static enum obstacle obstacle_of(const struct trial *trial, uint32_t index, uint32_t member)
 {
     const struct validator *v = trial->v;
@@ -263,7 +268,8 @@ static enum obstacle obstacle_of(const struct trial *trial, uint32_t index, uint
     }
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const struct scenario_place place = scenario_place_of(v->scenario, &vm->disks[i]);
-        uint32_t carriers = place.holds_files ? all_members(v) : 1u << member; /* redirected I/O */
+        /* With redirected I/O, access by any member is enough. */
+        uint32_t carriers = place.holds_files ? all_members(v) : 1u << member;
         if (place.lun != SIM_NONE && (v->lun_members[place.lun] & carriers) == 0) {
             return OBSTACLE_STORAGE;
         }
@@ -274,7 +280,8 @@ static enum obstacle obstacle_of(const struct trial *trial, uint32_t index, uint
                                                                         : OBSTACLE_NONE;
 }
 
-/* `barred` has a set of members for each obstacle. */
+/* Reports the nodes on which the VM cannot run. `barred` holds a set of members for each
+ * obstacle. */
 static void report_obstacles(struct validator *v, const struct scenario_vm *vm,
                              const uint32_t *barred)
 {
@@ -329,7 +336,8 @@ void check_placement(struct validator *v)
         if (vm->cluster != v->cluster) {
             continue;
         }
-        for (uint32_t j = 0; j < v->scenario->vm_count; j++) { /* those on one LUN move together */
+        /* The VMs of a LUN group move together. */
+        for (uint32_t j = 0; j < v->scenario->vm_count; j++) {
             v->vm_members[i] &= bundles[j] == bundles[i] ? v->vm_members[j] : UINT32_MAX;
         }
         report_cell(table, "%s", vm->name);

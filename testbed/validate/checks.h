@@ -1,5 +1,5 @@
-/* testbed/validate/checks.h - what checks work with. A check is a function, and a row of the table
- * in validation.c. */
+/* testbed/validate/checks.h - the state and helpers that all checks share. A check is a function
+ * with a row in the table of validation.c. */
 #ifndef ORRERY_TESTBED_VALIDATE_CHECKS_H
 #define ORRERY_TESTBED_VALIDATE_CHECKS_H
 
@@ -10,7 +10,7 @@
 /* The steps in which a cluster is set up. */
 enum setup_step { STEP_HOSTS, STEP_STORAGE, STEP_CLUSTER, STEP_VMS, STEP_TIMELINE, SETUP_STEPS };
 
-/* A text that was read once, and is loaded with different edits. */
+/* A scenario text that is parsed once and then loaded with different edits. */
 struct draft {
     struct scenario_tree tree;
     struct diagnostics *sources;
@@ -19,7 +19,7 @@ struct draft {
 
 struct validator {
     struct validation *validation;
-    struct check *check; /* the one that runs */
+    struct check *check; /* The check that is running. */
     const char *only;
     validation_look *look;
     void *look_context;
@@ -27,45 +27,47 @@ struct validator {
     volatile sig_atomic_t *signal;
     struct validation_progress progress;
     struct draft file, resolved;
-    const char *proposed_nodes; /* or NULL */
-    bool has_only_lone_hosts;   /* neither the file nor --nodes names a cluster */
-    struct scenario *whole;     /* the file as it would run; NULL if it has errors */
-    /* All of the file, with names looked up but no rule applied; and the steps that work, or NULL.
-     * Parts that both have are numbered alike. */
+    const char *proposed_nodes; /* The nodes of the proposed cluster, or NULL. */
+    bool has_only_lone_hosts;   /* Neither the file nor --nodes names a cluster. */
+    struct scenario *whole;     /* The scenario as it would run, or NULL if the file has errors. */
+    /* `written` is the whole file, with names resolved but no rule applied. `scenario` contains
+     * only the set-up steps that succeed, and is NULL if none does. Parts that exist in both
+     * have the same indices. */
     struct scenario *written, *scenario;
-    struct scenario
-        *replicated; /* the file as it is, without its timeline; NULL without replicas */
-    enum setup_step failed_step; /* SETUP_STEPS: none */
+    /* The file without its timeline, or NULL if it has no replicas. */
+    struct scenario *replicated;
+    enum setup_step failed_step; /* The first step that failed, or SETUP_STEPS if none did. */
 
-    /* The cluster that is being tested, and what checks pass on to later ones. */
+    /* The cluster under test, and the results that checks pass on to later checks. */
     uint32_t cluster;
-    const struct validator *parent; /* of one that setup_alone has made; else NULL */
+    /* The validator from which setup_alone made this one, or NULL. */
+    const struct validator *parent;
     struct scenario_parts nodes;
     bool is_proposed, forms;
-    uint32_t *lun_members;  /* by LUN: the set of members that could open it */
-    uint32_t *vm_members;   /* by VM: the set of members that can run it */
-    uint32_t vital_members; /* those without which quorum is lost */
+    uint32_t *lun_members;  /* For each LUN: the set of members that could open it. */
+    uint32_t *vm_members;   /* For each VM: the set of members that can run it. */
+    uint32_t vital_members; /* The set of members whose crash loses quorum. */
 };
 
 /* ---- results (validation.c) ---- */
 
-/* A text that lives as long as the validation. */
+/* Formats a string that stays valid as long as the validation. */
 #define WORDS(v, ...) arena_print(&(v)->validation->arena, __VA_ARGS__)
 const char *time_words(struct validator *v, sim_time ns);
 const char *size_words(struct validator *v, int64_t bytes);
 const char *member_name(const struct validator *v, uint32_t member);
-/* "node1, node2 and node4" */
+/* Returns the names of a set of members, such as "node1, node2 and node4". */
 const char *member_names(struct validator *v, uint32_t set);
 
-/* Findings that differ only in `part`, which may be NULL, become one. So the verb of `problem` has
- * to suit one part and several. */
+/* Adds a finding to the running check. Findings that differ only in `part`, which may be NULL,
+ * are merged, so the verb of `problem` must suit both a singular and a plural subject. */
 struct finding *check_finds(struct validator *v, enum check_result result, const char *part,
                             const char *problem, const char *remedy);
-/* For a problem with a figure that differs from part to part. Findings with the same result and
- * remedy become one, with the problem of the greatest `size`. */
+/* Like check_finds, for a problem with a figure that differs from part to part. Findings with
+ * the same result and remedy are merged, and keep the problem with the greatest `size`. */
 void check_finds_worst(struct validator *v, enum check_result result, const char *part,
                        int64_t size, const char *problem, const char *remedy);
-/* `sentence` has no full stop. */
+/* Records a headroom ("margin") of `part`. `sentence` describes it, without a full stop. */
 void check_margin(struct validator *v, enum margin_kind kind, const char *part, int64_t value,
                   const char *sentence);
 void check_skip(struct validator *v, const char *why);
@@ -74,10 +76,12 @@ void show_progress(const struct validator *v);
 struct report_table *check_listing(struct validator *v, const char *name,
                                    const char *const *headings);
 
-/* A table like it, which the caller owns. */
+/* Creates a table like that of check_listing, but does not add it to the inventory. The caller
+ * owns it. */
 struct report_table *listing_table(struct validator *v, const char *const *headings);
 
-/* From then on no trial starts, and findings and margins are dropped. */
+/* Returns whether a signal has interrupted the validation. After that no trial starts, and new
+ * findings and headroom figures are dropped. */
 static inline bool is_interrupted(const struct validator *v)
 {
     return *v->signal != 0;
@@ -96,35 +100,40 @@ static inline uint32_t all_members(const struct validator *v)
 /* ---- single points of failure (vital_parts.c) ---- */
 
 void names_add(struct validation *validation, struct names *names, const char *name);
-/* Sorts them. There is at least one; `most` is that of name_list_add. */
+/* Sorts the names and returns them as text. `names` must not be empty. `most` is passed to
+ * name_list_add. */
 const char *names_words(struct validation *validation, struct names names, uint32_t most);
-/* These VMs stay down without the part. `noun` is a constant. */
+/* Records `part` as a single point of failure, without which `vms` stay down. `noun` must be a
+ * string constant. */
 void check_vital_part(struct validator *v, struct scenario_part part, const char *noun,
                       struct names vms);
-/* After the last check. */
+/* Reports the recorded single points of failure. Call it after the last check. */
 void tell_vital_parts(struct validator *v);
 
 /* ---- loading (setup.c) ---- */
 
 #define PROPOSED_CLUSTER "proposed-cluster"
 
-/* NULL if the loader refuses it; `errors` are its messages then. */
+/* Loads the draft with an edit applied. If the loader refuses it, returns NULL and sets
+ * `*errors` to the loader's messages. */
 struct scenario *draft_load(struct validator *v, const struct draft *draft,
                             const struct scenario_edit *edit, const char **errors);
-/* Removes `key` from each of the `parts` ("vms") of a tree. */
+/* Removes `key` from each entry of the tree's section `parts`, such as "vms". */
 void setup_remove_key(struct yaml_node *root, const char *parts, const char *key);
-/* Takes out what belongs to later steps, except for the timeline. */
+/* Removes from the tree everything that belongs to steps after `last`, except for the timeline. */
 void setup_keep_steps(struct yaml_node *root, enum setup_step last);
-/* Reads the file. False, with the errors printed, if it cannot be understood. */
+/* Reads the scenario file. Prints the errors and returns false if the file cannot be understood. */
 bool setup_open(struct validator *v, const struct validation_options *options, FILE *errors);
-/* Sets `replicated`. Both sites may be among the nodes of a proposed cluster, so that is left out. */
+/* Sets `replicated`. A proposed cluster is left out, because its nodes may include both sites of
+ * a replica. */
 void setup_load_replicas(struct validator *v);
 /* Runs a check of the whole file without the proposed cluster. */
 void setup_check_as_lone_hosts(struct validator *v, void (*check)(struct validator *v));
-/* Makes `alone` like `v`, without the other clusters and their VMs; nodes keep their numbers. False
- * if there are none, or if the cluster needs one of those VMs. */
+/* Makes `alone` a copy of `v` without the other clusters and their VMs; nodes keep their
+ * indices. Returns false if there are no other clusters, or if the cluster needs one of their
+ * VMs. */
 bool setup_alone(struct validator *v, struct validator *alone);
-/* Hands on what its check has found out for later ones. */
+/* Passes the results that later checks need from `alone` back to `v`, and releases `alone`. */
 void setup_close_alone(struct validator *v, struct validator *alone);
 void setup_close(struct validator *v);
 
@@ -134,11 +143,13 @@ void check_steps(struct validator *v); /* setup.c; sets `scenario` */
 void check_order(struct validator *v); /* check_order.c */
 /* check_inventory.c */
 void check_unused_networks(struct validator *v);
-/* Of the storage that has a portal on the network: "smb" and "the SMB traffic to nas". */
+/* Words for the protocol of the storage that has a portal on a network, such as "smb" and "the
+ * SMB traffic to nas". */
 struct storage_protocol {
     const char *use, *traffic;
 };
 struct storage_protocol storage_protocol_on(struct validator *v, uint32_t network);
+/* Returns whether the file specifies the member's `cpu`. */
 bool has_given_cpu(const struct validator *v, uint32_t member);
 void check_nics(struct validator *v);
 /* check_network.c */
@@ -174,25 +185,27 @@ void check_sites(struct validator *v);
 void check_replica_memory(struct validator *v);
 void check_replica_space(struct validator *v);
 void check_replica_line(struct validator *v);
-/* The VMs whose changes have no way to a replica without that line. */
+/* Returns the VMs whose changes cannot reach a replica without this line. */
 struct names replicas_that_need(struct validator *v, uint32_t line);
-/* What replicas take of the place or thin disk with that name. */
+/* The space that replicas occupy on a place or a thin disk. */
 struct replica_space {
     int64_t fixed_bytes, growing_bytes;
 };
 struct replica_space replicas_space_on(const struct validator *v, const char *name);
-/* The memory of those that would fail over to the cluster of the check. */
+/* Returns the total startup memory of the replicas that would fail over to the cluster under
+ * test. */
 int64_t replicas_memory(const struct validator *v);
 /* check_failures.c */
 void check_single_failures(struct validator *v);
 /* check_losses.c */
-/* The set of members that have quorum once the cluster has got over a fault, which is given in YAML. */
+/* Injects a fault, given in YAML, in a new trial. Returns the set of members that have quorum
+ * once the cluster has recovered. */
 uint32_t survivors_of(struct validator *v, const char *fault);
 void check_redundancy(struct validator *v);
 void check_quorum(struct validator *v); /* sets `vital_members` */
 void check_spare_memory(struct validator *v);
-/* Of a set of members, after whose crash a VM of the grown cluster stays down or lacks memory; or
- * MEMBER_NONE. */
+/* first_fatal_crash returns the first of `members` after whose crash a VM stays down or lacks
+ * memory, or MEMBER_NONE. The cluster's load is first increased by `growth`. */
 struct trial_growth;
 uint32_t first_fatal_crash(struct validator *v, uint32_t members,
                            const struct trial_growth *growth);

@@ -16,16 +16,19 @@ static const char *const effect_words[] = {"", "wait", "disk errors", "restart",
 static const char *const headings[] = {"single failure", "part", "VMs that notice", "effect", "for",
                                        "worst",          NULL};
 
-/* Like failures with the same effect on some VMs, for at least half as long as the worst. */
+/* A row of the table. It groups similar failures that have the same effect on some VMs, for at
+ * least half as long as the row's worst failure. */
 struct row {
     const struct failure_case *worst;
     enum effect effect;
     sim_time longest;
-    struct names tried, others; /* the first stand for the second */
-    struct names vms;           /* of the part that most VMs notice */
+    /* The parts that were tried, and the untried parts that they represent. */
+    struct names tried, others;
+    struct names vms; /* The VMs affected by the failure that affects the most VMs. */
     bool vms_differ, is_told;
 };
 
+/* Returns a row for one failure, with the VMs on which it had exactly this effect. */
 static struct row row_of(const struct failures *all, const struct failure_case *one,
                          enum effect effect)
 {
@@ -60,7 +63,8 @@ static int worst_first(const void *left, const void *right)
     return a->worst < b->worst ? -1 : a->worst > b->worst;
 }
 
-/* Cables that VMs notice have a row for each network, and go by the names of their machines. */
+/* Returns the network of a row of cables whose failure affects VMs, or SIM_NONE for any other
+ * row. Such cables get one row per network, and are listed by the names of their machines. */
 static uint32_t network_of(const struct scenario *scenario, const struct row *row)
 {
     const struct scenario_part part = row->worst->failure->part;
@@ -69,6 +73,7 @@ static uint32_t network_of(const struct scenario *scenario, const struct row *ro
                : SIM_NONE;
 }
 
+/* Returns the name under which the row lists the failed part. */
 static const char *name_in(const struct scenario *scenario, const struct row *row,
                            const struct failure_case *one)
 {
@@ -87,6 +92,8 @@ static bool are_same(struct names a, struct names b)
     return are;
 }
 
+/* Merges the failure of `single`, and the failures that it represents, into `row`. Parts that
+ * leave VMs down are recorded as single points of failure. */
 static void join(const struct failures *all, struct row *row, const struct row *single)
 {
     row->vms_differ |= !are_same(row->vms, single->vms);
@@ -104,7 +111,7 @@ static void join(const struct failures *all, struct row *row, const struct row *
     }
 }
 
-/* Returns their number. */
+/* Groups the results into `rows`, the worst first. Returns the number of rows. */
 static uint32_t fill_rows(const struct failures *all, struct row *rows)
 {
     const struct scenario *scenario = all->v->scenario;
@@ -177,7 +184,8 @@ static void print_row(struct validator *v, struct report_table *table, const str
     report_row(table, NULL);
 }
 
-/* In the short table, a row also tells of the same parts failing in their other way. */
+/* Returns the verb for a row of the short table. If a later row shows the same parts failing in
+ * another way with a similar effect, marks that row as printed and returns a verb for both. */
 static const char *join_verbs(struct validator *v, struct row *row, struct row *end)
 {
     const struct single_failure *own = row->worst->failure;
@@ -223,6 +231,7 @@ static const char *worst_words(struct validator *v, const struct row *row)
         time_words(v, row->longest));
 }
 
+/* Returns the note that explains how to read the table. */
 static const char *note_of(const struct failures *all)
 {
     struct validator *v = all->v;

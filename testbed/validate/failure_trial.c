@@ -1,4 +1,5 @@
-/* testbed/validate/failure_trial.c - lets one part fail and come back, and measures what VMs notice. */
+/* testbed/validate/failure_trial.c - fails and repairs one part, and measures the effect on the
+ * VMs. */
 #include "testbed/checkup/checkup.h"
 #include "testbed/judge/excuses.h"
 #include "testbed/judge/judge_groups.h"
@@ -12,13 +13,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NOTICED_NS   SIM_S
-#define LOOK_NS      (100 * SIM_MS)
-#define FAULT_NS_MIN (5 * SIM_S)   /* so that each disk has had requests for each path */
-#define HANGS_NS     (600 * SIM_S) /* a request that waits longer waits for the repair */
-#define LONGEST_NS   (INT64_C(4) * 3600 * SIM_S)
-#define ON_CALL      "at: 8000h, as: validation-"
+#define NOTICED_NS SIM_S
+#define LOOK_NS    (100 * SIM_MS)
+/* A fault lasts at least this long, so that each disk sends requests over each path. */
+#define FAULT_NS_MIN (5 * SIM_S)
+/* A request that waits longer is assumed to hang until the repair. */
+#define HANGS_NS   (600 * SIM_S)
+#define LONGEST_NS (INT64_C(4) * 3600 * SIM_S)
+#define ON_CALL    "at: 8000h, as: validation-"
 
+/* Records an effect on a VM, keeping the worst effect and the longest time. Waits shorter than
+ * NOTICED_NS are ignored. */
 static void notice(struct noticed *vm, enum effect effect, sim_time time)
 {
     if (effect > EFFECT_WAIT || time >= NOTICED_NS) {
@@ -27,7 +32,7 @@ static void notice(struct noticed *vm, enum effect effect, sim_time time)
     }
 }
 
-/* The age of the VM's oldest request. */
+/* Returns the age of the VM's oldest pending disk request, or 0 if there is none. */
 static sim_time wait_of(const struct trial *trial, uint32_t vm)
 {
     struct vm_instance *instance =
@@ -36,8 +41,9 @@ static sim_time wait_of(const struct trial *trial, uint32_t vm)
     return guest != NULL ? guest_longest_disk_wait(guest) : 0;
 }
 
-/* F2. Without `harm` it learns how long requests wait anyway. A look at all VMs in each NOTICED_NS
- * finds each wait that counts. */
+/* Advances the trial by LOOK_NS and records unusually long waits in `harm` (F2). If `harm` is
+ * NULL, measures the usual waits instead. VMs that are not waiting are polled only once per
+ * NOTICED_NS, which still finds every wait that counts. */
 static void step(struct failures *all, struct failure_harm *harm)
 {
     trial_wait(&all->trial, LOOK_NS);
@@ -53,7 +59,7 @@ static void step(struct failures *all, struct failure_harm *harm)
     }
 }
 
-/* Starts an item that is ON_CALL. */
+/* Starts the ON_CALL timeline item with this name now. */
 static void call(struct trial *trial, const char *name)
 {
     const uint32_t item =
@@ -62,7 +68,7 @@ static void call(struct trial *trial, const char *name)
     trial_wait(trial, 2);
 }
 
-/* Returns by VM whether it works. */
+/* Returns an array that says for each VM whether it works. */
 static bool *list_working(const struct trial *trial)
 {
     bool *works =
@@ -71,6 +77,7 @@ static bool *list_working(const struct trial *trial)
     return works;
 }
 
+/* Starts the checkup with this name, and steps the trial until the checkup ends. */
 static void check_up(struct failures *all, const char *name, struct failure_harm *harm)
 {
     const struct judge_health *health = judge_health(all->trial.judge);
@@ -81,12 +88,14 @@ static void check_up(struct failures *all, const char *name, struct failure_harm
     }
 }
 
+/* Returns what the checkups have found wrong, or "". */
 static const char *wrong_of(const struct trial *trial)
 {
     return trial->now < LONGEST_NS ? judge_health(trial->judge)->wrong : "the checkup does not end";
 }
 
-/* To be freed. */
+/* Returns the YAML list of the trial's ON_CALL items: one fault per case, and the checkups. The
+ * caller frees it. */
 static char *write_items(const struct failures *all)
 {
     char *text = NULL;
@@ -137,6 +146,7 @@ bool failure_trial_start(struct failures *all)
     return true;
 }
 
+/* Adds the stalls, disk errors and outages that the judge has recorded to `vms`. */
 static void note_harm(const struct trial *trial, struct noticed *vms)
 {
     const struct judge_health *health = judge_health(trial->judge);
@@ -152,7 +162,8 @@ static void note_harm(const struct trial *trial, struct noticed *vms)
     }
 }
 
-/* F3: a checkup is content with one answer from each disk. */
+/* Waits, for at most HANGS_NS, until the pending requests of the working VMs have ended (F3). A
+ * checkup does not ensure that, because it needs only one answer from each disk. */
 static void await_requests(struct failures *all, const bool *works, struct failure_harm *harm)
 {
     const struct trial *trial = &all->trial;
@@ -165,12 +176,14 @@ static void await_requests(struct failures *all, const bool *works, struct failu
     }
 }
 
-/* Returns by VM whether it works without the part. */
+/* Runs the trial while the part is down, and records the harm. Returns an array that says for
+ * each VM whether it works without the part. */
 static const bool *do_without(struct failures *all, struct scenario_part part,
                               struct failure_harm *harm)
 {
     const struct trial *trial = &all->trial;
-    /* No failover brings back what lay on a drive outside of a pool, so a brief check awaits none. */
+    /* No failover can recover the data of a drive outside of a pool, so a brief check does not
+     * wait for one. */
     const bool is_lost = all->is_brief && part.kind == SCENARIO_DISK &&
                          !trial->scenario->disks[part.index]->is_pooled;
     check_up(all, is_lost ? "plain" : "without", harm);
@@ -207,9 +220,9 @@ const struct failure_harm *failure_trial_try(struct failures *all, const struct 
     const bool all_work =
         memcmp(works, all->worked, trial->scenario->vm_count * sizeof *works) == 0;
     if (!all->is_brief && (all->tries_each || all_work)) {
-        call(trial, fault); /* the event of a fault that acts ends it */
-        check_up(all, all_work ? "after" : "plain",
-                 harm); /* VMs that were down are no bystanders */
+        call(trial, fault); /* Firing the event of an active fault ends the fault. */
+        /* VMs that were down cannot be required to be unharmed. */
+        check_up(all, all_work ? "after" : "plain", harm);
         await_requests(all, works, harm);
         note_harm(trial, harm->vms);
     }

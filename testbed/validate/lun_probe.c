@@ -14,9 +14,12 @@
 struct call {
     struct probe_port *port;
     enum lun_command command;
-    uint64_t key, other_key; /* a key is also the byte of its member's pattern */
+    /* Reservation keys. A member's key is also the byte that fills its pattern. */
+    uint64_t key, other_key;
 };
 
+/* Writes the member's pattern to the test page, or reads the page and compares it with the other
+ * member's pattern. */
 RT_BLOCKS static enum rt_error transfer(struct rt *rt, const struct call *call, rt_time deadline)
 {
     bool writes = call->command == PROBE_WRITE;

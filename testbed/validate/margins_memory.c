@@ -1,33 +1,36 @@
-/* testbed/validate/margins_memory.c - how many more VMs, and how much more memory of its VMs, a
- * cluster bears without any one node.
+/* testbed/validate/margins_memory.c - finds a cluster's memory headroom: how many more VMs, or
+ * how much more memory per VM, still fit after any one node fails.
  *
- * The cluster itself decides: each amount is tried in a crash. The search follows the node that has
- * been the worst so far, and what it finds is then tried on all others. So the margin has survived
- * the crash of every node, and one step more has failed in the crash of the node that is named. */
+ * Each amount is tested by simulating a crash. The search crashes the node whose loss has been
+ * the worst so far, and then verifies the result against all other nodes. So the reported
+ * headroom has survived the crash of every node, and one step more has failed in the crash of
+ * the node that the report names. */
 #include "testbed/validate/trial.h"
 
 #include "testbed/language/scenario_vms.h"
 
 #include <stdlib.h>
 
-#define MORE_VMS_MAX 200 /* or as many as there are */
+#define MORE_VMS_MAX 200 /* The search limit, unless the cluster already has more VMs than this. */
 #define PERCENT_MAX  400
 
 struct search {
     struct validator *v;
     struct trial_growth growth;
-    int64_t *amount; /* in `growth` */
+    int64_t *amount; /* The field of `growth` that the search varies. */
     int64_t most;
-    uint32_t worst; /* a member */
+    uint32_t worst; /* The member whose crash has left the least headroom so far. */
 };
 
+/* Returns whether the cluster, grown by `amount`, tolerates the crash of the member `lost`. */
 static bool bears(struct search *search, int64_t amount, uint32_t lost)
 {
     *search->amount = amount;
     return first_fatal_crash(search->v, 1U << lost, &search->growth) == MEMBER_NONE;
 }
 
-/* Steps away from the guess grow until the answer changes, and then the rest is halved. */
+/* Returns the largest amount below `too_much` that tolerates the crash of the worst member. The
+ * search moves away from `guess` in doubling steps until the answer changes, and then bisects. */
 static int64_t largest_borne(struct search *search, int64_t guess, int64_t too_much)
 {
     int64_t borne = 0, step = 1;
@@ -41,6 +44,8 @@ static int64_t largest_borne(struct search *search, int64_t guess, int64_t too_m
     return borne;
 }
 
+/* Returns the largest amount that tolerates the crash of any member that is not vital, and
+ * updates `worst`. */
 static int64_t find_margin(struct search *search, int64_t guess)
 {
     struct validator *v = search->v;
@@ -65,10 +70,10 @@ static int by_size(const void *one, const void *other)
     return (a > b) - (a < b);
 }
 
-/* What arithmetic says, for the first guess. */
+/* The memory totals from which the first guess is calculated. */
 struct sums {
     int64_t vm_count, median_bytes, used_bytes, spare_bytes;
-    uint32_t largest; /* of the members that may fail, or MEMBER_NONE */
+    uint32_t largest; /* The non-vital member with the most memory, or MEMBER_NONE. */
 };
 
 static struct sums add_up(struct validator *v)

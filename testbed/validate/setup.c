@@ -60,7 +60,8 @@ static void draft_close(struct draft *draft)
     }
 }
 
-/* Trials start from the resolved text, so that taking VMs away changes no role of a network. */
+/* Rebuilds the draft `resolved` from the current scenario. Trials start from the resolved text,
+ * so that removing VMs does not change the role of any network. */
 static void resolve(struct validator *v)
 {
     const struct scenario_options options = {.directory = v->scenario->directory};
@@ -93,11 +94,11 @@ void setup_keep_steps(struct yaml_node *root, enum setup_step last)
     for (uint32_t step = last + 1; step < STEP_TIMELINE; step++) {
         yaml_tree_remove(root, steps[step].key);
     }
-    if (last < STEP_STORAGE) { /* sites may name arrays */
+    if (last < STEP_STORAGE) { /* Sites may name arrays. */
         yaml_tree_remove(root, "sites");
         yaml_tree_remove(root, "file-servers");
     }
-    if (last < STEP_VMS) { /* it may name VMs as domain controllers */
+    if (last < STEP_VMS) { /* A cluster's `failover` may name VMs as domain controllers. */
         setup_remove_key(root, "clusters", "failover");
     }
 }
@@ -113,7 +114,8 @@ static bool is_lasting_hardware_fault(const struct scenario_fault *fault)
            fault->connection.from.kind != SCENARIO_VM && fault->connection.to.kind != SCENARIO_VM;
 }
 
-/* V1 of validation.h. */
+/* Returns whether the timeline item at `node` counts as configuration: a lasting hardware fault
+ * or a configuring action at 0s (V1 of validation.h). */
 static bool is_configuration(const struct scenario *written, const struct yaml_node *node)
 {
     for (uint32_t i = 0; i < written->item_count; i = scenario_next_listed(written, i)) {
@@ -142,6 +144,7 @@ static void keep_configuration(const struct scenario *written, struct yaml_node 
     }
 }
 
+/* Removes every list item below `parent` that has this source position. */
 static void remove_item_at(struct yaml_node *parent, struct source_place place)
 {
     parent->last_child = NULL;
@@ -158,12 +161,15 @@ static void remove_item_at(struct yaml_node *parent, struct source_place place)
     }
 }
 
+/* Returns whether a range that ends at `end_bytes` needs the timeline to enlarge the disk. Disks
+ * are numbered from 1. */
 static bool lies_in_growth(const struct scenario_vm *vm, int64_t disk, int64_t end_bytes)
 {
     return vm->disks[disk - 1].grown_bytes > 0 && end_bytes > vm->disks[disk - 1].size_bytes;
 }
 
-/* Without the timeline no disk grows, so what guests would do in the new part of one is left out. */
+/* Removes the I/O loads and ledgers that use the added part of an enlarged disk, because no disk
+ * is enlarged without the timeline. */
 static void remove_loads_of_growth(const struct scenario *whole, struct yaml_node *root)
 {
     for (uint32_t i = 0; whole != NULL && i < whole->vm_count; i++) {
@@ -202,6 +208,7 @@ struct stage {
     bool with_configuration;
 };
 
+/* Reduces the tree to the set-up steps of the struct stage in `context`. */
 static void cut_to_stage(const void *context, struct arena *arena, struct yaml_node *root,
                          struct diagnostics *diagnostics)
 {
@@ -212,7 +219,8 @@ static void cut_to_stage(const void *context, struct arena *arena, struct yaml_n
     propose_cluster(stage->v, arena, root, diagnostics);
     setup_keep_steps(root, stage->last);
     remove_loads_of_growth(stage->v->whole, root);
-    if (stage->v->proposed_nodes != NULL) { /* both sites may be among them */
+    /* The proposed nodes may include both sites of a replica. */
+    if (stage->v->proposed_nodes != NULL) {
         setup_remove_key(root, "vms", "replica");
     }
     if (stage->with_configuration && yaml_tree_get(root, "timeline") != NULL) {
@@ -222,6 +230,7 @@ static void cut_to_stage(const void *context, struct arena *arena, struct yaml_n
     }
 }
 
+/* Makes the VMs on the proposed cluster's nodes VMs of that cluster. */
 static void cluster_the_vms(const void *context, struct arena *arena, struct yaml_node *root,
                             struct diagnostics *diagnostics)
 {
@@ -259,6 +268,7 @@ static void fail_step(struct validator *v, enum setup_step step, const char *err
         ->detail = errors;
 }
 
+/* Replaces `v->scenario` and returns true, unless `scenario` is NULL. */
 static bool replace_scenario(struct validator *v, struct scenario *scenario)
 {
     if (scenario != NULL) {
@@ -346,7 +356,8 @@ bool setup_alone(struct validator *v, struct validator *alone)
     for (uint32_t i = 0; i < own->vm_count; i++) {
         const uint32_t index = scenario_find(v->scenario, own->vms[i].name).index;
         alone->vm_members[i] = v->vm_members[index];
-        own->vms[i].source = v->scenario->vms[index].source; /* it tells what the file left open */
+        /* The original source shows which keys the file omitted. */
+        own->vms[i].source = v->scenario->vms[index].source;
     }
     return true;
 }
@@ -396,14 +407,14 @@ static void cut_timeline(const void *context, struct arena *arena, struct yaml_n
 
 void setup_load_replicas(struct validator *v)
 {
-    const char *errors = NULL; /* setup.steps tells them */
+    const char *errors = NULL; /* The check setup.steps reports these errors. */
     v->replicated = draft_load(
         v, &v->file, &(struct scenario_edit){.change = cut_timeline, .context = v->whole}, &errors);
 }
 
 void setup_check_as_lone_hosts(struct validator *v, void (*check)(struct validator *v))
 {
-    const char *errors = NULL; /* setup.steps tells them */
+    const char *errors = NULL; /* The check setup.steps reports these errors. */
     struct validator lone = *v;
     lone.proposed_nodes = NULL;
     lone.resolved = (struct draft){0};

@@ -49,13 +49,14 @@ uint32_t trial_quorate_members(const struct trial *trial)
     return set;
 }
 
-/* ---- life ---- */
+/* ---- starting and ending a trial ---- */
 
 struct derivation {
     const struct validator *v;
     struct trial_plan plan;
 };
 
+/* Edits the resolved tree into the scenario that the trial's plan describes. */
 static void derive(const void *context, struct arena *arena, struct yaml_node *root,
                    struct diagnostics *diagnostics)
 {
@@ -74,7 +75,8 @@ static void derive(const void *context, struct arena *arena, struct yaml_node *r
     if (plan->growth != NULL) {
         trial_grow(derivation->v, plan->growth, arena, root, diagnostics);
     }
-    /* Small trials have sizes of their own. With idle guests a scale saves little, and blurs margins. */
+    /* Trials without the file's VMs, or with a test VM, have their own small sizes and are not
+     * scaled. With idle guests, a scale saves little time and makes the headroom less accurate. */
     if (plan->last_step < STEP_VMS || plan->vm != NULL ||
         (derivation->v->written->scale == SCALE_AUTO && plan->load != TRIAL_LOADED)) {
         yaml_tree_remove(root, "scale");
@@ -82,7 +84,8 @@ static void derive(const void *context, struct arena *arena, struct yaml_node *r
         yaml_set(arena, diagnostics, root,
                  arena_print(arena, "scale=%lld", (long long)derivation->v->validation->scale));
     }
-    if (plan->last_step == STEP_CLUSTER) { /* only VMs need them, and formatting takes time */
+    /* Only VMs need volumes, and formatting them takes time. */
+    if (plan->last_step == STEP_CLUSTER) {
         setup_remove_key(root, "clusters", "volumes");
     }
     if (!plan->with_replicas) {
@@ -156,7 +159,7 @@ void trial_end(struct trial *trial)
 {
     char why[256];
     bool closed = run_finish(trial->run, why, sizeof why);
-    SIM_ASSERT(closed); /* it has no outputs */
+    SIM_ASSERT(closed); /* A trial writes no output that could fail. */
     run_free(trial->run);
     scenario_free(trial->scenario);
 }
@@ -195,7 +198,8 @@ void trial_run_jobs(struct trial *trial, struct trial_job *jobs, uint32_t count)
         while (jobs[i].running && trial->now - began < JOB_LIMIT_NS) {
             trial_wait(trial, SIM_MS + (trial->now - began) / 8);
         }
-        if (jobs[i].running) { /* its task must not outlive the caller's storage */
+        /* Power the node off, because the task must not outlive the caller's memory. */
+        if (jobs[i].running) {
             world_set_power(trial->world, trial->v->nodes.items[jobs[i].member], false, 0);
             jobs[i].error = RT_TIMED_OUT;
         }

@@ -1,6 +1,7 @@
 /* testbed/validate/trial.h - a run that is derived from the configuration, and driven by a check.
  *
- * Guests are idle unless it has a `load`, nothing is balanced, and all nodes are members from the start. */
+ * In a trial, guests are idle unless the plan has a `load`, load balancing is off, and all nodes
+ * are members from the start. */
 #ifndef ORRERY_TESTBED_VALIDATE_TRIAL_H
 #define ORRERY_TESTBED_VALIDATE_TRIAL_H
 
@@ -8,29 +9,33 @@
 #include "testbed/validate/checks.h"
 #include "testbed/world/world.h"
 
-/* What the cluster is given beyond its file. */
+/* The VMs and memory that a trial adds to the cluster of the file. */
 struct trial_growth {
     int64_t more_vms, vm_bytes;
-    int64_t percent; /* more memory for each VM, and more demand */
-    bool is_light;   /* without disks in files, boot times and isolation */
+    int64_t percent; /* The increase of each VM's memory and memory demand. */
+    bool is_light;   /* Saves time by omitting disk files, boot times and isolation periods. */
 };
 
 enum trial_load {
     TRIAL_IDLE,
-    TRIAL_RARE_WRITES, /* each disk gets a write in TRIAL_WRITE_GAP_S */
-    TRIAL_LOADED, /* the guests' own load, and a write a second; with a scale, as few as above */
+    TRIAL_RARE_WRITES, /* Each disk gets one write every TRIAL_WRITE_GAP_S. */
+    /* The guests' own load plus one write a second. A scale thins these writes, at most down to
+     * the rate above. */
+    TRIAL_LOADED,
 };
-#define TRIAL_WRITE_GAP_S 16 /* a checkup demands answers only from a disk that is used so often */
+/* A checkup requires answers only from disks that are used at least this often. */
+#define TRIAL_WRITE_GAP_S 16
 
 struct trial_plan {
-    /* With STEP_STORAGE no software uses the LUNs, so that a check can. */
+    /* The last set-up step that the trial includes. With STEP_STORAGE no node software uses the
+     * LUNs, so a check can access them directly. */
     enum setup_step last_step;
-    const char *vm;     /* the keys of TEST_VM, in YAML; or NULL */
-    const char *action; /* in YAML, done at trial_action_time; or NULL */
-    const char *items;  /* a list of further items of the timeline, in YAML; or NULL */
+    const char *vm;     /* The keys of TEST_VM in YAML, or NULL for no test VM. */
+    const char *action; /* An action in YAML that starts at trial_action_time, or NULL. */
+    const char *items;  /* A YAML list of additional timeline items, or NULL. */
     bool with_replicas;
     enum trial_load load;
-    const struct trial_growth *growth; /* or NULL */
+    const struct trial_growth *growth; /* NULL if the cluster does not grow. */
 };
 #define TEST_VM "validation-vm"
 
@@ -40,37 +45,43 @@ struct trial {
     struct run *run;
     struct world *world;
     const struct judge *judge;
-    uint32_t item; /* of the plan's action */
+    uint32_t item; /* The timeline index of the plan's action. */
     sim_time now;
 };
 
-/* Builds it and powers it on. After false there is nothing to end, and the check has a finding
- * unless the plan has a growth, which need not fit, or it is interrupted. */
+/* Builds the trial's world and powers it on. On failure, returns false and leaves nothing to
+ * end. The check then gets a finding, unless the validation is interrupted or the plan has a
+ * growth, which is allowed not to fit. */
 bool trial_start(struct trial *trial, struct validator *v, struct trial_plan plan);
 void trial_wait(struct trial *trial, sim_time ns);
 void trial_end(struct trial *trial);
-/* As jobs_run. A signal interrupts the validation. */
+/* trial_run_copies runs jobs in forked processes, like jobs_run. A signal that stops them
+ * interrupts the validation. */
 struct jobs_options;
 void trial_run_copies(struct validator *v, const struct jobs_options *options);
 
-/* When a healthy cluster has certainly formed; and how long it may take to get over a loss. */
+/* Returns a time by which a healthy cluster has certainly formed. */
 sim_time trial_action_time(const struct validator *v);
-sim_time trial_regroup_time(const struct validator *v); /* without the isolation of VMs */
+/* Returns how long the cluster may take to recover from a loss, not counting the isolation of
+ * VMs. */
+sim_time trial_regroup_time(const struct validator *v);
+/* Returns trial_regroup_time plus the longest isolation period of the cluster's VMs. */
 sim_time trial_recovery_time(const struct validator *v, const struct scenario *scenario);
-/* The set of members that have quorum. */
+/* Returns the set of members that have quorum. */
 uint32_t trial_quorate_members(const struct trial *trial);
 
-/* Something for a node to do, in a task. */
+/* A function to run in a task on a member's node. */
 struct trial_job {
     uint32_t member;
     enum rt_error (*work)(struct rt *rt, void *context);
     void *context;
-    /* Results. WRONG_STATE: the node does not run. */
+    /* trial_run_jobs sets these fields. `error` is RT_WRONG_STATE if the node is not running. */
     bool running;
     enum rt_error error;
 };
-/* Starts all at the same instant, and returns when none is left. */
+/* Starts all jobs at the same instant, and returns when each has ended or timed out. */
 void trial_run_jobs(struct trial *trial, struct trial_job *jobs, uint32_t count);
+/* Runs `work` as a single job on the member, and returns its result. */
 enum rt_error trial_call(struct trial *trial, uint32_t member,
                          enum rt_error (*work)(struct rt *rt, void *context), void *context);
 
@@ -79,17 +90,21 @@ static inline struct world_machine *trial_node(const struct trial *trial, uint32
     return world_machine(trial->world, trial->v->nodes.items[member]);
 }
 
-/* For trial.c: adds guests to the VMs of a tree that have dynamic memory. */
+/* For trial.c: gives each VM of the tree that has dynamic memory a guest with a constant memory
+ * demand. */
 void trial_add_demands(const struct validator *v, int64_t percent_more, struct arena *arena,
                        struct yaml_node *root, struct diagnostics *diagnostics);
-/* For trial.c: leaves guests their use of disks and processors, and lets them write to idle disks. */
+/* For trial.c: keeps the guests' processor and memory load, and with TRIAL_LOADED their disk
+ * load. Adds periodic writes to their disks. */
 void trial_keep_load(const struct validator *v, enum trial_load load, struct arena *arena,
                      struct yaml_node *root, struct diagnostics *diagnostics);
 /* For trial.c: applies a growth to a tree. */
 void trial_grow(const struct validator *v, const struct trial_growth *growth, struct arena *arena,
                 struct yaml_node *root, struct diagnostics *diagnostics);
+/* Returns `bytes` increased by `percent`, with the increase rounded up to a multiple of 2 MiB. */
 int64_t trial_grown_bytes(int64_t bytes, int64_t percent);
-/* The memory of the cluster's VMs; of dynamic ones the demand, when all together need most. */
+/* Returns the total memory of the cluster's running VMs. A VM with dynamic memory counts with
+ * its demand at the time of the highest total demand. */
 int64_t trial_needed_bytes(const struct validator *v);
 
 #endif

@@ -1,5 +1,5 @@
-/* testbed/validate/trial_growth.c - changes the tree of a trial as a cluster grows, and takes from
- * it what costs time and does not decide whether VMs find memory. */
+/* testbed/validate/trial_growth.c - adds VMs and memory to the tree of a trial, and removes
+ * settings that cost time but do not affect whether the VMs fit. */
 #include "testbed/language/load/yaml_set.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_vms.h"
@@ -15,7 +15,8 @@ int64_t trial_grown_bytes(int64_t bytes, int64_t percent)
     return bytes + (more + GRAIN_BYTES - 1) / GRAIN_BYTES * GRAIN_BYTES;
 }
 
-/* Returns whether the VM may still need a shared volume. */
+/* Removes the VM's disks from `keys` if all of them are files. Returns whether the VM may still
+ * need a shared volume. */
 static bool drop_files(const struct scenario *scenario, const struct scenario_vm *vm,
                        struct yaml_node *keys)
 {
@@ -29,6 +30,8 @@ static bool drop_files(const struct scenario *scenario, const struct scenario_vm
     return files > 0 && files < vm->disk_count;
 }
 
+/* Removes disk files, boot times, isolation periods and unneeded volumes, to make the trial
+ * faster. */
 static void lighten(const struct validator *v, struct arena *arena, struct yaml_node *root,
                     struct diagnostics *diagnostics)
 {
@@ -73,7 +76,7 @@ void trial_grow(const struct validator *v, const struct trial_growth *growth, st
         if (vm->cluster != v->cluster) {
             continue;
         }
-        if (yaml_tree_get(vm->source, "node") == NULL) { /* the loader spreads these anew */
+        if (yaml_tree_get(vm->source, "node") == NULL) { /* The loader places these VMs again. */
             yaml_tree_remove(yaml_tree_get(yaml_tree_get(root, "vms"), vm->name), "node");
         }
         if (growth->percent > 0) {

@@ -1,12 +1,12 @@
-/* testbed/validate/trial_load.c - keeps the disk load of guests in a trial, and adds writes
- * by which a stall of each disk shows. */
+/* testbed/validate/trial_load.c - keeps the disk load of guests in a trial, and adds writes that
+ * reveal a stall of any disk. */
 #include "testbed/validate/trial.h"
 
 #include "testbed/language/scenario_vms.h"
 
 #include <string.h>
 
-#define LOADS_MAX 16U /* of a guest */
+#define LOADS_MAX 16U /* The maximum number of I/O loads of a guest. */
 
 static struct yaml_node *parse(struct arena *arena, struct diagnostics *diagnostics,
                                const char *text)

@@ -1,18 +1,21 @@
-/* testbed/validate/trial_memory.c - gives the idle guests of a trial the demand of the real ones.
+/* testbed/validate/trial_memory.c - gives the idle guests of a trial the memory demand of the
+ * real guests.
  *
- * A trial is short, so each guest demands what it does at the time when all together need most. */
+ * A trial is short, so each guest gets a constant demand: its demand at the time when the total
+ * of all guests peaks. */
 #include "testbed/language/load/yaml_set.h"
 #include "testbed/language/scenario_memory.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/validate/trial.h"
 
-#define CHANGES_MAX 1000u /* of the demand that are looked at */
+#define CHANGES_MAX 1000u /* The maximum number of demand changes that are examined. */
 
 static int64_t demand_at(const struct scenario_vm *vm, sim_time at, sim_time *until)
 {
     return phases_value(&vm->guest.demand.phases.decided, scenario_base_demand(vm), at, until);
 }
 
+/* Returns the time at which the total demand of the VMs with dynamic memory is highest. */
 static sim_time busiest_time(const struct scenario *scenario)
 {
     sim_time at = 0, busiest = 0;

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What has to be there for a check to make sense. */
+/* The precondition of a check. */
 enum need {
     NEEDS_NOTHING,
     NEEDS_HOSTS,
@@ -18,17 +18,17 @@ enum need {
     NEEDS_CLUSTER,
     NEEDS_QUORUM,
     NEEDS_VMS,
-    NEEDS_REPLICAS /* it is left out of a file that has none */
+    NEEDS_REPLICAS /* The check is omitted if the file has no replicas. */
 };
 
 struct check_row {
     const char *name;
     void (*run)(struct validator *v);
     enum need need;
-    const char *summary; /* unless the check has figures to give */
+    const char *summary; /* The default summary, which a check may replace with its figures. */
 };
 
-/* The first ones are about the whole file; the others run for each cluster. */
+/* The first FILE_CHECKS rows check the whole file; the other rows run once for each cluster. */
 #define FILE_CHECKS 7u
 static const struct check_row checks[] = {
     {"setup.steps", check_steps, NEEDS_NOTHING, "set up hosts, storage, cluster and VMs in turn"},
@@ -230,6 +230,7 @@ static bool has_replica(const struct scenario *written)
     return false;
 }
 
+/* Returns why the precondition is not met, or NULL if it is met. */
 static const char *why_skipped(const struct validator *v, enum need need)
 {
     static const enum setup_step steps[] = {[NEEDS_STORAGE] = STEP_STORAGE,
@@ -257,6 +258,7 @@ static const char *why_skipped(const struct validator *v, enum need need)
     return need == NEEDS_VMS && !has_vm(v) ? "the cluster has no VMs" : NULL;
 }
 
+/* Returns whether `only` names the check or its group. */
 static bool is_named(const struct check_row *row, const char *only)
 {
     size_t length = strlen(only);
@@ -264,7 +266,7 @@ static bool is_named(const struct check_row *row, const char *only)
            (row->name[length] == 0 || row->name[length] == '.');
 }
 
-/* The set of the needs of the checks with that name; empty if there is none. */
+/* Returns the set of preconditions of the checks that `only` names, or 0 if it names no check. */
 static uint32_t needs_of(const char *only)
 {
     uint32_t needs = 0;
@@ -274,6 +276,7 @@ static uint32_t needs_of(const char *only)
     return needs;
 }
 
+/* Returns whether `only` selects the check, or a check that depends on its results. */
 static bool is_wanted(const struct check_row *row, const char *only)
 {
     if (only == NULL || row->run == check_steps || is_named(row, only)) {
@@ -294,7 +297,8 @@ void show_progress(const struct validator *v)
     }
 }
 
-/* In the trials of these, other clusters would only cost time. */
+/* Returns whether the check runs without the file's other clusters, which would only slow its
+ * trials down. */
 static bool runs_alone(const struct check_row *row)
 {
     return row->run == check_redundancy || row->run == check_migration ||
@@ -313,7 +317,8 @@ static void run_trials(struct validator *v, const struct check_row *row)
     }
 }
 
-/* V5. Only the summary of single failures says how far it got. */
+/* Marks a check as interrupted (V5). Only the check of single failures keeps its summary, which
+ * says how far it got. */
 static void cut_short(struct validation *validation, struct check *check)
 {
     const bool has_rows = check == validation->failures.check && validation->failures.table != NULL;
@@ -361,7 +366,7 @@ static void check_cluster(struct validator *v, uint32_t index)
     const char *name = WORDS(v, "%s", cluster->name);
     struct arena *arena = &v->validation->arena;
     if (cluster->nodes.count == 0 || cluster->nodes.count > MEMBERS_MAX) {
-        return; /* setup.steps has said so */
+        return; /* The check setup.steps has reported this error. */
     }
     v->cluster = index;
     v->nodes = cluster->nodes;

@@ -4,10 +4,12 @@
  *
  *  V1. The file's timeline is not run. Only lasting faults and bindings at 0s count, as a part of
  *      the configuration.
- *  V2. What the loader refuses is a finding, and the steps before that one are still tested.
+ *  V2. A set-up step that the loader refuses becomes a finding, and the earlier steps are still
+ *      tested.
  *  V3. A check that could not be carried out is never reported as passed.
  *  V4. The same file gives the same report.
- *  V5. After an interruption, what was found stays, and each check that has not ended is UNKNOWN. */
+ *  V5. After an interruption, the findings so far are kept, and each check that has not ended is
+ *      UNKNOWN. */
 #ifndef ORRERY_TESTBED_VALIDATION_H
 #define ORRERY_TESTBED_VALIDATION_H
 
@@ -17,7 +19,8 @@
 
 #include <signal.h>
 
-/* From the best to the worst. SKIPPED: it does not apply. UNKNOWN: a trial could not be built. */
+/* The results of a check, from the best to the worst. SKIPPED means that the check does not
+ * apply, and UNKNOWN that a trial could not be built. */
 enum check_result {
     CHECK_SKIPPED,
     CHECK_PASS,
@@ -32,29 +35,30 @@ struct finding_part {
     const char *name;
 };
 
-/* The parts, followed by the problem, make a sentence. */
+/* A problem that a check has found. The names in `parts`, followed by `problem`, form a
+ * sentence. */
 struct finding {
     struct finding *next;
     enum check_result result;
     struct finding_part *parts;
     const char *problem, *remedy;
-    const char *detail; /* the loader's messages, or NULL */
-    int64_t size;       /* the figure in `problem`, for check_finds_worst */
+    const char *detail; /* The loader's messages, or NULL. */
+    int64_t size;       /* The figure in `problem`, which check_finds_worst compares. */
 };
 
 struct check {
     struct check *next;
-    const char *name;    /* "network.mtu" */
-    const char *cluster; /* NULL: it is about the whole file */
+    const char *name;    /* A name such as "network.mtu". */
+    const char *cluster; /* NULL for a check of the whole file. */
     enum check_result result;
-    const char *summary; /* what was done, or why nothing was */
+    const char *summary; /* What the check did, or why it was skipped. */
     struct finding *findings;
 };
 
 struct listing {
     struct listing *next;
     const char *name, *cluster;
-    struct report_table *table; /* the first row has the headings */
+    struct report_table *table; /* The first row holds the headings. */
 };
 
 enum margin_kind {
@@ -66,16 +70,17 @@ enum margin_kind {
     MARGIN_KINDS
 };
 
-/* How much more the configuration bears: VMs, percent of memory, bytes, bits a second. */
+/* A headroom: how much more load the configuration tolerates. Depending on `kind`, `value` is in
+ * VMs, percent of memory, bytes, or bits per second. */
 struct margin {
     struct margin *next;
     enum margin_kind kind;
-    const char *part; /* that sets the limit: a cluster, a place, a line */
+    const char *part; /* The cluster, place or line that sets the limit. */
     int64_t value;
     const char *sentence;
 };
 
-/* It grows in the validation's arena. Start with {0}. */
+/* A list of names that grows in the validation's arena. Initialize it with {0}. */
 struct names {
     const char **items;
     uint32_t count;
@@ -85,41 +90,46 @@ struct names {
 struct vital_part {
     struct vital_part *next;
     const char *name, *noun;
-    const char *vms; /* that stay down, in words; NULL if a like part was tried in its place */
+    /* The VMs that stay down, as text; NULL if a similar part was tried instead. */
+    const char *vms;
     uint32_t vm_count;
 };
 
-/* What is known of single failures. Each pointer may be NULL. */
+/* The results about single failures. Each pointer may be NULL. */
 struct failure_report {
     const struct check *check;
     struct vital_part *vital;
-    bool lacks_memory;          /* so a cable that drives VMs off their host may be vital too */
-    const char *rest;           /* a sentence about the other failures */
-    const char *lead;           /* a sentence with the number of vital parts */
-    struct names sentences;     /* that follow it */
-    struct report_table *table; /* one of the listings */
+    /* VMs did not fit after a host's crash, so a cable whose loss moves VMs off their host may
+     * be vital too. */
+    bool lacks_memory;
+    const char *rest;           /* A sentence about the failures that leave no VM down. */
+    const char *lead;           /* A sentence that gives the number of single points of failure. */
+    struct names sentences;     /* The sentences that follow `lead`. */
+    struct report_table *table; /* The full table, which the validation's `listings` own. */
     struct report_table *short_table;
-    const char *note; /* on how to read them */
+    const char *note; /* A note on how to read the tables. */
 };
 
 struct validation {
     struct arena arena;
     const char *file;
-    enum check_result result; /* the worst */
-    int64_t scale;            /* of the tests with the VMs of the file */
-    bool has_proposal;        /* a cluster was tested that the file does not have */
+    enum check_result result; /* The worst result of any check. */
+    int64_t scale;            /* The scale of the trials that run the file's VMs. */
+    bool has_proposal;        /* A cluster that is not in the file was tested. */
     bool was_interrupted;
     struct failure_report failures;
     struct check *checks;
     struct listing *listings;
-    struct margin *margins; /* those of memory, cluster by cluster; then the others by kind */
+    /* The memory headroom of each cluster, followed by the other headroom by kind. */
+    struct margin *margins;
 };
 
 struct validation_progress {
-    const char *check, *cluster; /* the second is NULL in a check of the whole file */
-    uint32_t step, step_count;   /* from 1; checks that are skipped count too */
-    uint32_t trial;              /* of this check, from 1; 0 as the check begins */
-    uint32_t trial_count;        /* 0: not known */
+    const char *check, *cluster; /* `cluster` is NULL in a check of the whole file. */
+    /* The check's number, from 1, and the total. Skipped checks count too. */
+    uint32_t step, step_count;
+    uint32_t trial; /* The trial's number within the check, from 1; 0 when the check begins. */
+    uint32_t trial_count; /* 0 if the number of trials is unknown. */
     bool seeks_margins;
     uint32_t vm_count;
 };
@@ -130,19 +140,23 @@ struct validation_options {
     size_t length;
     struct scenario_options scenario;
     uint32_t cell;
-    /* The `nodes` of a cluster to propose. NULL: all, if the file has no cluster. */
+    /* The `nodes` of a cluster to propose. If this is NULL and the file has no cluster, all
+     * nodes are proposed. */
     const char *nodes;
-    /* The name of a check or of its group ("storage"); NULL: all. Those that others build on run anyway. */
+    /* The name of the check or group ("storage") to run, or NULL for all. Checks on which the
+     * selected checks depend run too. */
     const char *only;
-    /* Unless NULL, called as each check and each of its trials begins. */
+    /* The progress callback, or NULL. It is called when each check and each trial begins. */
     validation_look *look;
     void *look_context;
-    uint32_t jobs; /* single failures that are tried at once; 0: one for each processor */
-    /* V5: the number of a signal, from the caller's handler or from the validation's own. May be NULL. */
+    uint32_t jobs; /* The number of single failures tried in parallel; 0 means one per processor. */
+    /* Where the caller's handler, or the validation itself, stores the number of an interrupting
+     * signal (V5). May be NULL. */
     volatile sig_atomic_t *signal;
 };
 
-/* NULL, with the errors printed, if `only`, or a key or value of the file, cannot be understood. */
+/* Runs the checks and returns their results. Prints the errors and returns NULL if `only`, or a
+ * key or value of the file, cannot be understood. */
 struct validation *validation_run(const struct validation_options *options, FILE *errors);
 void validation_free(struct validation *validation);
 

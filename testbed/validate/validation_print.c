@@ -11,7 +11,7 @@
 #include <string.h>
 
 #define PARTS_NAMED 8u
-#define SHORT_ROWS  20u /* of an inventory that is shown with the checks */
+#define SHORT_ROWS  20u /* Longer inventory tables are printed only in verbose output. */
 #define INDENT      6u
 
 static const struct {
@@ -71,7 +71,7 @@ static struct report_text headline_of(const struct validation *validation)
     return text;
 }
 
-/* Those that follow the headline. */
+/* Calls `print` for each sentence that follows the headline. */
 static void each_sentence(const struct validation *validation, FILE *out,
                           void (*print)(FILE *, const char *))
 {
@@ -91,7 +91,7 @@ static void each_sentence(const struct validation *validation, FILE *out,
     }
 }
 
-/* The worst first. */
+/* Calls `print` for each finding, the worst results first. */
 static void each_finding(const struct validation *validation, FILE *out,
                          void (*print)(FILE *, const struct check *, const struct finding *))
 {
@@ -113,7 +113,8 @@ static void count_row(void *count, uint32_t number, const char *const *cells, ui
     *(uint32_t *)count = number;
 }
 
-/* The checks of each cluster, and then those tables of its inventory that have up to `rows_max` rows. */
+/* For the whole file and for each cluster, prints a heading, the table of checks, and the
+ * inventory tables that have at most `rows_max` rows. */
 static void each_table(const struct validation *validation, uint32_t rows_max, FILE *out,
                        void (*heading)(FILE *, const char *),
                        void (*print)(FILE *, const struct report_table *))
@@ -234,7 +235,8 @@ static void html_element(FILE *out, const char *tag, const char *text)
     fprintf(out, "</%s>\n", tag);
 }
 
-/* Words of the scenario stand between backquotes. */
+/* Prints a remedy as a paragraph. Text between backquotes is scenario syntax, and becomes a
+ * <code> element. */
 static void html_remedy(FILE *out, const char *text)
 {
     fputs("<p><b>What to change:</b> ", out);
@@ -339,6 +341,7 @@ struct json_rows {
     char keys[REPORT_TABLE_COLUMNS][REPORT_FIGURE_BYTES];
 };
 
+/* Appends a table row as a JSON object. Row 0 holds the headings, which become the keys. */
 static void json_row(void *context, uint32_t number, const char *const *cells, uint32_t count,
                      const char *note)
 {
@@ -377,7 +380,8 @@ static json_t *json_margins(const struct margin *margin)
     return all;
 }
 
-/* Null unless they were looked for. */
+/* Returns the names of the single points of failure as an array, or JSON null if the search for
+ * them was skipped or inconclusive. */
 static json_t *json_vital_parts(const struct failure_report *failures)
 {
     if (failures->lead == NULL || failures->check->result == CHECK_SKIPPED) {

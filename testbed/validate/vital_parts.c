@@ -6,11 +6,13 @@
 
 #include <string.h>
 
-#define PARTS_TOLD_SINGLY 4U /* of more, those of one kind share a sentence */
+/* With more parts than this, parts of the same kind share one sentence. */
+#define PARTS_TOLD_SINGLY 4U
 
 void names_add(struct validation *validation, struct names *names, const char *name)
 {
-    if ((names->count & (names->count - 1)) == 0) { /* it is full at each power of two */
+    /* The array grows whenever the count is 0 or a power of two. */
+    if ((names->count & (names->count - 1)) == 0) {
         const char **more =
             (const char **)arena_alloc(&validation->arena, (names->count + 1) * sizeof *more * 2);
         for (uint32_t i = 0; i < names->count; i++) {
@@ -34,7 +36,7 @@ void check_vital_part(struct validator *v, struct scenario_part part, const char
     const char *name = part_shown(v->scenario, part);
     if (part.kind == SCENARIO_DISK &&
         v->scenario->disks[part.index]->machine.kind == SCENARIO_SAN) {
-        noun = "disk group"; /* it stands for many drives and their RAID */
+        noun = "disk group"; /* An array's disk models many drives and their RAID. */
     }
     struct vital_part **at = &v->validation->failures.vital;
     while (*at != NULL && (strcmp((*at)->name, name) != 0 || strcmp((*at)->noun, noun) != 0)) {
@@ -51,7 +53,8 @@ void check_vital_part(struct validator *v, struct scenario_part part, const char
     }
 }
 
-/* NULL if an earlier part's sentence tells of this one. */
+/* Returns the sentence that reports the part and, with `joins`, all other parts of its kind.
+ * Returns NULL if an earlier part's sentence covers it. */
 static const char *sentence_of(struct validator *v, const struct vital_part *part, bool joins)
 {
     const struct vital_part *worst = part;

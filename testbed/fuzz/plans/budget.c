@@ -7,7 +7,7 @@
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_storage.h"
 
-/* The node, client, array or network that a part belongs to; otherwise the part itself. */
+/* Returns the node, client, array or network that a part belongs to, or else the part itself. */
 static struct scenario_part owner_of(const struct scenario *scenario, struct scenario_part part)
 {
     uint32_t network;
@@ -21,10 +21,10 @@ static struct scenario_part owner_of(const struct scenario *scenario, struct sce
     case SCENARIO_LUN:
     case SCENARIO_SHARE:
         return scenario_place(scenario, part).server;
-    case SCENARIO_LINE: /* it cuts off its second network */
+    case SCENARIO_LINE: /* A failed line cuts off its second network. */
         return (struct scenario_part){SCENARIO_NETWORK,
                                       scenario->lines[part.index].between.items[1]};
-    case SCENARIO_ONE_SWITCH: /* teams go on without it */
+    case SCENARIO_ONE_SWITCH: /* A network with NIC teams survives the loss of one switch. */
         network = scenario->switches[part.index].network;
         return scenario_team_size(&scenario->networks[network].team) > 1
                    ? part
@@ -34,6 +34,7 @@ static struct scenario_part owner_of(const struct scenario *scenario, struct sce
     }
 }
 
+/* Returns whether `down` lists a part with the same owner as `part`, or the site of that owner. */
 static bool is_hit(const struct scenario *scenario, const struct scenario_parts *down,
                    struct scenario_part part)
 {

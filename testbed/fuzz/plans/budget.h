@@ -1,7 +1,9 @@
-/* testbed/fuzz/plans/budget.h - how much may be down at once, if the system is still to survive.
+/* testbed/fuzz/plans/budget.h - the fault budget: how many parts may be down at once in a system
+ * that must survive.
  *
- *  B1. A node counts as down with any of its links or disks, and when all the switches that carry
- *      its heartbeats are. A witness counts as down with any part of its machine or array.
+ *  B1. A node counts as down if any of its links or disks is down, or if all switches that carry
+ *      its heartbeats are down. A witness counts as down if any part of its machine or array is
+ *      down.
  *  B2. Each cluster keeps a majority of its votes. Of the nodes outside clusters, one may be down. */
 #ifndef ORRERY_TESTBED_BUDGET_H
 #define ORRERY_TESTBED_BUDGET_H
@@ -10,8 +12,8 @@
 
 #define BUDGET_QUORUM (-1)
 
-/* Whether all these parts may be down together. `nodes_max` is BUDGET_QUORUM for B2, or a limit
- * on nodes that replaces it. */
+/* Returns whether all these parts may be down at the same time. `nodes_max` is BUDGET_QUORUM to
+ * apply B2, or else the number of nodes that may be down. */
 bool budget_allows(const struct scenario *scenario, const struct scenario_parts *down,
                    int64_t nodes_max);
 

@@ -14,7 +14,8 @@ const char *const catalog_family_names[FAMILIES] = {
     [FAMILY_SETTINGS] = "settings", [FAMILY_CALLS] = "calls",
 };
 
-/* A fault that takes no time also has a `for`, because oracles judge recovery only after its end. */
+/* Even an instantaneous fault has a `for`, because the oracles judge recovery only after a fault
+ * has ended. */
 const struct catalog_row catalog[] = {
     {"link-down", FAMILY_NETWORK, SCENARIO_LINK, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 6,
      "fault: {link: $T, down: true, for: $D}"},
@@ -125,7 +126,8 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, crash: true, for: $D}"},
     {"node-reboot", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_TAKES_DOWN, 3,
      "fault: {machine: $T, reboot: true, for: 1ms}"},
-    /* Outside a cluster nobody else starts the VM that would notice what its disk has lost. */
+    /* Outside a cluster nothing restarts the VM, and only a running VM notices what its disk has
+     * lost. */
     {"reboot-and-start", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_TAKES_DOWN, 3,
      "fault: {machine: $T, reboot: true, for: 1ms}; power: {machine: $V, do: power-on}"},
     {"node-freeze", FAMILY_MACHINE, SCENARIO_NODE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 6,
@@ -292,7 +294,7 @@ const struct catalog_row catalog[] = {
     {"again", FAMILY_ADMIN, SCENARIO_ACTION, CATALOG_MOVES_VM, 2, "$A"},
 
     {"force-quorum", FAMILY_FORCE, SCENARIO_NODE, CATALOG_DISTURBS, 2, "force-quorum: $T"},
-    /* It does not end by itself: the others may need this node to form a cluster. */
+    /* The effect does not end by itself: the other nodes may need this node to form a cluster. */
     {"prevent-quorum", FAMILY_FORCE, SCENARIO_NODE, CATALOG_TAKES_DOWN | CATALOG_STOPS_NODE, 2,
      "fault: {machine: $T, crash: true, for: $D}; prevent-quorum: $T"},
     {"force-luns", FAMILY_FORCE, SCENARIO_VM, CATALOG_DISTURBS, 1,
@@ -385,7 +387,7 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, clock-<offset|offset|strobe>: <|-><300ms|3s|20s>, for: $D}"},
     {"guest-drift", FAMILY_CLOCK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
      "fault: {machine: $T, clock-drift: <|-><500|10000>ppm, for: $D}"},
-    /* The second step of these two heals the disk (testbed/agents/agent_faults.c). */
+    /* In the next two rows, the second step repairs the disk (testbed/agents/agent_faults.c). */
     {"guest-disk-errors", FAMILY_DISK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
      "fault: {machine: $T, <read|write|write|write|flush>-errors: <30|100|100>%, for: $D}; fault: "
      "{machine: $T, reboot: true, for: 1ms}"},

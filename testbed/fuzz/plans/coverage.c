@@ -59,7 +59,8 @@ void coverage_note(struct coverage *coverage, const struct sighting *sighting, u
     bool again = feature->last_plan == number;
     feature->plans += !again;
     feature->last_plan = number;
-    /* Two probes can have one name. The earlier sighting wins, in whichever order they come. */
+    /* Two coverage marks can share a name. The mark that the run reached first wins, in
+     * whichever order they are reported. */
     if (plan != NULL &&
         (!again || feature->parent == NULL || sighting->at < feature->parent->moment)) {
         struct plan_parent parent = {.plan = *plan, .moment = sighting->at};
@@ -68,9 +69,11 @@ void coverage_note(struct coverage *coverage, const struct sighting *sighting, u
     }
 }
 
+/* Returns the feature's weight in the choice of a parent (C3), or 0 if it has no parent. */
 static uint64_t weight_of(const struct feature *feature)
 {
-    /* Probes were placed by somebody who knows the code, and transitions are many. */
+    /* Coverage marks weigh most, because somebody who knows the code placed them. Transitions
+     * weigh least, because there are many. */
     static const uint64_t weights[FEATURE_KINDS] = {
         [FEATURE_PROBE] = 16,     [FEATURE_RECORD] = 8, [FEATURE_STATE] = 2,
         [FEATURE_TRANSITION] = 1, [FEATURE_DEPTH] = 2,

@@ -32,7 +32,7 @@ static bool has_key(const struct yaml_node *node, const char *key)
 
 /* ---- times ---- */
 
-/* 0 if there is no such node. */
+/* Parses the node as a time. Returns 0 if the node is NULL or holds no time. */
 static sim_time time_of(const struct yaml_node *node)
 {
     char why[QUANTITY_ERROR_BYTES];
@@ -40,7 +40,7 @@ static sim_time time_of(const struct yaml_node *node)
     return node != NULL && quantity_parse(QUANTITY_TIME, node->text, &time, why) ? time : 0;
 }
 
-/* The value of `key` in a timeline item or in its action, or NULL. */
+/* Returns the value of `key` in a timeline item or in its action, or NULL. */
 static struct yaml_node *item_value(const struct yaml_node *item, const char *key)
 {
     struct yaml_node *value = yaml_tree_get(item, key);
@@ -51,7 +51,7 @@ static struct yaml_node *item_value(const struct yaml_node *item, const char *ke
     return value;
 }
 
-/* The value of a 1 in the place of the time's first digit. */
+/* Returns the largest power of ten that does not exceed `time`, and at least 1. */
 static sim_time magnitude(sim_time time)
 {
     sim_time unit = 1;
@@ -61,7 +61,7 @@ static sim_time magnitude(sim_time time)
     return unit;
 }
 
-/* The next smaller one of 1, 2, 5, 10, 20, ... */
+/* Returns the largest value of the series 1, 2, 5, 10, 20, ... that is below `time`. */
 static sim_time step_down(sim_time time)
 {
     sim_time unit = magnitude(time - 1);
@@ -71,8 +71,9 @@ static sim_time step_down(sim_time time)
     return time > 2 * unit ? 2 * unit : unit;
 }
 
-/* Each candidate has fewer digits, or one digit and a smaller value, so shrinking ends. Nothing
- * reads more easily than one second, so shorter times are only rounded. */
+/* Adds edits that simplify the time in `node`. Each candidate has fewer significant digits, or
+ * one digit and a smaller value, so shrinking terminates. One second is the easiest value to
+ * read, so shorter times are only rounded. */
 static void add_times(struct edits *edits, struct yaml_node *node)
 {
     sim_time time = time_of(node);
@@ -95,7 +96,8 @@ static void add_times(struct edits *edits, struct yaml_node *node)
     }
 }
 
-/* Faults that depend on their distance from each other can only move together. */
+/* Adds edits that move all injected items earlier by the same amount, because a failure may
+ * depend on the intervals between its faults. */
 static void add_shifts(struct edits *edits, struct yaml_node *first)
 {
     sim_time earliest = SIM_NEVER;
@@ -123,8 +125,10 @@ static void add_item_edits(struct edits *edits, struct yaml_node *item, enum edi
         add_removal(edits, yaml_tree_get(item, "nth"));
         add_removal(edits, item_value(item, "direction"));
         add_removal(edits, item_value(item, "one-way"));
-        add_removal(edits, item_value(item, "new-order")); /* later checkups may then go */
-        if (item_value(item, "preempt") == NULL) {         /* whose start decides all its draws */
+        /* Later checkups may then become removable. */
+        add_removal(edits, item_value(item, "new-order"));
+        /* The start of a preemption seeds all its draws. */
+        if (item_value(item, "preempt") == NULL) {
             add_times(edits, yaml_tree_get(item, "at"));
         }
         add_times(edits, yaml_tree_get(item, "delay"));
@@ -154,6 +158,8 @@ static void add_subrange(struct edits *edits, struct yaml_node *node,
     add(edits, (struct edit){.kind = EDIT_RENAME, .node = node, .text = text});
 }
 
+/* Adds edits that shorten the node's key, if it is a range of names, to no fewer than
+ * `count_min` names. */
 static void add_subranges(struct edits *edits, struct yaml_node *node, uint32_t count_min)
 {
     struct name_range range;
@@ -171,7 +177,8 @@ static void add_subranges(struct edits *edits, struct yaml_node *node, uint32_t 
     add_subrange(edits, node, &range, 1, last);
 }
 
-/* A single setting stays, because its default is not simpler and may be far more work. */
+/* Adds a removal for each map, list and list element below `parent`. A single setting is not
+ * removed, because its default is no simpler and may be far more expensive to simulate. */
 static void add_details(struct edits *edits, const struct yaml_node *parent)
 {
     for (struct yaml_node *node = parent->first_child; node != NULL; node = node->next) {
@@ -182,6 +189,8 @@ static void add_details(struct edits *edits, const struct yaml_node *parent)
     }
 }
 
+/* Adds edits that remove a top-level section or its entries, except injected items. With
+ * `details`, nested values are removed too. */
 static void add_section(struct edits *edits, struct yaml_node *section, bool details)
 {
     const struct yaml_node *injected = sketch_injected(edits->sketch);
@@ -201,7 +210,8 @@ static void add_section(struct edits *edits, struct yaml_node *section, bool det
     }
 }
 
-/* A cluster keeps a majority even if each fault takes another node. */
+/* Adds edits that shorten ranges of nodes, leaving enough nodes for a majority even if each
+ * fault takes down a different node. */
 static void add_spare_nodes(struct edits *edits, const struct yaml_node *nodes)
 {
     for (struct yaml_node *node = nodes->first_child; node != NULL; node = node->next) {
@@ -209,12 +219,14 @@ static void add_spare_nodes(struct edits *edits, const struct yaml_node *nodes)
     }
 }
 
-/* What names other parts comes before them, so that one pass can remove both. */
+/* Adds the edits that shrink the world. Sections that refer to parts come before the sections
+ * that define them, so that one pass can remove both. Without `details`, clusters keep their
+ * redundancy. */
 static void add_world(struct edits *edits, bool details)
 {
     static const struct {
         const char *key;
-        bool redundancy; /* of a cluster */
+        bool redundancy; /* The section provides the redundancy of a cluster. */
     } sections[] = {
         {"expect", false},      {"timeline", false}, {"vms", false},     {"clients", false},
         {"clusters", true},     {"sites", true},     {"lines", true},    {"sans", true},
@@ -293,6 +305,8 @@ static void rename_below(struct yaml_node *node, const char *from, const char *t
     }
 }
 
+/* Applies EDIT_SET_TIED: sets the node, and the equal values under the same key in all injected
+ * items. */
 static void set_tied(struct sketch *sketch, const struct edit *edit)
 {
     const char *old = edit->node->text;

@@ -10,12 +10,15 @@
 #include <inttypes.h>
 #include <sys/param.h>
 
-#define LENGTH_NS_MIN     (3 * SIM_S)
-#define ENCORE_NS         (4 * SIM_S)
-#define ENCORE_FAULTS_MIN 6U /* so that its orders leave room for faults */
+#define LENGTH_NS_MIN (3 * SIM_S)
+#define ENCORE_NS     (4 * SIM_S)
+/* The least `faults_max` at which added actions leave room for faults. */
+#define ENCORE_FAULTS_MIN 6U
 #define RUSH_LEAD_NS      (100 * SIM_MS)
-#define RUSH_BYTES        (INT64_C(1) << 20) /* that a load moves in a second of it, at most */
-#define RUSH_REQUESTS     INT64_C(120)       /* likewise, of all loads together */
+/* The most bytes per second of one load during an I/O burst. */
+#define RUSH_BYTES (INT64_C(1) << 20)
+/* The most requests per second of one load; all loads share twice this. */
+#define RUSH_REQUESTS INT64_C(120)
 
 struct episode episode_of(const struct plan_rules *rules, uint32_t seed)
 {
@@ -26,7 +29,7 @@ struct episode episode_of(const struct plan_rules *rules, uint32_t seed)
         (seed % HARD_SETTINGS_ROUND == 1 && turn % 4 == 0) || window < LENGTH_NS_MIN) {
         return (struct episode){0, window, SIM_NEVER, false};
     }
-    /* Multiples of the golden ratio. */
+    /* Multiples of the golden ratio spread the ends of consecutive turns evenly. */
     sim_time end = (window + length) / 1024 * ((turn * UINT32_C(0x9e3779b9)) >> 22);
     end = roundup(MAX(end, length / 2), 100 * SIM_MS);
     if (seed % HARD_SETTINGS_ROUND == 2 && (rules->families >> FAMILY_ADMIN & 1U) != 0 &&
@@ -38,9 +41,10 @@ struct episode episode_of(const struct plan_rules *rules, uint32_t seed)
     return (struct episode){begin, MIN(end, window), end < window ? end : SIM_NEVER, false};
 }
 
-/* ---- the cut ---- */
+/* ---- shortening the timeline ---- */
 
-/* QUANTITY_ABSENT unless it has a plain one. */
+/* Returns the item's value under `key`, or QUANTITY_ABSENT if it is missing or not a plain
+ * quantity. */
 static int64_t quantity_at(const struct yaml_node *item, const char *key, enum quantity_kind kind)
 {
     char error[QUANTITY_ERROR_BYTES];
@@ -51,6 +55,8 @@ static int64_t quantity_at(const struct yaml_node *item, const char *key, enum q
     return is_plain ? value : QUANTITY_ABSENT;
 }
 
+/* Removes the item if it starts at or after `cut`, and otherwise drops its repetitions from
+ * `cut` on. */
 static void cut_item(struct sketch *sketch, struct yaml_node *item, sim_time cut)
 {
     sim_time at = quantity_at(item, "at", QUANTITY_TIME);
@@ -64,7 +70,9 @@ static void cut_item(struct sketch *sketch, struct yaml_node *item, sim_time cut
     }
 }
 
-/* Returns the scenario, or NULL with the sketch as it was if the rest needs what would be left out. */
+/* Removes the items from `cut` on, and also all items with `when` unless `keeps_conditions` is
+ * set. Returns the loaded scenario. If the remaining items need a removed item, restores the
+ * sketch and returns NULL. */
 static struct scenario *cut_timeline(struct sketch *sketch, sim_time cut, bool keeps_conditions)
 {
     struct yaml_node *before = sketch_save(sketch);
@@ -85,9 +93,10 @@ static struct scenario *cut_timeline(struct sketch *sketch, sim_time cut, bool k
     return scenario;
 }
 
-/* ---- the rush ---- */
+/* ---- the I/O burst ("rush") ---- */
 
-/* When one of the episode's orders starts. */
+/* Returns the start time of a random order in the shortened timeline, or the timeline's `begin`
+ * if it has no order. */
 static sim_time draw_order(const struct scenario *scenario, struct episode episode,
                            struct chance chance)
 {
@@ -102,7 +111,8 @@ static sim_time draw_order(const struct scenario *scenario, struct episode episo
     return at;
 }
 
-/* Most orders are over between two requests of a guest that is cheap to simulate. */
+/* Raises the guests' request rate for 1.5 s, starting just before `at`. A guest that is cheap to
+ * simulate makes so few requests that most orders would finish between two of them. */
 static void add_rush(struct sketch *sketch, const struct scenario *scenario, sim_time at)
 {
     int64_t loads = 0, bytes = 1;

@@ -1,4 +1,5 @@
-/* testbed/fuzz/plans/hard_settings.c - the table of hard settings, and how they get into a sketch. */
+/* testbed/fuzz/plans/hard_settings.c - the tables of stress settings, and the code that adds
+ * them to a sketch. */
 #include "testbed/fuzz/plans/hard_settings.h"
 
 #include "rt/thresholds.h"
@@ -21,14 +22,16 @@
 #define MIB         (INT64_C(1) << 20)
 
 struct row {
-    const char *path; /* of maps. `*`: each child */
-    /* A map that lacks this key is left alone. With it, a row may replace it. After `!`, a map that
-     * has it is left alone. */
+    const char *path; /* The path of the maps to change; `*` matches every child. */
+    /* A key that a map must have to be changed, or NULL. The row may replace this key's value.
+     * With a leading `!`, the map must lack the key. */
     const char *needs;
-    const char *choices[CHOICES_MAX]; /* the loader may refuse one; then the next is tried */
+    /* Alternative settings; if the loader rejects one, the next is tried. */
+    const char *choices[CHOICES_MAX];
 };
 
-/* The sizes are no powers of two, so that requests cross the boundaries of blocks and bursts. */
+/* Settings for equipment and I/O loads. Most sizes are not powers of two, so that requests cross
+ * the boundaries of blocks and bursts. */
 static const struct row rows[] = {
     {"nodes/*/disks/*", NULL, {"lazy-cache: true"}},
     {"nodes/*/disks/*", NULL, {"model: flash", "model: sas-7200"}},
@@ -54,7 +57,8 @@ static const struct row rows[] = {
     {"clusters/*/volumes/*", NULL, {"write-through: false", "backup-redirects: false"}},
 };
 
-/* Each is drawn for a third of the worlds, and leads into code that the usual value never reaches. */
+/* Policy settings that lead into code which the usual values never reach. Each row is drawn for
+ * a third of the worlds with stress settings. */
 static const struct row policies[] = {
     {"vms/*", "!cluster", {"starts-with-node: true"}},
     {"vms/*", "!cluster", {"starts-with-node: true, stop-action: save"}},
@@ -80,7 +84,7 @@ static const struct row policies[] = {
      "cluster",
      {"failover: {protected-networks: true}", "backup-service: false", "state-file: always"}},
     {"clusters/*/volumes/*", NULL, {"after-full: stay-paused"}},
-    /* Writes meet others that no flush has covered yet. */
+    /* In a small span, writes overlap earlier writes that are not yet flushed. */
     {"vms/*/guest/io/*", "span", {"span: 32KiB"}},
     {"clusters/*/volumes/*",
      NULL,
@@ -88,7 +92,7 @@ static const struct row policies[] = {
       "pause-after: 3s, pause-limit: 3s"}},
 };
 
-/* Likewise, for a sixth. */
+/* Rarer settings. Each row is drawn for a sixth of the worlds with stress settings. */
 static const struct row rarities[] = {
     {"",
      NULL,
@@ -146,6 +150,8 @@ static struct yaml_node *parse_map(struct sketch *sketch, const char *settings)
     return sketch_parse(sketch, arena_print(&sketch->arena, "{%s}", settings));
 }
 
+/* Adds the change's settings to one map, if the map satisfies `needs` and has none of the other
+ * keys yet. */
 static void change_map(struct change *change, struct yaml_node *map)
 {
     struct yaml_node *first = parse_map(change->sketch, change->settings)->first_child;
@@ -168,7 +174,8 @@ static void change_map(struct change *change, struct yaml_node *map)
     change->made = true;
 }
 
-/* `disks: [10GiB]` and `volumes: {One: array/vms}` */
+/* Expands the shorthands in `disks: [10GiB]` and `volumes: {One: array/vms}` into maps, so that
+ * keys can be added. */
 static void spell_out(struct sketch *sketch, const struct yaml_node *parent,
                       struct yaml_node *child)
 {
@@ -184,6 +191,7 @@ static void spell_out(struct sketch *sketch, const struct yaml_node *parent,
     }
 }
 
+/* Applies the change to every map that `path` matches below `node`. */
 static void change_below(struct change *change, struct yaml_node *node, const char *path)
 {
     size_t length = strcspn(path, "/");
@@ -200,6 +208,7 @@ static void change_below(struct change *change, struct yaml_node *node, const ch
     }
 }
 
+/* Returns whether the sketch loads. If it does not, restores the saved tree `before`. */
 static bool keep_if_valid(struct sketch *sketch, struct yaml_node *before)
 {
     struct scenario *scenario = sketch_load_tree(sketch);
@@ -211,6 +220,8 @@ static bool keep_if_valid(struct sketch *sketch, struct yaml_node *before)
     return true;
 }
 
+/* Applies the change at `path`, and undoes it if the sketch no longer loads. Returns whether a
+ * change was kept. */
 static bool try_change(struct change change, const char *path)
 {
     struct sketch *sketch = change.sketch;
@@ -225,8 +236,9 @@ bool hard_settings_try(struct sketch *sketch, const char *path, const char *need
     return try_change((struct change){sketch, needs, settings, false}, path);
 }
 
-/* A ledger writes single pages. Its guest gets large or odd requests behind it: in a small span, or
- * all over the rest of the disk. */
+/* Gives each guest that has a ledger, which writes only single pages, a load of large or oddly
+ * sized requests. The load covers a small span after the ledgers or, with `all_over`, the rest
+ * of the disk. */
 static void add_requests(struct sketch *sketch, uint64_t choice, bool all_over)
 {
     static const char *const loads[] = {
@@ -251,7 +263,7 @@ static void add_requests(struct sketch *sketch, uint64_t choice, bool all_over)
     (void)try_change((struct change){sketch, "ledgers", io, false}, "vms/*/guest");
 }
 
-/* The most that the file of a disk takes on its volume at the start. */
+/* Returns an upper bound on the initial size of the disk's file on its volume. */
 static int64_t first_bytes(const struct scenario_vm *vm, const struct scenario_vm_disk *disk)
 {
     bool is_vhdx = disk->as != SCENARIO_AS_VHD && disk->as != SCENARIO_AS_FIXED_VHD;
@@ -263,7 +275,7 @@ static int64_t first_bytes(const struct scenario_vm *vm, const struct scenario_v
     return tables + (data > 0 ? data + (2 * block) : 0);
 }
 
-/* What all volumes together need for their files at the start, with a few blocks to spare. */
+/* Returns the space that the files of all volumes need at the start, with a few blocks to spare. */
 static int64_t needed_bytes(const struct scenario *scenario)
 {
     int64_t bytes = 0;
@@ -273,14 +285,16 @@ static int64_t needed_bytes(const struct scenario *scenario)
             bytes += scenario_place_of(scenario, &vm->disks[k]).holds_files
                          ? first_bytes(vm, &vm->disks[k])
                          : 0;
-            /* Replication that has no room for its logs stops, and no end of a fault mends that. */
+            /* Replication stops if it has no room for its logs, and does not recover when the
+             * faults end. */
             bytes += scenario->standby_count > 0 ? vm->disks[k].size_bytes + (16 * MIB) : 0;
         }
     }
     return (8 * MIB) + bytes + (bytes / 4);
 }
 
-/* The loader does not know how large a volume's files are, and a run refuses a volume that is too small. */
+/* Restores the saved tree `before` unless the sketch loads and the files fit on every volume.
+ * The loader does not know the sizes of the files, but a run rejects a volume that is too small. */
 static void keep_if_files_fit(struct sketch *sketch, struct yaml_node *before)
 {
     struct scenario *scenario = sketch_load_tree(sketch);
@@ -296,6 +310,7 @@ static void keep_if_files_fit(struct sketch *sketch, struct yaml_node *before)
     sketch->root = fits ? sketch->root : before;
 }
 
+/* Gives the VM disks the file format that `choice` selects, if the files then still fit. */
 static void change_format(struct sketch *sketch, uint64_t choice)
 {
     static const char *const formats[] = {"as: vhdx", "as: vhd", "as: fixed-vhd", "as: vhdx"};
@@ -307,7 +322,8 @@ static void change_format(struct sketch *sketch, uint64_t choice)
     }
 }
 
-/* Returns its number in the list, from 1. */
+/* Appends an item to the list under `key`, which is created if necessary. Returns the item's
+ * position, counted from 1. */
 static uint32_t append(struct sketch *sketch, struct yaml_node *map, const char *key,
                        const char *item)
 {
@@ -321,7 +337,8 @@ static uint32_t append(struct sketch *sketch, struct yaml_node *map, const char 
     return list->child_count;
 }
 
-/* Each guest with a disk gets another beside it. That ends just behind the border of a block, and its guest writes there. */
+/* Gives each guest that has a disk another disk in the same place. The new disk ends just past a
+ * block boundary, and the guest writes around that boundary. */
 static void add_odd_disks(struct sketch *sketch)
 {
     struct arena *arena = &sketch->arena;
@@ -349,7 +366,8 @@ static void add_odd_disks(struct sketch *sketch)
     keep_if_files_fit(sketch, before);
 }
 
-/* Memory is sent and saved in batches, of which a tiny VM fills not even one. */
+/* Enlarges the VMs' memory if the VMs are few and all tiny. Memory is sent and saved in batches,
+ * and a tiny VM does not fill even one batch. */
 static void enlarge_memory(struct sketch *sketch)
 {
     struct scenario *scenario = sketch_load_tree(sketch);
@@ -364,7 +382,8 @@ static void enlarge_memory(struct sketch *sketch)
     }
 }
 
-/* Disks become dynamic, and volumes have room for a few more blocks than these begin with. */
+/* Makes the disks dynamic, and sizes the volumes to only a few blocks more than the disks need
+ * at the start. */
 static void overcommit(struct sketch *sketch)
 {
     (void)try_change((struct change){sketch, "place", "as: vhd", false}, "vms/*/disks/*");
@@ -374,8 +393,8 @@ static void overcommit(struct sketch *sketch)
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         has_image |= scenario->volumes[i]->image != NULL;
     }
-    int64_t mebibytes =
-        needed_bytes(scenario) / MIB * scale_of(scenario); /* a file has full sizes */
+    /* A scenario file states unscaled sizes. */
+    int64_t mebibytes = needed_bytes(scenario) / MIB * scale_of(scenario);
     scenario_free(scenario);
     const char *size = arena_print(&sketch->arena, "size: %" PRId64 "MiB", mebibytes);
     if (!has_image) {
@@ -383,7 +402,8 @@ static void overcommit(struct sketch *sketch)
     }
 }
 
-/* Most are drawn, each from its least value to four times that. */
+/* Sets most thresholds to one, two or four times their minimum, unless the scenario has its own
+ * `thresholds`. */
 static void lower_thresholds(struct sketch *sketch, uint32_t seed)
 {
     const struct schema_map *map = schema_key_find(&schema_scenario, "thresholds")->map;
@@ -402,7 +422,8 @@ static void lower_thresholds(struct sketch *sketch, uint32_t seed)
     }
 }
 
-/* A small VM beside one of the others, with a disk where that has its first if the loader allows. */
+/* Adds a small VM to the cluster or node of an existing VM. If the loader allows it, the new VM
+ * gets a disk in the same place as that VM's first disk. */
 static void add_bystander(struct sketch *sketch, uint32_t seed)
 {
     struct scenario *scenario = sketch_load_tree(sketch);
@@ -436,7 +457,8 @@ static void add_bystander(struct sketch *sketch, uint32_t seed)
     scenario_free(scenario);
 }
 
-/* Each row with a chance of so many thirds. Unless `is_careful`, the sketch may not load afterwards. */
+/* Applies each row of the table with a probability of `thirds`/3. With `is_careful` every change
+ * is validated; otherwise the sketch may be invalid afterwards. */
 static void draw_rows(struct sketch *sketch, const struct row *table, size_t row_count,
                       struct chance chance, uint32_t thirds, bool is_careful)
 {
@@ -460,7 +482,9 @@ static void draw_rows(struct sketch *sketch, const struct row *table, size_t row
     }
 }
 
-/* Loading takes longer than most plans' faults, so all rows are first tried at once. */
+/* Applies random rows of the table, and keeps the sketch valid. Loading takes longer than
+ * simulating most plans' faults, so the rows are first tried all at once, and one by one only if
+ * that fails. */
 static void draw_table(struct sketch *sketch, const struct row *table, size_t row_count,
                        struct chance chance, uint32_t thirds)
 {
@@ -471,6 +495,7 @@ static void draw_table(struct sketch *sketch, const struct row *table, size_t ro
     }
 }
 
+/* Draws the stress settings for disks, arrays, memory and I/O loads. */
 static void change_equipment(struct sketch *sketch, uint32_t seed)
 {
     const struct chance chance = chance_key(seed, "fuzz.equipment", "");

@@ -76,7 +76,7 @@ struct scenario_part injection_target(const struct injection *injection,
     return injection_part(scenario, catalog[injection->row].target, injection->target);
 }
 
-/* $N */
+/* Returns $N: the node that `details` selects, or the next node if that is the target. */
 static struct scenario_part some_node(const struct injection *injection,
                                       const struct scenario *scenario)
 {
@@ -86,7 +86,9 @@ static struct scenario_part some_node(const struct injection *injection,
     return is_target ? injection_part(scenario, SCENARIO_NODE, node.index + 1) : node;
 }
 
-/* No undoing would start such VMs again, which only an expectation minds. */
+/* Returns whether the row would leave VMs off permanently in a scenario that has expectations.
+ * No undo step restarts the VMs that volume maintenance stops, which matters only to an
+ * expectation. */
 static bool stops_vms_for_good(const struct scenario *scenario, const struct catalog_row *row)
 {
     bool stops = false;
@@ -96,6 +98,7 @@ static bool stops_vms_for_good(const struct scenario *scenario, const struct cat
     return stops && scenario->expect_count > 0 && catalog_has(row, CATALOG_CLOSES_VOLUME);
 }
 
+/* Returns whether any node migrates over several connections. */
 static bool has_streams(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->node_count; i++) {
@@ -155,13 +158,15 @@ void injection_add_down(const struct injection *injection, const struct scenario
     }
 }
 
+/* Returns the part's name, quoted if it would be ambiguous in YAML. */
 static const char *name_of(struct writer *w, struct scenario_part part)
 {
     const char *name = scenario_part_name(w->scenario, part);
     return yaml_plain_ambiguity(name) != NULL ? arena_print(&w->sketch->arena, "'%s'", name) : name;
 }
 
-/* The nodes that are among these parts, or those that are not. */
+/* Returns a YAML list of the nodes that are in `parts` or, if `among` is false, of all other
+ * nodes. */
 static const char *node_list(struct writer *w, const struct scenario_parts *parts, bool among)
 {
     const char *list = "";
@@ -174,7 +179,8 @@ static const char *node_list(struct writer *w, const struct scenario_parts *part
     return arena_print(&w->sketch->arena, "[%s]", list);
 }
 
-/* $W, or $E for a target of that kind. */
+/* Returns $W (all VMs with an image) if `kind` is SCENARIO_VM. Otherwise returns $E (all nodes
+ * except the target and the nodes of clients). */
 static const char *guest_list(struct writer *w, enum scenario_part_kind kind, uint32_t target)
 {
     const char *list = "";
@@ -188,7 +194,7 @@ static const char *guest_list(struct writer *w, enum scenario_part_kind kind, ui
     return arena_print(&w->sketch->arena, "[%s]", list);
 }
 
-/* $X */
+/* Returns $X, the YAML list of all server VMs. */
 static const char *all_servers(struct writer *w)
 {
     const char *list = "";
@@ -201,7 +207,8 @@ static const char *all_servers(struct writer *w)
     return arena_print(&w->sketch->arena, "[%s]", list);
 }
 
-/* $Q */
+/* Returns $Q: all servers that keep data, or a random majority of them. For SCENARIO_NODE, the
+ * list names their nodes. */
 static const char *server_list(struct writer *w, enum scenario_part_kind kind)
 {
     const struct scenario *scenario = w->scenario;
@@ -221,7 +228,8 @@ static const char *server_list(struct writer *w, enum scenario_part_kind kind)
                                  : arena_print(&w->sketch->arena, "[%s]", vms);
 }
 
-/* Leases are only safe while clocks keep to the error that their cluster assumes. */
+/* Returns $P, a clock drift that every cluster tolerates. Leases are safe only while the clocks
+ * stay within the error that their cluster assumes. */
 static const char *allowed_drift(struct writer *w)
 {
     int64_t drift_ppb = QUANTITY_WHOLE_PPB / (w->scenario->cluster_count > 0 ? 5 : 100);
@@ -232,7 +240,8 @@ static const char *allowed_drift(struct writer *w)
                           arena_alloc(&w->sketch->arena, QUANTITY_TEXT_BYTES));
 }
 
-/* A shared volume or a share if there are any; else a LUN or a disk. Without those, the item does not load. */
+/* Returns $S: a shared volume or a share if there is any, or else a LUN or a disk. Failing that
+ * it returns a node, which makes the loader reject the item. */
 static struct scenario_part some_place(struct writer *w)
 {
     const struct scenario *scenario = w->scenario;
@@ -247,7 +256,8 @@ static struct scenario_part some_place(struct writer *w)
                           details);
 }
 
-/* A SCSI disk if there is one, for others cannot grow while the VM is on. */
+/* Returns $G, the keys that name a disk of the VM and its new size. A SCSI disk is preferred,
+ * because other disks cannot grow while the VM is on. */
 static const char *larger_disk(struct writer *w, const struct scenario_vm *vm)
 {
     uint32_t details = w->injection->details, chosen = 0;
@@ -256,14 +266,16 @@ static const char *larger_disk(struct writer *w, const struct scenario_vm *vm)
         chosen = i == 0 || vm->disks[disk].bus == SCENARIO_SCSI ? disk : chosen;
     }
     int64_t bytes = vm->disk_count > 0 ? vm->disks[chosen].size_bytes : 0;
-    /* A replica that is left smaller would be a fault that never ends. */
+    /* Keep the size unless the row resizes the replica too: a replica that stays smaller would
+     * be a permanent fault. */
     bool is_alone = vm->replica.site_count > 0 && !catalog_has_steps(&catalog[w->injection->row]);
     bytes = (bytes + (is_alone ? 0 : bytes / 4 * (1 + details / 7 % 4))) * w->scenario->divisor;
     return arena_print(&w->sketch->arena, "disk: %u, size: %" PRId64 "KiB", chosen + 1,
                        bytes / 1024);
 }
 
-/* $A: NULL unless it is an order that takes nothing down, and needs no other to undo it. */
+/* Returns $A, the item's action as YAML. Returns NULL unless the item is an order that takes
+ * nothing down and needs no other order to undo it. */
 static const char *action_again(const struct scenario_item *item, struct arena *arena)
 {
     static const char orders[] =
@@ -276,6 +288,7 @@ static const char *action_again(const struct scenario_item *item, struct arena *
                : NULL;
 }
 
+/* Returns the text for the pattern variable with this letter (see catalog.h). */
 static const char *variable(struct writer *w, char letter)
 {
     static const char *const latencies[] = {"100us", "10ms", "50ms", "200ms", "500ms",
@@ -334,7 +347,8 @@ static const char *variable(struct writer *w, char letter)
     }
 }
 
-/* One of "<a|b|c>", by reservoir sampling. */
+/* Returns a random alternative of the "<a|b|c>" that starts at `at`, chosen by reservoir
+ * sampling. */
 static const char *alternative(struct writer *w, const char *at)
 {
     const char *chosen = at + 1;
@@ -356,6 +370,7 @@ static const char *unused_name(struct writer *w)
     }
 }
 
+/* Returns the YAML keys that start the item at a call, at a time, or at a step of a migration. */
 static const char *trigger(struct writer *w, const struct injection_start *start)
 {
     static const char *const steps[][INJECTION_STEPS] = {
@@ -376,6 +391,7 @@ static const char *trigger(struct writer *w, const struct injection_start *start
                        sketch_time(w->sketch, start->delay));
 }
 
+/* Returns the pattern with all its variables and alternatives replaced. */
 static const char *fill_in(struct writer *w, const char *rest)
 {
     struct arena *arena = &w->sketch->arena;
@@ -388,7 +404,8 @@ static const char *fill_in(struct writer *w, const char *rest)
     return arena_print(arena, "%s%s", text, rest);
 }
 
-/* The folder of a VM without disks gets a large disk of its own, which is dear to mount. */
+/* Returns whether the row needs a snapshot folder for a VM that has neither disks nor a folder.
+ * Such a folder would get a large disk of its own, which is expensive to mount. */
 static bool needs_missing_disk(const struct injection *injection, const struct scenario *scenario)
 {
     struct scenario_part target = injection_target(injection, scenario);

@@ -1,6 +1,7 @@
 /* testbed/fuzz/plans/injection.h - one fault of a plan, and the timeline item that it becomes.
  *
- * It holds numbers instead of names, so that it can be bred, stored, and moved to another world. */
+ * An injection holds numbers instead of names, so that it can be mutated, stored, and moved to
+ * another world. */
 #ifndef ORRERY_TESTBED_INJECTION_H
 #define ORRERY_TESTBED_INJECTION_H
 
@@ -8,43 +9,51 @@
 #include "testbed/fuzz/plans/sketch.h"
 
 #define INJECTION_STEPS 4U
-#define INJECTION_STAYS 1 /* a duration that no draw gives: the item is written without `for` */
+/* A duration that is never drawn; it marks a permanent fault, without `for`. */
+#define INJECTION_STAYS 1
 
 struct injection_start {
     sim_time at;
-    /* If it waits for a step of a migration, and so starts some time after `at`: the migration's
-     * place in the timeline, from 1. Otherwise 0. */
+    /* If the fault waits for a step of a migration, this is the migration's timeline index plus
+     * 1, and the fault starts some time after `at`. Otherwise it is 0. */
     uint32_t move;
-    uint32_t step; /* below INJECTION_STEPS */
+    uint32_t step; /* The migration step to wait for, below INJECTION_STEPS. */
     sim_time delay;
-    /* If it waits for a call, which comes at `at`: the keys that say so. Otherwise NULL. Borrowed. */
+    /* The YAML keys of the trigger if the fault waits for a call, which is expected at `at`;
+     * otherwise NULL. The string is borrowed. */
     const char *call;
 };
 
 struct injection {
-    uint32_t row;     /* of the catalog */
-    uint32_t target;  /* an index, modulo the number of such parts */
-    uint32_t details; /* the index of $N, and the seed for the rest of its pattern */
+    uint32_t row;     /* An index into the catalog. */
+    uint32_t target;  /* The target's index, modulo the number of parts of its kind. */
+    uint32_t details; /* The index of $N, and the seed for the rest of the pattern. */
     struct injection_start start;
     sim_time duration;
 };
 
-/* The parts of a kind, or of CATALOG_MACHINE, by the numbers that `target` has; and back. */
+/* Returns the number of possible targets of this kind, which may be CATALOG_MACHINE. */
 uint32_t injection_target_count(const struct scenario *scenario, enum scenario_part_kind kind);
+/* Returns the part of this kind that has the target number `index`, modulo the number of such
+ * parts. */
 struct scenario_part injection_part(const struct scenario *scenario, enum scenario_part_kind kind,
                                     uint32_t index);
+/* Returns the machine's number among the targets of CATALOG_MACHINE. */
 uint32_t injection_machine(const struct scenario *scenario, struct scenario_part machine);
 
-/* Whether the scenario has all kinds of parts that the row names. The calls below require that. */
+/* Returns whether the scenario has all kinds of parts that the row needs. The functions below
+ * require a row that fits. */
 bool injection_fits(const struct scenario *scenario, const struct catalog_row *row);
 struct scenario_part injection_target(const struct injection *injection,
                                       const struct scenario *scenario);
-/* Its duration, or 0 if its pattern has none. */
+/* Returns the injection's duration, or 0 if its pattern has no duration or the fault is
+ * permanent. */
 sim_time injection_lasts(const struct injection *injection);
-/* Appends the parts that it takes down: at most two. */
+/* Appends to `down` the parts that the injection takes down, which are at most two. */
 void injection_add_down(const struct injection *injection, const struct scenario *scenario,
                         struct scenario_parts *down);
-/* For sketch_inject, in the sketch's arena. NULL if the item that it needs is not in the scenario. */
+/* Returns the injection's timeline items as YAML for sketch_inject, in the sketch's arena.
+ * Returns NULL if the scenario lacks an item or a disk that the injection needs. */
 const char *injection_text(const struct injection *injection, const struct scenario *scenario,
                            struct sketch *sketch);
 

@@ -1,14 +1,17 @@
-/* testbed/fuzz/plans/overlaps.c - faults that meet the recovery from another (P15). */
+/* testbed/fuzz/plans/overlaps.c - sequences in which one fault hits during the recovery from
+ * another (P15). */
 #include "testbed/fuzz/plans/planner.h"
 
 #include "testbed/language/scenario_vms.h"
 
 #define STEPS_MAX 3U
 
-/* Whose part a step takes: of a node that has a VM at first, of any node, or of an array. */
+/* The machine whose part a step targets: a node that initially hosts a VM, any node, or an
+ * array. */
 enum owner { OF_HOST, OF_ANY_NODE, OF_ARRAY, OWNERS };
 
-/* Times are in percent of a unit, which is drawn between `unit_ms` and twice that. */
+/* The fault sequences. `from` and `until` are percentages of a time unit, which is drawn between
+ * `unit_ms` and twice that. */
 static const struct overlap {
     uint32_t unit_ms;
     struct step {
@@ -23,7 +26,8 @@ static const struct overlap {
     {2000, {{"node-crash", OF_HOST, 0, 10}, {"disk-errors", OF_HOST, 5, 100}}},
     /* An array and a node lose power together, so that neither can tell what the other has lost. */
     {4000, {{"array-crash", OF_ARRAY, 0, 100}, {"node-crash", OF_ANY_NODE, 0, 100}}},
-    /* A node is fenced, and those who know that restart. It is back before it hears of it. */
+    /* A node is fenced, and the array that knows of the fence restarts. The node is back before
+     * it learns that it was fenced. */
     {20000,
      {{"node-unplugged", OF_HOST, 0, 100},
       {"isolation", OF_HOST, 5, 200},
@@ -41,7 +45,8 @@ static bool fits(const struct planner *p, const struct overlap *overlap)
     return does;
 }
 
-/* The scenario is loaded anew after each step. */
+/* Returns a copy of the part's name. A copy is needed because the scenario is reloaded after
+ * each step. */
 static const char *name_of(struct planner *p, enum scenario_part_kind kind, uint32_t index)
 {
     return arena_print(&p->sketch->arena, "%s",

@@ -26,9 +26,10 @@
 #define WORLD_ATTEMPTS  64U
 #define FEW_FAULTS      3U
 
-#define GUEST_FAILURES_MAX 3U /* which two nodes survive with the default limits */
+/* The guest failures that a VM on two nodes survives with the default limits. */
+#define GUEST_FAILURES_MAX 3U
 
-/* When the faults so far are over, if none has to wait. */
+/* Returns when the faults drawn so far end, assuming that no fault has to wait for its trigger. */
 static sim_time faults_end(const struct planner *p)
 {
     sim_time end = p->from;
@@ -40,14 +41,16 @@ static sim_time faults_end(const struct planner *p)
 
 sim_time planner_draw_start(struct planner *p)
 {
-    if (p->rules->has_servers && p->parent == NULL) { /* servers.h V6 */
+    /* Keep the faults close together (servers.h, V6). */
+    if (p->rules->has_servers && p->parent == NULL) {
         sim_time span = MAX(MIN(faults_end(p), p->plan.window_ns) - p->from, 0) + (SIM_S / 2);
         return p->from + (p->plan.count == 0 && draw(p, 3) > 0 ? 0 : draw_time(p, span));
     }
     return roundup(p->from, SIM_MS) + draw_time(p, MAX(p->plan.window_ns - p->from, 0));
 }
 
-/* From a blip to longer than the time-outs of heartbeats, leases and storage paths. */
+/* The durations range from a millisecond to more than the timeouts of heartbeats, leases and
+ * storage paths. */
 sim_time planner_draw_duration(struct planner *p)
 {
     if (p->rules->has_servers) {
@@ -61,9 +64,10 @@ sim_time planner_draw_duration(struct planner *p)
     return SIM_MS + draw_time(p, scales[draw(p, sizeof scales / sizeof scales[0])]);
 }
 
-/* ---- what ---- */
+/* ---- choosing faults and targets ---- */
 
-/* Moving a VM would break such an expectation without showing anything. */
+/* Returns whether an expectation refers to a VM's node. Moving a VM would break such an
+ * expectation without revealing a bug. */
 static bool expects_placement(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
@@ -103,7 +107,8 @@ static bool is_in_swarm(const struct catalog_row *row, uint32_t swarm)
            chance_hit(chance_key(swarm, "fuzz.row", row->name), 0, 2, 3);
 }
 
-/* P2. A swarm has many kinds of some families, mostly the weighty kinds, or only a few kinds. */
+/* A swarm has one of three styles: many fault kinds from some families, mostly the kinds with
+ * high weights, or only a few kinds (P2). */
 void planner_draw_swarm(struct planner *p)
 {
     enum { SOME_FAMILIES, WEIGHTY, FEW_KINDS, STYLES };
@@ -129,7 +134,7 @@ void planner_draw_swarm(struct planner *p)
     }
 }
 
-/* A part of this machine, if it has one of that kind. */
+/* The parts that belong to `machine` are recognized by their names up to the first slash. */
 uint32_t planner_draw_target(struct planner *p, uint32_t row, const char *machine)
 {
     uint32_t count = injection_target_count(p->scenario, catalog[row].target);
@@ -146,9 +151,10 @@ uint32_t planner_draw_target(struct planner *p, uint32_t row, const char *machin
     return target;
 }
 
-/* ---- when ---- */
+/* ---- choosing times ---- */
 
-/* Mostly one that has not started when new faults may. */
+/* Returns the index of a random timeline item, preferring items that start at or after
+ * `p->from`. */
 static uint32_t draw_item(struct planner *p)
 {
     uint32_t index = draw(p, p->scenario->item_count);
@@ -161,6 +167,8 @@ static uint32_t draw_item(struct planner *p)
     return index;
 }
 
+/* Sets `start` to a random step of the item if it is a migration, or else to shortly after the
+ * item's fixed start time, if it has one. */
 static void aim_at_item(struct planner *p, uint32_t index, struct injection_start *start)
 {
     const struct scenario_item *item = &p->scenario->timeline[index];
@@ -175,7 +183,8 @@ static void aim_at_item(struct planner *p, uint32_t index, struct injection_star
     }
 }
 
-/* Up to a second before or after it; each order of magnitude is as likely as the next. */
+/* Returns a random time up to about a second before or after `moment`. All orders of magnitude
+ * of the distance are equally likely. */
 static sim_time draw_near(struct planner *p, sim_time moment)
 {
     uint32_t scale_us = 16U << draw(p, 17);
@@ -184,7 +193,8 @@ static sim_time draw_near(struct planner *p, sim_time moment)
     return MAX(at, 0);
 }
 
-/* Other faults can delay a migration, so the time of those that wait for it is added behind theirs.
+/* Estimates when the fault window and all faults are over. Other faults can delay a migration,
+ * so the durations of faults that wait for a migration are added after the end of the others.
  * Faults that wait for the same step count once. */
 static sim_time healed_at(const struct planner *p)
 {
@@ -208,7 +218,8 @@ static sim_time healed_at(const struct planner *p)
     return healed + waiting;
 }
 
-/* Returns the name of the earlier fault's target, or "" if the next one should have another. */
+/* Times the fault `next` relative to an earlier fault. Returns the name of the earlier fault's
+ * target, or "" if `next` should get an independent target. */
 static const char *aim_at_fault(struct planner *p, const struct injection *earlier,
                                 struct injection *next)
 {
@@ -224,10 +235,12 @@ static const char *aim_at_fault(struct planner *p, const struct injection *earli
     case 2:
         *time = draw_near(p, *time);
         break;
-    case 3: /* While it lasts. */
+    case 3: /* The fault starts while the earlier fault lasts. */
         *time += draw_time(p, lasts);
         break;
-    case 4: /* While the system reacts to its start, or to its end. */
+    case 4:
+        /* The fault starts while the system reacts to the earlier fault's start or (default) its
+         * end. */
         *time += draw_time(p, planner_draw_duration(p));
         break;
     default:
@@ -236,7 +249,7 @@ static const char *aim_at_fault(struct planner *p, const struct injection *earli
     return scenario_part_name(p->scenario, injection_target(earlier, p->scenario));
 }
 
-/* What strikes during a migration concerns that migration, its VM and its destination. */
+/* Aims a fault that starts during a migration at that migration, its VM and its destination. */
 static void involve_move(struct planner *p, struct injection *next)
 {
     const struct scenario_migrate *move =
@@ -252,12 +265,15 @@ static void involve_move(struct planner *p, struct injection *next)
     }
 }
 
-/* Aiming at later moments would make the runs longer with each generation. */
+/* Returns whether the plan has a parent whose moment is early enough to aim a fault at. Aiming
+ * at later moments would make the runs longer with each generation. */
 static bool may_aim_at_parent(const struct planner *p)
 {
     return p->parent != NULL && p->parent->moment < healed_at(p) + REJOIN_NS;
 }
 
+/* Draws a fault from the current swarm. Its start is often aimed at the parent's moment, an
+ * earlier fault or a timeline item. */
 static struct injection draw_injection(struct planner *p)
 {
     struct injection next = {.row = planner_draw_row(p)};
@@ -272,7 +288,7 @@ static struct injection draw_injection(struct planner *p)
         uint32_t earlier = draw(p, p->plan.count);
         machine = aim_at_fault(p, &p->plan.injections[earlier], &next);
     } else if (p->scenario->cluster_count > 0 && p->from == 0 && draw(p, 6) == 0) {
-        next.start.at = draw_near(p, 0); /* while it forms */
+        next.start.at = draw_near(p, 0); /* The fault starts while the cluster forms. */
     } else if (p->scenario->item_count > 0 && draw(p, 3) > 0) {
         aim_at_item(p, draw_item(p), &next.start);
     }
@@ -288,12 +304,16 @@ static struct injection draw_injection(struct planner *p)
     return next;
 }
 
+/* Returns whether the first fault is sure to have ended, with time for its part to rejoin,
+ * before the second starts. */
 static bool is_over_before(const struct injection *first, const struct injection *second)
 {
     return first->start.move == 0 && first->duration != INJECTION_STAYS &&
            first->start.at + injection_lasts(first) + REJOIN_NS <= second->start.at;
 }
 
+/* Returns whether `next`, together with all faults that may overlap it, stays within the budget
+ * (P3). */
 static bool is_within_budget(const struct planner *p, const struct injection *next)
 {
     struct scenario_part parts[2 * PLAN_FAULTS_MAX];
@@ -321,7 +341,8 @@ static bool fails_guest(const struct injection *injection)
     return catalog_has(&catalog[injection->row], CATALOG_FAILS_GUEST);
 }
 
-/* A cluster gives up a VM whose guest fails too often, and that would be a fault that never ends. */
+/* Returns whether `next` would make one guest fail so often that its cluster gives up on the VM,
+ * which would be a permanent fault. */
 static bool exhausts_restarts(const struct planner *p, const struct injection *next)
 {
     if (!fails_guest(next)) {
@@ -337,6 +358,7 @@ static bool exhausts_restarts(const struct planner *p, const struct injection *n
 
 /* ---- the plan ---- */
 
+/* Moves the sketch's end so that the recovery time follows the last fault (P4). */
 static void set_end(struct planner *p)
 {
     if (p->rules->has_servers) {
@@ -350,13 +372,15 @@ static void set_end(struct planner *p)
                arena_print(&p->sketch->arena, "{at: %s}", sketch_time(p->sketch, end)));
 }
 
+/* Returns whether the fault would affect only a client of the servers (servers.h, V3). */
 static bool is_spared(const struct planner *p, const struct injection *next)
 {
     return p->rules->has_servers && catalog_uses(&catalog[next->row], 'T') &&
            servers_spare(p->scenario, injection_target(next, p->scenario));
 }
 
-/* With few servers, a common cause often draws the same target again. */
+/* Returns whether, in a world with servers, the plan already has this fault at this time. With
+ * few servers, a common-cause fault often draws the same target again. */
 static bool is_repeated(const struct planner *p, const struct injection *next)
 {
     bool is = false;
@@ -368,7 +392,8 @@ static bool is_repeated(const struct planner *p, const struct injection *next)
     return is;
 }
 
-/* False, and the scenario stays, if the loader refuses the sketch. */
+/* Reloads `p->scenario` from the sketch. Returns false, and keeps the old scenario, if the
+ * loader rejects the sketch. */
 static bool try_load(struct planner *p)
 {
     struct scenario *loaded = sketch_load_tree(p->sketch);
@@ -399,7 +424,8 @@ void planner_try_injection(struct planner *p, struct injection next)
     }
 }
 
-/* P11. Expectations assume that every fault ends. */
+/* Returns whether the fault may be permanent (P11). This needs a plan without expectations,
+ * because expectations assume that every fault ends. */
 static bool may_stay_down(const struct planner *p, const struct injection *next)
 {
     struct scenario_part parts[2];
@@ -413,7 +439,8 @@ static bool may_stay_down(const struct planner *p, const struct injection *next)
     return may && budget_allows(p->scenario, &down, BUDGET_QUORUM);
 }
 
-/* P11. Long outages are dear where an array makes the oracles patient. */
+/* Long outages (P11) are rarer in a world with an array: the oracles wait longer there, which
+ * makes such outages expensive. */
 struct injection planner_outlast(struct planner *p, struct injection next, bool is_keen)
 {
     const struct scenario *scenario = p->scenario;
@@ -444,6 +471,7 @@ void planner_add_faults(struct planner *p, uint32_t count)
     }
 }
 
+/* Returns the injection with a new random target, details, duration or start. */
 static struct injection mutate(struct planner *p, struct injection injection)
 {
     switch (draw(p, 4)) {
@@ -464,21 +492,22 @@ static struct injection mutate(struct planner *p, struct injection injection)
     return injection;
 }
 
-/* Keeps most of the parent's faults as they are, and leaves room for a new one. */
+/* Copies the parent's faults, most of them unchanged, and leaves room for one new fault. */
 static void inherit_faults(struct planner *p, const struct plan *parent)
 {
     for (uint32_t i = 0; i < parent->count && p->plan.count + 1 < p->rules->faults_max; i++) {
         struct injection each = parent->injections[i];
         enum { DROPPED, MUTATED, KEPT };
         uint32_t fate = p->parent->strike > 0 ? KEPT : draw(p, 4 * parent->count);
-        bool too_late = each.start.at > p->parent->moment; /* to have led there */
+        /* A later fault cannot have led to the parent's moment. */
+        bool too_late = each.start.at > p->parent->moment;
         if (fate != DROPPED && !too_late) {
             planner_try_injection(p, fate == MUTATED ? mutate(p, each) : each);
         }
     }
 }
 
-/* Adds the first row from `turn` on that the scenario and the rules allow. False if none does. */
+/* At most ATTEMPTS_PER_FAULT rows are tried. */
 bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_t turn,
                         struct injection_start start, const char *machine)
 {
@@ -497,7 +526,8 @@ bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_
     return p->plan.count > before;
 }
 
-/* P7 */
+/* If the parent was chosen for a targeted fault, interrupts its machine just after its moment
+ * (P7). Returns whether a fault was added. */
 static bool add_strike(struct planner *p)
 {
     const struct injection_start start = {.at = roundup(p->parent->moment + 1, SIM_US)};
@@ -506,7 +536,8 @@ static bool add_strike(struct planner *p)
                               p->parent->machine);
 }
 
-/* P8 */
+/* Adds a fault that stalls requests, and tries to add an interruption during the stall (P8).
+ * Returns whether anything was added. */
 static bool add_pair(struct planner *p)
 {
     struct injection_start start = {.at = planner_draw_start(p)};
@@ -521,7 +552,8 @@ static bool add_pair(struct planner *p)
     return true;
 }
 
-/* P12. What the first recovery leaves behind shows in the second. */
+/* Adds one or two faults, and repeats them after a pause (P12). The second recovery exposes what
+ * the first left behind. Returns whether anything was added. */
 static bool add_twice(struct planner *p)
 {
     uint32_t before = p->plan.count;
@@ -559,7 +591,9 @@ static bool add_twice(struct planner *p)
     return true;
 }
 
-/* The first world stays if no other one is valid. */
+/* Draws values for the scenario's ranges and loads that world into the sketch. A mutated plan
+ * usually keeps its parent's values. If no valid world is drawn, the sketch keeps the first
+ * world. */
 static void choose_world(struct planner *p)
 {
     for (uint32_t i = 0; i < WORLD_ATTEMPTS && p->worlds->range_count > 0; i++) {
@@ -583,8 +617,9 @@ static void write_in_order(struct planner *p, const uint32_t *order)
     }
 }
 
-/* For the reader, from injection `first` on (P9). An insertion sort, because it is stable. Orders get
- * their room as they are written, so some plans are valid only as they were drawn. */
+/* Sorts the injected items from index `first` on by time, for readability; earlier items stay in
+ * place (P9). Insertion sort is used because it is stable. Space is allocated to orders in
+ * written order, so the drawn order is restored if the sorted plan does not load. */
 static void sort_by_time(struct planner *p, uint32_t first)
 {
     const struct injection *injections = p->plan.injections;
@@ -614,6 +649,8 @@ bool plan_has_hard_settings(const struct plan *plan, const struct plan_rules *ru
            hard_settings_apply(plan->seed);
 }
 
+/* Performs DRAFT_WORLD: chooses the range values and, except for servers, the seed, the stress
+ * settings and the shortened timeline. */
 static void add_world(struct planner *p, uint32_t seed)
 {
     choose_world(p);
@@ -631,7 +668,8 @@ static void add_world(struct planner *p, uint32_t seed)
     }
 }
 
-/* Forks of one run would otherwise all take the same turns. */
+/* Makes all guests stutter while the faults last. Without that, all forks of one run would have
+ * the same interleaving. */
 static void add_stutter(struct planner *p)
 {
     planner_try_injection(
@@ -644,6 +682,8 @@ static void add_stutter(struct planner *p)
            });
 }
 
+/* Performs DRAFT_FAULTS: adds independent random faults or one of the patterns P7, P8, P12 and
+ * P15. A mutated plan first inherits its parent's faults. */
 static void add_random_faults(struct planner *p, uint32_t count_max)
 {
     uint32_t first = p->plan.count;
@@ -700,7 +740,7 @@ void planner_add(struct planner *planner, const struct draft *draft)
     } else if (draft->step == DRAFT_STRIKE && p->rules->has_servers) {
         planner_add_guest_strike(p, draft);
     } else if (draft->step == DRAFT_FAULTS) {
-        /* A scout leaves room for a strike. */
+        /* A tracing run leaves room for one targeted fault. */
         uint32_t room = p->rules->faults_max - draft->scouts;
         bool has_few = draft->scouts || p->parent != NULL || p->rules->has_servers;
         add_random_faults(p, has_few ? MIN(FEW_FAULTS, room) : room);
@@ -721,6 +761,7 @@ void planner_add(struct planner *planner, const struct draft *draft)
     }
 }
 
+/* Adds the steps of the draft's ancestors, the oldest first, and then the draft's own step. */
 static void add_with_stems(struct planner *p, const struct draft *draft)
 {
     if (draft->stem != NULL) {

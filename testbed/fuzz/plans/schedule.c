@@ -11,30 +11,34 @@
 #include <sys/param.h>
 
 #define BUCKETS 1024U
-/* A round has more lanes than the one before, to learn early and then keep many processors busy. */
+/* The most lanes in a round. A lane is one set of random plans and tracing runs. Rounds start
+ * with one lane for early feedback, and then grow to keep many processors busy. */
 #define LANES_MAX         4U
-#define RANDOM_PLANS      48U /* of a lane */
+#define RANDOM_PLANS      48U /* The number of random plans in one lane. */
 #define FIRST_RANDOM      24U
 #define RANDOM_GROUP_MAX  12U
-#define STRIKES_MAX       32U /* of a group */
+#define STRIKES_MAX       32U /* The most targeted faults in the group of one tracing run. */
 #define STRIKES_MIN       4U
 #define STRIKES_IN_A_PLAN 3U
-#define GLEAN_AFTER       2048U /* plans of an epoch */
+#define GLEAN_AFTER       2048U /* S5 applies after this many plans of an epoch. */
 #define CLOSING_PLANS     192U
 
-/* A kind of point during a kind of order; or during any; or the family of all kinds with one call and
- * function. */
+/* The statistics of one kind of injection point during one kind of order. The struct also serves
+ * for two aggregates: the same kind during any order (`any`), and all kinds with the same call
+ * and function (`family`). */
 struct kind {
     struct kind *next;
     const struct point *like;
     struct kind *any, *family;
-    /* Of one that is `any`: the scout that had it first, and its first strike, or 0. */
+    /* Only in an `any` aggregate: the tracing run that first saw the kind, and the number of the
+     * first plan that targets it, or 0. */
     const struct draft *finder;
     uint64_t struck_in;
     struct kind *next_found;
     uint32_t tries[BLOWS], stems[BLOWS], all_tries;
     bool needs_no_fault;
-    /* While one scout is heard: how many of its points are of this kind, and one of them for each blow. */
+    /* Scratch data for the tracing run being processed: its plan number, how many of its points
+     * are of this kind, and a randomly chosen point for each fault kind. */
     uint64_t heard_in;
     uint32_t point_count, points[BLOWS];
 };
@@ -42,8 +46,8 @@ struct kind {
 struct candidate {
     struct kind *kind;
     enum blow blow;
-    uint64_t rank;  /* the lower, the sooner */
-    uint32_t luck;  /* a factor of the rank */
+    uint64_t rank;  /* Candidates with a lower rank are chosen first. */
+    uint32_t luck;  /* A random factor of the rank. */
     uint32_t order; /* breaks ties */
     sim_time at;
 };
@@ -56,14 +60,15 @@ struct drafts {
 struct schedule {
     const struct plan_rules *rules;
     const struct worlds *worlds;
-    struct arena arena;      /* of the epoch */
-    uint64_t next;           /* the first number that no round has had */
-    uint32_t rounds;         /* of the epoch */
-    uint32_t scouted, drawn; /* worlds of scouts and of random plans in the epoch */
+    struct arena arena; /* Holds the drafts and kinds of the current epoch. */
+    uint64_t next;      /* The first plan number that no round has used. */
+    uint32_t rounds;    /* The number of rounds so far in this epoch. */
+    /* The worlds used in this epoch by tracing runs and by random plans. */
+    uint32_t scouted, drawn;
     struct drafts round, coming;
     struct kind *kinds[BUCKETS];
-    struct kind *found, **found_end; /* by their finders, and then by time */
-    struct server_rounds *servers;   /* instead of those kinds; or NULL */
+    struct kind *found, **found_end; /* The `any` aggregates, ordered by finder and then by time. */
+    struct server_rounds *servers;   /* Replaces `kinds` in a world with servers; otherwise NULL. */
 };
 
 static uint64_t draw(const struct schedule *s, const char *site, uint64_t number, uint64_t ordinal)
@@ -79,7 +84,8 @@ static struct draft *new_draft(struct schedule *s, struct draft draft)
     return copy;
 }
 
-/* Gives it the next number. */
+/* Appends a copy of the draft to the coming round, with the next plan number, and returns the
+ * copy. */
 static struct draft *add(struct schedule *s, struct draft draft)
 {
     struct drafts *all = &s->coming;
@@ -96,8 +102,9 @@ static struct draft *add(struct schedule *s, struct draft draft)
     return copy;
 }
 
-/* ---- strikes ---- */
+/* ---- targeted faults ---- */
 
+/* Returns the hash table's entry for the point's kind, and adds it if it is new. */
 static struct kind *find_kind(struct schedule *s, const struct point *point)
 {
     struct kind **link = &s->kinds[(recorder_name_hash(point->kind) + point->during) % BUCKETS];
@@ -113,6 +120,8 @@ static struct kind *find_kind(struct schedule *s, const struct point *point)
     return *link;
 }
 
+/* Returns the point's kind, linked to its aggregates. If no tracing run has seen the kind
+ * before, records `scout` as its finder. */
 static struct kind *kind_of(struct schedule *s, const struct draft *scout,
                             const struct point *point)
 {
@@ -134,14 +143,15 @@ static struct kind *kind_of(struct schedule *s, const struct draft *scout,
     return kind;
 }
 
-/* As the scenario has it, or with an encore. */
+/* Returns whether the draft's last step injects no fault. */
 static bool has_no_fault(const struct draft *draft)
 {
     return draft->step != DRAFT_FAULTS && draft->step != DRAFT_STRIKE;
 }
 
-/* How long a blow waits for its turn; 0 if the call cannot have it. What is written for good, or
- * sent, divides a protocol into its steps. A task's requests to an array show as its waits. */
+/* Returns the priority of a fault kind at this call (lower is sooner), or 0 if the fault is
+ * impossible there. Durable writes and sends come first, because they divide a protocol into its
+ * steps. A task's requests to an array appear as waits. */
 static uint32_t patience_of(enum call_name name, enum blow blow)
 {
     enum { WRITES, SENDS, RECEIVES, WAITS, HYPERVISOR, OTHERS };
@@ -177,12 +187,14 @@ static uint32_t patience_of(enum call_name name, enum blow blow)
     }
 }
 
-/* S2. After a fault, only what no plain run reaches is urgent. */
+/* Returns the rank of a fault kind at a point; a lower rank is tried sooner (S2). After a fault,
+ * kinds of point that no fault-free run reaches are preferred. */
 static uint64_t rank_of(const struct kind *kind, enum blow blow, const struct point *point,
                         bool after_fault)
 {
     bool is_routine = point->calls >= POINT_ROUTINE_CALLS;
-    /* The calls of one kind in an order are as many steps of it. */
+    /* Each call of this kind within an order is a separate step of the order, and deserves its
+     * own attempts. */
     uint64_t steps = point->during != 0 && !is_routine ? MAX(MIN(point->calls, 3), 1) : 1;
     uint64_t rank = patience_of(point->name, blow);
     rank *= (6 + (18 * (uint64_t)kind->tries[blow] / steps)) * (2 + (kind->all_tries / steps));
@@ -211,7 +223,8 @@ static int by_time(const void *left, const void *right)
     return by_rank(left, right);
 }
 
-/* Each blow at each kind, at one of its points. Returns their number. */
+/* Lists one candidate for each possible pair of point kind and fault kind, at a random point of
+ * that kind. Returns the number of candidates. */
 static uint32_t list_candidates(struct schedule *s, const struct draft *scout,
                                 const struct point *points, uint32_t count, struct candidate *out)
 {
@@ -240,11 +253,14 @@ static uint32_t list_candidates(struct schedule *s, const struct draft *scout,
     return listed;
 }
 
+/* Returns the number of targeted faults in the draft and its ancestors. */
 static uint32_t strikes_of(const struct draft *draft)
 {
     return draft == NULL ? 0 : (draft->step == DRAFT_STRIKE) + strikes_of(draft->stem);
 }
 
+/* Returns whether `a` is a better choice for a tracing run than `b`: it has been traced less
+ * often, or equally often and has a lower rank. */
 static bool is_better_stem(const struct candidate *a, const struct candidate *b)
 {
     uint32_t used_a = a->kind->stems[a->blow];
@@ -252,7 +268,8 @@ static bool is_better_stem(const struct candidate *a, const struct candidate *b)
     return used_a != used_b ? used_a < used_b : a->rank < b->rank;
 }
 
-/* Those strikes of a group become scouts whose recovery has been looked at least. */
+/* Makes `wanted` plans of the group tracing runs, choosing the faults whose recovery has been
+ * traced least. */
 static void choose_scouts(struct draft **group, const struct candidate *candidates, uint32_t count,
                           uint32_t wanted)
 {
@@ -270,7 +287,8 @@ static void choose_scouts(struct draft **group, const struct candidate *candidat
     }
 }
 
-/* The fewer new blows a run without faults has left, the more the search turns to recoveries. */
+/* Returns how many targeted faults in the group of `scout` should be traced in turn. The fewer
+ * untried candidates a fault-free run has left, the more the search turns to recoveries. */
 static uint32_t scouts_wanted(const struct schedule *s, const struct draft *scout, uint32_t untried)
 {
     if (strikes_of(scout) + 2 > s->rules->faults_max) {
@@ -283,7 +301,8 @@ static uint32_t scouts_wanted(const struct schedule *s, const struct draft *scou
            draw(s, "fuzz.deeper", scout->number, 0) % 2 == 0;
 }
 
-/* Brings the most urgent to the front. Each counts as tried before the next is chosen. */
+/* Moves the `wanted` best candidates to the front. Each chosen candidate counts as tried before
+ * the next is ranked. */
 static void choose_blows(struct candidate *candidates, uint32_t count, uint32_t wanted,
                          const struct point *points, bool after_fault)
 {
@@ -303,6 +322,7 @@ static void choose_blows(struct candidate *candidates, uint32_t count, uint32_t 
     }
 }
 
+/* Adds a draft that extends the tracing run `scout` by a fault at one of its injection points. */
 static struct draft *add_strike(struct schedule *s, const struct draft *scout, struct kind *any,
                                 const struct point *point, enum blow blow)
 {
@@ -314,7 +334,8 @@ static struct draft *add_strike(struct schedule *s, const struct draft *scout, s
     return strike;
 }
 
-/* S5. A strike with a number that is free again was cut from its round. */
+/* Adds a targeted fault for every kind of point that is still untried (S5). A kind also counts
+ * as untried if its plan's number is free again, because that plan was dropped from its round. */
 static void glean(struct schedule *s)
 {
     const uint64_t first_free = s->next + s->coming.count;
@@ -327,6 +348,7 @@ static void glean(struct schedule *s)
     }
 }
 
+/* Adds the group of targeted faults for one tracing run to the coming round, in order of time. */
 static void deal(struct schedule *s, const struct draft *scout, const struct point *points,
                  struct candidate *candidates, uint32_t count)
 {
@@ -373,8 +395,9 @@ void schedule_hear(struct schedule *schedule, const struct draft *scout, const c
 
 /* ---- rounds ---- */
 
-/* The world after `*count` others of its sort, with its encore if it has one. Their seeds follow each
- * other (E1). The last step has no number yet. */
+/* Returns the draft of the next world in the sequence `sort`, including any added actions, and
+ * increments `*count`. The worlds of a sequence have consecutive seeds (E1). The draft is not
+ * yet part of a round. */
 static struct draft next_world(struct schedule *s, const char *sort, uint32_t *count,
                                struct episode *episode)
 {
@@ -391,7 +414,8 @@ static struct draft next_world(struct schedule *s, const char *sort, uint32_t *c
                                                  .from = episode->begin};
 }
 
-/* One for each sort of world: an episode, an encore, and the whole scenario. */
+/* Adds a tracing run for each sort of world: a shortened timeline, a timeline with added
+ * actions, and the whole scenario. */
 static void add_scouts(struct schedule *s)
 {
     for (uint32_t i = 0; i < HARD_SETTINGS_ROUND; i++) {
@@ -401,14 +425,15 @@ static void add_scouts(struct schedule *s)
             add(s, (struct draft){.step = DRAFT_AS_WRITTEN, .scouts = true});
         }
         scout.scouts = true;
-        /* The whole scenario is dear, and gets every second turn. */
+        /* The whole scenario is expensive, so it is traced only every second time. */
         if (hard_settings_apply(s->scouted) || s->scouted % (2 * HARD_SETTINGS_ROUND) == 0) {
             add(s, scout);
         }
     }
 }
 
-/* S4. Each has a seed of its own, and faults at any time. */
+/* Adds `count` plans without stress settings (S4). Each plan has its own seed, and its faults
+ * may start at any time. */
 static void add_opening_plans(struct schedule *s, uint64_t count)
 {
     for (uint64_t i = 0; i < count; i++) {
@@ -420,8 +445,9 @@ static void add_opening_plans(struct schedule *s, uint64_t count)
     }
 }
 
-/* The later half of a group leaves more and more of the episode's beginning alone. Early groups are
- * small, so that a short campaign sees many worlds. */
+/* Adds `count` random plans, in groups that share a world. In the second half of a group, the
+ * faults start later and later in the shortened timeline. Early groups are small, so that a
+ * short campaign sees many worlds. */
 static void add_random_plans(struct schedule *s, uint32_t count, bool scouts)
 {
     uint64_t least = s->worlds->range_count > 0 ? 2 : 4;

@@ -5,14 +5,15 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define SAMPLES         16U
-#define KINDS_MAX       2048U
-#define SCOUTING_ROUNDS 8U /* each shard and each resumed campaign runs their scouts */
-#define SCOUTS          2U /* among the strikes of such a round */
+#define SAMPLES   16U
+#define KINDS_MAX 2048U
+/* The rounds with tracing runs, which every shard and resumed campaign repeats. */
+#define SCOUTING_ROUNDS 8U
+#define SCOUTS          2U /* The number of targeted faults that are traced in such a round. */
 
 struct kind {
     struct kind *next;
-    struct kind *family; /* the first with its call and object */
+    struct kind *family; /* The first kind with the same call and object. */
     bool needs_fault;
     uint32_t tries[GUEST_BLOWS], family_tries[GUEST_BLOWS];
     uint64_t heard, struck;
@@ -33,8 +34,9 @@ struct server_rounds {
     struct draft drafts[SERVER_ROUND_MAX];
 };
 
-/* How long a blow waits for its turn; 0: it would show nothing there. A kill keeps what was written, and a
- * power cut matters most when the disk has writes that it may still lose, or when an answer has left. */
+/* The priority of each fault kind at a call with each effect. Lower is sooner, and 0 means that
+ * the fault would reveal nothing there. A kill preserves what was written. A power cut matters
+ * most when the disk has writes that it may still lose, or when a reply has been sent. */
 static const uint32_t patience[EFFECTS][GUEST_BLOWS] = {
     /* kill, pause, power cut, error */
     [EFFECT_CHANGE] = {1, 8, 4, 2},     [EFFECT_SYNC] = {2, 4, 2, 1},
@@ -49,7 +51,8 @@ static uint64_t draw(struct server_rounds *r, uint64_t bound)
 
 /* ---- points ---- */
 
-/* NULL if there is no room for a new one. */
+/* Returns the point's kind, and adds it if it is new. Returns NULL if there is no room for a new
+ * kind. */
 static struct kind *kind_of(struct server_rounds *r, const struct point *point)
 {
     struct kind **link = &r->kinds, *family = NULL;
@@ -79,7 +82,7 @@ void server_rounds_hear(struct server_rounds *rounds, const struct draft *scout,
         return;
     }
     kind->needs_fault = scout->stem != NULL;
-    /* They are shuffled as they come, and then struck in turn. */
+    /* The samples are shuffled as they arrive, and later targeted in turn. */
     uint64_t place = draw(rounds, kind->heard + 1);
     if (kind->heard < SAMPLES) {
         kind->samples[kind->heard] = kind->samples[place];
@@ -90,7 +93,9 @@ void server_rounds_hear(struct server_rounds *rounds, const struct draft *scout,
     kind->heard++;
 }
 
-/* R2. False if there is no such kind. */
+/* Writes the draft of the best next targeted fault to `out` (R2). `needs_fault` selects the
+ * kinds seen only after a fault, or else the other kinds. Returns false if there is no such
+ * kind. */
 static bool choose_strike(struct server_rounds *r, bool needs_fault, struct draft *out)
 {
     struct kind *best = NULL;
@@ -116,14 +121,15 @@ static bool choose_strike(struct server_rounds *r, bool needs_fault, struct draf
     best->family->family_tries[out->guest_blow]++;
     out->stem = sample->scout;
     out->point = sample->point;
-    /* It forks from the run without faults. */
+    /* The plan forks from the run without faults, so it must fork before its parent's fault. */
     out->from = sample->scout->stem != NULL ? sample->scout->from : sample->point.at;
     return true;
 }
 
 /* ---- rounds ---- */
 
-/* R1. With ranges each stem boots by itself, so its plans stay together. */
+/* Inserts the draft into the round in order of fork time (R1). With ranges, each parent draft
+ * boots separately, so the plans of one parent stay together. */
 static void add(struct server_rounds *r, struct draft draft)
 {
     uint32_t place = r->count++;
@@ -138,7 +144,8 @@ static void add(struct server_rounds *r, struct draft draft)
     r->drafts[place] = draft;
 }
 
-/* They fork all through the window, mostly at answers. One in three only varies the schedule of threads. */
+/* Adds `count` random plans whose forks are spread over the window, where possible just after
+ * acknowledged changes. One plan in three only varies the scheduling of threads. */
 static void add_random_plans(struct server_rounds *r, uint64_t first, uint64_t count, bool scouts)
 {
     const struct servers_window *window = &r->rules->servers;
@@ -159,6 +166,7 @@ static void add_random_plans(struct server_rounds *r, uint64_t first, uint64_t c
     }
 }
 
+/* Adds up to `count` targeted faults, of which at most `scouts` are also tracing runs (R3). */
 static void add_strikes(struct server_rounds *r, uint64_t count, uint32_t scouts)
 {
     struct draft strike;

@@ -14,7 +14,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* ---- the text ---- */
+/* ---- editing the scenario ---- */
 
 static void put(struct sketch *sketch, struct yaml_node *map, const char *key, const char *yaml)
 {
@@ -27,7 +27,8 @@ static struct yaml_node *first_in(const struct yaml_node *map, const char *key)
     return all != NULL ? all->first_child : NULL;
 }
 
-/* V8 */
+/* Gives a volatile write cache to each disk of the node that is specified by its size alone
+ * (V8). */
 static void make_caches_volatile(struct sketch *sketch, struct yaml_node *node)
 {
     const char *disks = "";
@@ -49,7 +50,7 @@ void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
         const struct scenario_image *image = &scenario->images[i];
         struct yaml_node *node = yaml_tree_get(yaml_tree_get(sketch->root, "images"), image->name);
         struct boot_options boot;
-        char why[256]; /* the run says it again */
+        char why[256]; /* Ignored: the run reports the same error. */
         if (node != NULL && image_store_boot(scenario, image, &boot, why, sizeof why)) {
             put(sketch, node, "digest", arena_print(&sketch->arena, "'%s'", boot.digest));
             put(sketch, node, "resume", image->resumes ? "true" : "false");
@@ -73,8 +74,8 @@ void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
          node = node->next) {
         make_caches_volatile(sketch, node);
     }
-    if (yaml_tree_get(sketch->root, "name") ==
-        NULL) { /* or a finding would be named after its file */
+    /* Otherwise a finding would be named after its file. */
+    if (yaml_tree_get(sketch->root, "name") == NULL) {
         put(sketch, sketch->root, "name", "''");
         yaml_tree_get(sketch->root, "name")->text =
             arena_print(&sketch->arena, "%s", scenario->name);
@@ -122,7 +123,8 @@ void servers_set_end(struct sketch *sketch, const struct scenario_end *written, 
 
 /* ---- faults ---- */
 
-/* Left out are orders that take a VM back in time, and what reaches only the software of nodes. */
+/* The table omits orders that roll a VM back in time, and faults that affect only the node
+ * software. */
 uint32_t servers_weight(const struct catalog_row *row)
 {
     static const struct {
@@ -153,7 +155,8 @@ uint32_t servers_weight(const struct catalog_row *row)
     return is_asked_for ? row->weight : 0;
 }
 
-/* Others wait until all its services have finished, so that it is idle when the faults come. */
+/* Returns whether the VM is a set-up job: other services wait until all its services have
+ * finished, so it is idle when the faults begin. */
 static bool is_job(const struct scenario *scenario, uint32_t vm)
 {
     for (const struct scenario_vm *other = scenario->vms;
@@ -172,7 +175,9 @@ static bool is_job(const struct scenario *scenario, uint32_t vm)
     return false;
 }
 
-/* A store that is a library uses the disk of its workload's VM, which is among `servers` or alone. */
+/* Returns whether the VM only runs workloads or set-up jobs. A VM with a disk is no client if it
+ * is the only VM or is listed among a workload's `servers`, because a store that is a library
+ * uses the disk of its workload's VM. */
 static bool is_client(const struct scenario *scenario, uint32_t vm)
 {
     bool works = false, serves = scenario->vm_count == 1;

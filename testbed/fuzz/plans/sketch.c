@@ -32,7 +32,7 @@ static bool names_sweep(const char *text)
     return false;
 }
 
-/* Of the list under `key`, what waits for the fault of `sweep` or asks about it. */
+/* Removes from the list under `key` the entries that refer to the fault of `sweep`. */
 static void remove_users_of_sweep(struct sketch *sketch, const char *key)
 {
     const struct yaml_node *list = yaml_tree_get(sketch->root, key);
@@ -166,7 +166,7 @@ void sketch_remove_injected(struct sketch *sketch)
 
 const char *sketch_text(struct sketch *sketch)
 {
-    /* These come last and in this order, whenever they were added. */
+    /* These keys are printed last and in this order, whenever they were added. */
     static const char *const closing[] = {"timeline", "end", "expect"};
     for (size_t i = 0; i < sizeof closing / sizeof closing[0]; i++) {
         struct yaml_node *node = yaml_tree_remove(sketch->root, closing[i]);

@@ -10,31 +10,36 @@
 
 #include <stdio.h>
 
-/* An action without `for`, such as `evict`, is followed by an undo item, such as `join`. That has
- * the name of the item before it with this suffix, and they are only removed together. */
+/* The name suffix of undo items. An action without `for`, such as `evict`, is followed by an
+ * undo item, such as `join`. The undo item has the name of the preceding item plus this suffix,
+ * and the two are only removed together. */
 #define SKETCH_UNDO "-undo"
 
 struct sketch {
     struct arena arena;
     struct yaml_node *root;
-    /* So many items at the end of the timeline are the fuzzer's, not counting their undo items. */
+    /* The number of items at the end of the timeline that the fuzzer has added, not counting
+     * undo items. */
     uint32_t injected;
 };
 
-/* The scenario as one file that can be stored anywhere: without `extends`, `vary` and `sweep`, and
- * with absolute paths. */
+/* Initializes the sketch with the scenario as one self-contained file: without `extends`, `vary`
+ * and `sweep`, and with absolute paths. */
 void sketch_from_scenario(struct sketch *sketch, const struct scenario *scenario);
-/* `text` is what sketch_text returned. */
+/* Initializes the sketch from a text that sketch_text returned, whose last `injected` timeline
+ * items were added by the fuzzer. */
 void sketch_from_text(struct sketch *sketch, const char *text, uint32_t injected);
 void sketch_close(struct sketch *sketch);
 
-/* Valid YAML, as a tree in the sketch's arena. */
+/* Parses `text`, which must be valid YAML, into a tree in the sketch's arena. */
 struct yaml_node *sketch_parse(struct sketch *sketch, const char *text);
 /* Sets a top-level key. */
 void sketch_set(struct sketch *sketch, const char *key, const char *yaml);
-/* Appends an item to the timeline, or an item and its undo item with a comma between them. */
+/* Appends an item to the timeline and returns it. In `yaml`, undo items may follow the item,
+ * separated by commas. */
 struct yaml_node *sketch_inject(struct sketch *sketch, const char *yaml);
-/* The first injected item, which the others follow; NULL if there is none. */
+/* Returns the first injected item, or NULL if there is none. The other injected items follow it
+ * through `next`. */
 struct yaml_node *sketch_injected(const struct sketch *sketch);
 bool sketch_is_undo(const struct yaml_node *item);
 /* Copies the seed, the end and the injected items of another sketch. */
@@ -43,14 +48,17 @@ void sketch_copy_plan(struct sketch *sketch, const struct sketch *from);
 void sketch_remove(struct sketch *sketch, const struct yaml_node *node);
 void sketch_remove_injected(struct sketch *sketch);
 
-/* In the sketch's arena. */
+/* Returns the sketch as YAML text, in the sketch's arena. */
 const char *sketch_text(struct sketch *sketch);
+/* Formats a time for use in YAML, in the sketch's arena. */
 const char *sketch_time(struct sketch *sketch, sim_time time);
-/* NULL if the loader refuses it; the reasons go to `errors` unless that is NULL. */
+/* Prints the sketch and loads the text as a scenario, which the caller frees. Returns NULL if
+ * the loader rejects it; the reasons go to `errors` unless that is NULL. */
 struct scenario *sketch_load(struct sketch *sketch, FILE *errors);
-/* The same scenario in half the time, straight from the tree, whose places mean nothing. */
+/* Works like sketch_load, but loads directly from the tree, in half the time. The source
+ * positions in the result are meaningless. */
 struct scenario *sketch_load_tree(const struct sketch *sketch);
-/* A copy of the tree. To undo all edits since, make it the root. */
+/* Returns a copy of the tree. To undo all later edits, assign the copy to `root`. */
 struct yaml_node *sketch_save(struct sketch *sketch);
 
 #endif

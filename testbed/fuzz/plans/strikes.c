@@ -1,4 +1,5 @@
-/* testbed/fuzz/plans/strikes.c - draws a blow at a call, and the faults and orders that follow it. */
+/* testbed/fuzz/plans/strikes.c - draws a targeted fault ("strike") at a call, and the faults and
+ * orders that follow it. */
 #include "testbed/fuzz/plans/planner.h"
 
 #include "testbed/language/scenario_timeline.h"
@@ -10,9 +11,10 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* ---- strikes ---- */
+/* ---- targeted faults ---- */
 
-/* A single failure, or one that outlasts a few attempts; a hang beyond one of the usual time-outs. */
+/* Draws a duration for the fault kind. A failure hits a single attempt or outlasts a few
+ * retries; a hang outlasts one of the usual timeouts. */
 static sim_time draw_blow_duration(struct planner *p, enum blow blow)
 {
     static const uint32_t table_ms[BLOWS][8] = {
@@ -26,7 +28,8 @@ static sim_time draw_blow_duration(struct planner *p, enum blow blow)
     return table_ms[blow][draw(p, 8)] * SIM_MS;
 }
 
-/* The machine that its task last spoke to; without one, an array or any other machine. */
+/* Returns the peer to crash: the machine that the calling task last talked to, or else an array
+ * or any other machine. A controller is sometimes replaced by an array. */
 static uint32_t draw_peer(struct planner *p, const struct point *point)
 {
     const struct scenario *scenario = p->scenario;
@@ -41,14 +44,15 @@ static uint32_t draw_peer(struct planner *p, const struct point *point)
     return point->peer != SIM_NONE ? point->peer : point->machine + 1 + draw(p, MAX(count - 1, 1));
 }
 
-/* Both ends then time out while they live, which neither a crash nor a freeze brings about. */
+/* Returns a random row that cuts a machine off the network. Both ends then time out while they
+ * keep running, which neither a crash nor a freeze causes. */
 static uint32_t draw_cut(struct planner *p)
 {
     static const char *const names[] = {"isolation", "node-unplugged", "link-down", "link-one-way"};
     return catalog_named(names[draw(p, sizeof names / sizeof names[0])]);
 }
 
-/* Leaves weights only to the rows of the family `admin`. */
+/* Sets `p->weights` so that only applicable rows of the family `admin` are drawn. */
 static void weigh_orders(struct planner *p)
 {
     p->weight_sum = 0;
@@ -59,7 +63,8 @@ static void weigh_orders(struct planner *p)
     }
 }
 
-/* A row for BLOW_OTHER, or `otherwise` if the rules allow none. */
+/* Draws the catalog row for BLOW_OTHER: a network cut, an action that stops the current order, a
+ * competing order, or any fault. Returns `otherwise` if the rules allow no row. */
 static uint32_t draw_other_blow(struct planner *p, const struct point *point, uint32_t otherwise)
 {
     static const char *const stops[] = {"cancel", "cancel", "vm-crash", "vm-pause", "restart"};
@@ -82,7 +87,8 @@ static uint32_t draw_other_blow(struct planner *p, const struct point *point, ui
     return p->weight_sum > 0 ? planner_draw_row(p) : otherwise;
 }
 
-/* What strikes during an order concerns that order, or its VM. */
+/* Returns the target for a row at this injection point. During an order, the target is that
+ * order or its VM if the row allows; otherwise it is preferably a part of `machine`. */
 static uint32_t draw_blow_target(struct planner *p, const struct point *point, uint32_t row,
                                  const char *machine)
 {
@@ -95,6 +101,7 @@ static uint32_t draw_blow_target(struct planner *p, const struct point *point, u
     return vm != SIM_NONE ? vm : planner_draw_target(p, row, machine);
 }
 
+/* Tries to add a fault of kind `blow` at the injection point. */
 static void try_blow(struct planner *p, const struct point *point, enum blow blow)
 {
     static const char *const rows[BLOW_OTHER] = {"call-fails", "call-hangs", "caller-crash",
@@ -112,7 +119,7 @@ static void try_blow(struct planner *p, const struct point *point, enum blow blo
     if (blow == BLOW_OTHER) {
         next.row = draw_other_blow(p, point, catalog_named(rows[BLOW_CRASH]));
     } else {
-        /* A wait fails by the disk that it may be waiting for. */
+        /* To make a wait fail, fail the disk that it may be waiting for. */
         bool waits = blow == BLOW_FAILS && point->name == CALL_WAIT;
         next.row = catalog_named(waits ? "disk-fails" : rows[blow]);
         next.duration = waits ? MAX(next.duration, SIM_S / 2) : next.duration;
@@ -125,14 +132,15 @@ static void try_blow(struct planner *p, const struct point *point, enum blow blo
     } else if (catalog[next.row].target != CATALOG_MACHINE) {
         next.target = draw_blow_target(p, point, next.row, machine);
     }
-    /* What was sent before the call has then left the machine, and the call is under way. */
+    /* After this delay, data sent before the call has left the machine, and the call is in
+     * progress. */
     if (blow == BLOW_CRASH && draw(p, 3) > 0) {
         next.start.delay = draw(p, 3) > 0 ? 100 * SIM_US : SIM_MS;
     }
     planner_try_injection(p, planner_outlast(p, next, false));
 }
 
-/* P13. The row that refuses connections to the point's port, or SIM_NONE. */
+/* Returns the row that refuses connections to the injection point's port, or SIM_NONE (P13). */
 static uint32_t refusal_of(const struct point *point)
 {
     static const char key[] = "object: \"port ";
@@ -140,7 +148,8 @@ static uint32_t refusal_of(const struct point *point)
     return object != NULL ? catalog_refusal(strtoul(object + strlen(key), NULL, 10)) : SIM_NONE;
 }
 
-/* P13. A point does not say which end has connected, so each that is a node is refused. */
+/* Adds faults that refuse new connections between the point's machine and its peer (P13). A
+ * point does not record which end connected, so each end that is a node is refused. */
 static void add_refusals(struct planner *p, const struct point *point)
 {
     const uint32_t ends[] = {point->machine, point->peer};
@@ -155,7 +164,8 @@ static void add_refusals(struct planner *p, const struct point *point)
     }
 }
 
-/* Where the budget or the loader refuses a blow, the next is tried, and at last a random fault. */
+/* Adds the draft's targeted fault. If the budget or the loader rejects the fault kind, the other
+ * kinds are tried, and finally a random fault. */
 void planner_add_point_strike(struct planner *p, const struct draft *draft)
 {
     uint32_t before = p->plan.count;
@@ -170,7 +180,8 @@ void planner_add_point_strike(struct planner *p, const struct draft *draft)
 
 /* ---- orders ---- */
 
-/* Tries rows of the family `admin` until one loads. */
+/* Adds a random administrator action at `at`, trying rows of the family `admin` until one is
+ * accepted. */
 static void add_order(struct planner *p, sim_time at)
 {
     uint32_t before = p->plan.count;
@@ -199,12 +210,15 @@ static uint32_t reboot_row(uint64_t turn)
     return catalog_named(turn % 2 == 0 ? "reboot-and-start" : "node-crash");
 }
 
+/* Returns the row of an array crash for turn 0, and rows that restart a node as fallbacks. */
 static uint32_t array_row(uint64_t turn)
 {
     return turn == 0 ? catalog_named("array-crash") : reboot_row(turn);
 }
 
-/* P10 */
+/* Adds a follow-up to the last fault (P10): a node restart, an array crash, a random order, or
+ * the same order again. After a failed write, it usually restarts the machine or array that
+ * wrote. */
 static void add_sequel(struct planner *p, const struct point *point, bool has_failed_to_write)
 {
     enum { SAME_MACHINE, ANY_NODE, ARRAY, ANY_ORDER, SAME_ORDER, SEQUELS = SAME_ORDER + 2 };
@@ -240,7 +254,8 @@ static void add_sequel(struct planner *p, const struct point *point, bool has_fa
     }
 }
 
-/* P14. False if the order cannot be given again. */
+/* Repeats the injection point's order after the system has settled (P14). Returns false if the
+ * order cannot be repeated. */
 static bool add_retry(struct planner *p, const struct point *point)
 {
     uint32_t before = p->plan.count;

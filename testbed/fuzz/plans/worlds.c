@@ -36,7 +36,7 @@ static struct scenario *load(const struct worlds *worlds, const struct world_pic
 {
     for (uint32_t i = 0; i < worlds->range_count; i++) {
         if (picks->of[i] >= worlds->ranges[i].value_count) {
-            return NULL; /* a plan that was kept before the file changed */
+            return NULL; /* The picks were stored before the file's ranges changed. */
         }
     }
     struct diagnostics *diagnostics = diagnostics_new();
@@ -49,6 +49,8 @@ static struct scenario *load(const struct worlds *worlds, const struct world_pic
     return scenario;
 }
 
+/* Returns whether a valid world with this value of the range can be found, and prints the errors
+ * if not. */
 static bool check_value(const struct worlds *worlds, uint32_t range, uint32_t value)
 {
     struct world_picks plain = {0};
@@ -90,7 +92,8 @@ bool worlds_sketch(const struct worlds *worlds, const struct world_picks *picks,
     }
     sketch_close(sketch);
     sketch_from_scenario(sketch, scenario);
-    if (scenario->scale == SCALE_AUTO) { /* the faults of a plan must not change the choice */
+    /* Fix the scale, so that a plan's faults cannot change it. */
+    if (scenario->scale == SCALE_AUTO) {
         sketch_set(sketch, "scale", arena_print(&sketch->arena, "%d", (int)scale_of(scenario)));
     }
     if (scenario_boots_images(scenario)) {

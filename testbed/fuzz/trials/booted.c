@@ -13,16 +13,20 @@
 #include <sys/param.h>
 #include <time.h>
 
-#define SLICE_NS         SIM_MS /* between two looks at the guests and the signal */
-#define BOOT_SECONDS_MAX 20.0   /* of CPU time; a trial does the rest, and shows its progress */
-#define RESTART_NS       (10 * SIM_S) /* for the step that heals a fault, before the checkup begins */
+/* The simulated time between two checks of the guests and the signal. */
+#define SLICE_NS SIM_MS
+/* The CPU limit for booting here; a trial does the rest, and shows progress. */
+#define BOOT_SECONDS_MAX 20.0
+/* The time allowed before the checkup for the step that undoes a fault. */
+#define RESTART_NS (10 * SIM_S)
 
 static bool is_answered_change(const struct operation *operation)
 {
     return operation->is.type == OPERATION_OK && operation->changes;
 }
 
-/* Widens the window to the operations of a workload, and keeps every `every`-th answer. */
+/* Widens the window to cover the successful operations of a workload, and records the time of
+ * one in `every` acknowledged changes. */
 static void add_history(struct servers_window *window, const struct op_history *history,
                         uint32_t every)
 {
@@ -40,6 +44,8 @@ static void add_history(struct servers_window *window, const struct op_history *
     }
 }
 
+/* Describes in `out` the first service that never became ready, or else the first workload
+ * without a successful operation. Leaves `out` unchanged if there is neither. */
 static void find_obstacle(const struct run_result *result, char *out, size_t capacity)
 {
     const struct scenario *scenario = result->scenario;
@@ -95,10 +101,12 @@ struct servers_window booted_window(const struct run_result *result)
         for (uint32_t i = 0; i < scenario->vm_count; i++) {
             window.begin = MAX(window.begin, judge_inside(result->judge, i)->first_ready_at);
         }
-        window.begin = roundup(window.begin + 1, SLICE_NS) - 1; /* where booted_boot stops */
+        /* booted_boot stops at this time. */
+        window.begin = roundup(window.begin + 1, SLICE_NS) - 1;
     }
     qsort(window.answers, window.answer_count, sizeof *window.answers, op_history_compare_values);
-    /* With the last answer a workload may ask for its list, and no plan can branch after that. */
+    /* Drop the last answer: a workload may request its final list right then, and no plan can
+     * branch after that. */
     window.answer_count -=
         window.answer_count > 1 && window.answers[window.answer_count - 1] == window.end;
     window.begin = MIN(window.begin + 1, window.end);
@@ -108,6 +116,8 @@ struct servers_window booted_window(const struct run_result *result)
     return window;
 }
 
+/* Builds the runner's booted run from the sketch without its injected items, unless the runner
+ * already has such a run or a `play` callback. */
 static void open_plain(struct trial_runner *runner, struct sketch *sketch)
 {
     if (runner->booted.run == NULL && runner->play == NULL) {
@@ -126,6 +136,8 @@ static bool may_advance(const struct trial_runner *runner)
            !trial_is_overdue(runner);
 }
 
+/* Returns whether the run is still only booting: no item has started, a guest is not yet ready,
+ * and no user's node software runs. */
 static bool only_boots(const struct checkpoint *booted)
 {
     const struct judge *judge = run_judge(booted->run);
@@ -172,7 +184,7 @@ void booted_close(struct trial_runner *runner)
 {
     struct checkpoint *booted = &runner->booted;
     if (booted->run != NULL) {
-        char ignored[256]; /* it has no outputs */
+        char ignored[256]; /* The run has no outputs that could fail. */
         (void)!run_finish(booted->run, ignored, sizeof ignored);
         run_free(booted->run);
     }

@@ -20,18 +20,19 @@
 
 #define LONGEST_NS       (INT64_C(4) * 3600 * SIM_S)
 #define STEP_NS          (SIM_S / 4)
-#define TIMED_EVERY      6U /* plans, one has a trouble of N4 */
+#define TIMED_EVERY      6U /* One plan in this many gets an ending of N4. */
 #define TIMED_KINDS      4U
-#define DRIFT_HEARTBEATS 8 /* after so many every member has measured a drift */
+#define DRIFT_HEARTBEATS 8 /* After this many heartbeats, every member has measured a drift. */
 
 uint32_t ending_room(const struct scenario *scenario)
 {
     return 3 * (timeline_step_count(scenario) + 2);
 }
 
-/* ---- N3 ---- */
+/* ---- single failures (N3) ---- */
 
-/* Keeps those that the world can spare after `before`, which may be NULL. */
+/* Filters `all` down to the failures that the world can tolerate, and returns their number. If
+ * the earlier failure `before` is not NULL, only failures of another node are kept. */
 static uint32_t keep_spares(struct run *run, struct single_failure *all, uint32_t count,
                             const struct single_failure *before)
 {
@@ -48,7 +49,8 @@ static uint32_t keep_spares(struct run *run, struct single_failure *all, uint32_
     return kept;
 }
 
-/* Even turns go round all, and odd ones round the kinds, so that many cables hide no host. */
+/* Returns the failure for this turn. Even turns cycle through all failures and odd turns through
+ * their kinds, so that the many cables do not crowd out the few hosts. */
 static struct single_failure take_turn(const struct single_failure *all, uint32_t count,
                                        uint64_t turn)
 {
@@ -66,6 +68,8 @@ static struct single_failure take_turn(const struct single_failure *all, uint32_
     return all[turn % 2 == 0 ? turn / 2 % count : first + (turn / 2 / kinds % size)];
 }
 
+/* Chooses a tolerable single failure for the ending, and whether the part then comes back or a
+ * node fails too. */
 static void choose_losses(struct ending *ending, struct run *run, struct arena *arena,
                           uint64_t turn)
 {
@@ -89,14 +93,16 @@ static void choose_losses(struct ending *ending, struct run *run, struct arena *
     }
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         const struct scenario_cluster *cluster = &scenario->clusters[i];
-        if (cluster->quorum != SCENARIO_QUORUM_STATIC) { /* it has to count its votes anew */
+        /* A dynamic quorum needs time to recount its votes. */
+        if (cluster->quorum != SCENARIO_QUORUM_STATIC) {
             ending->gap_ns = MAX(ending->gap_ns, spare_removal_time(cluster));
         }
     }
 }
 
-/* ---- N4 ---- */
+/* ---- failures that a timer resolves (N4) ---- */
 
+/* Makes the ending hang the VM's guest permanently, if its cluster watches for that. */
 static void choose_hang(struct ending *ending, const struct scenario_vm *vm)
 {
     if (spare_watches_guest(vm)) {
@@ -105,6 +111,8 @@ static void choose_hang(struct ending *ending, const struct scenario_vm *vm)
     }
 }
 
+/* Makes the ending cut the power of the node's whole cluster and leave `node` off, if the
+ * cluster can tolerate that. */
 static void choose_power_cut(struct ending *ending, struct run *run, struct arena *arena,
                              uint32_t node)
 {
@@ -129,7 +137,8 @@ static void choose_power_cut(struct ending *ending, struct run *run, struct aren
     }
 }
 
-/* The node that is left has missed what the cluster has decided. */
+/* Makes the ending crash `node`, and then the next node just before the first is back, if the
+ * cluster can tolerate that. The returning node has missed the cluster's latest decisions. */
 static void choose_turns(struct ending *ending, struct run *run, uint32_t node)
 {
     const struct scenario *scenario = run_world(run)->scenario;
@@ -148,7 +157,9 @@ static void choose_turns(struct ending *ending, struct run *run, uint32_t node)
     }
 }
 
-/* The leader allows for a drift that it has seen (docs/internals/never-two.md). */
+/* Makes the ending slow down the node's clock and then cut the node off, if the cluster can
+ * tolerate that. The leader allows for a drift that it has measured
+ * (docs/internals/never-two.md). */
 static void choose_slow_clock(struct ending *ending, struct run *run, uint32_t node)
 {
     const struct scenario *scenario = run_world(run)->scenario;
@@ -165,6 +176,7 @@ static void choose_slow_clock(struct ending *ending, struct run *run, uint32_t n
     }
 }
 
+/* Chooses an ending of N4. Successive turns cycle through the four kinds and through the VMs. */
 static void choose_timed(struct ending *ending, struct run *run, struct arena *arena, uint64_t turn)
 {
     const struct scenario *scenario = run_world(run)->scenario;
@@ -189,8 +201,9 @@ static void choose_timed(struct ending *ending, struct run *run, struct arena *a
     }
 }
 
-/* ---- its items ---- */
+/* ---- the ending's timeline items ---- */
 
+/* Adds the faults of an N4 ending and the checkup after them. Returns the name of that checkup. */
 static const char *add_timed_items(const struct ending *ending, struct sketch *sketch,
                                    const char *name)
 {
@@ -209,7 +222,9 @@ static const char *add_timed_items(const struct ending *ending, struct sketch *s
     return arena_print(arena, "%s-look2", name);
 }
 
-/* Returns the name of the last. Those of a finding that is fuzzed again are taken. */
+/* Adds the ending's checkups and faults to the sketch, and returns the name of the last checkup.
+ * The names get an unused prefix, because a finding that is fuzzed again already contains an
+ * ending. */
 static const char *add_items(const struct ending *ending, struct sketch *sketch)
 {
     struct arena *arena = &sketch->arena;
@@ -253,7 +268,7 @@ void ending_write(const struct ending *ending, struct sketch *sketch)
                arena_print(&sketch->arena, "{at: %s}", sketch_time(sketch, ending->until)));
 }
 
-/* ---- N1 ---- */
+/* ---- running the ending in a fork (N1) ---- */
 
 struct copy {
     struct ending ending;
@@ -274,6 +289,8 @@ static bool has_violation(const struct run *run)
     return false;
 }
 
+/* In the fork, runs the ending until its last checkup is over or an oracle fails, and writes the
+ * resulting struct ending to `out`. */
 static int work(void *context, uint32_t index, FILE *out)
 {
     (void)index;
@@ -283,7 +300,7 @@ static int work(void *context, uint32_t index, FILE *out)
     const char *last = add_items(ending, copy->sketch), *how = NULL;
     struct scenario *longer = sketch_load_tree(copy->sketch);
     if (longer == NULL) {
-        ending->state = ENDING_UNFINISHED; /* the timeline has no room for it */
+        ending->state = ENDING_UNFINISHED; /* The timeline has no room for the ending. */
     } else {
         longer->end.at_ns = ending->at + LONGEST_NS;
     }
@@ -304,6 +321,7 @@ static int work(void *context, uint32_t index, FILE *out)
     return fwrite(ending, sizeof *ending, 1, out) != 1;
 }
 
+/* In the parent, reads the fork's result. After a crash, the state remains ENDING_TO_BE_WRITTEN. */
 static bool take(void *context, uint32_t index, const struct job_end *end)
 {
     (void)index;

@@ -3,14 +3,17 @@
  *     checkup ── a part fails ── checkup ──┬── it comes back ── checkup
  *                                          └── much later another fails ── checkup
  *
- *  N1. They run in a copy of the plan's process, so the plan's expectations do not see them.
- *  N2. If the copy does not pass, the plan runs again with them written into its timeline, and without
- *      expectations. Only that run can be a finding, so a failure is always one of its text.
- *  N3. Every second plan goes on after the first checkup, without a part that all its VMs can spare.
- *      These plans go round the kinds of single failures, and within each kind round its parts.
- *  N4. Some of the other plans go on with a trouble that only a timer of the cluster ends: a guest hangs
- *      for good; all nodes lose power and one of them stays off; a node comes back just after another has
- *      failed; or a node whose clock has become slow is cut off. */
+ *  N1. The checkups run in a fork of the plan's process, so they do not affect the plan's
+ *      expectations.
+ *  N2. If the fork does not pass, the plan runs again with the ending written into its timeline,
+ *      and without expectations. Only that run can become a finding, so a finding's text always
+ *      reproduces the failure.
+ *  N3. After the first checkup, every second plan loses a part that all its VMs can do without.
+ *      These plans cycle through the kinds of single failures, and through the parts of each
+ *      kind.
+ *  N4. Some of the other plans continue with a failure that only a cluster timer resolves: a
+ *      guest hangs permanently; all nodes lose power and one of them stays off; a node comes
+ *      back just after another has failed; or a node whose clock has become slow is cut off. */
 #ifndef ORRERY_TESTBED_ENDING_H
 #define ORRERY_TESTBED_ENDING_H
 
@@ -21,23 +24,29 @@
 
 struct run;
 
-/* Plain bytes, so that it goes through pipes. */
+/* The faults and the result of a plan's ending. The struct has no pointers, so it can be sent
+ * through a pipe. */
 struct ending {
     enum { ENDING_NONE, ENDING_OVER, ENDING_UNFINISHED, ENDING_TO_BE_WRITTEN } state;
-    uint32_t excuses; /* a set of those that its checkups needed */
+    uint32_t excuses; /* A bit set of the skip reasons that the checkups used. */
     sim_time at, until;
-    sim_time gap_ns;                                    /* before the second loss */
-    char faults[ENDING_LOSSES_MAX][ENDING_FAULT_BYTES]; /* their keys; "": there is no such loss */
+    sim_time gap_ns; /* The delay before the second fault. */
+    /* The YAML keys of each fault; "" if unused. */
+    char faults[ENDING_LOSSES_MAX][ENDING_FAULT_BYTES];
     bool comes_back;
-    bool is_timed; /* N4: no checkup lies between the faults, and they may harm any VM */
+    /* An ending of N4: its faults have no checkup between them, and may harm any VM. */
+    bool is_timed;
 };
 
-/* N1, for a run that stands just before its end. `scenario` is the run's, and has room. Blocks. */
+/* Chooses the ending for plan number `plan`, runs it in a fork (N1), and returns its result.
+ * `run` must be parked just before its end. `scenario` is the run's scenario, with ending_room()
+ * free timeline slots. The call blocks. */
 struct ending ending_try(struct run *run, struct scenario *scenario, struct sketch *sketch,
                          uint64_t plan, double cpu_limit);
-/* N2. Its items count as injected. */
+/* Writes the ending into the sketch as injected items, removes the expectations, and moves the
+ * end (N2). */
 void ending_write(const struct ending *ending, struct sketch *sketch);
-/* How many items of the timeline it takes at most. */
+/* Returns the largest number of timeline items that an ending adds. */
 uint32_t ending_room(const struct scenario *scenario);
 
 #endif

@@ -11,10 +11,10 @@
 #include <sys/param.h>
 
 #define SAMPLES       16U
-#define KINDS_MAX     512U /* of a guest */
+#define KINDS_MAX     512U /* The most kinds of injection point per guest. */
 #define RECENT_MAX    256U
 #define PROCESSES     64U
-#define REQUESTS_MAX  5U /* behind a sync, that are told apart */
+#define REQUESTS_MAX  5U /* How many disk requests after a sync count as different kinds. */
 #define PATTERN_BYTES 100U
 
 struct sampling {
@@ -28,11 +28,12 @@ struct watched_guest {
     struct guest_scout *scout;
     struct guest_listener listener;
     uint32_t vm;
-    bool is_embedded; /* commands of a workload have the store */
+    bool is_embedded; /* The data store may run inside a workload's commands. */
     struct sampling *samplings;
     uint32_t sampling_count;
     uint32_t last_calls[PROCESSES], last_sync, requests;
-    /* A strike counts calls from the start of their millisecond. */
+    /* The current millisecond and the calls made in it. A targeted fault identifies its call by
+     * counting from the start of the millisecond. */
     sim_time millisecond;
     struct guest_call recent[RECENT_MAX];
     uint32_t recent_count;
@@ -44,7 +45,8 @@ struct guest_scout {
     struct watched_guest *guests;
 };
 
-/* A `*` stands for each word with a digit, for what would need an escape, and for the start of a long path. */
+/* Turns an object's name into a glob pattern. A `*` replaces each word with a digit, each
+ * character that would need escaping, and the start of a long path. */
 static void generalize(const char *object, char out[PATTERN_BYTES])
 {
     size_t used = 0, length = strlen(object);
@@ -68,6 +70,8 @@ static void generalize(const char *object, char out[PATTERN_BYTES])
     out[used] = '\0';
 }
 
+/* Returns whether the call is an injection point: it has an effect, comes from a service, an
+ * embedded store or the disk, and is not about a pseudo-file. */
 static bool is_point(const struct watched_guest *guest, const struct guest_call *call)
 {
     static const char *const no_files[] = {"/proc/", "/sys/", "/dev/", "/.orrery/"};
@@ -79,7 +83,8 @@ static bool is_point(const struct watched_guest *guest, const struct guest_call 
     return is;
 }
 
-/* Notes a call with this hash, and returns one of what came before it. */
+/* Records a call with this hash, and returns a hash of the call's context: the calls that
+ * preceded it. */
 static uint32_t note_call(struct watched_guest *guest, const struct guest_call *call, uint32_t hash)
 {
     if (call->process == 0) {
@@ -95,7 +100,8 @@ static uint32_t note_call(struct watched_guest *guest, const struct guest_call *
     return before;
 }
 
-/* Where this call of a kind is to be kept, or NULL. */
+/* Counts a call of the kind `key`, and returns the slot to store it in (reservoir sampling), or
+ * NULL if the call is not kept. */
 static struct point *sample(struct watched_guest *guest, uint64_t key)
 {
     struct sampling **link = &guest->samplings;
@@ -115,6 +121,8 @@ static struct point *sample(struct watched_guest *guest, uint64_t key)
     return place < SAMPLES ? &(*link)->points[place] : NULL;
 }
 
+/* Appends `key: "text"` to the kind and returns `text`. Returns NULL, and appends nothing, if
+ * the text is empty. */
 static const char *add_key(char kind[POINT_KIND_BYTES], const char *key, const char *text)
 {
     size_t used = strlen(kind);

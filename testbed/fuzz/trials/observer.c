@@ -1,4 +1,4 @@
-/* testbed/fuzz/trials/observer.c - turns records and probes into features.
+/* testbed/fuzz/trials/observer.c - turns records and coverage marks ("probes") into features.
  *
  * States are found by the names of a record's fields, so a new protocol needs no entry here. Each
  * record costs a few look-ups by hash; a feature gets its name only when it is first seen. */
@@ -18,9 +18,11 @@
 
 #define BUCKETS   1024U
 #define DEPTH_MAX 16U
-/* A larger value is a counter or an identifier, whatever its field is called. */
+/* The largest value that counts as a state. A larger value is a counter or an identifier,
+ * whatever its field is called. */
 #define STATE_VALUE_MAX 32
-/* A feature's moment is one of its first occurrences; later ones are mostly routine. */
+/* A feature's moment is sampled from this many first occurrences, because later occurrences are
+ * mostly routine. */
 #define MOMENTS_MAX 16U
 #define NEWS_MAX    2U
 
@@ -42,14 +44,14 @@ static const char *const recoveries[] = {"cluster.elected",
 struct entry {
     struct entry *next;
     uint64_t key, count;
-    struct sighting sighting;  /* without a name, the entry only holds `state` */
-    const struct entry *state; /* the latest one of some part */
+    struct sighting sighting;  /* Unnamed in an entry that only tracks `state`. */
+    const struct entry *state; /* The latest state of the part that this entry tracks. */
 };
 
 struct kind {
-    uint32_t fields; /* a bit for each that belongs to the state */
-    bool text;       /* it belongs to the state too */
-    bool changes;    /* successive states of one part are a transition */
+    uint32_t fields; /* A bit for each field of the record that is part of the state. */
+    bool text;       /* The record's text is part of the state too. */
+    bool changes;    /* Successive states of one part form a transition. */
     bool recovery;
 };
 
@@ -71,6 +73,7 @@ static bool is_among(const char *word, const char *const *words)
     return *words != NULL;
 }
 
+/* Mixes `value` into the hash `key`. */
 static uint64_t fold(uint64_t key, uint64_t value)
 {
     return chance_identifier((struct chance){chance_identifier((struct chance){key}, 0)}, value);
@@ -89,7 +92,8 @@ static struct entry *entry_of(struct observer *o, uint64_t key)
     return *link;
 }
 
-/* Counts an occurrence, and samples one as the moment. The caller names the entry at the first. */
+/* Counts an occurrence of a feature, may sample it as the feature's moment, and returns the
+ * entry. At the first occurrence, the caller must name the entry. */
 static struct entry *see(struct observer *o, enum feature_kind kind, uint64_t key, uint32_t origin)
 {
     const struct sim *sim = recorder_sim(o->recorder);
@@ -123,7 +127,7 @@ static void on_probe(void *context, size_t index)
     struct observer *o = context;
     uint32_t origin = sim_running_origin(recorder_sim(o->recorder));
     if (origin == SIM_NONE) {
-        return; /* no node: the checks at the end of a run use the same code */
+        return; /* No node is running: the checks at the end of a run use the same code. */
     }
     struct entry *entry = see(o, FEATURE_PROBE, index, origin);
     if (entry->count == 1) {
@@ -137,7 +141,8 @@ static bool is_state(const struct kind *kind, const struct record *record, uint3
     return (kind->fields >> field & 1U) != 0 && (uint64_t)record->values[field] <= STATE_VALUE_MAX;
 }
 
-/* As in "volume.access: state=2 reason=1" or "migration.step: stop-copy". */
+/* Returns the feature name for the record's state, such as "volume.access: state=2 reason=1" or
+ * "migration.step: stop-copy". */
 static const char *state_name(struct observer *o, const struct record *record)
 {
     const struct record_kind *about = recorder_kind(o->recorder, record->kind);
@@ -153,6 +158,8 @@ static const char *state_name(struct observer *o, const struct record *record)
     return arena_print(&o->arena, "%s%s", name, words);
 }
 
+/* Counts the record's state as a feature, and also the transition from the previous state of the
+ * same part. */
 static void see_state(struct observer *o, const struct kind *kind, const struct record *record)
 {
     uint64_t key = fold(record->kind, kind->text ? recorder_name_hash(record->text) : 0);
@@ -196,6 +203,7 @@ static void on_record(void *context, const struct record *record)
     }
 }
 
+/* Decides, from the names and units of its fields, which features a kind of record yields. */
 static struct kind classify(const struct record_kind *about)
 {
     static const char *const lasting[] = {"state", "step", "phase", NULL};
@@ -236,6 +244,7 @@ sim_time observer_last_news(const struct observer *observer)
     return observer->news_at;
 }
 
+/* Adds a feature for each expectation that the run left undecided. */
 static void see_unreached(struct observer *o, const struct run_result *result)
 {
     for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
@@ -247,7 +256,8 @@ static void see_unreached(struct observer *o, const struct run_result *result)
     }
 }
 
-/* A guest's assertions are probes. They come from the judge, which also knows those of the boot. */
+/* Writes the guests' assertions as coverage marks. They are taken from the judge, which also
+ * knows the assertions reached during the boot. */
 static void write_assertions(const struct run_result *result, FILE *out)
 {
     for (const struct judge_assertion *each = judge_assertions(result->judge); each != NULL;
@@ -270,6 +280,8 @@ static void see_remark(struct observer *o, const char *text)
     set_name(see(o, FEATURE_REMARK, recorder_name_hash(text), SIM_NONE), text);
 }
 
+/* Adds remarks for a workload's anomalies that no expectation covers, and for an incomplete
+ * checkup. */
 static void see_workload(struct observer *o, const struct run_result *result, uint32_t item)
 {
     static const char *const metrics[] = {"lost", "invented", "duplicated", "vanished"};

@@ -10,11 +10,12 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define SAMPLES       4U /* the first, the second, a random one and the last */
+/* The calls kept per kind: the first, the second, a random one and the last. */
+#define SAMPLES       4U
 #define SAMPLINGS_MAX 8192U
 #define TEXT_MAX      48U
 
-/* The calls of one site during one kind of order. */
+/* The sampled calls of one call site during one kind of order. */
 struct sampling {
     struct sampling *next, *next_of_site;
     uint32_t during;
@@ -34,12 +35,15 @@ struct scout {
     uint32_t sampling_count;
 };
 
+/* Invalidates the cached current order whenever an action starts or ends. */
 static void on_action(void *context, const struct record *record)
 {
     (void)record;
     ((struct scout *)context)->knows_order = false;
 }
 
+/* Returns the timeline index of the most recently started order that is still in progress, or
+ * SIM_NONE. */
 static uint32_t latest_order(const struct scout *scout)
 {
     const struct scenario *scenario = scout->world->scenario;
@@ -59,7 +63,9 @@ static uint32_t latest_order(const struct scout *scout)
     return order;
 }
 
-/* A text that would need escapes is left out, and the point is counted among more calls. */
+/* Appends `key: "text"` to the kind and returns `text`. If the text is empty, too long or would
+ * need escapes, it appends nothing and returns NULL; the point's pattern then matches more
+ * calls. */
 static const char *add_key(char kind[POINT_KIND_BYTES], const char *key, const char *text)
 {
     size_t used = strlen(kind);
@@ -76,6 +82,8 @@ static const char *add_key(char kind[POINT_KIND_BYTES], const char *key, const c
     return text;
 }
 
+/* Returns the site's sampling for the current kind of order, and adds it if it is new. Returns
+ * NULL if there is no room. */
 static struct sampling *sampling_of(struct scout *scout, struct call_site *site)
 {
     struct sampling *each = site->note;
@@ -103,7 +111,9 @@ static struct sampling *sampling_of(struct scout *scout, struct call_site *site)
     return each;
 }
 
-/* For a controller it is its array, whose loss of power empties the caches too. */
+/* Returns the CATALOG_MACHINE number of the machine with the address `ip4`, or SIM_NONE. A
+ * controller's call without an address has its array as the peer, because the array's loss of
+ * power also empties the caches. */
 static uint32_t peer_of(struct world *world, struct scenario_part caller, uint32_t ip4)
 {
     const struct scenario *scenario = world->scenario;
@@ -145,7 +155,8 @@ static void on_call(void *context, struct call_site *site, uint32_t peer_ip4)
         chance_identifier((struct chance){(uint64_t)now}, count) % (count - SAMPLES + 2) == 0) {
         sampling->points[SAMPLES - 2] = sampling->points[SAMPLES - 1];
     }
-    /* Of routine that no order bounds, the last call would always be one at the very end. */
+    /* For routine calls outside any order, replace the last sample only occasionally. Otherwise
+     * it would always lie at the very end of the trace. */
     if (count > POINT_ROUTINE_CALLS && scout->during == 0 &&
         chance_identifier((struct chance){(uint64_t)now + 1}, count) % (count / 2) != 0) {
         return;

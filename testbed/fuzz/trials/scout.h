@@ -1,8 +1,9 @@
-/* testbed/fuzz/trials/scout.h - lists points of one run, a few of each kind. It changes nothing in the run.
+/* testbed/fuzz/trials/scout.h - a tracer ("scout") that lists a few injection points of each
+ * kind in one run. It changes nothing in the run.
  *
- * Of each kind on each machine it keeps the first two calls, a random one and the last. It does so anew
- * for each kind of order that is under way, because a guest's write is another matter while its disk
- * moves. */
+ * For each kind of call on each machine, the tracer keeps the first two calls, a random call and
+ * the last call. It samples separately for each kind of order in progress, because, for example,
+ * a guest's write takes a different path while its disk is being moved. */
 #ifndef ORRERY_TESTBED_SCOUT_H
 #define ORRERY_TESTBED_SCOUT_H
 
@@ -11,9 +12,11 @@
 
 struct scout;
 
-/* For the calls in this time, both ends included. The run has counted its calls from time 0. */
+/* Starts tracing the calls from `from` to `until`, both included. The run must have counted its
+ * calls from time 0. */
 struct scout *scout_new(struct run *run, sim_time from, sim_time until);
-/* After the run: writes each struct point, returns their number, and frees the scout. */
+/* After the run, writes each sampled struct point to `out`, frees the tracer, and returns the
+ * number of points. */
 size_t scout_finish(struct scout *scout, FILE *out);
 
 #endif

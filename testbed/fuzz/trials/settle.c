@@ -11,14 +11,17 @@
 
 #include <sys/param.h>
 
-/* No round time, at which paced guests would always be busy. */
+/* The polling interval. It is not a round number, because paced guests would always be busy at
+ * round times. */
 #define LOOK_NS  (INT64_C(331) * SIM_MS)
 #define QUIET_NS (3 * SIM_S)
-/* A workload has recovered after so many successes in a row, and two for each server, over so long. */
+/* A workload has recovered after SUCCESSES_MIN successes in a row, and at least two per server,
+ * once SUCCESSES_NS has passed since an item last started or ended. */
 #define SUCCESSES_MIN 4U
 #define SUCCESSES_NS  SIM_S
 
-/* With a guest's request, or with what is left of a migration: all that the oracle `leaks` would count. */
+/* Returns whether any node holds a guest's request or resources of a migration, which the oracle
+ * `leaks` would count. */
 static bool a_node_is_busy(const struct world *world)
 {
     for (uint32_t i = 0; i < world->scenario->node_count; i++) {
@@ -32,7 +35,7 @@ static bool a_node_is_busy(const struct world *world)
     return false;
 }
 
-/* When an item last started or ended. */
+/* Returns when a timeline item last started or ended. */
 static sim_time last_disturbance(const struct judge *judge, const struct scenario *scenario)
 {
     sim_time last = 0;
@@ -45,6 +48,8 @@ static sim_time last_disturbance(const struct judge *judge, const struct scenari
     return last;
 }
 
+/* Returns whether no VM is paused, frozen or duplicated, and the replica of each running VM has
+ * a cut from `since` or later. */
 static bool vms_have_settled(const struct judge *judge, const struct scenario *scenario,
                              sim_time since)
 {
@@ -64,6 +69,7 @@ static bool vms_have_settled(const struct judge *judge, const struct scenario *s
     return true;
 }
 
+/* Returns whether no expectation for the end is false at this moment. */
 static bool may_pass(const struct judge *judge, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
@@ -99,8 +105,10 @@ bool settle_run(struct run *run, const struct observer *observer, sim_time from,
     return false;
 }
 
-/* ---- among servers ---- */
+/* ---- worlds with servers ---- */
 
+/* Returns whether the workload's operations since `since` end with enough successes in a row,
+ * including at least one change. */
 static bool has_recovered(const struct op_history *history, uint32_t servers, sim_time since)
 {
     uint32_t successes = 0;
@@ -117,7 +125,8 @@ static bool has_recovered(const struct op_history *history, uint32_t servers, si
     return has_changed && successes >= MAX(SUCCESSES_MIN, 2 * servers);
 }
 
-/* Whether workloads are all that is left of the timeline, and each has recovered. */
+/* Returns whether all timeline items other than workloads have ended, and each running workload
+ * has recovered. */
 static bool workloads_have_settled(const struct judge *judge, const struct scenario *scenario,
                                    sim_time now)
 {

@@ -9,15 +9,15 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define ROUNDING_RUNS 4U /* K3 */
+#define ROUNDING_RUNS 4U /* The runs spent on rounding times in a world with servers (K3). */
 
 struct shrinker {
     struct trial_runner *runner;
     struct sketch *sketch;
     struct shrink_result result;
-    uint64_t runs_max; /* of the runner */
+    uint64_t runs_max; /* Shrinking stops when `runner->runs` reaches this value. */
     sim_time calm_ns_min;
-    sim_time parked_at; /* K3; else 0 */
+    sim_time parked_at; /* The time at which the booted run is parked (K3), or 0. */
     struct edits edits;
     uint32_t first; /* the edit that is variant 0 of a batch */
     uint32_t found; /* the first edit that kept the failure, or SIM_NONE */
@@ -49,6 +49,8 @@ static void list_edits(struct shrinker *s, enum edit_group group)
     edits_keep_from(&s->edits, s->parked_at);
 }
 
+/* Runs one variant for each edit from `s->first` on, until `done` returns false. Returns the
+ * last verdict. */
 static struct trial_verdict try_edits(struct shrinker *s,
                                       bool (*done)(void *, uint32_t, const struct trial *))
 {
@@ -61,6 +63,9 @@ static struct trial_verdict try_edits(struct shrinker *s,
 
 /* ---- the search ---- */
 
+/* A trial callback that stops at the first variant with the same failure signature, and stores
+ * its edit in `s->found`. An expectation that fails at the end does not count if the run left
+ * too little time to recover. */
 static bool until_same_failure(void *context, uint32_t index, const struct trial *trial)
 {
     struct shrinker *s = context;
@@ -74,6 +79,8 @@ static bool until_same_failure(void *context, uint32_t index, const struct trial
     return s->found == SIM_NONE && may_go_on(s);
 }
 
+/* Returns whether the sketch passes with the edit `s->first` applied and all injected items
+ * removed (K2). */
 static bool passes_without_faults(struct shrinker *s)
 {
     struct trial_batch control = {
@@ -81,7 +88,8 @@ static bool passes_without_faults(struct shrinker *s)
     return trial_run(s->runner, &control).status == COMMAND_HELD;
 }
 
-/* One pass over a group of edits. True if any was kept. */
+/* Makes one pass over a group of edits, and applies each edit that keeps the failure. Returns
+ * whether any edit was applied. */
 static bool pass(struct shrinker *s, enum edit_group group)
 {
     bool controlled =
@@ -107,7 +115,7 @@ static bool pass(struct shrinker *s, enum edit_group group)
     return changed;
 }
 
-/* Goes round the groups until none of them changes anything. */
+/* Cycles through the groups of edits until no group changes the sketch. */
 static void settle(struct shrinker *s, const enum edit_group *groups, uint32_t count)
 {
     for (uint32_t i = 0, unchanged = 0; unchanged < count; i = (i + 1) % count) {
@@ -150,14 +158,16 @@ static void shrink_ranges(struct shrinker *s, const struct worlds *worlds, struc
     }
 }
 
-/* At a whole second before the first fault, which can so be rounded down. */
+/* Parks the booted run at the last whole second before the first fault, so that the fault's time
+ * can still be rounded down. */
 static void park(struct shrinker *s, const struct servers_window *window)
 {
     s->parked_at = MAX(edits_first_start(s->sketch) / SIM_S * SIM_S, window->begin);
     booted_park(s->runner, s->sketch, s->parked_at);
 }
 
-/* K3 */
+/* Shrinks a plan in a world with servers: removes faults, and then spends a few runs on rounding
+ * their times (K3). */
 static void shrink_among_servers(struct shrinker *s, const struct servers_window *window)
 {
     do {
@@ -171,7 +181,8 @@ static void shrink_among_servers(struct shrinker *s, const struct servers_window
 
 /* ---- neighbors ---- */
 
-/* The name of the injected item that is this node, or whose action lasts for it. */
+/* Returns the name of the injected item that is `node`, or whose `for` value is `node`. Returns
+ * "" if there is no such item. */
 static const char *item_name(const struct sketch *sketch, const struct yaml_node *node)
 {
     for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
@@ -184,6 +195,8 @@ static const char *item_name(const struct sketch *sketch, const struct yaml_node
     return "";
 }
 
+/* A trial callback that stops at the first variant that passes, and stores its text and its
+ * difference in the result. */
 static bool until_passing(void *context, uint32_t index, const struct trial *trial)
 {
     struct shrinker *s = context;
@@ -200,6 +213,7 @@ static bool until_passing(void *context, uint32_t index, const struct trial *tri
     return s->result.passing == NULL;
 }
 
+/* A trial callback that adds a comment line about the outcome without one injected item. */
 static bool note_need(void *context, uint32_t index, const struct trial *trial)
 {
     struct shrinker *s = context;
@@ -233,7 +247,7 @@ struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
         shrink_ranges(&s, worlds, picks);
     }
     if (verdict->timed_out || runner->play != NULL) {
-        /* Each edit costs the whole limit, or a run of a script, so only the faults are removed. */
+        /* Each edit costs the whole CPU limit or a run of a script, so only faults are removed. */
         settle(&s, (enum edit_group[]){EDITS_FAULTS}, 1);
     } else if (rules->has_servers) {
         shrink_among_servers(&s, &rules->servers);

@@ -2,12 +2,14 @@
  *
  *  K1. An edit is kept if the run has the same signature (trial.h). Edits are tried in parallel,
  *      but the first in order wins, so the result does not depend on the number of jobs.
- *  K2. An oracle holds in every world, so anything may be removed. An expectation was written for
- *      its world, and would fail trivially in one that lacks a migration or ends too soon. So its
- *      faults are shrunk in the original world, the recovery time and the redundancy stay, and
- *      each smaller world must pass without the faults.
- *  K3. Where guests boot images, each change of the world would cost their boots. So only faults are
- *      removed, and their times get a few tries. Those runs fork shortly before the first fault. */
+ *  K2. An oracle holds in every world, so after an oracle failure anything may be removed. An
+ *      expectation was written for its own world, and would fail trivially in a world that lacks
+ *      a migration or ends too soon. After a failed expectation, the faults are therefore shrunk
+ *      in the original world, the recovery time and the redundancy are kept, and each smaller
+ *      world must pass without the faults.
+ *  K3. If guests boot images, each change to the world would require new boots. So shrinking
+ *      only removes faults, and makes a few attempts to round their times. These runs fork
+ *      shortly before the first fault. */
 #ifndef ORRERY_TESTBED_SHRINK_H
 #define ORRERY_TESTBED_SHRINK_H
 
@@ -15,16 +17,17 @@
 
 #define SHRINK_RUNS_MAX 1000U
 
-/* The texts are in the sketch's arena. */
+/* The result of shrinking. Its strings are in the sketch's arena. */
 struct shrink_result {
-    struct trial_verdict verdict; /* of the sketch as it is now */
-    bool complete;                /* neither a signal nor SHRINK_RUNS_MAX stopped it */
-    const char *needs;            /* comment lines: what happens without each injected item */
-    const char *passing;          /* the nearest scenario that passes, or NULL */
-    const char *difference;       /* between that and the sketch, in words */
+    struct trial_verdict verdict; /* The verdict of the shrunk sketch. */
+    bool complete;                /* Neither a signal nor SHRINK_RUNS_MAX stopped the shrinking. */
+    const char *needs;   /* YAML comment lines that say what happens without each injected item. */
+    const char *passing; /* the nearest scenario that passes, or NULL */
+    const char *difference; /* How `passing` differs from the sketch, in words. */
 };
 
-/* Shrinks the sketch, a plan in this world whose run had this verdict, in place. Blocks. */
+/* Shrinks the sketch in place. The sketch is a plan in the world `picks`, and its run failed
+ * with `verdict`. The call blocks. */
 struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
                             const struct worlds *worlds, struct world_picks picks,
                             const struct trial_verdict *verdict, const struct plan_rules *rules);

@@ -1,4 +1,5 @@
-/* testbed/fuzz/trials/trial.c - divides variants into jobs, and hands their verdicts on in order. */
+/* testbed/fuzz/trials/trial.c - divides variants into jobs, and delivers their verdicts in
+ * order. */
 #include "testbed/fuzz/trials/trial.h"
 
 #include "sim/assert.h"
@@ -11,22 +12,24 @@
 #include <sys/param.h>
 #include <time.h>
 
-#define SHARING_PLANS_MAX 64U /* of a job of T3 */
+#define SHARING_PLANS_MAX 64U /* The most plans in a job that shares a booted run (T3). */
 
 struct trials {
     struct trial_runner *runner;
     const struct trial_batch *batch;
     struct trial_board *board;
-    uint32_t *firsts; /* the first variant of each job, and behind them the number of variants */
-    uint32_t next;    /* variant to be handed on */
-    size_t taken;     /* of the output of its job */
-    uint32_t alone_until; /* a job has lost its stem, and ends here; or 0 */
+    uint32_t *firsts; /* The first variant of each job, followed by the number of variants. */
+    uint32_t next;    /* The next variant whose result is to be delivered. */
+    size_t taken;     /* The bytes already consumed from the output of that variant's job. */
+    /* The end of a job that died, whose variants now run one per job; or 0. */
+    uint32_t alone_until;
     struct trial_verdict last;
     double cpu_before,
-        cpu_of_ended; /* the runner's seconds at the start, and those of jobs since */
+        cpu_of_ended; /* The runner's CPU seconds at the start, and those of jobs ended since. */
 };
 
-/* NULL if the plan starts at time 0. */
+/* Returns the parent draft whose run the variant forks from, or NULL if the variant starts at
+ * time 0. */
 static const struct draft *stem_of(const struct trials *trials, uint32_t index)
 {
     const struct trial_plans *plans = trials->batch->plans;
@@ -35,7 +38,7 @@ static const struct draft *stem_of(const struct trials *trials, uint32_t index)
                : NULL;
 }
 
-/* T3 */
+/* Returns whether a job runs its plans from the booted run in order of fork time (T3). */
 static bool shares_one_run(const struct trials *trials)
 {
     return trials->runner->booted.run != NULL && trials->batch->plans->are_all_wanted;
@@ -43,12 +46,12 @@ static bool shares_one_run(const struct trials *trials)
 
 /* ---- in a job ---- */
 
-/* A job of plans, each of which runs in a copy of it. */
+/* The state of a job that runs several plans, each in a fork of the job's process. */
 struct plan_job {
     struct trial_child child;
     FILE *out;
     bool is_premature;
-    double posted_seconds; /* of its own CPU time */
+    double posted_seconds; /* The job's own CPU time that is already counted on the board. */
 };
 
 static int work_copy(void *context, uint32_t index, FILE *out)
@@ -58,7 +61,9 @@ static int work_copy(void *context, uint32_t index, FILE *out)
     return trial_child_work(&((struct plan_job *)context)->child, out);
 }
 
-/* T2 */
+/* Receives the result of a plan's fork, and forwards it to the parent. It sets `is_premature`
+ * instead if the plan must run again, either to its end (T2) or with its ending written in
+ * (ending.h, N2). */
 static bool pass_on(void *context, uint32_t index, const struct job_end *end)
 {
     (void)index;
@@ -67,7 +72,8 @@ static bool pass_on(void *context, uint32_t index, const struct job_end *end)
     job->child.board->spent_us += (uint64_t)(1e6 * (end->cpu_seconds + own - job->posted_seconds));
     const struct trial_verdict verdict = trial_child_read(end).verdict;
     job->posted_seconds = own;
-    /* The rest of the run may meet an expectation, or show that the hardware is overloaded. */
+    /* The rest of the run may still satisfy an expectation, or show that the hardware is
+     * overloaded. */
     job->child.runs_to_end = verdict.ended_early && verdict.status != COMMAND_HELD;
     bool writes_ending = verdict.ending.state == ENDING_TO_BE_WRITTEN && !job->child.runs_to_end &&
                          !trial_failed(&verdict);
@@ -79,6 +85,8 @@ static bool pass_on(void *context, uint32_t index, const struct job_end *end)
     return true;
 }
 
+/* Returns whether the common prefix must count the calls of node software, because one of these
+ * plans is a tracing run or has a targeted fault. */
 static bool needs_calls(const struct trial_plans *plans, uint32_t first, uint32_t end)
 {
     bool needs = false;
@@ -88,7 +96,8 @@ static bool needs_calls(const struct trial_plans *plans, uint32_t first, uint32_
     return needs && !plans->rules->has_servers;
 }
 
-/* Returns the job's status so far. */
+/* Runs one plan in a fork, and repeats it while its result is premature. Returns COMMAND_HELD,
+ * or 128 plus the number of a signal that stopped it. */
 static int run_plan(const struct trials *trials, struct plan_job *job, uint32_t index)
 {
     const struct jobs_options copy = {.count = 1,
@@ -110,11 +119,12 @@ static int run_plan(const struct trials *trials, struct plan_job *job, uint32_t 
     return COMMAND_HELD;
 }
 
-/* T3 */
+/* Runs the job's plans in order of fork time, but writes their results in the order of the plans
+ * (T3). Returns the job's exit status. */
 static int run_by_forks(const struct trials *trials, struct plan_job *job, uint32_t end)
 {
     struct {
-        char *bytes; /* NULL: it has not run */
+        char *bytes; /* The plan's buffered result; NULL until the plan has run. */
         size_t length;
     } ends[SHARING_PLANS_MAX] = {0};
     uint32_t first = job->child.index, count = end - first;
@@ -131,7 +141,7 @@ static int run_by_forks(const struct trials *trials, struct plan_job *job, uint3
         status = run_plan(trials, job, first + next);
         fclose(job->out);
         if (ends[next].length == 0) {
-            break; /* it was stopped */
+            break; /* The job was stopped. */
         }
         for (; written < count && ends[written].bytes != NULL; written++) {
             fwrite(ends[written].bytes, 1, ends[written].length, out);
@@ -142,6 +152,8 @@ static int run_by_forks(const struct trials *trials, struct plan_job *job, uint3
     return status;
 }
 
+/* Runs the plans from `first` up to but excluding `end` as one job. Returns the job's exit
+ * status. */
 static int work_plans(const struct trials *trials, uint32_t first, uint32_t end, FILE *out)
 {
     const struct trial_plans *plans = trials->batch->plans;
@@ -161,6 +173,8 @@ static int work_plans(const struct trials *trials, uint32_t first, uint32_t end,
     return status;
 }
 
+/* Returns whether the jobs run each variant in a further fork, and stream the results to the
+ * parent. */
 static bool has_copies(const struct trials *trials)
 {
     return trials->batch->plans != NULL && trials->runner->play == NULL;
@@ -180,14 +194,15 @@ static int work(void *context, uint32_t job, FILE *out)
 
 /* ---- in the parent ---- */
 
-/* A job of plans may run for minutes, so its time counts before it has ended. */
+/* Updates the runner's CPU time. A job of plans may run for minutes, so its time is counted
+ * before it ends. */
 static void count_cpu(const struct trials *trials)
 {
     trials->runner->cpu_seconds =
         trials->cpu_before + MAX(trials->cpu_of_ended, 1e-6 * (double)trials->board->spent_us);
 }
 
-/* T4 */
+/* Caches the result of a completed run in a world with servers (T4). */
 static void remember(struct trial_runner *runner, const struct trial *trial,
                      const struct job_end *end)
 {
@@ -201,6 +216,7 @@ static void remember(struct trial_runner *runner, const struct trial *trial,
     }
 }
 
+/* Parses the next variant's result and delivers it to the batch's `done` callback. */
 static void hand_on(struct trials *trials, const struct job_end *end)
 {
     const struct trial_batch *batch = trials->batch;
@@ -208,7 +224,7 @@ static void hand_on(struct trials *trials, const struct job_end *end)
     struct trial trial = trial_child_read(end);
     if ((batch->artifacts != NULL || batch->record != NULL) &&
         trial.verdict.status != COMMAND_DEFECT && !trial.verdict.crashed) {
-        fputs(end->said, stderr); /* about files that could not be written */
+        fputs(end->said, stderr); /* Show messages about files that could not be written. */
     }
     trials->runner->runs += trial.verdict.status != COMMAND_WRONG_INPUT;
     trials->last = trial.verdict;
@@ -221,6 +237,8 @@ static void hand_on(struct trials *trials, const struct job_end *end)
     trials->board->is_stopped = !goes_on;
 }
 
+/* Delivers each complete result that has arrived in a job's output so far. Returns false once
+ * the batch is stopped. */
 static bool hear(void *context, const char *output, size_t length)
 {
     struct trials *trials = context;
@@ -237,6 +255,8 @@ static bool hear(void *context, const char *output, size_t length)
     return false;
 }
 
+/* Handles the end of a job. If a job of several plans died before finishing them, it arranges
+ * for the rest to run one per job. Returns whether to continue. */
 static bool done(void *context, uint32_t job, const struct job_end *end)
 {
     struct trials *trials = context;
@@ -254,7 +274,8 @@ static bool done(void *context, uint32_t job, const struct job_end *end)
             trials->alone_until = behind;
         }
     }
-    trials->board->is_stopped |= trials->next < behind; /* later ones would leave a gap */
+    /* Results of later jobs would leave a gap. */
+    trials->board->is_stopped |= trials->next < behind;
     return !trials->board->is_stopped;
 }
 
@@ -265,7 +286,7 @@ static void tick(void *context)
     trials->runner->look(trials->runner->look_context, &progress);
 }
 
-/* Whether a variant can be in the job that begins with `first`. */
+/* Returns whether the variant `index` can join the job that begins with the variant `first`. */
 static bool may_join(const struct trials *trials, uint32_t first, uint32_t index)
 {
     if (stem_of(trials, index) == NULL || stem_of(trials, first) == NULL ||
@@ -280,7 +301,8 @@ static bool may_join(const struct trials *trials, uint32_t first, uint32_t index
                                               : stem_of(trials, index) == stem_of(trials, first);
 }
 
-/* T1. Returns the number of jobs. The variants before `alone_until` get one each. */
+/* Divides the remaining variants into jobs (T1), and returns the number of jobs. Each variant
+ * before `alone_until` gets a job of its own. */
 static uint32_t divide(struct trials *trials)
 {
     uint32_t jobs = 0;
@@ -294,7 +316,8 @@ static uint32_t divide(struct trials *trials)
     return jobs;
 }
 
-/* A stem may crash or hang by itself. Its plans then run from time 0, and show that. */
+/* Runs all jobs of the batch. If a common prefix crashes or hangs by itself, its plans run again
+ * one by one from time 0, so that they report the failure. */
 static void run_jobs(struct trials *trials)
 {
     struct trial_runner *runner = trials->runner;

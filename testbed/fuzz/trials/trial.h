@@ -1,16 +1,20 @@
 /* testbed/fuzz/trials/trial.h - runs variants of a sketch, each in a process of its own.
  *
- * The child edits its own copy of the sketch, which it has from fork. It sends the text to the
- * parent before it runs it, so that a plan that crashes the simulator is not lost.
+ * The child edits its own copy of the sketch, inherited through fork. It sends the text to the
+ * parent before running it, so that a plan that crashes the simulator is not lost.
  *
- *  T1. Drafts that follow each other and have one stem are one job, which has their checkpoint
- *      (testbed/campaign/checkpoint.h). No result depends on how they are divided into jobs.
- *  T2. A plan that has ended early (settle.h) and does not pass runs again for its whole recovery
- *      time. Thus a failure is always one of its text.
- *  T3. With a booted run, plans of any stems can share a job. It runs them in the order of their forks, so that
- *      the run between those is made once. Verdicts then wait for their turn, so this is for batches that will not be cut short.
- *      In others, a job ends where the next fork is earlier than the last.
- *  T4. Among servers, a variant whose text has run before gets that result, unless it is a plan or is to be recorded. */
+ *  T1. Consecutive drafts with the same parent form one job, which holds a checkpoint of their
+ *      common prefix ("stem"; testbed/campaign/checkpoint.h). No result depends on how the
+ *      drafts are divided into jobs.
+ *  T2. A plan that has ended early (settle.h) and does not pass runs again for its whole
+ *      recovery time. A plan's text therefore always reproduces its failure.
+ *  T3. With a booted run, plans with different parents can share a job. The job runs them in
+ *      order of fork time, so that the run between the forks is simulated only once. Verdicts
+ *      then have to wait for their turn, so this is done only for batches that will not be
+ *      stopped early. In other batches, a new job begins wherever a plan forks earlier than its
+ *      predecessor.
+ *  T4. In a world with servers, a variant whose text has run before gets the cached result,
+ *      unless the variant is a plan or is to be recorded. */
 #ifndef ORRERY_TESTBED_TRIAL_H
 #define ORRERY_TESTBED_TRIAL_H
 
@@ -25,89 +29,100 @@
 struct trial_verdict {
     int status; /* enum command_status */
     bool timed_out;
-    bool crashed;           /* a user's service did */
-    struct failure failure; /* its message is one line */
+    bool crashed;           /* A user's service has crashed. */
+    struct failure failure; /* The failure's message is a single line. */
     sim_time simulated_ns;
-    sim_time calm_ns; /* from the last start or end of an injected item to the end of the run */
-    /* Of a recorded run: since when its first failed expectation was false; 0 if not known. */
+    /* The time from the last start or end of an injected item to the run's end. */
+    sim_time calm_ns;
+    /* In a recorded run, the time from which the first failed expectation was false; 0 if
+     * unknown. */
     sim_time onset;
-    bool healed; /* nothing that was injected is left for an administrator to mend */
+    bool healed; /* The injected items ended in time and left nothing to repair by hand. */
     bool judged[ORACLES];
     bool ended_early, forked;
-    bool has_needs;   /* its script needed what is not simulated */
-    bool missed_call; /* an item waited for one in vain */
+    bool has_needs;   /* The script used an unsupported feature. */
+    bool missed_call; /* An item waited for a call that never came. */
     uint64_t run_hash;
     struct ending ending;
-    uint32_t excuses;             /* a set of those that oracles have needed */
-    struct servers_window window; /* of a run without faults whose guests boot images */
+    uint32_t excuses;             /* A bit set of the skip reasons that the oracles used. */
+    struct servers_window window; /* Set only by a run without faults whose guests boot images. */
 };
 
-/* Its pointers are borrowed, and lead to structs that are not aligned. */
+/* The result of one variant. The pointers are borrowed, and `sightings` and `points` point to
+ * unaligned structs. */
 struct trial {
     struct trial_verdict verdict;
     struct plan plan;
-    const char *text; /* of the scenario, or NULL if the child ended before it had one */
+    const char *text; /* The scenario's text, or NULL if the child ended before sending it. */
     const char *sightings, *points;
     size_t sighting_count, point_count;
 };
 
-/* T4: how a job ended. */
+/* The cached exit status and output of a finished variant (T4). */
 struct trial_memory {
     const struct trial_memory *next;
     int status;
     const char *text;
-    size_t length; /* of the output from there on */
+    size_t length; /* The length of the job's output from `text` on. */
 };
 
-/* What all trials of a command share. */
+/* The settings and state that all trials of a command share. */
 struct trial_runner {
-    sim_time recovery_ns; /* that plans leave after their faults */
+    sim_time recovery_ns; /* The recovery time that plans leave after their faults. */
     uint32_t parallel;
     double cpu_limit;
-    double deadline; /* of wall_clock_seconds: trials are ended then, without a verdict; 0: none */
-    /* In the parent, after each trial and at least once a second, with the progress of the oldest. May be NULL. */
+    /* The wall_clock_seconds() at which trials end without a verdict; 0 for never. */
+    double deadline;
+    /* A progress callback, or NULL. The parent calls it after each trial and at least once a
+     * second, with the progress of the oldest running trial. */
     run_progress_look *look;
     void *look_context;
-    /* In the child, instead of run_summary_make; each plan then starts at time 0 and runs to its end. May be NULL. */
+    /* A callback that the child calls instead of run_summary_make, or NULL. If it is set, each
+     * plan starts at time 0 and runs to its end. */
     int (*play)(void *play_context, const struct run_summary_options *options,
                 struct sketch *sketch, FILE *out);
     void *play_context;
-    const char *const *script_words; /* of a script that plays: as in struct repeat_options */
+    /* The words of the script that `play` runs, as in struct repeat_options. */
+    const char *const *script_words;
     /* The signal that stopped the command, or 0. No trial starts once it is set. */
     volatile sig_atomic_t *signal;
-    struct checkpoint booted; /* booted.h; zero if there is none */
+    struct checkpoint booted; /* The booted run (booted.h); zeroed if there is none. */
     const struct trial_memory *memories;
-    struct arena *arena; /* for those; NULL: none are kept */
+    struct arena *arena; /* Holds `memories`; NULL disables that cache. */
     uint64_t runs;
     double cpu_seconds;
 };
 
-/* Variants that are plans. */
+/* The description of a batch whose variants are plans. */
 struct trial_plans {
     const struct worlds *worlds;
     const struct plan_rules *rules;
     const struct draft *const *drafts;
-    const struct plan_parent *const *parents; /* where one is not NULL, that plan is bred instead */
+    /* Where an entry is not NULL, a mutation of it replaces the draft. */
+    const struct plan_parent *const *parents;
     uint32_t job_plans_max;
-    bool are_all_wanted; /* T3 */
+    bool are_all_wanted; /* The batch will not be stopped early (T3). */
 };
 
 struct trial_batch {
     struct sketch *sketch;
     uint32_t count;
-    /* In the child: turns the sketch into variant `index`. May be NULL. */
+    /* A callback, or NULL, that turns the child's sketch into variant `index`. */
     void (*edit)(void *context, uint32_t index, struct plan *plan);
-    const struct trial_plans *plans; /* instead of `edit`; these have sightings. May be NULL */
-    /* In the parent, in the order of the variants. After false it is not called again, so results
-     * do not depend on the number of jobs. May be NULL. */
+    /* Plans to run instead of `edit`, or NULL. Only plans report coverage. */
+    const struct trial_plans *plans;
+    /* A callback, or NULL, that receives the results in the parent, in the order of the
+     * variants. Once it returns false it is not called again, so results do not depend on the
+     * number of jobs. */
     bool (*done)(void *context, uint32_t index, const struct trial *trial);
     void *context;
     const char *record;    /* a file for the recording alone, or NULL */
     const char *artifacts; /* a folder for the recording and the reports, or NULL */
-    const char *repeat;    /* the command that those reports name */
+    const char *repeat;    /* The command to reproduce the run, as shown in the reports. */
 };
 
-/* Blocks. Returns the last verdict that was handed on; COMMAND_UNKNOWN if there was none. */
+/* Runs the batch's variants, and blocks until they are done. Returns the last verdict that was
+ * delivered, or a verdict with COMMAND_UNKNOWN if there was none. */
 struct trial_verdict trial_run(struct trial_runner *runner, const struct trial_batch *batch);
 
 static inline bool trial_is_overdue(const struct trial_runner *runner)

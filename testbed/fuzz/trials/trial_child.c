@@ -31,18 +31,19 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* One plan in so many runs to its end even if it seems to have settled, in case that is wrong. */
+/* One plan in this many runs to its end even if it seems to have settled, in case that judgment
+ * is wrong. */
 #define WHOLE_RUNS_EVERY 23U
-/* For so long after its faults a scout takes the calls for recovery. */
+/* A tracing run records calls for this long after its faults, to cover the recovery. */
 #define SCOUTED_NS (30 * SIM_S)
 
 struct play {
     struct trial_child *child;
-    const struct draft *draft; /* NULL unless it is a plan */
+    const struct draft *draft; /* NULL unless the variant is a plan. */
     struct plan plan;
     struct scout *scout;
     struct guest_scout *guest_scout;
-    struct scenario *scenario; /* of its run */
+    struct scenario *scenario; /* The scenario that the run uses. */
     struct ending ending;
     bool forked, ended_early;
 };
@@ -108,7 +109,9 @@ static bool is_undone(const struct run_result *result, const struct sketch *sket
             has_equal_success(result, sketch, node, action->ended_at));
 }
 
-/* Replication that has met disks of two sizes waits for an administrator, also once they are equal. */
+/* Returns whether `node` is a resize-disk item whose VM's replication ended in the error state.
+ * Replication that has seen disks of different sizes waits for an administrator, even after the
+ * sizes are equal again. */
 static bool has_stopped_replication(const struct run_result *result, const struct yaml_node *node)
 {
     const struct yaml_node *resize = yaml_tree_get(node, "resize-disk");
@@ -125,8 +128,9 @@ static bool has_stopped_replication(const struct run_result *result, const struc
     return false;
 }
 
-/* A fault that waits for a migration, or the reboot of a node that hangs, can end much later than
- * its plan has allowed for. */
+/* Returns whether the item started but left less than half of the recovery time after its end. A
+ * fault that waits for a migration, or the reboot of a hung node, can end much later than its
+ * plan allowed for. */
 static bool ends_late(const struct run_result *result, uint32_t index, sim_time recovery_ns)
 {
     const struct judge_item *item = judge_item(result->judge, index);
@@ -134,7 +138,8 @@ static bool ends_late(const struct run_result *result, uint32_t index, sim_time 
            item->ended_at > result->simulated_ns - (recovery_ns / 2);
 }
 
-/* The scenario's own orders count too, for faults hold them up just the same. */
+/* Returns whether any shut-down or patch order ended late. The scenario's own orders count too,
+ * because faults delay them just the same. */
 static bool reboots_late(const struct run_result *result, sim_time recovery_ns)
 {
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
@@ -147,7 +152,8 @@ static bool reboots_late(const struct run_result *result, sim_time recovery_ns)
     return false;
 }
 
-/* The room that an injected order has taken does not come back by itself. */
+/* Returns whether the item takes storage space and a VM has run out of space. The space that an
+ * injected order has taken is not freed by itself. */
 static bool has_filled_storage(const struct run_result *result, uint32_t index)
 {
     const struct scenario *scenario = result->scenario;
@@ -162,6 +168,7 @@ static bool has_filled_storage(const struct run_result *result, uint32_t index)
     return is_full && action_has(&scenario->timeline[index], ACTION_TAKES_SPACE);
 }
 
+/* Sets the verdict's `healed` and `calm_ns` from how and when the injected items ended. */
 static void judge_injected(const struct run_result *result, const struct sketch *sketch,
                            sim_time recovery_ns, struct trial_verdict *verdict)
 {
@@ -191,6 +198,7 @@ static void post_progress(void *context, const struct run_progress *progress)
     }
 }
 
+/* Returns the time from which the first failed expectation was false, or 0. */
 static sim_time onset_of(const struct run_result *result)
 {
     for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
@@ -203,7 +211,8 @@ static sim_time onset_of(const struct run_result *result)
     return 0;
 }
 
-/* The scenario's own orders that were given, as sightings. */
+/* Writes a sighting for each of the scenario's own orders that has started. An order counts as
+ * reached only if it succeeded. */
 static void write_orders(const struct run_result *result, const struct sketch *sketch, FILE *out)
 {
     const struct scenario *scenario = result->scenario;
@@ -222,6 +231,7 @@ static void write_orders(const struct run_result *result, const struct sketch *s
     }
 }
 
+/* Writes the `extra` part of the run summary, in the layout described at the top of this file. */
 static void write_verdict(const struct run_result *result, void *context, FILE *out)
 {
     const struct play *play = context;
@@ -266,6 +276,8 @@ static void observe(const struct scenario *scenario, struct recorder *recorder, 
     ((struct play *)context)->child->observer = observer_new(scenario, recorder);
 }
 
+/* Runs the plan to just before its end or, with `settles`, until it has settled. Then tries the
+ * ending in a fork and finishes the run. */
 static void go_to_ending(struct run *run, struct play *play, bool settles)
 {
     const struct trial_child *child = play->child;
@@ -279,6 +291,7 @@ static void go_to_ending(struct run *run, struct play *play, bool settles)
     }
 }
 
+/* Drives a plan's run to its end, after starting a tracer if the draft is a tracing run. */
 static void go(struct run *run, void *context)
 {
     struct play *play = context;
@@ -291,7 +304,8 @@ static void go(struct run *run, void *context)
                             scouts_window ? rules->servers.end : play->plan.healed_at + SCOUTED_NS);
     } else if (draft->scouts) {
         sim_time until = play->plan.healed_at + SCOUTED_NS;
-        /* Random faults may or may not run in a fork, which is past time 0. */
+        /* A plan with random faults may or may not run in a fork, which is already past time 0.
+         * Skipping time 0 gives the same trace in both cases. */
         sim_time from = MAX(play->plan.changed_at, draft->step == DRAFT_FAULTS ? 1 : 0);
         play->scout = scout_new(run, from, until);
     }
@@ -342,6 +356,7 @@ void trial_child_open_stem(struct trial_child *child, bool counts_calls)
     }
 }
 
+/* Copies a plan that was supplied as text (a draft's `text`) into the sketch. */
 static struct plan write_given(struct sketch *sketch, const char *text)
 {
     struct sketch given;
@@ -356,7 +371,8 @@ static struct plan write_given(struct sketch *sketch, const char *text)
     return (struct plan){.count = sketch->injected};
 }
 
-/* Returns its scenario if that has been loaded already. */
+/* Turns the sketch into the child's variant. Returns the variant's scenario if the planner has
+ * already loaded it, and otherwise NULL. */
 static struct scenario *write_variant(struct play *play)
 {
     struct trial_child *child = play->child;
@@ -385,7 +401,7 @@ static struct scenario *write_variant(struct play *play)
     return loaded;
 }
 
-/* T4. NULL: it has to run. */
+/* Returns the cached result for this scenario text (T4), or NULL if the variant has to run. */
 static const struct trial_memory *recall(const struct trial_child *child, const char *text)
 {
     const struct trial_memory *memory =
@@ -449,7 +465,8 @@ int trial_child_work(struct trial_child *child, FILE *out)
 
 /* ---- in the parent ---- */
 
-/* Of a job that ended without a summary. */
+/* Returns the verdict for a job that ended without a run summary, for example by a crash or a
+ * timeout. */
 static struct trial_verdict verdict_of_abort(const struct job_end *end)
 {
     static const char prefix[] = "orrery: ";
@@ -485,7 +502,8 @@ static struct trial_verdict verdict_of_abort(const struct job_end *end)
     return verdict;
 }
 
-/* A message goes into a YAML comment, which takes neither line breaks nor half a character. */
+/* Replaces control characters and invalid UTF-8 with spaces, because the message goes into a
+ * YAML comment. */
 static void make_one_line(char *text)
 {
     size_t length = strlen(text);
