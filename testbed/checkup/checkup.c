@@ -1,4 +1,5 @@
-/* testbed/checkup/checkup.c - the course of a checkup: wait, help, give an order, wait again. */
+/* testbed/checkup/checkup.c - the sequence of a checkup: wait for recovery, start VMs, give a
+ * test order, and wait again. */
 #include "testbed/checkup/checkup.h"
 
 #include "testbed/checkup/demands.h"
@@ -20,9 +21,9 @@
 #define ATTEMPTS       2U
 #define ATTEMPT_GAP_NS (60 * SIM_S)
 
-/* K2, of one group. */
+/* The progress of the test order (K2) for one group of VMs (steps.h). */
 struct attempt {
-    uint32_t step; /* the order that was given last; 0: none */
+    uint32_t step; /* The timeline index of the order in progress, or 0. */
     uint32_t failures;
     sim_time next_at;
     bool is_over;
@@ -32,13 +33,14 @@ struct checkup {
     const struct scenario *scenario;
     const struct judge *judge;
     uint32_t item;
-    sim_time limit, since; /* K4 */
+    sim_time limit, since; /* The time limit, and when it last restarted (K4). */
     uint32_t fewest_open;
-    bool *is_full, *is_bystander; /* by VM */
-    sim_time bystanders_at;       /* `disturbed_at` when those were listed; SIM_NEVER before */
-    sim_time *offline_ns;         /* by volume, until then */
+    bool *is_full, *is_bystander; /* Both arrays are indexed by VM. */
+    /* `disturbed_at` when the bystanders were listed; SIM_NEVER until then. */
+    sim_time bystanders_at;
+    sim_time *offline_ns; /* Each volume's total offline time when the bystanders were listed. */
     struct attempt *attempts;
-    struct checkup_result kept; /* of demands that are judged once */
+    struct checkup_result kept; /* The results of the requirements that are judged only once. */
     void (*fire)(void *context, uint32_t item);
     void *context;
 };
@@ -68,13 +70,15 @@ void checkup_note_full(struct checkup *checkup, uint32_t vm)
     checkup->is_full[vm] = true;
 }
 
+/* Returns whether the order at timeline index `step` has not been given yet. */
 static bool is_unused(const struct checkup *c, uint32_t step)
 {
     return judge_action_start(c->judge, step) == SIM_NEVER;
 }
 
-/* ---- K3 ---- */
+/* ---- starting VMs (K3) ---- */
 
+/* Starts or resumes a VM that should run and can run, but is waiting for an administrator. */
 static void help(struct checkup *c, struct demands *d, uint32_t vm)
 {
     const struct situation *s = d->situation;
@@ -91,8 +95,9 @@ static void help(struct checkup *c, struct demands *d, uint32_t vm)
     }
 }
 
-/* ---- K2 ---- */
+/* ---- test orders (K2) ---- */
 
+/* A callback for order_terms_parts: sets the index at `link` to SIM_NONE if `part` is that link. */
 static void cross_off(void *link, struct scenario_part part)
 {
     if (part.kind == SCENARIO_LINK && part.index == *(uint32_t *)link) {
@@ -100,7 +105,8 @@ static void cross_off(void *link, struct scenario_part part)
     }
 }
 
-/* Whether orders have left this use of the link unbound. */
+/* Returns whether the latest successful bind or unbind order for this use of the link was an
+ * unbind. */
 static bool is_unbound(const struct situation *s, uint32_t link, const char *use)
 {
     bool is = false;
@@ -122,6 +128,8 @@ static bool is_unbound(const struct situation *s, uint32_t link, const char *use
     return is;
 }
 
+/* Returns whether the node's link towards the network is still bound for host and migration
+ * traffic. */
 static bool may_migrate_over(const struct situation *s, uint32_t node, uint32_t network)
 {
     uint32_t own = scenario_nic_towards(s->scenario, &s->scenario->nodes[node].nics, network);
@@ -129,6 +137,7 @@ static bool may_migrate_over(const struct situation *s, uint32_t node, uint32_t 
     return !is_unbound(s, link, "host") && !is_unbound(s, link, "migration");
 }
 
+/* Returns whether the migration can be expected to succeed in the current situation. */
 static bool is_possible(const struct situation *s, const struct scenario_migrate *move)
 {
     const struct scenario *scenario = s->scenario;
@@ -154,7 +163,8 @@ static bool is_possible(const struct situation *s, const struct scenario_migrate
     return has_network && situation_admits(s, move->vm, move->to);
 }
 
-/* 0 if the group has no VM that runs. */
+/* Returns the timeline index of the group's next test order: an unused migration that is
+ * possible, or else a pause. Returns 0 if the group has no running VM that suits either. */
 static uint32_t choose_order(const struct checkup *c, const struct situation *s, uint32_t group)
 {
     uint32_t first = steps_of_group(c->scenario, c->item, group);
@@ -176,6 +186,8 @@ static uint32_t choose_order(const struct checkup *c, const struct situation *s,
     return 0;
 }
 
+/* Returns whether a fault, another order or an automatic move of the VM may have interfered with
+ * a test order that began at `since`. */
 static bool had_rival(const struct situation *s, uint32_t vm, sim_time since)
 {
     bool had = s->disturbed_at >= since;
@@ -185,7 +197,8 @@ static bool had_rival(const struct situation *s, uint32_t vm, sim_time since)
     return had;
 }
 
-/* Takes the result of the order that was given last. */
+/* Handles the end of a group's test order. It resumes the VM after a pause, and after a failure
+ * either allows another attempt or reports the requirement as unmet. */
 static void follow(struct checkup *c, struct demands *d, struct attempt *attempt)
 {
     const struct scenario_item *step = &c->scenario->timeline[attempt->step];
@@ -209,14 +222,15 @@ static void follow(struct checkup *c, struct demands *d, struct attempt *attempt
     }
 }
 
-/* Returns whether all groups have had theirs. One at a time, for they may need the same memory. */
+/* Gives the next test order that is due, and returns whether all groups are done. The groups
+ * take turns, because their migrations may need the same memory. */
 static bool give_orders(struct checkup *c, const struct situation *s)
 {
     for (uint32_t group = 0; c->scenario->vm_count > 0 && group <= c->scenario->cluster_count;
          group++) {
         struct attempt *attempt = &c->attempts[group];
         if (attempt->is_over || attempt->step != 0) {
-            continue; /* one that has not ended by now has had an excuse */
+            continue; /* An order that has not ended by now had a skip reason. */
         }
         if (s->now < attempt->next_at) {
             return false;
@@ -231,19 +245,22 @@ static bool give_orders(struct checkup *c, const struct situation *s)
     return true;
 }
 
-/* ---- K6 ---- */
+/* ---- bystanders (K6) ---- */
 
+/* Returns the total time for which a mirrored volume has been offline, or 0 for a volume on a
+ * LUN. */
 static sim_time time_offline(const struct checkup *c, uint32_t volume)
 {
     if (c->scenario->volumes[volume]->lun != SIM_NONE) {
         return 0;
     }
     const struct judge_mirror *mirror = judge_mirror(c->judge, volume);
-    return mirror->spent_ns[POOL_NO_COPY] +
-           mirror->spent_ns[POOL_NO_QUORUM]; /* the cluster's has its own demand */
+    /* The cluster's quorum is a separate requirement. */
+    return mirror->spent_ns[POOL_NO_COPY] + mirror->spent_ns[POOL_NO_QUORUM];
 }
 
-/* One that has all its nodes and drives needs no part that is down. */
+/* Requires that no mirror with all its nodes and drives has gone offline, because such a mirror
+ * needs no part that is down. */
 static void judge_mirrors(struct checkup *c, struct demands *d)
 {
     const struct situation *s = d->situation;
@@ -259,6 +276,8 @@ static void judge_mirrors(struct checkup *c, struct demands *d)
     }
 }
 
+/* Records which running VMs need no part that is down, and how long each volume has been offline
+ * so far. */
 static void list_bystanders(struct checkup *c, const struct situation *s)
 {
     c->bystanders_at = s->disturbed_at;
@@ -274,6 +293,8 @@ static void list_bystanders(struct checkup *c, const struct situation *s)
     }
 }
 
+/* Checks K6 once for each bystander. The check is skipped if another fault or order has come
+ * since the bystanders were listed. */
 static void judge_bystanders(struct checkup *c, struct demands *d)
 {
     for (uint32_t i = 0; i < c->scenario->vm_count; i++) {
@@ -286,9 +307,10 @@ static void judge_bystanders(struct checkup *c, struct demands *d)
     }
 }
 
-/* ---- one look ---- */
+/* ---- one poll ---- */
 
-/* Items of one instant need not start in the order in which they are written. */
+/* Returns whether a fault that is listed before the checkup is due now but has not started.
+ * Items of one instant need not start in the order in which they are written. */
 static bool precedes_its_fault(const struct checkup *c, sim_time now)
 {
     bool does = false;
@@ -300,6 +322,8 @@ static bool precedes_its_fault(const struct checkup *c, sim_time now)
     return does;
 }
 
+/* Checks the requirements and gives the orders that are due. Returns true if the checkup has
+ * nothing left to do. A failure is stored in `result` or `c->kept`, whatever is returned. */
 static bool look(struct checkup *c, const struct situation *s, struct checkup_result *result)
 {
     const struct checkup_terms *terms = action_arguments(&c->scenario->timeline[c->item]);

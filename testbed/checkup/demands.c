@@ -1,4 +1,4 @@
-/* testbed/checkup/demands.c - what has to hold, and how long it may take. */
+/* testbed/checkup/demands.c - the requirements of a checkup and their time limits. */
 #include "testbed/checkup/demands.h"
 
 #include "testbed/judge/judge_cluster.h"
@@ -21,16 +21,20 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-/* Beyond the longest wait of node software that no setting changes, which is five minutes. */
+/* The base of the time limit. It exceeds the longest wait in the node software that no setting
+ * changes, which is five minutes. */
 #define LIMIT_NS (360 * SIM_S)
-/* A demand with an excuse may come to hold all the same, and gets so long for that. */
+/* How long to wait for a requirement that has a skip reason, since it may still come to hold.
+ * GRACE_NS applies if the reason is certain (excuses.h), and DOUBT_NS otherwise. */
 #define GRACE_NS (10 * SIM_S)
 #define DOUBT_NS (90 * SIM_S)
-/* A disk counts as used if its guest makes a request so often. */
+/* A disk counts as in use if its guest makes a request at least this often. */
 #define REQUEST_GAP_NS   (30 * SIM_S)
-#define UNPACED_PER_HOUR 36000 /* at least */
+#define UNPACED_PER_HOUR 36000 /* A lower bound on the request rate of an unpaced load. */
 #define CLOCK_MARGIN_NS  (5 * QUANTITY_HOUR_NS)
 
+/* Returns the time that a failover of the VM may take: detection, isolation, remounting its
+ * storage, and booting. */
 static sim_time time_to_start(const struct scenario *scenario, const struct scenario_vm *vm)
 {
     sim_time time = vm->failover.boot_ns + later(vm->failover.isolation_ns, 0) +
@@ -77,6 +81,7 @@ sim_time demands_grace(const struct scenario *scenario, bool awaits_failover)
     return awaits_failover ? DOUBT_NS + removal + start : GRACE_NS;
 }
 
+/* Appends a clause that names the first part that is down, if there is any. */
 static void add_losses(struct report_text *text, const struct spare *spare)
 {
     if (spare->count > 0) {
@@ -111,6 +116,7 @@ void demands_miss(struct demands *d, enum excuse excuse, sim_time longer, const 
     }
 }
 
+/* Counts a requirement as held if `does` is true, and returns `does`. */
 static bool holds(struct demands *d, bool does)
 {
     d->result->held += does;
@@ -119,7 +125,8 @@ static bool holds(struct demands *d, bool does)
 
 /* ---- orders ---- */
 
-/* Outside of a cluster nobody decides for a node that is away. */
+/* Returns whether a VM outside of clusters was paused by a migration and has not resumed, while
+ * a part is down. Without a cluster, nothing decides on behalf of an unreachable node. */
 static bool awaits_peer(const struct situation *s, uint32_t vm)
 {
     for (uint32_t i = 0; i < s->scenario->item_count && s->spare.count > 0; i++) {
@@ -133,6 +140,7 @@ static bool awaits_peer(const struct situation *s, uint32_t vm)
     return false;
 }
 
+/* Returns the skip reason for the requirements on the VM, or EXCUSE_NONE. */
 static enum excuse excuse_of_vm(const struct situation *s, uint32_t vm)
 {
     enum excuse excuse = situation_obstacle(s, vm);
@@ -152,6 +160,7 @@ static enum excuse excuse_of_vm(const struct situation *s, uint32_t vm)
     return either(excuse, s->vms[vm].doubt);
 }
 
+/* Returns the skip reason for an order that has not ended, or EXCUSE_NONE. */
 static enum excuse excuse_of_order(const struct situation *s, const struct scenario_item *item)
 {
     uint32_t vm = order_terms_vm(item);
@@ -174,7 +183,7 @@ static enum excuse excuse_of_order(const struct situation *s, const struct scena
 void demands_of_orders(struct demands *d)
 {
     const struct situation *s = d->situation;
-    sim_time all = 0; /* one may wait for another */
+    sim_time all = 0; /* The time for all open orders, which may wait for each other. */
     for (uint32_t pass = 0; pass < 2; pass++) {
         for (uint32_t i = 0; i < s->scenario->item_count; i++) {
             const struct scenario_item *item = &s->scenario->timeline[i];
@@ -194,6 +203,7 @@ void demands_of_orders(struct demands *d)
 
 /* ---- clusters ---- */
 
+/* Returns whether a VM with a disk on the volume has run out of storage space. */
 static bool has_been_full(const struct situation *s, uint32_t volume)
 {
     const struct scenario_part place = {SCENARIO_VOLUME, volume};
@@ -207,6 +217,8 @@ static bool has_been_full(const struct situation *s, uint32_t volume)
     return has;
 }
 
+/* Requires that each member that can reach the LUN of volume `index` has direct access to the
+ * volume. */
 static void demand_access(struct demands *d, const struct scenario_cluster *cluster, uint32_t index)
 {
     const struct situation *s = d->situation;
@@ -227,6 +239,8 @@ static void demand_access(struct demands *d, const struct scenario_cluster *clus
     }
 }
 
+/* Requires that the mirrored volume `index` becomes healthy, provided that no node lacks a
+ * drive. */
 static void demand_mirror(struct demands *d, const struct scenario_cluster *cluster, uint32_t index)
 {
     const struct situation *s = d->situation;
@@ -242,7 +256,8 @@ static void demand_mirror(struct demands *d, const struct scenario_cluster *clus
     }
 }
 
-/* A quarantine counts from the failure before it. One that ends soon is awaited. */
+/* Requires that a member leaves a quarantine that is due to end soon. The quarantine's duration
+ * counts from the failure that preceded it. */
 static void demand_end_of_quarantine(struct demands *d, uint32_t index, uint32_t member)
 {
     const struct situation *s = d->situation;
@@ -257,6 +272,7 @@ static void demand_end_of_quarantine(struct demands *d, uint32_t index, uint32_t
     }
 }
 
+/* Checks the requirements on a cluster's quarantines, quorum, witness and volumes. */
 static void demand_cluster(struct demands *d, uint32_t index)
 {
     const struct situation *s = d->situation;
@@ -288,6 +304,7 @@ static void demand_cluster(struct demands *d, uint32_t index)
 
 /* ---- VMs ---- */
 
+/* Returns whether the volume's settings can turn its VMs off without restarting them. */
 static bool is_turned_off_for_good(const struct scenario_volume *volume)
 {
     return volume->after_limit == SCENARIO_STAYS_OFF ||
@@ -311,7 +328,8 @@ bool demands_need_start(const struct situation *s, uint32_t vm)
     return needs && judge_vm(s->judge, vm)->instances == 0;
 }
 
-/* Whether its guest uses the disk so steadily that an answer can be demanded. */
+/* Returns whether the guest uses the disk so steadily that an answer can be required. With
+ * `by_writes`, only writes count. */
 static bool is_in_use(const struct scenario_vm *vm, uint32_t disk, bool by_writes)
 {
     int64_t size = vm->disks[disk].size_bytes;
@@ -337,7 +355,7 @@ static bool is_in_use(const struct scenario_vm *vm, uint32_t disk, bool by_write
     return is_used;
 }
 
-/* Earlier answers show nothing. */
+/* Returns the time after which an answer from a disk proves that the VM has recovered. */
 static sim_time answers_count_from(const struct situation *s, uint32_t vm)
 {
     return later(situation_noticed_at(s), s->health->vms[vm].runs_since);
@@ -361,6 +379,8 @@ sim_time demands_last_answer(const struct situation *s, uint32_t vm, uint32_t di
                : SIM_NEVER;
 }
 
+/* Requires that the VM still has its disks, and that each disk in use has answered since the
+ * last fault or order. */
 static void demand_disks(struct demands *d, uint32_t vm)
 {
     const struct situation *s = d->situation;
@@ -384,7 +404,8 @@ static void demand_disks(struct demands *d, uint32_t vm)
     }
 }
 
-/* By a margin, for faults step the clocks. */
+/* Returns whether the time of day is well inside the resynchronization window. The edges of the
+ * window do not count, because faults step the clocks. */
 static bool is_open(const struct scenario_resync *window, sim_time time_of_day)
 {
     sim_time into =
@@ -393,7 +414,8 @@ static bool is_open(const struct scenario_resync *window, sim_time time_of_day)
            (into >= CLOCK_MARGIN_NS && into + CLOCK_MARGIN_NS < window->for_ns);
 }
 
-/* Whether an order or a setting explains a state in which nothing is sent. */
+/* Returns whether an order or a setting explains why the VM's replication is in a state that
+ * sends nothing. */
 static bool is_replica_held(const struct situation *s, uint32_t index, enum replica_state state)
 {
     const struct scenario_vm *own = &s->scenario->vms[index];
@@ -414,6 +436,7 @@ static bool is_replica_held(const struct situation *s, uint32_t index, enum repl
     }
 }
 
+/* Requires that the VM's replica has a cut that was taken since the last fault or order. */
 static void demand_replica(struct demands *d, uint32_t vm, const struct judge_replica *seen)
 {
     const struct situation *s = d->situation;
@@ -447,6 +470,8 @@ static void demand_replica(struct demands *d, uint32_t vm, const struct judge_re
         longer, "no changes of %s reach its replica", own->name);
 }
 
+/* Requires that the VM runs exactly once, on a node that is not cut off, and then checks its
+ * disks and its replica. */
 static void demand_vm(struct demands *d, uint32_t index)
 {
     const struct situation *s = d->situation;
@@ -490,6 +515,8 @@ void demands_of_state(struct demands *d)
 
 /* ---- bystanders ---- */
 
+/* Returns the timeouts and the failure detection time that apply to the VM with its current node
+ * and disks. */
 static struct spare_waits timeouts_of(const struct situation *s, uint32_t vm)
 {
     struct spare_waits waits = spare_waits_of(s->scenario, s->vms[vm].at_site);
@@ -515,7 +542,7 @@ void demands_of_bystander(struct demands *d, uint32_t vm)
         }
         if (each->cause == OUTAGE_STOPPED &&
             (each->reason == REASON_PREEMPTED || each->reason == REASON_FAILBACK)) {
-            return; /* its settings ask for that */
+            return; /* The VM's settings ask for this stop. */
         }
         is_impatient |= each->cause == OUTAGE_LEASE && cluster != SIM_NONE &&
                         !spare_outlasts_election(&s->scenario->clusters[cluster]);

@@ -1,4 +1,5 @@
-/* testbed/checkup/situation.c - gathers the losses and the orders so far. */
+/* testbed/checkup/situation.c - builds a situation from the parts that are down and the orders
+ * given so far. */
 #include "testbed/checkup/situation.h"
 
 #include "testbed/judge/judge_cluster.h"
@@ -18,11 +19,12 @@
 
 #include <string.h>
 
-#define UNBOUND_NS (60 * SIM_S) /* a NIC counts as unbound for so long after a frame that it lost */
+#define UNBOUND_NS (60 * SIM_S) /* How long a NIC counts as unbound after it has dropped a frame. */
 #define DAY_NS     (86400 * SIM_S)
 
 /* ---- what is down ---- */
 
+/* Records that the part has been down since `at`, unless it already counts as down. */
 static void add_loss(struct situation *s, struct scenario_part part, sim_time at)
 {
     if (spare_is_up(&s->spare, part)) {
@@ -44,7 +46,7 @@ static bool is_witness(const struct scenario *scenario, uint32_t cluster,
         scenario_witness_server(scenario, scenario->clusters[cluster].witness), machine);
 }
 
-/* Marks the clusters and VMs that use a part. */
+/* Gives the skip reason to the clusters and VMs that use the part. */
 static void doubt_users(struct situation *s, struct scenario_part part, enum excuse excuse)
 {
     const struct scenario *scenario = s->scenario;
@@ -87,6 +89,7 @@ static void doubt_users(struct situation *s, struct scenario_part part, enum exc
     }
 }
 
+/* Gives the skip reason to the clusters and VMs that use any target of the fault. */
 static void doubt_targets(struct situation *s, const struct scenario_fault *fault,
                           enum excuse excuse)
 {
@@ -107,6 +110,8 @@ static void doubt_targets(struct situation *s, const struct scenario_fault *faul
     }
 }
 
+/* Adds the effects of a fault that has started: the parts that it keeps down, and the skip
+ * reasons that it causes. */
 static void read_fault(struct situation *s, const struct scenario_item *item,
                        const struct judge_item *seen)
 {
@@ -127,7 +132,7 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
         s->disturbed_at = later(s->disturbed_at, over < s->now ? over : s->now);
     }
     if (!acts || !calm_is_lasting_fault(item)) {
-        return; /* machines tell of their own power */
+        return; /* read_machines finds the machines without power. */
     }
     if (spare_is_loss(fault)) {
         add_losses(s, &fault->links, seen->started_at);
@@ -143,6 +148,8 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
     }
 }
 
+/* Records as down the machines that are off, the drives in maintenance, and the nodes that are
+ * quarantined or outside their cluster. */
 static void read_machines(struct situation *s)
 {
     const struct scenario *scenario = s->scenario;
@@ -172,7 +179,8 @@ static void read_machines(struct situation *s)
     }
 }
 
-/* Only a checkup shows that all has recovered from earlier faults. */
+/* Returns whether the world had fully recovered before the current losses began. Only a checkup
+ * proves recovery from earlier faults. */
 static bool was_whole(const struct situation *s)
 {
     const struct judge_health *health = s->health;
@@ -191,7 +199,8 @@ static bool was_whole(const struct situation *s)
     return was;
 }
 
-/* Since the last checkup at which every machine ran, or since the start. */
+/* Returns whether all faults were losses of nodes, and all orders concerned VMs, since the last
+ * checkup at which every machine ran (or since the start). */
 static bool have_only_nodes_failed(const struct situation *s)
 {
     sim_time whole_at = later(s->health->all_up_at, SPARE_FORMING_NS);
@@ -215,8 +224,10 @@ static bool have_only_nodes_failed(const struct situation *s)
     return have;
 }
 
-/* ---- what is wanted ---- */
+/* ---- which VMs should run ---- */
 
+/* Updates, from one power order, whether the VM should run and when it was last started or
+ * stopped. */
 static void read_power(struct situation_vm *vm, enum scenario_power_verb verb,
                        const struct judge_item *seen)
 {
@@ -234,7 +245,8 @@ static void read_power(struct situation_vm *vm, enum scenario_power_verb verb,
     }
 }
 
-/* Marks what a part of an order that sets safeguards aside stands for. */
+/* A callback for the parts of an order that overrides safeguards. It gives EXCUSE_OVERRIDDEN to
+ * the named VM, or to the cluster of the named node. */
 static void override(void *context, struct scenario_part part)
 {
     struct situation *s = context;
@@ -247,6 +259,7 @@ static void override(void *context, struct scenario_part part)
     }
 }
 
+/* A callback for the parts of an evict or join order. It marks the node's cluster as changed. */
 static void change_members(void *context, struct scenario_part node)
 {
     struct situation *s = context;
@@ -255,6 +268,8 @@ static void change_members(void *context, struct scenario_part node)
     }
 }
 
+/* Marks as damaged each VM that may depend on a deleted or renamed file, which includes every VM
+ * with a differencing disk. */
 static void lose_file(struct situation *s, const char *path)
 {
     for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
@@ -269,6 +284,7 @@ static void lose_file(struct situation *s, const char *path)
     }
 }
 
+/* Adds the effects of an order on the VMs and clusters that it names. */
 static void read_order(struct situation *s, const struct scenario_item *item,
                        const struct judge_item *seen)
 {
@@ -298,10 +314,11 @@ static void read_order(struct situation *s, const struct scenario_item *item,
     if (item->kind == SCENARIO_POWER) {
         read_power(vm, item->action.power.verb, seen);
     } else if (action_has(item, ACTION_REPLACES_FILES) && seen->outcome != OUTCOME_SUCCEEDED) {
-        vm->doubt = EXCUSE_DAMAGED; /* its disks may be half replaced */
+        vm->doubt = EXCUSE_DAMAGED; /* The VM's disks may be half replaced. */
     }
 }
 
+/* Adds the effects of all faults and orders that have started, and updates `disturbed_at`. */
 static void read_timeline(struct situation *s)
 {
     for (uint32_t i = 0; i < s->scenario->item_count; i = scenario_next_listed(s->scenario, i)) {
@@ -321,6 +338,7 @@ static void read_timeline(struct situation *s)
     }
 }
 
+/* Returns the host memory that the VM needs. */
 static int64_t bytes_of(const struct situation *s, uint32_t vm)
 {
     const struct scenario_vm *own = &s->scenario->vms[vm];
@@ -344,6 +362,7 @@ bool situation_has_lied(const struct situation *s, struct scenario_part part)
     return has;
 }
 
+/* Fills in the VM's site, node, state, skip reason and memory use from the judge's facts. */
 static void read_vm(struct situation *s, uint32_t index)
 {
     const struct scenario_vm *own = &s->scenario->vms[index];
@@ -372,10 +391,13 @@ static void read_vm(struct situation *s, uint32_t index)
     s->tenants[index] = (struct spare_tenant){has_memory ? vm->node : SIM_NONE, bytes_of(s, index)};
 }
 
+/* Computes the LUN groups: VMs are in one group if they share a LUN that only one node can own
+ * at a time. */
 static void find_companies(struct situation *s)
 {
     const struct scenario *scenario = s->scenario;
-    uint32_t *users = arena_alloc(&s->arena, scenario->lun_count * sizeof *users); /* from 1 */
+    /* For each LUN, 1 + the last VM seen on it, or 0. */
+    uint32_t *users = arena_alloc(&s->arena, scenario->lun_count * sizeof *users);
     s->companies = arena_alloc(&s->arena, scenario->vm_count * sizeof *s->companies);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         const struct scenario_vm_disk *disk;
@@ -394,6 +416,8 @@ static void find_companies(struct situation *s)
     }
 }
 
+/* Determines the cluster's remaining members and whether it has quorum. `is_foreseen` means that
+ * some losses are hypothetical, so the observed quorum does not count. */
 static void read_cluster(struct situation *s, uint32_t index, bool is_foreseen)
 {
     const struct scenario_cluster *cluster = &s->scenario->clusters[index];
@@ -406,7 +430,7 @@ static void read_cluster(struct situation *s, uint32_t index, bool is_foreseen)
             part.kind == SCENARIO_VM ? s->vms[part.index].runs : spare_is_up(&s->spare, part);
     }
     own->members = spare_members(&s->spare, cluster);
-    /* A node that joins has its vote only once the others have committed that. */
+    /* A joining node has a vote only after the other nodes have committed the join. */
     bool has_its_votes = !own->was_changed || s->spare.count == 0 ||
                          (s->spare.was_whole && (is_foreseen || s->health->whole_at > 0));
     own->keeps_quorum = can_start && has_its_votes && spare_keeps_quorum(&s->spare, cluster);

@@ -1,5 +1,5 @@
-/* testbed/checkup/situation.h - what is down at one instant, what is wanted, and what that leaves
- * possible for each VM. Private to this folder. */
+/* testbed/checkup/situation.h - which parts are down at one instant, which VMs should run, and
+ * where each VM still can run. Private to this folder. */
 #ifndef ORRERY_TESTBED_SITUATION_H
 #define ORRERY_TESTBED_SITUATION_H
 
@@ -11,22 +11,24 @@
 #include "testbed/spare/spare.h"
 
 struct situation_vm {
-    const struct scenario_vm *at_site; /* that is its primary now */
-    uint32_t node;                     /* that has it, or had it last */
+    /* The VM's definition at the site that is now its primary. */
+    const struct scenario_vm *at_site;
+    uint32_t node; /* The node that hosts the VM, or hosted it last. */
     bool runs, is_wanted, was_paused_as_replica;
-    bool was_ordered;   /* to do anything but migrate */
-    bool may_lack_disk; /* an order may have removed one */
+    bool was_ordered;   /* The VM has had an order other than a migration. */
+    bool may_lack_disk; /* An order may have removed one of its disks. */
     sim_time started_at,
-        stopped_at;      /* the latest order that switched it on, and that may have left it off */
-    sim_time decided_at; /* when the latest order about its power began */
-    enum excuse doubt;   /* what has happened to it or its disks; none that is certain */
+        stopped_at;      /* When an order last switched the VM on, and last may have left it off. */
+    sim_time decided_at; /* When the latest power order for the VM began. */
+    /* A skip reason from the past of the VM or its disks; never a certain reason. */
+    enum excuse doubt;
 };
 
 struct situation_cluster {
     uint32_t members;
-    bool was_changed;  /* a node was evicted or has joined */
-    bool keeps_quorum; /* as promised */
-    bool works;        /* so, or in fact */
+    bool was_changed;  /* A node was evicted or has joined. */
+    bool keeps_quorum; /* Quorum is guaranteed despite the parts that are down. */
+    bool works;        /* Quorum is guaranteed, or the members have it in fact. */
     enum excuse doubt;
 };
 
@@ -40,31 +42,39 @@ struct situation {
     struct spare_tenant *tenants;
     struct situation_vm *vms;
     struct situation_cluster *clusters;
-    uint32_t *companies; /* as storage_companies, by where the disks are now */
+    /* Each VM's LUN group (see storage_companies), by where its disks are now. */
+    uint32_t *companies;
     sim_time now;
-    sim_time disturbed_at; /* by a fault, or by an order that is no checkup's */
-    enum excuse doubt; /* of any node or array, and so of orders and replicas, which may need any */
+    /* The last start or end of a fault, or of an order not from a checkup. */
+    sim_time disturbed_at;
+    /* A skip reason of any node or array; orders and replicas may need any of them. */
+    enum excuse doubt;
 };
 
-/* `further` is NULL, or parts that are taken to fail one by one after all has recovered. */
+/* Builds the situation at `now` from the judge's facts. `further` is NULL, or lists parts that
+ * are assumed to fail one by one after a full recovery. */
 void situation_open(struct situation *s, const struct scenario *scenario, const struct judge *judge,
                     sim_time now, const struct checkup_losses *further);
 void situation_close(struct situation *s);
 
-/* Until then all may look well, because leases last and answers are on their way. */
+/* Returns the time by which the last fault or order must have shown its effects. Until then
+ * everything may seem healthy, because leases are still valid and answers are in flight. */
 sim_time situation_noticed_at(const struct situation *s);
-/* Whether a disk under the place has lost or changed data without saying so. */
+/* Returns whether a disk that backs the storage place `part` has silently lost or changed data. */
 bool situation_has_lied(const struct situation *s, struct scenario_part part);
+/* Returns whether the node, which must belong to a cluster, is among that cluster's remaining
+ * members. */
 bool situation_is_member(const struct situation *s, uint32_t node);
-/* Why the VM could not go on running on this node. */
+/* Returns the reason why the VM cannot keep running on this node, or EXCUSE_NONE if it can. */
 enum excuse situation_obstacle_on(const struct situation *s, uint32_t vm, uint32_t node);
-/* Whether the VM, and all that move with it, could start there. */
+/* Returns whether the VM, and all VMs that must move with it, could start on the node. */
 bool situation_admits(const struct situation *s, uint32_t vm, uint32_t node);
-/* Why it could run nowhere. */
+/* Returns the reason why the VM can run on no node, or EXCUSE_NONE if it can run somewhere. */
 enum excuse situation_obstacle(const struct situation *s, uint32_t vm);
-/* Why its replica could get no changes. */
+/* Returns the reason why the VM's replica cannot receive changes, or EXCUSE_NONE. */
 enum excuse situation_replica_obstacle(const struct situation *s, uint32_t vm);
-/* Walks the disks that it has now, its folder and its journal. The cursor starts at 0. */
+/* Iterates over the VM's current disks, its folder and its journal, and returns NULL at the end.
+ * `*cursor` starts at 0. */
 const struct scenario_vm_disk *situation_next_disk(const struct situation *s, uint32_t vm,
                                                    uint32_t *cursor);
 
@@ -73,6 +83,7 @@ static inline struct scenario_part node_part(uint32_t node)
     return (struct scenario_part){SCENARIO_NODE, node};
 }
 
+/* Returns the first skip reason, or the second if the first is EXCUSE_NONE. */
 static inline enum excuse either(enum excuse first, enum excuse second)
 {
     return first != EXCUSE_NONE ? first : second;

@@ -1,4 +1,5 @@
-/* testbed/checkup/situation_obstacles.c - asks spare.h what is possible for a VM and its replica. */
+/* testbed/checkup/situation_obstacles.c - uses spare.h to decide where a VM can run, and whether
+ * its replica is reachable. */
 #include "testbed/checkup/situation.h"
 
 #include "testbed/judge/judge_cluster.h"
@@ -11,6 +12,7 @@
 #include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_sites.h"
 
+/* Works like situation_next_disk, but for `own`, the VM's definition at any one of its sites. */
 static const struct scenario_vm_disk *next_disk_at(const struct situation *s, uint32_t vm,
                                                    const struct scenario_vm *own, uint32_t *cursor)
 {
@@ -48,6 +50,7 @@ bool situation_is_member(const struct situation *s, uint32_t node)
             1U) != 0;
 }
 
+/* Returns the reason why the node cannot host the VM, storage aside, or EXCUSE_NONE. */
 static enum excuse obstacle_of_host(const struct situation *s, const struct scenario_vm *vm,
                                     uint32_t node)
 {
@@ -59,6 +62,7 @@ static enum excuse obstacle_of_host(const struct situation *s, const struct scen
     return is_there ? EXCUSE_NONE : EXCUSE_NO_HOST;
 }
 
+/* Returns the reason why the node cannot use the storage place, or EXCUSE_NONE. */
 static enum excuse obstacle_of_place(const struct situation *s, uint32_t node,
                                      struct scenario_part place)
 {
@@ -107,7 +111,9 @@ bool situation_admits(const struct situation *s, uint32_t vm, uint32_t node)
     return admits;
 }
 
-/* Only SMB with a `share-pause-limit` gives a share up, and lets the VM go elsewhere (docs/shares.md). */
+/* Returns whether a clustered VM has a disk on a share for which it would wait indefinitely.
+ * Only SMB with a `share-pause-limit` gives up on a share and lets the VM fail over
+ * (docs/shares.md). */
 static bool waits_for_share(const struct situation *s, uint32_t vm)
 {
     uint32_t cluster = s->vms[vm].at_site->cluster;
@@ -142,7 +148,8 @@ enum excuse situation_obstacle(const struct situation *s, uint32_t vm)
     return either(here, EXCUSE_NO_HOST);
 }
 
-/* Any member of a cluster may be the one that receives. */
+/* Returns whether the VM's node can reach the replica site, and the site can use its storage. In
+ * a cluster this must hold for every remaining member, because any member may be the receiver. */
 static bool site_is_in_reach(const struct situation *s, uint32_t vm, const struct scenario_vm *site)
 {
     uint32_t from = s->vms[vm].node,

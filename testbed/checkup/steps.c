@@ -12,7 +12,7 @@
 
 #include <stdlib.h>
 
-#define TARGETS_OF_VM 3U /* so one is left if it is on another, and a third is down */
+#define TARGETS_OF_VM 3U /* One target remains if the VM is on a second and the third is down. */
 
 uint32_t steps_of_vm(const struct scenario *scenario, uint32_t checkup, uint32_t vm,
                      enum vm_step step)
@@ -42,6 +42,7 @@ static struct scenario_item power_step(const struct scenario_item *checkup, uint
                                   .action.power = {checkup->source, {SCENARIO_VM, vm}, verb}};
 }
 
+/* Turns `step` into a migration of the VM to the node, with a policy that converges. */
 static void make_migration(struct scenario *scenario, struct scenario_item *step, uint32_t vm,
                            uint32_t node)
 {
@@ -60,7 +61,8 @@ static void make_migration(struct scenario *scenario, struct scenario_item *step
     };
 }
 
-/* Its first node and the next that may run it. Returns their number. */
+/* Lists the first nodes that may run the VM, starting from its initial node. Returns their
+ * number. */
 static uint32_t list_targets(const struct scenario *scenario, uint32_t index,
                              uint32_t targets[TARGETS_OF_VM])
 {
@@ -79,7 +81,8 @@ static uint32_t list_targets(const struct scenario *scenario, uint32_t index,
     return count;
 }
 
-/* The smallest VM of the group that is not `passed`, or SIM_NONE. */
+/* Returns the VM of the group that has the least startup memory and is not marked in `passed`,
+ * or SIM_NONE. */
 static uint32_t next_smallest(const struct scenario *scenario, uint32_t group, const bool *passed)
 {
     uint32_t best = SIM_NONE;
@@ -93,7 +96,8 @@ static uint32_t next_smallest(const struct scenario *scenario, uint32_t group, c
     return best;
 }
 
-/* Those that there are repeat, for a second attempt. */
+/* Fills the group's steps with migrations of its smallest VMs. The migrations are repeated in
+ * the remaining steps, to allow a second attempt. */
 static void add_migrations(struct scenario *scenario, struct scenario_item *steps, uint32_t group,
                            bool *passed)
 {
@@ -111,7 +115,8 @@ static void add_migrations(struct scenario *scenario, struct scenario_item *step
     }
 }
 
-/* By VM: it is off at first, or cannot move without others. */
+/* Returns an array that marks each VM that is unsuited to a test migration, because it is
+ * initially off or cannot move without other VMs. */
 static bool *list_unsuited(struct scenario *scenario)
 {
     bool *unsuited = arena_alloc(&scenario->arena, scenario->vm_count * sizeof *unsuited);

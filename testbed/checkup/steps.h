@@ -1,7 +1,8 @@
 /* testbed/checkup/steps.h - where the orders of a checkup are in the timeline. Private to this folder.
  *
- * They are items of their own, so that they are delivered, recorded and judged as any order is. A
- * *group* is a cluster, or behind those all VMs outside of clusters. */
+ * The orders are separate timeline items ("steps"), so that they are delivered, recorded and
+ * judged like any other order. A *group* is the VMs of one cluster; one more group, numbered
+ * last, holds all VMs outside of clusters. */
 #ifndef ORRERY_TESTBED_STEPS_H
 #define ORRERY_TESTBED_STEPS_H
 
@@ -11,9 +12,11 @@
 
 enum vm_step { STEP_START, STEP_START_AGAIN, STEP_PAUSE, STEP_RESUME };
 
+/* Returns the timeline index of one of the checkup's power orders for the VM. */
 uint32_t steps_of_vm(const struct scenario *scenario, uint32_t checkup, uint32_t vm,
                      enum vm_step step);
-/* The first of TIMELINE_STEPS_OF_GROUP. They are migrations, unless none of its VMs can move. */
+/* Returns the timeline index of the first of the group's TIMELINE_STEPS_OF_GROUP orders. The
+ * orders are migrations, unless no VM of the group can move. */
 uint32_t steps_of_group(const struct scenario *scenario, uint32_t checkup, uint32_t group);
 
 static inline uint32_t steps_group_of(const struct scenario *scenario, const struct scenario_vm *vm)

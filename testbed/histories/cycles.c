@@ -4,24 +4,25 @@
 
 #include <stdlib.h>
 
-#define STARTS_MAX 16U /* nodes from which the shortest cycle is sought */
+#define STARTS_MAX 16U /* The most start nodes tried in the search for a short cycle. */
 
 struct node {
-    uint32_t first;      /* of the edges that leave it, or SIM_NONE */
-    uint32_t incoming;   /* edges from nodes that are not peeled off */
-    uint32_t before;     /* one of those nodes */
-    uint32_t reached_by; /* the edge, in the present search; or SIM_NONE */
+    uint32_t first;      /* The first outgoing edge, or SIM_NONE. */
+    uint32_t incoming;   /* The number of edges from nodes that peel has not removed. */
+    uint32_t before;     /* A predecessor that peel has not removed. */
+    uint32_t reached_by; /* The edge by which the current search reached the node, or SIM_NONE. */
 };
 
 struct graph {
     const struct cycles_edge *edges;
-    uint32_t *next; /* by edge: another from the same node */
+    uint32_t *next; /* For each edge, the next edge from the same node. */
     struct node *nodes;
     uint32_t node_count;
     uint32_t *queue, queued;
 };
 
-/* Peels off the nodes to which no cycle leads. Returns a node on a cycle, or SIM_NONE. */
+/* Removes the nodes that are not reachable from a cycle, as a topological sort does. Returns a
+ * node on a cycle, or SIM_NONE. */
 static uint32_t peel(struct graph *g)
 {
     uint32_t left = SIM_NONE;
@@ -49,6 +50,8 @@ static uint32_t peel(struct graph *g)
     return left;
 }
 
+/* Queues the node's unvisited successors, over edges of a non-zero kind if `counted` and of kind
+ * 0 otherwise. */
 static void follow(struct graph *g, uint32_t node, bool counted)
 {
     for (uint32_t e = g->nodes[node].first; e != SIM_NONE; e = g->next[e]) {
@@ -59,7 +62,8 @@ static void follow(struct graph *g, uint32_t node, bool counted)
     }
 }
 
-/* Breadth first, from a node on a cycle until it is reached again. Returns the length of the way. */
+/* Searches breadth first from `start`, which must be on a cycle, until it is reached again.
+ * Returns the length of that cycle. */
 static uint32_t search(struct graph *g, uint32_t start)
 {
     for (uint32_t i = 0; i < g->node_count; i++) {
@@ -80,7 +84,7 @@ static uint32_t search(struct graph *g, uint32_t start)
     }
 }
 
-/* Copies the way that the search has found. */
+/* Copies the cycle that `search` found into `cycle`. Returns the number of its edges. */
 static uint32_t trace(const struct graph *g, uint32_t start, struct cycles_edge *cycle)
 {
     uint32_t count = 0, at = start;

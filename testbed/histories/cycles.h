@@ -6,12 +6,13 @@
 
 struct cycles_edge {
     uint32_t from, to;
-    uint32_t kind; /* 0: it does not count towards the length of a cycle */
-    int64_t key;   /* the caller's */
+    uint32_t kind; /* Edges of kind 0 do not count towards the length of a cycle. */
+    int64_t key;   /* A value for the caller's use. */
 };
 
-/* Looks among the edges up to `kind_max`. Returns the number of edges in `cycle`, which has room for
- * one for each node; 0 if there is no cycle. */
+/* Finds a short cycle among the edges whose kind is at most `kind_max`, and stores it in
+ * `cycle`, which must have room for `node_count` edges. Returns the number of its edges, or 0 if
+ * there is no cycle. */
 uint32_t cycles_find(const struct cycles_edge *edges, uint32_t edge_count, uint32_t node_count,
                      uint32_t kind_max, struct cycles_edge *cycle);
 

@@ -8,6 +8,7 @@
 const char *const operation_type_words[OPERATION_TYPES] = {"invoke", "ok", "fail", "info"};
 const char *const operation_f_words[OPERATION_FS] = {"add", "list", "write", "read", "cas", "txn"};
 
+/* Returns the array, reallocated if it has no room for another item. */
 static void *with_room(void *items, uint32_t count, uint32_t *capacity, size_t item_bytes)
 {
     if (count < *capacity) {
@@ -89,14 +90,16 @@ static void complete(struct op_history *history, struct operation *operation,
     }
 }
 
-/* A completion need not repeat the key and the value. */
+/* Returns whether a completion matches an invocation. The completion may omit the key and the
+ * value. */
 static bool fits(const struct operation_event *invoked, const struct operation_event *event)
 {
     return invoked->f == event->f && (event->key == 0 || event->key == invoked->key) &&
            (!invoked->has_value || !event->has_value || event->value == invoked->value);
 }
 
-/* A transaction that succeeds repeats its steps, with what it has read. */
+/* Returns whether the pending steps match those of the transaction `open`. A successful
+ * completion must repeat the steps, with the values read. */
 static bool repeats_steps(const struct op_history *history, const struct operation *open)
 {
     bool repeats = history->step_count - history->steps_taken == open->step_count;

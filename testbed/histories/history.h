@@ -1,21 +1,23 @@
 /* testbed/histories/history.h - the operations of one workload, in Jepsen's terms.
  *
- * A process invokes an operation, which later completes as `ok`, as `fail` (it had no effect) or as
- * `info` (it may have one, at any later time).
+ * A process invokes an operation, which later completes as `ok`, as `fail` (it had no effect) or
+ * as `info` (it may or may not take effect, at any later time).
  *
- *  H1. Events are in the order in which they happened. That order decides, and not their times.
+ *  H1. Events are added in the order in which they happened. The checkers use this order and not
+ *      the timestamps.
  *  H2. An operation that never completes, or whose process invokes another, counts as `info`.
- *  H3. A completion that fits no invocation is counted, and else ignored. */
+ *  H3. A completion that matches no invocation is counted in `strays`, and otherwise ignored. */
 #ifndef ORRERY_TESTBED_HISTORY_H
 #define ORRERY_TESTBED_HISTORY_H
 
 #include "sim/types.h"
 #include "words/arena.h"
 
-#define HISTORY_OPEN_MAX 1024U /* operations at a time; the oldest of more is `info` */
+/* The most operations in progress at once. Beyond that, the oldest becomes `info`. */
+#define HISTORY_OPEN_MAX 1024U
 #define HISTORY_NEVER    UINT32_MAX
 
-/* Recordings have these numbers. */
+/* The values of these two enums are stored in recordings. */
 enum operation_type {
     OPERATION_INVOKE,
     OPERATION_OK,
@@ -39,33 +41,37 @@ struct operation_event {
     int64_t process;
     enum operation_type type;
     enum operation_f f;
-    int64_t key;    /* of a register */
-    bool has_value; /* a register that was never written has none */
+    int64_t key;    /* Identifies the register. */
+    bool has_value; /* False for a read of a register that was never written. */
     int64_t value;
     const char *server; /* may be empty */
     sim_time at;
 };
 
-/* A transaction appends to the list `key`, or reads it. The one step of a compare-and-set reads
- * the value that it expects. */
+/* One step of a transaction, which appends to the list `key` or reads it. A compare-and-set has
+ * a single step, which holds the expected value. */
 struct operation_step {
     bool appends, has_value;
     int64_t key, value;
-    uint32_t first_listed, listed_count; /* in history.listed, in the order of the list */
+    /* The values read: a range of history.listed, in list order. */
+    uint32_t first_listed, listed_count;
 };
 
 struct operation {
-    struct operation_event
-        is; /* its invocation, with the type of its completion and what it read */
-    uint32_t invoked, completed; /* H1, from 0; HISTORY_NEVER if there was no completion */
+    /* The invocation, updated with the completion's type and the value read. */
+    struct operation_event is;
+    /* Positions in the event order (H1), from 0; HISTORY_NEVER if not completed. */
+    uint32_t invoked, completed;
     sim_time completed_at;
-    uint32_t first_listed, listed_count; /* of a list: in history.listed, sorted */
-    uint32_t first_step, step_count;     /* in history.steps */
-    bool changes, reads;                 /* if it succeeds */
-    bool is_checkup; /* it was asked for after the workload, to see whether the servers work */
+    /* The result of a list operation: a sorted range of history.listed. */
+    uint32_t first_listed, listed_count;
+    uint32_t first_step, step_count; /* A range of history.steps. */
+    bool changes, reads; /* Whether the operation changes or reads data if it succeeds. */
+    /* The operation was issued after the workload, to check that the servers work. */
+    bool is_checkup;
 };
 
-/* All zero is empty. */
+/* The operations of one workload. A zeroed struct is an empty history. */
 struct op_history {
     struct arena arena;
     struct operation *operations; /* in the order of their invocations */
@@ -76,29 +82,31 @@ struct op_history {
     uint32_t step_count, step_capacity, steps_taken;
     uint32_t open[HISTORY_OPEN_MAX], open_count;
     uint32_t events, strays;
-    bool is_in_checkup; /* the operations from now on are */
+    bool is_in_checkup; /* Operations invoked from now on belong to the checkup. */
 };
 
-/* Returns the operation that it completes, or NULL. That is borrowed until the next call. */
+/* Adds an event to the history. Returns the operation that the event completes, or NULL. The
+ * pointer is valid until the next call. */
 const struct operation *op_history_add(struct op_history *history,
                                        const struct operation_event *event);
-/* Values that the next event or step has read. */
+/* Adds the values from `first` to `last`, inclusive, to what the next event or step has read. */
 void op_history_add_listed(struct op_history *history, int64_t first, int64_t last);
-/* A step of the next event. */
+/* Adds a step that belongs to the next event. */
 void op_history_add_step(struct op_history *history, struct operation_step step);
 void op_history_close(struct op_history *history);
 
-/* The reads and the changes that have completed, and those of them that succeeded. */
+/* Counts of completed reads and changes, and of how many of them succeeded. */
 struct op_tally {
     uint32_t reads, reads_ok, changes, changes_ok;
 };
-/* Of the operations that were invoked from `from` on and before `until`. `server` may be NULL. */
+/* Counts the completed operations that were invoked in [from, until) at `server`, or at any
+ * server if `server` is NULL. */
 struct op_tally op_history_tally(const struct op_history *history, sim_time from, sim_time until,
                                  const char *server);
 
-/* For the checkers: `count` items and one more, all zero. Never NULL. */
+/* Allocates a zeroed array of `count` + 1 items for a checker. Never returns NULL. */
 void *op_history_array(size_t count, size_t item_bytes);
-/* For qsort and bsearch of values. */
+/* Compares two int64_t values, for qsort and bsearch. */
 int op_history_compare_values(const void *left, const void *right);
 
 #endif

@@ -7,16 +7,17 @@
 #include <string.h>
 
 #define WITNESS_STEPS_EACH                                                                         \
-    100U /* further steps for each operation, so that a long history gets one too */
+    100U /* Extra search steps per operation, so that a long history also gets a witness. */
 
-/* The invocation or the completion of a step, in a list in the order of the history. Entry 0 is its head. */
+/* The invocation or the completion of a step, in a doubly linked list in history order. Entry 0
+ * is the list's head. */
 struct entry {
     uint32_t at, step;
     bool completes;
     uint32_t before, after;
 };
 
-/* Which steps have been taken, and the value that they leave, as 128 random bits. */
+/* A 128-bit hash of the set of linearized steps and the resulting register value. */
 struct state {
     uint64_t bits[2];
 };
@@ -25,12 +26,14 @@ struct search {
     const struct register_step *steps;
     struct entry *entries;
     uint32_t (*ends)[2]; /* the two entries of each step */
-    struct state *seen;  /* a table with open addressing; zero is free */
+    /* The visited states: a hash table with open addressing, where zero marks a free slot. */
+    struct state *seen;
     size_t seen_count, seen_capacity;
 };
 
 /* ---- the search ---- */
 
+/* Returns the hash with `what` added to its set, or removed if it was present. */
 static struct state toggled(struct state state, uint64_t what)
 {
     for (uint64_t i = 0; i < 2; i++) {
@@ -49,6 +52,7 @@ static struct state *place_of(const struct search *search, struct state state)
     return &search->seen[at];
 }
 
+/* Marks the state as visited. Returns true if it had not been visited before. */
 static bool is_new(struct search *search, struct state taken, uint32_t value)
 {
     struct state state = toggled(taken, (UINT64_C(1) << 32) + value);
@@ -72,7 +76,8 @@ static bool is_new(struct search *search, struct state taken, uint32_t value)
     return is;
 }
 
-/* Takes a step's entries out of the list, or puts them back; those that went last come back first. */
+/* Removes a step's entries from the list, or puts them back if `is_in`. Steps must be put back
+ * in the reverse order of their removal. */
 static void link_step(struct search *search, uint32_t step, bool is_in)
 {
     for (uint32_t i = 0; i < 2; i++) {
@@ -90,7 +95,8 @@ static int by_position(const void *left, const void *right)
                           : (a->step > b->step) - (a->step < b->step);
 }
 
-/* A write that need not have happened, and whose value nobody read, explains nothing. */
+/* Builds the list of entries from the kept steps. An unacknowledged write whose value was never
+ * read is left out, since it explains nothing. */
 static void list_entries(struct search *search, uint32_t count)
 {
     bool *is_read = op_history_array(count + 1, sizeof *is_read);
@@ -119,8 +125,9 @@ static void list_entries(struct search *search, uint32_t count)
     free(is_read);
 }
 
-/* Any step that is invoked before the first completion in the list may come next. A read that fits
- * loses nothing by coming at once, so when all that follows it fails, its alternatives would too. */
+/* Searches for a linearization by backtracking. Any step that is invoked before the first
+ * completion in the list may come next. Taking a matching read at once never rules out a
+ * solution, so backtracking skips the alternatives to a read. */
 static enum register_verdict find_order(struct search *search, uint32_t (*trail)[2],
                                         uint64_t *steps_left)
 {
@@ -159,7 +166,8 @@ static enum register_verdict find_order(struct search *search, uint32_t (*trail)
     return REGISTER_UNKNOWN;
 }
 
-/* Of the steps that are kept. */
+/* Returns whether the kept steps of one register are linearizable. It searches only if
+ * register_unique_check cannot decide. */
 static enum register_verdict judge(const struct register_step *steps, uint32_t count,
                                    uint64_t *steps_left)
 {
@@ -182,6 +190,7 @@ static enum register_verdict judge(const struct register_step *steps, uint32_t c
 
 /* ---- the witness ---- */
 
+/* Removes the steps that are not kept, and returns the new count. */
 static uint32_t drop_others(struct register_step *steps, uint32_t count)
 {
     uint32_t kept = 0;
@@ -205,7 +214,7 @@ static int by_value(const void *left, const void *right)
     return order != 0 ? order : (a->operation > b->operation) - (a->operation < b->operation);
 }
 
-/* NULL if none has it. The steps are sorted by value. */
+/* Returns the first step with the value, or NULL. The steps must be sorted by value. */
 static const struct register_step *first_with(const struct register_step *steps, uint32_t count,
                                               int64_t value)
 {
@@ -221,7 +230,8 @@ static const struct register_step *first_with(const struct register_step *steps,
     return low < count && steps[low].written == value ? &steps[low] : NULL;
 }
 
-/* The steps are sorted by value. */
+/* Numbers the distinct values from 1, and sets `source` and `expected` of each compare-and-set.
+ * The steps must be sorted by value. */
 static void number_values(struct register_step *steps, uint32_t count)
 {
     uint32_t value = REGISTER_NO_VALUE;
@@ -239,7 +249,8 @@ static void number_values(struct register_step *steps, uint32_t count)
     }
 }
 
-/* L2. Leaves out ever shorter runs of values, or of reads, while the rest still fails. */
+/* Shrinks a witness (L2) by removing ever shorter runs of values (`of_values`) or of reads, as
+ * long as the rest is still not linearizable. Returns the new count. */
 static uint32_t reduce(struct register_step *steps, uint32_t count, bool of_values,
                        uint64_t *steps_left)
 {
@@ -252,7 +263,8 @@ static uint32_t reduce(struct register_step *steps, uint32_t count, bool of_valu
             for (uint32_t i = first; i < end; i++) {
                 steps[i].is_kept = !of_values && steps[i].writes;
             }
-            *steps_left -= count < *steps_left ? count : *steps_left; /* for making its list */
+            /* The cost of building the entry list. */
+            *steps_left -= count < *steps_left ? count : *steps_left;
             bool fails = judge(steps, count, steps_left) == REGISTER_NOT_LINEARIZABLE;
             for (uint32_t i = first; i < end; i++) {
                 steps[i].is_kept |= !fails;
@@ -301,7 +313,7 @@ static bool may_write(const struct operation_event *is)
     return (is->f == OPERATION_WRITE || is->f == OPERATION_CAS) && is->type != OPERATION_FAIL;
 }
 
-/* Adds its steps behind `count` others, and returns their new number. */
+/* Appends the history's steps after the `count` existing steps, and returns the new count. */
 static uint32_t add_steps(const struct op_history *history, bool is_own,
                           struct register_step *steps, uint32_t count)
 {
@@ -327,10 +339,12 @@ static uint32_t add_steps(const struct op_history *history, bool is_own,
     return count;
 }
 
-/* L3. The steps are sorted by value, and those of other histories come last. */
+/* Removes the writes of other histories whose value this history also writes (L3), and returns
+ * the new count. The steps must be sorted by value, with the writes of other histories after
+ * this history's own. */
 static uint32_t drop_rivals(struct register_step *steps, uint32_t count)
 {
-    const struct register_step *own = NULL; /* the latest write */
+    const struct register_step *own = NULL; /* The last write of this history seen so far. */
     for (struct register_step *step = steps; step < steps + count; step++) {
         if (step->operation != HISTORY_NEVER) {
             own = step->writes ? step : own;
@@ -341,7 +355,8 @@ static uint32_t drop_rivals(struct register_step *steps, uint32_t count)
     return drop_others(steps, count);
 }
 
-/* Reads of nothing show nothing, unless some write has succeeded. */
+/* Returns whether there is anything to check: a successful read or compare-and-set, and a value
+ * that is known to have been written. */
 static bool has_telling_read(const struct register_step *steps, uint32_t count)
 {
     bool reads = false, has_value = false;

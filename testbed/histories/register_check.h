@@ -1,15 +1,18 @@
-/* testbed/histories/register_check.h - whether the reads and writes of a history are linearizable.
+/* testbed/histories/register_check.h - checks that the reads and writes of a history are
+ * linearizable.
  *
- * Each key is a register that has no value at first. A compare-and-set that failed says nothing of it.
- * If values are unique, register_unique.h decides. Otherwise the search is that of Wing and Gong, with
- * Lowe's memory of the states that it has been in.
+ * Each key is a register that initially has no value. A failed compare-and-set is ignored. If
+ * all written values are unique, register_unique.h decides. Otherwise the checker uses the
+ * search of Wing and Gong, with Lowe's cache of visited states.
  *
- *  L1. It says `no` only of a history that no order explains, and `yes` only of one that some order
- *      does. When its steps are used up it says `unknown`.
- *  L2. A witness is not linearizable by itself. Only what cannot be to blame has been left out: single
- *      reads, and all operations with some value.
- *  L3. Other histories may have written to the same registers, at any time. That explains only
- *      values which this history does not write itself, and is left out of a witness. */
+ *  L1. The verdict is "not linearizable" only if no order of the operations explains the
+ *      history, and "linearizable" only if some order does. If the step budget runs out, the
+ *      verdict is "unknown".
+ *  L2. A witness is a part of the history that is itself not linearizable. It is made only by
+ *      removals that cannot create a violation: of single reads, and of all operations with a
+ *      given value.
+ *  L3. Other histories may have written to the same registers, at any time. Their writes explain
+ *      only values that this history does not write itself, and are left out of a witness. */
 #ifndef ORRERY_TESTBED_REGISTER_CHECK_H
 #define ORRERY_TESTBED_REGISTER_CHECK_H
 
@@ -18,7 +21,7 @@
 #define REGISTER_WITNESS_SHOWN 24U
 
 enum register_verdict {
-    REGISTER_NOTHING_READ, /* or no write is known to have happened */
+    REGISTER_NOTHING_READ, /* Nothing was read, or no write is known to have happened. */
     REGISTER_LINEARIZABLE,
     REGISTER_NOT_LINEARIZABLE,
     REGISTER_UNKNOWN,
@@ -27,10 +30,13 @@ enum register_verdict {
 struct register_check {
     enum register_verdict verdict;
     uint32_t witness_count;
-    uint32_t witness[REGISTER_WITNESS_SHOWN]; /* its last operations, in the order of the history */
+    /* The last operations of the witness, in history order. */
+    uint32_t witness[REGISTER_WITNESS_SHOWN];
 };
 
-/* The verdict takes up to `steps_max` steps, and the witness some more. `all` is as for set_check. */
+/* Checks `history` for linearizability in at most `steps_max` search steps; finding a witness
+ * takes additional steps. `all` lists the histories that share the registers (L3), as for
+ * set_check. */
 void register_check(const struct op_history *history, const struct op_history *const *all,
                     uint32_t all_count, uint64_t steps_max, struct register_check *out);
 

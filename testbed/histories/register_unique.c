@@ -4,7 +4,7 @@
 
 /* The first completion and the last invocation of some operations. */
 struct zone {
-    int64_t completed; /* first, for op_history_compare_values */
+    int64_t completed; /* Must be first, for op_history_compare_values. */
     int64_t invoked;
 };
 static const struct zone empty = {HISTORY_NEVER, -1};
@@ -12,11 +12,13 @@ static const struct zone empty = {HISTORY_NEVER, -1};
 struct value {
     const struct register_step *write;
     struct zone reads;
-    bool is_certain; /* the register has had it */
-    uint32_t next;   /* what a compare-and-set has replaced it with, or REGISTER_NO_VALUE */
+    bool is_certain; /* The register is known to have held this value. */
+    /* The value with which a compare-and-set replaced this one, or REGISTER_NO_VALUE. */
+    uint32_t next;
 };
 
-/* Returns whether the added operations may come after the others. */
+/* Merges `added` into `zone`. Returns whether real time allows the added operations to come
+ * after those already in the zone. */
 static bool extend(struct zone *zone, struct zone added)
 {
     bool may_follow = added.completed > zone->invoked;
@@ -25,7 +27,8 @@ static bool extend(struct zone *zone, struct zone added)
     return may_follow;
 }
 
-/* False if a value was replaced twice. */
+/* Links each value to the value with which a compare-and-set replaced it. Returns false if a
+ * value was replaced twice. */
 static bool link_values(struct value *values, uint32_t count)
 {
     for (uint32_t i = 1; i < count; i++) {
@@ -46,8 +49,9 @@ static bool link_values(struct value *values, uint32_t count)
     return true;
 }
 
-/* Of all earlier blocks, the one with the last invocation is enough to compare with: if another
- * overlaps and that one does not, those two overlap. */
+/* Sorts the blocks and returns whether no two overlap. Each block is compared only with the
+ * earlier block that has the latest invocation: if it overlaps only some other earlier block,
+ * then the two earlier blocks overlap each other. */
 static bool are_apart(struct zone *blocks, uint32_t count)
 {
     qsort(blocks, count, sizeof *blocks, op_history_compare_values);
@@ -61,6 +65,7 @@ static bool are_apart(struct zone *blocks, uint32_t count)
     return true;
 }
 
+/* Builds the blocks, and returns whether they can be linearized. */
 static bool has_order(const struct value *values, uint32_t count)
 {
     struct zone *blocks = op_history_array(count, sizeof *blocks);

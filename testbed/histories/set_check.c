@@ -54,19 +54,21 @@ uint32_t set_check_lacking(const struct op_history *history, uint32_t list)
 
 /* ---- all lists ---- */
 
-/* What is known of one value. A client may list as often as it adds, so no step takes all pairs. */
+/* What is known about one value. A client may list as often as it adds, so these tallies avoid
+ * comparing every add with every list. */
 struct tally {
-    int64_t value;   /* first, for op_history_compare_values */
-    uint32_t added;  /* how often that may have happened */
-    uint32_t listed; /* how often one list has it, at most */
+    int64_t value;   /* Must be first, for op_history_compare_values. */
+    uint32_t added;  /* The number of adds of the value that may have succeeded. */
+    uint32_t listed; /* The most occurrences of the value in a single list. */
     const struct operation *most_in;
-    /* The latest list that has it, and the latest before that which lacks it. Lists count from 1. */
+    /* The latest list that has the value, and the latest earlier list that lacks it. Lists are
+     * numbered from 1. */
     uint32_t seen_in, missed_in;
-    const struct operation *shown_by; /* the list with it that completed first */
+    const struct operation *shown_by; /* Of the lists that have the value, the first to complete. */
 };
 
 struct tallies {
-    struct tally *items; /* sorted */
+    struct tally *items; /* Sorted by value. */
     size_t count;
 };
 
@@ -75,14 +77,14 @@ static bool may_have_added(const struct operation *operation)
     return operation->is.f == OPERATION_ADD && operation->is.type != OPERATION_FAIL;
 }
 
-/* NULL if no list has the value. */
+/* Returns the value's tally, or NULL if no list has the value. */
 static struct tally *tally_of(const struct tallies *tallies, int64_t value)
 {
     return bsearch(&value, tallies->items, tallies->count, sizeof *tallies->items,
                    op_history_compare_values);
 }
 
-/* An empty one for each value that was listed. The caller frees the items. */
+/* Returns an empty tally for each distinct value that was listed. The caller frees the items. */
 static struct tallies new_tallies(const struct op_history *history)
 {
     struct tallies tallies = {calloc(history->listed_count + 1, sizeof *tallies.items), 0};
@@ -111,7 +113,8 @@ static void count_adds(const struct tallies *tallies, const struct op_history *h
     }
 }
 
-/* `number` is 0 if it owes nothing. */
+/* Adds a list's values to the tallies. `number` is the list's number, or 0 if the list need not
+ * be complete. */
 static void count_list(const struct tallies *tallies, const struct op_history *history,
                        const struct operation *list, uint32_t number)
 {
@@ -142,7 +145,7 @@ static void find_vanished(const struct op_history *history, const struct tallies
         const struct operation *add = &history->operations[i];
         struct tally *tally = tally_of(tallies, add->is.value);
         if (tally != NULL && is_ok(add, OPERATION_ADD) && add->completed < invoked) {
-            tally->shown_by = NULL; /* it is owed */
+            tally->shown_by = NULL; /* A required value counts as lost, not as vanished. */
         }
     }
     for (const struct tally *each = tallies->items; each < tallies->items + tallies->count;
@@ -157,7 +160,8 @@ static void find_vanished(const struct op_history *history, const struct tallies
     }
 }
 
-/* `lists` has the operation of each list, by its number. */
+/* Finds the values that the last list has, but that an earlier list lacked after they were
+ * acknowledged. `lists` maps list numbers to operation indices. */
 static void find_stale(const struct op_history *history, const struct tallies *tallies,
                        const uint32_t *lists, struct set_check *out)
 {

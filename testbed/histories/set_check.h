@@ -1,4 +1,5 @@
-/* testbed/histories/set_check.h - holds the lists of a history against what was added. */
+/* testbed/histories/set_check.h - checks the results of a history's list operations against its
+ * adds. */
 #ifndef ORRERY_TESTBED_SET_CHECK_H
 #define ORRERY_TESTBED_SET_CHECK_H
 
@@ -8,32 +9,36 @@
 
 struct set_values {
     uint32_t count;
-    int64_t values[SET_CHECK_SHOWN]; /* the first of them */
+    int64_t values[SET_CHECK_SHOWN]; /* The first SET_CHECK_SHOWN of the `count` values. */
 };
 
 struct set_check {
-    uint32_t list_count;     /* of those that succeeded */
-    uint32_t list;           /* the operation of the last; HISTORY_NEVER: no list has succeeded */
-    uint32_t owed;           /* adds that were acknowledged before it began */
-    uint32_t later;          /* adds that were acknowledged afterwards */
-    struct set_values lost;  /* of the owed, what it lacks; in the order of the history */
-    struct set_values stale; /* what it has, but an earlier list owed and lacked */
-    struct set_values invented;   /* what any list has, though no add could have had that effect */
-    struct set_values duplicated; /* what any list has more often than it was added */
-    struct set_values vanished; /* what it lacks and does not owe, though an earlier list had it */
-    uint32_t vanished_from;     /* such a list, for the first of them */
-    int64_t first_extra;        /* an invented or duplicated value */
-    uint32_t extra_list;        /* a list that has it so */
-    uint32_t first_lost, last_lost;   /* operations */
-    uint32_t first_stale, stale_list; /* an add, and a list that lacked it */
+    uint32_t list_count; /* The number of successful lists that count. */
+    uint32_t list;  /* The operation index of the last list, or HISTORY_NEVER if none succeeded. */
+    uint32_t owed;  /* The number of adds acknowledged before the last list began. */
+    uint32_t later; /* The number of adds acknowledged after it began. */
+    struct set_values lost;       /* Required values that the last list lacks, in history order. */
+    struct set_values stale;      /* Values in the last list that an earlier list wrongly lacked. */
+    struct set_values invented;   /* Values in any list that no add can explain. */
+    struct set_values duplicated; /* Values that a list has more often than they were added. */
+    /* Values that are not required, were listed earlier, and are missing from the last list. */
+    struct set_values vanished;
+    uint32_t vanished_from;         /* A list that had the first vanished value. */
+    int64_t first_extra;            /* an invented or duplicated value */
+    uint32_t extra_list;            /* A list in which `first_extra` is invented or duplicated. */
+    uint32_t first_lost, last_lost; /* The add operations of the first and last lost value. */
+    /* The add of the first stale value, and a list that lacked it. */
+    uint32_t first_stale, stale_list;
 };
 
-/* The adds of `all` histories, of which `history` is one, may show in its lists. NULL ones are skipped.
- * Servers may lag during a checkup, so only one of its lists owes anything, and counts as the last:
- * the operation `decisive`, or the first if that is HISTORY_NEVER. */
+/* Checks the lists of `history`. They may contain values added by any of `all`, which includes
+ * `history` and may have NULL entries. Servers may lag during a checkup, so only one checkup
+ * list must be complete, and it counts as the last list: the operation `decisive`, or the first
+ * checkup list if `decisive` is HISTORY_NEVER. */
 void set_check(const struct op_history *history, const struct op_history *const *all,
                uint32_t count, uint32_t decisive, struct set_check *out);
-/* How many values a list owes and lacks. */
+/* Returns how many values the list operation lacks although they were acknowledged before it
+ * began. */
 uint32_t set_check_lacking(const struct op_history *history, uint32_t list);
 
 #endif

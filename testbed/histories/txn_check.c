@@ -1,8 +1,8 @@
 /* testbed/histories/txn_check.c - checks each list by itself, and then the graph of all dependencies.
  *
- * Under snapshot isolation a transaction is two nodes, its start and its commit; otherwise one.
- * Further nodes keep the number of edges linear: one for each event, which form the chain of real
- * time, and one for each list, which leads to the appends that nobody read. */
+ * Under snapshot isolation a transaction has two nodes, its start and its commit; otherwise it
+ * has one. Auxiliary nodes keep the number of edges linear: each event has a node in a chain
+ * that represents real time, and each list has a node that leads to its unread appends. */
 #include "testbed/histories/txn_check.h"
 
 #include "sim/assert.h"
@@ -15,16 +15,16 @@
 struct access {
     const struct operation_step *step;
     uint32_t txn;
-    struct access *before; /* the latest earlier append of its transaction to its list */
-    bool is_last;          /* no such append follows this one */
-    bool is_read;          /* an append that is in the longest read */
-    uint32_t foreign;      /* of a read: its length without its transaction's own appends */
+    struct access *before; /* The same transaction's previous append to this list, or NULL. */
+    bool is_last;          /* The transaction makes no later append to this list. */
+    bool is_read;          /* For an append: its value is in the longest read. */
+    uint32_t foreign;      /* For a read: its length without its transaction's own appends. */
 };
 
 struct list {
-    struct access *first, *end; /* by transaction */
+    struct access *first, *end; /* The accesses to the list, grouped by transaction. */
     const struct access *longest;
-    struct access **order; /* the appends that this has */
+    struct access **order; /* The append of each value in the longest read. */
     uint32_t length;
 };
 
@@ -37,7 +37,8 @@ struct checker {
     uint32_t edge_count, edge_capacity, node_count;
 };
 
-/* Returns false. `second` may be NULL. */
+/* Sets the verdict, with the transactions of the two accesses as witness, and returns false.
+ * `second` may be NULL. */
 static bool fail(const struct checker *c, enum txn_verdict verdict, const struct access *first,
                  const struct access *second)
 {
@@ -104,6 +105,8 @@ static bool find_order(const struct checker *c, struct list *list, struct access
     return true;
 }
 
+/* Checks that a read is a prefix of the longest read, ends with its transaction's own appends,
+ * and shows no intermediate state. Returns false on an anomaly. */
 static bool check_read(const struct checker *c, const struct list *list, struct access *read)
 {
     const int64_t *listed = c->history->listed;
@@ -126,9 +129,12 @@ static bool check_read(const struct checker *c, const struct list *list, struct 
     return true;
 }
 
+/* Checks that each transaction's appends are adjacent in the list, and then checks each read.
+ * Returns false on an anomaly. */
 static bool check_list(const struct checker *c, const struct list *list)
 {
-    const struct access *open = NULL; /* the append before, if its transaction has another */
+    /* The previous append, if its transaction has more to come. */
+    const struct access *open = NULL;
     for (uint32_t i = 0; i < list->length; i++) {
         if (list->order[i]->before != open) {
             return fail(c, TXN_INTERMEDIATE_READ, open != NULL ? open : list->order[i],
@@ -146,6 +152,7 @@ static bool check_list(const struct checker *c, const struct list *list)
 
 /* ---- the graph ---- */
 
+/* Returns the graph node of the transaction's commit. */
 static uint32_t commit_of(const struct checker *c, uint32_t txn)
 {
     return c->isolation == TXN_SNAPSHOT_ISOLATION ? c->history->count + txn : txn;
@@ -167,15 +174,19 @@ static void depend(struct checker *c, const struct access *first, const struct a
     }
 }
 
+/* Returns whether the access is a committed transaction's first append to its list, and was
+ * never read. */
 static bool is_unread(const struct checker *c, const struct access *access)
 {
     return access->step->appends && access->before == NULL && !access->is_read &&
            c->has_committed[access->txn];
 }
 
+/* Adds the edges that follow from one list. Returns false if it finds a lost update. */
 static bool add_dependencies(struct checker *c, const struct list *list)
 {
-    /* Above read committed, a transaction that read all of the list and then appended comes next. */
+    /* At levels above read committed, a transaction that read the whole list and then appended
+     * must be the list's next writer. */
     const struct access *next = NULL, *reader = NULL;
     for (const struct access *each = list->first;
          each < list->end && c->isolation > TXN_READ_COMMITTED; each++) {
@@ -195,7 +206,8 @@ static bool add_dependencies(struct checker *c, const struct list *list)
         if (is_unread(c, each)) {
             depend(c, list->length > 0 ? list->order[list->length - 1] : NULL, each, TXN_WW);
             add_edge(c, (struct cycles_edge){.from = unread, .to = commit_of(c, each->txn)});
-            if (next != NULL && next != each) { /* two that append to one list cannot overlap */
+            /* Two transactions that append to one list cannot overlap. */
+            if (next != NULL && next != each) {
                 add_edge(c, (struct cycles_edge){commit_of(c, next->txn), each->txn, TXN_RW,
                                                  each->step->key});
             }
@@ -211,6 +223,8 @@ static bool add_dependencies(struct checker *c, const struct list *list)
     return true;
 }
 
+/* Adds the start-to-commit edges of snapshot isolation, or the real-time edges of strict
+ * serializability. */
 static void add_time(struct checker *c)
 {
     const struct op_history *history = c->history;
@@ -234,7 +248,8 @@ static void add_time(struct checker *c)
     }
 }
 
-/* What comes before an append comes before all later ones to that list, so those between are left out. */
+/* Sets the verdict and the witness from a cycle. Intermediate appends to a list are left out,
+ * because a transaction that precedes one append also precedes all later appends to that list. */
 static void describe_cycle(const struct checker *c, struct cycles_edge *cycle, uint32_t length)
 {
     uint32_t count = 0, kinds[TXN_REAL_TIME + 1] = {0}, first = 0;
@@ -265,7 +280,8 @@ static void describe_cycle(const struct checker *c, struct cycles_edge *cycle, u
                                            : TXN_G0;
 }
 
-/* The cycles that the weakest level forbids are sought first. */
+/* Searches for a dependency cycle and reports it. It first tries the kinds of cycle that the
+ * weakest level forbids. */
 static void find_cycle(const struct checker *c)
 {
     struct cycles_edge *cycle = op_history_array(c->node_count, sizeof *cycle);
@@ -329,7 +345,8 @@ void txn_check(const struct op_history *history, enum txn_isolation isolation,
     struct access *accesses = op_history_array(history->step_count, sizeof *accesses);
     uint32_t count = collect_accesses(&c, accesses), list_count = 0;
     struct list *lists = op_history_array(count, sizeof *lists);
-    /* The orders of all lists, and behind them room to sort the appends of one. */
+    /* The first half holds the `order` arrays of all lists. The second half is scratch space for
+     * sorting one list's appends. */
     struct access **orders = (struct access **)op_history_array(2 * (size_t)count, sizeof(void *));
     c.edge_capacity = (3 * count) + (2 * history->events);
     c.edges = op_history_array(c.edge_capacity, sizeof *c.edges);

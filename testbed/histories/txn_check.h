@@ -1,13 +1,13 @@
-/* testbed/histories/txn_check.h - whether transactions that append to lists keep to an isolation level.
+/* testbed/histories/txn_check.h - checks list-append transactions against an isolation level.
  *
  * Each key is a list that is empty at first. Its longest read gives the order of its appends, and so
  * the dependencies between transactions. The method and the names of anomalies are those of Jepsen's
  * checker Elle (src/elle/consistency_model.clj).
  *
- *  X1. An anomaly is one under every order of the appends that nobody read, and whichever of the
- *      transactions without an answer have committed.
- *  X2. Without an anomaly, some execution at that level explains the history. Under snapshot
- *      isolation that is certain only if each committed append was read. */
+ *  X1. A reported anomaly holds for every order of the unread appends, and regardless of which
+ *      unanswered transactions have committed.
+ *  X2. If no anomaly is reported, some execution at the isolation level explains the history.
+ *      Under snapshot isolation this is guaranteed only if each committed append was read. */
 #ifndef ORRERY_TESTBED_TXN_CHECK_H
 #define ORRERY_TESTBED_TXN_CHECK_H
 
@@ -18,13 +18,13 @@
 enum txn_isolation {
     TXN_READ_COMMITTED,
     TXN_SNAPSHOT_ISOLATION,
-    TXN_REPEATABLE_READ, /* without predicates the same as the next */
+    TXN_REPEATABLE_READ, /* Equal to TXN_SERIALIZABLE, since there are no predicate reads. */
     TXN_SERIALIZABLE,
     TXN_STRICT_SERIALIZABLE,
 };
 
 enum txn_verdict {
-    TXN_NOTHING_READ, /* or no append is known to have happened */
+    TXN_NOTHING_READ, /* Nothing was read, or no append is known to have happened. */
     TXN_AMBIGUOUS,    /* the client appended a value to a list twice */
     TXN_ISOLATED,
     /* All that follow are anomalies. */
@@ -41,24 +41,24 @@ enum txn_verdict {
     TXN_G2_ITEM,
 };
 
-/* Why one transaction comes before another. */
+/* The reason why a transaction A must come before a transaction B. */
 enum txn_dependency {
     TXN_NO_DEPENDENCY,
-    TXN_WW,        /* the other appended behind its value */
-    TXN_WR,        /* the other read its value */
-    TXN_RW,        /* it did not see the other's value */
-    TXN_REAL_TIME, /* it ended before the other began */
+    TXN_WW,        /* B appended after A's value. */
+    TXN_WR,        /* B read A's value. */
+    TXN_RW,        /* A did not see B's value. */
+    TXN_REAL_TIME, /* A ended before B began. */
 };
 
 struct txn_check {
     enum txn_verdict verdict;
-    bool needs_real_time; /* the cycle has such a dependency */
+    bool needs_real_time; /* The cycle includes a TXN_REAL_TIME dependency. */
     uint32_t witness_count;
     struct txn_witness {
         uint32_t operation;
-        enum txn_dependency dependency; /* of the next on this one; the first follows the last */
+        enum txn_dependency dependency; /* Why this transaction precedes the next in the cycle. */
         int64_t key;
-    } witness[TXN_WITNESS_SHOWN]; /* the first of them */
+    } witness[TXN_WITNESS_SHOWN]; /* The first entries of the witness. */
 };
 
 void txn_check(const struct op_history *history, enum txn_isolation isolation,

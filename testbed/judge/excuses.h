@@ -1,7 +1,7 @@
-/* testbed/judge/excuses.h - the named reasons for which a demand on availability is left out.
+/* testbed/judge/excuses.h - the named reasons for which an availability requirement is skipped.
  *
- * The numbers stand in recordings, so new rows go to the end. docs/checkup.md lists them, and
- * tests/testbed/checkup has a scenario that needs each. */
+ * The enum values are stored in recordings, so add new skip reasons at the end. docs/checkup.md
+ * lists the reasons, and tests/testbed/checkup has a scenario for each. */
 #ifndef ORRERY_TESTBED_EXCUSES_H
 #define ORRERY_TESTBED_EXCUSES_H
 
@@ -30,11 +30,12 @@ enum excuse {
 
 struct excuse_row {
     const char *name;
-    bool is_certain; /* the demand can hardly hold, so a checkup waits only briefly for it */
+    /* The requirement can hardly be met, so a checkup waits only briefly for it. */
+    bool is_certain;
 };
 extern const struct excuse_row excuse_table[EXCUSES];
 
-/* "no-host, storage-full", of a set with a bit for each. */
+/* Appends the names of the skip reasons in the bit set, such as "no-host, storage-full". */
 void excuses_add_names(struct report_text *text, uint32_t set);
 
 #endif

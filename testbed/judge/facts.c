@@ -1,10 +1,10 @@
-/* testbed/judge/facts.c - the table of features that bring facts. */
+/* testbed/judge/facts.c - the table of features that provide facts. */
 #include "testbed/judge/facts.h"
 
 #include "sim/assert.h"
 #include "testbed/judge/judge_private.h"
 
-/* The row NAME is `facts_NAME`. */
+/* ROW(NAME) refers to the variable `facts_NAME`. */
 /* clang-format off */
 #define FACTS(ROW) \
     ROW(sharing) \

@@ -27,7 +27,8 @@ static void add(struct sums *sums, const struct record *record)
     }
 }
 
-/* The direction towards a NIC, or towards the first network of a line, ends with '<'. */
+/* Adds a link.carried record to the sums. The origin's path ends with '<' for the direction
+ * towards a NIC, or towards the first network of a line. */
 static void take_carried(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -51,7 +52,7 @@ static void *open_carried(struct judge *judge, const struct scenario *scenario, 
     *state =
         (struct state){judge, arena_alloc(arena, scenario->network_count * sizeof(struct sums)),
                        arena_alloc(arena, scenario->line_count * sizeof(struct sums))};
-    /* Readings hear no records of detail. */
+    /* Listen directly, because readings do not receive detail records. */
     uint32_t kind = recorder_kind_find(judge->recorder, run_record_kinds[RUN_LINK_CARRIED].name);
     SIM_ASSERT(kind != SIM_NONE);
     recorder_listen(judge->recorder, kind, take_carried, state);

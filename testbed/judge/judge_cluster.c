@@ -61,7 +61,8 @@ static void *find_member(void *context, const struct record *record)
     return member_of(all, judge_part_of(all->judge, record->origin));
 }
 
-/* One member's record may change the properties of the cluster and of all its nodes. */
+/* Returns the member that wrote the record, or NULL. Marks its cluster and all the cluster's
+ * nodes as changed, since one member's record can affect them all. */
 static void *touch_member(void *context, const struct record *record)
 {
     struct cluster_facts *all = context;
@@ -92,6 +93,7 @@ static const char *text_of(const struct judge_member *member, const struct recor
     return arena_copy(member->cluster->all->arena, record->text, strlen(record->text));
 }
 
+/* Appends a copy of the record to the cluster's events, and returns the event. */
 static struct cluster_event *keep(const struct judge_member *member, enum members_record kind,
                                   const struct record *record)
 {
@@ -101,6 +103,7 @@ static struct cluster_event *keep(const struct judge_member *member, enum member
     return event;
 }
 
+/* Recomputes whether any running member has quorum, and adds an event if that has changed. */
 static void look_at_quorum(const struct judge_member *member, sim_time now)
 {
     struct judge_cluster *cluster = member->cluster;
@@ -124,7 +127,8 @@ static void look_at_quorum(const struct judge_member *member, sim_time now)
                       (struct scenario_part){SCENARIO_CLUSTER, cluster->index});
 }
 
-/* After a long hang a node has neither quorum nor leadership, even before it has noticed. */
+/* Handles a change of a member's power state. After a long hang the member counts as having
+ * neither quorum nor leadership, even before it has noticed. */
 static void take_machine(void *context, const struct record *record)
 {
     struct judge_member *member = context;
@@ -185,7 +189,8 @@ static void take_link(void *context, const struct record *record)
     uint32_t network = (uint32_t)said->network;
     bool up = said->up != 0;
     int64_t route = said->route;
-    /* A cluster that has not formed by the time heartbeats are missed is no longer just starting. */
+    /* Once heartbeats are missed, startup is over: a cluster that has not formed counts as
+     * lacking quorum. */
     cluster->quorum_known = true;
     if (!up && route < 0) {
         return;
@@ -232,7 +237,7 @@ static void take_votes(void *context, const struct record *record)
     if (said->term < cluster->voters_term) {
         return;
     }
-    /* Votes change one at a time; only the result of such a series is news. */
+    /* Votes change one at a time, so merge a quick series of changes into one event. */
     if (last != NULL && last->kind == CLUSTER_VOTES && record->time - last->at < 100 * SIM_MS) {
         last->said.votes.voters = said->voters;
     } else if (said->voters != cluster->voters) {
@@ -504,7 +509,8 @@ static struct expression_value cluster_value(const struct judge_cluster *cluster
     }
 }
 
-/* All is unknown in the first milliseconds, so that `always: office.quorum` can hold. */
+/* Returns a property of a cluster or member. All properties are unknown while the cluster first
+ * forms, so that `always: office.quorum` can hold. */
 static struct expression_value value_of(const struct judge *judge, struct scenario_part part,
                                         const struct property_row *property)
 {

@@ -6,14 +6,14 @@
 #include "cluster/members/members_records.h"
 #include "testbed/judge/judge.h"
 
-/* A record that is news for the cluster as a whole. CLUSTER_QUORUM stands for the quorum of the
- * cluster; CLUSTER_LINK for the first loss on a network, and for the last recovery, with the name of
- * the network that took over as `detail`. */
+/* A record that matters to the cluster as a whole. A CLUSTER_QUORUM event describes the quorum
+ * of the whole cluster. A CLUSTER_LINK event marks the first loss of heartbeats on a network,
+ * with the name of the network that took over as `detail`, or the last recovery. */
 struct cluster_event {
     struct cluster_event *next;
     sim_time at;
     enum members_record kind;
-    uint32_t member; /* who recorded it */
+    uint32_t member; /* The member that wrote the record. */
     union {
         struct cluster_quorum_fields quorum;
         struct cluster_link_fields link;
@@ -28,13 +28,13 @@ struct cluster_event {
         struct cluster_service_fields service;
     } said;
     const char *text, *detail;
-    uint32_t voters;        /* CLUSTER_QUORUM */
-    bool is_removal;        /* CLUSTER_MEMBER: it was up or isolated before */
-    bool others_had_quorum; /* CLUSTER_FORCED */
+    uint32_t voters;        /* CLUSTER_QUORUM: the set of voters at that time. */
+    bool is_removal;        /* CLUSTER_MEMBER: the member was up or isolated, and is now out. */
+    bool others_had_quorum; /* CLUSTER_FORCED: the cluster already had quorum. */
     bool changes_joining;   /* CLUSTER_SERVICE: `only_joins` has changed */
 };
 
-/* A committed entry that wrote something. */
+/* A committed log entry that wrote an object. */
 struct cluster_change {
     struct cluster_change *earlier;
     uint64_t index;
@@ -46,18 +46,21 @@ struct judge_member {
     uint32_t number;
     bool runs, quorum, awaits_first_lease, up_in_quarantine;
     sim_time stopped_at;
-    int64_t leads_term; /* 0 unless it takes itself for the leader */
+    int64_t leads_term; /* The term in which the member believes that it leads, or 0. */
     uint32_t view;
     enum member_phase phase;
     int64_t version;
-    bool unfenced; /* on some LUN, although it was given up */
+    bool unfenced; /* The member was given up, but is still not fenced on some LUN. */
     int64_t unfenced_index;
     uint32_t removals;
-    sim_time removed_at, isolated_at; /* the last time; 0: never */
+    /* When the member was last removed or isolated; 0 if never. */
+    sim_time removed_at, isolated_at;
     bool service_dead, only_joins;
-    /* By network: the members that it misses there while it hears them elsewhere. */
+    /* For each network, the set of members whose heartbeats this member misses there but
+     * receives on another network. */
     uint32_t missed[MEMBERS_NETWORKS_MAX];
-    const char *networks[MEMBERS_NETWORKS_MAX]; /* NULL where it has no NIC */
+    /* The network names; NULL where the member has no NIC. */
+    const char *networks[MEMBERS_NETWORKS_MAX];
 };
 
 struct judge_cluster {
@@ -71,14 +74,14 @@ struct judge_cluster {
     sim_time quorum_since, without_quorum_ns;
     uint32_t elections;
     struct cluster_event *events, *last_event;
-    struct cluster_change *changes; /* the highest index first */
+    struct cluster_change *changes; /* Sorted by descending log index. */
     struct cluster_facts *all;
 };
 
 const struct judge_cluster *judge_cluster(const struct judge *judge, uint32_t cluster);
-/* The running member that leads the latest term; MEMBER_NONE if there is none. */
+/* Returns the running member that leads the latest term, or MEMBER_NONE if there is none. */
 uint32_t judge_cluster_leader(const struct judge_cluster *cluster);
-/* The value of the property `membership`. */
+/* Returns the value of the property `membership` for a phase. */
 const char *judge_membership(enum member_phase phase);
 
 #endif

@@ -1,8 +1,10 @@
-/* Which TCP connection belongs to which migration, and the time-outs that each migration met.
+/* Matches TCP connections to migrations, and counts the retransmission timeouts of each
+ * migration.
  *
- * A time-out names only its flow, and a node has other connections too: iSCSI, the cluster's, other
- * migrations. A flow becomes a migration's when it is established between that migration's nodes on
- * the migration port. Before that, a handshake counts for the migrations that lack a connection. */
+ * A timeout record names only its flow, and a node also has connections for iSCSI, the cluster
+ * and other migrations. A flow is assigned to a migration when it is established between that
+ * migration's nodes on the migration port. A timeout during the handshake counts for the node's
+ * migrations that have no connection yet. */
 #include "cluster/migration/migration_wire.h"
 #include "nic/net_records.h"
 #include "sim/assert.h"
@@ -18,7 +20,8 @@ struct judge_socket {
     bool of_migration;
 };
 
-/* `node` SIM_NONE: either end. */
+/* Returns the flow's socket at `node`, or at either end if `node` is SIM_NONE. Returns NULL if
+ * there is none. */
 static struct judge_socket *find_socket(const struct judge *judge, uint64_t flow, uint32_t node)
 {
     for (uint32_t i = 0; i < judge->socket_count; i++) {
@@ -30,6 +33,7 @@ static struct judge_socket *find_socket(const struct judge *judge, uint64_t flow
     return NULL;
 }
 
+/* Returns whether the migration is in progress and has the node as its source or destination. */
 static bool involves(const struct judge_migration *m, uint32_t node)
 {
     return !m->ended && m->step != JUDGE_WAITING && (m->from_node == node || m->to_node == node);

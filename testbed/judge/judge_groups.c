@@ -33,17 +33,18 @@ struct vm_facts {
     struct state *state;
     uint32_t index;
     struct downtime downtime;
-    uint32_t owner; /* in its own cluster, or SIM_NONE */
+    uint32_t owner; /* The node that owns the VM in its home cluster, or SIM_NONE. */
     bool left_off, failed;
-    bool off_at_home; /* its own cluster wants it off, whatever has run at the replica since */
-    int64_t loaded;   /* the last instance that began with the memory of another */
-    bool stopping;    /* the cluster is shutting it down, for `reason` */
+    /* The home cluster wants the VM off, even if it has since run at the replica. */
+    bool off_at_home;
+    int64_t loaded; /* The last instance that started from another instance's memory. */
+    bool stopping;  /* The cluster is shutting the VM down, for `reason`. */
     enum group_reason reason;
-    struct outage *outage;   /* that lasts now */
-    struct own_move *move;   /* the last */
-    sim_time longest, total; /* of outages that have ended */
+    struct outage *outage;   /* The current outage, or NULL. */
+    struct own_move *move;   /* The latest move, or NULL. */
+    sim_time longest, total; /* The maximum and the sum of the finished outages. */
     uint64_t restarts, failovers, moves;
-    struct second_copy *second; /* that runs now */
+    struct second_copy *second; /* The second copy that is running now, or NULL. */
 };
 
 struct state {
@@ -53,7 +54,7 @@ struct state {
     struct vm_facts *vms;
     struct host_pause *pauses;          /* by node */
     bool *service_is_dead, *is_evicted; /* by node */
-    sim_time *down_since;               /* by link; 0: it is up */
+    sim_time *down_since;               /* When each link went down; 0 if it is up. */
     struct outage *outages, **outages_end;
     struct own_move *moves, **moves_end;
     struct second_copy *seconds, **seconds_end;
@@ -64,13 +65,13 @@ static struct scenario_part part_of(const struct vm_facts *vm)
     return (struct scenario_part){SCENARIO_VM, vm->index};
 }
 
-/* Where it runs or ran last; SIM_NONE if it has never run. */
+/* Returns the node on which the VM runs or last ran, or SIM_NONE if it has never run. */
 static uint32_t node_of(const struct vm_facts *vm)
 {
     return vm->downtime.last.number != 0 ? vm->downtime.last.node : SIM_NONE;
 }
 
-/* A member of the cluster of the node that wrote the record. */
+/* Returns the node that has the number `member` in the cluster of the record's writer. */
 static uint32_t node_of_member(struct state *state, const struct record *record, int64_t member)
 {
     uint32_t writer = judge_part_of(state->judge, record->origin).index;
@@ -94,7 +95,8 @@ static void begin_second_copy(struct vm_facts *vm, sim_time now)
     state->seconds_end = &vm->second->next;
 }
 
-/* If the first goes on, the VM was neither down nor restarted. */
+/* Ends the period in which two instances ran. If the first instance survives, the second is not
+ * counted as a restart or failover. */
 static void end_second_copy(struct vm_facts *vm, bool first_goes_on, sim_time now)
 {
     vm->second->ended = now;
@@ -110,7 +112,8 @@ static void end_second_copy(struct vm_facts *vm, bool first_goes_on, sim_time no
 
 /* ---- outages ---- */
 
-/* The first cause counts, except that of a mere pause. */
+/* Begins an outage unless one is in progress. An outage keeps its first cause, except that
+ * OUTAGE_PAUSE is replaced by a later cause. */
 static void begin_outage(struct vm_facts *vm, enum outage_cause cause)
 {
     struct state *state = vm->state;
@@ -148,6 +151,7 @@ static void end_outage(struct vm_facts *vm, sim_time now)
     judge_changed(vm->state->judge, part_of(vm));
 }
 
+/* Begins or ends an outage or a second copy, as `change` indicates. */
 static void follow(struct vm_facts *vm, enum downtime_change change, enum outage_cause cause,
                    sim_time now)
 {
@@ -185,7 +189,8 @@ static void take_runs(void *context, const struct record *record)
             vm->outage->restarted = boots;
         }
     }
-    if (runs.number != before.number || !vm->stopping) { /* else it resumes only to shut down */
+    /* Otherwise the instance resumes only to shut down. */
+    if (runs.number != before.number || !vm->stopping) {
         vm->stopping = vm->left_off = vm->failed = false;
     }
     enum downtime_change change = downtime_runs(&vm->downtime, record->time, runs, is_peer);
@@ -292,6 +297,8 @@ static void take_watchdog(void *context, const struct record *record)
     }
 }
 
+/* Handles a member's change of phase: ends the matching phases of the outages of that node's
+ * VMs. */
 static void take_member(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -353,7 +360,8 @@ static void take_link(void *context, const struct record *record)
     }
 }
 
-/* Since when its node has had no link on any of its networks; SIM_NEVER if it has one. */
+/* Returns the time since which the VM's node has had no link on any of the VM's networks, or
+ * SIM_NEVER if a link is up. */
 static sim_time cut_off_since(const struct vm_facts *vm)
 {
     const struct scenario *scenario = vm->state->scenario;
@@ -387,7 +395,8 @@ static void take_lease(void *context, const struct record *record)
     }
 }
 
-/* The cluster that keeps a VM's replica has a group for it, too. */
+/* Returns whether the record comes from the VM's home cluster. The cluster that holds the VM's
+ * replica also has a group for it. */
 static bool is_from_its_cluster(const struct vm_facts *vm, const struct record *record)
 {
     const struct scenario *scenario = vm->state->scenario;
@@ -531,7 +540,7 @@ static void take_ended(void *context, const struct record *record)
     }
 }
 
-/* ---- looking ---- */
+/* ---- queries and properties ---- */
 
 static const struct state *state_of(const struct judge *judge)
 {
@@ -657,7 +666,7 @@ static sim_time since_of(const struct judge *judge, struct scenario_part part,
     return vm->outage->began - (property->id == AWAY_TOTAL ? vm->total : 0);
 }
 
-/* ---- the row ---- */
+/* ---- registration with the judge ---- */
 
 static void *find_vm(void *context, const struct record *record)
 {

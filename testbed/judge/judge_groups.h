@@ -6,49 +6,52 @@
 #include "testbed/judge/judge.h"
 
 enum outage_cause {
-    OUTAGE_PAUSE, /* by a migration, an administrator or a volume, which tell of it themselves */
+    /* A migration, an administrator or a volume paused the VM; each reports that itself. */
+    OUTAGE_PAUSE,
     OUTAGE_HOST_OFF,
     OUTAGE_HOST_FROZEN,
     OUTAGE_LEASE,
     OUTAGE_GUEST,
     OUTAGE_GUEST_HUNG,
     OUTAGE_SNAPSHOT,
-    OUTAGE_STOPPED, /* by the cluster, for `reason` */
+    OUTAGE_STOPPED, /* The cluster stopped the VM, for the outage's `reason`. */
     OUTAGE_WATCHDOG,
-    OUTAGE_IMPORT, /* or a restore */
+    OUTAGE_IMPORT, /* An import or a restore turned the VM off. */
 };
 
-/* The parts of the downtime of a VM that restarts, in their order. */
+/* The phases of the downtime of a VM that restarts, in chronological order. */
 enum outage_part {
-    OUTAGE_DETECTION, /* until its node was declared out, or it was itself given up */
-    OUTAGE_EXPIRY,    /* until that node's lease had certainly expired */
+    /* Until the VM's node was declared out, or the VM itself was declared failed. */
+    OUTAGE_DETECTION,
+    OUTAGE_EXPIRY, /* Until that node's lease had certainly expired. */
     OUTAGE_FENCING,
-    OUTAGE_PLACEMENT, /* until it had an owner */
-    OUTAGE_START,     /* disks, the VMs before it, memory */
+    OUTAGE_PLACEMENT, /* Until the VM had an owner. */
+    OUTAGE_START,     /* Waiting for disks, for VMs that start earlier, and for memory. */
     OUTAGE_BOOT,
     OUTAGE_PARTS
 };
 
 struct outage {
-    struct outage *next;   /* in the order in which they began */
-    uint32_t vm, from, to; /* `to` is SIM_NONE while it lasts */
+    struct outage *next;   /* The list is ordered by start time. */
+    uint32_t vm, from, to; /* `from` and `to` are nodes; `to` is SIM_NONE during the outage. */
     enum outage_cause cause;
     enum group_reason reason;
-    sim_time began, ended;             /* `ended` is SIM_NEVER while it lasts */
-    sim_time part_ended[OUTAGE_PARTS]; /* 0: there was no such part */
+    sim_time began, ended;             /* `ended` is SIM_NEVER during the outage. */
+    sim_time part_ended[OUTAGE_PARTS]; /* When each phase ended; 0 if it did not occur. */
     bool restarted, left_off, failed;
-    bool service_died;   /* with OUTAGE_LEASE: that is why its node had no lease */
-    bool was_evicted;    /* likewise */
-    bool was_retried;    /* the cluster had given up, and tried again by itself */
-    const char *waited;  /* the last reason why it could not start, or NULL */
-    uint32_t wait_cause; /* of that reason (rt/reason.h) */
+    bool service_died; /* OUTAGE_LEASE: the node lost its lease because its cluster service died. */
+    bool was_evicted;  /* OUTAGE_LEASE: the node lost its lease because it was evicted. */
+    bool was_retried;  /* the cluster had given up, and tried again by itself */
+    const char *waited;  /* The last reason why the VM could not start, or NULL. */
+    uint32_t wait_cause; /* The cause code of `waited` (rt/reason.h). */
 };
 const struct outage *judge_outages(const struct judge *judge);
 sim_time outage_length(const struct judge *judge, const struct outage *outage);
-/* Of one that has ended; the parts add up to its length. */
+/* Returns the duration of one phase of a finished outage. The phases add up to the outage's
+ * length. */
 sim_time outage_part(const struct outage *outage, enum outage_part part);
 
-/* An instance that began to run while another one ran in the same cluster. */
+/* An instance of a VM that started while another instance of it was running in the same cluster. */
 struct second_copy {
     struct second_copy *next;
     uint32_t vm, first_node, node;
@@ -62,17 +65,19 @@ struct own_move {
     struct own_move *next;
     uint32_t vm, from, to;
     enum group_reason reason;
-    int64_t request;                 /* 0: only proposed */
-    sim_time began, ended, downtime; /* `ended` is SIM_NEVER until its source says so */
+    int64_t request; /* The migration's request number, or 0 if the move was only proposed. */
+    /* `ended` is SIM_NEVER until the source node reports the end. */
+    sim_time began, ended, downtime;
     bool completed;
-    const char *how; /* NULL until it has ended */
-    /* For balance: thousandths of load on `from` and `to`. */
+    const char *how; /* The text of the outcome, or NULL until the move has ended. */
+    /* For a balancing move: the loads of `from` and `to`, in thousandths. */
     int64_t before[2], after[2];
-    bool by_memory, measured; /* `after` was measured, and not only expected */
+    /* `measured` means that `after` is a measurement and not a prediction. */
+    bool by_memory, measured;
 };
 const struct own_move *judge_own_moves(const struct judge *judge);
 
-/* Whether the node is a member that is to get no VMs. */
+/* Returns whether the node is a paused cluster member, on which no VMs are placed. */
 bool judge_node_is_paused(const struct judge *judge, uint32_t node);
 
 #endif

@@ -53,7 +53,8 @@ static void take_runs(void *context, const struct record *record)
     vm->runs_since = record->time;
 }
 
-/* An instance that was paused runs again to shut down, so only a new one shows that the VM is on. */
+/* Resets the VM's flags for a new instance. Only a new instance shows that the VM is on again,
+ * because a paused instance also resumes just to shut down. */
 static void take_created(void *context, const struct record *record)
 {
     (void)record;
@@ -146,7 +147,7 @@ static void take_replica_error(void *context, const struct record *record)
     health->vms[said->vm].lacked_room |= said->cause == CAUSE_NO_SPACE;
 }
 
-/* ---- the world ---- */
+/* ---- machines, faults and checkups ---- */
 
 static void take_machine(void *context, const struct record *record)
 {

@@ -14,8 +14,9 @@ extern const struct facts facts_layouts;
 struct disk_facts {
     const struct scenario_vm_disk *location;
     bool attached;
-    int64_t seen_bytes;                /* by the guest, last */
-    int64_t bytes[SCENARIO_SITES_MAX]; /* as far as nodes and guests have said */
+    int64_t seen_bytes; /* The size that the guest last saw. */
+    /* The size at each site, as last reported by a node or guest. */
+    int64_t bytes[SCENARIO_SITES_MAX];
 };
 
 struct state {

@@ -8,19 +8,19 @@
 struct judge_storage_move {
     bool known, ended;
     uint64_t copied_bytes, recopied_bytes, mirrored_bytes;
-    uint32_t rounds; /* of the disk that needed the most */
+    uint32_t rounds; /* The most copy rounds that any disk needed. */
     sim_time copy_ns, held_ns;
 };
 
-/* Of a `move-storage` or a `live-migrate`. */
+/* Returns the storage facts of a `move-storage` or `live-migrate` item. */
 const struct judge_storage_move *judge_storage_move(const struct judge *judge, uint32_t item);
-/* Where a disk is now. */
+/* Returns where a VM's disk is stored now. */
 const struct scenario_vm_disk *judge_disk_location(const struct judge *judge, uint32_t vm,
                                                    uint32_t disk);
 bool judge_disk_is_attached(const struct judge *judge, uint32_t vm, uint32_t disk);
-/* How large a disk is now at one of the VM's sites. */
+/* Returns the current size of a disk at one of the VM's sites. */
 int64_t judge_disk_bytes(const struct judge *judge, uint32_t vm, uint32_t disk, uint32_t site);
-/* Those of `move-storage`; a `live-migrate` has the same. */
+/* The properties of `move-storage`. A `live-migrate` has the same properties. */
 extern const struct property_set judge_storage_move_properties;
 
 #endif

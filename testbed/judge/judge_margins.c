@@ -1,4 +1,4 @@
-/* testbed/judge/judge_margins.c - the margin of each property in a scaled run. */
+/* testbed/judge/judge_margins.c - the error bound of each property in a scaled run. */
 #include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_mirrors.h"
 #include "testbed/judge/judge_private.h"
@@ -14,9 +14,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TIMED_NS_MIN (20 * SIM_S) /* of an outage: the margin of a stall is then the smaller one */
+/* For a longer outage, the error bound of a stall is the tighter one. */
+#define TIMED_NS_MIN (20 * SIM_S)
 
-/* The first pattern that fits decides. Without one, the unit does. */
+/* Maps property names to kinds of figure. The first matching pattern applies; if none matches,
+ * the property's unit decides. */
 static const struct {
     const char *pattern;
     enum scale_figure figure;
@@ -60,7 +62,7 @@ static const struct {
     {"retransmissions", FIGURE_UNTOLD},
     {"growth-waits", FIGURE_UNTOLD},
 };
-/* Counts of which a scaled run tells only whether they are 0. */
+/* Counts for which a scaled run can only determine whether they are 0. */
 static const char *const sampled[] = {"io.failed", "hits", "*lost-records", "ledger.missing",
                                       "ledger.damaged"};
 
@@ -85,7 +87,7 @@ static enum scale_figure figure_of(const struct property_row *property)
     return property->unit == QUANTITY_COUNT ? FIGURE_EXACT : FIGURE_RATE;
 }
 
-/* Whether a time may include a copy on storage. */
+/* Returns whether a duration of `ns` may include a storage copy or a mirror repair. */
 bool judge_may_include_copy(const struct judge *judge, sim_time ns)
 {
     bool copies = judge->margins.copies;
@@ -107,6 +109,7 @@ static bool includes_copy(const struct judge *judge, struct scenario_part part,
     return judge_may_include_copy(judge, ns);
 }
 
+/* Returns the integer square root, but at least 1. */
 static int64_t root_of(uint64_t count)
 {
     uint64_t root = 1;
@@ -116,7 +119,8 @@ static int64_t root_of(uint64_t count)
     return (int64_t)root;
 }
 
-/* The true median lies within three standard errors of the rank of that of the samples. */
+/* Returns the error bound of a VM's median I/O latency, or EXPRESSION_NO_ESTIMATE. The rank of
+ * the true median is taken to be within three standard errors of the rank of the sample median. */
 static int64_t median_error(const struct judge *judge, struct scenario_part vm,
                             const struct property_row *property, int64_t value)
 {
@@ -135,7 +139,8 @@ static int64_t median_error(const struct judge *judge, struct scenario_part vm,
     return error;
 }
 
-/* In a planned failover the VM is off during the last cycle. */
+/* Returns whether the part is a VM whose last failover was planned. Such a VM is off during the
+ * last replication cycle. */
 static bool has_failed_over(const struct judge *judge, struct scenario_part part)
 {
     const struct judge_replica *replica =
@@ -144,7 +149,8 @@ static bool has_failed_over(const struct judge *judge, struct scenario_part part
            replica->failover->how == REPLICA_HOW_PLANNED;
 }
 
-/* The part itself, or the one that an action names; or SIM_NONE. */
+/* Returns the index of the VM that the part is, or that the part names as an action. Otherwise
+ * returns SIM_NONE. */
 static uint32_t vm_of(const struct scenario *scenario, struct scenario_part part)
 {
     if (part.kind == SCENARIO_ACTION) {
@@ -153,7 +159,8 @@ static uint32_t vm_of(const struct scenario *scenario, struct scenario_part part
     return part.kind == SCENARIO_VM ? part.index : SIM_NONE;
 }
 
-/* No sample was among the writes that a failover has lost. */
+/* Returns whether the property measures the loss of a failover that may have lost writes
+ * although it lost no sampled write. */
 static bool is_hidden_loss(const struct judge *judge, struct scenario_part part,
                            const struct property_row *property)
 {
@@ -177,7 +184,8 @@ static bool depends_on_slabs(struct scenario_part part, const struct property_ro
             property_is(property, "bytes"));
 }
 
-/* What comes from having few samples, beyond the margin of its figure. */
+/* Returns the error that results from having few samples, or EXPRESSION_NO_ESTIMATE. It is added
+ * to the error bound of the property's figure. */
 static int64_t sampling_error(const struct judge *judge, struct scenario_part part,
                               const struct property_row *property, int64_t value)
 {
@@ -200,22 +208,23 @@ static int64_t sampling_error(const struct judge *judge, struct scenario_part pa
         return 2 * (int64_t)(disks->read_bytes + disks->written_bytes) /
                root_of(disks->latency.count);
     }
-    if (property_is(property, "ledger.records")) { /* they come in batches */
+    if (property_is(property, "ledger.records")) { /* Records are written in batches. */
         const struct scenario_guest *guest = &judge->scenario->vms[part.index].guest;
         int64_t records = 0;
         for (uint32_t i = 0; i < guest->ledger_count; i++) {
             records += guest->ledgers[i].batch * scale_of(judge->scenario);
         }
-        return 2 * records; /* one comes at the start, whatever the scale */
+        return 2 * records; /* One batch is written at the start, at any scale. */
     }
     if (property_is(property, "io.done") && disks->saturated > 0) {
-        /* The reads and writes of a mirror differ widely. */
+        /* The error is doubled with mirrors, whose reads and writes differ widely. */
         return (scenario_has_mirrors(judge->scenario) ? 2 : 1) * value /
                root_of(disks->latency.count);
     }
     return figure_of(property) == FIGURE_MEDIAN ? median_error(judge, part, property, value) : 0;
 }
 
+/* Returns whether a pause of the VM would affect the property. */
 static bool shows_pauses(const struct property_row *property)
 {
     return fnmatch("io.*", property->name, 0) == 0 || property_is(property, "state") ||
@@ -257,7 +266,7 @@ static int64_t doubt_of_stall(const struct judge *judge, struct scenario_part vm
                      (ns < doubts.unnoticed_ns ? ns : doubts.unnoticed_ns);
 }
 
-/* What scale_doubts.h adds to a margin. */
+/* Returns the additional error bound for the cases in scale_doubts.h, or EXPRESSION_NO_ESTIMATE. */
 static int64_t doubt_of(const struct judge *judge, struct scenario_part part,
                         const struct property_row *property, int64_t value)
 {
@@ -294,7 +303,8 @@ static int64_t doubt_of(const struct judge *judge, struct scenario_part part,
     return 0;
 }
 
-/* A duration or a downtime has the margin of what it has waited for. */
+/* Returns the figure whose error bound applies to a duration or downtime. It depends on what the
+ * time was spent waiting for. */
 static enum scale_figure figure_of_time(const struct judge *judge, struct scenario_part part,
                                         const struct property_row *property, sim_time ns)
 {
@@ -312,13 +322,15 @@ static enum scale_figure figure_of_time(const struct judge *judge, struct scenar
     if (is_outage && number_of(judge, part, "io.pauses") > 0) {
         return FIGURE_OUTAGE;
     }
-    /* Timers have decided it, from the instant at which a request or a heartbeat met the fault. */
+    /* A long outage is determined by timers, which start when a request or a heartbeat meets the
+     * fault. */
     return is_outage && !judge->margins.migrates && ns > TIMED_NS_MIN ? FIGURE_STALL
                                                                       : figure_of(property);
 }
 
-/* A failover loses what follows the last cut that has arrived, and cuts are made on time. So this is
- * off by a whole interval or hardly at all. 0 for other properties, and if the replica may lag more. */
+/* Returns the error bound for the time span that a failover lost. A failover loses everything
+ * after the last cut that arrived, and cuts are made on schedule, so the error is either a whole
+ * interval or very small. Returns 0 for other properties, and if the replica may lag further. */
 static sim_time loss_margin(const struct judge *judge, struct scenario_part part,
                             const struct property_row *property)
 {
@@ -349,7 +361,7 @@ static struct scale_margin margin_of(const struct judge *judge, struct scenario_
         (figure == FIGURE_REQUESTS || figure == FIGURE_PAGES || figure == FIGURE_DISK_BYTES);
     if (is_sum && judge->scenario->end.kind != SCENARIO_END_AT &&
         judge_may_include_copy(judge, judge->now)) {
-        /* They are counted until the copy has ended. */
+        /* The sum grows until the copy ends, so add the relative error of the copy's duration. */
         margin.percent +=
             scale_margin_of(judge->margins.of[FIGURE_COPY], judge->now) / (judge->now / 100);
     }
@@ -370,13 +382,13 @@ struct expression_value judge_estimate(void *context, const struct expression_re
         return value;
     }
     if (value.number > 0 && property_is(property, "io.failed")) {
-        /* Each stands for up to N, so this is the middle of their range. */
+        /* At scale N each failure stands for up to N failures, so use the middle of that range. */
         value.number = (value.number * scale_of(judge->scenario) / 2) + 1;
     }
     enum scale_figure figure = figure_of(property);
     const bool is_transfer = figure == FIGURE_MIGRATION || figure == FIGURE_DOWNTIME;
     if (is_transfer && value.number == 0) {
-        return value; /* it has not happened */
+        return value; /* The migration or downtime has not happened. */
     }
     if (is_transfer) {
         figure = figure_of_time(judge, reference->part, property, value.number);

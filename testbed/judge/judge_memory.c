@@ -45,7 +45,7 @@ bool judge_memory_slowed(const struct judge *judge, uint32_t vm)
     sim_time paging =
         judge_spell_ns(judge, &memory->lacking) + judge_spell_ns(judge, &memory->paged);
     sim_time lost = judge_work(judge, vm)->stolen;
-    /* A guest's last wait for its disk outlasts the shortage. */
+    /* Allow an extra second, because the guest's last disk wait ends after the shortage. */
     return paging > 0 && lost > 0 && lost <= paging + SIM_S;
 }
 
@@ -66,6 +66,7 @@ static void set_spell(struct judge_spell *spell, bool holds, sim_time now)
     spell->holds = holds;
 }
 
+/* Updates a VM's facts from the ledger entry of its current instance. */
 static void follow_instance(struct state *state, uint32_t index, sim_time now)
 {
     struct judge_memory *vm = &state->vms[index];
@@ -88,7 +89,7 @@ static void follow_instance(struct state *state, uint32_t index, sim_time now)
     judge_time_passes(state->judge, (struct scenario_part){SCENARIO_VM, index});
 }
 
-/* A guest whose demand is not known counts with all that it has. */
+/* Returns the guest's demand in pages, or its assigned memory if the demand is unknown. */
 static int64_t demand_of(const struct memory_vm_fields *said)
 {
     return said->demand > 0 ? said->demand : said->assigned;
@@ -266,7 +267,7 @@ static sim_time since_of(const struct judge *judge, struct scenario_part part,
     return spell->holds ? spell->since - spell->before_ns : SIM_NEVER;
 }
 
-/* ---- life ---- */
+/* ---- setup and end of the run ---- */
 
 static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
 {

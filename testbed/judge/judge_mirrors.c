@@ -15,12 +15,13 @@ struct state {
     const struct scenario *scenario;
     struct judge_mirror *mirrors;     /* by volume */
     struct pool_drive_fields *drives; /* by disk */
-    bool *was_retired;                /* likewise */
+    bool *was_retired;                /* by disk */
 };
 
 /* ---- readings ---- */
 
-/* NULL for old news of a coordinator that hung or was cut off. */
+/* Returns the mirror that a coordinator's record is about, and updates its epoch. Returns NULL
+ * for a stale record from a coordinator that hung or was cut off. */
 static struct judge_mirror *mirror_of(const struct state *state, const struct record *record,
                                       int64_t number, int64_t epoch)
 {
@@ -105,7 +106,7 @@ static const struct reading readings[] = {
 /* ---- properties ---- */
 
 static const char *const healths[] = {"healthy", "repairing", "degraded", "offline", NULL};
-/* By enum pool_drive_state. */
+/* The names of the values of enum pool_drive_state. */
 static const char *const drive_states[] = {"current", "stale",       "missing",   "failed",
                                            "retired", "maintenance", "not-added", NULL};
 
@@ -241,9 +242,10 @@ static struct expression_value value(const struct judge *judge, struct scenario_
     }
 }
 
-/* ---- the facts ---- */
+/* ---- setup and end of the run ---- */
 
-/* So that the properties hold before the first record. */
+/* Initializes a pool's mirrors and drives from its layout, so that their properties are valid
+ * before the first record. */
 static void add_pool(const struct state *state, const struct scenario_cluster *cluster)
 {
     const struct pool_layout *layout = cluster->pool.layout;

@@ -30,7 +30,8 @@ void judge_watch_onsets(struct judge *judge)
 sim_time judge_onset(const struct judge *judge, uint32_t expectation)
 {
     const struct judge_expect_state *state = &judge->expectations[expectation];
-    /* `ping.received > 100` is false from the first ping on, and nothing is wrong by then. */
+    /* An expectation that never held has an onset only if its value then was final.
+     * `ping.received > 100` is false from the first ping on, when nothing is wrong yet. */
     bool was_final = state->has_held || strcmp(state->onset_actual, state->actual) == 0;
     return state->held == TRUTH_FALSE && was_final ? state->onset : 0;
 }

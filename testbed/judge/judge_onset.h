@@ -1,15 +1,18 @@
-/* testbed/judge/judge_onset.h - since when an expectation that is judged at the end has been false.
+/* testbed/judge/judge_onset.h - finds when an expectation that is judged at the end became
+ * false.
  *
- * `web.state == running` fails at the end of the run, but it went wrong when web stopped for the
- * last time. Recordings keep that instant. Watching for it arms no event, so it changes no run. */
+ * For example, `web.state == running` fails at the end of the run, but its onset is when web
+ * stopped for the last time. Recordings store that instant. Watching for it schedules no event,
+ * so it does not change the run. */
 #ifndef ORRERY_TESTBED_JUDGE_ONSET_H
 #define ORRERY_TESTBED_JUDGE_ONSET_H
 
 #include "testbed/judge/judge.h"
 
-/* After judge_expect, and before the run. */
+/* Starts tracking the onsets. Call it after judge_expect and before the run. */
 void judge_watch_onsets(struct judge *judge);
-/* After judge_finish. 0 if the expectation did not fail, or no single instant made it false. */
+/* Returns when a failed expectation last became false. Returns 0 if it did not fail, or if no
+ * single instant made it false. Call it after judge_finish. */
 sim_time judge_onset(const struct judge *judge, uint32_t expectation);
 
 #endif

@@ -17,7 +17,8 @@ const struct judge_owned_vm *judge_owned_vm(const struct judge *judge, uint32_t 
     return &state->vms[vm];
 }
 
-/* NULL for a test copy of a replica. */
+/* Returns the facts of the VM that the record's text names, or NULL for a test copy of a
+ * replica. */
 static void *find_vm(void *context, const struct record *record)
 {
     struct state *state = context;

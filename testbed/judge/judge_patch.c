@@ -34,7 +34,8 @@ static struct patched_node *find_or_add(struct state *state, uint32_t item, uint
     return *link;
 }
 
-/* The end of a patch repeats the result of each node, but not its reason. */
+/* Handles a node's patch step. Records after the node's result are ignored, because the end of a
+ * patch repeats each result without its reason. */
 static void take_step(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -69,7 +70,8 @@ const struct patched_node *judge_patched_nodes(const struct judge *judge)
     return ((const struct state *)judge_facts(judge, &facts_patch))->nodes;
 }
 
-/* The patch that began it, or SIM_NONE. It leads from a node that is drained, or to one that is refilled. */
+/* Returns the `patch` item that started the move, or SIM_NONE. Such a move leaves a node that is
+ * being drained, or returns a VM to a patched node. */
 static uint32_t patch_of(const struct judge *judge, const struct own_move *move)
 {
     uint32_t drained = move->reason == REASON_DRAIN ? move->from : SIM_NONE;

@@ -6,15 +6,16 @@
 #include "testbed/judge/judge_groups.h"
 
 struct patched_node {
-    struct patched_node *next; /* in their turn */
+    struct patched_node *next; /* The list is in the order in which the nodes were patched. */
     uint32_t item, node;
-    enum patch_step step;       /* the last */
-    sim_time since;             /* when that began */
-    sim_time waited;            /* in earlier steps, for the cluster to be able to let it go */
-    const char *why;            /* it last waited, has failed or was skipped; else NULL */
-    sim_time spent[PATCH_DONE]; /* in each step, until `since` */
+    enum patch_step step; /* The latest step. */
+    sim_time since;       /* When `step` began. */
+    /* The time spent in earlier steps waiting until the cluster could spare the node. */
+    sim_time waited;
+    const char *why;            /* Why the node last waited, failed or was skipped; or NULL. */
+    sim_time spent[PATCH_DONE]; /* The time spent in each step, up to `since`. */
 };
-/* Of all items. */
+/* Returns the list of the nodes of all `patch` items. */
 const struct patched_node *judge_patched_nodes(const struct judge *judge);
 
 struct judge_patch {
@@ -22,10 +23,11 @@ struct judge_patch {
     sim_time longest_pause; /* SIM_NEVER: no VM has moved */
     uint32_t longest_vm;
 };
+/* Fills in the totals of one `patch` item. */
 void judge_patch(const struct judge *judge, uint32_t item, struct judge_patch *out);
-/* Whether a patch began it. */
+/* Returns whether a patch started the move. */
 bool judge_patch_has_move(const struct judge *judge, const struct own_move *move);
-/* Whether its patch moved the VM off this node, and has not brought it back. */
+/* Returns whether the node's patch moved the VM off the node and has not moved it back. */
 bool judge_patch_left_away(const struct judge *judge, const struct patched_node *node, uint32_t vm);
 
 #endif

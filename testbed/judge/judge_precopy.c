@@ -23,7 +23,8 @@ const struct judge_precopy *judge_precopy(const struct judge *judge, uint32_t it
     return &state->items[item];
 }
 
-/* A migration that a cluster orders by itself is no item of the timeline. */
+/* Returns the facts of the record's migration. Returns NULL if the cluster started the migration
+ * by itself, since it is then not a timeline item. */
 static void *find(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -100,7 +101,8 @@ static void *open_precopy(struct judge *judge, const struct scenario *scenario, 
     struct state *state = arena_alloc(arena, sizeof *state);
     *state = (struct state){
         judge, arena_alloc(arena, scenario_item_capacity(scenario) * sizeof *state->items)};
-    /* Readings hear no records of detail. These explain a run, and decide nothing in it. */
+    /* Listen directly, because readings do not receive detail records. The samples only explain
+     * a run and do not influence it. */
     uint32_t kind = recorder_kind_find(judge->recorder, run_record_kinds[RUN_SAMPLE_MOVE].name);
     SIM_ASSERT(kind != SIM_NONE);
     recorder_listen(judge->recorder, kind, take_sample, state);

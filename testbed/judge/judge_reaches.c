@@ -1,5 +1,5 @@
-/* Expectations that node software reaches a probe. Probes write no records, so that they change no
- * run; the judge hears them directly. */
+/* Judges expectations that node software reaches a coverage mark. Coverage marks write no
+ * records, so that they do not change the run; the judge listens to them directly. */
 #include "testbed/judge/judge_private.h"
 
 #include <stdio.h>
@@ -10,7 +10,8 @@ static void on_probe(void *context, size_t index)
     struct judge_expect_state *state = context;
     struct judge *judge = state->judge;
     size_t count = 0;
-    /* Outside of events no node runs: set-up and the checks at the end use the same code. */
+    /* Ignore marks reached outside events. No node runs then, but set-up and the final checks
+     * use the same code. */
     if (!state->decided && sim_running_origin(judge->sim) != SIM_NONE &&
         strcmp(rt_probes_list(&count)[index].text, judge->scenario->expect[state->index].probe) ==
             0) {

@@ -22,7 +22,8 @@ extern const struct facts facts_replica;
 struct judge_cut {
     int64_t id;
     sim_time at;
-    bool is_left_over; /* its site was no longer the primary; there it is no copy of the VM */
+    /* The cut was made at a former primary, where it does not count as a copy of the VM. */
+    bool is_left_over;
     int64_t site;
     struct judge_cut *older;
 };
@@ -33,14 +34,14 @@ struct entry {
     struct state *state;
     struct scenario_part part;
     uint32_t test_origin;
-    uint32_t test_ledgers; /* a bit for each that has been read since the boot */
+    uint32_t test_ledgers; /* A bit for each ledger that the test copy has read since it booted. */
 };
 
 struct state {
     struct judge *judge;
     const struct scenario *scenario;
     struct arena *arena;
-    struct entry **vms; /* NULL: not replicated */
+    struct entry **vms; /* By VM; NULL if the VM is not replicated. */
     struct judge_failover *failovers;
 };
 
@@ -66,6 +67,8 @@ bool judge_replica_is_outdated(struct judge *judge, const struct record *record)
            scenario_site_of(judge_scenario(judge), vm, node) != replica->primary;
 }
 
+/* Returns the status that the leg's sender last reported, with critical health if the sender is
+ * down. */
 static struct judge_status last_said(const struct judge_replica *replica, uint32_t leg)
 {
     const struct judge_site *site = &replica->sites[leg == 0 ? replica->primary : 1];
@@ -85,7 +88,8 @@ sim_time judge_replica_latest(const struct judge_replica *replica, uint32_t leg)
                                                         : SIM_NEVER;
 }
 
-/* A cycle has its whole interval to arrive. The third site gets a cut only after the second. */
+/* The next cut is made one interval after the latest, and may take another interval to arrive.
+ * The third site receives a cut only after the second site, so their intervals add up. */
 sim_time judge_replica_overdue_at(const struct judge_replica *replica, uint32_t leg)
 {
     sim_time latest = judge_replica_latest(replica, leg);
@@ -251,7 +255,7 @@ static void take_log_lost(void *context, const struct record *record)
     const struct replica_log_lost_fields *said = record_fields(record);
     struct judge_leg *leg = &entry->facts.legs[said->extended];
     if (said->extended == 0 && said->site != entry->facts.primary) {
-        return; /* a former primary, whose log nobody needs */
+        return; /* The log of a former primary is no longer needed. */
     }
     leg->resyncs++;
     leg->log_lost_at = record->time;
@@ -294,7 +298,8 @@ static void failover_changed(const struct state *state, const struct judge_failo
                   (struct scenario_part){SCENARIO_ACTION, (uint32_t)(failover - state->failovers)});
 }
 
-/* Where another failover has followed, the loss stays. */
+/* Handles the cancellation of the failover to `site`. Its lost records are subtracted, unless
+ * another failover has followed it. */
 static void take_cancel(struct entry *entry, uint32_t site)
 {
     struct judge_replica *replica = &entry->facts;
@@ -311,6 +316,7 @@ static void take_cancel(struct entry *entry, uint32_t site)
     }
 }
 
+/* Handles a primary that yields to the failover of another site, which becomes the primary. */
 static void take_locked(void *context, const struct record *record)
 {
     struct entry *entry = context;
@@ -329,6 +335,7 @@ static void take_locked(void *context, const struct record *record)
     after_age_changed(entry);
 }
 
+/* Handles the start or the cancellation of a failover. */
 static void take_life(void *context, const struct record *record)
 {
     struct entry *entry = context;
@@ -438,7 +445,9 @@ static void take_runs(void *context, const struct record *record)
     }
 }
 
-/* `stops` NULL: all do. Of two sites that each took the VM from the other, the later one counts. */
+/* Adds to each failover the time in which the VM ran at both of its sites. `stops` is the site
+ * at which the VM stops now, or NULL for all sites. If two sites each took the VM from the
+ * other, only the later failover is charged. */
 static void note_both_ran(const struct judge_replica *replica, const struct judge_site *stops,
                           sim_time now)
 {
@@ -490,7 +499,7 @@ static void take_test_ledger(void *context, const struct record *record)
     }
 }
 
-/* ---- the row ---- */
+/* ---- registration with the judge ---- */
 
 static void *by_number(void *context, const struct record *record)
 {

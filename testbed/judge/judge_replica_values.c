@@ -9,7 +9,7 @@
 
 _Static_assert(REPLICA_STATE_WORDS == REPLICA_STATES, "each state has a word");
 
-/* With EXTENDED added, a property is that of the third site. */
+/* The property ids. An id plus EXTENDED is the same property for the third site. */
 enum property {
     STATE,
     HEALTH,
@@ -153,7 +153,7 @@ struct expression_value judge_replica_value(const struct judge *judge, struct sc
     }
     struct judge_status status = judge_replica_status(replica, leg, judge_now(judge));
     bool sends = status.known && status.to != REPLICA_NO_SITE;
-    /* Until a failover is completed, the points are where the VM runs. */
+    /* Until a failover is completed, the recovery points are at the site where the VM runs. */
     bool keeps_own = !sends || status.state == REPLICA_STATE_FAILOVER_PENDING;
     const struct judge_site *with_points = &replica->sites[leg == 1    ? 2
                                                            : keeps_own ? replica->primary

@@ -11,7 +11,8 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
 {
     const struct scenario *scenario = judge_scenario(judge);
     struct judge_disturbances all = {SIM_NEVER, 0};
-    sim_time work_at = SIM_NEVER; /* an `exec` before that only prepares the servers */
+    /* The start of the first workload. An earlier `exec` only prepares the servers. */
+    sim_time work_at = SIM_NEVER;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         if (scenario_workload_of(&scenario->timeline[i]) != NULL &&
             judge_action_start(judge, i) < work_at) {
@@ -63,14 +64,16 @@ bool judge_servers_are_hindered(const struct judge *judge, struct report_text *w
     return false;
 }
 
-/* One without `ready` that ends with status 0 has done its work. */
+/* Returns whether a service that was once ready is not ready now. A service without `ready` that
+ * exited with status 0 has finished its work and does not count. */
 static bool is_missed(const struct scenario_program *program, const struct judge_service *service)
 {
     return service->was_ready && service->state != AGENT_READY &&
            (program->ready != NULL || service->ends == 0 || service->status != 0);
 }
 
-/* Of the services that were last ready before `since`. */
+/* Returns whether some service has not been ready since `since` or earlier, and names it in
+ * `why`. */
 static bool has_unready_service(const struct judge *judge, sim_time since, struct report_text *why)
 {
     const struct scenario *scenario = judge_scenario(judge);

@@ -19,7 +19,8 @@ struct state {
     struct judge_inside *vms;
     struct judge_command **commands; /* by item */
     struct judge_assertion *assertions, *last, **buckets;
-    struct judge_assertion *failed; /* it has just failed, with this record: */
+    /* The assertion that failed last. Its details follow the record `failed_id`. */
+    struct judge_assertion *failed;
     uint64_t failed_id;
     const struct judge_happening *happenings;
 };
@@ -63,7 +64,7 @@ bool judge_is_ready(const struct judge *judge, uint32_t vm)
 
 /* ---- readings ---- */
 
-/* NULL for a test copy of a replica. */
+/* Returns the facts of the record's VM, or NULL for a test copy of a replica. */
 static void *find_vm(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -81,7 +82,7 @@ static void *find_command(void *context, const struct record *record)
     return item != SIM_NONE ? state->commands[item] : NULL;
 }
 
-/* `happening` lacks its time and its VM. */
+/* Adds a copy of `happening` to the log, with the time and the VM taken from the record. */
 static void keep(struct state *state, const struct record *record, struct judge_happening happening)
 {
     struct judge_happening *kept = arena_alloc(state->arena, sizeof *kept);
@@ -149,7 +150,8 @@ static void take_booted(void *context, const struct record *record)
     inside->first_ready_at = inside->first_ready_at == 0 ? record->time : inside->first_ready_at;
 }
 
-/* A service loses its state only when its VM boots again. */
+/* Updates the longest recovery time of a service that is ready again. A service's state is reset
+ * only when its VM boots again, so after an outage the time counts from the outage's start. */
 static void note_return(struct judge *judge, const struct record *record,
                         struct judge_service *service)
 {

@@ -9,45 +9,49 @@
 
 #define JUDGE_LAST_LINES 3U
 
-/* Line n is at n modulo their number. Empty lines are left out. */
+/* A ring of the last output lines: line n is at index n % JUDGE_LAST_LINES. Empty lines are left
+ * out. */
 struct judge_lines {
     char lines[JUDGE_LAST_LINES][RECORD_TEXT_MAX + 1];
     uint64_t count;
 };
 
 struct judge_service {
-    enum agent_state state; /* AGENT_STATES: it has not started in this boot */
-    bool was_ready;         /* ever */
-    bool has_finished;      /* its state is AGENT_READY then */
-    int64_t status;         /* of its last end, or of its setup */
-    uint32_t ends;          /* by itself */
+    enum agent_state state; /* AGENT_STATES if the service has not started in this boot. */
+    bool was_ready;         /* The service has been ready at some time. */
+    /* The service has reported AGENT_DONE, which `state` shows as AGENT_READY. */
+    bool has_finished;
+    int64_t status; /* The exit status of its last run, or of its failed setup. */
+    uint32_t ends;  /* How often the service exited by itself. */
     sim_time ended_at, ready_until;
-    sim_time longest_return_ns; /* from when it or its VM stopped until it was ready again */
+    /* The longest time from a stop of the service or its VM until it was ready again. */
+    sim_time longest_return_ns;
     struct judge_lines output;
     struct judge_lines last_words; /* its output when it last ended by itself */
     char probe[RECORD_TEXT_MAX + 1];
-    int64_t probe_status; /* 0: `ready` has not failed since the last start */
+    /* The status of the last failed `ready` probe since the last start, or 0. */
+    int64_t probe_status;
 };
 
 struct judge_inside {
-    char digest[24];   /* of the image; empty before its first boot */
-    sim_time boots_at; /* the last time */
+    char digest[24];   /* The digest of the guest's image; empty before the first boot. */
+    sim_time boots_at; /* When the latest boot began. */
     bool is_booted;
-    sim_time
-        first_ready_at; /* when it first had booted, or a service last became ready for the first time */
+    /* The end of the first boot, or the latest time at which a service first became ready. */
+    sim_time first_ready_at;
     struct judge_service *services;
     bool has_disk_trouble;
     bool has_clock;
-    sim_time first_clock; /* its offset after the first boot */
+    sim_time first_clock; /* The wall clock's offset after the first boot. */
     uint32_t refusals;
-    char refused[RECORD_TEXT_MAX + 1]; /* the first */
+    char refused[RECORD_TEXT_MAX + 1]; /* The text of the first refusal. */
 };
 
-/* What a guest or one of its services did. */
+/* One entry in the log of what guests and their services did. */
 struct judge_happening {
     const struct judge_happening *before;
     sim_time at;
-    uint32_t vm, service; /* SIM_NONE: the guest itself */
+    uint32_t vm, service; /* `service` is SIM_NONE for the guest itself. */
     bool is_output;
     const char *text;
 };
@@ -58,25 +62,26 @@ struct judge_command {
     struct judge_lines output;
 };
 
-/* An assertion, over all guests. */
+/* The results of one assertion, combined over all guests. */
 struct judge_assertion {
     struct judge_assertion *next, *in_bucket;
     enum guest_assertion kind;
     const char *message;
-    const char *details; /* of its first failure */
+    const char *details; /* The details of the first failure. */
     const char *met_in;  /* the VM in which it was first met */
     sim_time met_at;
     bool is_hit, is_met, has_failed;
 };
 
+/* Returns the facts about the software inside a VM. */
 const struct judge_inside *judge_inside(const struct judge *judge, uint32_t vm);
-/* NULL if the item has run no command that said anything. */
+/* Returns the output and exit of the item's command, or NULL if no command has reported either. */
 const struct judge_command *judge_command(const struct judge *judge, uint32_t item);
-/* In the order in which they became known. */
+/* Returns the list of assertions, in the order in which they were first reported. */
 const struct judge_assertion *judge_assertions(const struct judge *judge);
-/* The latest, or NULL. */
+/* Returns the newest log entry, or NULL. Older entries follow through `before`. */
 const struct judge_happening *judge_happenings(const struct judge *judge);
-/* It has booted, is not off, and all its services are ready. */
+/* Returns whether the VM has booted, is not off, and has all its services ready. */
 bool judge_is_ready(const struct judge *judge, uint32_t vm);
 
 #endif

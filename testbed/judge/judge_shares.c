@@ -15,7 +15,7 @@ struct state {
     const struct scenario *scenario;
     struct judge_file_server *servers;
     struct judge_share_vm *vms;
-    bool *serves; /* by controller: it has said so since it was switched on */
+    bool *serves; /* By controller: whether it has reported serving since it was powered on. */
 };
 
 /* ---- readings ---- */
@@ -59,7 +59,8 @@ static void take_machine(void *context, const struct record *record)
     }
 }
 
-/* NULL for a test copy of a replica. */
+/* Returns the facts of the VM that the record's text names, and marks the VM as changed. Returns
+ * NULL for a test copy of a replica. */
 static struct judge_share_vm *named_vm(const struct state *state, const struct record *record)
 {
     const struct scenario_part part = scenario_find(state->scenario, record->text);

@@ -33,7 +33,8 @@ const struct judge_sharing *judge_sharing(const struct judge *judge, uint32_t li
     return &state->links[link];
 }
 
-/* The direction from the switch to the machine ends with '<'. */
+/* Returns the facts of the record's link. Returns NULL for the direction from the switch to the
+ * machine, whose origin path ends with '<'. */
 static void *find_link(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -49,7 +50,7 @@ static void take_shared(void *context, const struct record *record)
     uint64_t bytes = (uint64_t)said->bytes, all_bytes = (uint64_t)said->all_bytes;
     sim_time period_ns = said->period_ns, waited_ns = said->waited_ns;
     sim_time capped_ns = said->capped_ns;
-    /* A few pings or heartbeats beside a transfer are no competition, for either of them. */
+    /* A transfer and a few pings or heartbeats do not count as competing with each other. */
     bool others_sent = all_bytes - bytes > all_bytes / 100;
     bool busy = value_rate(all_bytes, period_ns).number > link->rate_bps / 2;
     bool wanted = (busy && bytes > all_bytes / 100) || waited_ns > period_ns / 2;

@@ -5,7 +5,8 @@
 #include "nic/link/qos.h"
 #include "testbed/judge/judge.h"
 
-/* Sums over the periods in which the class competed with another one, or was at a maximum. */
+/* The totals of one traffic class, over the periods in which it competed with another class or
+ * was limited by a maximum. */
 struct judge_share {
     uint64_t bytes, all_bytes, maximum_bps;
     sim_time time_ns, capped_ns;
@@ -14,12 +15,13 @@ struct judge_share {
 struct judge_sharing {
     int64_t rate_bps;
     struct judge_share classes[QOS_CLASSES];
-    /* How often its team moved its traffic to other members, and when it did so first. */
+    /* How often the link's team moved its traffic to other members, and the time of the first
+     * such failover. */
     uint64_t failovers;
     sim_time first_failover;
 };
 
-/* Of what the machine sent on a link. */
+/* Returns how a link was shared in the direction from the machine to the switch. */
 const struct judge_sharing *judge_sharing(const struct judge *judge, uint32_t link);
 
 #endif

@@ -15,7 +15,7 @@ extern const struct facts facts_snapshots;
 struct state {
     struct judge *judge;
     const struct scenario *scenario;
-    struct judge_snapshots *vms[]; /* with their standbys */
+    struct judge_snapshots *vms[]; /* By VM, including the standby VMs at replica sites. */
 };
 
 const struct judge_snapshots *judge_snapshots(const struct judge *judge, uint32_t vm)
@@ -65,7 +65,7 @@ static void take_tree(void *context, const struct record *record)
     vm->bytes = (uint64_t)said->bytes;
     vm->bytes_max = vm->bytes > vm->bytes_max ? vm->bytes : vm->bytes_max;
     vm->merging = said->tidy == 0;
-    /* Between two lists of the layers, it is the active one that grows. */
+    /* Attribute any growth since the layers were last listed to the active layer. */
     struct layer *active = manifest_layer(&vm->tree, vm->tree.active);
     uint64_t others = 0;
     for (const struct layer *layer = vm->tree.layers; layer < vm->tree.layers + vm->tree.count;

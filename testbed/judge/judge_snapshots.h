@@ -6,19 +6,21 @@
 #include "testbed/judge/judge.h"
 
 struct judge_snapshots {
-    struct manifest tree; /* its layers, and which is active */
+    struct manifest tree; /* The VM's layers, and which of them is active. */
     uint64_t count, depth, bytes, bytes_max;
     bool merging;
     uint64_t merged_bytes, merged_pieces, merged_blocks;
     sim_time merge_ns;
     uint64_t exported_bytes, imported_bytes;
-    char problem[RECORD_TEXT_MAX + 1]; /* the last one */
+    char problem[RECORD_TEXT_MAX + 1]; /* The text of the latest problem. */
     sim_time problem_at;
 };
 
-/* At its primary site. NULL for a VM that the scenario never snapshots, exports or imports. */
+/* Returns the VM's snapshot facts at its primary site, or NULL if the scenario never snapshots,
+ * exports or imports the VM. */
 const struct judge_snapshots *judge_snapshots(const struct judge *judge, uint32_t vm);
-/* The same at the site of a node, primary or not. */
+/* Like judge_snapshots, but for the site to which `node` belongs, whether or not it is the
+ * primary. */
 const struct judge_snapshots *judge_snapshots_on(const struct judge *judge, uint32_t vm,
                                                  uint32_t node);
 

@@ -93,7 +93,8 @@ static enum quantity_kind quantity_of(enum rt_unit unit)
     }
 }
 
-/* Returns the row after those of the kind. */
+/* Declares the reading and the properties of one record kind, starting at `row`. Returns the
+ * next free row. */
 static struct property_row *declare(const struct rt_record_kind *kind, struct property_row *row)
 {
     const struct property_row count = {

@@ -5,7 +5,8 @@
 #ifndef ORRERY_TESTBED_JUDGE_USER_H
 #define ORRERY_TESTBED_JUDGE_USER_H
 
-/* Is called once, after user_services_register and before any property is looked up. */
+/* Declares the properties for the records of all user services. Call it once, after
+ * user_services_register and before any property is looked up. */
 void judge_user_declare(void);
 
 #endif

@@ -20,7 +20,8 @@
 
 extern const struct facts facts_volumes;
 
-#define HAND_OVER_NS SIM_S /* a longer change of the coordinator is worth its events */
+/* The pauses of a longer change of coordinator count as ordinary events. */
+#define HAND_OVER_NS SIM_S
 
 struct state {
     struct judge *judge;
@@ -29,18 +30,20 @@ struct state {
     struct judge_volume *volumes;
     struct judge_held_vm *vms;
     enum csv_event *last_events; /* by node */
-    sim_time *frozen_since;      /* by node; 0 while it runs */
+    sim_time *frozen_since;      /* When each node was frozen; 0 if it is not. */
     struct volume_event *events, **events_end;
-    /* What the present record is about. */
+    /* The node, volume and access that the current record is about; set by `focus`. */
     uint32_t node, index;
     struct judge_volume *volume;
     struct judge_access *access;
-    /* For each volume, by how much a scale overstates these (testbed/language/scale_room.c). */
+    /* For each volume, by how much a scaled run overstates its size and free space
+     * (testbed/language/scale_room.c). */
     struct {
         int64_t size, free;
     } * added;
 };
 
+/* Returns `bytes` minus `by`, but at least 0. */
 static uint64_t less(int64_t bytes, int64_t by)
 {
     return bytes > by ? (uint64_t)(bytes - by) : 0;
@@ -58,7 +61,7 @@ static void find_added(struct state *state, const struct scenario *scenario, str
     }
 }
 
-/* NULL if the node is in none. */
+/* Returns the node's cluster, or NULL if it has none. */
 static const struct scenario_cluster *cluster_of(const struct scenario *scenario, uint32_t node)
 {
     uint32_t index = node != SIM_NONE ? scenario->nodes[node].cluster : SIM_NONE;
@@ -67,6 +70,8 @@ static const struct scenario_cluster *cluster_of(const struct scenario *scenario
 
 /* ---- readings ------------------------------------------------------------------------------- */
 
+/* Selects a node and a volume of its cluster as the subject of the current record, and marks the
+ * volume as changed. */
 static void focus(struct state *state, uint32_t node, uint32_t number)
 {
     const struct scenario_cluster *cluster = cluster_of(state->scenario, node);
@@ -98,7 +103,8 @@ static struct volume_event *add_event(struct state *state, enum csv_record kind,
     return event;
 }
 
-/* A coordinator that hangs has been missing since it stopped. */
+/* Notes that the volume has lost its coordinator. If the coordinator is frozen, the vacancy
+ * counts from the freeze. */
 static void vacate(struct state *state, struct judge_volume *volume, sim_time now)
 {
     if (volume->coordinator != SIM_NONE) {
@@ -116,6 +122,7 @@ static void note_vacancy(struct judge_volume *volume, sim_time now)
     }
 }
 
+/* Marks the nodes' recent pause events as part of a clean change of coordinator. */
 static void mark_hand_over(struct judge_volume *volume)
 {
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
@@ -167,7 +174,7 @@ static void take_changed(void *context, const struct record *record)
     const struct state *state = context;
     const struct volume_changed_fields *said = record_fields(record);
     if (said->epoch != state->volume->epoch) {
-        return; /* old news of a coordinator that hung */
+        return; /* A stale record from a coordinator that hung. */
     }
     state->volume->bytes = less(said->size, state->added[state->index].size);
     state->volume->free_bytes = less(said->free, state->added[state->index].free);
@@ -246,6 +253,8 @@ static void end_pause(struct judge_held_vm *vm, sim_time now)
     vm->since = SIM_NEVER;
 }
 
+/* Returns the facts of the VM that the record's text names, after ending its current pause.
+ * Returns NULL if the record is to be ignored. */
 static struct judge_held_vm *named_vm(struct state *state, const struct record *record)
 {
     struct scenario_part part = scenario_find(state->scenario, record->text);
@@ -294,7 +303,8 @@ static void take_vm_runs(void *context, const struct record *record)
     struct state *state = context;
     struct scenario_part part = judge_part_of(state->judge, record->origin);
     if (part.kind == SCENARIO_VM) {
-        end_pause(&state->vms[part.index], record->time); /* also if it has failed over */
+        /* This also covers a VM that has failed over. */
+        end_pause(&state->vms[part.index], record->time);
     }
     if (part.kind == SCENARIO_VM && state->vms[part.index].left_since != 0) {
         state->vms[part.index].left_ns += record->time - state->vms[part.index].left_since;
@@ -347,7 +357,8 @@ static void take_machine(void *context, const struct record *record)
     state->frozen_since[node] = power_state_of(record) == POWER_STATE_FROZEN ? record->time : 0;
 }
 
-/* The state of a volume depends on who is a member. */
+/* Marks all volumes of the cluster as changed, because a volume's state depends on the
+ * membership. */
 static void take_member(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -436,7 +447,8 @@ static const struct property_row rows[] = {
     {0},
 };
 
-/* What a node has last reported does not count while its cluster does not hear it. */
+/* Returns whether any node's access to the volume is in `state`. Nodes that are isolated or out
+ * of the cluster do not count. */
 static bool has_state(const struct judge_volume *volume, enum csv_state state)
 {
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
@@ -494,7 +506,8 @@ static struct expression_value volume_value(const struct scenario *scenario,
     }
 }
 
-/* Only the way to a shared volume is known. */
+/* Returns whether the VM may have a disk file on storage to which the property applies. `io.way`
+ * applies only to shared volumes. */
 static bool may_have_file(const struct scenario *scenario, const struct scenario_vm *vm,
                           const struct property_row *property)
 {
@@ -582,7 +595,7 @@ static struct expression_value value(const struct judge *judge, struct scenario_
     }
 }
 
-/* ---- the facts ------------------------------------------------------------------------------ */
+/* ---- accessors, setup and end of the run ---- */
 
 const struct judge_volume *judge_volume(const struct judge *judge, uint32_t volume)
 {

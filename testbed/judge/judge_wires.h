@@ -1,5 +1,5 @@
-/* testbed/judge/judge_wires.h - whether the records tell of frames and of TCP. Those of real
- * processes do not, and what would be counted from them is then unknown, not 0. */
+/* testbed/judge/judge_wires.h - whether the run has records of frames and TCP. A run of real
+ * processes has none, so properties that count such records are then unknown rather than 0. */
 #ifndef ORRERY_TESTBED_JUDGE_WIRES_H
 #define ORRERY_TESTBED_JUDGE_WIRES_H
 
@@ -7,6 +7,7 @@
 
 struct judge;
 
+/* Declares that the run has no records of frames and TCP. */
 void judge_blind_to_wires(struct judge *judge);
 bool judge_sees_wires(const struct judge *judge);
 

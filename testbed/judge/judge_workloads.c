@@ -15,8 +15,8 @@ struct state {
     const struct scenario *scenario;
     struct arena *arena;
     struct judge_workload **workloads;   /* by item */
-    const struct op_history **histories; /* the same */
-    uint32_t end;                        /* behind the last item that has one */
+    const struct op_history **histories; /* by item */
+    uint32_t end; /* One more than the highest item index that has a workload. */
 };
 
 const struct judge_workload *judge_workload(const struct judge *judge, uint32_t item)
@@ -47,7 +47,7 @@ struct operation_step judge_operation_step(const struct record *record)
                                    .value = said->value};
 }
 
-/* K1 */
+/* Runs all checkers on the item's history, unless that has been done already (K1). */
 static void check(struct state *state, uint32_t item)
 {
     struct judge_workload *workload = state->workloads[item];
@@ -166,7 +166,7 @@ static const struct reading readings[] = {
     {0},
 };
 
-/* ---- life ---- */
+/* ---- setup and end of the run ---- */
 
 static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
 {

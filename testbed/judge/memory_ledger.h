@@ -5,10 +5,10 @@
 #include "vm/hypervisor/memory_records.h"
 #include "words/arena.h"
 
-/* Start with an arena and nothing else. */
+/* The records, indexed by instance. To initialize the ledger, set `arena` and zero the rest. */
 struct memory_ledger {
     struct arena *arena;
-    struct memory_vm_fields *entries; /* all 0 before the first record */
+    struct memory_vm_fields *entries; /* An entry is zero until its instance's first record. */
     size_t capacity;
 };
 
@@ -27,7 +27,7 @@ static inline struct memory_vm_fields *memory_ledger_entry(struct memory_ledger 
     return &ledger->entries[instance];
 }
 
-/* Keeps the record, and returns what it replaces. */
+/* Stores a memory.vm record, and returns the instance's previous entry. */
 static inline struct memory_vm_fields memory_ledger_take(struct memory_ledger *ledger,
                                                          const struct record *record)
 {

@@ -10,7 +10,7 @@ struct subscriber {
 
 struct subscribers {
     struct subscriber *first, *last;
-    bool is_heard; /* the recorder hands this kind on */
+    bool is_heard; /* A listener for this kind is registered with the recorder. */
 };
 
 struct readings {
@@ -36,7 +36,7 @@ void readings_add(struct readings *readings, const struct reading *list, void *c
     for (; list != NULL && list->kind != NULL; list++) {
         uint32_t kind = recorder_kind_find(readings->recorder, *list->kind);
         if (kind == SIM_NONE) {
-            continue; /* R2 */
+            continue; /* The run does not have this kind (R2). */
         }
         SIM_ASSERT(kind < readings->kind_count);
         struct subscribers *all = &readings->kinds[kind];

@@ -9,7 +9,8 @@
  *     };
  *
  *  R1. A record goes to its readings in the order in which they were added.
- *  R2. A kind that the run does not have (those of PCs, without a PC) is never heard.
+ *  R2. A reading of a kind that the run does not have, such as a PC record in a run without a
+ *      PC, is never called.
  *  R3. A reading is a listener of the recorder: it calls no model and writes no record. */
 #ifndef ORRERY_TESTBED_READINGS_H
 #define ORRERY_TESTBED_READINGS_H
@@ -18,7 +19,7 @@
 #include "words/arena.h"
 
 struct reading {
-    /* The name in the kind's row, which may be a record_kind or an rt_record_kind. */
+    /* Points to the `name` field of a record_kind or an rt_record_kind. */
     const char *const *kind;
     recorder_listener *take;
     /* Optional: finds the object that the record concerns, which `take` then gets as its
@@ -33,14 +34,17 @@ struct reading {
 
 struct readings;
 
-/* After all kinds have been added to the recorder. */
+/* Creates an empty set of subscriptions. Call it after all kinds have been added to the
+ * recorder. */
 struct readings *readings_new(struct arena *arena, struct recorder *recorder);
-/* Adds a list, which may be NULL. With `listens`, it hears records only while that holds. */
+/* Subscribes a list of readings, which may be NULL. If `listens` is given, the readings receive
+ * records only while it returns true. */
 void readings_add(struct readings *readings, const struct reading *list, void *context,
                   bool (*listens)(const void *context));
-/* Hands one record to those who read its kind. */
+/* Passes one record to all readings of its kind. */
 void readings_take(const struct readings *readings, const struct record *record);
-/* Has the recorder do that from now on, for the kinds added so far. Again after more were added. */
+/* Makes the recorder call readings_take for all kinds subscribed so far. Call it again after
+ * adding more readings. */
 void readings_listen(struct readings *readings);
 
 #endif

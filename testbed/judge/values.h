@@ -12,8 +12,10 @@ struct expression_value value_count(uint64_t value);
 struct expression_value value_word(const char *value);
 struct expression_value value_instant(sim_time at);
 struct expression_value value_between(sim_time from, sim_time to);
-/* Unknown where nothing took any time. */
+/* Returns the rate in bits per second, or an unknown value if `took` is not positive. */
 struct expression_value value_rate(uint64_t bytes, sim_time took);
+/* Returns the percentile, minimum, maximum or mean that the property names, or an unknown value
+ * if there are no samples. */
 struct expression_value value_of_latency(const struct judge_latency *latency,
                                          const struct property_row *property);
 

@@ -1,8 +1,8 @@
 /* testbed/oracles/oracle_table.h - all oracles, in the order of reports.
  *
- * The row (NAME, name) is ORACLE_NAME, and `name_oracle` of one of the files. docs/metrics.md is
- * printed from the table, and a test checks that tests/data/plants.txt has a planted bug for each
- * row, or for one of its parts. */
+ * ROW(NAME, name) defines ORACLE_NAME and refers to the variable `name_oracle`. docs/metrics.md
+ * is generated from the table, and a test checks that tests/data/plants.txt has a planted bug
+ * for each oracle, or for one of its parts. */
 #ifndef ORRERY_TESTBED_ORACLE_TABLE_H
 #define ORRERY_TESTBED_ORACLE_TABLE_H
 
@@ -53,8 +53,9 @@
     ROW(SERVICES, services) \
     /* end of the table */
 
-/* Trackers keep what several oracles need, and have no verdict of their own. A row is `name_tracker`.
- * Each hears a record before those below it. */
+/* Trackers keep state that several oracles need, and have no verdict of their own. ROW(name)
+ * refers to the variable `name_tracker`. Trackers receive each record in the order of this
+ * table. */
 #define ORACLE_TRACKERS(ROW) \
     ROW(standing_orders) \
     ROW(standing_replicas) \

@@ -30,6 +30,8 @@ static const struct row {
 };
 #define ROWS (sizeof rows / sizeof rows[0])
 
+/* Returns whether the part gets its own single failures. A network does only if it is a single
+ * switch, and a client or its link only if the client is a witness. */
 static bool is_listed(const struct scenario *scenario, struct scenario_part part)
 {
     if (part.kind == SCENARIO_NETWORK) {
@@ -74,6 +76,8 @@ bool single_failures_are_alike(const struct single_failure *a, const struct sing
     return strcmp(a->noun, b->noun) == 0 && strcmp(a->verb, b->verb) == 0;
 }
 
+/* Returns whether the node has a VM that cannot move freely, because it is outside a cluster,
+ * has restricted owners, or uses a local disk. */
 static bool has_bound_vm(const struct scenario *scenario, uint32_t node)
 {
     bool has = false;
@@ -88,6 +92,8 @@ static bool has_bound_vm(const struct scenario *scenario, uint32_t node)
     return has;
 }
 
+/* Returns whether both parts are interchangeable hosts: in the same cluster and site, equipped
+ * alike, and with no VM bound to them. */
 static bool are_twin_hosts(const struct scenario *scenario, struct scenario_part a,
                            struct scenario_part b)
 {
@@ -102,7 +108,7 @@ static bool are_twin_hosts(const struct scenario *scenario, struct scenario_part
            !has_bound_vm(scenario, a.index) && !has_bound_vm(scenario, b.index);
 }
 
-/* Whether a VM of the node uses the network, or has a disk on the server. */
+/* Returns whether a running VM of the node uses `part`, as a network or as the server of a disk. */
 static bool uses(const struct scenario *scenario, uint32_t node, struct scenario_part part)
 {
     bool does = false;
@@ -119,6 +125,8 @@ static bool uses(const struct scenario *scenario, uint32_t node, struct scenario
     return does;
 }
 
+/* Returns whether the VMs of `node` use every network and storage server that the VMs of `other`
+ * use. */
 static bool uses_as_much(const struct scenario *scenario, uint32_t node, uint32_t other)
 {
     static const enum scenario_part_kind kinds[] = {SCENARIO_NETWORK, SCENARIO_SAN,

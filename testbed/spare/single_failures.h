@@ -8,18 +8,21 @@
 
 struct single_failure {
     struct scenario_part part;
-    const char *noun, *verb; /* "host", "hangs"; constants */
+    const char *noun, *verb; /* Static words for reports, such as "host" and "hangs". */
     const char *fault;       /* the keys of a `fault`, in YAML */
     bool hangs;
 };
 
-/* In the arena. Those that are alike follow each other. */
+/* Returns all single failures of the scenario, allocated in the arena. Failures of the same kind
+ * are adjacent. */
 struct single_failure *single_failures(const struct scenario *scenario, struct arena *arena,
                                        uint32_t *count);
+/* Returns whether both failures are of the same kind, that is, have the same noun and verb. */
 bool single_failures_are_alike(const struct single_failure *a, const struct single_failure *b);
-/* They are alike, and `a` has each task of `b`: both are drives of one pool, or they are cables on one
- * network, of hosts of one cluster and site, and the VMs behind `a` use all that those behind `b` do.
- * No host stands for another, because its VMs decide how long their restart takes. */
+/* Returns whether testing failure `a` also covers failure `b`. They must be of the same kind,
+ * and affect either drives of one pool, or cables on one network of equivalent hosts in one
+ * cluster and site. For cables, the VMs behind `a` must use everything that the VMs behind `b`
+ * use. No host covers another host, because a host's VMs decide how long their restart takes. */
 bool single_failure_stands_for(const struct scenario *scenario, const struct single_failure *a,
                                const struct single_failure *b);
 

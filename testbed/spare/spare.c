@@ -16,9 +16,10 @@
 
 #include <string.h>
 
-#define LOSSES_MAX   64U                /* whose order is looked at */
-#define REGION_BYTES (INT64_C(2) << 20) /* a host gives out memory in these */
-/* A shorter lease ends before a second election if the votes of the first are split. */
+#define LOSSES_MAX   64U /* The most losses whose sequence is replayed for a dynamic quorum. */
+#define REGION_BYTES (INT64_C(2) << 20) /* The unit in which a host allocates memory. */
+/* The shortest lease, in heartbeats, that outlasts a second election after a split vote in the
+ * first. */
 #define ELECTIONS_HEARTBEATS 5
 
 static struct scenario_part part_of(enum scenario_part_kind kind, uint32_t index)
@@ -74,6 +75,8 @@ bool spare_is_up(const struct spare *spare, struct scenario_part part)
 
 /* ---- paths ---- */
 
+/* Returns whether the machine has a working link to the network. Any member of a NIC team
+ * suffices. */
 static bool is_on(const struct spare *spare, struct scenario_part machine, uint32_t network)
 {
     const struct scenario *scenario = spare->scenario;
@@ -87,6 +90,8 @@ static bool is_on(const struct spare *spare, struct scenario_part machine, uint3
     return false;
 }
 
+/* Returns whether the usual route between two networks exists, and all its lines and their
+ * networks are up. */
 static bool has_route(const struct spare *spare, uint32_t from, uint32_t to)
 {
     const struct scenario_route route = scenario_route(spare->scenario, from, to);
@@ -205,7 +210,8 @@ bool spare_lies_on(const struct scenario *scenario, struct scenario_part place, 
                : is.disk == drive;
 }
 
-/* Walks the places of a VM at one site, from a cursor of 0. Some are no part. */
+/* Iterates over the storage places of a VM at one site, and returns false at the end. `*cursor`
+ * starts at 0. Unused places are returned as SCENARIO_NO_PART. */
 static bool next_place(const struct scenario_vm *vm, uint32_t *cursor, struct scenario_part *out)
 {
     const struct scenario_vm_disk *others[] = {&vm->folder, &vm->journal, &vm->saved};
@@ -259,7 +265,8 @@ bool spare_share_a_lun(const struct scenario *scenario, uint32_t a, uint32_t b)
     return false;
 }
 
-/* A LUN, a share, a disk, or a client that is a witness. */
+/* Returns whether the node can reach `part`, which is a LUN, a share, a disk, or a client that
+ * is a witness. */
 static bool reaches(const struct spare *spare, struct scenario_part node, struct scenario_part part)
 {
     if (!scenario_is_place(part)) {
@@ -292,7 +299,8 @@ static uint32_t set_of(const struct scenario_cluster *cluster, const struct scen
     return set;
 }
 
-/* With itself, unless it is down or has no network left. */
+/* Returns the set of nodes that `member` can exchange heartbeats with. The set includes the
+ * member itself, unless it is down or has no network left. */
 static uint32_t heard_by(const struct spare *spare, const struct scenario_cluster *cluster,
                          uint32_t member)
 {
@@ -318,12 +326,13 @@ uint32_t spare_members(const struct spare *spare, const struct scenario_cluster 
     }
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         if ((largest >> i & 1U) != 0 && heard[i] != largest) {
-            return 0; /* the cluster may choose among several sets */
+            return 0; /* The cluster may choose among several memberships. */
         }
     }
     return largest;
 }
 
+/* Returns the set of the cluster's nodes that can reach its witness. */
 static uint32_t with_witness(const struct spare *spare, const struct scenario_cluster *cluster)
 {
     uint32_t set = 0;
@@ -334,11 +343,12 @@ static uint32_t with_witness(const struct spare *spare, const struct scenario_cl
 }
 
 struct votes {
-    uint32_t nodes; /* a set */
+    uint32_t nodes; /* A bit set of the nodes that have a vote. */
     bool has_witness;
 };
 
-/* P3 */
+/* Returns whether a disk witness keeps its vote even if the cluster had not fully recovered
+ * before the losses (P3). */
 static bool relies_on_witness(const struct spare *spare, const struct scenario_cluster *cluster)
 {
     return spare->only_nodes_failed && cluster->witness.kind == SCENARIO_LUN &&
@@ -346,12 +356,13 @@ static bool relies_on_witness(const struct spare *spare, const struct scenario_c
             (cluster->nodes.count == 2 && cluster->no_vote.count == 0));
 }
 
+/* Returns whether the remaining members are sure to hold a majority of `votes`. */
 static bool has_majority(const struct spare *spare, const struct scenario_cluster *cluster,
                          struct votes votes)
 {
     uint32_t members = spare_members(spare, cluster);
     uint32_t left = count_of(members & votes.nodes), all = count_of(votes.nodes);
-    /* A node that is cut off and reaches the witness may win it. */
+    /* A node that is cut off but still reaches the witness may win the witness's vote. */
     bool holds_witness =
         votes.has_witness && members != 0 && with_witness(spare, cluster) == members;
     if (cluster->quorum == SCENARIO_QUORUM_DISK_ONLY) {
@@ -376,7 +387,8 @@ sim_time spare_removal_time(const struct scenario_cluster *cluster)
            cluster->isolation_ns;
 }
 
-/* The votes after the losses up to `until`. False if quorum may have been lost by then. */
+/* Removes from `votes` the voters lost up to `until`, as a dynamic quorum does. Returns false if
+ * quorum may have been lost by then. */
 static bool recount(const struct spare *spare, const struct scenario_cluster *cluster,
                     sim_time until, struct votes *votes)
 {
@@ -394,6 +406,7 @@ static bool recount(const struct spare *spare, const struct scenario_cluster *cl
     return has;
 }
 
+/* Returns the time of the first loss after `after`, or SIM_NEVER. */
 static sim_time next_loss(const struct spare *spare, sim_time after)
 {
     sim_time next = SIM_NEVER;
@@ -428,7 +441,8 @@ bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster
 
 /* ---- storage ---- */
 
-/* Returns the set of members that lack one. */
+/* Adds the number of unavailable pool drives to `*drives`, and returns the set of nodes that own
+ * such a drive. */
 static uint32_t count_lost_drives(const struct spare *spare, const struct scenario_cluster *cluster,
                                   uint32_t members, uint32_t *drives)
 {
@@ -445,7 +459,8 @@ static uint32_t count_lost_drives(const struct spare *spare, const struct scenar
     return lacking;
 }
 
-/* Drives that are added later are not counted on. */
+/* Returns whether a mirror keeps a copy of all data and at least half of its drives, when the
+ * nodes in `lacking` have lost drives. Drives that join the pool later are not relied on. */
 static bool mirror_serves(const struct pool_layout *layout, uint32_t copies, uint32_t lacking,
                           uint32_t lost_drives)
 {

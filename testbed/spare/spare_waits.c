@@ -10,12 +10,12 @@
 #include "testbed/language/scenario_storage.h"
 #include "testbed/spare/spare.h"
 
-/* A node gives up a command that gets no answer, and a pool a drive, after so long. */
+/* The time after which a node gives up on an unanswered command, and a pool gives up on a drive. */
 #define COMMAND_NS (30 * SIM_S)
-/* For a new login, a takeover, and the requests that have queued up. */
+/* The time allowed for a new login, a takeover, and the requests that have queued up. */
 #define TAKEOVER_NS   (10 * SIM_S)
 #define SLOW_DISK_BPS INT64_C(80000000)
-#define ROUND_TRIPS   100 /* of a recovery or an order, at most */
+#define ROUND_TRIPS   100 /* An upper bound on the round trips of a recovery or an order. */
 
 struct spare_waits spare_waits_of(const struct scenario *scenario, const struct scenario_vm *vm)
 {
@@ -32,7 +32,8 @@ static sim_time with_pause(sim_time wait, sim_time pause_limit)
     return pause_limit != QUANTITY_ABSENT ? wait + pause_limit : SIM_NEVER;
 }
 
-/* Volumes and SMB shares pause a VM instead of failing its requests. */
+/* Returns how long the VM can wait for the storage place before it gets an error or is stopped,
+ * or SIM_NEVER. Volumes and SMB shares pause a VM instead of failing its requests. */
 static sim_time longest_wait(const struct scenario *scenario, const struct scenario_vm *vm,
                              uint32_t node, struct scenario_part place)
 {
@@ -93,12 +94,14 @@ sim_time spare_slack(const struct scenario *scenario)
     return migration + (delay * 4 * ROUND_TRIPS / SIM_S * SIM_S);
 }
 
+/* Returns the lower of two rates. `other_bps` is ignored unless it is positive. */
 static int64_t slower(int64_t bps, int64_t other_bps)
 {
     return other_bps > 0 && other_bps < bps ? other_bps : bps;
 }
 
-/* An array may ask for one burst of a write in each round trip, which crosses four links. */
+/* Returns the write rate that the arrays' burst sizes allow at this link delay. An array may
+ * request only one burst per round trip, and a round trip crosses four links. */
 static int64_t burst_bps(const struct scenario *scenario, sim_time delay_ns)
 {
     int64_t bps = INT64_MAX;
@@ -109,7 +112,7 @@ static int64_t burst_bps(const struct scenario *scenario, sim_time delay_ns)
     return bps;
 }
 
-/* The lowest limit that a policy or a host sets to any copy. */
+/* Returns the lowest rate limit that a QoS policy or a host imposes on any copy. */
 static int64_t capped_bps(const struct scenario *scenario)
 {
     int64_t bps = INT64_MAX;

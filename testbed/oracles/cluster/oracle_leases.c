@@ -1,7 +1,7 @@
 /* testbed/oracles/cluster/oracle_leases.c - a lease that the leader declares expired has really ended.
  *
- * Regular renewals are not recorded. So the end of a lease is known from the record in which the
- * node loses its quorum, and that may come before or after the leader's. */
+ * Regular renewals are not recorded, so the end of a lease is taken from the record in which the
+ * node loses quorum. That record may come before or after the leader's record of the expiry. */
 #include "testbed/oracles/trackers/clusters.h"
 
 #include "testbed/language/run_records.h"
@@ -10,18 +10,22 @@
 #include "testbed/oracles/trackers/calm.h"
 #include "words/power_state.h"
 
-/* The state has one for each node. */
+/* The lease of one node. The oracle's state is an array of these, indexed by node. */
 struct lease_history {
-    int64_t held, expired; /* incarnations */
-    sim_time held_until;   /* at least */
+    /* The node's last incarnation that held a lease, and the last declared expired. */
+    int64_t held, expired;
+    sim_time held_until; /* The lease was held at least until then. */
     sim_time expired_at, thawed_at;
     bool holds, frozen;
-    bool may_be_stuck; /* a fault has held up its calls */
+    bool may_be_stuck; /* A fault has delayed the node's calls. */
     struct cluster_origin origin;
-    uint32_t expired_by;             /* the node that has said so */
-    sim_time slow_until, fast_until; /* its clock, beyond `clock-error`; 0: never */
+    uint32_t expired_by; /* The leader node that declared the lease expired. */
+    /* Until when the node's clock was slower or faster than `clock-error` allows; 0 if never. */
+    sim_time slow_until, fast_until;
 };
 
+/* Returns the updated end of a period of excessive drift, which is SIM_NEVER while the drift
+ * lasts. */
 static sim_time wrong_until(sim_time before, bool is_wrong, sim_time now)
 {
     return is_wrong ? SIM_NEVER : before == SIM_NEVER ? now : before;
@@ -39,7 +43,8 @@ static void note_drift(const struct oracle_run *oracle, uint32_t node, int64_t d
     }
 }
 
-/* During this lease, its holder's clock was too slow or the leader's too fast. None runs at less than half speed. */
+/* Returns whether the holder's clock was too slow, or the leader's too fast, during the expired
+ * lease. Looking back two lease times suffices, since no clock runs at less than half speed. */
 static bool has_drifted(const struct oracle_run *oracle, const struct scenario_cluster *cluster,
                         const struct lease_history *history)
 {
@@ -52,6 +57,7 @@ static bool has_drifted(const struct oracle_run *oracle, const struct scenario_c
            calm_later(history->expired_at - (2 * lease_ns), 0);
 }
 
+/* Checks that the node's lease ended no later than it was declared expired. */
 static void compare(struct oracle_run *oracle, const struct cluster_origin *from, uint32_t node,
                     sim_time now)
 {
@@ -102,7 +108,9 @@ static void take_member(void *context, const struct record *record)
     }
 }
 
-/* A node that runs notices the end of its lease within a heartbeat, unless a call holds it up. */
+/* Checks a node that has not reported the loss of its lease. A running node notices the loss
+ * within a heartbeat unless a call blocks it, so it held the lease until at least a heartbeat
+ * ago. */
 static void look_at_holder(struct oracle_run *oracle, uint32_t node, sim_time now)
 {
     struct lease_history *history = (struct lease_history *)oracle->state + node;

@@ -7,7 +7,7 @@
 
 struct committed {
     struct raft_position last;
-    int64_t by_term; /* it was committed in this term or an earlier one */
+    int64_t by_term; /* The entry `last` was committed in this term or an earlier one. */
 };
 
 static void take_applied(void *context, const struct record *record)
@@ -29,7 +29,8 @@ static void take_elected(void *context, const struct record *record)
     const struct committed *all = oracle->state;
     struct cluster_origin from;
     struct raft_position has = {(uint64_t)said->last_term, (uint64_t)said->last_index};
-    /* Delayed votes can elect the leader of a term that is long over. It commits nothing. */
+    /* Delayed votes can elect a leader for a term that is long over. Such a leader commits
+     * nothing, so it is not checked. */
     if (clusters_origin(oracle, record, &from) && said->term > all[from.index].by_term) {
         struct raft_position owed = all[from.index].last;
         oracle_check(oracle, record->time, has.index >= owed.index && has.term >= owed.term,

@@ -3,7 +3,8 @@
 
 #include <inttypes.h>
 
-/* The state is a list of these for each cluster, the highest index first. */
+/* The first report of an applied log entry. The oracle's state is one list of these per cluster,
+ * by descending index. */
 struct applied {
     struct applied *earlier;
     int64_t index, term, digest;

@@ -5,7 +5,8 @@
 
 #include <inttypes.h>
 
-/* The state is a list of these for each cluster, the highest term first. */
+/* The winner of one term. The oracle's state is one list of these per cluster, by descending
+ * term. */
 struct election {
     struct election *earlier;
     int64_t term;

@@ -2,8 +2,9 @@
  * latest owner starts it, with quorum. A source that has begun to hand a VM over resumes it only
  * after the database has answered (cluster/migration/migration_arbiter.h A1).
  *
- * A forced quorum may repeat epochs that only the other side had agreed on. After one, a cluster is
- * judged for quorum alone. */
+ * A forced quorum may reuse epochs that only the other partition had committed. After a forced
+ * quorum, the cluster's epochs are therefore no longer checked, but booting still requires
+ * quorum. */
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
@@ -22,7 +23,7 @@
 
 struct owners {
     int64_t latest;
-    int64_t stopped; /* in this epoch the VM is shut down, and so cannot be handed over */
+    int64_t stopped; /* The epoch in which the VM was shut down, and so cannot be handed over. */
     struct owner {
         int64_t epoch;
         uint32_t node;
@@ -43,7 +44,8 @@ static uint32_t node_of(const struct oracle_run *oracle, const struct record *re
     return oracle_index(oracle, record->origin, SCENARIO_NODE);
 }
 
-/* NULL if the node is not in the VM's cluster, or that is not judged any more. */
+/* Returns the ownership history of the VM at the node's site. Returns NULL if the node is not in
+ * the VM's cluster, or if that cluster has had a forced quorum. */
 static struct owners *owners_of(const struct oracle_run *oracle, uint32_t vm, uint32_t node)
 {
     const struct state *state = oracle->state;
@@ -99,7 +101,8 @@ static void take_stops(void *context, const struct record *record)
     note_stop(context, said->vm, record);
 }
 
-/* It ends a migration, even if a power-on follows before the VM has stopped. */
+/* Treats taking a VM offline as a stop. It ends a migration even if a power-on follows before
+ * the VM has stopped. */
 static void take_offline(void *context, const struct record *record)
 {
     const struct group_offline_fields *said = record_fields(record);
@@ -123,7 +126,8 @@ static void take_step(void *context, const struct record *record)
     }
 }
 
-/* The record names only the first object of an entry, so any change may be the claim. */
+/* Clears `awaits_claim` when the source applies a database change. The record names only the
+ * first object of an entry, so any change may be the claim. */
 static void take_applied(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -199,7 +203,8 @@ static void *open_state(struct oracle_run *oracle)
     return state;
 }
 
-/* The node that sends says its status in each interval. */
+/* Checks that a running VM is replicated by the node that runs it. The sending node reports its
+ * status in each interval. */
 static void take_replica_status(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;

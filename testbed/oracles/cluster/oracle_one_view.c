@@ -1,9 +1,10 @@
 /* testbed/oracles/cluster/oracle_one_view.c - a cluster becomes whole again when its faults are over.
  *
- * Whole means that all members have quorum, hear each other and know the same leader. The run is
- * calm while no fault lasts, all machines run, no VM migrates and no action starts. Other traffic
- * may drown heartbeats, too, so it is enough that the cluster is whole once after it has settled.
- * A node under `prevent-quorum` has to join a cluster that runs, but not to form one. */
+ * A cluster is whole if all members have quorum, receive each other's heartbeats and agree on
+ * the leader. The run is settled while no fault is active, all machines run, no VM migrates and
+ * no action starts. Other traffic can also crowd out heartbeats, so it is enough that the
+ * cluster is whole at one moment after the run has settled. A node under `prevent-quorum` must
+ * join a running cluster, but need not form one. */
 #include "testbed/oracles/trackers/clusters.h"
 
 #include "cluster/migration/migration_records.h"
@@ -13,24 +14,25 @@
 
 #include <string.h>
 
-/* For iSCSI sessions to recover, which fencing and a disk witness need. */
+/* The extra time for iSCSI sessions to recover, which fencing and a disk witness depend on. */
 #define STORAGE_RECOVERY_NS (30 * SIM_S)
 
 struct picture {
     uint32_t expected, with_quorum, only_joining; /* sets of members */
     uint32_t views[RAFT_NODES_MAX], unbound[RAFT_NODES_MAX];
     int64_t leaders[RAFT_NODES_MAX], versions[RAFT_NODES_MAX];
-    sim_time whole_at; /* the last time that it was; 0: never */
+    sim_time whole_at; /* When the cluster was last whole; 0 if never. */
 };
 
 struct state {
     struct picture *clusters;
-    int64_t *migrations; /* by their source node */
+    int64_t *migrations; /* The number of migrations in progress, by source node. */
     int64_t migrating;
     sim_time calm_since;
 };
 
-/* A member that is not in step with the others; SIM_NONE if the cluster is whole. */
+/* Returns a member that lacks quorum, misses another member or follows a different leader.
+ * Returns SIM_NONE if the cluster is whole. */
 static uint32_t straggler(const struct picture *picture)
 {
     for (uint32_t left = picture->expected; left != 0; left &= left - 1) {
@@ -43,6 +45,7 @@ static uint32_t straggler(const struct picture *picture)
     return SIM_NONE;
 }
 
+/* Sets `whole_at` to `now` if the cluster is whole. */
 static void look(struct picture *picture, sim_time now)
 {
     if (picture->expected != 0 && straggler(picture) == SIM_NONE) {
@@ -50,7 +53,8 @@ static void look(struct picture *picture, sim_time now)
     }
 }
 
-/* Judges the calm time that ends now, if there is one. */
+/* Ends the current settled period, if any. If it lasted long enough, checks that each cluster
+ * has become whole. */
 static void end_calm(struct oracle_run *oracle, sim_time now)
 {
     static const uint32_t all_bound[RAFT_NODES_MAX];
@@ -80,7 +84,8 @@ static void end_calm(struct oracle_run *oracle, sim_time now)
     state->calm_since = now;
 }
 
-/* The picture that the record is about to change, or NULL. */
+/* Returns the state of the cluster from which the record comes, or NULL, and sets `member` to
+ * the writer. It updates `whole_at` first, since the record is about to change the state. */
 static struct picture *picture_of(struct oracle_run *oracle, const struct record *record,
                                   uint32_t *member)
 {
@@ -124,7 +129,8 @@ static void take_migration_ended(void *context, const struct record *record)
     count_migrations(context, record, -1);
 }
 
-/* A node that has rebooted has forgotten its migrations. */
+/* Resets the migration count of a node that has rebooted, since the node has lost its
+ * migrations. */
 static void take_started(void *context, const struct record *record)
 {
     count_migrations(context, record, -INT32_MAX);

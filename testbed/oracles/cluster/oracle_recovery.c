@@ -1,10 +1,12 @@
 /* testbed/oracles/cluster/oracle_recovery.c - once faults have healed, a cluster runs all its VMs again.
  *
- * A VM is owed from the moment that it loses its instance or its lease, or reaches the hand-over of
- * a live migration. It is excused when the cluster leaves it off, or says what it waits for. Time
- * counts while no fault acts, every machine runs, and all nodes of its cluster have quorum.
+ * A VM is required to run again from the moment that it loses its instance or its lease, or
+ * reaches the hand-over of a live migration. The requirement is dropped when the cluster leaves
+ * the VM off, or reports what the VM waits for. Time counts only while no fault is active, every
+ * machine runs, and all nodes of the VM's cluster have quorum.
  *
- * The result of a checkup (testbed/checkup/checkup.h), which believes no reason, counts here too. */
+ * The result of a checkup (testbed/checkup/checkup.h) also counts for this oracle. A checkup
+ * does not accept the reasons that the cluster reports. */
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
@@ -25,18 +27,19 @@
 
 #include <string.h>
 
-#define LIMIT_NS   (20 * SIM_S)
-#define STORAGE_NS (120 * SIM_S) /* for initiators to log in again, and old requests to end */
+#define LIMIT_NS (20 * SIM_S)
+/* Extra time for initiators to log in again, and for old requests to end. */
+#define STORAGE_NS (120 * SIM_S)
 
 struct debt {
-    sim_time since; /* SIM_NEVER: nothing is owed */
-    int64_t epoch;  /* 0: it has had no owner */
-    uint32_t owner; /* the origin of its records */
+    sim_time since; /* Since when the VM has been required to run again, or SIM_NEVER. */
+    int64_t epoch;  /* The latest ownership epoch; 0 if the VM has had no owner. */
+    uint32_t owner; /* The record origin of the owning node. */
     bool off;
-    bool in_maintenance; /* that has paused it, and it has not run since */
-    bool waits;          /* the cluster has said for what, and it has not run since */
-    bool is_held;        /* an administrator has paused it */
-    bool lacks_room;     /* a full volume has paused it, and it has not run since */
+    bool in_maintenance; /* Volume maintenance has paused the VM, and it has not run since. */
+    bool waits;      /* The cluster has reported what the VM waits for, and it has not run since. */
+    bool is_held;    /* An administrator has paused the VM. */
+    bool lacks_room; /* A full volume or share has paused the VM, and it has not run since. */
 };
 
 struct state {
@@ -45,6 +48,7 @@ struct state {
     sim_time calm_since;
 };
 
+/* Returns the time within which a healthy cluster must run the VM again. */
 static sim_time limit_of(const struct scenario *scenario, const struct scenario_vm *vm)
 {
     sim_time limit = LIMIT_NS + spare_slack(scenario) + vm->failover.boot_ns +
@@ -56,6 +60,7 @@ static sim_time limit_of(const struct scenario *scenario, const struct scenario_
     return limit;
 }
 
+/* Returns whether the VM is off or paused on purpose, and so need not run. */
 static bool is_excused(const struct oracle_run *oracle, uint32_t vm)
 {
     const struct debt *debt = &((const struct state *)oracle->state)->vms[vm];
@@ -70,8 +75,8 @@ static void judge_vm_now(struct oracle_run *oracle, uint32_t index, sim_time now
     sim_time since =
         state->vms[index].since > state->calm_since ? state->vms[index].since : state->calm_since;
     char figure[REPORT_FIGURE_BYTES];
-    since = calm_later(since,
-                       calm_of(oracle)->disturbed_at); /* a delayed write may still be under way */
+    /* A delayed write may still be in progress. */
+    since = calm_later(since, calm_of(oracle)->disturbed_at);
     if (since == SIM_NEVER || vm->cluster == SIM_NONE || is_excused(oracle, index) ||
         calm_of(oracle)->is_over || !calm_lets_hosts_work(oracle)) {
         return;
@@ -88,7 +93,7 @@ static void judge_vm_now(struct oracle_run *oracle, uint32_t index, sim_time now
                  report_time(limit, figure));
 }
 
-/* Judges the calm that ends now. */
+/* Judges all VMs for the settled period that this record ends, and starts a new period. */
 static void take_change(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -120,7 +125,7 @@ static void take_quorum(void *context, const struct record *record)
     set_quorum(context, record, said->has != 0);
 }
 
-/* ---- debts ---- */
+/* ---- which VMs are required to run ---- */
 
 static struct debt *debt_of(const struct oracle_run *oracle, int64_t vm)
 {
@@ -128,6 +133,7 @@ static struct debt *debt_of(const struct oracle_run *oracle, int64_t vm)
     return &state->vms[vm];
 }
 
+/* Requires the VM to run again, unless an instance other than `except` is running. */
 static void owe_unless_running(struct oracle_run *oracle, int64_t vm, const struct instance *except,
                                sim_time now)
 {
@@ -182,17 +188,17 @@ static void take_owned(void *context, const struct record *record)
     const struct group_owned_fields *said = record_fields(record);
     uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
     if (oracle->scenario->nodes[node].cluster != oracle->scenario->vms[said->vm].cluster) {
-        return; /* that cluster holds its replica */
+        return; /* The node's cluster only holds the VM's replica. */
     }
     struct debt *debt = debt_of(oracle, said->vm);
     if (said->epoch < debt->epoch) {
-        return; /* a node that was frozen reads old news */
+        return; /* A stale record from a node that was frozen. */
     }
     debt->epoch = said->epoch;
     debt->owner = record->origin;
     debt->since = debt->off ? SIM_NEVER : debt->since;
     debt->off = said->online == 0;
-    /* What a node reads while it catches up may be older than the wait. */
+    /* A node that is catching up may report an entry that is older than the wait. */
     bool may_be_old = debt->waits && !((const struct state *)oracle->state)->quorum[node];
     if (instances_of(oracle, (uint32_t)said->vm)->count == 0 && !may_be_old) {
         owe_unless_running(oracle, said->vm, NULL, record->time);
@@ -205,7 +211,8 @@ static void take_offline(void *context, const struct record *record)
     debt_of(context, said->vm)->off = true;
 }
 
-/* A node that thaws tells of a lease that it lost long ago. */
+/* Requires a VM to run again when its owner's lease expires. Other nodes are ignored, because a
+ * thawed node reports a lease that it lost long ago. */
 static void take_lease(void *context, const struct record *record)
 {
     const struct group_lease_expired_fields *said = record_fields(record);
@@ -223,7 +230,8 @@ static void take_waits(void *context, const struct record *record)
     debt_of(context, said->vm)->waits = true;
 }
 
-/* A VM that a full volume or share has paused waits for room, which no healing of faults brings. */
+/* Drops the requirement for a VM that a full volume or share has paused, because the end of
+ * faults does not free any space. */
 static void note_pause(const struct oracle_run *oracle, const struct record *record, bool is_full)
 {
     struct scenario_part vm = scenario_find(oracle->scenario, record->text);
@@ -249,7 +257,8 @@ static void take_share_pause(void *context, const struct record *record)
     note_pause(context, record, said->full != 0);
 }
 
-/* A host that shuts down takes as long as its slowest guest. */
+/* Marks the VM as off on purpose, unless it stops because of a failure. This covers a host's
+ * shutdown, which takes as long as its slowest guest. */
 static void take_stops(void *context, const struct record *record)
 {
     const struct group_stops_fields *said = record_fields(record);
@@ -272,7 +281,8 @@ static void take_step(void *context, const struct record *record)
     }
 }
 
-/* Reading the memory of a snapshot takes as long as its size and the storage make it. */
+/* Suspends the requirement while a snapshot's memory is loaded, because that time depends on its
+ * size and on the storage. */
 static void take_snapshot_step(void *context, const struct record *record)
 {
     const struct snapshot_step_fields *said = record_fields(record);

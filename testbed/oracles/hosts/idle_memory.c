@@ -1,8 +1,11 @@
-/* testbed/oracles/hosts/idle_memory.c - the part of the oracle `assigned` that judges memory which
- * nobody demands: what is free on a host, and the buffers of guests that give them up.
+/* testbed/oracles/hosts/idle_memory.c - the part of the oracle `assigned` that checks the use of
+ * idle memory: a host's free memory, and what its guests have beyond their demand and can give
+ * back.
  *
- *  I1. Guests that are short of their demand soon get more, if that would cover them all.
- *  I2. No VM is refused for lack of memory while that would cover it too, and no other asks for it. */
+ *  I1. Guests that have less than their demand soon get more, if the idle memory is enough for
+ *      all of them.
+ *  I2. No VM is refused for lack of memory while the idle memory is enough for that VM too, and
+ *      no other VM competes for it. */
 #include "cluster/migration/migration_records.h"
 #include "sim/pages/page.h"
 #include "testbed/judge/memory_ledger.h"
@@ -14,23 +17,26 @@
 #include "testbed/oracles/trackers/touches.h"
 #include "vm/hypervisor/balloon.h"
 
-#define TABLE_PAGES 2048 /* for page tables, and the rounding to large pages */
+#define TABLE_PAGES 2048 /* An allowance for page tables and for rounding to large pages. */
 #define SHORT_NS    (4 * SIM_S)
-#define QUIET_NS    (6 * SIM_S) /* a host keeps the memory of a VM that may restart */
-#define RECLAIM_NS  (5 * SIM_S)
+/* The grace period after a change, since a host keeps the memory of a VM that may restart. */
+#define QUIET_NS   (6 * SIM_S)
+#define RECLAIM_NS (5 * SIM_S)
 
 struct host {
-    int64_t free, buffers, lacking; /* pages */
-    sim_time hoards_since;          /* I1; SIM_NEVER: it does not */
-    sim_time stirred_at;            /* a VM came, went, or was held */
+    /* Pages that are free, that guests can give back, and that guests lack. */
+    int64_t free, buffers, lacking;
+    /* Since when idle memory could cover the guests' shortage (I1), or SIM_NEVER. */
+    sim_time hoards_since;
+    sim_time stirred_at; /* When a VM last arrived, left, or had its memory held. */
 };
 
 struct state {
     int64_t *held; /* by VM: the instance whose memory a migration holds, or 0 */
     struct memory_ledger ledger;
     struct host *hosts;
-    int64_t slowest_bps; /* of all balloons */
-    uint32_t own_moves;  /* migrations under way that no item of the timeline has ordered */
+    int64_t slowest_bps; /* The lowest rate of any balloon driver. */
+    uint32_t own_moves;  /* The migrations in progress that no timeline item has ordered. */
 };
 
 static int64_t larger(int64_t a, int64_t b)
@@ -48,6 +54,8 @@ static struct host *host_of(const struct oracle_run *oracle, uint32_t node)
     return &((const struct state *)oracle->state)->hosts[node];
 }
 
+/* Returns the host's idle pages after subtracting its guests' shortage and a reserve. The result
+ * may be negative. */
 static int64_t idle_pages(const struct oracle_run *oracle, uint32_t node)
 {
     const struct host *host = host_of(oracle, node);
@@ -62,7 +70,8 @@ static sim_time time_to_reclaim(const struct oracle_run *oracle, uint32_t node)
     return smaller(host_of(oracle, node)->buffers / pages_per_s, 1000000) * SIM_S;
 }
 
-/* Since when its balancer has had a free hand; SIM_NEVER if it has none now. */
+/* Returns the time since which nothing has hindered the node's memory balancer, or SIM_NEVER if
+ * something does now. */
 static sim_time free_since(const struct oracle_run *oracle, uint32_t node)
 {
     const struct state *state = oracle->state;
@@ -80,7 +89,8 @@ static sim_time free_since(const struct oracle_run *oracle, uint32_t node)
                    : SIM_NEVER;
 }
 
-/* I1, before the host's figures change. */
+/* Checks that the host has not left guests short for too long (I1). Call it before changing the
+ * host's figures. */
 static void judge_shortage(struct oracle_run *oracle, uint32_t node, sim_time now)
 {
     sim_time since = host_of(oracle, node)->hoards_since;
@@ -100,6 +110,8 @@ static void note_shortage(const struct oracle_run *oracle, uint32_t node, sim_ti
     host->hoards_since = hoards ? smaller(host->hoards_since, now) : SIM_NEVER;
 }
 
+/* Adds a VM's shortage and reclaimable pages to its host's totals, or subtracts them if `sign`
+ * is -1. */
 static void count_vm(struct host *host, const struct scenario_vm *vm,
                      const struct memory_vm_fields *figures, int64_t sign)
 {
@@ -119,7 +131,8 @@ static void take_vm(void *context, const struct record *record)
     const struct memory_vm_fields before = memory_ledger_take(&state->ledger, record);
     uint32_t node = oracle_index(oracle, (uint32_t)said->host, SCENARIO_NODE);
     uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
-    if (said->assigned == 0) { /* it has left, and nothing tells any more whether it was held */
+    /* The VM has left, so it is no longer known whether its memory was held. */
+    if (said->assigned == 0) {
         host_of(oracle, node)->stirred_at = record->time;
     }
     if (vm != SIM_NONE) {

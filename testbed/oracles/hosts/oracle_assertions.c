@@ -1,4 +1,4 @@
-/* testbed/oracles/hosts/oracle_assertions.c - what the programs of guests assert. */
+/* testbed/oracles/hosts/oracle_assertions.c - the assertions of programs in guests hold. */
 #include "testbed/language/guest_records.h"
 #include "testbed/oracles/oracle.h"
 
@@ -18,7 +18,8 @@ static void take_assertion(void *context, const struct record *record)
     }
 }
 
-/* What it would have asserted afterwards, nobody knows. */
+/* Fails the oracle if a guest flooded its channel, because the guest's later assertions are then
+ * unknown. */
 static void take_refused(void *context, const struct record *record)
 {
     const struct guest_refused_fields *said = record_fields(record);

@@ -16,7 +16,9 @@ static const char *size_of(int64_t pages, char out[REPORT_FIGURE_BYTES])
     return report_size((uint64_t)pages * PAGE_BYTES, out);
 }
 
-/* An instance may begin outside of limits that were changed while the VM was saved or off. */
+/* Checks that a VM has not shrunk below its minimum or grown beyond its maximum. Only the
+ * direction of the change is checked, because an instance may start outside limits that were
+ * changed while the VM was saved or off. */
 static void check_limits(struct oracle_run *oracle, const struct record *record, int64_t before)
 {
     const struct memory_vm_fields *said = record_fields(record);

@@ -1,5 +1,5 @@
-/* testbed/oracles/hosts/oracle_commit.c - the source's copy does nothing after the commit point, and no
- * copy goes on from memory that another has overtaken. */
+/* testbed/oracles/hosts/oracle_commit.c - the source's copy does nothing after the commit point,
+ * and no copy resumes from memory that is outdated because another copy has run since. */
 #include "testbed/oracles/oracle.h"
 #include "testbed/oracles/trackers/clusters.h"
 #include "testbed/oracles/trackers/instances.h"
@@ -10,7 +10,8 @@
 
 #include <inttypes.h>
 
-/* The memory of an instance that has run. It outlives the instance if that was saved. */
+/* The memory of an instance that has run. The memory outlives the instance if the instance was
+ * saved. */
 struct memory {
     struct memory *next;
     int64_t instance, life;
@@ -31,7 +32,9 @@ static const struct memory *find_memory(const struct memory *list, int64_t insta
     return list;
 }
 
-/* Whatever the ends of a migration have told each other, the guest would go back in time. */
+/* Checks that the instance does not resume from outdated memory, and marks the memory of the
+ * VM's stopped instances as outdated. Resuming from it would take the guest back in time,
+ * whatever the two ends of a migration have agreed. */
 static void check_overtaking(struct oracle_run *oracle, const struct instance *instance,
                              sim_time now)
 {

@@ -1,6 +1,8 @@
-/* testbed/oracles/hosts/oracle_hot_plug.c - what a node has reported of a disk holds in the hardware.
+/* testbed/oracles/hosts/oracle_hot_plug.c - a VM's hardware matches the disk changes that nodes
+ * have reported.
  *
- * While a change is under way, and after one that did not finish, the disk may be in either state. */
+ * While a change is in progress, and after a change that did not finish, the disk may be in
+ * either state. */
 #include "cluster/disks/disks_records.h"
 #include "cluster/replica/replica_records.h"
 #include "cluster/snapshots/snapshots_records.h"
@@ -13,16 +15,19 @@
 
 enum promise { AS_AT_FIRST, EITHER, ADDED, REMOVED };
 
-/* Of a disk at one site; 0 stands for its first size. */
+/* The range of sizes that a disk may have at one site. A bound of 0 stands for the disk's
+ * initial size. */
 struct size_promise {
     int64_t least, most;
-    bool may_be_older; /* once, in the memory of a snapshot */
+    /* The next size seen may be smaller, because a snapshot's memory was loaded. */
+    bool may_be_older;
 };
 
 struct watched {
-    uint8_t *promises;          /* by disk */
+    uint8_t *promises;          /* The expected state (enum promise) of each disk. */
     struct size_promise *sizes; /* by disk, then by site */
-    /* Of a replicated VM. Changes are judged at the first site only. */
+    /* The current and the previous site of a replicated VM. Adding and removing disks is checked
+     * only at site 0. */
     int64_t site, former_site;
 };
 
@@ -82,7 +87,8 @@ static void take_changed(void *context, const struct record *record)
     make_promise(context, record, said->attached != 0 ? ADDED : REMOVED);
 }
 
-/* The guest resumes with the disks that it had then, and finishes its requests to them. */
+/* Allows either state for all disks when a snapshot's memory is loaded. The guest resumes with
+ * the disks that it had at the snapshot, and finishes its requests to them. */
 static void take_snapshot_step(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -96,6 +102,7 @@ static void take_snapshot_step(void *context, const struct record *record)
     }
 }
 
+/* Fails the oracle with the text `what` if the expected state of the record's disk is `broken`. */
 static void check(struct oracle_run *oracle, const struct record *record, enum promise broken,
                   const char *what)
 {

@@ -1,4 +1,4 @@
-/* testbed/oracles/hosts/oracle_leaks.c - nothing is left over, of a run or of a migration.
+/* testbed/oracles/hosts/oracle_leaks.c - neither a run nor a migration leaks resources.
  *
  * A node is judged only if it runs and has had time to settle (calm.h). */
 #include "cluster/members/members_records.h"
@@ -20,21 +20,24 @@
 
 /* A node's service has one stream of its own: the listener. */
 #define STREAMS_OF_SERVICE 1
-/* A leader renews its claim to a disk witness for ever, and the run may end during that request. */
+/* The pages that a node may hold for a disk witness. A leader keeps renewing its claim, and the
+ * run may end during such a request. */
 #define PAGES_FOR_WITNESS 2
-/* How long after the last migration of a node its connections may linger, where all went well and where not: twice the patience with
- * which the service waits for a message. */
+/* How long connections may linger after a node's last migration, without and with failures. The
+ * latter is twice the service's timeout for a message. */
 #define SETTLED_WELL_NS  (1 * SIM_S)
 #define SETTLED_BADLY_NS (15 * SIM_S)
-/* ... and how long a copy may stay prepared while its source could be asked: as long as that takes many times. */
+/* How long a copy may stay prepared while its source is reachable. This is many times what
+ * asking the source takes. */
 #define SETTLED_AT_LAST_NS (30 * SIM_S)
 
-/* Of a node, for what it may still hold at the end. */
+/* The facts about a node that decide which resources it may still hold at the end. */
 struct node_past {
-    sim_time migrated_at; /* last sign of a migration, or CALM_LONG_AGO */
-    bool has_failed;      /* a migration of it did not complete */
-    bool lacks_quorum;    /* so it cannot learn what its cluster has decided */
-    bool reads; /* a guest waits for a LUN at the end: the node may have a part of what it reads */
+    sim_time migrated_at; /* The time of the last migration activity, or CALM_LONG_AGO. */
+    bool has_failed;      /* A migration from or to the node did not complete. */
+    bool lacks_quorum;    /* Without quorum the node cannot learn what its cluster has decided. */
+    /* A guest waits for a LUN at the end, so the node may hold pages of an unfinished read. */
+    bool reads;
 };
 
 static void *open_state(struct oracle_run *oracle)
@@ -100,7 +103,8 @@ static void take_waits(void *context, const struct record *record)
     }
 }
 
-/* The last frame of a handshake can arrive long after its source has given the migration up. */
+/* Counts a new connection on the migration port as migration activity. The last frame of a
+ * handshake can arrive long after the source has abandoned the migration. */
 static void take_opened(void *context, const struct record *record)
 {
     const struct net_tcp_opened_fields *said = record_fields(record);
@@ -116,7 +120,8 @@ static void take_quorum(void *context, const struct record *record)
     nodes_of(context)[node].lacks_quorum = said->has == 0;
 }
 
-/* A node that has had a migration may have been talking to whatever was disturbed later. */
+/* Returns the later of the node's last migration activity and the run's last disturbance, which
+ * may have affected its peer. Returns CALM_LONG_AGO if the node had no migration. */
 static sim_time quiet_since(struct oracle_run *oracle, uint32_t node)
 {
     sim_time migrated_at = nodes_of(oracle)[node].migrated_at;
@@ -124,7 +129,7 @@ static sim_time quiet_since(struct oracle_run *oracle, uint32_t node)
                                         : CALM_LONG_AGO;
 }
 
-/* Whether it may be a VM that is still being read from its saved state. */
+/* Returns whether the instance may be a VM that is still being restored from its saved state. */
 static bool may_be_restored(struct oracle_run *oracle, const struct instance *instance,
                             sim_time now)
 {
@@ -132,7 +137,8 @@ static bool may_be_restored(struct oracle_run *oracle, const struct instance *in
            (now - instance->created_at < SETTLED_AT_LAST_NS || !calm_has_healed(calm_of(oracle)));
 }
 
-/* A copy that never ran, on a node without a migration. */
+/* Checks that a node without an open migration keeps no copy of a VM that was never used or has
+ * been handed over. */
 static void judge_copies(struct oracle_run *oracle, uint32_t node, sim_time now)
 {
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count; vm++) {
@@ -150,7 +156,8 @@ static void judge_copies(struct oracle_run *oracle, uint32_t node, sim_time now)
     }
 }
 
-/* A copy that waits for its source's word where nothing keeps it from asking. */
+/* Checks that no prepared copy still waits for its source's decision when nothing prevents the
+ * node from asking. */
 static void judge_prepared(struct oracle_run *oracle, uint32_t node, sim_time now)
 {
     if (!calm_has_healed(calm_of(oracle)) || nodes_of(oracle)[node].lacks_quorum ||

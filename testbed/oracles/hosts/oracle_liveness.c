@@ -1,14 +1,18 @@
-/* testbed/oracles/hosts/oracle_liveness.c - a VM that migrates between lone hosts runs again in time.
+/* testbed/oracles/hosts/oracle_liveness.c - a VM that migrates between standalone hosts runs
+ * again in time.
  *
- * It is owed from the pause of stop-copy, and again from GIVEN, until it runs, is lost with a host, or
- * is switched off. A cluster's hand-over also depends on its quorum, and `recovery` judges that.
+ * The time limit starts at the pause for stop-copy, and restarts at GIVEN. It applies until the
+ * VM runs, is lost with a host, or is switched off. A hand-over in a cluster also depends on
+ * quorum, and is judged by `recovery`.
  *
- *  V1. It needs its source until it is owned, its target once it is given, and in between a path.
- *      Time counts from the last trouble of these and of its storage (touches.h).
- *  V2. It has 10 s, and what its pages, its LUNs and its policy take. After a trouble, initiators have a
- *      minute more.
- *  V3. Only a loss of power or an administrator may destroy its last instance. But a target that cannot
- *      read a saved VM leaves it to its source, which may give up while the trouble lasts. */
+ *  V1. The VM needs its source until OWNED, its target from GIVEN on, and a path between them
+ *      until OWNED. Time counts from the last disturbance of these or of the VM's storage
+ *      (touches.h).
+ *  V2. The limit is 10 s, plus the time that the VM's pages, LUNs and migration policy need.
+ *      After a disturbance, initiators get an extra minute.
+ *  V3. Only a power loss or an administrator may destroy the VM's last instance. As an
+ *      exception, a target that cannot read a saved VM leaves it to the source, which may give
+ *      up while the disturbance lasts. */
 #include "cluster/migration/migration_records.h"
 #include "cluster/replica/replica_records.h"
 #include "nic/net_records.h"
@@ -41,24 +45,25 @@ static const struct {
 struct migration {
     const struct scenario_migrate *order;
     uint32_t item;
-    sim_time predicted_ns, save_began; /* 0: it saves nothing */
-    bool is_owned;                     /* the source may say only afterwards that it has given it */
+    sim_time predicted_ns, save_began; /* `save_began` is 0 unless the migration saves the VM. */
+    bool is_owned; /* The target has reported OWNED, which can precede the source's GIVEN. */
 };
 
 struct hand_over {
     enum phase phase;
     const struct migration *migration;
-    const struct migration *stopping; /* whose stop-copy has begun, or NULL */
+    const struct migration *stopping; /* The migration whose stop-copy has begun, or NULL. */
     uint32_t source, target, gone_from;
     sim_time began, since, allowed, gone_at;
     bool has_remote_disks;
-    bool is_off; /* and has not run since */
+    bool is_off; /* The VM was switched off and has not run since. */
 };
 
 struct state {
     struct hand_over *vms;
     struct migration *migrations; /* by item */
-    sim_time *links_up_at;        /* by node, as its links last said; SIM_NEVER: one is down */
+    /* By node: when a link last came up, or SIM_NEVER if the last change was to down. */
+    sim_time *links_up_at;
     uint32_t owed;
     bool is_over;
 };
@@ -75,9 +80,10 @@ static void set_phase(const struct oracle_run *oracle, struct hand_over *h, enum
     h->phase = phase;
 }
 
-/* ---- V1 ---- */
+/* ---- disturbances and time limits (V1) ---- */
 
-/* Neither a full queue nor a fault that holds no host up is a trouble here. */
+/* Caps the disturbance time `last` at calm's `struck_at`, unless a fault still hinders hosts.
+ * Thus a full queue, or an active fault that delays no host, does not count as a disturbance. */
 static sim_time if_hindering(const struct oracle_run *oracle, sim_time last)
 {
     sim_time struck_at = calm_of(oracle)->struck_at;
@@ -85,6 +91,7 @@ static sim_time if_hindering(const struct oracle_run *oracle, sim_time last)
                                                                                     : struck_at;
 }
 
+/* Returns the last disturbance of the hosts that the hand-over needs in its current phase. */
 static sim_time last_at_hosts(const struct oracle_run *oracle, const struct hand_over *h)
 {
     uint32_t vm = h->migration->order->vm;
@@ -94,7 +101,9 @@ static sim_time last_at_hosts(const struct oracle_run *oracle, const struct hand
                    touches_last_on(oracle, vm, h->phase == PAUSED ? h->source : h->target)));
 }
 
-/* Parts that are plainly down hold no source up, and may leave another path. */
+/* Returns the last disturbance of the path between source and target, or SIM_NEVER if it still
+ * blocks the hand-over. Parts that are simply down do not block the source before GIVEN, and may
+ * leave another path. */
 static sim_time last_on_path(const struct oracle_run *oracle, const struct hand_over *h)
 {
     const struct scenario_indices *over = &h->migration->order->over;
@@ -122,7 +131,8 @@ static bool may_lack_storage(const struct oracle_run *oracle, const struct hand_
     return h->has_remote_disks && last_at_hosts(oracle, h) > h->began - LOGIN_NS;
 }
 
-/* Judges the time until now, before something changes. */
+/* Checks a hand-over against its time limit and V3, up to `now`. Call it before any state
+ * changes. */
 static void look(struct oracle_run *oracle, struct hand_over *h, sim_time now)
 {
     if (h->phase == SETTLED || ((const struct state *)oracle->state)->is_over) {
@@ -170,7 +180,7 @@ static void take_link_state(void *context, const struct record *record)
     }
 }
 
-/* V2 */
+/* Starts a phase in which the VM is required to run again, and computes its time limit (V2). */
 static void owe(struct oracle_run *oracle, const struct migration *m, uint32_t source,
                 enum phase phase, sim_time now)
 {
@@ -204,7 +214,8 @@ static void owe(struct oracle_run *oracle, const struct migration *m, uint32_t s
     }
 }
 
-/* V3 */
+/* Returns whether the target may be unable to read a saved VM, and so may leave it to the source
+ * (V3). */
 static bool is_left_to_source(const struct oracle_run *oracle, const struct hand_over *h)
 {
     return h->phase == GIVEN && h->migration->save_began > 0 && may_lack_storage(oracle, h);
@@ -268,7 +279,7 @@ static void take_machine(void *context, const struct record *record)
     take_change(context, record);
 }
 
-/* A failover, or its cancellation, ends the VM's life at a site. */
+/* Treats the VM as switched off when a failover, or its cancellation, turns it off at a site. */
 static void take_replica_step(void *context, const struct record *record)
 {
     const struct replica_step_fields *said = record_fields(record);
@@ -279,7 +290,8 @@ static void take_replica_step(void *context, const struct record *record)
 
 /* ---- migrations ---- */
 
-/* NULL unless the timeline has ordered it, outside of a cluster. */
+/* Returns the state of the record's migration, or NULL unless the timeline ordered it for a VM
+ * outside a cluster. */
 static struct migration *migration_of(const struct oracle_run *oracle, const struct record *record)
 {
     const struct migration_step_fields *said = record_fields(record);
@@ -316,7 +328,7 @@ static void take_round(void *context, const struct record *record)
     }
 }
 
-/* A later pause is somebody else's. */
+/* Clears `stopping`, so that a later pause is not attributed to this migration. */
 static void take_ended(void *context, const struct record *record)
 {
     const struct migration *m = migration_of(context, record);
@@ -350,7 +362,8 @@ static void take_handover(void *context, const struct record *record)
     }
 }
 
-/* Totals come when the run is over, before the world is taken down. */
+/* Makes the final check. The totals are recorded when the run is over, before the world is taken
+ * down. */
 static void take_totals(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;

@@ -1,5 +1,6 @@
-/* testbed/oracles/hosts/oracle_one_instance.c - no VM runs twice within one life. An unplanned failover
- * to a replica begins a new one, on an administrator's word. */
+/* testbed/oracles/hosts/oracle_one_instance.c - no two instances of a VM run at once. Instances
+ * are compared only within one generation (instance_life); an administrator's unplanned failover
+ * to a replica starts a new generation. */
 #include "testbed/oracles/oracle.h"
 #include "testbed/oracles/trackers/clusters.h"
 #include "testbed/oracles/trackers/instances.h"

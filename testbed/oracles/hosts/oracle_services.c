@@ -8,11 +8,12 @@
 
 #include <string.h>
 
-/* Sets have a bit for each service. */
+/* The state of one guest. `disk_trouble` and `met_exec` are sets with a bit for each service. */
 struct guest {
     uint32_t disk_trouble;
-    uint32_t execs;    /* that run in it now */
-    uint32_t met_exec; /* since their last start */
+    uint32_t execs; /* The number of `exec` commands running in the guest now. */
+    /* The services that have overlapped with an `exec` since their last start. */
+    uint32_t met_exec;
 };
 
 static struct guest *guest_of(const struct oracle_run *oracle, uint32_t vm)
@@ -20,7 +21,8 @@ static struct guest *guest_of(const struct oracle_run *oracle, uint32_t vm)
     return vm != SIM_NONE ? (struct guest *)oracle->state + vm : NULL;
 }
 
-/* NULL unless the record is of an `exec`. */
+/* Returns the guest in which the record's `exec` runs, or NULL if the record is not from an
+ * `exec`. */
 static void *find_exec(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;

@@ -13,7 +13,7 @@ static void take_stream(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     const struct net_stream_checked_fields *said = record_fields(record);
     if (damage_in_flow(oracle, (uint64_t)said->flow)) {
-        return; /* O3 */
+        return; /* A fault has damaged this flow (O3). */
     }
     struct scenario_part part = oracle_part(oracle, record->origin);
     oracle_check(oracle, record->time, said->ok != 0,
@@ -27,7 +27,8 @@ static void take_bulk(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     const struct bulk_done_fields *said = record_fields(record);
     uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
-    if (item != SIM_NONE && !damage_in_any_flow(oracle)) { /* O3 */
+    /* Not judged if a fault has damaged any flow (O3). */
+    if (item != SIM_NONE && !damage_in_any_flow(oracle)) {
         oracle_check(oracle, record->time, said->damaged == 0,
                      "%s: pieces that landed and are not what was sent: %" PRId64,
                      oracle->scenario->timeline[item].name, said->damaged);

@@ -1,8 +1,10 @@
-/* testbed/oracles/promises/oracle_bystander.c - a VM that nothing touches (touches.h) comes to no harm.
+/* testbed/oracles/promises/oracle_bystander.c - a VM that no fault or order affects (touches.h)
+ * keeps working.
  *
- * It loses no memory and no request. Its disks answer, and after a pause it goes on, within the
- * patience of calm.h. A VM that was touched is a bystander again some time later, so this also judges
- * that it recovers. A PC may stop by itself, and only its requests are judged. */
+ * Such a VM keeps its memory, and none of its requests fails. Its disks respond, and it resumes
+ * after a pause, within the timeout of calm.h. An affected VM becomes a bystander again some
+ * time later, so this oracle also checks that it recovers. A PC may stop by itself, so only its
+ * requests are judged. */
 #include "nic/net_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_vms.h"
@@ -19,9 +21,10 @@
 
 #include <inttypes.h>
 
-#define SERVED_EVERY_NS (15 * SIM_S) /* a longer gap may be a stall */
+#define SERVED_EVERY_NS (15 * SIM_S) /* A longer gap between completed requests may be a stall. */
 
-/* A stall or a failed request. Whether load explains it is known at the end (C3). */
+/* A stall or a failed request. It is judged at the end of the run, when it is known whether
+ * overload explains it (C3). */
 struct complaint {
     const char *text;
     sim_time from, at;
@@ -29,15 +32,16 @@ struct complaint {
 };
 
 struct life {
-    int64_t instance;               /* that ran last; 0: none has */
-    sim_time paused_at, resumed_at; /* last */
-    sim_time served_at, failed_at;  /* when a request last did */
-    bool is_owed;                   /* it stands still, and is to go on from there */
-    bool is_held;                   /* by an administrator's pause */
+    int64_t instance;               /* The instance that ran last, or 0. */
+    sim_time paused_at, resumed_at; /* When the VM was last paused and last resumed. */
+    sim_time served_at, failed_at;  /* When a request last succeeded and last failed. */
+    bool is_owed; /* The VM is paused, and is required to resume with its memory. */
+    bool is_held; /* An administrator has paused the VM. */
     bool ends_untouched;
-    sim_time resumes_by;      /* as it is owed at the end; 0 until then */
-    sim_time due_ns;          /* as in oracle_verdict */
-    struct calm_span *judged; /* unless load turns out to excuse it */
+    sim_time resumes_by; /* The deadline for resuming; 0 until it is set at the end of the run. */
+    sim_time due_ns;     /* This VM's contribution to oracle_verdict.due_ms. */
+    /* The periods that count as judged, unless they turn out to be overloaded. */
+    struct calm_span *judged;
     const struct complaint *complaints;
 };
 
@@ -58,7 +62,8 @@ static bool is_untouched_since(const struct oracle_run *oracle, uint32_t vm, sim
            !damage_reaches(oracle, vm);
 }
 
-/* For harm that has come to it. */
+/* Returns whether a fault, an order or damage explains harm that the VM has suffered, and if so
+ * notes the skip reason. */
 static bool is_excused(struct oracle_run *oracle, uint32_t vm, sim_time since, enum harm harm)
 {
     return oracle_excuses(
@@ -66,7 +71,8 @@ static bool is_excused(struct oracle_run *oracle, uint32_t vm, sim_time since, e
         !is_untouched_since(oracle, vm, since, harm));
 }
 
-/* One stands for those that follow it closely. */
+/* Stores a stall or failure for the final judgement, unless it closely follows the previous
+ * stored entry. */
 static void complain(const struct oracle_run *oracle, struct life *life, struct complaint complaint)
 {
     complaint.earlier = life->complaints;
@@ -77,13 +83,15 @@ static void complain(const struct oracle_run *oracle, struct life *life, struct 
     }
 }
 
-/* How much of the time from `from` to `now` lies behind the echo of a fault or an order. */
+/* Returns how much of the time from `from` to `now` is more than TOUCHES_ECHO_NS after the fault
+ * or order at `last`. */
 static sim_time time_after(sim_time last, sim_time from, sim_time now)
 {
     return last >= now - TOUCHES_ECHO_NS ? 0 : now - calm_later(from, last + TOUCHES_ECHO_NS);
 }
 
-/* Before anything changes what is touched; once a second at most. */
+/* Accumulates the time for which each VM was due to be judged, and was judged. It runs before
+ * records that change which VMs are affected, but at most once a second. */
 static void count_time(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -104,6 +112,7 @@ static void count_time(void *context, const struct record *record)
     }
 }
 
+/* Returns the clause of a failure message that says why no skip reason applies. */
 static const char *why_not(const struct oracle_run *oracle, uint32_t vm, sim_time since)
 {
     return touches_last(oracle, vm) < since - TOUCHES_ECHO_NS
@@ -111,7 +120,8 @@ static const char *why_not(const struct oracle_run *oracle, uint32_t vm, sim_tim
                : "it had only troubles that it has to bear";
 }
 
-/* NULL unless the record is of the instance of a model guest that ran last. */
+/* Returns the record's instance if it is the instance of a model guest that ran last, and the
+ * run is not over. Otherwise returns NULL. */
 static const struct instance *current_of(const struct oracle_run *oracle,
                                          const struct record *record)
 {
@@ -180,7 +190,8 @@ static void take_action(void *context, const struct record *record)
     }
 }
 
-/* Its times are those of a clock that stands while the VM does. */
+/* Checks a stall of a VM's disk requests. The record's durations are measured by a clock that
+ * stops while the VM is paused. */
 static void take_stall(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -203,7 +214,7 @@ static void take_stall(void *context, const struct record *record)
             said->failed, oracle_vm_name(oracle, vm), said->disk + 1, why_not(oracle, vm, began));
         complain(oracle, life, (struct complaint){text, began, began, NULL});
     } else if (!damage_reaches(oracle, vm) && touched < ended) {
-        /* The clock runs on in a pause while the host has a request. */
+        /* The clock keeps running during a pause if the host has a request in progress. */
         sim_time since = calm_later(
             (stood < 0 ? record->time - said->ended_ago : ended) - said->lasted, touched);
         sim_time limit = touches_patience(oracle, vm);
@@ -217,7 +228,8 @@ static void take_stall(void *context, const struct record *record)
     }
 }
 
-/* When it has to run again. SIM_NEVER while it is touched, or if it may have been lost to that. */
+/* Returns the deadline by which a paused VM must run again. Returns SIM_NEVER if the VM need not
+ * resume, is still affected by a fault or order, or may have been lost to one. */
 static sim_time due_at(const struct oracle_run *oracle, uint32_t vm)
 {
     const struct life *life = life_of(oracle, vm);
@@ -239,8 +251,9 @@ static void take_served(void *context, const struct record *record)
     }
 }
 
-/* A stall is recorded only when it ends. So this waits until a guest is served again, or until that
- * is overdue. Where requests still fail after the trouble, it waits until that excuses them no more. */
+/* Returns whether the run must continue for this oracle. A stall is recorded only when it ends,
+ * so the oracle waits until a guest's requests complete again or are overdue. If requests still
+ * fail after a disturbance, it waits until the disturbance no longer explains the failures. */
 static bool waits(const struct oracle_run *oracle, sim_time now)
 {
     for (uint32_t vm = 0; vm < oracle->scenario->vm_count; vm++) {

@@ -1,7 +1,8 @@
 /* testbed/oracles/promises/oracle_disk.c - every sector holds what its guest wrote.
  *
- * The oracle `disk` is the sum of its parts, which say where the promise was broken. Those of a
- * guest's own disks and of backups are here; snapshots, replicas and moves have their own files. */
+ * The oracle `disk` combines several partial oracles, which show where the guarantee was
+ * violated. This file has the parts for a guest's own disks and for backups; snapshots, replicas
+ * and moves have their own files. */
 #include "san/disk/block_witness.h"
 #include "testbed/language/run_records.h"
 #include "testbed/oracles/trackers/damage.h"
@@ -16,9 +17,10 @@ const struct oracle_row disk_oracle = {
                "wrote, or after its own loss of power what it wrote since its last flush",
 };
 
-/* ---- blocks, durable, digests: each takes its share of what a block witness finds ---- */
+/* ---- blocks, durable, digests: each judges one class of a block witness's findings ---- */
 
-/* Whether a wrong page, in a record that begins {disk, page, durable}, is this oracle's. */
+/* Returns whether this oracle is responsible for the wrong page in a record that begins with the
+ * fields {disk, page, durable}. */
 static bool is_mine(const struct oracle_run *oracle, const struct record *record, bool is_foreign)
 {
     const struct io_medium_wrong_fields *said = record_fields(record);

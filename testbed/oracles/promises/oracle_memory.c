@@ -1,4 +1,5 @@
-/* testbed/oracles/promises/oracle_memory.c - a VM goes on with its own memory, over its own disks.
+/* testbed/oracles/promises/oracle_memory.c - a VM resumes with its own memory and the matching
+ * disks.
  *
  * vm/hypervisor/memory_witness.h and I3 of vm_instance.h say what the hardware compares. */
 #include "testbed/oracles/oracle.h"

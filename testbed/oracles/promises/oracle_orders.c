@@ -1,8 +1,8 @@
 /* testbed/oracles/promises/oracle_orders.c - every order ends, and a success has really happened.
  *
- * An order is overdue if the run ends with it under way, long after the world has healed and anything
- * has moved. A success needs its evidence between the order's start and its end. What has to hold
- * afterwards is judged in standing_orders.c. */
+ * An order is overdue if it is still in progress at the end of the run, long after the last
+ * fault and the last progress. A reported success must be backed by evidence in the records
+ * between the order's start and its end. standing_orders.c judges what must hold afterwards. */
 #include "cluster/disks/disks_records.h"
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members_records.h"
@@ -24,49 +24,55 @@
 
 #include <string.h>
 
-/* So long the result of a change of a VM is awaited, if its node was lost and could not store it.
- * A planned failover waits as long for the other site to take over. */
+/* How long the result of a change to a VM is awaited if its node was lost and could not store
+ * the result. A planned failover waits equally long for the other site to take over. */
 #define UNSTORED_NS (300 * SIM_S)
-#define STORING_NS  SIM_MS /* from a call of the store that has failed to the commit point */
+/* The time allowed from a failed call to the store until the commit point. */
+#define STORING_NS SIM_MS
 
 #define USUAL_DISK_WAIT_NS (5 * SIM_S)
 
-/* What has happened to the subject of an order while that was under way. */
+/* Flags for what happened to an order's subject while the order was in progress. */
 enum evidence {
-    WAS_ON = 1, /* at its start */
+    WAS_ON = 1, /* The VM was running when the order started. */
     BOOTED = 2,
-    ARRIVED = 4, /* it had an instance on the target */
+    ARRIVED = 4, /* The VM had an instance on the target. */
     WENT_BACK = 8,
-    WAS_CUT = 16, /* its log was */
+    WAS_CUT = 16, /* A cut was made in the VM's replication log. */
     REPLICATED = 32,
     LOST_POWER = 64,
     STOPPED = 128,
-    COMMITTED = 256, /* it came to its commit point while a fault acted */
-    OVERTAKEN = 512, /* by an unplanned failover, which may yet be cancelled */
-    WAITED = 1024,   /* its cluster has said why it cannot start */
+    COMMITTED = 256, /* The order reached its commit point during a fault. */
+    /* An unplanned failover, which may yet be cancelled, overtook this planned one. */
+    OVERTAKEN = 512,
+    WAITED = 1024, /* The cluster has reported why the VM cannot start. */
 };
 
 struct order {
-    struct order *next; /* of those under way */
+    struct order *next; /* The next older order in progress. */
     uint32_t item, vm;
     uint32_t evidence;
-    /* Site VMs: where it ran when this began as the only order, and where it has booted since. */
+    /* The site VM that was running at the order's start (set only if no other order was in
+     * progress), and the site VM that has booted since. */
     const struct scenario_vm *ran_at, *booted_at;
     sim_time started_at;
-    sim_time stirred_at, touched_at; /* before that: the last order at all, and trouble of its VM */
-    int64_t cut;                     /* the first since then */
+    /* Before the start: when any order last began or ended, and when the VM was last affected. */
+    sim_time stirred_at, touched_at;
+    int64_t cut; /* The first cut since the order's start. */
 };
 
 struct state {
     struct order *orders;
     sim_time progress_at, own_move_at, link_changed_at;
-    bool is_tampered;            /* files come from outside, or an administrator has changed them */
-    bool has_quarantined;        /* a cluster has, so an order may wait for a node in vain */
-    bool has_prevented_quorum;   /* an administrator has, so any order may */
-    const struct order *blaming; /* the first that blamed a trouble which was not there */
+    bool is_tampered; /* files come from outside, or an administrator has changed them */
+    /* A cluster has quarantined a node, so an order may wait for it in vain. */
+    bool has_quarantined;
+    bool has_prevented_quorum; /* `prevent-quorum` was ordered, so any order may wait in vain. */
+    /* The first order whose result blamed a disturbance that did not exist. */
+    const struct order *blaming;
     const char *excuse;
     sim_time blamed_at;
-    const struct order *overdue; /* at the end */
+    const struct order *overdue; /* The order that is overdue at the end of the run, or NULL. */
     sim_time due_at;
 };
 
@@ -193,12 +199,12 @@ static void take_commit(void *context, const struct record *record)
 
 /* ---- successes ---- */
 
-/* The evidence that a success needs. */
+/* Returns the evidence that the order's success requires, or 0 if it requires none. */
 static enum evidence claim_of(const struct scenario_item *item, const struct order *order)
 {
     bool was_on = (order->evidence & WAS_ON) != 0;
     if (action_is(item, restart)) {
-        return STOPPED; /* a cluster boots it afterwards */
+        return STOPPED; /* A cluster boots the VM only after the order has ended. */
     }
     if (action_is(item, fail_over) &&
         (has_text(item, "how", "planned") || has_text(item, "how", "unplanned"))) {
@@ -227,7 +233,7 @@ static const char *lack_of(enum evidence evidence)
                                     : "no node was switched off";
 }
 
-/* A drain that reports an empty node has left none of its VMs running there. */
+/* Checks that a drain that reports an empty node has left none of the node's VMs running there. */
 static void judge_drained(struct oracle_run *oracle, const struct order *order, sim_time now)
 {
     const struct scenario_item *item = item_of(oracle, order);
@@ -247,7 +253,7 @@ static void judge_drained(struct oracle_run *oracle, const struct order *order, 
     }
 }
 
-/* A drain sends its VMs only where its order lets it. */
+/* Checks that a drain has sent a VM only to a node that its order allows. */
 static void judge_target(struct oracle_run *oracle, const struct order *order, sim_time now)
 {
     const struct scenario_item *drain = &oracle->scenario->timeline[item_of(oracle, order)->drain];
@@ -263,7 +269,8 @@ static void judge_target(struct oracle_run *oracle, const struct order *order, s
     }
 }
 
-/* An unplanned failover is refused while the VM runs at a site that can be asked. */
+/* Checks that an unplanned failover did not succeed while the VM was running at a reachable
+ * site. */
 static void judge_unplanned(struct oracle_run *oracle, const struct order *order, sim_time now)
 {
     const struct state *state = oracle->state;
@@ -279,15 +286,16 @@ static void judge_unplanned(struct oracle_run *oracle, const struct order *order
     }
 }
 
-/* Storage that is merely slow or busy may outlast a `disk-wait` that was lowered. */
+/* Returns whether a migration hit a storage timeout with a lowered `disk-wait`. Storage that is
+ * merely slow or busy can cause that. */
 static bool is_cut_short(const struct scenario_item *item, uint32_t cause)
 {
     return cause == CAUSE_STORAGE_TIMEOUT && item->kind == SCENARIO_MIGRATE &&
            item->action.migrate.policy.disk_wait_ns < USUAL_DISK_WAIT_NS;
 }
 
-/* Whether its cause is one that only a fault or another order can give, and both are long over. A
- * cluster's own moves are such orders, and so is the start of the run. */
+/* Returns whether only a fault or another order can produce `cause`, although both were long
+ * over when the order started. A cluster's own moves and the start of the run count as orders. */
 static bool blames_what_is_over(const struct oracle_run *oracle, const struct order *order,
                                 uint32_t cause)
 {
@@ -303,8 +311,8 @@ static bool blames_what_is_over(const struct oracle_run *oracle, const struct or
            (cause_rows[cause].class == CLASS_FAULT || calm_later(order->stirred_at, 0) < since);
 }
 
-/* An order that had the world to itself blames no damage, unless something can have done that, and no
- * trouble that is long over. */
+/* Checks the cause that an order reports if no fault or other order overlapped it. The order
+ * must not report damage that nothing can have caused, or a disturbance that is long over. */
 static void judge_excuse(struct oracle_run *oracle, const struct order *order,
                          const struct record *end)
 {
@@ -385,7 +393,7 @@ static void take_end(void *context, const struct record *record)
     judge_excuse(oracle, order, record);
 }
 
-/* ---- ends ---- */
+/* ---- overdue orders ---- */
 
 static void take_progress(void *context, const struct record *record)
 {
@@ -399,7 +407,8 @@ static void take_own_move(void *context, const struct record *record)
     ((struct state *)oracle->state)->own_move_at = record->time;
 }
 
-/* A link says itself when it is cut, whoever has done that. */
+/* Notes a change of a link's state. The link records every change, whether or not a fault caused
+ * it. */
 static void take_link_state(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -416,6 +425,7 @@ static void take_member(void *context, const struct record *record)
     state->has_quarantined |= said->state == PHASE_QUARANTINED;
 }
 
+/* Returns how long the order may take. */
 static sim_time time_for(const struct oracle_run *oracle, const struct order *order)
 {
     const struct scenario_item *item = item_of(oracle, order);
@@ -431,8 +441,9 @@ static sim_time time_for(const struct oracle_run *oracle, const struct order *or
     return waits + calm_time_for_order(oracle->scenario, item);
 }
 
-/* Without `live-merge`, the deletion of a snapshot lasts until the VM is off. One whose VM finds no
- * node goes on where that starts next. */
+/* Returns whether the order deletes a snapshot and has to wait for its merge. Without
+ * `live-merge` it waits until the VM is off. If the VM finds no node, the deletion continues
+ * where the VM starts next. */
 static bool waits_to_merge(const struct oracle_run *oracle, const struct order *order)
 {
     if (!action_is(item_of(oracle, order), delete_snapshot) || order->vm == SIM_NONE) {
@@ -443,14 +454,15 @@ static bool waits_to_merge(const struct oracle_run *oracle, const struct order *
                : (order->evidence & WAITED) != 0;
 }
 
-/* No end of a fault brings room. */
+/* Returns whether the order's VM is stopped and lacks storage space, which the end of a fault
+ * does not provide. */
 static bool waits_for_room(const struct oracle_run *oracle, const struct order *order)
 {
     return order->vm != SIM_NONE && touches_lacks_room(oracle, order->vm) &&
            !instances_running(oracle, order->vm);
 }
 
-/* The oldest order under way that has to end, or NULL. */
+/* Returns the oldest order in progress that is required to end, or NULL. */
 static const struct order *oldest_owed(const struct oracle_run *oracle)
 {
     const struct order *oldest = NULL;
@@ -460,7 +472,8 @@ static const struct order *oldest_owed(const struct oracle_run *oracle)
     return oldest;
 }
 
-/* When the orders under way are overdue. One may wait for another, so their times add up. */
+/* Returns when the orders in progress become overdue, or SIM_NEVER. One order may wait for
+ * another, so their time limits add up. */
 static sim_time due_at(const struct oracle_run *oracle)
 {
     const struct state *state = oracle->state;

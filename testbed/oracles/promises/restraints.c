@@ -1,9 +1,9 @@
-/* testbed/oracles/promises/restraints.c - the part of the oracle `bystander` that judges a VM which
- * runs, but not as it should.
+/* testbed/oracles/promises/restraints.c - the part of the oracle `bystander` that checks that a
+ * running VM is not left restricted.
  *
- *  R1. What an operation puts on a VM goes with the operation: a throttle, the dirty log, and a hold
- *      on its writes or on its dynamic memory.
- *  R2. A VM that goes on at another host announces its addresses there. */
+ *  R1. The restrictions that an operation puts on a VM end with the operation: a throttle, the
+ *      dirty log, and a hold on the VM's writes or on its dynamic memory.
+ *  R2. A VM that resumes on another host announces its addresses there. */
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_vms.h"
 #include "testbed/oracles/trackers/calm.h"
@@ -25,13 +25,13 @@ static const char *const words[RESTRAINTS] = {
 };
 
 struct bond {
-    int64_t instance; /* 0: none has it */
+    int64_t instance; /* The instance that has the restriction, or 0. */
     sim_time since;
 };
 
 struct restrained {
     struct bond bonds[RESTRAINTS];
-    uint32_t node; /* where it ran last */
+    uint32_t node; /* The node on which the VM ran last. */
     sim_time resumed_at, harvested_at;
 };
 
@@ -40,6 +40,7 @@ static struct restrained *restrained_of(const struct oracle_run *oracle, uint32_
     return (struct restrained *)oracle->state + vm;
 }
 
+/* Turns a restriction on or off for the record's instance. */
 static void set(const struct oracle_run *oracle, const struct record *record,
                 enum restraint restraint, bool is_on)
 {
@@ -54,7 +55,8 @@ static void set(const struct oracle_run *oracle, const struct record *record,
 static void take_throttle(void *context, const struct record *record)
 {
     const struct vm_throttled_fields *said = record_fields(record);
-    set(context, record, THROTTLED, said->permille < 1000); /* a fault gives all back at its end */
+    /* A fault restores the full speed when it ends. */
+    set(context, record, THROTTLED, said->permille < 1000);
 }
 
 static void take_log(void *context, const struct record *record)
@@ -105,7 +107,9 @@ static void take_runs(void *context, const struct record *record)
     restrained->resumed_at = record->time;
 }
 
-/* When the VM has to be free of it. A cluster's own migration is no order, but it reads the log. */
+/* Returns the deadline for lifting the restriction, or SIM_NEVER. Each read of the dirty log
+ * extends the deadline, because a migration that the cluster starts itself does not count as an
+ * order. */
 static sim_time due_at(const struct oracle_run *oracle, uint32_t vm, enum restraint restraint)
 {
     const struct restrained *restrained = restrained_of(oracle, vm);

@@ -12,8 +12,8 @@ struct file_name {
     uint32_t volume;
     const char *path;
     enum { FILE_UNKNOWN, FILE_THERE, FILE_GONE } state;
-    uint32_t orders;   /* under way; one that has failed counts for ever (F3) */
-    bool is_contested; /* since the last time that there were none */
+    uint32_t orders;   /* The orders in progress. A failed order stays counted (F3). */
+    bool is_contested; /* Orders have overlapped since `orders` was last 0. */
 };
 
 static void keep_volume(void *volume, struct scenario_part part)
@@ -23,7 +23,8 @@ static void keep_volume(void *volume, struct scenario_part part)
     }
 }
 
-/* NULL if the order has no such key. */
+/* Returns the entry for the path in the order's `key`, creating it if necessary. Returns NULL if
+ * the order has no such key or names no volume. */
 static struct file_name *name_of(struct standing_files *files, const struct oracle_run *oracle,
                                  const struct scenario_item *order, const char *key)
 {
@@ -52,7 +53,8 @@ static bool is_folder_of(const struct file_name *folder, const struct file_name 
     return strncmp(folder->path, name->path, length) == 0 && name->path[length] == '/';
 }
 
-/* Whether the file may have another path too, or change without an order that names it. */
+/* Returns whether the file may also have another path, or may change without an order that names
+ * it. */
 static bool is_ambiguous(const struct standing_files *files, const struct oracle_run *oracle,
                          const struct file_name *name)
 {
@@ -79,6 +81,8 @@ void standing_files_start(struct standing_files *files, const struct oracle_run 
     }
 }
 
+/* Updates a path's state at the end of an order. `is_there` says whether the file exists if the
+ * order succeeded. */
 static void settle(struct file_name *name, const struct record *end, bool is_there)
 {
     bool is_refused = order_terms_is_refusal(end);
@@ -103,7 +107,7 @@ void standing_files_end(struct standing_files *files, struct oracle_run *oracle,
     bool puts = action_is(order, put_file);
     if (!puts && !name->is_contested && name->state != FILE_UNKNOWN && !files->is_forgotten &&
         !damage_on_place(oracle, (struct scenario_part){SCENARIO_VOLUME, name->volume})) {
-        /* The folder of a new name may be what is missing. */
+        /* For a rename, "not found" may refer to the destination's folder. */
         bool misses_it = order_terms_result(end).cause == CAUSE_NOT_FOUND &&
                          (to == NULL || (strchr(to->path, '/') == NULL && !to->is_contested));
         bool is_there = name->state == FILE_THERE;

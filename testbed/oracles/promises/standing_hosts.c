@@ -1,10 +1,10 @@
 /* testbed/oracles/promises/standing_hosts.c - the part of the oracle `orders` that judges what hosts
  * promise when they stop and start.
  *
- *  N1. A VM that its host has saved goes on from that memory, unless a fault or an order about it
- *      comes between.
- *  N2. A node that a patch calls patched has been off since that patch began. A patch that
- *      succeeds has patched each node that it has not left out.
+ *  N1. A VM that its host has saved resumes from that memory, unless a fault or an order for the
+ *      VM intervenes.
+ *  N2. A node that a patch reports as patched has been powered off at some time since that patch
+ *      began. A successful patch has patched every node that it has not left out.
  *  N3. Until the first fault, a cluster boots no VM while one of its `start-after` is switched off.
  *  N4. A cluster leaves a VM failed only after more than `restarts` failures in one `restart-period`.
  *  N5. In its first period it restarts in place no more often during one stay on a node, unless a
@@ -23,10 +23,10 @@
 #include "vm/vm_records.h"
 #include "words/power_state.h"
 
-#define NEWS_NS SIM_S /* until every member knows that a VM is off */
+#define NEWS_NS SIM_S /* The time allowed for every member to learn that a VM is off. */
 
 struct vm_times {
-    sim_time saved_at, offline_at; /* 0 once it runs again */
+    sim_time saved_at, offline_at; /* Both are reset to 0 when the VM runs again. */
 };
 
 /* An epoch of a VM that has begun because its guest had failed. */
@@ -37,8 +37,8 @@ struct failure {
 
 struct vm_failures {
     const struct failure *last;
-    sim_time gone_at;  /* its last instance */
-    sim_time first_at; /* the instance was gone that failed first */
+    sim_time gone_at;  /* When the VM's latest instance ended. */
+    sim_time first_at; /* When the first failed instance ended. */
     int64_t count, in_place, booted_epoch, failed_epoch;
     uint32_t owner;   /* The origin of the node that owns the VM. */
     int64_t on_owner; /* The restarts in place since the VM came to that node. */
@@ -51,8 +51,8 @@ struct state {
     int64_t *unpatched_by; /* by node: the request of a patch that is not done with it; or 0 */
     int64_t *begun_by;  /* by node: the request of the last patch that did more than wait for it */
     sim_time *off_at;   /* by node: when it last lost power */
-    sim_time fault_at;  /* when the latest started or stopped */
-    sim_time *patch_at; /* by item: when it began */
+    sim_time fault_at;  /* When a fault last started or stopped. */
+    sim_time *patch_at; /* By item: when the patch began. */
 };
 
 static struct state *state_of(const void *oracle)
@@ -65,7 +65,7 @@ static void take_fault(void *context, const struct record *record)
     state_of(context)->fault_at = record->time;
 }
 
-/* ---- N1 ---- */
+/* ---- saved VMs (N1) ---- */
 
 static void take_saved(void *context, const struct record *record)
 {
@@ -98,9 +98,10 @@ static void take_runs(void *context, const struct record *record)
     }
 }
 
-/* ---- N2 ---- */
+/* ---- patches (N2) ---- */
 
-/* To pull a machine's plug is as good as a fault. */
+/* Notes the start of a patch. An order that acts like a fault, such as cutting a machine's
+ * power, is counted as a fault. */
 static void take_start(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -155,7 +156,7 @@ static void take_patch_step(void *context, const struct record *record)
     }
 }
 
-/* ---- N3 ---- */
+/* ---- start order (N3) ---- */
 
 static void take_offline(void *context, const struct record *record)
 {
@@ -163,7 +164,8 @@ static void take_offline(void *context, const struct record *record)
     state_of(context)->vms[said->vm].offline_at = record->time;
 }
 
-/* A power-on may overtake the order to stop it. */
+/* Returns whether the VM still has an instance that has run. This happens when a power-on
+ * overtakes the order to stop the VM. */
 static bool is_still_there(const struct oracle_run *oracle, uint32_t vm)
 {
     const struct vm_instances *all = instances_of(oracle, vm);
@@ -194,7 +196,7 @@ static void take_boots(void *context, const struct record *record)
     }
 }
 
-/* ---- N4, N5 ---- */
+/* ---- restart limits (N4, N5) ---- */
 
 static void take_clock(void *context, const struct record *record)
 {
@@ -226,12 +228,14 @@ static void take_owned(void *context, const struct record *record)
         vm->failed_epoch = said->online != 0 ? said->epoch : 0;
         vm->first_at = vm->count++ == 0 ? vm->gone_at : vm->first_at;
     } else {
-        vm->booted_epoch = said->epoch; /* it may run without a boot */
+        vm->booted_epoch = said->epoch; /* The VM may run in this epoch without booting. */
     }
 }
 
-/* An owner counts a failure after the instance is gone, and before the epoch begins. Its clock runs
- * at least half as fast as true time. A later owner repeats the verdict in an epoch of its own. */
+/* Checks that a VM that is left failed has used up its restarts (N4). The owner counts a failure
+ * between the end of the instance and the start of the next epoch, by a clock that runs at least
+ * half as fast as true time. A later owner repeats the verdict in a new epoch; that repetition
+ * is ignored. */
 static void take_given_up(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -254,7 +258,9 @@ static void take_given_up(void *context, const struct record *record)
                  oracle_vm_name(oracle, (uint32_t)said->vm));
 }
 
-/* A restart in place takes one epoch, and a move at least two. No clock runs twice as fast as true time. */
+/* Checks that a VM does not restart in place too often (N5). A restart in place advances the
+ * epoch by one, and a move by at least two. Only half of the period is checked, which is safe
+ * because no clock runs twice as fast as true time. */
 static void take_restart(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;

@@ -1,8 +1,9 @@
-/* testbed/oracles/promises/standing_orders.c - the part of the oracle `orders` that judges what a success
- * promises for the time after it, until another order takes that back.
+/* testbed/oracles/promises/standing_orders.c - the part of the oracle `orders` that checks that
+ * the effect of a successful order lasts until another order reverses it.
  *
- *  S1. A VM that was switched off stays off, and one that was paused does not go on. In a cluster the
- *      order ends when the database has it, and the VM may run until that has reached its owner.
+ *  S1. A VM that was switched off stays off, and a VM that was paused stays paused. In a cluster
+ *      the order ends when it is in the database, and the VM may run until its owner has seen
+ *      the change.
  *  S2. A node that was resumed, also by a return, is not left paused.
  *  S3. A VM has the snapshots that were taken and not deleted, and no others.
  *  S4. A VM of a cluster runs only on its possible owners.
@@ -26,19 +27,21 @@
 #define ANY_NUMBER (INT64_MAX / 2)
 
 struct vm_promises {
-    const struct scenario_item *stopped_by; /* S1; NULL: it may run */
-    uint32_t orders;                        /* under way that may start it */
-    bool is_contested;                      /* there was more than one of them at once */
-    bool is_needed;                         /* by a VM that was switched on: it promises no more */
-    bool owner_knows;                       /* that it is to be off */
-    int64_t fewest, most;                   /* snapshots */
+    /* The order that keeps the VM stopped (S1), or NULL if the VM may run. */
+    const struct scenario_item *stopped_by;
+    uint32_t orders;   /* The number of orders in progress that may start the VM. */
+    bool is_contested; /* Several such orders have overlapped. */
+    bool is_needed;    /* A VM that depends on this VM was switched on, so S1 no longer applies. */
+    bool owner_knows;  /* The VM's owner has learned that the VM is to be off. */
+    int64_t fewest, most; /* The bounds on the number of snapshots (S3). */
 };
 
 struct node_promises {
     const struct scenario_item *resumed_by;
-    uint32_t pausing; /* orders under way that may pause it */
+    uint32_t pausing; /* The number of orders in progress that may pause the node. */
     uint32_t resuming;
-    bool is_contested; /* one that may pause it began while it was being resumed */
+    /* An order that may pause the node began while the node was being resumed. */
+    bool is_contested;
 };
 
 struct state {
@@ -62,7 +65,7 @@ static bool is_power(const struct scenario_item *item, enum scenario_power_verb 
     return item->kind == SCENARIO_POWER && item->action.power.verb == verb;
 }
 
-/* ---- S4 ---- */
+/* ---- possible owners (S4) ---- */
 
 static void judge_owner(struct oracle_run *oracle, const struct instance *instance, sim_time now)
 {
@@ -79,7 +82,7 @@ static void judge_owner(struct oracle_run *oracle, const struct instance *instan
     }
 }
 
-/* ---- S1 ---- */
+/* ---- stopped VMs (S1) ---- */
 
 static void start_for_vm(struct vm_promises *vm, const struct scenario_item *item)
 {
@@ -90,7 +93,8 @@ static void start_for_vm(struct vm_promises *vm, const struct scenario_item *ite
     }
 }
 
-/* An order that may start the VM may start those that it needs. */
+/* Exempts from S1 all VMs that this VM depends on, recursively, because an order that starts the
+ * VM may start them too. */
 static void release_needed(const struct oracle_run *oracle, uint32_t index)
 {
     const struct scenario_vm *vm = &oracle->scenario->vms[index];
@@ -135,7 +139,7 @@ static void take_runs(void *context, const struct record *record)
     bool is_paused = is_power(vm->stopped_by, SCENARIO_PAUSE);
     if (!is_paused && !vm->owner_knows &&
         scenario_vm_on(oracle->scenario, instance->vm, instance->node)->cluster != SIM_NONE) {
-        return; /* it still has to stop */
+        return; /* The owner has yet to stop the VM. */
     }
     if ((!is_paused || instance->ran) &&
         !oracle_excuses(oracle, EXCUSE_OWN_SOFTWARE, touches_is_handled(oracle, instance->vm))) {
@@ -152,7 +156,8 @@ static void take_offline(void *context, const struct record *record)
     promises_of(context, (uint32_t)said->vm)->owner_knows = true;
 }
 
-/* A reboot starts a VM that is off, too. */
+/* Lifts S1 for the VMs that a reboot fault targets, because a reboot also starts a VM that is
+ * off. */
 static void take_fault(void *context, const struct record *record)
 {
     const struct fault_starts_fields *said = record_fields(record);
@@ -165,7 +170,7 @@ static void take_fault(void *context, const struct record *record)
     }
 }
 
-/* ---- S2 ---- */
+/* ---- resumed nodes (S2) ---- */
 
 static void keep_node(void *node, struct scenario_part part)
 {
@@ -194,7 +199,7 @@ static void start_for_node(struct node_promises *node, const struct scenario_ite
     }
 }
 
-/* ---- S3 ---- */
+/* ---- snapshot counts (S3) ---- */
 
 static void count_at_start(struct vm_promises *vm, const struct scenario_item *item)
 {
@@ -239,7 +244,8 @@ static void take_snapshots(void *context, const struct record *record)
 
 /* ---- orders ---- */
 
-/* A forced quorum may take back what the cluster had promised. */
+/* Disables S1, S2 and S5 for the rest of the run, because a forced quorum may undo changes that
+ * the cluster had committed. */
 static void forget_all(const struct oracle_run *oracle)
 {
     const struct state *state = oracle->state;
@@ -299,7 +305,8 @@ static void take_end(void *context, const struct record *record)
     }
 }
 
-/* When what was ordered has to be so. */
+/* Returns the deadline by which all successful orders must have taken effect, or SIM_NEVER until
+ * the faults have healed. */
 static sim_time due_at(const struct oracle_run *oracle)
 {
     const struct calm *calm = calm_of(oracle);

@@ -1,8 +1,8 @@
-/* testbed/oracles/promises/standing_refusals.c - the part of the oracle `orders` that holds a refusal
- * to its word: the order has no effect, neither before it is refused nor after.
+/* testbed/oracles/promises/standing_refusals.c - the part of the oracle `orders` that checks
+ * that a refused order has no effect, either before or after the refusal.
  *
- * Each effect here comes only from an order. It must not show on a node or a VM if all orders that
- * could have caused it there were refused. */
+ * Only an order can cause the effects listed here. An effect must not occur on a node or a VM if
+ * all orders that could have caused it there were refused. */
 #include "cluster/groups/groups_records.h"
 #include "cluster/replica/replica_records.h"
 #include "testbed/language/action.h"
@@ -16,7 +16,7 @@ enum effect { EVICTED, PAUSED, WENT_BACK, FAILED_OVER, EFFECTS };
 
 static const struct {
     enum scenario_part_kind subject;
-    uint32_t traits; /* of the orders that cause it */
+    uint32_t traits; /* The traits of the orders that can cause the effect. */
     const char *phrase;
 } effects[EFFECTS] = {
     [EVICTED] = {SCENARIO_NODE, ACTION_EVICTS, "was evicted"},
@@ -26,11 +26,11 @@ static const struct {
     [FAILED_OVER] = {SCENARIO_VM, ACTION_OF_REPLICA, "failed over"},
 };
 
-/* Of one effect on one subject. */
+/* The state of one effect on one node or VM. */
 struct account {
     uint32_t causes; /* orders that have begun and were not refused */
     const struct scenario_item *refused;
-    bool has_shown; /* since the first order began */
+    bool has_shown; /* The effect has occurred since the first such order began. */
 };
 
 struct state {
@@ -73,7 +73,8 @@ static void note_part(void *context, struct scenario_part part)
     naming->names_it |= scenario_same_part(part, naming->subject);
 }
 
-/* An order for a whole cluster names no node, and may reach any. */
+/* Returns whether the order may affect `subject`. An order that names no part of that kind, such
+ * as an order for a whole cluster, may affect any of them. */
 static bool may_reach(const struct scenario_item *order, struct scenario_part subject)
 {
     struct naming naming = {.subject = subject};
@@ -117,6 +118,8 @@ static void take_end(void *context, const struct record *record)
 
 /* ---- effects ---- */
 
+/* Notes that an effect has occurred, and checks that some order that was not refused explains
+ * it. */
 static void show(struct oracle_run *oracle, enum effect effect, uint32_t subject, sim_time now)
 {
     if (subject < subject_count(oracle->scenario, effect)) {

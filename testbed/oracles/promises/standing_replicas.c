@@ -1,10 +1,12 @@
-/* testbed/oracles/promises/standing_replicas.c - the part of the oracle `orders` that judges replication, an
- * order without an end.
+/* testbed/oracles/promises/standing_replicas.c - the part of the oracle `orders` that checks
+ * that replication continues as it was ordered.
  *
- *  P1. Once the world has healed, the changes of a VM that runs reach its replica again, unless its
- *      status says that it waits for an administrator.
- *  P2. A VM that an unplanned failover has started twice runs once again when its two nodes can talk.
- *  P3. A primary that was paused completes no cycle until another order about its replica or its disks. */
+ *  P1. Once all faults have healed, the changes of a running VM reach its replica again, unless
+ *      its replication status says that it waits for an administrator.
+ *  P2. If an unplanned failover has left a VM running on two nodes, one instance stops once the
+ *      nodes can communicate.
+ *  P3. After replication is paused at the primary, no cycle completes until there is another
+ *      order for the VM's replica or disks. */
 #include "cluster/replica/replica_records.h"
 #include "rt/reason.h"
 #include "testbed/language/action.h"
@@ -23,11 +25,11 @@
 #include <string.h>
 
 struct sender {
-    const struct scenario_item
-        *pause; /* P3, at the first site: the latest such order, if it came alone */
+    /* The latest pause order, if no other order overlapped it (P3). Only for site 0. */
+    const struct scenario_item *pause;
     bool is_paused;
     bool is_known;
-    bool lacks_room; /* an error since its last cycle has said so */
+    bool lacks_room; /* An error since the last cycle has reported a lack of space. */
     enum replica_state state;
     sim_time sends_since, cycled_at;
     char why[RECORD_TEXT_MAX + 1];
@@ -99,7 +101,8 @@ static void take_error(void *context, const struct record *record)
     sender_of(context, said->vm, said->site)->lacks_room |= said->cause == CAUSE_NO_SPACE;
 }
 
-/* Two and a half of its longest interval, and at least the patience of the world. */
+/* Returns the time limit for P1 and P2: 2.5 times the VM's replication interval, but at least
+ * calm_patience. With `at_any_site`, the longer of the two sites' intervals counts. */
 static sim_time limit_of(const struct scenario *scenario, uint32_t vm, bool at_any_site)
 {
     const struct scenario_replica *replica = &scenario->vms[vm].replica;
@@ -108,8 +111,8 @@ static sim_time limit_of(const struct scenario *scenario, uint32_t vm, bool at_a
     return calm_later(every / 2 * 5, calm_patience(scenario));
 }
 
-/* An error may last if replication has never worked, if a site lacks room, or if the disks of the
- * sites can differ. */
+/* Returns whether the sender has an error that may persist until an administrator acts. That is
+ * so if replication has never worked, if a site lacks space, or if the sites' disks can differ. */
 static bool may_need_help(const struct oracle_run *oracle, uint32_t vm, const struct sender *sender)
 {
 
@@ -117,7 +120,7 @@ static bool may_need_help(const struct oracle_run *oracle, uint32_t vm, const st
                                                     oracle->scenario->vms[vm].layout != NULL);
 }
 
-/* P1: since when the replica is owed a cycle, or SIM_NEVER. */
+/* Returns the time since which the sender is required to complete a cycle (P1), or SIM_NEVER. */
 static sim_time owed_since(const struct oracle_run *oracle, const struct instance *instance,
                            const struct sender *sender)
 {
@@ -148,12 +151,12 @@ static bool can_talk(const struct oracle_run *oracle, uint32_t node, uint32_t ot
            !calm_is_stopped(oracle, (struct scenario_part){SCENARIO_NODE, other});
 }
 
-/* What a replicated VM is owed now. */
+/* What P1 or P2 currently requires of a replicated VM. */
 struct debt {
     const struct instance *running[2];
-    const struct sender *sender; /* NULL: it runs twice */
-    bool has_cycled;             /* since it is owed that */
-    sim_time due;                /* SIM_NEVER: nothing */
+    const struct sender *sender; /* NULL if the VM runs twice (P2). */
+    bool has_cycled;             /* A cycle has completed since the requirement began. */
+    sim_time due;                /* The deadline, or SIM_NEVER if nothing is required. */
 };
 
 static struct debt debt_of(const struct oracle_run *oracle, uint32_t vm)
@@ -197,7 +200,8 @@ static bool waits(const struct oracle_run *oracle, sim_time now)
     return false;
 }
 
-/* The totals of links have come, so it is known whether one was full. */
+/* Checks P1 and P2 at the end of the run. The link totals have been recorded by then, so it is
+ * known whether a link was saturated. */
 static void take_totals(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;

@@ -1,10 +1,10 @@
-/* testbed/oracles/promises/standing_snapshots.c - the part of the oracle `orders` that follows each
- * VM's tree of snapshots by what its orders have reported.
+/* testbed/oracles/promises/standing_snapshots.c - the part of the oracle `orders` that tracks
+ * each VM's snapshot tree from the results of its orders.
  *
  *  P1. No order is refused for the lack of a snapshot that was taken and not deleted.
- *  P2. No order succeeds with one that was deleted.
- *  P3. The tree is unknown from the moment that two of these orders overlap, one of them fails or
- *      repeats, or the VM gets other files. */
+ *  P2. No order succeeds on a snapshot that was deleted.
+ *  P3. A VM's tree becomes unknown when two snapshot orders overlap, when such an order fails or
+ *      repeats, or when the VM's files are replaced. */
 #include "cluster/snapshots/snapshots_records.h"
 #include "testbed/language/action.h"
 #include "testbed/language/run_records.h"
@@ -23,7 +23,7 @@ struct taken {
 
 struct snapshot_tree {
     struct taken *all;
-    struct taken *present; /* last taken or applied */
+    struct taken *present; /* The snapshot that was last taken or applied. */
     bool is_busy, is_unknown;
 };
 
@@ -32,7 +32,8 @@ static struct snapshot_tree *tree_of(const struct oracle_run *oracle, uint32_t v
     return (struct snapshot_tree *)oracle->state + vm;
 }
 
-/* Without a name, the nearest from which the VM descends. NULL if there is none. */
+/* Returns the existing snapshot with this name, or the nearest existing ancestor of the VM's
+ * state if `name` is empty. Returns NULL if there is none. */
 static struct taken *find(const struct snapshot_tree *tree, const char *name)
 {
     bool is_named = name[0] != '\0';
@@ -43,7 +44,7 @@ static struct taken *find(const struct snapshot_tree *tree, const char *name)
     return each;
 }
 
-/* NULL is the root above all. */
+/* Marks `root` and its descendants as deleted, or all snapshots if `root` is NULL. */
 static void delete_subtree(const struct snapshot_tree *tree, const struct taken *root)
 {
     for (struct taken *each = tree->all; each != NULL; each = each->next) {
@@ -55,7 +56,8 @@ static void delete_subtree(const struct snapshot_tree *tree, const struct taken 
     }
 }
 
-/* False if the order names a snapshot that is not there. */
+/* Applies a successful order to the tree. Returns false if the order refers to a snapshot that
+ * does not exist. */
 static bool follow(struct snapshot_tree *tree, const struct scenario_item *order,
                    struct arena *arena)
 {

@@ -4,10 +4,10 @@
 #include "testbed/oracles/replica/replica_checks.h"
 #include "testbed/oracles/trackers/damage.h"
 
-/* Of each site of each VM. */
+/* The last cuts that one site has received and merged for one VM. */
 struct cuts {
     int64_t received, merged;
-    bool is_promised; /* it has acknowledged `received`, and no order has taken that back */
+    bool is_promised; /* The site has acknowledged `received`, and no order has undone that. */
 };
 
 static struct cuts *cuts_of(const struct oracle_run *oracle, const struct record *record)
@@ -33,8 +33,9 @@ static void take_merged(void *context, const struct record *record)
     cuts_of(context, record)->merged = said->cut;
 }
 
-/* A replica that finds its copy of a cut damaged falls back to the cut before, or to none. Its sender
- * then repairs that, so no later check would notice. */
+/* Checks that a replica does not give up an acknowledged cut. A replica that finds its copy of a
+ * cut damaged falls back to the previous cut, or to none. The sender then repairs the replica,
+ * so no later check would notice the loss. */
 static void take_received(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -52,7 +53,8 @@ static void take_received(void *context, const struct record *record)
     cuts->received = said->cut;
 }
 
-/* It may have a later cut, which it had made durable and not yet acknowledged. */
+/* Checks that a restarted replica still has its last acknowledged cut. It may have a later cut
+ * that was durable but not yet acknowledged. */
 static void take_opened(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;

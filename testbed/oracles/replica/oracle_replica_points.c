@@ -34,7 +34,8 @@ static void take_checked(void *context, const struct record *record)
     replica_check_medium(context, record, REPLICA_BEFORE_BOOT);
 }
 
-/* Only a test copy is a guest and no part of the scenario. */
+/* Fails the oracle if a test copy reads wrong data. Test copies are the only guests that are not
+ * parts of the scenario. */
 static void take_wrong_read(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -49,7 +50,8 @@ static void take_wrong_read(void *context, const struct record *record)
     }
 }
 
-/* The state says, by VM, whether the timeline has damaged one of its points. */
+/* Notes that the timeline has damaged one of the VM's recovery points. The oracle's state is one
+ * such flag per VM. */
 static void take_damaged(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;

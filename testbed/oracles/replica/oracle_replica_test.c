@@ -1,5 +1,5 @@
-/* testbed/oracles/replica/oracle_replica_test.c - a test failover leaves the replica alone. That it leaves
- * the primary alone is judged by "blocks". */
+/* testbed/oracles/replica/oracle_replica_test.c - a test failover does not change the replica.
+ * The oracle `blocks` checks that it does not change the primary. */
 #include "testbed/oracles/replica/replica_checks.h"
 
 static void take_checked(void *context, const struct record *record)

@@ -1,7 +1,7 @@
 /* testbed/oracles/replica/oracle_replica_waits.c - production never waits for the replica.
  *
- * It judges VMs whose own storage nothing disturbs: they never leave local disks, and no fault or power
- * action of the scenario names them, their node or its disks. */
+ * The oracle judges only VMs whose own storage is undisturbed: they always stay on local disks,
+ * and no fault or power action of the scenario names them, their node or its disks. */
 #include "testbed/language/scenario_layout.h"
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_storage.h"
@@ -50,8 +50,8 @@ static bool is_left_alone(const struct scenario *scenario, uint32_t vm, uint32_t
     return alone;
 }
 
-/* A stall that began on a troubled host may end on another. The state is, for each VM, when it last
- * left such a host. */
+/* Notes when a VM last left a disturbed host, because a stall that began there may end on
+ * another host. The oracle's state is one such time per VM. */
 static void take_gone(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -70,7 +70,7 @@ static void take_stall(void *context, const struct record *record)
     char figure[REPORT_FIGURE_BYTES];
     uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
     if (vm == SIM_NONE || oracle->scenario->vms[vm].replica.site_count == 0 || said->failed != 0) {
-        return; /* with failed requests it did not wait, but was refused */
+        return; /* If requests failed, the VM got errors instead of waiting. */
     }
     const struct vm_instances *all = instances_of(oracle, vm);
     const sim_time *left_trouble = oracle->state;

@@ -6,7 +6,8 @@
 #include "testbed/language/replica_truth.h"
 #include "testbed/oracles/oracle.h"
 
-/* Judges a record replica.checked, if it is of that occasion and no disk has lied. */
+/* Judges a replica.checked record if it is for `occasion`, unless a fault may have silently
+ * damaged the VM's data. */
 void replica_check_medium(struct oracle_run *oracle, const struct record *record,
                           enum replica_occasion occasion);
 

@@ -1,5 +1,6 @@
-/* testbed/oracles/storage/oracle_fences.c - reservations keep other nodes from writing, as the witnesses
- * of LUNs saw it (san/disk/lun_witness.h); and file servers do, by the order in which writes landed. */
+/* testbed/oracles/storage/oracle_fences.c - fenced nodes cannot write. LUN reservations are
+ * judged from the LUN witnesses (san/disk/lun_witness.h), and file servers from the order in
+ * which writes landed. */
 #include "cluster/shares/shares_records.h"
 #include "testbed/language/run_records.h"
 #include "testbed/language/scenario_layout.h"
@@ -53,7 +54,8 @@ static bool runs_on(const struct vm_instances *instances, int64_t node)
     return false;
 }
 
-/* Two instances that run are a matter for `one-instance`. */
+/* Checks that no other node writes to a VM's file after the node that runs the VM. If both nodes
+ * run the VM, `one-instance` reports that instead. */
 static void take_writer(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;

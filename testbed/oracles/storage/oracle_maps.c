@@ -1,6 +1,8 @@
-/* testbed/oracles/storage/oracle_maps.c - the maps that nodes have of files stay true (csv.h C2).
+/* testbed/oracles/storage/oracle_maps.c - the block maps that nodes hold for files stay valid
+ * (csv.h C2).
  *
- * A fenced node cannot use a map, not even one that it gets later from an answer that was on its way. */
+ * The maps of a fenced node are ignored, because the node cannot use them. That includes a map
+ * from a reply that was still in flight when the node was fenced. */
 #include "cluster/members/members_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "testbed/language/run_records.h"
@@ -24,7 +26,9 @@ struct volume_maps {
 };
 
 struct standing {
-    int64_t version; /* of the newest word on it: a leader that hung may repeat an older one */
+    /* The version of the newest membership record. A leader that hung may repeat an older
+     * record. */
+    int64_t version;
     bool is_fenced;
 };
 
@@ -94,6 +98,7 @@ static void take_changed(void *context, const struct record *record)
                  held != NULL ? oracle_node_name(oracle, held->node) : "");
 }
 
+/* Removes the node's extents with this handle, or all its extents for ANY_HANDLE. */
 static void forget(const struct oracle_run *oracle, uint32_t node, int64_t handle)
 {
     const struct state *state = oracle->state;

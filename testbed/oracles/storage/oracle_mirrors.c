@@ -15,7 +15,8 @@ static void take_checked(void *context, const struct record *record)
     }
 }
 
-/* P6 */
+/* Checks that a mirror is online only with at least half of its pool's drives
+ * (cluster/pool/pool.h, P6). */
 static void take_health(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;

@@ -1,7 +1,8 @@
 /* testbed/oracles/storage/oracle_moved_disks.c - a disk that moves keeps its content.
  *
- * A node that hung in a move and has lost the VM meanwhile still takes its copy to be equal, while
- * the new owner writes to the original. That node cannot switch, so its copy is not judged. */
+ * A node that hung during a move and has lost the VM meanwhile still believes that its copy
+ * equals the original, while the new owner writes to the original. That node cannot switch to
+ * the copy, so the copy is not judged. */
 #include "cluster/disks/disks_records.h"
 #include "cluster/groups/groups_records.h"
 #include "testbed/language/scenario_machines.h"

@@ -1,5 +1,6 @@
-/* testbed/oracles/storage/oracle_one_coordinator.c - a volume is mounted only after its last coordinator has
- * stopped with nothing in doubt, or after the array has seen that one's key end (csv.h C1). */
+/* testbed/oracles/storage/oracle_one_coordinator.c - a volume is mounted only after its previous
+ * coordinator has stopped with no request in doubt, or after the array has removed that
+ * coordinator's reservation key (csv.h C1). */
 #include "cluster/members/members.h"
 #include "cluster/storage/lun_keys.h"
 #include "cluster/volumes/csv_records.h"
@@ -8,15 +9,16 @@
 #include "testbed/language/scenario_places.h"
 #include "testbed/oracles/oracle.h"
 
-/* By LUN. */
+/* The latest mount of a volume. The oracle's state is an array of these, indexed by LUN. */
 struct mount {
     int64_t epoch;
     uint32_t node;
-    uint64_t key;                /* 0: nothing of the coordinator can land any more */
-    uint64_t ended[MEMBERS_MAX]; /* the last key of each member that has ended */
+    uint64_t key; /* The coordinator's reservation key, or 0 once none of its writes can land. */
+    uint64_t ended[MEMBERS_MAX]; /* For each member, its highest key that the array has removed. */
 };
 
-/* NULL for a mirror, which the oracle `mirrors` judges. */
+/* Returns the mount state of the record's volume, or NULL for a mirror, which the oracle
+ * `mirrors` judges. */
 static struct mount *mount_of(const struct oracle_run *oracle, const struct record *record)
 {
     struct mount *mounts = oracle->state;

@@ -10,11 +10,14 @@
 #include "testbed/language/scenario_shares.h"
 #include "testbed/language/scenario_storage.h"
 
-#define ENDLESS_NS  (3600 * SIM_S)
-#define PAUSED_NS   (300 * SIM_S) /* a VM that waits longer for its disks may be turned off */
-#define INSTANT_NS  (100 * SIM_MS)
-#define UNHEARD_NS  (5 * SIM_S)  /* an end that has forgotten its connection tells nobody */
-#define TAKEOVER_NS (10 * SIM_S) /* until a node has found another way to its storage */
+#define ENDLESS_NS (3600 * SIM_S)
+/* A VM that waits longer than this for its disks may be turned off. */
+#define PAUSED_NS  (300 * SIM_S)
+#define INSTANT_NS (100 * SIM_MS)
+/* The extra delay of a half-open connection, whose peer is not notified. */
+#define UNHEARD_NS (5 * SIM_S)
+/* The time that a node needs to find another path to its storage. */
+#define TAKEOVER_NS (10 * SIM_S)
 
 enum weight { DELAYS, FAILS_REQUESTS, COSTS_MEMORY };
 
@@ -41,12 +44,14 @@ static bool concerns_only_arrays(const struct scenario *scenario,
                                                       : count > 0 && fault->cut.count == 0;
 }
 
+/* Returns whether the call fails with a network error. */
 static bool is_of_network(enum call_name call)
 {
     return call_table[call].error == RT_REFUSED || call_table[call].error == RT_RESET ||
            call_table[call].error == RT_UNREACHABLE;
 }
 
+/* Returns the worst effect that the fault kind `kind` of this item may have on a VM. */
 static enum weight weight_of(const struct scenario *scenario, const struct scenario_item *item,
                              enum fault_kind kind)
 {
@@ -79,7 +84,8 @@ static enum weight weight_of(const struct scenario *scenario, const struct scena
     }
 }
 
-/* How long it can hold a message or a request up. What it has delayed stays so after its end. */
+/* Returns how long the fault can delay a message or a request. Added latency counts too, because
+ * it still affects messages after the fault has ended. */
 static sim_time delay_of(const struct scenario_fault *fault)
 {
     sim_time delay = fault->for_ns != QUANTITY_ABSENT ? fault->for_ns
@@ -109,7 +115,8 @@ void burden_add_fault(struct burden *burden, const struct scenario *scenario,
     burden->node_delays_ns += concerns_only_arrays(scenario, what) ? 0 : delay_of(what);
 }
 
-/* E2. Paths that time out late leave the requests too little time for another. */
+/* Returns whether the delays may make disk requests time out (E2). With a long path timeout any
+ * delay may do so, because too little time is left to try another path. */
 static bool outlasts_requests(const struct burden *burden, const struct scenario *scenario)
 {
     sim_time timeout = ENDLESS_NS;
@@ -124,7 +131,8 @@ static bool outlasts_requests(const struct burden *burden, const struct scenario
     return outlasts;
 }
 
-/* E4 */
+/* Returns whether the delays may fail the VM's requests on a soft mount, or restart the VM on an
+ * SMB share (E4). */
 static bool outlasts_shares(const struct burden *burden, const struct scenario *scenario,
                             const struct scenario_vm *vm)
 {
@@ -146,7 +154,8 @@ static bool outlasts_shares(const struct burden *burden, const struct scenario *
     return outlasts;
 }
 
-/* E5. After the fault a node needs a path and a coordinator again. */
+/* Returns whether the delays may exceed the `pause-limit` of one of the cluster's volumes (E5).
+ * This includes the time that a node needs after the fault to regain a path and a coordinator. */
 static bool outlasts_volumes(const struct burden *burden, const struct scenario *scenario,
                              uint32_t cluster)
 {

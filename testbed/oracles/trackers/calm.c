@@ -1,4 +1,5 @@
-/* testbed/oracles/trackers/calm.c - counts the faults, stopped machines and orders of the moment. */
+/* testbed/oracles/trackers/calm.c - counts the active faults, stopped machines and running
+ * orders. */
 #include "testbed/oracles/trackers/calm.h"
 
 #include "cluster/members/members_records.h"
@@ -22,20 +23,25 @@
 #include "testbed/spare/spare_waits.h"
 #include "words/power_state.h"
 
-#define PATIENCE_NS       (45 * SIM_S)
-#define ARRAY_PATIENCE_NS (150 * SIM_S) /* initiators log in again, and old requests time out */
-#define DEVICE_STATE_KIB  16384         /* the room for it in the file of a snapshot's memory */
-#define METADATA_KIB      4096          /* of an empty volume */
+#define PATIENCE_NS (45 * SIM_S)
+/* Initiators need time to log in again, and old requests to time out. */
+#define ARRAY_PATIENCE_NS (150 * SIM_S)
+#define DEVICE_STATE_KIB  16384 /* The room for device state in a snapshot's memory file. */
+#define METADATA_KIB      4096  /* The metadata of an empty volume. */
 #define BUSY_NS           (30 * SIM_S)
-#define LONG_QUEUES_PER_S 10           /* a queue is long if it takes 100 ms */
-#define LULL_NS           (2 * SIM_S)  /* a shorter one does not end a time of load */
-#define LOST_REPLY_NS     (30 * SIM_S) /* until an initiator aborts the command */
-#define CLAIMED_NS        (65 * SIM_S) /* neighbours keep a false ARP entry, and then ask again */
-/* TCP's first timeout, and the shortest that node software has for a connection. */
+#define LONG_QUEUES_PER_S 10          /* A queue is long if it takes 100 ms to drain. */
+#define LULL_NS           (2 * SIM_S) /* A shorter gap does not end a busy period. */
+/* The time until an initiator aborts a command whose reply is lost. */
+#define LOST_REPLY_NS (30 * SIM_S)
+/* How long neighbours keep a false ARP entry before they ask again. */
+#define CLAIMED_NS (65 * SIM_S)
+/* A round trip of this length reaches TCP's first timeout, which is also the shortest connection
+ * timeout of node software. */
 #define ROUND_TRIP_NS_MAX SIM_S
 #define SHORT_FRAME_BITS  512
 
-/* C3, of a disk, a link or a line. The flags come with its totals. */
+/* The busy periods of a disk, a link or a line (C3). The flags are set from its totals record at
+ * the end of the run. */
 struct load {
     struct calm_span *spans;
     bool is_busy, has_queue;
@@ -48,12 +54,14 @@ struct stopped {
 
 struct state {
     struct calm calm;
-    bool *acts; /* by item */
+    bool *acts; /* For each timeline item: whether the fault or order is active. */
     struct stopped *stopped;
-    uint64_t *quarantined;      /* by cluster: a bit for each member */
-    bool *is_offline;           /* by volume */
-    struct load *disks, *wires; /* one array: disks, links, lines */
-    bool may_have_failed_over;  /* until then no guest waits for the disks of a replica */
+    uint64_t *quarantined; /* For each cluster: a bit for each quarantined member. */
+    bool *is_offline;      /* For each volume: whether its mirror is offline. */
+    /* Both point into one array that holds the disks, then the links, then the lines. */
+    struct load *disks, *wires;
+    /* A failover has been ordered. Before that, no guest waits for a replica's disks. */
+    bool may_have_failed_over;
 };
 
 const struct calm *calm_of(const struct oracle_run *oracle)
@@ -66,6 +74,8 @@ bool calm_has_healed(const struct calm *calm)
     return calm->faults == 0 && calm->stopped == 0 && calm->kept_offline_at != SIM_NEVER;
 }
 
+/* Returns whether the fault can block a host's work. Faults of VMs, faults of time and memory
+ * pressure cannot. */
 static bool hinders_hosts(const struct scenario_fault *fault)
 {
     bool is_of_host = false, hinders = false;
@@ -152,7 +162,7 @@ sim_time calm_aftermath(const struct scenario_item *fault)
            (values[FAULT_LOST_REPLIES] != QUANTITY_ABSENT ? LOST_REPLY_NS : 0);
 }
 
-/* A round trip crosses four links, or a line twice. */
+/* A round trip crosses four links, or crosses a line twice. */
 bool calm_is_distant(const struct oracle_run *oracle, const struct record *record)
 {
     const struct scenario *scenario = oracle->scenario;
@@ -185,7 +195,7 @@ sim_time calm_patience(const struct scenario *scenario)
     return scenario->san_count > 0 ? ARRAY_PATIENCE_NS : PATIENCE_NS;
 }
 
-/* At most, in all snapshots that the timeline takes. */
+/* Returns an upper bound on the memory and device state that all snapshots of the timeline save. */
 static int64_t saved_kibibytes(const struct scenario *scenario)
 {
     int64_t kibibytes = 0;
@@ -232,7 +242,7 @@ sim_time calm_time_for_order(const struct scenario *scenario, const struct scena
                                : spare_time_to_copy(scenario, index, rate_bps));
 }
 
-/* ---- C3 ---- */
+/* ---- delays that load explains (C3) ---- */
 
 static uint32_t load_count(const struct scenario *scenario)
 {
@@ -257,13 +267,15 @@ struct calm_span **calm_add_span(struct arena *arena, struct calm_span **at, sim
     return at;
 }
 
-/* The times in which one VM was held up. */
+/* The union of the periods in which load delayed one VM. */
 struct sum {
     struct arena *arena;
     struct calm_span *spans;
     enum calm_delay delay;
 };
 
+/* If the load can explain this kind of delay, adds its busy periods of at least `shortest_ns` to
+ * `sum`, each extended by BUSY_NS at both ends. */
 static void add_load(struct sum *sum, const struct load *load, sim_time shortest_ns)
 {
     bool counts = load->is_busy && (sum->delay == CALM_OF_COPIES || load->has_queue);
@@ -275,6 +287,7 @@ static void add_load(struct sum *sum, const struct load *load, sim_time shortest
     }
 }
 
+/* Adds the busy periods of the drives, links and lines that the VM uses at one site. */
 static void add_site(struct sum *sum, const struct scenario *scenario, const struct state *state,
                      const struct scenario_vm *vm)
 {
@@ -345,6 +358,7 @@ static void disturb_until(struct state *state, sim_time until)
     state->calm.struck_at = calm_later(state->calm.struck_at, until);
 }
 
+/* Marks the item as active or inactive, and updates `*count` if that is a change. */
 static void set_acts(struct state *state, uint32_t item, bool acts, uint32_t *count)
 {
     if (state->acts[item] != acts) {
@@ -425,7 +439,8 @@ static uint32_t cluster_of(const struct oracle_run *oracle, const struct record 
     return oracle->scenario->nodes[oracle_index(oracle, record->origin, SCENARIO_NODE)].cluster;
 }
 
-/* C2 */
+/* Updates `kept_offline_at`, and disturbs the world, when a mirror begins or ceases to be
+ * offline during a quarantine (C2). */
 static void review_mirrors(const struct oracle_run *oracle, sim_time now)
 {
     struct state *state = oracle->state;
@@ -480,7 +495,7 @@ static void take_timeout(void *context, const struct record *record)
     }
 }
 
-/* NULL for hardware that the scenario does not name. */
+/* Returns the load of the record's origin, or NULL for hardware that the scenario does not name. */
 static struct load *load_of(const struct oracle_run *oracle, const struct record *record)
 {
     const struct state *state = oracle->state;
@@ -491,14 +506,16 @@ static struct load *load_of(const struct oracle_run *oracle, const struct record
                                         : NULL;
 }
 
-/* Long enough for requests to time out, and for a twentieth of the run. */
+/* Returns whether the busy time is long enough for requests to time out, and is at least a
+ * twentieth of the run. */
 static bool is_long(sim_time busy_ns, sim_time run_ns)
 {
     return busy_ns >= calm_later(BUSY_NS, run_ns / 20);
 }
 
-/* Nine tenths of its rate for a whole second. That alone harms nobody: what is dropped disturbs the
- * world at that time (C1). But frames may also wait for long, in a queue or behind other classes. */
+/* Marks a link or line as overloaded if it reached nine tenths of its rate for a whole second,
+ * and frames may have waited long in a queue or behind other traffic classes. A high rate alone
+ * does no harm, and a dropped frame already disturbs the world when it is dropped (C1). */
 static void take_link_totals(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -524,7 +541,8 @@ static void take_disk_totals(void *context, const struct record *record)
 {
     const struct disk_totals_fields *said = record_fields(record);
     struct load *load = load_of(context, record);
-    int64_t weight = ((const struct oracle_run *)context)->scenario->divisor; /* of a request */
+    /* The number of requests that one request stands for. */
+    int64_t weight = ((const struct oracle_run *)context)->scenario->divisor;
     sim_time each_ns = said->busy / (((said->reads + said->writes) * weight) + said->flushes + 1);
     if (load != NULL) {
         load->is_busy = is_long(said->busy, record->time);

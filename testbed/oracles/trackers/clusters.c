@@ -8,7 +8,7 @@
 
 struct assumptions {
     uint64_t generations[RAFT_NODES_MAX];
-    struct host_pause *pauses; /* by member */
+    struct host_pause *pauses; /* The pause state of each member. */
 };
 
 bool clusters_origin(const struct oracle_run *oracle, const struct record *record,
@@ -39,7 +39,7 @@ bool clusters_forced_apart(const struct oracle_run *oracle, uint32_t node, uint3
            generations[scenario_member_of(cluster, other)];
 }
 
-/* NULL for a node outside of a cluster. */
+/* Returns the node's pause state, or NULL for a node outside of a cluster. */
 static struct host_pause *pause_of(const struct oracle_run *oracle, uint32_t node)
 {
     const struct assumptions *all = oracle_state_of(oracle, &clusters_tracker);

@@ -1,5 +1,5 @@
-/* testbed/oracles/trackers/clusters.h - what the oracles of clusters share: whose record it is, and which of
- * a cluster's assumptions the scenario breaks. */
+/* testbed/oracles/trackers/clusters.h - what the oracles of clusters share: which member a
+ * record comes from, and which of a cluster's assumptions the scenario breaks. */
 #ifndef ORRERY_TESTBED_ORACLES_CLUSTERS_H
 #define ORRERY_TESTBED_ORACLES_CLUSTERS_H
 
@@ -12,14 +12,16 @@ struct cluster_origin {
     const struct scenario_cluster *cluster;
     uint32_t index, node, member;
 };
-/* False if the record is not from a node of a cluster, or if the cluster promises nothing because
- * the disk of its witness has lost or falsified what it had confirmed. */
+/* Finds the cluster and member that a record comes from. Returns false if the origin is not a
+ * node of a cluster, or if the cluster guarantees nothing because its witness disk has lost or
+ * falsified acknowledged writes. */
 bool clusters_origin(const struct oracle_run *oracle, const struct record *record,
                      struct cluster_origin *out);
-/* Whether a forced quorum has split two nodes of a cluster, and they have not met since. Each side
- * may then run the same VM: the administrator has vouched that the other side is down. */
+/* Returns whether a forced quorum has split two nodes of a cluster, and they have not rejoined
+ * since. Each side may then run the same VM, because the administrator has asserted that the
+ * other side is down. */
 bool clusters_forced_apart(const struct oracle_run *oracle, uint32_t node, uint32_t other);
-/* Whether the node is a member that is to get no VMs. */
+/* Returns whether the node is a paused cluster member, which must receive no VMs. */
 bool clusters_is_paused(const struct oracle_run *oracle, uint32_t node);
 
 #endif

@@ -19,11 +19,12 @@
 #define DAMAGED_FLOWS 64u
 
 struct state {
-    uint64_t damaged[DAMAGED_FLOWS]; /* flows whose payload a fault changed behind the checksums */
-    uint32_t damaged_count;          /* beyond the array: nobody knows which */
+    /* The flows whose payload a fault changed without failing a checksum. */
+    uint64_t damaged[DAMAGED_FLOWS];
+    uint32_t damaged_count; /* If this exceeds DAMAGED_FLOWS, every flow counts as damaged. */
     bool has_any;
-    bool *lied;    /* by disk (O4) */
-    bool *changed; /* by array: a fault changed data on their way there or back (O5) */
+    bool *lied;    /* For each disk: whether it has lost or falsified data (O4). */
+    bool *changed; /* For each array: whether a fault changed data in transit to or from it (O5). */
 };
 
 bool damage_in_flow(const struct oracle_run *oracle, uint64_t flow)
@@ -47,7 +48,8 @@ bool damage_has_lied(const struct oracle_run *oracle, uint32_t drive)
     return ((const struct state *)oracle_state_of(oracle, &damage_tracker))->lied[drive];
 }
 
-/* O4, O5. What nodes send to each other's drives has no digests. */
+/* Returns whether the drive has lied (O4) or, unless `only_by_lies`, may hold data that was
+ * corrupted in transit (O5). Traffic between the nodes of a pool has no digests. */
 static bool is_damaged(const struct oracle_run *oracle, uint32_t drive, bool only_by_lies)
 {
     const struct state *state = oracle_state_of(oracle, &damage_tracker);
@@ -68,6 +70,8 @@ bool damage_on_place(const struct oracle_run *oracle, struct scenario_part place
     return is;
 }
 
+/* Returns whether the VM, a replica of it or a witness of their clusters uses the drive. A VM
+ * that an order copies or replaces depends on every drive. */
 static bool depends_on(const struct scenario *scenario, uint32_t vm, uint32_t drive)
 {
     bool does = false;
@@ -85,6 +89,8 @@ static bool depends_on(const struct scenario *scenario, uint32_t vm, uint32_t dr
     return does;
 }
 
+/* Returns whether the VM depends on a damaged drive. For SIM_NONE, returns whether any drive is
+ * damaged. */
 static bool reaches(const struct oracle_run *oracle, uint32_t vm, bool only_by_lies)
 {
     const struct state *state = oracle_state_of(oracle, &damage_tracker);
@@ -122,7 +128,7 @@ enum oracle damage_judge_of(const struct oracle_run *oracle, uint32_t vm, uint32
 
 /* ---- records --------------------------------------------------------------------------------- */
 
-/* Arrays whose data may have been in a frame on that link. */
+/* Marks as changed every array whose data may have been in a frame on this link or line. */
 static void change_arrays(struct oracle_run *oracle, struct scenario_part wire)
 {
     struct state *state = oracle->state;

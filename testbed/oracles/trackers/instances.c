@@ -18,7 +18,7 @@
 
 struct state {
     struct vm_instances *vms;
-    uint32_t *targets; /* by item of the timeline */
+    uint32_t *targets; /* The destination node of each timeline item. */
 };
 
 const struct vm_instances *instances_of(const struct oracle_run *oracle, uint32_t vm)
@@ -67,6 +67,7 @@ const struct instance *instance_of(const struct oracle_run *oracle, const struct
 
 /* ---- records --------------------------------------------------------------------------------- */
 
+/* Returns the instance that a VM's record refers to, or NULL. */
 static void *find_own(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;

@@ -1,5 +1,5 @@
-/* testbed/oracles/trackers/instances.h - the tracker of instances: which exist of each VM, where, and how
- * far their hand-over is. */
+/* testbed/oracles/trackers/instances.h - tracks the instances of each VM, their nodes, and the
+ * progress of their handovers. */
 #ifndef ORRERY_TESTBED_INSTANCES_H
 #define ORRERY_TESTBED_INSTANCES_H
 
@@ -11,32 +11,38 @@ struct instance {
     uint32_t vm, node;
     sim_time created_at;
     bool running, ran;
-    bool is_loaded; /* it goes on from the memory of another */
-    bool boots;     /* its cluster has switched it on */
-    bool given;     /* its node has passed the commit point with it */
-    bool prepared;  /* its node holds it for its source's word */
-    bool discarded; /* its node has said that it will never run it */
-    int64_t from;   /* the instance whose state it has; 0: none that can be compared */
-    int64_t clocks[RECORD_VALUES_MAX]; /* of a PC: its last pc.clocks; the first is 0 before */
+    bool is_loaded; /* The instance continues from the memory of another instance. */
+    bool boots;     /* The cluster has powered the instance on. */
+    bool given;     /* The instance's node has passed the commit point of the handover. */
+    bool prepared;  /* The node holds the instance and waits for the source's decision. */
+    bool discarded; /* The node has declared that it will never run the instance. */
+    int64_t from;   /* The instance whose state was loaded, or 0 if none can be compared. */
+    /* The values of a PC guest's last pc.clocks record. Until there is one, clocks[0] is 0. */
+    int64_t clocks[RECORD_VALUES_MAX];
 };
 
 struct vm_instances {
     struct instance *items;
     uint32_t count, capacity;
-    /* By site: the unplanned failover that began the life of the VM there, or 0. A planned one
-     * begins none here, for it must never make two instances. */
+    /* For each site: the request of the unplanned failover that began the VM's incarnation
+     * ("life") there, or 0. A planned failover continues the same incarnation, because it must
+     * never produce two instances. */
     int64_t lives[SCENARIO_SITES_MAX];
     int64_t handed_over;
 };
 
 const struct vm_instances *instances_of(const struct oracle_run *oracle, uint32_t vm);
 bool instances_running(const struct oracle_run *oracle, uint32_t vm);
+/* Returns the incarnation that the instance belongs to: the entry of `lives` for its site. */
 int64_t instance_life(const struct oracle_run *oracle, const struct instance *instance);
-/* NULL if there is none, as in a recording that begins later. */
+/* Returns the VM's instance with this number, or NULL if it is unknown, as in a recording that
+ * begins after its creation. */
 const struct instance *instances_find(const struct oracle_run *oracle, uint32_t vm, int64_t number);
-/* The same for a record whose origin is a VM and whose first value is an instance. */
+/* Like instances_find, for a record whose origin is a VM and whose first value is an instance
+ * number. */
 const struct instance *instance_of(const struct oracle_run *oracle, const struct record *record);
-/* The node that a migration of the timeline goes to; SIM_NONE before its drain has chosen. */
+/* Returns the destination node of a migration of the timeline, or SIM_NONE if its drain has not
+ * chosen one yet. */
 uint32_t instances_target(const struct oracle_run *oracle, uint32_t item);
 
 #endif

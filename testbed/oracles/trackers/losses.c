@@ -15,7 +15,7 @@
 #define LOSSES_MAX 32U
 
 struct answer {
-    uint32_t events, node; /* for which it was given */
+    uint32_t events, node; /* The event count and the node for which this cached answer is valid. */
     sim_time detection;
 };
 
@@ -23,18 +23,22 @@ struct state {
     struct spare_loss losses[LOSSES_MAX];
     struct spare spare;
     uint32_t events;
-    sim_time now, lost_at, shortest_gap; /* between two losses */
-    uint32_t *members;                   /* by cluster; 0 unless it is sure of its quorum */
-    struct answer *answers;              /* by VM */
+    /* `shortest_gap` is the shortest time between two losses. */
+    sim_time now, lost_at, shortest_gap;
+    /* For each cluster: the set of remaining members, or 0 if quorum is uncertain. */
+    uint32_t *members;
+    struct answer *answers; /* The cached result of losses_spare for each VM. */
 };
 
+/* Computes the result of losses_spare, without the cache. */
 static sim_time time_to_do_without(const struct state *state, const struct scenario_vm *vm,
                                    uint32_t node)
 {
     const struct scenario *scenario = state->spare.scenario;
     uint32_t members = vm->cluster != SIM_NONE ? state->members[vm->cluster] : 0;
     struct spare_loss losses[LOSSES_MAX];
-    struct spare others = {scenario, losses, .was_whole = true}; /* its own node may be back */
+    /* May omit the VM's own node, which may be back. */
+    struct spare others = {scenario, losses, .was_whole = true};
     for (const struct spare_loss *each = state->losses; each < state->losses + state->spare.count;
          each++) {
         losses[others.count] = *each;
@@ -74,7 +78,8 @@ sim_time losses_spare(const struct oracle_run *oracle, uint32_t vm, uint32_t nod
     return answer->detection;
 }
 
-/* A cluster has to form first, but the copies of a mirror are equal from the start. */
+/* Records the loss of a part. A loss before clusters have formed disables the tracker, except
+ * for a pool drive, because the copies of a mirror are equal from the start. */
 static void add(void *context, struct scenario_part part)
 {
     struct state *state = context;
@@ -87,7 +92,9 @@ static void add(void *context, struct scenario_part part)
     }
 }
 
-/* An election that meets a second loss may outlast the leases. */
+/* Counts a loss event and recomputes the remaining members of each cluster. Quorum is uncertain
+ * if losses follow each other closely, because an election that a second loss interrupts may
+ * outlast the leases. */
 static void count_members(struct state *state)
 {
     const struct scenario *scenario = state->spare.scenario;
@@ -119,10 +126,10 @@ static void take_start(void *context, const struct record *record)
     } else if (action_is(item, replace_disk) || action_is(item, storage_maintenance)) {
         order_terms_parts(item, add, state);
     } else {
+        /* Any harm from an unbind shows up as lost frames. */
         state->spare.was_whole &= !order_terms_is_order(item) || order_terms_vm(item) != SIM_NONE ||
                                   action_has(item, ACTION_KEEPS_VMS_RUNNING) ||
-                                  action_is(item, patch) ||
-                                  action_is(item, unbind); /* its harm shows in lost frames */
+                                  action_is(item, patch) || action_is(item, unbind);
         return;
     }
     count_members(state);

@@ -1,14 +1,17 @@
-/* testbed/oracles/trackers/losses.h - the tracker of the VMs that can spare all that has failed so far.
+/* testbed/oracles/trackers/losses.h - tracks which VMs can do without all parts that have failed
+ * so far.
  *
- * It holds while every trouble of the run has been the plain loss of a part (spare.h), or its reboot by a patch. Parts that have
- * come back still count as lost, because they may not have caught up. */
+ * The tracker applies only while every disruption of the run has been the plain loss of a part
+ * (spare.h), or a reboot by a patch. Parts that have come back still count as lost, because they
+ * may not have caught up. */
 #ifndef ORRERY_TESTBED_LOSSES_H
 #define ORRERY_TESTBED_LOSSES_H
 
 #include "testbed/oracles/oracle.h"
 
-/* How long the VM may have to wait on this node until other parts have taken over. 0 if it needs one
- * that is lost, or if its settings do not let it wait for so long. */
+/* Returns how long the VM may have to wait on this node until other parts have taken over.
+ * Returns 0 if the VM needs a lost part, if its timeouts are too short for that wait, if nothing
+ * is lost, or if the tracker no longer applies. */
 sim_time losses_spare(const struct oracle_run *oracle, uint32_t vm, uint32_t node);
 
 #endif

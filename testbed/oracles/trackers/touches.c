@@ -1,4 +1,5 @@
-/* testbed/oracles/trackers/touches.c - notes the troubles of each part, and adds them up for a VM. */
+/* testbed/oracles/trackers/touches.c - records the troubles (faults and other disruptions) of
+ * each part, and combines them for a VM. */
 #include "testbed/oracles/trackers/touches.h"
 
 #include "cluster/groups/groups_records.h"
@@ -30,63 +31,71 @@
 #include <string.h>
 
 struct trouble {
-    uint32_t count; /* that act now */
-    sim_time last;  /* when one began or ended */
+    uint32_t count; /* The number of troubles that are active now. */
+    sim_time last;  /* When a trouble last began or ended. */
 };
 
 struct node_troubles {
     struct trouble own, links;
     bool is_evicted;
-    bool had_last_vote;    /* T2: when its trouble began */
-    bool is_parted;        /* T2: from its only partner */
-    sim_time stopped_at;   /* last; 0: never */
-    sim_time timed_out_at; /* T9: likewise */
+    bool had_last_vote;    /* The node may have held a decisive vote when its trouble began (T2). */
+    bool is_parted;        /* The node is cut off from the other node of a two-node cluster (T2). */
+    sim_time stopped_at;   /* When the node last stopped, or 0 if it never has. */
+    sim_time timed_out_at; /* When a long round trip last caused a timeout (T9), or 0. */
 };
 
 struct vm_troubles {
     struct trouble own, orders;
-    sim_time carried_at; /* the last trouble where it ran before, or while it was exposed */
-    bool is_half_replaced, lacks_room; /* T5 */
-    uint32_t node;                     /* where it ran last */
-    uint64_t episode;                  /* to which it is exposed */
+    /* The last trouble at the VM's previous node, or during an earlier exposure. */
+    sim_time carried_at;
+    /* An import has failed; the VM has found its storage full (T5). */
+    bool is_half_replaced, lacks_room;
+    uint32_t node;    /* The node on which the VM ran last. */
+    uint64_t episode; /* The number of the series of troubles to which the VM is exposed (T4). */
     sim_time exposed_at;
-    bool is_stuck_afar; /* T9 */
-    int64_t handled;    /* T8: the instance, or 0 */
+    bool is_stuck_afar; /* The VM is paused because of long round trips (T9). */
+    int64_t handled;    /* The instance that a user's own service has changed (T8), or 0. */
 };
 
 struct state {
     struct trouble any, wires;
-    struct trouble unfit; /* of links, by no fault: a frame is dropped */
-    uint64_t episode;     /* counts the times that trouble began after a calm */
-    struct burden burden; /* of this episode */
-    sim_time before_at;   /* the last trouble of the one before */
+    struct trouble unfit; /* Frames that links drop without any fault. */
+    /* Numbers the series of troubles. A new series begins after a settled period. */
+    uint64_t episode;
+    struct burden burden; /* The combined effect of the current series. */
+    sim_time before_at;   /* The time of the last trouble of the previous series. */
     struct node_troubles *nodes;
     struct vm_troubles *vms;
     struct trouble *arrays, *clients, *lines;
-    const struct node_troubles **coordinators; /* by volume: who mounted it last */
-    bool *acts;                                /* by item */
+    const struct node_troubles **coordinators; /* For each volume: the node that mounted it last. */
+    bool *acts;                                /* For each timeline item: whether it is active. */
 };
 
-/* A trouble begins (1), ends (-1), or is over at once (0). */
+/* A change of a trouble. `by` is 1 if the trouble begins, -1 if it ends, and 0 if it is
+ * instantaneous. */
 struct change {
     const struct oracle_run *oracle;
     sim_time now;
     int by;
-    bool is_weighed; /* T6: the burden has it already. Any other may do anything */
+    /* The burden already accounts for the trouble (T6). If not, it may do any harm. */
+    bool is_weighed;
 };
 
+/* Returns when the trouble last changed, or SIM_NEVER while it is active. */
 static sim_time last_of(struct trouble trouble)
 {
     return trouble.count > 0 ? SIM_NEVER : trouble.last;
 }
 
+/* Returns whether the trouble is active or ended within the last TOUCHES_ECHO_NS. */
 static bool is_recent(struct trouble trouble, sim_time now)
 {
     return last_of(trouble) >= now - TOUCHES_ECHO_NS;
 }
 
-/* ---- what reaches a VM ---- */
+/* ---- the troubles that affect a VM ---- */
 
+/* Returns the time of the last trouble of any line in the bit set `lines`. */
 static sim_time last_of_lines(const struct scenario *scenario, const struct state *state,
                               uint64_t lines)
 {
@@ -97,7 +106,7 @@ static sim_time last_of_lines(const struct scenario *scenario, const struct stat
     return last;
 }
 
-/* T2 */
+/* Returns when the cluster's voters last had more trouble than the cluster must tolerate (T2). */
 static sim_time last_of_cluster(const struct scenario *scenario, const struct state *state,
                                 const struct scenario_cluster *cluster)
 {
@@ -125,7 +134,8 @@ static sim_time last_of_cluster(const struct scenario *scenario, const struct st
     return bears_one ? second : newest;
 }
 
-/* Each node of a pool may have a copy, or be the coordinator. */
+/* Returns the time of the last trouble of any member or its links. This matters for a pool,
+ * where each node may hold a copy or be the coordinator. */
 static sim_time last_of_members(const struct state *state, const struct scenario_cluster *cluster)
 {
     sim_time last = CALM_LONG_AGO;
@@ -136,6 +146,8 @@ static sim_time last_of_members(const struct state *state, const struct scenario
     return last;
 }
 
+/* Returns the time of the last trouble of anything that the VM depends on when it runs on `node`
+ * (T1, T2). With `may_spare`, the loss of parts that the VM can do without is ignored (T7). */
 static sim_time last_of_surroundings(const struct oracle_run *oracle, const struct state *state,
                                      uint32_t index, uint32_t node, bool may_spare)
 {
@@ -166,8 +178,8 @@ static sim_time last_of_surroundings(const struct oracle_run *oracle, const stru
         }
     }
     last = needs_wires ? calm_later(last, last_of(state->wires)) : last;
-    if (may_spare && last > last_of(state->unfit) &&
-        losses_spare(oracle, index, node) > 0) { /* T7 */
+    /* The VM can do without the lost parts (T7). */
+    if (may_spare && last > last_of(state->unfit) && losses_spare(oracle, index, node) > 0) {
         last = last_of(state->unfit);
     }
     last = needs_wires ? calm_later(last, last_of(state->nodes[node].links)) : last;
@@ -186,7 +198,7 @@ sim_time touches_last(const struct oracle_run *oracle, uint32_t index)
     sim_time settled_at = calm_later(vm->exposed_at + TOUCHES_ECHO_NS, vm->carried_at);
     if (exposed > settled_at && !is_subject && instances_running(oracle, index) &&
         scenario_vm_on(oracle->scenario, index, vm->node)->cluster != SIM_NONE) {
-        exposed = settled_at; /* T4 */
+        exposed = settled_at; /* The exposure of a running cluster VM ends early (T4). */
     }
     return calm_later(
         calm_later(last_of(vm->own), last_of_surroundings(oracle, state, index, vm->node, true)),
@@ -282,7 +294,8 @@ static void apply(struct trouble *trouble, struct change change)
     trouble->last = calm_later(trouble->last, change.now);
 }
 
-/* Before a trouble of the world begins. Returns what its episode has brought so far. */
+/* Starts a new series of troubles if the world has been settled, and returns the burden of the
+ * current series. Call it before a trouble of the world is applied. */
 static struct burden *join_episode(const struct oracle_run *oracle, sim_time now)
 {
     struct state *state = oracle->state;
@@ -299,6 +312,7 @@ static struct burden *join_episode(const struct oracle_run *oracle, sim_time now
     return &state->burden;
 }
 
+/* Applies the change to one part's trouble, and to the totals and the burden of the whole world. */
 static void apply_to_world(struct trouble *trouble, struct change change)
 {
     struct state *state = change.oracle->state;
@@ -310,7 +324,8 @@ static void apply_to_world(struct trouble *trouble, struct change change)
     apply(trouble, change);
 }
 
-/* T2 */
+/* Returns whether a dynamic quorum without a witness may depend on this node, because troubles
+ * have left fewer than two other nodes healthy (T2). */
 static bool may_have_last_vote(struct change change, uint32_t node)
 {
     const struct scenario *scenario = change.oracle->scenario;
@@ -348,6 +363,7 @@ static void touch_machine(struct change change, struct scenario_part part, bool 
     }
 }
 
+/* Applies the struct change in `context` to the trouble that tracks `part`. */
 static void touch(void *context, struct scenario_part part)
 {
     struct change change = *(const struct change *)context;
@@ -412,6 +428,8 @@ static void touch_with_fault(struct change change, const struct scenario_fault *
     touch_machine(change, fault->claims, true);
 }
 
+/* Returns whether the fault may make calls or allocations of the node's cluster service fail or
+ * hang. */
 static bool strikes_service(const struct scenario_item *item, struct scenario_part node)
 {
     const struct scenario_fault *fault = &item->action.fault;
@@ -424,12 +442,14 @@ static bool strikes_service(const struct scenario_item *item, struct scenario_pa
                        : fault->value[FAULT_FAILED_ALLOCATIONS] != QUANTITY_ABSENT);
 }
 
+/* Returns whether the link is a target of the item's fault. */
 static bool strikes_link(const struct scenario_item *item, uint32_t link)
 {
     return fault_has_part(&item->action.fault.links, (struct scenario_part){SCENARIO_LINK, link});
 }
 
-/* By the fault of `item`, or by one that acts, unless that also strikes the link `spared`. */
+/* Returns whether `link` is a target of the fault of `item` or of an active fault. Faults that
+ * also affect the link `spared` do not count. */
 static bool is_struck(const struct oracle_run *oracle, const struct scenario_item *item,
                       uint32_t link, uint32_t spared)
 {
@@ -443,8 +463,9 @@ static bool is_struck(const struct oracle_run *oracle, const struct scenario_ite
     return is;
 }
 
-/* Some of those faults together strike every link with heartbeats for the partner, and spare
- * another, which may lead to the witness. */
+/* Returns whether the node may be cut off from its partner and still reach the witness. That is
+ * so if some of the active faults and that of `item` together affect all of the node's heartbeat
+ * links to the partner, but not some other link. */
 static bool is_parted(const struct oracle_run *oracle, const struct scenario_item *item,
                       struct scenario_part node, struct scenario_part partner)
 {
@@ -465,7 +486,8 @@ static bool is_parted(const struct oracle_run *oracle, const struct scenario_ite
     return is;
 }
 
-/* T2. What keeps one of two nodes from its heartbeats is a partition between them. */
+/* In each two-node cluster, also touches the partner of a node whose heartbeats the fault
+ * blocks, because that amounts to a partition between the two (T2). */
 static void touch_partner(struct change change, const struct scenario_item *item)
 {
     const struct scenario *scenario = change.oracle->scenario;
@@ -491,7 +513,8 @@ static void touch_partner(struct change change, const struct scenario_item *item
     }
 }
 
-/* T2 */
+/* Touches a whole cluster if the fault affects a member's link before the first heartbeats (T2),
+ * unless the cluster only pauses VMs without quorum. */
 static void touch_unformed(struct change change, const struct scenario_fault *fault)
 {
     const struct scenario *scenario = change.oracle->scenario;
@@ -510,7 +533,8 @@ static void touch_unformed(struct change change, const struct scenario_fault *fa
 
 /* ---- records ---- */
 
-/* Whether the record is the first to say so of its item. */
+/* Records that the item has started or ended. Returns false if that was already known, or if
+ * `item` is SIM_NONE. */
 static bool is_news(const struct oracle_run *oracle, uint32_t item, bool starts)
 {
     const struct state *state = oracle->state;
@@ -521,6 +545,7 @@ static bool is_news(const struct oracle_run *oracle, uint32_t item, bool starts)
     return true;
 }
 
+/* Returns whether the fault targets machines, and all of them are VMs. */
 static bool is_of_vms(const struct scenario_fault *fault)
 {
     bool is = fault->machines.count > 0;
@@ -557,6 +582,7 @@ static void take_fault_stop(void *context, const struct record *record)
     change_fault(context, record, false);
 }
 
+/* Exposes the VM to the current series of troubles, if one is in progress (T4). */
 static void expose(struct state *state, uint32_t vm, sim_time now)
 {
     if (is_recent(state->any, now)) {
@@ -565,7 +591,8 @@ static void expose(struct state *state, uint32_t vm, sim_time now)
     }
 }
 
-/* T3, T4 */
+/* Applies the start or end of an order to the VM that it names and, for a failover, to the VM's
+ * LUN group (T3, T4). */
 static void order_vm(struct change change, const struct scenario_item *item, uint32_t vm)
 {
     const struct scenario *scenario = change.oracle->scenario;
@@ -582,7 +609,8 @@ static void order_vm(struct change change, const struct scenario_item *item, uin
     }
 }
 
-/* T5. An import that is interrupted leaves disks that fail all requests, until the next succeeds. */
+/* Keeps the VM touched after a failed import, and releases it after a successful one (T5). An
+ * interrupted import leaves disks that fail all requests. */
 static void end_import(struct vm_troubles *vm, const struct record *end)
 {
     bool is_half_replaced =
@@ -591,6 +619,7 @@ static void end_import(struct vm_troubles *vm, const struct record *end)
     vm->is_half_replaced = is_half_replaced;
 }
 
+/* If `part` is a volume, makes each VM that uses it a subject of the order (T4). */
 static void order_part(void *context, struct scenario_part part)
 {
     const struct change *change = context;
@@ -604,6 +633,7 @@ static void order_part(void *context, struct scenario_part part)
     }
 }
 
+/* Ends the trouble of an evicted node that has joined its cluster again. */
 static void rejoin(void *context, struct scenario_part node)
 {
     struct change change = *(const struct change *)context;
@@ -663,7 +693,8 @@ static void take_action_end(void *context, const struct record *record)
     change_order(context, record, false);
 }
 
-/* T2. A node that stops again may have won the election that its first stop began. */
+/* Records that the node has stopped. A second stop within one lease touches the whole cluster,
+ * because the node may have won the election that its first stop began (T2). */
 static void note_stop(struct change change, uint32_t node)
 {
     const struct scenario *scenario = change.oracle->scenario;
@@ -678,8 +709,9 @@ static void note_stop(struct change change, uint32_t node)
     *stopped_at = change.now;
 }
 
-/* The tracker of calm has not heard this record yet. If a fault or an order is behind it, that has
- * been weighed. */
+/* Begins or ends a trouble when a machine stops or resumes. calm_tracker has not received this
+ * record yet, so it still has the previous state. If a fault or an order caused the change, the
+ * burden already accounts for it. */
 static void take_machine(void *context, const struct record *record)
 {
     const struct state *state = ((const struct oracle_run *)context)->state;
@@ -707,7 +739,7 @@ static void take_frame_lost(void *context, const struct record *record)
     }
 }
 
-/* T9 */
+/* Counts a timeout at a node with long round trips as a trouble of its links (T9). */
 static void take_timeout(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -718,7 +750,8 @@ static void take_timeout(void *context, const struct record *record)
     }
 }
 
-/* T9. The record names a VM that is paused for its lease or its storage. */
+/* Handles a record that names a VM which is paused for lack of its lease or storage. If the node
+ * has long round trips, the VM stays touched until it runs again (T9). */
 static void take_forced_pause(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
@@ -730,7 +763,8 @@ static void take_forced_pause(void *context, const struct record *record)
     }
 }
 
-/* T8 */
+/* Sets the instance that a user's own service has changed, or 0 for none, and begins or ends the
+ * VM's trouble to match (T8). */
 static void set_handled(struct vm_troubles *vm, int64_t instance, sim_time now)
 {
     apply(&vm->own, (struct change){.now = now, .by = (instance != 0) - (vm->handled != 0)});
@@ -747,7 +781,8 @@ static void take_handled(void *context, const struct record *record)
     }
 }
 
-/* What has touched it at one node counts on at the next. */
+/* Ends the troubles that last until an instance runs (T8, T9). If the VM has moved, its last
+ * trouble at the old node still counts at the new node. */
 static void take_runs(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -771,7 +806,8 @@ static void take_runs(void *context, const struct record *record)
     }
 }
 
-/* The tracker of instances has not heard this record yet. */
+/* Exposes a VM when one of its several instances is destroyed, as at the end of a move (T4).
+ * instances_tracker has not received this record yet, so it still counts that instance. */
 static void take_gone(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -781,6 +817,7 @@ static void take_gone(void *context, const struct record *record)
     }
 }
 
+/* Touches the VM at `now`, or permanently if `for_good`. Does nothing for SIM_NONE. */
 static void touch_vm(struct oracle_run *oracle, uint32_t vm, sim_time now, bool for_good)
 {
     struct state *state = oracle->state;
@@ -790,7 +827,7 @@ static void touch_vm(struct oracle_run *oracle, uint32_t vm, sim_time now, bool 
     }
 }
 
-/* T5 */
+/* Records that the VM has found its storage full, which touches it permanently (T5). */
 static void find_full(struct oracle_run *oracle, uint32_t vm, sim_time now)
 {
     touch_vm(oracle, vm, now, true);
@@ -799,7 +836,8 @@ static void find_full(struct oracle_run *oracle, uint32_t vm, sim_time now)
     }
 }
 
-/* Only the software of a PC asks for what no disk can do. */
+/* Touches a VM whose disk request was refused for lack of space. Other refusals touch only a PC
+ * guest, because only its software issues invalid requests. */
 static void take_refused(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -845,7 +883,8 @@ static void take_share_pause(void *context, const struct record *record)
     }
 }
 
-/* A replicated VM may write only while its journal can say so. */
+/* Permanently touches a VM whose replication runs out of space on the VM's own node. A
+ * replicated VM may write only while its journal can record the write. */
 static void take_replica_error(void *context, const struct record *record)
 {
     const struct replica_error_fields *said = record_fields(record);
@@ -871,7 +910,8 @@ static void take_mounted(void *context, const struct record *record)
     }
 }
 
-/* T2 */
+/* Returns whether the VM uses a volume that has a `pause-limit` and whose coordinator has had
+ * recent trouble (T2). */
 static bool may_lack_coordinator(const struct oracle_run *oracle, uint32_t index, sim_time now)
 {
     const struct scenario *scenario = oracle->scenario;
@@ -889,7 +929,7 @@ static bool may_lack_coordinator(const struct oracle_run *oracle, uint32_t index
     return false;
 }
 
-/* T3 */
+/* Returns whether another VM of this VM's LUN group has had recent trouble of its own (T3). */
 static bool shares_lun_with_touched(const struct oracle_run *oracle, uint32_t vm, sim_time now)
 {
     const struct state *state = oracle->state;
@@ -910,7 +950,8 @@ static void take_stops(void *context, const struct record *record)
     if (said->reason == REASON_STORAGE_LOST) {
         take_timeout(context, record);
     }
-    /* Its priority says that it makes room for others, or its LUN goes with a VM that has failed. */
+    /* The VM is preempted because of its priority, or its LUN moves with another VM that has
+     * failed. */
     if (said->reason == REASON_PREEMPTED ||
         (said->reason == REASON_VM_FAILED && shares_lun_with_touched(oracle, vm, record->time))) {
         touch_vm(oracle, vm, record->time, false);
@@ -955,6 +996,7 @@ static const struct reading readings[] = {
     {0},
 };
 
+/* Allocates `count` entries for parts that have had no trouble yet. */
 static struct trouble *untroubled(struct arena *arena, uint32_t count)
 {
     struct trouble *troubles = arena_alloc(arena, count * sizeof *troubles);
