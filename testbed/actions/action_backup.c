@@ -1,7 +1,8 @@
 /* testbed/actions/action_backup.c - `backup`: a snapshot of a shared volume, and its copy.
  *
- * The copy is kept only if a VM on it could be restored. Its digest is recorded beside that of the array's
- * disk at the instant of the snapshot, for the oracle "backup". */
+ * The copy is kept only if a VM could be restored from it. The oracle "backup" is given the
+ * result of comparing the copy's digest with the digest of the array's disk at the instant of
+ * the snapshot. */
 #include "sim/crc32c.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/actions/volume_order.h"
@@ -86,24 +87,27 @@ static const struct schema_map map = {
                "that hold data. Backups of one volume run one after another.",
 };
 
-/* Digests are sums over the pages that are not zero, so the order does not matter. */
+/* The state of one running backup. Its digests are sums over the nonzero pages, so the order of
+ * copying does not matter. */
 struct copy {
     struct timeline_item *item;
-    struct memory_disk *kept; /* or NULL */
+    struct memory_disk *kept; /* The disk that stores the copy, or NULL if the copy is not kept. */
     struct world_machine *node;
     struct scenario_part volume;
     bool target_failed;
-    bool is_read; /* otherwise the array keeps it */
+    bool is_read; /* True if the node reads the snapshot, false if the array keeps it. */
     uint32_t zero_crc;
     uint64_t snapshot_digest, digest, bytes;
 };
 
+/* Returns the term that a page with this number and CRC adds to a digest. A zero page adds 0. */
 static uint64_t digest_of(const struct copy *copy, uint64_t page, uint32_t crc)
 {
     return (2 * page + 1) * (crc ^ copy->zero_crc);
 }
 
-/* A replica's files may be half copied, or in the middle of a cycle: no VM is restored from them. */
+/* Returns whether the node that runs the backup is at the VM's primary site. No VM is restored
+ * from a replica's files, which may be half copied or in the middle of a cycle. */
 static bool is_at_primary(const struct copy *copy, uint32_t vm)
 {
     const struct scenario *scenario = copy->node->world->scenario;
@@ -112,7 +116,8 @@ static bool is_at_primary(const struct copy *copy, uint32_t vm)
            world_vm_at_primary(copy->node->world, vm);
 }
 
-/* Notes what the VMs that have a folder are like now. False if the volume has none of them. */
+/* Records the current state of the volume's VMs that have a folder, for a later restore. Returns
+ * false if the volume has no such VM. */
 static bool note_vms(const struct copy *copy)
 {
     struct world *world = copy->node->world;
@@ -126,6 +131,8 @@ static bool note_vms(const struct copy *copy)
     return made != NULL && made->vms != NULL;
 }
 
+/* Runs at the instant of the snapshot. Computes the digest of a software snapshot, or keeps the
+ * content of a hardware snapshot if a VM could be restored from it. */
 static void see_snapshot(void *context)
 {
     struct copy *copy = context;
@@ -181,6 +188,8 @@ static void add_to_digest(struct copy *copy, uint64_t sector, const struct rt_sl
     }
 }
 
+/* Receives one piece of the backup: adds the data to the digest, and writes it to the kept copy
+ * if there is one. Returns RT_NO_SPACE once `fails-after` is exceeded. */
 static enum rt_error store(void *context, uint64_t sector, const struct rt_slices *data)
 {
     struct copy *copy = context;
@@ -206,6 +215,7 @@ static enum rt_error store(void *context, uint64_t sector, const struct rt_slice
     return world_write_backup(copy->node->world, copy->kept, &write);
 }
 
+/* Runs the backup on the volume's coordinator and reports the result. */
 RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_machine *node)
 {
     const struct backup *backup = timeline_arguments(item);
@@ -265,7 +275,9 @@ static void look_at_volume(struct world_machine *node, void *data)
     view->is_coordinated_here = service != NULL && csv_coordinates(service, view->number);
 }
 
-/* A node that has lost quorum may still take itself for it. One that hangs is known by what it has announced. */
+/* Returns the node that coordinates the volume, or SIM_NONE. A node with quorum is preferred,
+ * because a node that has lost quorum may still consider itself the coordinator. A hung node
+ * cannot be asked, so its last announcement counts. */
 static uint32_t find_coordinator(const struct timeline *timeline, uint32_t volume)
 {
     const struct world *world = timeline->world;

@@ -50,7 +50,8 @@ static const struct schema_key removal_keys[] = {
      .meaning = "Keeps those that a VM on the node uses, or a VM that may fail over to it."},
 };
 
-/* A wildcard also fits the further members of a team, for which its first link stands. */
+/* Removes the members of a NIC team that follow the team's first link in the list. A wildcard
+ * matches all members, but the first link stands for the team. */
 static void leave_out_members(const struct scenario *scenario, struct scenario_parts *links)
 {
     uint32_t kept = 0;
@@ -85,7 +86,8 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 
 /* ---- the run ---- */
 
-/* Refuses the whole order otherwise, so that it is never carried out in part. */
+/* Returns whether the nodes of all the item's links are running. If not, it refuses the whole
+ * order, so that the order is never carried out in part. */
 static bool all_nodes_run(struct timeline_item *item)
 {
     const struct binding *binding = timeline_arguments(item);

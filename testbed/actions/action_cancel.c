@@ -1,4 +1,4 @@
-/* testbed/actions/action_cancel.c - `cancel`: a migration is given up. */
+/* testbed/actions/action_cancel.c - `cancel`: cancels a migration, a storage move or a backup. */
 #include "testbed/actions/order.h"
 #include "testbed/language/schema_maps.h"
 #include "testbed/run/timeline_item.h"
@@ -38,12 +38,14 @@ static struct result result_of_cancel(enum rt_error err)
                          : REASON(NOT_FOUND, "too late: there is no such migration"));
 }
 
+/* Cancels, on the node, the order whose item number is in `other`, and answers with the result. */
 static void take(struct timeline_item *item, struct world_machine *node, const void *other)
 {
     order_answer(item, result_of_cancel(order_cancel_here(node, *(const uint32_t *)other)));
 }
 
-/* Of several repetitions that are under way, the last one gives the result. */
+/* Cancels all repetitions of the named item. If several are in progress, the last one determines
+ * the result. */
 static void cancel_migration(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;

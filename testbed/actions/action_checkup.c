@@ -1,4 +1,5 @@
-/* testbed/actions/action_checkup.c - `checkup`: lets testbed/checkup look, and fires its orders. */
+/* testbed/actions/action_checkup.c - `checkup`: polls the recovery check of testbed/checkup and
+ * fires its orders. */
 #include "testbed/actions/order.h"
 
 #include "testbed/checkup/checkup.h"
@@ -7,7 +8,8 @@
 #include "testbed/language/schema_maps.h"
 #include "vm/guest/io_records.h"
 
-/* No round time, at which paced guests would always be busy. It looks more rarely as time passes. */
+/* The shortest and the longest polling interval; the interval grows as time passes. Neither is a
+ * round number, because paced guests would always be busy at round times. */
 #define LOOK_NS     (INT64_C(137) * SIM_MS)
 #define LOOK_NS_MAX (INT64_C(4999) * SIM_MS)
 
@@ -34,6 +36,7 @@ static const struct schema_map map = {
                "fails, so does the oracle `recovery`.",
 };
 
+/* Fires one of the checkup's orders, with the checkup as its cause. */
 static void fire(void *context, uint32_t item)
 {
     const struct timeline_item *checkup = context;
@@ -41,6 +44,8 @@ static void fire(void *context, uint32_t item)
     timeline_fire(&checkup->timeline->items[item]);
 }
 
+/* Records the result and ends the item: as failed if a requirement was violated, as refused if
+ * none could be checked, and otherwise as succeeded. */
 static void end(struct timeline_item *item, const struct checkup_result *result)
 {
     struct world *world = item->timeline->world;
@@ -63,6 +68,7 @@ static void end(struct timeline_item *item, const struct checkup_result *result)
     }
 }
 
+/* Polls the checkup. Ends the item if there is a result, and otherwise schedules the next poll. */
 static void look(struct timeline_item *item)
 {
     struct sim *sim = item->timeline->world->sim;
@@ -75,6 +81,7 @@ static void look(struct timeline_item *item)
     sim_event_arm(sim, item->event, sim_now(sim) + (gap < LOOK_NS_MAX ? gap : LOOK_NS_MAX));
 }
 
+/* Moves the next poll forward so that it is at most LOOK_NS away. */
 static void look_soon(struct timeline_item *item)
 {
     struct sim *sim = item->timeline->world->sim;
@@ -90,7 +97,8 @@ static void start(struct timeline_item *item)
     look(item);
 }
 
-/* A record of detail, which the judge does not hear. */
+/* Informs the checkup that a VM's I/O was refused for lack of space. IO_REFUSED is a detail
+ * record, which the judge does not receive. */
 static void take_refused(void *context, const struct record *record)
 {
     const struct timeline_item *item = context;

@@ -43,7 +43,7 @@ static const struct schema_map console_map = {
                "  - {when: finished.end, console: {vm: worker, send: \"thanks\\n\"}}\n",
 };
 
-/* The text goes to the VM wherever it is now. */
+/* Types the item's text into the VM's current instance, wherever that runs now. */
 static void type_on(struct world_machine *node, void *item)
 {
     const struct world *world = node->world;
@@ -55,6 +55,8 @@ static void type_on(struct world_machine *node, void *item)
     }
 }
 
+/* Sends the item's text, if any, to the VM and ends the item. The item is refused if the VM is
+ * on no node. */
 static void type_text(struct timeline_item *item)
 {
     const struct scenario_console *console = &timeline_scenario_item(item)->action.console;
@@ -75,6 +77,7 @@ static void start(struct timeline_item *item)
     }
 }
 
+/* Types the text, with the awaited console line as its cause. */
 static void answer(struct timeline_item *item)
 {
     struct sim *sim = item->timeline->world->sim;
@@ -83,7 +86,8 @@ static void answer(struct timeline_item *item)
     (void)sim_because(sim, before);
 }
 
-/* Records do not call back into the model: the answer comes in an event of the next wave. */
+/* Schedules the answer if a console line contains the awaited text. A record handler must not
+ * call back into the model, so the answer is typed in an event of the next wave. */
 static void on_line(void *context, const struct record *record)
 {
     struct timeline_item *item = context;

@@ -18,11 +18,11 @@ extern const struct action action_add_disk, action_remove_disk, action_move_stor
 
 enum side { AT_PRIMARY, AT_REPLICA, AT_THIRD_SITE };
 
-/* The arguments of all five. */
+/* The arguments of all five actions of this file. */
 struct change {
     const struct yaml_node *source;
     uint32_t vm;
-    uint32_t added_by; /* the item that `name` names */
+    uint32_t added_by; /* The `add-disk` item that the key `name` refers to. */
     int64_t disk, controller, count, rate_bps, depth, size_bytes;
     const char *place;
     struct scenario_part to;
@@ -57,7 +57,8 @@ static bool creates_disk(const struct scenario_item *item)
     return is_add(item->kind) && (change->size_bytes != QUANTITY_ABSENT || change->place != NULL);
 }
 
-/* From 1, or QUANTITY_ABSENT. Each repetition of an item that creates a disk has its own. */
+/* Returns the number of the item's disk, counted from 1, or QUANTITY_ABSENT. Each repetition of
+ * an item that creates a disk has its own number. */
 static int64_t disk_of(const struct scenario_item *item)
 {
     uint32_t earlier = item->repetition - 1;
@@ -66,7 +67,8 @@ static int64_t disk_of(const struct scenario_item *item)
                                                                 : first->disk;
 }
 
-/* Replaces `name` by `disk`. */
+/* Replaces the key `name`, which refers to an earlier `add-disk` item, by the number of the disk
+ * that was added. */
 static void resolve_name(struct scenario *scenario, struct scenario_item *item,
                          struct diagnostics *diagnostics)
 {
@@ -101,14 +103,16 @@ static void resolve_name(struct scenario *scenario, struct scenario_item *item,
 
 #define AT_REPLICA_SITE REASON(WRONG_STATE, "the VM is at the site of its replica")
 
+/* Returns the node that owns the item's VM. */
 static uint32_t node_of(const struct timeline_item *item)
 {
     const struct change *change = timeline_arguments(item);
     return world_owner_of_vm(item->timeline->world, change->vm);
 }
 
-/* At the site of a replica disks can grow. One that the first site has left behind can be removed,
- * so that the VM can go home, and be added again. */
+/* Returns whether the order is allowed at the node's site. The first site allows all orders. At
+ * a replica's site, disks can be resized, and a replicated disk that the first site lacks can be
+ * removed, so that the VM can fail back, and be added again. */
 static bool is_possible_on(const struct timeline_item *item, uint32_t node)
 {
     const struct world *world = item->timeline->world;
@@ -128,6 +132,8 @@ static bool is_possible_on(const struct timeline_item *item, uint32_t node)
             home.parts[change->disk - 1].is_lacking);
 }
 
+/* Runs `body` as a disk order on the item's VM, and ends the item if the order is refused or
+ * fails. `reason` explains to other orders why the VM is busy. */
 RT_BLOCKS static enum rt_error carry_out(struct timeline_item *item,
                                          const struct world_machine *node, const char *reason,
                                          enum rt_error (*body)(struct timeline_item *item,
@@ -148,7 +154,7 @@ RT_BLOCKS static enum rt_error carry_out(struct timeline_item *item,
         err = body(item, &order);
         disk_order_end(&order);
     }
-    (void)order_end_change(item, &stored); /* the commit of a layout has a known result */
+    (void)order_end_change(item, &stored); /* The result of a layout's commit is never in doubt. */
     if (err != RT_OK) {
         order_end(item, order.refused ? OUTCOME_REFUSED : OUTCOME_FAILED, "%s", order.why);
     }
@@ -177,7 +183,8 @@ static void add_disk_name(struct report_text *text, const struct scenario_item *
 
 /* ---- add-disk ---- */
 
-/* The item's own `place`, or where the items before it leave the VM's first disk. */
+/* Returns where a new disk is stored: at the item's own `place`, or else where the earlier items
+ * leave the VM's first disk. */
 static const char *place_of_new(struct scenario *scenario, const struct scenario_item *item)
 {
     const struct change *change = action_arguments(item);
@@ -210,7 +217,8 @@ static const char *place_of_new(struct scenario *scenario, const struct scenario
                : SCENARIO_LOCAL;
 }
 
-/* A resolved scenario lists the disks that its timeline creates. */
+/* Returns whether the VM already lists the `count` disks that the item creates. A resolved
+ * scenario lists the disks that its timeline creates. */
 static bool is_listed(const struct scenario_vm *vm, const struct change *change, uint32_t count)
 {
     bool listed = change->disk - 1 + count <= vm->disk_count;
@@ -222,6 +230,7 @@ static bool is_listed(const struct scenario_vm *vm, const struct change *change,
     return listed;
 }
 
+/* If the item creates disks, appends them to its VM's disks, one for each repetition. */
 static void create_disks(struct scenario *scenario, struct scenario_item *item,
                          struct diagnostics *diagnostics)
 {
@@ -259,6 +268,8 @@ static void create_disks(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
+/* Declares to the layout rules that a disk is attached or detached. Reports an error if the item
+ * names no disk and the VM has no SCSI disk. */
 static void declare_plug(struct scenario *scenario, const struct scenario_item *item,
                          struct diagnostics *diagnostics)
 {
@@ -276,6 +287,7 @@ static void declare_plug(struct scenario *scenario, const struct scenario_item *
     }
 }
 
+/* Attaches the item's disk, or the first detached disk if the item names none. */
 RT_BLOCKS static enum rt_error add(struct timeline_item *item, struct disk_order *order)
 {
     const struct change *change = timeline_arguments(item);
@@ -379,6 +391,7 @@ const struct action action_add_disk = {
 
 /* ---- remove-disk ---- */
 
+/* Detaches the item's disk, or the last attached SCSI disk if the item names none. */
 RT_BLOCKS static enum rt_error take_out(struct timeline_item *item, struct disk_order *order)
 {
     const struct change *change = timeline_arguments(item);
@@ -651,6 +664,7 @@ static bool is_complete(const struct change *change)
            change->size_bytes != QUANTITY_ABSENT;
 }
 
+/* Determines which disk the item resizes, and declares its new size to the layout rules. */
 static void want_room(struct scenario *scenario, struct scenario_item *item,
                       struct diagnostics *diagnostics)
 {
@@ -738,7 +752,8 @@ static void resize_subject(struct report_text *text, const struct scenario *scen
                report_size((uint64_t)change->size_bytes, size));
 }
 
-/* Replication shows nothing of a smaller disk until the guest writes beyond its end. */
+/* Reports the resize, and each site whose copy of the disk is still smaller. Replication itself
+ * does not reveal a smaller disk until the guest writes beyond its end. */
 static void resize_tell(const struct teller *teller, uint32_t item)
 {
     const struct scenario_item *own = &teller->scenario->timeline[item];

@@ -1,4 +1,5 @@
-/* testbed/actions/action_drain.c - `drain` and `return`; testbed/run/drain_plan.h writes their orders. */
+/* testbed/actions/action_drain.c - `drain` and `return`; testbed/run/drain_plan.h plans their
+ * orders. */
 #include "sim/assert.h"
 #include "testbed/actions/migration_order.h"
 #include "testbed/judge/judge_groups.h"
@@ -30,7 +31,7 @@ static const struct schema_choice method_choices[] = {
 static const struct schema_choice storage_choices[] = {
     {"local", 1, "the first disk of the target that has room"}, {0}};
 
-/* What a drain and a return share. */
+/* The keys that `drain` and `return` share. */
 #define MANY_MOVES_KEYS                                                                            \
     {.name = "over",                                                                               \
      AT(scenario_drain, over),                                                                     \
@@ -133,6 +134,8 @@ static struct timeline_item *migration_of(const struct timeline_item *item, uint
     return &item->timeline->items[timeline_scenario_item(item)->action.drain.first_move + vm];
 }
 
+/* Records the start of one of the drain's migrations, and tracks the migration if it has really
+ * begun. */
 static void say_move(const struct timeline_item *item, const struct move_news *news)
 {
     struct world *world = item->timeline->world;
@@ -147,7 +150,8 @@ static void say_move(const struct timeline_item *item, const struct move_news *n
     }
 }
 
-/* A migration that its source has begun ends as migration_order.h says. */
+/* Handles a node's report that a VM moves, stays or has failed to move. A migration that its
+ * source has begun is not ended here, but as migration_order.h describes. */
 static void hear(struct timeline_item *item, const struct move_news *news)
 {
     struct world *world = item->timeline->world;
@@ -174,11 +178,13 @@ static void hear(struct timeline_item *item, const struct move_news *news)
 }
 
 struct tally {
-    uint32_t open;                /* migrations */
-    uint32_t cause;               /* of the first that has failed */
-    const struct result *failure; /* of an order, if its migrations do not tell of it */
+    uint32_t open;  /* The number of migrations still in progress. */
+    uint32_t cause; /* The cause of the first migration that has failed. */
+    /* The result of a failed order whose migrations do not show the failure. */
+    const struct result *failure;
 };
 
+/* Adds the open migrations and the failures of one order to the tally. */
 static void count_moves(const struct timeline_item *item, const struct given_order *given,
                         struct tally *tally)
 {
@@ -206,7 +212,8 @@ static void count_moves(const struct timeline_item *item, const struct given_ord
     }
 }
 
-/* What a failed order has not begun to move stays, unless the order may still take effect. */
+/* Records that the VMs which a failed order has not begun to move stay where they are. Does
+ * nothing if the order may still take effect. */
 static void say_unmoved(struct timeline_item *item, const struct given_order *given)
 {
     struct world *world = item->timeline->world;
@@ -225,7 +232,7 @@ static void say_unmoved(struct timeline_item *item, const struct given_order *gi
     }
 }
 
-/* Gives the orders whose turn it is (D5). True when all have ended. */
+/* Starts the orders whose turn it is (D5). Returns true when all orders have ended. */
 static bool give_orders(struct timeline_item *item)
 {
     struct drain_plan *plan = item->state;
@@ -246,7 +253,8 @@ static bool give_orders(struct timeline_item *item)
     return are_over;
 }
 
-/* A cluster may not know of the VMs on a node that it is out of touch with. */
+/* Records that the unmoved VMs on a drained node without quorum stay there. A cluster may not
+ * know of the VMs on a node that it cannot reach. */
 static void say_unknown(struct timeline_item *item, const struct given_order *given)
 {
     struct world *world = item->timeline->world;
@@ -264,8 +272,9 @@ static void say_unknown(struct timeline_item *item, const struct given_order *gi
     }
 }
 
-/* Why a VM that the drain has not tried to move keeps the host from being empty; or NULL. A member moves
- * the VMs that have come since the plan, but may fail to. Outside of a cluster nobody moves them. */
+/* Returns why a VM that the drain has not tried to move keeps the host from being empty, or NULL
+ * if it does not. A cluster member also moves the VMs that have arrived since the drain was
+ * planned, but may fail to. Outside of a cluster, nothing moves such VMs. */
 static const char *why_still_there(struct world *world, uint32_t host, struct vm_view view)
 {
     bool is_group = world_is_group(world, host, view.vm);
@@ -281,13 +290,15 @@ static const char *why_still_there(struct world *world, uint32_t host, struct vm
     if (!is_group && (view.is_starting || view.is_restarting) && !view.lives_elsewhere) {
         return REASON(OVERTAKEN, "it is being started");
     }
-    /* It has no instance to move, but the host works on its disks and may then start it. */
+    /* A VM that is being reverted has no instance to move, but the host works on its disks and
+     * may then start it. */
     return view.is_reverting && world_owner_of_vm(world, view.vm) == host
                ? REASON(OVERTAKEN, "its disks are being replaced")
                : NULL;
 }
 
-/* A lone host that is off cannot be asked, and will start the VMs that were on. */
+/* Returns whether the host is off and will start the VM again when it boots. A standalone host
+ * that is off cannot be asked, and restarts the VMs that were on. */
 static bool returns_with_host(const struct timeline *timeline, uint32_t host, uint32_t vm)
 {
     const struct world *world = timeline->world;
@@ -299,7 +310,7 @@ static bool returns_with_host(const struct timeline *timeline, uint32_t host, ui
             owned->saves > owned->restores);
 }
 
-/* The drained host says whether it is empty. */
+/* Asks the drained host which VMs it still has, and records why each of them stays. */
 static void ask_host(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
@@ -320,6 +331,7 @@ static void ask_host(struct timeline_item *item)
     }
 }
 
+/* Starts further orders, and ends the item once all its orders and migrations have ended. */
 static void go_on(struct timeline_item *item)
 {
     const struct drain_plan *plan = item->state;
@@ -404,7 +416,7 @@ static const struct property_row rows[] = {
 };
 static const struct property_set properties = {.rows = rows, .value = drain_value};
 
-/* "node1 was emptied in 23.3 s: 20 VMs moved" */
+/* Appends the summary of a drain, such as "node1 was drained in 23.3 s: 20 VMs moved". */
 static void add_drain(const struct teller *teller, const struct judge_drain *drain,
                       const char *node, sim_time began, sim_time ended, struct report_text *text)
 {
@@ -425,7 +437,7 @@ static void add_drain(const struct teller *teller, const struct judge_drain *dra
     }
 }
 
-/* "5 VMs returned to node1 in 69.1 s" */
+/* Appends the summary of a return, such as "5 VMs returned to node1 in 69.1 s". */
 static void add_return(const struct teller *teller, const struct judge_drain *drain,
                        const char *node, sim_time began, sim_time ended, struct report_text *text)
 {
@@ -447,6 +459,8 @@ static void add_return(const struct teller *teller, const struct judge_drain *dr
     }
 }
 
+/* Returns whether the item is a successful drain or return of a cluster node. If so, `drain`
+ * holds its figures. */
 static bool went_well_in_cluster(const struct teller *teller, uint32_t item,
                                  struct judge_drain *drain)
 {
@@ -460,7 +474,8 @@ static bool went_well_in_cluster(const struct teller *teller, uint32_t item,
            judge_item(teller->judge, item)->outcome == OUTCOME_SUCCEEDED;
 }
 
-/* A rolling update gets one sentence. Returns whether that covers this item. */
+/* Summarizes many successful drains and returns, as in a rolling update, in one sentence.
+ * Returns whether that sentence covers this item. */
 static bool tell_series(const struct teller *teller, uint32_t item)
 {
     const uint32_t told_singly = 4;
@@ -484,7 +499,8 @@ static bool tell_series(const struct teller *teller, uint32_t item)
         report_add(&text, "%u drains and returns succeeded, with %s", count,
                    report_plural(moved, "migration", "migrations", figure));
         report_add(&text, "; the longest downtime was %s", report_time(longest, figure));
-        /* The sum of many migrations says the same, and how long they took. */
+        /* With many migrations this sentence is routine: their summary says the same, and also
+         * how long they took. */
         teller_say_as(teller, &text,
                       (struct sentence_traits){.harm = moved > REPORT_TOLD_MIGRATIONS ? HARM_ROUTINE
                                                                                       : HARM_NONE});
@@ -492,14 +508,14 @@ static bool tell_series(const struct teller *teller, uint32_t item)
     return covered;
 }
 
-/* The text of a stay is "VM needs SIZE; WHY". */
+/* Returns the "; WHY" part of a text of the form "VM needs SIZE; WHY", or "" if there is none. */
 static const char *reason_of(const char *stay)
 {
     const char *end = strstr(stay, "; ");
     return end != NULL ? end : "";
 }
 
-/* VMs that stay for the same reason share a line. */
+/* Reports the VMs that did not move. VMs that stay for the same reason share a line. */
 static void tell_stays(const struct teller *teller, const struct judge_drain *drain,
                        const char *lead, const char *node)
 {
@@ -532,7 +548,7 @@ static void tell_stays(const struct teller *teller, const struct judge_drain *dr
     arena_close(&arena);
 }
 
-/* Whether the VM last arrived by a migration that had begun by then. */
+/* Returns whether the VM last arrived after `then`, by a migration that had begun by `then`. */
 static bool was_on_its_way(const struct teller *teller, uint32_t vm, sim_time then)
 {
     sim_time arrived = judge_vm(teller->judge, vm)->arrived_at;
@@ -549,7 +565,8 @@ static bool was_on_its_way(const struct teller *teller, uint32_t vm, sim_time th
     return found && arrived > then;
 }
 
-/* The plan has only the VMs that were on the node. */
+/* Reports the VMs that were still migrating to the node when the drain began. The drain's plan
+ * covers only the VMs that were already there. */
 static void tell_latecomers(const struct teller *teller, uint32_t item)
 {
     const struct scenario_drain *order = &teller->scenario->timeline[item].action.drain;

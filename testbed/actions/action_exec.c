@@ -54,7 +54,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     image_rules_check_command(exec->source, "user", diagnostics);
 }
 
-/* ---- the run: its state is the job ---- */
+/* ---- the run: the item's state is its agent job ---- */
 
 static void on_ended(struct agent_job *job)
 {
@@ -104,6 +104,7 @@ static void wake(struct timeline_item *item)
                   : REASON(GUEST, "failed: the guest had not taken it by its timeout"));
 }
 
+/* Fails the item if its VM is lost or turned off while the command runs. */
 static void go_on(struct timeline_item *item)
 {
     const struct agent_job *job = item->state;

@@ -1,4 +1,5 @@
-/* testbed/actions/action_export.c - `export`, `import` and `restore`: a VM's files leave or enter the run. */
+/* testbed/actions/action_export.c - `export`, `import` and `restore`: copy a VM's files to a
+ * folder, or back from a folder or a backup. */
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_clusters.h"
@@ -29,6 +30,8 @@ static const struct schema_map export_map = {
                "An `import` can name it, and `orrery run --export` saves it.",
 };
 
+/* Records the VM's state, and which of its disks are attached, at the instant that the export
+ * captures. */
 static void on_frozen(void *context)
 {
     const struct timeline_item *item = context;
@@ -55,7 +58,8 @@ RT_BLOCKS static enum rt_error export_vm(struct timeline_item *item, struct worl
                                    .bits_per_second = (uint64_t)action->rate_bps,
                                    .reached = on_frozen, .context = item};
     enum rt_error err = snapshot_order_give(item, node, &order);
-    made->is_complete = err == RT_OK && !item->ended; /* else it was given up, and told as failed */
+    /* An item that has already ended was abandoned and reported as failed. */
+    made->is_complete = err == RT_OK && !item->ended;
     return err;
 }
 
@@ -117,7 +121,8 @@ static const struct schema_map import_map = {
                "and snapshots.",
 };
 
-/* SIM_NONE if it names no export. */
+/* Returns the VM of the export that the action's `from` names, or SIM_NONE if `from` names no
+ * export. */
 static uint32_t original_of(const struct scenario *scenario, const struct snapshot_action *action)
 {
     if (action->from == SIM_NONE || !is_export(scenario->timeline[action->from].kind)) {
@@ -127,6 +132,7 @@ static uint32_t original_of(const struct scenario *scenario, const struct snapsh
         ->vm;
 }
 
+/* Reports an error unless `vm` has a disk of matching size for each disk of `original`. */
 static void check_disks(const struct scenario_vm *vm, const struct scenario_vm *original,
                         struct source_place place, struct diagnostics *diagnostics)
 {
@@ -173,7 +179,8 @@ static bool is_restore(const struct timeline_item *item)
     return action_of(timeline_scenario_item(item)) == &action_restore;
 }
 
-/* NULL: the VM's own folder. */
+/* Returns the export that an import or restore reads, or NULL if the source is the folder in the
+ * VM's own `from`. */
 static struct world_export *source_of(const struct timeline_item *item)
 {
     const struct snapshot_action *action = timeline_arguments(item);
@@ -192,7 +199,8 @@ static void on_copied(void *context)
                       source_of(item));
 }
 
-/* From here on it is not given up, for that would leave the VM without disks. */
+/* Returns whether the import may begin to replace the VM's disks. From then on the order is not
+ * abandoned, because that would leave the VM without disks. */
 static bool may_replace(void *item)
 {
     return order_pass_stage(item, STAGE_VOLATILE,
@@ -297,6 +305,7 @@ static void check_restore(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
+/* Extracts the VM from the last complete repetition of the backup, and starts to import it. */
 static void start_restore(struct timeline_item *item)
 {
     const struct snapshot_action *action = timeline_arguments(item);

@@ -1,4 +1,5 @@
-/* testbed/actions/action_extend.c - `extend-volume` and `add-space`: more room, while VMs run. */
+/* testbed/actions/action_extend.c - `extend-volume` and `add-space`: add storage capacity while
+ * VMs run. */
 #include "testbed/actions/volume_order.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_places.h"
@@ -32,7 +33,7 @@ static const struct schema_map volume_map = {
         "Grows the file system of a shared volume that is smaller than its LUN, or is a mirror.",
 };
 
-/* The pool keeps room for the largest size of a mirror. */
+/* Reserves space in the pool for the largest size to which a mirrored volume is extended. */
 static void reserve_volume(struct scenario *scenario, struct scenario_item *item,
                            struct diagnostics *diagnostics)
 {

@@ -94,7 +94,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
         return;
     }
     const struct scenario_vm *vm = &scenario->vms[order->vm];
-    if (vm->replica.site_count > 0) { /* which cluster it is in, the run will show */
+    if (vm->replica.site_count > 0) { /* Only the run shows which cluster the VM is in by then. */
         (void)(order->to == NULL ||
                part_names_resolve(scenario, &node_key, order->to, place, diagnostics, &to));
         return;

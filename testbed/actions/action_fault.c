@@ -40,6 +40,7 @@ static void start(struct timeline_item *item)
     }
 }
 
+/* Stops the fault and ends the item when its `for` has elapsed. */
 static void expire(struct timeline_item *item)
 {
     uint64_t stopped = fault_driver_stop(item->timeline->faults, item->number);
@@ -76,7 +77,7 @@ static const struct property_row rows[] = {
 };
 static const struct property_set properties = {.rows = rows, .value = fault_value};
 
-/* Unlike other actions, a fault is also told if it did not begin. */
+/* Reports the fault. Unlike other actions, a fault is also reported if it did not begin. */
 static void tell_fault(const struct teller *teller, uint32_t item)
 {
     struct report_text text = {0};
@@ -88,7 +89,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     uint64_t hits = teller_number(teller, item, "hits");
     bool swept = teller->scenario->sweep.source != NULL && item == teller->scenario->sweep.item;
     if (swept && teller->scenario->sweep.point == QUANTITY_ABSENT) {
-        return; /* no point was chosen, and nothing broke */
+        return; /* No injection point was chosen, so no fault was injected. */
     }
     report_add_fault(&text, teller->scenario, item);
     if (began == SIM_NEVER) {
@@ -116,7 +117,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
                    teller->scenario->sweep.at);
     }
     bool of_frame = swept && sweep_point_picks_frames(teller->scenario, item);
-    if (!of_frame) { /* such a fault waits for its frame from the start */
+    if (!of_frame) { /* A fault on a frame waits from the start, so its start time says nothing. */
         report_add(&text, "%s at %s", swept ? "," : "", report_moment(began, figure));
     }
     bool is_cut_short = seen->released > 0 && has_one_kind && i->action.fault.machines.count == 1;

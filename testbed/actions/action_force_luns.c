@@ -1,4 +1,5 @@
-/* testbed/actions/action_force_luns.c - `force-luns`: a VM gets its LUNs from a dead owner. */
+/* testbed/actions/action_force_luns.c - `force-luns`: takes a VM's LUNs from an owner that has
+ * died. */
 #include "cluster/storage/storage_vms.h"
 #include "testbed/actions/dead_host.h"
 #include "testbed/language/loader.h"
@@ -37,7 +38,8 @@ static const struct schema_map force_luns_map = {
                "stays silent. If that owner only hangs, its VMs lose their disks.",
 };
 
-/* Only a reservation fences a dead host. */
+/* Returns whether the node can take over the disk: it must reach the disk's LUN, and the LUN
+ * must have a single owner, because only a reservation fences a dead host. */
 static bool can_be_taken(const struct scenario *scenario, const struct scenario_vm_disk *disk,
                          uint32_t node)
 {
@@ -45,10 +47,12 @@ static bool can_be_taken(const struct scenario *scenario, const struct scenario_
            scenario_reaches(scenario, node, disk->on);
 }
 
+/* Returns why the node `order->to` cannot take over the VM, or NULL if it can. */
 static const char *obstacle_to_move(const struct scenario *scenario, const struct force_luns *order)
 {
     const struct scenario_vm *vm = &scenario->vms[order->vm];
-    bool is_fenced = vm->disk_count > 0; /* its snapshots lie beside its disks */
+    /* Snapshots are stored beside the disks and need no check. */
+    bool is_fenced = vm->disk_count > 0;
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         is_fenced = is_fenced && can_be_taken(scenario, &vm->disks[i], order->to);
     }

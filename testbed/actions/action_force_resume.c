@@ -27,6 +27,7 @@ static const struct schema_map force_resume_map = {
         "Forces the target to run a VM whose hand-over is stuck because the source has failed.",
 };
 
+/* Forces the node to run the prepared VM, and answers the order. */
 static void take(struct timeline_item *item, struct world_machine *node, const void *data)
 {
     const struct world *world = node->world;

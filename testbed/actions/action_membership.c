@@ -46,12 +46,15 @@ static const struct scenario_cluster *cluster_of(const struct timeline_item *ite
     return &scenario->clusters[scenario->nodes[node_of(timeline_scenario_item(item))].cluster];
 }
 
+/* Returns the member number, within its cluster, of the node that the item names. */
 static uint32_t member_of(const struct timeline_item *item)
 {
     return scenario_member_of(cluster_of(item), node_of(timeline_scenario_item(item)));
 }
 
-/* The other node whose lease lasts longest is asked first: it is on the side of the majority. */
+/* Sends the order to a member other than the node that the item names, or refuses it if none has
+ * quorum. The member whose lease lasts longest is asked first, because it is on the side of the
+ * majority. */
 static void give_to_other_member(struct timeline_item *item, enum stored_order_kind kind)
 {
     const struct scenario_cluster *cluster = cluster_of(item);
@@ -170,7 +173,8 @@ static enum rt_error force(struct timeline_item *item, struct world_machine *nod
     return err;
 }
 
-/* The database may go back to a time at which a stale drive was current. */
+/* Checks the node, and rejects `force-quorum` on a cluster with a storage pool: the database
+ * might go back to a time at which a stale drive was current. */
 static void check_force(struct scenario *scenario, struct scenario_item *item,
                         struct diagnostics *diagnostics)
 {

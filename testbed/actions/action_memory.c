@@ -1,4 +1,5 @@
-/* testbed/actions/action_memory.c - `set-memory` changes a VM's limits, `demand` its guest's need. */
+/* testbed/actions/action_memory.c - `set-memory` changes a VM's memory limits, and `demand`
+ * changes its guest's memory demand. */
 #include "cluster/base/memory_limits.h"
 #include "testbed/actions/order.h"
 #include "testbed/language/loader.h"
@@ -34,7 +35,7 @@ static void check_set(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-/* The VM's lone host, or a node of its cluster. */
+/* Returns a node that stores the VM's settings: its standalone host, or a node of its cluster. */
 static uint32_t keeper_of(const struct timeline_item *item)
 {
     const struct scenario_dynamic_memory *change = timeline_arguments(item);
@@ -66,11 +67,12 @@ static void start_set(struct timeline_item *item)
     }
 }
 
-/* Replication carries no settings. So after a success the administrator gives the VM's limits to each other
- * site, as soon as that has power, and until it has stored them. The item's state is then one of these for
- * each site. */
+/* The progress of copying a VM's memory limits to one site. Replication carries no settings, so
+ * after `set-memory` succeeds the simulated administrator sends the limits to each other site as
+ * soon as the site has power, and retries until they are stored. The item's state is then an
+ * array with one entry per site. */
 struct site_limits {
-    struct given_order *given; /* the last attempt, or NULL */
+    struct given_order *given; /* The last attempt, or NULL before the first. */
     sim_time retry_at;
     bool is_done;
 };
@@ -81,6 +83,8 @@ static bool has_stored(const struct given_order *given, const struct rt_memory_l
     return !given_order_has_failed(given) && memcmp(sent, limits, sizeof *limits) == 0;
 }
 
+/* Sends the VM's limits to one site, unless the site has stored them, an attempt is in progress,
+ * the site is down, or the retry is not yet due. */
 static void tell_site(struct timeline_item *item, uint32_t vm, uint32_t node,
                       struct site_limits *site)
 {
@@ -107,6 +111,7 @@ static void tell_site(struct timeline_item *item, uint32_t vm, uint32_t node,
     }
 }
 
+/* Sends the limits to the sites that lack them, and polls again in a second while any site does. */
 static void tell_sites(struct timeline_item *item)
 {
     const struct scenario_dynamic_memory *change = timeline_arguments(item);
@@ -120,6 +125,7 @@ static void tell_sites(struct timeline_item *item)
     }
 }
 
+/* Wakes the item when a node is powered on or has started. */
 static void on_node(void *context, enum machine_news news)
 {
     const struct timeline_item *item = context;
@@ -129,6 +135,7 @@ static void on_node(void *context, enum machine_news news)
     }
 }
 
+/* Records the VM's new limits, and begins to copy them to its other sites. */
 static void note_success(struct timeline_item *item, const struct stored_order *order)
 {
     struct world *world = item->timeline->world;
@@ -145,7 +152,8 @@ static void note_success(struct timeline_item *item, const struct stored_order *
     tell_sites(item);
 }
 
-/* A host that has handed the VM over meanwhile refuses, and the next one is asked. */
+/* Ends the item when its order has ended. If the host refused because it has handed the VM over
+ * meanwhile, the order is sent to the new host instead. */
 static void follow_set(struct timeline_item *item)
 {
     struct given_order *given = item->state;

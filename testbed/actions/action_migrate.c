@@ -1,5 +1,5 @@
 /* testbed/actions/action_migrate.c - `live-migrate` and `quick-migrate`. Migrations are the main
- * subject of the report, which tells them together (testbed/report/report_happened.c). */
+ * subject of the report, which describes them together (testbed/report/report_happened.c). */
 #include "sim/assert.h"
 #include "testbed/actions/migration_order.h"
 #include "testbed/judge/judge_item.h"
@@ -157,6 +157,7 @@ static const struct schema_map quick_map = {
                "VM is down throughout.",
 };
 
+/* Checks the networks in `over`, or fills in the default networks if none are given. */
 static void decide_migration_over(struct scenario *scenario, struct scenario_migrate *migrate,
                                   struct diagnostics *diagnostics)
 {
@@ -182,7 +183,8 @@ static void decide_migration_over(struct scenario *scenario, struct scenario_mig
     }
 }
 
-/* False after an error: then it has another one than the file says. */
+/* Returns whether the node has the processor that the scenario file names. After a loading error
+ * it has a different one. */
 static bool knows_cpu(const struct scenario_node *node)
 {
     const struct yaml_node *cpu = yaml_tree_get(node->source, "cpu");
@@ -192,20 +194,25 @@ static bool knows_cpu(const struct scenario_node *node)
 typedef void complaint(struct diagnostics *diagnostics, struct source_place place,
                        const char *format, ...) __attribute__((format(printf, 3, 4)));
 
+/* Returns the function that reports an unfit target: a warning if the node is set to refuse the
+ * migration at run time, and otherwise an error. */
 static complaint *complaint_about(const struct scenario_node *unfit)
 {
     return unfit->migration.unfit_target == SCENARIO_UNFIT_REFUSES ? diagnostics_warning
                                                                    : diagnostics_error;
 }
 
+/* Returns whether the guest could run on the node with `compatible: true`. */
 static bool compatibility_helps(struct scenario_guest guest, const struct scenario_node *to)
 {
     guest.compatible = true;
     return pc_rules_lacks(&guest, to) == NULL;
 }
 
-/* A VM never comes to a processor that lacks what it was booted on at first: neither later, nor by way of other nodes, each of which would
- * have to be of that maker and no older. Where it was booted again on a newer one, only the run knows. */
+/* Reports a target whose processor lacks features of the processor on which the VM first boots.
+ * The VM cannot get there later or by way of other nodes, since each of them would have to be
+ * from the same vendor and no older. Whether the VM has rebooted on a newer processor is known
+ * only at run time. */
 static void check_processor(const struct scenario *scenario, const struct scenario_migrate *migrate,
                             struct diagnostics *diagnostics)
 {
@@ -240,7 +247,8 @@ static void check_processor(const struct scenario *scenario, const struct scenar
 static void check_migration(struct scenario *scenario, struct scenario_migrate *migrate,
                             struct diagnostics *diagnostics)
 {
-    if (migrate->vm == SIM_NONE || migrate->to == SIM_NONE) { /* or a drain chooses the target */
+    /* The target is also unset if a drain chooses it. */
+    if (migrate->vm == SIM_NONE || migrate->to == SIM_NONE) {
         return;
     }
     const struct scenario_node *to = &scenario->nodes[migrate->to];
@@ -273,7 +281,7 @@ static void check_migration(struct scenario *scenario, struct scenario_migrate *
     }
 }
 
-/* A quick migration needs a place for the VM's memory. */
+/* Reports an error if a quick migration has no space on a LUN to save the VM's memory. */
 static void check_saved(const struct scenario *scenario, const struct scenario_migrate *migrate,
                         struct diagnostics *diagnostics)
 {
@@ -286,7 +294,7 @@ static void check_saved(const struct scenario *scenario, const struct scenario_m
     }
     const struct scenario_vm *vm = scenario_vm_on(scenario, migrate->vm, migrate->to);
     if (vm->layout != NULL && vm->layout->location_count > vm->layout->part_count) {
-        return; /* it depends on where its disks are by then */
+        return; /* The answer depends on where the disks have moved by then. */
     }
     bool on_lun = false;
     for (uint32_t i = 0; i < vm->disk_count; i++) {
@@ -338,6 +346,7 @@ static const char *outcome_of(const struct judge_item *item)
     return outcome_words[item->outcome == OUTCOME_IN_DOUBT ? OUTCOME_FAILED : item->outcome];
 }
 
+/* Returns the average throughput of the pre-copy rounds, without the final round. */
 static struct expression_value goodput_of(const struct judge_migration *m)
 {
     uint64_t bytes = 0;

@@ -1,5 +1,5 @@
-/* testbed/actions/action_patch.c - `patch`: gives the order to a cluster, which carries it out
- * (cluster/orders/orders_patch.c), and is the power switch of each node that reboots. */
+/* testbed/actions/action_patch.c - `patch`: sends the order to a cluster, which carries it out
+ * (cluster/orders/orders_patch.c). This file also switches each rebooting node off and on. */
 #include "testbed/actions/order.h"
 #include "testbed/judge/judge_item.h"
 #include "testbed/judge/judge_patch.h"
@@ -120,10 +120,12 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 
 struct patch_run {
     struct given_order given;
-    sim_time on_at[MEMBERS_MAX]; /* by place in the order; 0: it is not off for its reboot */
+    /* When each node is switched on again, by its position in the order; 0 if it is not off for
+     * its reboot. */
+    sim_time on_at[MEMBERS_MAX];
 };
 
-/* All VMs of the cluster, in the order in which a drain moves them. */
+/* Fills the order's moves with all VMs of the cluster, sorted as a drain moves them. */
 static void list_vms(struct world *world, struct stored_order *order)
 {
     const struct scenario *scenario = world->scenario;
@@ -142,6 +144,7 @@ static void list_vms(struct world *world, struct stored_order *order)
     }
 }
 
+/* Returns the node's position among the patch's hosts, or their count if it is not one of them. */
 static uint32_t place_of(const struct patch_state *patch, uint32_t node)
 {
     uint32_t at = 0;
@@ -169,7 +172,9 @@ static struct patch_state plan_of(const struct patch *patch)
     return plan;
 }
 
-/* The cluster may go on with an order that has ended in doubt, so this outlasts the item. */
+/* Ends the item when the order has ended, and switches on the nodes whose reboot time is over.
+ * It keeps running after the item has ended, because the cluster may continue an order that
+ * ended in doubt. */
 static void go_on(struct timeline_item *item)
 {
     struct patch_run *run = item->state;
@@ -194,6 +199,7 @@ static void go_on(struct timeline_item *item)
     }
 }
 
+/* Switches a node off when the cluster reboots it, and schedules its power-on. */
 static void hear(struct timeline_item *item, const struct move_news *news)
 {
     struct world *world = item->timeline->world;
@@ -279,7 +285,7 @@ static void subject(struct report_text *text, const struct scenario *scenario,
     report_add(text, "the patch of %s", scenario->clusters[patch->cluster].name);
 }
 
-/* Only a node with which not all went well gets a sentence. */
+/* Reports a node that failed, was skipped or had to wait. Other nodes get no sentence. */
 static void tell_node(const struct teller *teller, const struct patched_node *node)
 {
     struct report_text text = {0};
@@ -307,6 +313,7 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
                       name});
 }
 
+/* Reports the VMs that the patch did not bring back to the node. */
 static void tell_left_away(const struct teller *teller, const struct patched_node *node)
 {
     const struct scenario *scenario = teller->scenario;

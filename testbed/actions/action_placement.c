@@ -1,5 +1,5 @@
-/* testbed/actions/action_placement.c - `pause-node`, `resume-node`, `move-vm` and `prefer`: orders
- * that leave it to a cluster where its VMs go. */
+/* testbed/actions/action_placement.c - `pause-node`, `resume-node`, `move-vm` and `prefer`:
+ * orders for which the cluster decides where its VMs go. */
 #include "cluster/base/memory_limits.h"
 #include "testbed/actions/cluster_order.h"
 #include "testbed/language/loader.h"

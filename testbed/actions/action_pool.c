@@ -12,8 +12,8 @@ struct drives_order {
     const struct yaml_node *source;
     struct scenario_parts parts;
     bool enable;
-    /* Decided. */
-    uint32_t node; /* of one of the drives */
+    /* The fields below are derived by check(). */
+    uint32_t node; /* The node of the first part listed, which identifies the cluster. */
     struct drive_set drives;
 };
 
@@ -53,7 +53,8 @@ static bool adds(const struct scenario_item *item)
     return action_of(item) == &action_add_to_pool;
 }
 
-/* Returns whether the part stands for any drive that the order can have. */
+/* Adds the pool drives that `part`, a disk or a node, stands for to the order. With
+ * `only_later`, only drives of `added-later` count. Returns whether there were any. */
 static bool take_part(const struct scenario *scenario, struct drives_order *order,
                       struct scenario_part part, bool only_later)
 {

@@ -60,7 +60,8 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
-/* The source of a migration takes its own copy for the VM, also if that of the target has crashed. */
+/* Returns whether a power-on found only the paused copy on the source of a migration. The source
+ * regards its own copy as the VM, even if the target's copy has crashed. */
 static bool has_met_old_copy(const struct timeline_item *item, const struct vm_order *order)
 {
     const struct judge_vm *vm = judge_vm(item->timeline->judge, order->vm);
@@ -68,7 +69,8 @@ static bool has_met_old_copy(const struct timeline_item *item, const struct vm_o
            vm->state == JUDGE_VM_PAUSED;
 }
 
-/* The state is the order that a node has for a VM, or the shutdown of a node. */
+/* Ends the item once its order has a result. The item's state is a vm_order for a VM, or the
+ * shutdown state for a node. */
 static void go_on(struct timeline_item *item)
 {
     const struct scenario_power *power = timeline_arguments(item);
@@ -90,7 +92,8 @@ static void go_on(struct timeline_item *item)
     }
 }
 
-/* Whether the node has anything to do before its power goes. */
+/* Returns whether the node needs an orderly shutdown before its power goes off: it is a cluster
+ * node with quorum, or a running standalone host whose VMs have stop actions. */
 static bool shuts_down_in_order(const struct world *world, uint32_t node)
 {
     const struct scenario *scenario = world->scenario;

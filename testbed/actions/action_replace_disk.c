@@ -46,6 +46,8 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
+/* Replaces the drive if the pool can do without it or the order is forced, and refuses if the
+ * pool needs it. Without an answer it polls again, for up to ORDER_SILENCE_NS. */
 static void try_to_pull(struct timeline_item *item)
 {
     const struct replacement *replacement = timeline_arguments(item);

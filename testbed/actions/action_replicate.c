@@ -1,4 +1,4 @@
-/* testbed/actions/action_replicate.c - `replicate`: steers the replication of a VM. */
+/* testbed/actions/action_replicate.c - `replicate`: controls the replication of a VM. */
 #include "testbed/actions/replica_order.h"
 #include "testbed/language/loader.h"
 #include "testbed/language/scenario_vms.h"

@@ -55,7 +55,8 @@ static void start(struct timeline_item *item)
     rules.transport = change->transport;
     rules.compress_workers = change->compress_workers;
     if (rules.page_cost_ns == QUANTITY_ABSENT) {
-        /* A resolved scenario does not tell whether the default processor was named. */
+        /* The default processor gets the default cost, because a resolved scenario does not show
+         * whether that processor was named explicitly. */
         enum scenario_cpu cpu = node->node->cpu;
         rules.page_cost_ns =
             (cpu == SCENARIO_CPU_NEHALEM ? CPU_TABLE_PAGE_COST_NS : cpu_table_page_cost(cpu)) *

@@ -1,4 +1,5 @@
-/* testbed/actions/action_shut_down.c - `shut-down`: a node, or a whole cluster, stops in order. */
+/* testbed/actions/action_shut_down.c - `shut-down`: the orderly shutdown of a node or of a whole
+ * cluster. */
 #include "cluster/groups/groups_settings.h"
 #include "testbed/actions/order.h"
 #include "testbed/language/loader.h"
@@ -11,7 +12,7 @@ struct shut_down {
     const struct yaml_node *source;
     struct scenario_part machine;
     int64_t for_ns;
-    int vms; /* enum groups_shutdown, or as in scenario_groups.h */
+    int vms; /* An enum groups_shutdown, or a SCENARIO_SHUTDOWN_ value of scenario_groups.h. */
 };
 
 static const struct schema_key keys[] = {

@@ -18,7 +18,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define NAME_BYTES_MAX 56u /* leaves room for the number of a repetition */
+#define NAME_BYTES_MAX 56u /* This limit leaves room to append the number of a repetition. */
 
 /* ---- orders ---- */
 
@@ -30,6 +30,8 @@ void snapshot_order_want_folder(struct scenario *scenario, struct scenario_item 
     snapshot_rules_want(scenario, action->vm, action->source);
 }
 
+/* Runs `work` on the node, or refuses the order if the node cannot reach the VM's snapshot
+ * folder. */
 static void start_on(struct timeline_item *item, uint32_t node,
                      enum rt_error (*work)(struct timeline_item *item, struct world_machine *node))
 {
@@ -103,6 +105,8 @@ static const struct schema_map take_map = {
                "has at most 50 snapshots.",
 };
 
+/* Writes the snapshot's name to `out`, with the number of the repetition if the item repeats.
+ * Returns `out`. */
 static const char *name_of(const struct scenario_item *item, char out[SNAPSHOT_NAME_BYTES])
 {
     const struct snapshot_action *action = action_arguments(item);
@@ -184,7 +188,8 @@ static const struct schema_map apply_map = {
                "VM runs on from there; without, it boots if it was on. All snapshots stay.",
 };
 
-/* A name that no item gives is a typing mistake, unless files bring snapshots along. */
+/* Reports an error if no timeline item takes a snapshot of this name. The check is skipped if an
+ * imported folder or a volume image may contain snapshots. */
 static void check_name(struct scenario *scenario, struct scenario_item *item,
                        struct diagnostics *diagnostics)
 {
@@ -320,6 +325,8 @@ RT_BLOCKS static enum rt_error delete_snapshot(struct timeline_item *item,
     return err;
 }
 
+/* Returns whether the VM has the named snapshot at the node's site, or any snapshot if the item
+ * names none. */
 static bool has_snapshot(const struct timeline_item *item, uint32_t node)
 {
     const struct snapshot_action *action = timeline_arguments(item);
@@ -333,7 +340,8 @@ static bool has_snapshot(const struct timeline_item *item, uint32_t node)
     return has;
 }
 
-/* A failover leaves snapshots behind, where they keep the disks from growing. */
+/* Starts the deletion on the VM's owner or, if the snapshot is not there, at another site that
+ * has it. A failover leaves snapshots behind, where they prevent the disks from being resized. */
 static void start_delete(struct timeline_item *item)
 {
     const struct snapshot_action *action = timeline_arguments(item);
@@ -347,7 +355,7 @@ static void start_delete(struct timeline_item *item)
     start_on(item, node, delete_snapshot);
 }
 
-/* Whether the order waits for a merge of that VM at the site of that node. */
+/* Returns whether the order is waiting for a merge of `vm` at the site of `node`. */
 static bool awaits_merge(struct timeline_item *item, int64_t vm, uint32_t node)
 {
     const struct snapshot_action *action = timeline_arguments(item);
@@ -357,6 +365,7 @@ static bool awaits_merge(struct timeline_item *item, int64_t vm, uint32_t node)
                scenario_site_of(scenario, action->vm, item->delivery.node);
 }
 
+/* Returns the item if the record concerns the merge that the item waits for, and otherwise NULL. */
 static void *find_merging(void *context, const struct record *record)
 {
     struct timeline_item *item = context;
@@ -365,8 +374,9 @@ static void *find_merging(void *context, const struct record *record)
     return awaits_merge(item, said->vm, node) ? context : NULL;
 }
 
-/* The merge goes with the VM, whose next node may be lost before it has said a word of it. Only a
- * cluster would then have another node go on. */
+/* Makes the order follow a standalone VM to its new node. The merge moves with the VM, and the
+ * new node may fail before it has recorded anything about the merge. Only in a cluster would
+ * another node then continue the merge. */
 static void take_runs(void *context, const struct record *record)
 {
     struct timeline_item *item = context;
@@ -380,6 +390,8 @@ static void take_runs(void *context, const struct record *record)
     }
 }
 
+/* Ends the order when the merge is complete. Until then, the order follows the node that reports
+ * the snapshot tree. */
 static void take_tree(void *context, const struct record *record)
 {
     struct timeline_item *item = context;
@@ -408,6 +420,7 @@ static void take_problem(void *context, const struct record *record)
     }
 }
 
+/* Ends the order successfully if the merge is postponed until the VM is off. */
 static void take_put_off(void *context, const struct record *record)
 {
     if (record_says(record, SNAPSHOT_STEP_PUT_OFF)) {
@@ -415,7 +428,8 @@ static void take_put_off(void *context, const struct record *record)
     }
 }
 
-/* Had another node gone on with the merge, the order would follow that one by now. */
+/* Fails the order if the node that it follows has lost the VM. If another node had continued the
+ * merge, the order would already follow that node. */
 static void take_stop(void *context, const struct record *record)
 {
     struct timeline_item *item = context;

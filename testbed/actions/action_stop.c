@@ -1,5 +1,5 @@
-/* testbed/actions/action_stop.c - `stop`: ends another action. The report tells it with the
- * action that it stopped. */
+/* testbed/actions/action_stop.c - `stop`: ends another action. The report mentions the stop
+ * together with that action. */
 #include "testbed/language/schema_maps.h"
 #include "testbed/run/timeline_item.h"
 
@@ -37,6 +37,7 @@ static void stop_item(struct timeline_item *item)
     (void)sim_because(sim, before);
 }
 
+/* Stops all repetitions of the item `first`, and cancels those that have not fired. */
 static void stop_items(struct timeline *timeline, uint32_t first)
 {
     uint32_t repetitions = timeline->world->scenario->timeline[first].repetitions;

@@ -1,8 +1,8 @@
 /* testbed/actions/action_table.c - all actions, in the order of the reference. */
 #include "testbed/language/action.h"
 
-/* The row NAME is `action_NAME`. A new action is a ROW at the end; KNOWN rows also have a name
- * in enum scenario_action_kind. */
+/* The list of all actions. The row NAME refers to `action_NAME`. Add a new action as a ROW at
+ * the end; KNOWN rows also have a name in enum scenario_action_kind. */
 /* clang-format off */
 #define ACTIONS(KNOWN, ROW) \
     KNOWN(ping, SCENARIO_PING) \

@@ -137,6 +137,7 @@ static const struct schema_map bulk_map = {
     .meaning = "One TCP connection that sends as fast as it can.",
 };
 
+/* Derives the transfer's congestion control, which by default is that of the sender. */
 static void decide_bulk(const struct scenario *scenario, struct scenario_bulk *bulk)
 {
     static const struct scenario_tcp none = {.congestion = SCENARIO_CUBIC};
@@ -163,7 +164,8 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 
 /* ---- the run --------------------------------------------------------------------------------- */
 
-/* The rates of the stages are 0 where there is no limit. */
+/* Returns the disk's read or write rate in bits per second. As for the other stages of a copy, 0
+ * means no limit. */
 static uint64_t disk_bps(const struct scenario_bulk_disk *disk, bool writes, int64_t divisor)
 {
     if (disk->source == NULL) {
@@ -180,6 +182,7 @@ static uint64_t compressor_bps(const struct scenario_bulk *bulk)
     return bulk->compress.rate_bps > 0 ? (uint64_t)bulk->compress.rate_bps : 0;
 }
 
+/* Returns the lower of two rates, where 0 means no limit. */
 static uint64_t slower(uint64_t a_bps, uint64_t b_bps)
 {
     return a_bps == 0 || (b_bps != 0 && b_bps < a_bps) ? b_bps : a_bps;
@@ -282,6 +285,8 @@ static const struct property_row rows[] = {
 };
 static const struct property_set properties = {.rows = rows, .value = bulk_value};
 
+/* Appends the compressed size, and names the bottleneck if the goodput reached 95% of the rate
+ * of a disk or of the compressor. */
 static void add_stages(struct report_text *text, const struct scenario_bulk *bulk,
                        uint64_t goodput_bps)
 {

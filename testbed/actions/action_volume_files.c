@@ -100,7 +100,8 @@ static struct file_order order_of(const struct timeline_item *item)
     return order;
 }
 
-/* A refusal changes nothing, so the oracles go on judging the files that the order names. */
+/* Withdraws the noted file change if the order was refused. A refusal changes nothing, so the
+ * oracles keep checking the files that the order names. */
 static void withdraw_if_refused(const struct timeline_item *item)
 {
     if (judge_result(item->timeline->judge, item->number).outcome != OUTCOME_REFUSED) {

@@ -1,5 +1,5 @@
-/* testbed/actions/action_workload.c - `workload`: operations on servers, whose history is checked.
- * workload_run.c drives it, and testbed/report/report_workloads.c tells of it. */
+/* testbed/actions/action_workload.c - `workload`: operations on servers, whose history is
+ * checked. workload_run.c drives a workload, and testbed/report/report_workloads.c reports it. */
 #include "testbed/actions/workload_run.h"
 #include "testbed/judge/judge_workloads.h"
 #include "testbed/language/loader.h"
@@ -8,8 +8,10 @@
 
 #include <string.h>
 
-#define OPERATIONS_MAX   500000
-#define CHECKUP_TIMEOUTS 20 /* enough for four tries, each twice as long as the last */
+#define OPERATIONS_MAX 500000
+/* The checkup's default limit, in command timeouts: enough for four tries, each twice as long as
+ * the last. */
+#define CHECKUP_TIMEOUTS 20
 
 #define COMMAND(member, text)                                                                      \
     .name = #member, AT(scenario_workload, member), .type = SCHEMA_TEXT, .meaning = (text)

@@ -7,7 +7,8 @@
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_replicas.h"
 
-#define START_NS (600 * SIM_S) /* beyond the VM's boot time */
+/* The time that a hand-over may take in addition to the VM's boot time. */
+#define START_NS (600 * SIM_S)
 
 sim_time cluster_order_limit(const struct scenario_cluster *cluster)
 {

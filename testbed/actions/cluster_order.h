@@ -1,7 +1,8 @@
 /* testbed/actions/cluster_order.h - an action that is one order in a cluster's database.
  *
- * Put CLUSTER_ORDER_ACTION into the row, with `subject` and a `start` that calls given_order_start_item or ends
- * the item. It has the properties and the sentence of order.h, but calls none of its functions. */
+ * To define such an action, put CLUSTER_ORDER_ACTION into its row, with `subject` and a `start`
+ * that calls given_order_start_item or ends the item. The action has the properties and the
+ * report sentence of order.h, but calls none of that header's functions. */
 #ifndef ORRERY_TESTBED_ACTIONS_CLUSTER_ORDER_H
 #define ORRERY_TESTBED_ACTIONS_CLUSTER_ORDER_H
 
@@ -13,9 +14,10 @@
 
 struct scenario_cluster;
 
-/* The deadline of an order that may have to wait until members are fenced. */
+/* Returns the time limit for an order that may have to wait until members are fenced. */
 sim_time cluster_order_limit(const struct scenario_cluster *cluster);
-/* Starts a failover or a move. `to` is a node, or SIM_NONE for the best one. */
+/* Orders the VM's cluster to fail the VM over or to move it. `to` is the target node, or
+ * SIM_NONE to let the cluster choose. */
 void cluster_order_hand_over(struct timeline_item *item, enum stored_order_kind kind, uint32_t vm,
                              uint32_t to);
 

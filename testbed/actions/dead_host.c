@@ -1,4 +1,4 @@
-/* testbed/actions/dead_host.c - has one host adopt a VM, and the other disown it. */
+/* testbed/actions/dead_host.c - makes the new host adopt a VM, and the old host disown it. */
 #include "testbed/actions/dead_host.h"
 
 #include "cluster/base/tasks.h"
@@ -43,6 +43,7 @@ RT_BLOCKS static void disown(struct rt *rt, void *context)
                      : result_of(OUTCOME_FAILED, REASON(STALLED, "the node could not store that")));
 }
 
+/* Starts a task on the old host that disowns the VM. */
 static void take_disowning(struct world_machine *node, struct order_ticket ticket, void *vm)
 {
     struct world *world = node->world;
@@ -57,10 +58,11 @@ static void take_disowning(struct world_machine *node, struct order_ticket ticke
     }
 }
 
+/* Lets the old host start its remaining VMs. */
 static void start_vms(struct world_machine *node, void *nothing)
 {
     (void)nothing;
-    node->holds = 0; /* in its own process too */
+    node->holds = 0; /* A node in a separate process has its own copy of this count. */
     vms_start_with_host(world_service(node, &node_service_vms));
 }
 
@@ -69,7 +71,8 @@ static void start_vms(struct world_machine *node, void *nothing)
 struct hold {
     struct timeline_item *item;
     uint32_t vm, host;
-    struct delivery *disowning; /* in the host's present boot, or NULL */
+    /* The order to disown the VM in the host's current boot, or NULL. */
+    struct delivery *disowning;
     bool is_over;
 };
 
@@ -79,6 +82,7 @@ static void wake_after(const struct hold *hold, sim_time delay_ns)
     sim_event_arm(sim, hold->item->event, sim_now(sim) + delay_ns);
 }
 
+/* Schedules a new order to disown the VM when the old host is powered on. */
 static void on_host(void *context, enum machine_news news)
 {
     struct hold *hold = context;
@@ -93,6 +97,7 @@ static void on_disowned(struct delivery *delivery)
     wake_after(delivery->context, delivery->result.outcome == OUTCOME_SUCCEEDED ? 0 : RETRY_NS);
 }
 
+/* Ends one hold on the old host. When no hold is left, the host starts its VMs. */
 static void release(struct world *world, struct hold *hold)
 {
     struct world_machine *host = &world->nodes[hold->host];
@@ -103,6 +108,8 @@ static void release(struct world *world, struct hold *hold)
     }
 }
 
+/* Records the VM's new home if the order may have taken effect, and ends the item if the order
+ * did not succeed. */
 static void say_end(struct timeline_item *item, uint32_t vm)
 {
     struct world *world = item->timeline->world;
@@ -110,7 +117,7 @@ static void say_end(struct timeline_item *item, uint32_t vm)
     if (result.outcome == OUTCOME_SUCCEEDED || result.outcome == OUTCOME_IN_DOUBT) {
         world_note_home(world, vm, item->delivery.node);
     }
-    if (result.outcome != OUTCOME_SUCCEEDED) { /* A2 */
+    if (result.outcome != OUTCOME_SUCCEEDED) { /* The VM may now have no host (A2). */
         timeline_end_as(item, result.outcome, "%s; repeat it, or the VM may have no node",
                         timeline_reason(world, result.cause, result_detail(result)));
     }
@@ -138,6 +145,7 @@ void dead_host_wake(struct timeline_item *item)
     }
 }
 
+/* Returns whether a `force-luns` order for the VM is already in progress. */
 static bool has_rival(const struct timeline_item *item, uint32_t vm)
 {
     for (const struct timeline_item *other = item->timeline->fired; other != NULL;
@@ -151,7 +159,7 @@ static bool has_rival(const struct timeline_item *item, uint32_t vm)
     return false;
 }
 
-/* A host that has a copy of the VM, or may get it back; or SIM_NONE. */
+/* Returns a host that has a copy of the VM or may get the VM back from a hand-over, or SIM_NONE. */
 static uint32_t find_open_end(const struct world *world, uint32_t vm, uint32_t to)
 {
     for (uint32_t node = 0; node < world->scenario->node_count; node++) {
@@ -163,6 +171,7 @@ static uint32_t find_open_end(const struct world *world, uint32_t vm, uint32_t t
     return SIM_NONE;
 }
 
+/* Keeps the old host from starting its VMs if it is off, and orders `to` to adopt the VM. */
 static void begin(struct timeline_item *item, uint32_t vm, uint32_t host, uint32_t to)
 {
     struct world *world = item->timeline->world;
@@ -170,8 +179,9 @@ static void begin(struct timeline_item *item, uint32_t vm, uint32_t host, uint32
     *hold = (struct hold){.item = item,
                           .vm = vm,
                           .host = host,
-                          .is_over = machine_is_on(world->nodes[host].machine)}; /* A2 */
-    if (!hold->is_over) {                                                        /* A1 */
+                          /* A running host has already given up the VM (A2). */
+                          .is_over = machine_is_on(world->nodes[host].machine)};
+    if (!hold->is_over) { /* The host must boot without starting its VMs (A1). */
         world->nodes[host].holds++;
         world_note_home(world, vm, host);
         machine_watch(world->nodes[host].machine, on_host, hold);

@@ -1,16 +1,20 @@
-/* testbed/actions/dead_host.h - an administrator takes a VM from a lone host that is off
+/* testbed/actions/dead_host.h - an administrator takes a VM from a standalone host that is off
  * (cluster/vms/vm_entry.h E6).
  *
- *  A1. Unless the order is refused, that host has lost the VM, whatever the result. It boots without starting
- *      its VMs and is told to disown this one, until it has stored that.
- *  A2. So after a failure the VM may have no host, and the order can be repeated for any. */
+ *  A1. Unless the order is refused, the old host loses the VM, whatever the result. That host
+ *      boots without starting its VMs, and is repeatedly ordered to disown the VM until it has
+ *      stored the change.
+ *  A2. After a failure the VM may therefore have no host. The order can then be repeated with
+ *      any host as its target. */
 #ifndef ORRERY_TESTBED_ACTIONS_DEAD_HOST_H
 #define ORRERY_TESTBED_ACTIONS_DEAD_HOST_H
 
 #include "testbed/actions/order.h"
 
-/* An order as in order.h. The second is its `wake`, and goes on after its end. */
+/* Starts an order (order.h) by which the node `to` adopts the VM. */
 void dead_host_take_vm(struct timeline_item *item, uint32_t vm, uint32_t to);
+/* Serves as the action's `wake`: ends the item when the order has ended, and keeps running
+ * afterwards until the old host has disowned the VM (A1). */
 void dead_host_wake(struct timeline_item *item);
 
 #endif

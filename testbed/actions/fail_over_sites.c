@@ -17,7 +17,7 @@ static bool is_to_replica(const struct fail_over *order)
     return order->to == NULL || strcmp(order->to, "replica") == 0;
 }
 
-/* REPLICA_NO_SITE if `to` names none. */
+/* Returns the VM's site that the key `to` names, or REPLICA_NO_SITE if it names none. */
 static uint32_t named_site(const struct scenario *scenario, const struct fail_over *order)
 {
     const struct scenario_replica *replica = &scenario->vms[order->vm].replica;
@@ -31,6 +31,7 @@ static uint32_t named_site(const struct scenario *scenario, const struct fail_ov
 
 /* ---- the language ---- */
 
+/* If `misfits` is true, reports that `key` is valid only with the kinds of failover in `hows`. */
 static void check_companion(const struct fail_over *order, const char *key, bool misfits,
                             const char *hows, struct diagnostics *diagnostics)
 {
@@ -155,6 +156,7 @@ void fail_over_sites_subject(struct report_text *text, const struct scenario *sc
     report_add(text, "%s failover of %s", phrases[order->how], scenario->vms[order->vm].name);
 }
 
+/* Appends which writes the failover lost. */
 static void add_loss(struct report_text *text, const struct judge_failover *failover)
 {
     char figure[REPORT_FIGURE_BYTES];
@@ -190,6 +192,7 @@ static void add_loss(struct report_text *text, const struct judge_failover *fail
     report_add(text, ")");
 }
 
+/* Appends which disks are not replicated, and how much written data they leave at the old site. */
 static void add_left_behind(struct report_text *text, const struct scenario *scenario, uint32_t vm,
                             const struct judge_left_behind *left)
 {
@@ -206,7 +209,9 @@ static void add_left_behind(struct report_text *text, const struct scenario *sce
                scenario_site_name(scenario, vm, left->site));
 }
 
-/* A site of lone hosts bears the name of the VM's first host there, which the VM may have left. */
+/* Returns the name to print for a VM's location: the site for a cluster, and otherwise the node.
+ * A site of standalone hosts is named after the VM's first host there, which the VM may have
+ * left. */
 static const char *place_name(const struct scenario *scenario, uint32_t vm, uint32_t site,
                               uint32_t node)
 {

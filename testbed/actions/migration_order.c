@@ -1,4 +1,5 @@
-/* testbed/actions/migration_order.c - orders a migration, and says for which node it waits. */
+/* testbed/actions/migration_order.c - orders a migration, and determines which node the order
+ * waits for. */
 #include "testbed/actions/migration_order.h"
 
 #include "cluster/base/format.h"
@@ -13,12 +14,15 @@ static const struct judge_migration *facts_of(const struct delivery *delivery)
     return judge_migration(delivery->item->timeline->judge, delivery->item->number);
 }
 
+/* Returns whether the source has handed the VM over and has not taken it back. */
 static bool is_given(const struct judge_migration *m)
 {
     return m->handover_given > m->handover_taken_back;
 }
 
-/* Outside a cluster a hand-over stays open until both of its nodes answer. */
+/* Returns the node that the migration waits for, or SIM_NONE if it is not in progress. That is
+ * normally the source, but outside a cluster a hand-over stays open until both nodes answer, so
+ * it can be a target that is down. */
 static uint32_t awaited(const struct delivery *delivery)
 {
     const struct judge_migration *m = facts_of(delivery);
@@ -30,7 +34,8 @@ static uint32_t awaited(const struct delivery *delivery)
                                                                                      : m->from_node;
 }
 
-/* After the commit point the target may still be restoring the VM. */
+/* Returns whether the VM may still come to run on the target, which can be restoring it after
+ * the commit point. */
 static bool may_still_arrive(const struct delivery *delivery)
 {
     const struct judge_migration *m = facts_of(delivery);
@@ -40,6 +45,8 @@ static bool may_still_arrive(const struct delivery *delivery)
            world_see_vm(delivery->world, m->to_node, migrate->vm).is_arriving;
 }
 
+/* Ends a migration whose awaited node does not respond or is fenced: as succeeded if the VM has
+ * arrived, as in doubt if the hand-over may be open, and otherwise as failed. */
 static void give_up(struct delivery *delivery, const char *reason, bool is_fenced)
 {
     const struct judge_migration *m = facts_of(delivery);
@@ -74,6 +81,7 @@ void migration_order_follow(struct timeline_item *item, uint32_t source)
     order_follow(item, source);
 }
 
+/* Passes the order to the migration service of the source node, or refuses it. */
 static void take(struct timeline_item *item, struct world_machine *node, const void *data)
 {
     const struct scenario_migrate *migrate = timeline_arguments(item);
@@ -93,7 +101,7 @@ static void take(struct timeline_item *item, struct world_machine *node, const v
     }
 }
 
-/* The node that has the VM, or is about to start it. */
+/* Returns the node that has the VM or is about to start it, or SIM_NONE. */
 static uint32_t source_of(struct world *world, uint32_t vm)
 {
     uint32_t host = world_node_of_vm(world, vm);

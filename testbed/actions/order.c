@@ -55,6 +55,8 @@ bool order_pass_stage(struct timeline_item *item, enum order_stage stage, const 
 
 /* ---- changes of a VM ------------------------------------------------------------------------- */
 
+/* Moves the order to STAGE_COMMITS. Returns false if the order was abandoned and must not
+ * commit. */
 static bool is_wanted(void *item)
 {
     return order_pass_stage(item, STAGE_COMMITS, NULL);
@@ -81,7 +83,8 @@ bool order_end_change(struct timeline_item *item, struct vm_change *change)
     return !change->point.is_unknown;
 }
 
-/* A node may also settle an order whose commit has succeeded, and that is still being followed. */
+/* Skips an order in STAGE_HALF_DONE: a node may also settle an order whose commit has succeeded
+ * and that is still being followed. */
 void order_take_result(void *context, const struct record *record)
 {
     const struct order_settled_fields *said = record_fields(record);
@@ -101,6 +104,8 @@ uint32_t order_request(const struct timeline_item *item)
     return item->number + 1;
 }
 
+/* Returns what the node must retain, such as quorum or membership, to carry out the item's
+ * order. */
 static enum order_need need_of(const struct timeline_item *item, uint32_t node)
 {
     const struct world *world = item->timeline->world;
@@ -118,7 +123,8 @@ struct request {
     uint64_t data[ORDER_DATA_BYTES / sizeof(uint64_t)];
 };
 
-/* R4 */
+/* Receives an order on its node: fills in the node's copy of the item (R4) and calls the
+ * handler. */
 static void take_request(struct world_machine *node, struct order_ticket ticket, void *data)
 {
     const struct request *request = data;
@@ -153,6 +159,7 @@ struct following {
     uint32_t item, node;
 };
 
+/* Carries out order_follow in the administrator's process. */
 static void hear_following(struct world *world, const void *data)
 {
     const struct following *following = data;
@@ -259,7 +266,8 @@ void order_cancel(const struct timeline_item *item)
 
 /* ---- properties and report ------------------------------------------------------------------- */
 
-/* The property does not tell a failure in doubt from another. */
+/* Returns the value of the property `outcome`, which does not distinguish a failure in doubt
+ * from other failures. */
 static enum order_outcome outcome_of(const struct judge_item *item)
 {
     return item->outcome > OUTCOME_REFUSED ? OUTCOME_FAILED : item->outcome;
@@ -300,7 +308,8 @@ static const struct property_row result_rows[] = {
 };
 static const struct property_row cause_row[] = {{CAUSE_ROW}, {0}};
 
-/* `*.outcome` stands for orders that take time, and for migrations. */
+/* Returns whether wildcard patterns match the property. Only `cause` does, because `*.outcome`
+ * is meant for migrations and for orders that take time. */
 static bool is_in_globs(const struct scenario *scenario, struct scenario_part part,
                         const struct property_row *property)
 {

@@ -1,4 +1,4 @@
-/* testbed/actions/replica_order.c - finds the node that takes an order, and hears its answer. */
+/* testbed/actions/replica_order.c - finds the node that takes an order, and handles its answer. */
 #include "testbed/actions/replica_order.h"
 
 #include "testbed/judge/facts.h"
@@ -26,7 +26,8 @@ uint32_t replica_order_partner(const struct world_replica *replica)
     return to != REPLICA_NO_SITE ? to : replica->former;
 }
 
-/* A durable order is with the old primary until the failover has reached its new site. */
+/* Returns the site that currently holds the order. A durable order stays with the old primary
+ * until the failover has reached its new site. */
 static uint32_t site_with_order(const struct timeline_item *item, uint32_t vm)
 {
     const struct world *world = item->timeline->world;
@@ -82,7 +83,8 @@ static void take_ended(void *context, const struct record *record)
     }
 }
 
-/* A site says so before it writes the order into its journal, and when it finds it there. */
+/* Moves the order to STAGE_COMMITS on an ORDERS_COMMITS record. A site emits that record before
+ * it writes the order to its journal, and again when it finds the order there. */
 static void take_commit(void *context, const struct record *record)
 {
     struct timeline_item *item = context;
@@ -94,6 +96,7 @@ static void take_commit(void *context, const struct record *record)
     }
 }
 
+/* Fails an unsettled order when its site has reopened the replica without finding the order. */
 static void take_opened(void *context, const struct record *record)
 {
     struct timeline_item *item = context;
@@ -106,7 +109,7 @@ static void take_opened(void *context, const struct record *record)
     }
 }
 
-/* From here on the order belongs to its sites, and to no node. */
+/* Marks the order as durable. From then on it belongs to the VM's sites rather than to one node. */
 static void leave_node(struct timeline_item *item)
 {
     item->delivery.need = NEEDS_NODE;

@@ -6,14 +6,17 @@
 #include "testbed/actions/order.h"
 #include "testbed/world/world_replicas.h"
 
-/* Complains unless the VM has a replica. False also after earlier errors. */
+/* Returns whether the VM has a valid replica, and reports an error if it declares none. Also
+ * returns false if the VM had earlier errors. */
 bool replica_order_check(const struct scenario *scenario, uint32_t vm,
                          const struct yaml_node *source, struct diagnostics *diagnostics);
-/* The site that the primary sends to, or else the one that it took over from. */
+/* Returns the site to which the primary replicates or, if there is none, the site from which it
+ * took over. */
 uint32_t replica_order_partner(const struct world_replica *replica);
+/* Sends the order to the node that acts for the VM's `site`. */
 void replica_order_give(struct timeline_item *item, uint32_t vm, uint32_t site,
                         struct replica_order order);
-/* For the row of the action. */
+/* The record handlers that the action's row must have as its `readings`. */
 extern const struct reading replica_order_readings[];
 
 /* ---- fail_over_sites.c: the half of `fail-over` that goes to another site ---- */
@@ -25,15 +28,17 @@ struct fail_over {
     const struct yaml_node *source;
     uint32_t vm;
     const char *to;
-    enum fail_over_how how; /* HOW_UNSET: within a cluster */
+    enum fail_over_how how; /* HOW_UNSET means a failover within a cluster. */
     int64_t point, for_ns;
     bool consistent, reverse;
 };
 
-/* Returns false if the action stays within a cluster. */
+/* Validates the keys of a failover between sites. Returns false if the action stays within a
+ * cluster. */
 bool fail_over_sites_check(const struct scenario *scenario, const struct fail_over *order,
                            struct diagnostics *diagnostics);
 void fail_over_sites_start(struct timeline_item *item);
+/* Returns the item's property `id`, which is one of the FAIL_OVER_ values. */
 struct expression_value fail_over_sites_value(const struct judge *judge, uint32_t item, int id);
 void fail_over_sites_subject(struct report_text *text, const struct scenario *scenario,
                              const struct fail_over *order);

@@ -6,13 +6,13 @@
 #include "testbed/actions/order.h"
 #include "testbed/language/schema_maps.h"
 
-/* The arguments of all of them. */
+/* The arguments of all snapshot, export, import and restore actions. */
 struct snapshot_action {
     const struct yaml_node *source;
     uint32_t vm;
     const char *name;
     bool memory, subtree, all, start;
-    uint32_t from; /* an item, or SIM_NONE */
+    uint32_t from; /* The `export` or `backup` item to read from, or SIM_NONE. */
     int64_t rate_bps;
 };
 
@@ -26,15 +26,17 @@ extern const struct action action_snapshot, action_export, action_backup;
 
 uint32_t backup_volume_of(const struct scenario_item *backup);
 
-/* Their `create`. */
+/* Declares that the item's VM needs a snapshot folder. It is the `create` function of these
+ * actions. */
 void snapshot_order_want_folder(struct scenario *scenario, struct scenario_item *item,
                                 struct diagnostics *diagnostics);
 /* Runs `work` on the node that has the VM, or that would start it. */
 void snapshot_order_start(struct timeline_item *item,
                           enum rt_error (*work)(struct timeline_item *item,
                                                 struct world_machine *node));
-/* Adds the VM's name and gives the order. Ends the item if it fails or has a remark. If its result
- * is not known yet, it returns RT_OK and the order is followed. */
+/* Fills in the VM's name and passes the order to the node's snapshot service. Ends the item if
+ * the service gives a reason for a failure, or a remark. If the result is not known yet, it
+ * returns RT_OK and the order stays open. */
 RT_BLOCKS enum rt_error snapshot_order_give(struct timeline_item *item, struct world_machine *node,
                                             struct snapshot_order *order);
 

@@ -9,7 +9,8 @@
 #include "testbed/language/scenario_sites.h"
 #include "testbed/language/scenario_vms.h"
 
-/* A part whose stack and clock are looked up at each use: a VM's move with it. */
+/* One end of the traffic. Its IP stack and clock are looked up at each use, because those of a
+ * VM move with the VM. */
 struct timeline_end {
     struct world *world;
     struct scenario_part part;
@@ -32,7 +33,7 @@ static struct machine *clock_of_end(void *context)
     return world_clock(end->world, end->part);
 }
 
-/* Those of a VM include the networks of its replicas. */
+/* Returns the part's networks. For a VM they include the networks of its replicas. */
 static const struct scenario_indices *networks_of(const struct scenario *scenario,
                                                   struct scenario_part part)
 {
@@ -65,9 +66,9 @@ void traffic_decide_over(const struct scenario *scenario, const struct yaml_node
         return;
     }
     if (yaml_tree_get(source, "over") != NULL) {
-        return; /* written, unknown, and reported */
+        return; /* The key names an unknown network, which has been reported. */
     }
-    /* A VM is sought where it begins, before the sites of its replicas. */
+    /* Prefer the networks of a VM's first site to those of its replicas' sites. */
     *over = scenario_meeting(scenario, from_nics, scenario_part_nics(scenario, to));
     *over = *over != SIM_NONE ? *over : scenario_meeting(scenario, from_nics, to_nics);
     if (*over == SIM_NONE && nics_are_known(from_nics) && nics_are_known(to_nics)) {

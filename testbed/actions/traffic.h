@@ -29,18 +29,19 @@
 
 #define ANY_END "The machine at the other end: a VM, a node or a client."
 
-/* Checks the network between two ends, or chooses it. */
+/* Checks that both ends reach the network `*over`, or chooses a network if none is given. */
 void traffic_decide_over(const struct scenario *scenario, const struct yaml_node *source,
                          struct scenario_part from, struct scenario_part to, uint32_t *over,
                          struct diagnostics *diagnostics);
-/* What vm/traffic/traffic.h needs to know about one end, and about the item. */
+/* Returns the description of one end that vm/traffic/traffic.h needs. */
 struct traffic_end traffic_end_of(struct timeline_item *item, struct scenario_part part);
+/* Returns the item's options that all kinds of traffic in vm/traffic/traffic.h share. */
 struct traffic_common traffic_common_of(struct timeline_item *item, struct scenario_part from,
                                         struct scenario_part to, uint32_t over);
-/* The properties of pings and requests. */
+/* Returns the value of a property of a `ping` or `request` item. */
 struct expression_value traffic_value(const struct judge *judge, struct scenario_part part,
                                       const struct property_row *property);
-/* "; longest gap 1.2 s, from 5.000 s". */
+/* Appends the longest gap between replies, as in "; longest gap 1.2 s, from 5.000 s". */
 void traffic_add_gap(const struct judge_ping *ping, struct report_text *text);
 
 #endif

@@ -15,21 +15,22 @@
         .meaning = "The shared volume, as in `office/Volume1`."                                    \
     }
 
-/* The node that gets an order: the last one of the cluster that has quorum, else one that is on;
- * SIM_NONE if all are off. */
+/* Returns the node that should receive an order for the volume: the cluster's last node that has
+ * quorum, or else a node that is on. Returns SIM_NONE if all are off. */
 uint32_t volume_order_node(const struct timeline_item *item, uint32_t volume);
 
-/* Starts an item of CLUSTER_ORDER_ACTION. It fills in `file.volume`. */
+/* Starts a CLUSTER_ORDER_ACTION item with the file order `file`, after filling in `file.volume`. */
 void volume_order_start(struct timeline_item *item, uint32_t volume, struct file_order file);
 
-/* The arguments of a call of csv.h on that node. */
+/* The common arguments for calling a function of csv.h on a node. */
 struct volume_call {
     struct csv_service *service;
     uint32_t number;
     rt_time deadline;
 };
 struct volume_call volume_call_on(const struct world_machine *node, uint32_t volume);
-/* Gives the errors that all such calls share their reason. Returns `err`. */
+/* Ends the item in doubt if `err` is RT_TIMED_OUT, which any volume call can return. Returns
+ * `err`. */
 enum rt_error volume_order_result(struct timeline_item *item, enum rt_error err);
 
 #endif

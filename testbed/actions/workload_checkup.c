@@ -7,10 +7,10 @@
 
 #include <string.h>
 
-#define LOOK_NS        (50 * SIM_MS) /* between two looks whether the services are ready */
+#define LOOK_NS        (50 * SIM_MS) /* The interval for polling whether the services are ready. */
 #define PAUSE_NS       (500 * SIM_MS)
-#define DOUBLINGS      3U /* of the pause and the timeout, from round to round */
-#define STANDBY_ROUNDS 2U /* after which a silent server is taken for a standby */
+#define DOUBLINGS      3U /* How often the pause and the timeout are doubled, once per round. */
+#define STANDBY_ROUNDS 2U /* After this many rounds, a silent server is assumed to be a standby. */
 
 struct workload_checkup {
     struct timeline_item *item;
@@ -18,18 +18,22 @@ struct workload_checkup {
     const struct judge *judge;
     const struct scenario_workload *as;
     const struct op_history *history;
-    const char *read; /* the command, or NULL */
+    const char *read; /* The command that reads a server, or NULL. */
     const struct scenario_parts *from;
-    uint32_t count;    /* of the servers that it can tell apart; at least 1 */
-    uint32_t *answers; /* by server: its latest read that succeeded, or HISTORY_NEVER */
+    uint32_t count; /* The number of servers that the checkup can distinguish; at least 1. */
+    /* For each server, the history index of its latest successful read, or HISTORY_NEVER. */
+    uint32_t *answers;
     uint32_t first_answer;
     uint32_t asked,
-        asked_from; /* the server that is being read, or SIM_NONE; the first such operation */
+        /* The server being read, or SIM_NONE; and the history index at which that read began. */
+        asked_from;
     struct judge_disturbances faults;
     sim_time began_at, limit, next_at;
     uint32_t round, turn;
-    bool repeats, drains; /* U5: the present read is the second; it was empty */
-    bool is_plain;        /* U3 */
+    /* Whether the current read repeats the first list, and whether that repetition was empty
+     * (U5). */
+    bool repeats, drains;
+    bool is_plain; /* The checkup only reads and gives no verdict (U3). */
 };
 
 static sim_time least(sim_time a, sim_time b)
@@ -37,6 +41,7 @@ static sim_time least(sim_time a, sim_time b)
     return a < b ? a : b;
 }
 
+/* Returns the name of the VM whose turn it is, round-robin, or "" if the list is empty. */
 static const char *name_of(const struct workload_checkup *c, const struct scenario_parts *vms,
                            uint32_t turn)
 {
@@ -46,13 +51,14 @@ static const char *name_of(const struct workload_checkup *c, const struct scenar
 
 /* ---- what the history shows ---- */
 
-/* What the checkup can ask for has to succeed within it, and all else after the last fault. */
+/* Counts the operations that serve as evidence of recovery: those since the checkup began if it
+ * can issue them itself (`can_ask`), and otherwise those since the last fault. */
 static struct op_tally shown(const struct workload_checkup *c, bool can_ask, const char *server)
 {
     return op_history_tally(c->history, can_ask ? c->began_at : c->faults.last, SIM_NEVER, server);
 }
 
-/* In the second half of its time. */
+/* Counts the operations in the second half of the checkup's time. */
 static struct op_tally tried_late(const struct workload_checkup *c, const char *server)
 {
     return op_history_tally(c->history, (c->began_at + c->limit) / 2, SIM_NEVER, server);
@@ -88,8 +94,9 @@ static bool has_any(struct op_tally tally)
     return tally.reads + tally.changes > 0;
 }
 
-/* One that answered before the faults and does not now, or NULL. A primary and a standby may have
- * changed places, so only their number counts. */
+/* Returns a server that answered before the faults and does not answer now, or NULL. A primary
+ * and a standby may have swapped roles, so a server is missing only if fewer servers answer than
+ * before. */
 static const char *missing_server(const struct workload_checkup *c)
 {
     const char *missing = NULL;
@@ -107,6 +114,7 @@ static const char *missing_server(const struct workload_checkup *c)
     return after < before ? missing : NULL;
 }
 
+/* Returns a server that has answered none of the checkup's reads, or NULL. */
 static const char *silent_server(const struct workload_checkup *c)
 {
     for (uint32_t i = 0; i < c->count && c->read != NULL; i++) {
@@ -118,10 +126,13 @@ static const char *silent_server(const struct workload_checkup *c)
 }
 
 struct lists {
-    uint32_t best, worst; /* operations; HISTORY_NEVER if there is no list */
-    bool differ;          /* a server lacks a value that it may still get from another */
+    /* The history indices of the lists that lack the fewest and the most values; HISTORY_NEVER
+     * if there is no list. */
+    uint32_t best, worst;
+    bool differ; /* A server lacks a value that it may still get from another server. */
 };
 
+/* Compares the latest lists of all servers. */
 static struct lists compare_lists(const struct workload_checkup *c)
 {
     const struct op_history *history = c->history;
@@ -153,7 +164,7 @@ static struct lists compare_lists(const struct workload_checkup *c)
                      list->listed_count * sizeof *history->listed) != 0));
         before = list;
     }
-    /* Those of `list-from` may all lag behind another server. */
+    /* Even if the servers of `list-from` agree, they may all lag behind another server. */
     lists.differ = most > 0 && (lists.differ || c->as->list_from.count > 0);
     return lists;
 }
@@ -167,6 +178,8 @@ static void forget_answers(struct workload_checkup *c)
     }
 }
 
+/* Takes the result of the last read from the history, and decides whether to repeat the read
+ * (U5). */
 static void take_answer(struct workload_checkup *c)
 {
     bool is_second = c->repeats, was_unanswered = c->first_answer == HISTORY_NEVER;
@@ -189,7 +202,9 @@ static void take_answer(struct workload_checkup *c)
 
 /* ---- the verdict ---- */
 
-/* U1, but for the lists. A client of the user's is held to what it has tried during the checkup. */
+/* Returns whether a requirement of U1, other than the agreement of the lists, is unmet, and
+ * describes it in `what`. The user's own client is judged only on what it has tried during the
+ * checkup. */
 static bool falls_short(const struct workload_checkup *c, struct report_text *what)
 {
     const char *name = timeline_scenario_item(c->item)->name;
@@ -208,6 +223,7 @@ static bool falls_short(const struct workload_checkup *c, struct report_text *wh
     return what->length > 0;
 }
 
+/* Records the checkup's outcome, with the history index of the list that decides what is lost. */
 static void say(const struct workload_checkup *c, enum guest_checkup outcome, uint32_t list,
                 struct report_text *remark)
 {
@@ -223,6 +239,7 @@ static void give_up_judging(struct workload_checkup *c, struct report_text *why)
     c->turn = c->round * c->count;
 }
 
+/* Returns whether there is a reason to skip the verdict, and describes it in `why`. */
 static bool is_excused(const struct workload_checkup *c, struct report_text *why)
 {
     if (c->limit - c->began_at < c->as->checkup_ns / 2) {
@@ -232,6 +249,7 @@ static bool is_excused(const struct workload_checkup *c, struct report_text *why
     return judge_servers_are_excused(c->judge, why);
 }
 
+/* Determines and records the checkup's outcome. */
 static void conclude(struct workload_checkup *c)
 {
     struct report_text text = {0}, excuse = {0};
@@ -263,8 +281,9 @@ static void conclude(struct workload_checkup *c)
     say(c, outcome, lists.worst, &text);
 }
 
-/* ---- the course ---- */
+/* ---- choosing the next command ---- */
 
+/* Returns whether a timeline item other than a workload is still pending. */
 static bool others_go_on(const struct workload_checkup *c)
 {
     const struct scenario *scenario = c->world->scenario;
@@ -277,7 +296,7 @@ static bool others_go_on(const struct workload_checkup *c)
     return go_on;
 }
 
-/* It begins anew after each fault. */
+/* Starts the checkup and sets its deadline. The checkup starts again after each new fault. */
 static void set_limit(struct workload_checkup *c)
 {
     const struct scenario_end *end = &c->world->scenario->end;
@@ -297,6 +316,8 @@ static struct workload_order wait_until(sim_time until)
     return (struct workload_order){WORKLOAD_WAITS, .until = until};
 }
 
+/* Returns the order to read from or write to the server whose turn it is, and records the
+ * request. */
 static struct workload_order ask(struct workload_checkup *c, bool writes, uint32_t turn)
 {
     const char *server = name_of(c, writes ? &c->as->servers : c->from, turn);
@@ -310,7 +331,7 @@ static struct workload_order ask(struct workload_checkup *c, bool writes, uint32
                                    c->is_plain ? until : least(until, c->limit)};
 }
 
-/* U3 */
+/* Returns the next step of a checkup that gives no verdict (U3). */
 static struct workload_order next_plain(struct workload_checkup *c)
 {
     bool has_turns =
@@ -321,7 +342,8 @@ static struct workload_order next_plain(struct workload_checkup *c)
     return sim_now(c->world->sim) < c->next_at ? wait_until(c->next_at) : ask(c, false, c->turn++);
 }
 
-/* False if the round is over. Writes wait for the reads, because they could hide a loss. */
+/* Stores the round's next read or write in `order`. Returns false if the round is over. Writes
+ * come after the reads, because they could hide a loss. */
 static bool next_of_round(struct workload_checkup *c, struct workload_order *order)
 {
     uint32_t end = c->count + (c->as->servers.count > 0 ? c->as->servers.count : 1);
@@ -339,6 +361,7 @@ static bool next_of_round(struct workload_checkup *c, struct workload_order *ord
     return false;
 }
 
+/* Returns the next step of a checkup that gives a verdict, and records the verdict at the end. */
 static struct workload_order next_judged(struct workload_checkup *c)
 {
     struct report_text text = {0};

@@ -1,16 +1,23 @@
-/* testbed/actions/workload_checkup.h - what servers have to show when a workload and the faults are over.
+/* testbed/actions/workload_checkup.h - the recovery check of the servers after a workload and
+ * the faults have ended.
  *
  *     all services are ready ──► a round: read each server, then write ──► pause ──► the next round
  *
- * It decides from the history which command is due, and workload_run.c runs that.
+ * This module decides from the history which command is due, and workload_run.c runs the
+ * command.
  *
- *  U1. It holds when the services are ready, a server has answered a read, all lists agree, as many
- *      servers answer as before the first fault, and a write has succeeded if one is demanded.
- *  U2. If lists still differ at its timeout, the one that lacks most decides what is lost.
- *  U3. While servers are hindered (judge_servers.h), or if no read works even without faults, it judges
- *      nothing. Then `list` is tried until one server answers, and another read once on each.
- *  U4. It ends before the run does. If that leaves it less than half its time, it cannot fail.
- *  U5. The first list is repeated at once. If it is empty then, `list` drains a queue, and the first decides. */
+ *  U1. The checkup passes when the services are ready, a server has answered a read, all lists
+ *      agree, as many servers answer as before the first fault, and a write has succeeded if one
+ *      is required.
+ *  U2. If the lists still differ at the checkup's timeout, the list that lacks the most values
+ *      determines what is lost.
+ *  U3. The checkup gives no verdict while servers are hindered (judge_servers.h), or if no read
+ *      works even without faults. In that case `list` is tried until one server answers, and any
+ *      other kind of read is run once on each server.
+ *  U4. The checkup ends before the run does. If that leaves it less than half of its time, it
+ *      cannot fail.
+ *  U5. The first `list` is repeated at once. If the repetition is empty, `list` is assumed to
+ *      drain a queue, and only the first result counts. */
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 
@@ -22,14 +29,15 @@ struct workload_checkup;
 struct workload_order {
     enum { WORKLOAD_WAITS, WORKLOAD_READS, WORKLOAD_WRITES, WORKLOAD_ENDS } what;
     const char *server;
-    sim_time until; /* of the wait, or the command's deadline */
+    sim_time until; /* The end of the wait, or the command's deadline. */
 };
 
-/* In the world's arena. */
+/* Creates the checkup of a workload item in the world's arena. */
 struct workload_checkup *workload_checkup_new(struct timeline_item *item);
-/* The time of the user's client is over. Whether it runs on, because only it can show that the servers work. */
+/* Returns whether the user's client must keep running although its time is over, because only
+ * that client can show that the servers work. */
 bool workload_checkup_needs_client(struct workload_checkup *c);
-/* No command is under way. */
+/* Returns what the workload must do next. Call it only while no command is in progress. */
 struct workload_order workload_checkup_next(struct workload_checkup *c);
 
 #endif

@@ -10,12 +10,12 @@
 #include <stdlib.h>
 
 #define OVERTIME_NS                                                                                \
-    (100 * SIM_MS) /* between two looks whether the checkup still needs the client */
+    (100 * SIM_MS) /* The interval for polling whether the checkup still needs the user's client. */
 
-/* Runs one command at a time. */
+/* A client of the workload, which runs one command at a time. */
 struct client {
-    struct agent_job job; /* first */
-    bool is_busy, is_own; /* the latter: it is the user's `run` or `final` */
+    struct agent_job job; /* Must be the first member: on_ended casts the job to its client. */
+    bool is_busy, is_own; /* `is_own` means that the command is the user's `run` or `final`. */
     struct operation_event event;
     sim_time deadline;
 };
@@ -28,13 +28,13 @@ struct workload {
     struct client *clients;
     sim_time next_at, until;
     uint64_t operations, values;
-    uint64_t burst_end; /* in `operations` */
+    uint64_t burst_end; /* The value of `operations` at which the current burst ends. */
     sim_time burst_every_ns;
-    int64_t latest; /* that the register was seen to hold; 0: nothing yet */
+    int64_t latest; /* The last value that the register was seen to hold, or 0 if none yet. */
     struct workload_checkup *checkup;
     bool is_in_checkup, collects;
     enum order_outcome outcome;
-    char failure[RECORD_TEXT_MAX + 1]; /* why it cannot go on, or empty */
+    char failure[RECORD_TEXT_MAX + 1]; /* Why the workload cannot continue, or an empty string. */
 };
 
 static sim_time least(sim_time a, sim_time b)
@@ -47,6 +47,7 @@ static sim_time now_of(const struct workload *w)
     return sim_now(w->world->sim);
 }
 
+/* Returns the name of the VM whose turn it is, round-robin, or "" if the list is empty. */
 static const char *name_of(const struct workload *w, const struct scenario_parts *vms,
                            uint64_t turn)
 {
@@ -56,7 +57,8 @@ static const char *name_of(const struct workload *w, const struct scenario_parts
 
 /* ---- operations ---- */
 
-/* Jepsen's rule: a process whose operation may still take effect is never used again. */
+/* Records the completion of the client's operation. As in Jepsen, a process whose operation may
+ * still take effect is never used again, so the client then gets a new process number. */
 static void complete(struct workload *w, struct client *client, enum operation_type type,
                      const struct numbers *listed)
 {
@@ -69,7 +71,8 @@ static void complete(struct workload *w, struct client *client, enum operation_t
     w->latest = type == OPERATION_OK && client->event.has_value ? client->event.value : w->latest;
 }
 
-/* What cannot be read would make every verdict wrong, so it ends the workload. */
+/* Parses the output of a successful read or list, and completes the operation. Unparsable output
+ * ends the workload, because it would make every verdict wrong. */
 static void take_result(struct workload *w, struct client *client)
 {
     struct numbers numbers = numbers_printed(&client->job);
@@ -120,6 +123,8 @@ static void on_ended(struct agent_job *job)
     sim_event_arm(w->world->sim, w->item->event, now_of(w));
 }
 
+/* Cancels the client's command. Its operation has failed if the guest had not taken the command
+ * yet, and is indeterminate otherwise. */
 static void give_up(struct workload *w, struct client *client)
 {
     agents_cancel(w->world->agents, &client->job);
@@ -146,7 +151,7 @@ static void run(struct workload *w, struct client *client, const char *text,
     agents_run(w->world->agents, &client->job);
 }
 
-/* D2 */
+/* Returns a value that no workload of the run has used before (D2). */
 static int64_t next_value(struct workload *w)
 {
     const struct scenario *scenario = w->world->scenario;
@@ -185,7 +190,7 @@ static void invoke(struct workload *w, struct client *client, enum operation_f f
         timeout);
 }
 
-/* If all clients are busy, this turn is left out. */
+/* Begins the next operation on an idle client. The operation is skipped if all clients are busy. */
 static void begin_operation(struct workload *w)
 {
     const struct chance chance =
@@ -210,6 +215,7 @@ static void begin_operation(struct workload *w)
         w->as->timeout_ns);
 }
 
+/* Starts the user's own client, the `run` command, and collects the operations that it reports. */
 static void start_own(struct workload *w)
 {
     const char *servers = "";
@@ -229,7 +235,7 @@ static void start_own(struct workload *w)
     run(w, w->clients, w->as->run, (const char *[]){"{servers}", servers, NULL}, w->as->for_ns);
 }
 
-/* ---- the course ---- */
+/* ---- scheduling ---- */
 
 static void stop_collecting(struct workload *w)
 {
@@ -238,7 +244,8 @@ static void stop_collecting(struct workload *w)
     }
 }
 
-/* Gives up what is overdue. Returns the next deadline of the others. */
+/* Cancels the commands that are overdue. Returns the earliest deadline of the remaining
+ * commands, or SIM_NEVER. */
 static sim_time look_at_clients(struct workload *w)
 {
     sim_time next = SIM_NEVER;
@@ -255,7 +262,8 @@ static sim_time look_at_clients(struct workload *w)
     return next;
 }
 
-/* Its `{value}` is above all that the client has used. */
+/* Runs the user's `final` command for the checkup. For a write, `{value}` is greater than every
+ * value in the history. */
 static void run_final(struct workload *w, struct workload_order order)
 {
     const struct op_history *history =
@@ -275,8 +283,9 @@ static void run_final(struct workload *w, struct workload_order order)
         order.until - now_of(w));
 }
 
-/* All operations are over. Returns when to look again. A client may have escaped its end, and
- * what it adds until the last read is not invented. */
+/* Carries out the checkup's next step once all operations have ended. Returns when to poll
+ * again. Reported operations are collected until the last read, because a client may have
+ * survived being killed, and the values that it adds must not count as invented. */
 static sim_time conclude(struct workload *w)
 {
     const struct scenario_workload *as = w->as;
@@ -299,7 +308,8 @@ static sim_time conclude(struct workload *w)
         static const enum operation_f fs[2][2] = {{OPERATION_READ, OPERATION_WRITE},
                                                   {OPERATION_LIST, OPERATION_ADD}};
         if (as->run != NULL) {
-            w->clients->event.process = -1; /* none of the user's */
+            /* The user's client does not use this process number. */
+            w->clients->event.process = -1;
         }
         invoke(w, w->clients, fs[as->list != NULL][order.what == WORKLOAD_WRITES], order.server,
                order.until - now_of(w));
@@ -350,7 +360,8 @@ void workload_start(struct timeline_item *item)
     workload_go_on(item);
 }
 
-/* A client that makes its own lists may have the decisive one still to come. */
+/* Returns whether the user's client adds values and has to list them itself. The decisive list
+ * of such a client may still be to come. */
 static bool lists_by_itself(const struct workload *w)
 {
     const struct op_history *history =

@@ -1,7 +1,8 @@
-/* testbed/agents/agent_faults.c - faults of a guest's clock and disks, and when the disks have healed.
+/* testbed/agents/agent_faults.c - injects faults into a guest's clock and disks, and tracks when
+ * the disks have recovered.
  *
- * After an error the file system may be read-only until the next boot. A full disk has healed for
- * a service that starts after it. A damaged file never heals. */
+ * After an I/O error the file system may be read-only until the next boot. A full disk no longer
+ * affects a service that starts after the fault has ended. A damaged file stays damaged. */
 #include "testbed/agents/agents_private.h"
 
 #include "sim/assert.h"
@@ -9,6 +10,7 @@
 
 #include <inttypes.h>
 
+/* Notifies the guest that its faults have changed. */
 static void tell(struct agents *agents, uint32_t vm)
 {
     agents->of_vm[vm]->has_new_faults = true;
@@ -34,6 +36,7 @@ static struct chance chance_of(const struct agent *agent, const char *site)
     return chance_key(sim_seed(recorder_sim(agent->all->recorder)), site, agent->vm->name);
 }
 
+/* Records the set of services that disk faults may still affect, if the set has changed. */
 static void say_trouble(struct agent *agent)
 {
     if (agent->faults.is_full) {

@@ -1,9 +1,10 @@
-/* testbed/agents/agent_messages.c - the JSON objects that programs say on the channel.
+/* testbed/agents/agent_messages.c - parses the JSON objects that programs send on the channel.
  *
  *     {"antithesis_assert": {"assert_type": "always", "message": "...", "hit": true, "condition": true, ...}}
  *     {"process": 0, "type": "invoke", "f": "write", "value": 5}
  *
- * The first is what the SDKs of Antithesis write. Any other object is an event. */
+ * The first form is an assertion as the Antithesis SDKs write it, and the second is an
+ * operation. Any other object is recorded as an event. */
 #include "testbed/agents/agents_private.h"
 
 #include "sim/assert.h"
@@ -14,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DETAILS_BYTES_MAX 1500U /* that are recorded */
+#define DETAILS_BYTES_MAX 1500U /* The most bytes of an assertion's details that are recorded. */
 
 /* A part of a message. */
 struct span {
@@ -39,7 +40,9 @@ uint32_t agent_word_among(const char *word, const char *const *words, uint32_t c
 
 /* ---- assertions ---- */
 
-/* SDKs report each way of an assertion once in a process, and scripts every time. */
+/* Returns whether the assertion has this outcome (not hit, true or false) for the first time,
+ * and remembers the outcome. SDKs report each outcome once per process, but scripts report it
+ * every time. */
 static bool is_news(struct agent *agent, const struct guest_assertion_fields *said,
                     const char *message)
 {
@@ -55,6 +58,7 @@ static bool is_news(struct agent *agent, const struct guest_assertion_fields *sa
     return (ways & way) == 0;
 }
 
+/* Records the source location and the details of an assertion. */
 static void say_details(struct agent *agent, const json_t *assertion, struct span details)
 {
     char all[DETAILS_BYTES_MAX + RECORD_TEXT_MAX], text[RECORD_TEXT_MAX + 1];
@@ -79,7 +83,8 @@ static void say_details(struct agent *agent, const json_t *assertion, struct spa
     }
 }
 
-/* It may have been a false one, so it fails the run. */
+/* Records an unreadable assertion as failed. Its condition may have been false, so it fails the
+ * run. */
 static void refuse_assertion(struct agent *agent, const char *what)
 {
     static const char message[] = "an assertion that cannot be read";
@@ -139,11 +144,13 @@ void agent_drop_message(struct agent *agent, const char *bytes, size_t length, c
     agent_refuse_operation(agent, what);
 }
 
-/* The value of "details" at the second level. It need not be JSON, but its brackets and quotes pair. */
+/* Returns the value of the key "details" at the second nesting level, or an empty span. The
+ * value need not be valid JSON, but its brackets and quotes must be balanced. */
 static struct span find_details(const char *bytes, size_t length)
 {
     static const char key[] = "\"details\"";
-    size_t depth = 0, text = 0, first = 0; /* where the latest text and the value begin */
+    /* The nesting depth, and the offsets of the latest string and of the value. */
+    size_t depth = 0, text = 0, first = 0;
     bool in_text = false;
     for (size_t at = 0; at < length; at++) {
         char c = bytes[at];
@@ -167,7 +174,8 @@ static struct span find_details(const char *bytes, size_t length)
     return (struct span){bytes, 0};
 }
 
-/* The length of what libraries write at `at` though JSON does not have it, or 0. */
+/* Returns the length of a token at `at` that libraries write but the JSON parser may reject,
+ * such as NaN or invalid UTF-8. Returns 0 if there is none. */
 static size_t foreign_length(const char *at, size_t left, bool in_text)
 {
     static const char *const numbers[] = {"nan", "infinity", "inf"};
@@ -182,13 +190,13 @@ static size_t foreign_length(const char *at, size_t left, bool in_text)
     }
     if (left >= 6 && at[0] == '\\' && at[1] == 'u' &&
         (tolower((unsigned char)at[2]) == 'd' || memcmp(at + 2, "0000", 4) == 0)) {
-        return 6; /* a surrogate may be alone, and jansson takes no zero in a key */
+        return 6; /* A surrogate may be unpaired, and jansson accepts no NUL in a key. */
     }
     return utf8_decode(at, left, &taken) == UTF8_INVALID ? taken : 0;
 }
 
-/* It may have any number and any bytes, and `details` are skipped. No operation passes this way,
- * for all numbers become reals. */
+/* Parses a message that is not strict JSON: it accepts any number and any bytes, and skips
+ * `details`. The result is never a valid operation, because all numbers become reals. */
 static json_t *read_leniently(const char *bytes, size_t length, struct span details)
 {
     char *copy = malloc(length + 1);

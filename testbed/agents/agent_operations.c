@@ -1,12 +1,15 @@
-/* testbed/agents/agent_operations.c - the operations that a client of the user's reports. */
+/* testbed/agents/agent_operations.c - validates and records the operations that the user's own
+ * client reports. */
 #include "testbed/agents/agents_private.h"
 
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define LISTED_PER_MESSAGE 4U /* so many values of a list count as one (A2) */
+/* This many values of a list count as one message towards the limit (A2). */
+#define LISTED_PER_MESSAGE 4U
 
+/* Records the values as ranges of consecutive numbers. */
 static void say_listed(struct agents *agents, uint32_t origin, const int64_t *listed, size_t count)
 {
     for (size_t first = 0, last = 0; first < count; first = ++last) {
@@ -67,7 +70,7 @@ static bool is_transaction(const json_t *value)
     return is;
 }
 
-/* What is wrong with it, or NULL. */
+/* Returns a description of what is wrong with the operation, or NULL if it is valid. */
 static const char *operation_trouble(const json_t *message, const struct operation_event *event)
 {
     const json_t *value = json_object_get(message, "value"), *key = json_object_get(message, "key");
@@ -104,7 +107,8 @@ static const char *operation_trouble(const json_t *message, const struct operati
     return fits ? NULL : "an operation whose value is missing, or is no whole number";
 }
 
-/* The caller frees them. */
+/* Returns the numbers of a JSON list as an array that the caller frees, and counts them towards
+ * the message limit. */
 static int64_t *numbers_of(struct agent *agent, const json_t *list)
 {
     int64_t *numbers = op_history_array(json_array_size(list), sizeof *numbers);
@@ -115,7 +119,7 @@ static int64_t *numbers_of(struct agent *agent, const json_t *list)
     return numbers;
 }
 
-/* `value` is a number, a list or null. */
+/* Records one step of a transaction or compare-and-set. `value` is a number, a list or null. */
 static void say_step(struct agent *agent, bool appends, int64_t key, const json_t *value)
 {
     int64_t *listed = numbers_of(agent, value);

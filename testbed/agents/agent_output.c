@@ -1,4 +1,5 @@
-/* testbed/agents/agent_output.c - makes lines of text of whatever bytes a guest's programs write. */
+/* testbed/agents/agent_output.c - turns the bytes that a guest's programs write into lines of
+ * text. */
 #include "testbed/agents/agents_private.h"
 
 #include "words/utf8.h"
@@ -7,7 +8,8 @@
 
 #define ESC '\033'
 
-/* The length of the control sequence (ECMA-48) with which the bytes begin, such as a colour; or 0. */
+/* Returns the length of the ECMA-48 control sequence, such as a colour, at the start of `bytes`,
+ * or 0 if there is none. */
 static size_t sequence_length(const char *bytes, size_t length)
 {
     if (length < 2 || bytes[0] != ESC || bytes[1] != '[') {

@@ -1,4 +1,5 @@
-/* testbed/agents/agent_settings.c - what a guest is told: its name, network, disks and commands. */
+/* testbed/agents/agent_settings.c - generates a guest's settings: its name, network, disks and
+ * commands. */
 #include "testbed/agents/agents_private.h"
 
 #include "sim/assert.h"
@@ -28,7 +29,8 @@ void agent_print_quoted(FILE *out, const char *text)
 
 /* ---- commands ---- */
 
-/* The placeholder that begins at `text`, and its value; or NULL. */
+/* Returns the entry of `pairs` (a placeholder and its value) whose placeholder begins at `text`,
+ * or NULL. */
 static const char *const *pair_at(const char *text, const char *const *pairs)
 {
     for (; pairs != NULL && *pairs != NULL; pairs += 2) {
@@ -39,7 +41,8 @@ static const char *const *pair_at(const char *text, const char *const *pairs)
     return NULL;
 }
 
-/* `${name}` is the shell's. */
+/* Prints `text` with `{name}`, `{address}` and the placeholders of `more` replaced. A
+ * placeholder after `$`, such as `${name}`, is left to the shell. */
 static void print_filled_in(FILE *out, const struct scenario_vm *vm, const struct vm_spec *spec,
                             const char *text, const char *const *more)
 {
@@ -58,7 +61,8 @@ static void print_filled_in(FILE *out, const struct scenario_vm *vm, const struc
     }
 }
 
-/* Without its last line break, sh becomes a single command instead of waiting for it. */
+/* Returns the command with its placeholders replaced; the caller frees it. Trailing line breaks
+ * are removed, so that sh execs a single command instead of waiting for it. */
 static char *fill_in(const struct scenario_vm *vm, const struct vm_spec *spec, const char *text,
                      const char *const *more)
 {
@@ -130,7 +134,8 @@ void agent_print_service(const struct agent *agent, const struct vm_spec *spec, 
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
         char *command = fill_in(agent->vm, spec, commands[i] != NULL ? commands[i] : "", NULL);
         if (i == 0 && command[0] != '\0') {
-            /* The mark becomes durable only after all that the setup wrote. A guest that 0.4.0 saved knows its disk only as /data. */
+            /* The `.done` marker becomes durable only after everything that the setup wrote. A
+             * guest saved by version 0.4.0 has its disk only at /data. */
             fprintf(out,
                     "set -- /.orrery/disk; [ -d $1 ] || set -- /data; set -- $1/.orrery/%s.done; "
                     "[ ! -e $1 ] || exit 0; (shift; %s\n) && /.orrery/bin/sync && "
@@ -155,7 +160,7 @@ static struct scenario_indices networks_of(const struct vm_spec *spec, uint32_t 
     return (struct scenario_indices){items, spec->nic_count};
 }
 
-/* NULL if it has none there. */
+/* Returns the VM's NIC on the network, or NULL if it has none there. */
 static const struct vm_nic_spec *nic_on(const struct vm_spec *spec, uint32_t network)
 {
     for (uint32_t i = 0; i < spec->nic_count; i++) {
@@ -197,7 +202,8 @@ static void print_hosts(const struct agent *agent, const struct vm_spec *spec, F
     fputs("'\n", out);
 }
 
-/* A router has the last address of its subnet. */
+/* Prints the shell function that configures the guest's NICs and routes. A router has the last
+ * host address of its subnet. */
 static void print_network(const struct scenario *scenario, const struct vm_spec *spec, FILE *out)
 {
     uint32_t items[VM_NICS_MAX];
@@ -243,7 +249,7 @@ static void print_disks(const struct vm_spec *spec, FILE *out)
 }
 
 struct mount {
-    const char *how, *source, *path; /* as `place` of the script has them */
+    const char *how, *source, *path; /* The arguments of the boot script's function `place`. */
     size_t order;
 };
 
@@ -275,6 +281,7 @@ static void print_copy_with_entries(const struct scenario_image_file *file, uint
     fprintf(out, "sync\nmv $kept/draft $kept/file-%u\nsync\nfi\n", number);
 }
 
+/* Prints the commands that prepare one of the image's added files, and returns how to mount it. */
 static struct mount print_file(struct arena *arena, const struct scenario_image_file *file,
                                uint32_t number, uint32_t stored, FILE *out)
 {
@@ -304,7 +311,8 @@ static int compare_mounts(const void *a, const void *b)
     return (x->order > y->order) - (x->order < y->order);
 }
 
-/* All is copied before any of it is hidden. A container gets a folder before what lies in it. */
+/* Prints the shell function that mounts the guest's own files and folders. Everything is copied
+ * before a mount can hide it. For a container, a folder is mounted before the paths inside it. */
 static void print_files(struct arena *arena, const struct scenario_guest *guest, FILE *out)
 {
     size_t count = (size_t)guest->writable_count + guest->tmpfs_count + guest->image->file_count;

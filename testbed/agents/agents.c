@@ -10,7 +10,7 @@
 #include <string.h>
 
 #define REFUSALS_SAID 100U
-#define HEAD_BYTES    64U /* tell what kind of message it is */
+#define HEAD_BYTES    64U /* Enough bytes of a message to recognize its kind. */
 #define JOB_NUMBERS   (UINT32_C(1) << 24)
 
 _Static_assert(CHANNEL_MARK == X86_CHANNEL_MARK, "both ends have the same mark");
@@ -23,7 +23,7 @@ struct link_end {
     struct pc_channel channel;
     struct agent *agent;
     const struct vm_spec *spec;
-    const char *settings; /* NULL until the guest asks */
+    const char *settings; /* The settings text, or NULL until the guest first asks for it. */
 };
 
 uint64_t agents_say(struct agents *agents, enum guest_record kind, uint32_t origin,
@@ -64,7 +64,8 @@ void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t 
     struct agent_service *own = &agents->of_vm[vm]->services[service];
     holds |= agents->of_vm[vm]->is_paused ? AGENT_PAUSED | AGENT_DOWN : 0;
     if (holds != own->holds) {
-        own->holds = holds | (own->holds & AGENT_KILLED); /* until it has been told */
+        /* A kill stays pending until the guest has received it. */
+        own->holds = holds | (own->holds & AGENT_KILLED);
         own->is_told = false;
         agent_ring(agents, vm);
     }
@@ -143,7 +144,8 @@ bool agents_collect(struct agents *agents, uint32_t vm, uint32_t origin)
     return may;
 }
 
-/* False if there is none. `job` is that of AGENT_RUN. */
+/* Finds the next order for the guest. Returns false if there is none. For AGENT_RUN, `*job` is
+ * the job to run. */
 static bool next_order(const struct agent *agent, struct agent_order *order, struct agent_job **job)
 {
     uint32_t running = 0, service = 0, count = agent->vm->guest.program_count;
@@ -188,8 +190,9 @@ static void note_taken(struct agent *agent, const struct agent_order *order, str
     }
 }
 
-/* ---- the order of starts ---- */
+/* ---- the start order of services ---- */
 
+/* Returns whether the service has a dependency that has not yet reached the required milestone. */
 static bool has_to_wait(const struct agent *agent, uint32_t service)
 {
     const struct scenario_program *program = &agent->vm->guest.programs[service];
@@ -204,6 +207,8 @@ static bool has_to_wait(const struct agent *agent, uint32_t service)
     return waits;
 }
 
+/* Notes that a service has reached a milestone, and releases the services of all VMs that no
+ * longer have to wait. */
 static void note_milestone(struct agent *agent, uint32_t service, enum scenario_milestone reached)
 {
     for (uint32_t i = 0; i <= reached; i++) {
@@ -216,16 +221,17 @@ static void note_milestone(struct agent *agent, uint32_t service, enum scenario_
             }
             each->services[i].waits = each->services[i].is_told = false;
             each->rings = true;
-            if (each != agent) { /* which is running */
+            if (each != agent) { /* The calling guest is running, and need not be woken. */
                 agent_ring(agent->all, (uint32_t)(each->vm - agent->all->scenario->vms));
             }
         }
     }
 }
 
-/* ---- calls that ask ---- */
+/* ---- calls by which the guest requests data ---- */
 
-/* W3 of the wire. */
+/* Copies the answer to the guest's buffer if it fits, and returns its length (wire.h W3).
+ * Returns CHANNEL_ABSENT if the buffer cannot be written. */
 static int64_t answer(struct agent *agent, const struct pc_call *call, const char *bytes,
                       size_t length)
 {
@@ -279,8 +285,9 @@ static int64_t give_order(const struct link_end *end, const struct pc_call *call
     return result;
 }
 
-/* ---- calls that tell ---- */
+/* ---- calls by which the guest reports ---- */
 
+/* Keeps the last nonempty line of the output of a readiness probe. */
 static void hear_probe(struct agent_service *service, const char *bytes, size_t length)
 {
     char line[RECORD_TEXT_MAX + 1];
@@ -291,6 +298,8 @@ static void hear_probe(struct agent_service *service, const char *bytes, size_t 
     }
 }
 
+/* Handles and records a change in a service's state. A failed probe is recorded only if its
+ * output has changed. */
 static void hear_service(struct agent *agent, uint32_t number, const struct agent_news *news)
 {
     struct agent_service *service = &agent->services[number];
@@ -331,7 +340,7 @@ static void keep_output(struct agent_job *job, const char *bytes, size_t length)
     }
 }
 
-/* What a job says after it was cancelled is of no interest. */
+/* Handles the output or the exit of a job. Messages of a cancelled job are ignored. */
 static void hear_job(struct agent *agent, enum channel_call what, uint32_t number, size_t length,
                      const struct agent_news *news)
 {
@@ -364,6 +373,7 @@ static void hear_job(struct agent *agent, enum channel_call what, uint32_t numbe
     }
 }
 
+/* Records that the guest has booted, and the offset of its clock. */
 static void hear_booted(struct agent *agent, size_t length)
 {
     int64_t clock = 0;
@@ -376,7 +386,7 @@ static void hear_booted(struct agent *agent, size_t length)
     }
 }
 
-/* The bytes are in the buffer. False if the call makes no sense. */
+/* Dispatches a call whose bytes are in the shared buffer. Returns false if the call is invalid. */
 static bool hear(struct agent *agent, enum channel_call what, uint32_t number, size_t length)
 {
     const char *bytes = agent->all->buffer;
@@ -404,6 +414,8 @@ static bool hear(struct agent *agent, enum channel_call what, uint32_t number, s
     return true;
 }
 
+/* Reads a reporting call from guest memory and handles it. Returns the call's result for the
+ * guest. */
 static int64_t take(struct agent *agent, const struct pc_call *call, enum channel_call what)
 {
     if (what == CHANNEL_LOG && agent->lines > AGENTS_LINES_MAX) {
@@ -427,7 +439,8 @@ static int64_t take(struct agent *agent, const struct pc_call *call, enum channe
     return 0;
 }
 
-/* With the time in it, plans that fork from one boot draw differently once they differ. */
+/* Returns a random number for the guest. The current time is mixed in, so that plans which fork
+ * from one boot draw different numbers once they diverge. */
 static int64_t draw(struct agent *agent)
 {
     const struct sim *sim = recorder_sim(agent->all->recorder);
@@ -461,7 +474,8 @@ static int64_t on_call(void *context, const struct pc_call *call)
                                     : take(agent, call, what);
 }
 
-/* A3 */
+/* Resets the agent when its guest boots. Services and faults are sent again, and the jobs that
+ * were running are lost (A3). */
 static void on_boot(void *context)
 {
     const struct link_end *end = context;
@@ -505,7 +519,7 @@ static void on_disk_error(void *context)
     agent_disk_failed(((struct link_end *)context)->agent, 0);
 }
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 struct agents *agents_new(const struct scenario *scenario, struct recorder *recorder,
                           struct vm_world *vms)

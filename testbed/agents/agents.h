@@ -1,14 +1,15 @@
-/* testbed/agents/agents.h - the run's end of the channels of its guests.
+/* testbed/agents/agents.h - the simulator's end of the channels to its guests.
  *
  *     timeline ── jobs, holds ──► agents ◄── calls (scenarios/guests/agent/wire.h) ── guest
  *                                   └──► records (testbed/language/guest_records.h)
  *
- *  A1. Nothing that a guest says is trusted. What is wrong costs it that message.
- *  A2. Each VM has the limits below for a whole run. Beyond that of lines, its output is dropped. Beyond
- *      the others it has flooded its channel, which then closes, and the oracle `assertions` fails.
+ *  A1. Nothing that a guest sends is trusted. An invalid message is dropped.
+ *  A2. The limits below apply to each VM over a whole run. Output beyond the limit on lines is
+ *      dropped. A VM that exceeds one of the other limits has flooded its channel: the channel
+ *      closes, and the oracle `assertions` fails.
  *  A3. Orders wait until the guest takes them, wherever it runs by then. A boot loses the jobs that
  *      had been taken.
- *  A4. The channel leads to records and to jobs, and to nothing of the real host. */
+ *  A4. The channel gives access only to records and jobs, and to nothing on the real host. */
 #ifndef ORRERY_TESTBED_AGENTS_H
 #define ORRERY_TESTBED_AGENTS_H
 
@@ -21,42 +22,45 @@
 #define AGENTS_LINES_MAX      200000U
 #define AGENTS_MESSAGES_MAX   2000000U
 #define AGENTS_BYTES_MAX      (UINT64_C(512) << 20)
-#define AGENTS_ASSERTIONS_MAX 10000U      /* different ones */
-#define AGENTS_OUTPUT_MAX     (16U << 20) /* that is kept of a job */
-#define AGENTS_LINE_BYTES     240U        /* a longer line becomes several */
+#define AGENTS_ASSERTIONS_MAX 10000U      /* The most distinct assertions. */
+#define AGENTS_OUTPUT_MAX     (16U << 20) /* The most bytes of a job's output that are kept. */
+#define AGENTS_LINE_BYTES     240U        /* A longer line is split into several. */
 
 struct agents;
 struct pc_channel;
 struct vm_spec;
 struct vm_world;
 
-/* NULL if no guest has a channel. Borrows all; `vms` need not be ready yet. */
+/* Creates the agents, or returns NULL if no guest has a channel. All arguments are borrowed;
+ * `vms` need not be initialized yet. */
 struct agents *agents_new(const struct scenario *scenario, struct recorder *recorder,
                           struct vm_world *vms);
-/* The channel of a VM as `spec` has it: at one of its sites, or as a test copy. */
+/* Creates the channel for a VM as `spec` describes it: at one of its sites, or as a test copy. */
 const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
                                         const struct vm_spec *spec);
 void agents_free(struct agents *agents);
 
-/* What faults do to a service from now on: a set of enum agent_hold. */
+/* Sets how faults affect a service from now on. `holds` is a bit set of enum agent_hold. */
 void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t holds);
-/* For a debugger: all services stand still for good, whichever faults end. */
+/* Pauses all services of the VM permanently, for a debugger. The end of a fault does not resume
+ * them. */
 void agents_pause(struct agents *agents, uint32_t vm);
-/* A2 */
+/* Returns whether the VM's channel was closed because the VM flooded it (A2). */
 bool agents_is_closed(const struct agents *agents, uint32_t vm);
 
-/* ---- faults of a guest with an image; they outlast its boots ---- */
+/* ---- faults of a guest with an image; they persist across reboots ---- */
 
 void agents_step_clock(struct agents *agents, uint32_t vm, int64_t by_ns);
 void agents_set_drift(struct agents *agents, uint32_t vm, int32_t drift_ppb);
 
 struct agents_disk_faults {
-    uint64_t failing_ppb[3]; /* of reads, writes and flushes */
-    uint64_t causes[3];      /* the records of those faults */
+    uint64_t failing_ppb[3]; /* The failure probabilities of reads, writes and flushes. */
+    uint64_t causes[3];      /* The ids of the records of the corresponding faults. */
     bool is_full;
 };
 void agents_set_disk_faults(struct agents *agents, uint32_t vm, struct agents_disk_faults faults);
-/* Flips a bit in a file. Which one, it says as the output of `origin`. */
+/* Flips a bit in a guest file that matches `pattern`. The chosen file and byte are recorded as
+ * output of `origin`. */
 void agents_damage(struct agents *agents, uint32_t vm, uint32_t origin, const char *pattern);
 
 /* ---- jobs ---- */
@@ -66,48 +70,56 @@ struct agent_line {
     uint32_t length;
 };
 
-/* The caller's storage. It sets the first members, and zeroes the rest. */
+/* A command that runs in a guest. The caller owns this struct, sets the members before the
+ * results, and zeroes the rest. */
 struct agent_job {
-    uint32_t vm, origin; /* of the records of its output */
-    const char *user;    /* may be NULL */
-    char *command;       /* owned */
-    bool logs_output;    /* besides its errors */
-    /* If set, it gets all that the job writes, which is then neither kept, recorded nor counted (A2). */
+    uint32_t vm, origin; /* The VM, and the origin of the records of the job's output. */
+    const char *user;    /* The user who runs the command; may be NULL. */
+    char *command;       /* Owned by the job, and freed by agents_forget. */
+    bool logs_output;    /* Whether standard output is recorded as well as standard error. */
+    /* If set, this callback receives everything that the job writes. The output is then neither
+     * kept, recorded nor counted (A2). */
     void (*hears)(struct agent_job *job, bool is_error, const char *bytes, size_t length);
-    /* It is over. Called within a guest's slice, so it may only write records and arm events. */
+    /* Called when the job has exited or is lost. The call comes within a guest's time slice, so
+     * it may only write records and arm events. */
     void (*ended)(struct agent_job *job);
     void *context;
     /* Results. */
     enum { JOB_WAITS, JOB_RUNS, JOB_EXITED, JOB_LOST } state;
     uint32_t status;
-    char *output; /* with a final zero; NULL if there is none */
+    char *output; /* The NUL-terminated standard output, or NULL if there is none. */
     size_t output_length;
-    bool is_cut; /* it wrote more */
+    bool is_cut; /* The job wrote more than `output` holds. */
     /* Private. */
     struct agent_job *next;
     uint32_t number;
     struct agent_line lines[2];
 };
 
+/* Queues the job for its guest (A3). */
 void agents_run(struct agents *agents, struct agent_job *job);
-/* Kills it if it runs, without a call of `ended`. */
+/* Removes the job from the queue and kills it if it is running. `ended` is not called. */
 void agents_cancel(struct agents *agents, struct agent_job *job);
-/* Frees what a job holds, which may be all zero. Nobody hears of it. */
+/* Frees the job's command and output, without notifying the guest or calling `ended`. The job
+ * may be all zero. */
 void agents_forget(struct agents *agents, struct agent_job *job);
 
-/* A command for a VM, with `{name}`, `{address}` and the placeholders in `more` filled in: names
- * and values in turn, up to a NULL. The caller frees it. */
+/* Returns `text` as a command for the VM, with `{name}`, `{address}` and the placeholders in
+ * `more` filled in. `more` alternates names and values, and ends with NULL. The caller frees the
+ * result. */
 char *agents_command(const struct agents *agents, uint32_t vm, const char *text,
                      const char *const *more);
 
 /* ---- operations ---- */
 
-/* The operations that a VM reports belong to this origin from now on; SIM_NONE: to nobody. False, and
- * nothing changes, if they belong to another. */
+/* Attributes the operations that the VM reports from now on to `origin`; SIM_NONE stops the
+ * collection. Returns false and changes nothing if they are already being collected. */
 bool agents_collect(struct agents *agents, uint32_t vm, uint32_t origin);
-/* Records an event; before it the values of a list, which it sorts. */
+/* Records an operation event. The values in `listed` are sorted in place and recorded before the
+ * event. */
 void agents_say_operation(struct agents *agents, uint32_t origin,
                           const struct operation_event *event, int64_t *listed, size_t count);
+/* Writes a guest record and returns its id. */
 uint64_t agents_say(struct agents *agents, enum guest_record kind, uint32_t origin,
                     const int64_t *values, const char *text);
 

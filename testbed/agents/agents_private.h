@@ -1,4 +1,4 @@
-/* testbed/agents/agents_private.h - shared by the files of this folder.
+/* testbed/agents/agents_private.h - the declarations that the files of this folder share.
  *
  *     agents.c           calls, orders and jobs       agent_messages.c     JSON, and assertions
  *     agent_settings.c   what a guest is told         agent_operations.c   operations of clients
@@ -16,42 +16,48 @@
 
 struct agent_service {
     uint32_t holds;
-    bool is_told; /* of its holds */
-    bool waits;   /* for other services, before its first start */
+    bool is_told; /* The guest has received the current `holds`. */
+    bool waits;   /* The service waits for other services before its first start. */
     struct agent_line log, probe;
-    char probed[RECORD_TEXT_MAX + 1]; /* the last line of its present probe */
-    uint64_t probed_before;           /* a digest of the last one that was recorded */
+    char probed[RECORD_TEXT_MAX + 1]; /* The last output line of the current readiness probe. */
+    uint64_t probed_before;           /* A digest of the last probe line that was recorded. */
 };
 
-/* Of one VM, or of a test copy. */
+/* The simulator's state for the agent of one VM, or of a test copy. */
 struct agent {
     struct agents *all;
     struct agent *next;
     const struct scenario_vm *vm;
     uint32_t origin, collector;
     bool rings, is_paused;
-    uint32_t added; /* services that this boot knows */
+    uint32_t added; /* The number of services sent to the guest since it booted. */
     struct agent_service *services;
-    uint32_t reached[SCENARIO_HAS_FINISHED + 1]; /* a bit for each service, in any boot */
-    struct agent_job *jobs;                      /* that wait or run, the oldest first */
+    /* For each milestone, one bit per service that has reached it in any boot. */
+    uint32_t reached[SCENARIO_HAS_FINISHED + 1];
+    struct agent_job *jobs; /* The waiting and running jobs, oldest first. */
     uint32_t next_job;
     uint32_t cancelled[AGENT_JOBS_MAX], cancelled_count;
     uint64_t randoms;
     struct agent_faults faults;
-    bool has_new_faults; /* that it has not been told */
+    bool has_new_faults; /* The guest has not yet received the current `faults`. */
     struct agents_disk_faults disk_faults;
     uint64_t disk_requests;
-    bool has_disk_error, is_damaged; /* since its boot; ever */
-    uint32_t met_full_disk;          /* a bit for each service, since its start */
-    uint32_t disk_trouble;           /* as last recorded */
+    /* Whether a disk request has failed since the boot, and whether a file was ever damaged. */
+    bool has_disk_error, is_damaged;
+    /* One bit per service for which the disk has been full since it started. */
+    uint32_t met_full_disk;
+    uint32_t disk_trouble; /* The set of services affected by disk faults, as last recorded. */
     bool is_booting;
-    bool has_orders;           /* since it was rung, it has not asked for one in vain */
-    struct agent_tap *inside;  /* or NULL */
-    const struct x86_tap *tap; /* NULL until somebody needs it */
-    /* A2 */
+    /* Set when the guest is notified, and cleared when it asks for an order and none is left. */
+    bool has_orders;
+    struct agent_tap *inside; /* The state for observing calls and threads, or NULL. */
+    /* The processor's hook; NULL until a listener or a preemption needs it. */
+    const struct x86_tap *tap;
+    /* The counters for the limits of A2. */
     uint64_t lines, messages, bytes, refusals;
     bool is_closed;
-    struct json_t *assertions; /* by what they say: the ways in which each has been recorded */
+    /* Maps each assertion's kind and message to the outcomes already recorded. */
+    struct json_t *assertions;
 };
 
 struct agents {
@@ -62,47 +68,56 @@ struct agents {
     uint32_t record_base;
     struct agent *first;
     struct agent **of_vm;
-    char *buffer; /* of CHANNEL_BYTES_MAX and a zero, for one call */
+    char *buffer; /* Scratch space for one call: CHANNEL_BYTES_MAX bytes and a NUL. */
 };
 
+/* Notifies the VM's guest that orders are waiting. */
 void agent_ring(struct agents *agents, uint32_t vm);
-/* A1. `what` follows "wrote". */
+/* Records that a message was rejected (A1). `what` completes a sentence after the word "wrote". */
 void agent_refuse(struct agent *agent, const char *what);
-/* A2 */
+/* Closes a flooded channel, and records which limit was exceeded (A2). */
 void agent_close(struct agent *agent, const char *what);
 
-/* As struct pc_channel has them. */
+/* Returns whether an injected fault fails this disk request. This and the next two functions
+ * implement the disk callbacks of struct pc_channel. */
 bool agent_disk_refuses(struct agent *agent, enum disk_op op);
 void agent_disk_asked(struct agent *agent, enum disk_op op);
 void agent_disk_failed(struct agent *agent, uint64_t cause);
-/* A service starts; SIM_NONE: the guest boots. */
+/* Clears the effect of past disk faults on a service that starts. SIM_NONE means that the guest
+ * boots, which clears it for all services. */
 void agent_heal_disk(struct agent *agent, uint32_t service);
 
-/* A member that is a text, or "". */
+/* Returns the string member `key` of a JSON object, or "" if there is none. */
 const char *agent_text_of(const struct json_t *object, const char *key);
-/* The index of a word, or `count`. */
+/* Returns the index of `word` in `words`, or `count` if it is not there. */
 uint32_t agent_word_among(const char *word, const char *const *words, uint32_t count);
+/* Validates and records an operation that a client has reported. */
 void agent_hear_operation(struct agent *agent, const struct json_t *message);
-/* A1. The history that it was meant for has a hole. */
+/* Rejects an operation (A1), and records that the history for which it was meant is incomplete. */
 void agent_refuse_operation(struct agent *agent, const char *what);
+/* Parses a JSON message, and records it as an assertion, an operation or an event. */
 void agent_hear_message(struct agent *agent, const char *bytes, size_t length);
-/* A1, for a message that begins with these bytes. It may have been an assertion, or an operation. */
+/* Rejects a message that begins with these bytes (A1). It counts as a lost operation, and also
+ * as a failed assertion if it looks like one. */
 void agent_drop_message(struct agent *agent, const char *bytes, size_t length, const char *what);
 
-/* Copies a text as it can be shown: valid UTF-8, without control functions. */
+/* Copies the bytes to `out` as printable text: valid UTF-8 without control sequences. Returns
+ * `out`. */
 const char *agent_clean(const char *bytes, size_t length, char out[RECORD_TEXT_MAX + 1]);
-/* Adds bytes to a line, and takes them from `*bytes`. True if that has completed one, which is then in `out`. */
+/* Appends bytes to `line` and advances `*bytes` past them. Returns true as soon as a line is
+ * complete, which is then in `out`. */
 bool agent_next_line(struct agent_line *line, const char **bytes, const char *end,
                      char out[RECORD_TEXT_MAX + 1]);
-/* Records the lines that these bytes complete; `service` is -1 for a job. NULL ends the last line. */
+/* Records the output lines that these bytes complete. `service` is -1 for a job. If `bytes` is
+ * NULL, the unfinished last line is flushed. */
 void agent_log(struct agent *agent, uint32_t origin, int64_t service, struct agent_line *line,
                const char *bytes, size_t length);
 
-/* As one word of sh. */
+/* Prints `text` quoted as a single shell word. */
 void agent_print_quoted(FILE *out, const char *text);
-/* The text for packaging/image/init.sh. */
+/* Prints the guest's settings as shell code for packaging/image/init.sh. */
 void agent_print_settings(const struct agent *agent, const struct vm_spec *spec, FILE *out);
-/* The texts of AGENT_ADD. */
+/* Prints the strings that describe a service in an AGENT_ADD order. */
 void agent_print_service(const struct agent *agent, const struct vm_spec *spec, uint32_t service,
                          FILE *out);
 

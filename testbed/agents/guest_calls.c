@@ -12,11 +12,13 @@
 #include <sys/param.h>
 
 #define AGENT_ID 1U
-#define HOLD_NS  (200 * SIM_US) /* between two looks whether the agent is done */
+/* The interval at which a held thread checks whether the agent is done. */
+#define HOLD_NS  (200 * SIM_US)
 #define HELD_MAX 16U
 
-#define SITES             1024U
-#define DISTANCE_BITS_MAX 14U /* of the instructions between a site and the preemption */
+#define SITES 1024U
+/* The log2 of the most instructions between a site and the preemption. */
+#define DISTANCE_BITS_MAX 14U
 #define DISTANCE_SCALES   9U
 
 struct agent_tap {
@@ -33,9 +35,11 @@ struct agent_tap {
     struct guest_preemption preemption;
     struct chance chance;
     uint64_t draws, round;
-    uint64_t met, chosen, expected; /* sites: in this round, its choice, and in a whole round */
+    /* The number of sites met in this round, the index of the chosen one, and the number
+     * expected in a whole round. */
+    uint64_t met, chosen, expected;
     sim_time round_end, suspended_until;
-    uint64_t sites[SITES]; /* the last round that has met each */
+    uint64_t sites[SITES]; /* For each hashed site, the last round that met it. */
 };
 
 static sim_time now_of(const struct agent *agent)
@@ -43,7 +47,8 @@ static sim_time now_of(const struct agent *agent)
     return sim_now(recorder_sim(agent->all->recorder));
 }
 
-/* False for the agent, and in a kernel that cannot be read. */
+/* Identifies the running thread, reading the kernel's symbols on first use. Returns false if the
+ * thread is the agent or the kernel cannot be read. */
 static bool find_thread(struct agent_tap *tap, const struct x86_thread *on,
                         struct running_thread *out)
 {
@@ -64,7 +69,7 @@ bool guest_call_matches(const struct scenario_call *pattern, const struct guest_
            (pattern->object == NULL || fnmatch(pattern->object, call->object, 0) == 0);
 }
 
-/* The first from `each` on that listens for this call, or NULL. */
+/* Returns the first listener from `each` on that listens for this call now, or NULL. */
 static const struct guest_listener *listener_of(const struct guest_listener *each, int name,
                                                 sim_time now)
 {
@@ -75,6 +80,7 @@ static const struct guest_listener *listener_of(const struct guest_listener *eac
     return each;
 }
 
+/* Passes the call to all its listeners. Returns whether any of them wants the thread held. */
 static bool tell(const struct agent *agent, const struct guest_call *call)
 {
     bool holds = false;
@@ -94,7 +100,8 @@ void agent_disk_asked(struct agent *agent, enum disk_op op)
     }
 }
 
-/* G3. False unless the thread has been held at this call. */
+/* Returns whether the thread was already held at this call. If so, it is suspended again while
+ * the agent still has orders, and is released otherwise (G3). */
 static bool comes_again(const struct agent *agent, const struct x86_thread *on)
 {
     struct agent_tap *tap = agent->inside;
@@ -113,6 +120,7 @@ static bool comes_again(const struct agent *agent, const struct x86_thread *on)
     return false;
 }
 
+/* Reports a system call to its listeners, and holds the thread if one of them asks for that. */
 static void see_call(const struct agent *agent, const struct x86_thread *on)
 {
     struct agent_tap *tap = agent->inside;
@@ -143,7 +151,8 @@ static uint64_t draw(struct agent_tap *tap, uint64_t bound)
     return chance_below(tap->chance, tap->draws++, bound);
 }
 
-/* Below a power of two that is drawn first, so that each order of magnitude gets its share. */
+/* Draws the number of instructions until a preemption. The bound is a power of two that is drawn
+ * first, so that each order of magnitude gets its share. */
 static uint64_t draw_distance(struct agent_tap *tap)
 {
     return draw(tap, UINT64_C(1) << (DISTANCE_BITS_MAX - draw(tap, DISTANCE_SCALES)));
@@ -154,8 +163,9 @@ static bool may_preempt(const struct agent *agent)
     return agent->inside->preemption.most_ns > 0 && now_of(agent) >= agent->inside->suspended_until;
 }
 
-/* One round in four chooses among all sites that it expects to meet, and the others among the first of them,
- * which takes less time. The expectation grows until a round runs out. */
+/* Starts a round and chooses at which of its sites to preempt. One round in four chooses among
+ * all expected sites; the others choose among the first eighth, which takes less time. The
+ * expected number grows until a round ends without reaching its choice. */
 static void begin_round(struct agent_tap *tap, sim_time now)
 {
     if (tap->met <= tap->chosen) {
@@ -169,8 +179,10 @@ static void begin_round(struct agent_tap *tap, sim_time now)
     tap->round_end = now + (2 * tap->preemption.most_ns);
 }
 
-/* A site is where a thread returns from the kernel; the depth of its stack tells the callers of a library
- * apart. Each round chooses one of the sites that it meets, so a hot loop counts no more than rare code. */
+/* Handles a return to user mode, and starts the countdown to a preemption at the round's chosen
+ * site. A site is the address at which a thread returns from the kernel, together with its stack
+ * depth, which distinguishes the callers of a library. Each site counts once per round, so a hot
+ * loop weighs no more than rare code. */
 static void see_return(const struct agent *agent, const struct x86_thread *on)
 {
     struct agent_tap *tap = agent->inside;
@@ -202,6 +214,7 @@ static void see_return(const struct agent *agent, const struct x86_thread *on)
     }
 }
 
+/* Suspends the thread whose countdown has expired for a random time, and records the preemption. */
 static void preempt(const struct agent *agent, const struct x86_thread *on)
 {
     struct agent_tap *tap = agent->inside;
@@ -236,6 +249,7 @@ static void on_event(void *context, enum x86_tap_event event, const struct x86_t
     }
 }
 
+/* Returns the agent's tap, which is created on first use. */
 static struct agent_tap *inside_of(struct agent *agent)
 {
     if (agent->inside == NULL) {
@@ -264,7 +278,8 @@ void guest_calls_prepare(struct agents *agents, uint32_t vm)
     }
 }
 
-/* The draws depend on when it begins and not on its end, so a shorter fault is the start of a longer one. */
+/* The random draws depend on when the fault begins but not on when it ends, so a shorter fault
+ * is a prefix of a longer one. */
 void guest_threads_preempt(struct agents *agents, uint32_t vm, struct guest_preemption preemption)
 {
     struct agent *agent = agents->of_vm[vm];

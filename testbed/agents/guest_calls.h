@@ -1,9 +1,10 @@
 /* testbed/agents/guest_calls.h - the system calls, disk requests and threads of guests with an image.
  *
- *  G1. Listening changes nothing in a run, and costs nothing before somebody listens.
- *  G2. A call is heard once, before it has had any effect. System calls of a boot and of the agent are not.
- *  G3. A thread that is held makes its call when the events of this instant are over, and the agent has
- *      carried out their orders. So a kill or a pause comes before the call.
+ *  G1. Listening changes nothing in a run, and costs nothing until a listener is registered.
+ *  G2. Each call is reported once, before it has had any effect. System calls during a boot and
+ *      those of the agent are not reported.
+ *  G3. A held thread makes its call only after the events of this instant have run and the agent
+ *      has carried out their orders. A kill or a pause therefore takes effect before the call.
  *  G4. At most one thread of a guest is preempted at a time, so that the others can overtake it. */
 #ifndef ORRERY_TESTBED_GUEST_CALLS_H
 #define ORRERY_TESTBED_GUEST_CALLS_H
@@ -18,34 +19,39 @@ struct agents;
 struct scenario_call;
 
 struct guest_call {
-    int name; /* GUEST_CALL_NAME */
+    int name; /* The call, as GUEST_CALL_NAME encodes it. */
     enum guest_effect effect;
-    uint32_t process;                /* 0 for a disk request */
-    const char *service;             /* or "" */
-    char object[GUEST_OBJECT_BYTES]; /* a path, "socket", "pipe" or "" */
+    uint32_t process;                /* The id of the calling process; 0 for a disk request. */
+    const char *service;             /* The name of the calling service, or "". */
+    char object[GUEST_OBJECT_BYTES]; /* What the call acts on: a path, "socket", "pipe" or "". */
 };
 
-/* The caller's storage, for as long as the run goes on. It may lower `until` at any time. */
+/* A subscription to a guest's calls. The caller owns it and keeps it alive for the whole run,
+ * and may lower `until` at any time. */
 struct guest_listener {
-    int name; /* or GUEST_ANY_CALL */
+    int name; /* The call to listen for, or GUEST_ANY_CALL. */
     sim_time from, until;
-    /* Within a slice, so it may only write records and arm events. True holds the thread. */
+    /* Receives a call, and returns true to hold the thread (G3). It runs within a guest's time
+     * slice, so it may only write records and arm events. */
     bool (*hears)(void *context, const struct guest_call *call);
     void *context;
     struct guest_listener *next;
 };
 
 void guest_calls_listen(struct agents *agents, uint32_t vm, struct guest_listener *listener);
-/* In all but its machine and its time. */
+/* Returns whether the call matches the pattern's name, service and object. The machine and the
+ * time are not compared. */
 bool guest_call_matches(const struct scenario_call *pattern, const struct guest_call *call);
-/* Reads the symbols of its kernel now, if it runs, so that no fork of this process has to. */
+/* Reads the symbols of the guest's kernel now, if the VM is running, so that forks of this
+ * process need not read them again. */
 void guest_calls_prepare(struct agents *agents, uint32_t vm);
 
 struct guest_preemption {
-    sim_time most_ns; /* 0: none */
-    uint32_t service; /* SIM_NONE: all programs */
+    sim_time most_ns; /* The longest preemption; 0 turns preemption off. */
+    uint32_t service; /* The service whose threads are preempted, or SIM_NONE for all programs. */
     uint64_t cause;
 };
+/* Starts, changes or stops the random preemption of the guest's threads (G4). */
 void guest_threads_preempt(struct agents *agents, uint32_t vm, struct guest_preemption preemption);
 
 #endif

@@ -74,7 +74,8 @@ uint64_t linux_kernel_word(const struct guest_mmu *memory, uint64_t address)
     return guest_peek(memory, address, bytes, sizeof bytes) == sizeof bytes ? get_le64(bytes) : 0;
 }
 
-/* A copy of some of the guest's memory. All beyond its end reads as zeros, since a guest may have anything there. */
+/* A copy of a range of guest memory. Reads beyond its end yield zeros, because the offsets come
+ * from the guest and may be arbitrary. */
 struct table {
     uint8_t *bytes;
     size_t size;
@@ -95,14 +96,16 @@ static const uint8_t *at_offset(const struct table *table, size_t offset)
 
 /* ---- symbols ---- */
 
+/* Returns the hexadecimal value that follows `key` in the VMCOREINFO text, or 0. */
 static uint64_t noted(const char *notes, const char *key)
 {
     const char *found = strstr(notes, key);
     return found != NULL ? strtoull(found + strlen(key), NULL, 16) : 0;
 }
 
-/* A name is its length in LEB128, and then numbers of tokens; its first letter is its type. An offset that is
- * not negative is one into each processor's own data. */
+/* Looks up the wanted symbols in the kernel's kallsyms table. A name is stored as its length in
+ * LEB128 followed by token numbers, and its first letter is the symbol's type. A non-negative
+ * offset refers to per-CPU data. */
 static void read_symbols(const struct guest_mmu *memory, const char *notes,
                          struct linux_kernel *out)
 {
@@ -133,7 +136,8 @@ static void read_symbols(const struct guest_mmu *memory, const char *notes,
     free(table.bytes);
 }
 
-/* VMCOREINFO has a page of its own. */
+/* Scans physical memory for VMCOREINFO, which has a page of its own, and reads the symbols that
+ * it leads to. */
 static void find_symbols(const struct guest_mmu *memory, struct linux_kernel *out)
 {
     static const char start[] = "OSRELEASE=";
@@ -154,7 +158,7 @@ static void find_symbols(const struct guest_mmu *memory, struct linux_kernel *ou
 struct types {
     struct table table;
     size_t strings;
-    size_t *places; /* of each type, by its number */
+    size_t *places; /* The offset of each type in the table, by type number. */
     uint32_t count;
 };
 #define FIELD(types, place, type, member)                                                          \
@@ -162,7 +166,8 @@ struct types {
 
 static void index_types(struct types *types)
 {
-    /* By kind: the bytes that follow a type once, and for each of its parts. Older headers do not name the last two. */
+    /* For each BTF kind, the number of bytes that follow a type once, and the number per member.
+     * Older headers do not define DECL_TAG and ENUM64. */
     enum { DECL_TAG = 17, ENUM64 = 19, KINDS = 32 };
     static const uint8_t once[KINDS] = {
         [BTF_KIND_INT] = 4, [BTF_KIND_ARRAY] = 12, [BTF_KIND_VAR] = 4, [DECL_TAG] = 4};
@@ -183,7 +188,8 @@ static void index_types(struct types *types)
     }
 }
 
-/* The path without its first name, if that is this one; else NULL. */
+/* Returns the rest of the dotted `path` if its first component is the BTF string at `name_at`,
+ * and otherwise NULL. */
 static const char *behind_name(const struct types *types, uint32_t name_at, const char *path)
 {
     const char *name = (const char *)at_offset(&types->table, types->strings + name_at);
@@ -215,6 +221,7 @@ static uint32_t offset_in(const struct types *types, uint32_t type, const char *
     return SIM_NONE;
 }
 
+/* Returns the byte offset of a field such as "task_struct.thread.fsbase", or SIM_NONE. */
 static uint32_t offset_of(const struct types *types, const char *path)
 {
     uint32_t offset = SIM_NONE;

@@ -1,7 +1,9 @@
-/* testbed/agents/linux_kernel.h - where a running Linux has some of its symbols, and some fields of its structs.
+/* testbed/agents/linux_kernel.h - finds symbol addresses and struct field offsets in a running
+ * Linux kernel.
  *
- * The kernel says that itself: its VMCOREINFO leads to its table of symbols, and that to its types in BTF. So any build of
- * Linux 6.1 for x86-64 will do that has these, as Debian's have.
+ * The kernel describes itself: its VMCOREINFO locates the symbol table, and the symbol table
+ * locates the BTF type information. Any build of Linux 6.1 for x86-64 that has these works,
+ * including Debian's.
  *
  * Spec: Linux, Documentation/admin-guide/kdump/vmcoreinfo.rst and <linux/btf.h>. */
 #ifndef ORRERY_TESTBED_LINUX_KERNEL_H
@@ -9,7 +11,7 @@
 
 #include "mmu/guest_peek.h"
 
-#define LINUX_STACK_BYTES 16384U /* of a thread in the kernel */
+#define LINUX_STACK_BYTES 16384U /* The size of a thread's kernel stack. */
 
 enum linux_symbol {
     /* The functions whose entries are events of a process (testbed/debug/linux_process.h). */
@@ -78,9 +80,10 @@ struct linux_kernel {
     uint32_t fields[LINUX_FIELDS]; /* offsets in bytes */
 };
 
-/* Returns NULL, or the name of what it has not found. */
+/* Reads all symbols and field offsets from guest memory. Returns NULL on success, or the name of
+ * a symbol or field that was not found. */
 const char *linux_kernel_read(const struct guest_mmu *memory, struct linux_kernel *out);
-/* The eight bytes at that address; 0 where there are none. */
+/* Returns the 64-bit word at a guest virtual address, or 0 if it cannot be read. */
 uint64_t linux_kernel_word(const struct guest_mmu *memory, uint64_t address);
 
 #endif

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FOLDERS_MAX 64U /* and mounts, of a path */
+#define FOLDERS_MAX 64U /* The most directories and mounts that are walked for one path. */
 
 /* Constants of Linux on x86-64, which BTF does not have. */
 #define LINUX_AT_FDCWD       (-100)
@@ -41,7 +41,7 @@ const char *linux_thread_name(const struct running_thread *thread, char out[LINU
     return text_at(thread, thread->task + thread->kernel->fields[TASK_NAME], out, LINUX_NAME_BYTES);
 }
 
-/* scenarios/guests/agent/children.c names the groups. */
+/* The names of the control groups are set in scenarios/guests/agent/children.c. */
 uint32_t linux_thread_service(const struct running_thread *thread)
 {
     static const char prefix[] = "service-";
@@ -57,7 +57,8 @@ uint32_t linux_thread_service(const struct running_thread *thread)
 
 /* ---- files ---- */
 
-/* False if there is no room. */
+/* Prepends "/" and `name` to the path. Returns false and leaves the path unchanged if there is
+ * no room. */
 static bool prepend(char path[GUEST_OBJECT_BYTES], const char *name)
 {
     char longer[GUEST_OBJECT_BYTES];
@@ -68,7 +69,7 @@ static bool prepend(char path[GUEST_OBJECT_BYTES], const char *name)
     return length < (int)sizeof longer;
 }
 
-/* `place` is the address of a struct path. */
+/* Prepends the absolute path of the kernel's `struct path` at the address `place`. */
 static void prepend_place(const struct running_thread *t, uint64_t place,
                           char path[GUEST_OBJECT_BYTES])
 {
@@ -92,7 +93,7 @@ static void prepend_place(const struct running_thread *t, uint64_t place,
     }
 }
 
-/* 0 if it is not open. */
+/* Returns the address of the descriptor's `struct file`, or 0 if the descriptor is not open. */
 static uint64_t file_of(const struct running_thread *t, uint32_t descriptor)
 {
     uint64_t table = field_of(t, field_of(t, t->task, TASK_FILES), FILES_TABLE);
@@ -154,8 +155,9 @@ void linux_thread_describe(const struct running_thread *thread, const struct gue
 
 /* ---- preemption ---- */
 
-/* One processor of Linux preempts another by a flag and an interrupt, on whose way back the thread calls
- * schedule(). Here it sleeps instead, so all that resumes it is in the guest. */
+/* In Linux, one processor preempts another by setting a flag and sending an interrupt; on return
+ * from the interrupt the thread calls schedule(). Here that call is redirected to a sleep, so
+ * all the state that resumes the thread is inside the guest. */
 void linux_thread_suspend(const struct running_thread *thread, sim_time for_ns)
 {
     const struct linux_kernel *kernel = thread->kernel;

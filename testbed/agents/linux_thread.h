@@ -1,6 +1,8 @@
-/* testbed/agents/linux_thread.h - the thread of Linux that a processor is running in user mode.
+/* testbed/agents/linux_thread.h - inspects the Linux thread that a processor is running in user
+ * mode.
  *
- * All but the last call only read the guest's memory, which may hold anything. */
+ * All functions except linux_thread_suspend only read guest memory, whose content may be
+ * arbitrary. */
 #ifndef ORRERY_TESTBED_LINUX_THREAD_H
 #define ORRERY_TESTBED_LINUX_THREAD_H
 
@@ -14,18 +16,20 @@ struct running_thread {
     const struct linux_kernel *kernel;
     const struct x86_thread *on;
     uint64_t task;
-    uint32_t id; /* outside any namespace */
+    uint32_t id; /* The global thread id, outside any PID namespace. */
 };
 
 struct running_thread linux_thread_on(const struct linux_kernel *kernel,
                                       const struct x86_thread *on);
 const char *linux_thread_name(const struct running_thread *thread, char out[LINUX_NAME_BYTES]);
-/* The number of the service whose control group it is in, or SIM_NONE. */
+/* Returns the number of the service whose control group contains the thread, or SIM_NONE. */
 uint32_t linux_thread_service(const struct running_thread *thread);
-/* Fills in the process, the object and the effect of the system call that it is about to make. */
+/* Fills in the process, the object and the effect of the system call that the thread is about to
+ * make. */
 void linux_thread_describe(const struct running_thread *thread, const struct guest_call_row *row,
                            struct guest_call *call);
-/* Preempts it before its next instruction, for about so long. The program can only tell by the clock. */
+/* Preempts the thread before its next instruction, for about `for_ns`. The program can notice
+ * this only by reading the clock. */
 void linux_thread_suspend(const struct running_thread *thread, sim_time for_ns);
 
 #endif

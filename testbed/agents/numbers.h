@@ -1,18 +1,19 @@
-/* testbed/agents/numbers.h - the whole numbers that a command printed, one on a line. */
+/* testbed/agents/numbers.h - parses the integers that a command printed, one per line. */
 #ifndef ORRERY_TESTBED_AGENTS_NUMBERS_H
 #define ORRERY_TESTBED_AGENTS_NUMBERS_H
 
 #include "testbed/agents/agents.h"
 
 struct numbers {
-    int64_t *values; /* the caller frees them */
+    int64_t *values; /* The caller frees this array. */
     size_t count;
-    bool are_all;                    /* it printed nothing else but blanks */
-    char other[RECORD_TEXT_MAX + 1]; /* if not: the first such line, as it can be shown */
+    bool are_all; /* The command printed nothing but numbers and white space. */
+    /* Unless `are_all`, the first line that is not a number, in printable form. */
+    char other[RECORD_TEXT_MAX + 1];
 };
 
 struct numbers numbers_printed(const struct agent_job *job);
-/* Records how a job has exited, with its number if it printed just one. */
+/* Records a job's exit status and, if the job printed exactly one number, that number. */
 void numbers_say_exit(struct agents *agents, const struct agent_job *job);
 
 #endif

@@ -8,7 +8,7 @@
 
 #define RAM_BYTES (UINT64_C(16) << 20)
 #define CLOCK_HZ  UINT64_C(1000000000)
-#define ROUNDS    2000u /* of all processors together */
+#define ROUNDS    2000u /* The total rounds of work, divided among the busy processors. */
 
 static void on_exit_port(void *context, uint32_t value)
 {

@@ -1,14 +1,15 @@
 /* testbed/bench/bench_parallel.h - how many instructions a second the processors of one guest execute
  * together, on a board with ACPI and with the dirty log on.
  *
- * The guest is scenarios/guests/parallel.c. Its work is the same however many share it, and the board
- * is run in the slices of a scenario. */
+ * The guest is scenarios/guests/parallel.c. Its total work is the same however many processors
+ * share it, and the board runs in time slices as long as those of a scenario. */
 #ifndef ORRERY_TESTBED_BENCH_PARALLEL_H
 #define ORRERY_TESTBED_BENCH_PARALLEL_H
 
 #include "testbed/bench/bench_cpu.h"
 
-/* The processors beyond `busy` are halted. */
+/* Runs the benchmark on a guest with `processors` processors, of which `busy` work and the rest
+ * are halted. */
 struct bench_cpu_result bench_parallel_run(uint32_t processors, uint32_t busy);
 
 #endif

@@ -30,7 +30,7 @@ bool bench_plans_has_images(const char *scenario)
     return has_all;
 }
 
-/* Returns their number; 0 if the file is wrong. */
+/* Reads the plans in `path` into `out`. Returns their number, or 0 if the file is invalid. */
 static uint32_t read_plans(struct arena *arena, const char *path, const struct draft **out)
 {
     static const struct draft world = {.step = DRAFT_AS_WRITTEN};
@@ -68,6 +68,7 @@ static int remove_entry(const char *path, const struct stat *file, int kind, str
     return remove(path);
 }
 
+/* Runs the campaign with a temporary folder for its findings. Returns what went wrong, or NULL. */
 static const char *search(struct fuzz *fuzz)
 {
     const char *temporary = getenv("TMPDIR");

@@ -1,15 +1,18 @@
-/* testbed/bench/bench_plans.h - a campaign among real servers with fixed plans, so that its work stays the same when the planner changes.
+/* testbed/bench/bench_plans.h - benchmarks a search campaign on real server software. The plans
+ * are fixed, so that the work stays the same when the planner changes.
  *
- * scenarios/bench/NAME.plans lists them for NAME.yaml, in YAML: each has `from-ns`, where it forks, its `end`, and a `timeline` of
- * its faults. They run as with `orrery fuzz --jobs 1`, and a failure is shrunk and recorded. */
+ * scenarios/bench/NAME.plans lists the plans for NAME.yaml, in YAML. Each has `from-ns`, the
+ * time at which it forks, an `end`, and a `timeline` of its faults. The plans run as with
+ * `orrery fuzz --jobs 1`, and a failure is shrunk and recorded. */
 #ifndef ORRERY_TESTBED_BENCH_PLANS_H
 #define ORRERY_TESTBED_BENCH_PLANS_H
 
 #include "sim/types.h"
 
-/* Whether the images of that scenario have been built. */
+/* Returns whether all images of the scenario have been built. */
 bool bench_plans_has_images(const char *scenario);
-/* `finds`: it should find a failure, and ends there; else all plans should pass. Returns what is wrong, or NULL. */
+/* Runs the scenario's plans. With `finds`, the campaign must find a failure and stops there;
+ * otherwise all plans must pass. Returns what went wrong, or NULL. */
 const char *bench_plans_run(const char *scenario, bool finds);
 
 #endif

@@ -21,7 +21,7 @@ static char *path_of(const char *folder, const char *name, char out[PATH_MAX])
 bool bench_software_there(const char *folder)
 {
     char path[PATH_MAX];
-    return access(path_of(folder, "initrd", path), R_OK) == 0; /* what is made last */
+    return access(path_of(folder, "initrd", path), R_OK) == 0; /* The initrd is built last. */
 }
 
 static _Noreturn void boot(const char *program, const char *folder, const char *work, int console)
@@ -41,7 +41,8 @@ static _Noreturn void boot(const char *program, const char *folder, const char *
     _exit(1);
 }
 
-/* Also of a child that has ended, until somebody waits for it. */
+/* Returns the CPU seconds that the child has used. This also works after the child has exited,
+ * until it is reaped. */
 static double cpu_s_of(pid_t child)
 {
     clockid_t clock;
@@ -52,6 +53,7 @@ static double cpu_s_of(pid_t child)
     return (double)used.tv_sec + (double)used.tv_nsec * 1e-9;
 }
 
+/* Reads the console to its end, and fills in the checksum and the CPU time of the work. */
 static void follow(FILE *console, pid_t child, struct bench_software_result *result)
 {
     char line[LINE_BYTES];

@@ -1,8 +1,8 @@
-/* testbed/bench/bench_yardstick.c - the least that simulating a windowed transfer packet by packet
- * takes: two queues of arrivals, and links that are busy until some time.
+/* testbed/bench/bench_yardstick.c - a minimal packet-level simulation of a windowed transfer:
+ * two queues of arrivals, and links that are busy until some time.
  *
- * Its steps hardly wait for each other. So it slows down, as a simulation does, when another thread
- * shares the core; a chain of dependent steps would not. */
+ * The steps have few data dependencies, so the loop slows down as a simulation does when another
+ * thread shares the core. A chain of dependent steps would not. */
 #include "testbed/bench/bench_yardstick.h"
 
 #include <stdint.h>
@@ -17,7 +17,8 @@ enum {
     DELAY_NS = 50000,
 };
 
-/* Where the linker puts such short functions would change their time by a fifth. */
+/* Fixes a function's alignment. Otherwise the linker's placement of such short functions would
+ * change their time by a fifth. */
 #define ON_ITS_OWN __attribute__((noinline, aligned(64)))
 
 struct packet {
@@ -42,7 +43,8 @@ static ON_ITS_OWN uint64_t next_arrival(const struct direction *link)
     return link->head != link->tail ? link->queue[link->head % QUEUE_PACKETS].arrives : UINT64_MAX;
 }
 
-/* Every second segment is acknowledged. Returns the time of the last arrival. */
+/* Simulates the transfer, in which every second segment is acknowledged. Returns the time of the
+ * last arrival. */
 static ON_ITS_OWN uint64_t transfer(void)
 {
     struct direction data = {.packet_ns = SEGMENT_NS}, acks = {.packet_ns = ACK_NS};

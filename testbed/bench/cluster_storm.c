@@ -1,4 +1,4 @@
-/* testbed/bench/cluster_storm.c - draws the timeline of a storm. */
+/* testbed/bench/cluster_storm.c - generates a random timeline of orders and faults. */
 #include "testbed/bench/cluster_storm.h"
 
 #include "sim/assert.h"

@@ -16,7 +16,8 @@ struct text {
     const char *bytes;
 };
 
-/* Finds a site by pointers alone. Several may lead to one, as the linker has merged constants. */
+/* A cache entry that finds a site by comparing pointers only. Several entries may lead to one
+ * site, depending on which string constants the linker has merged. */
 struct shortcut {
     struct shortcut *next;
     struct shortcut_key {
@@ -33,7 +34,7 @@ struct call_census {
     void *judge_context;
     void (*watch)(void *context, struct call_site *site, uint32_t peer_ip4);
     void *watch_context;
-    struct call_site *sites[BUCKETS]; /* by machine and name */
+    struct call_site *sites[BUCKETS]; /* A hash table, keyed by machine and call name. */
     struct text *texts[BUCKETS];
     struct shortcut *shortcuts[BUCKETS];
 };
@@ -44,7 +45,7 @@ struct tapped {
     struct tapped *next;
 };
 
-/* The one copy of a text. */
+/* Returns the census's unique copy of a string. */
 static const char *intern(struct call_census *census, const char *bytes)
 {
     struct text **link = &census->texts[recorder_name_hash(bytes) % BUCKETS];
@@ -58,14 +59,16 @@ static const char *intern(struct call_census *census, const char *bytes)
     return (*link)->bytes;
 }
 
-/* Networks and items are often called what a key or a step is, such as `migration`. */
+/* Returns whether the word names a VM or a node. Networks and items do not count, because they
+ * often have the name of a key or a step, such as `migration`. */
 static bool is_name(const struct scenario *scenario, const char *word)
 {
     enum scenario_part_kind kind = scenario_find(scenario, word).kind;
     return kind == SCENARIO_VM || kind == SCENARIO_NODE;
 }
 
-/* C1: a text up to its first word that has a digit or is the name of a VM or node, and then `*`. */
+/* Returns the interned text, with `*` in place of everything from the first word that contains a
+ * digit or names a VM or node (C1). */
 static const char *generalize(struct call_census *census, const char *text)
 {
     char out[TEXT_BYTES];
@@ -115,6 +118,7 @@ static const char *or_empty(const char *text)
     return text != NULL ? text : "";
 }
 
+/* Finds the call's site by comparing strings, and creates the site if it is new. */
 static struct call_site *site_by_texts(const struct tapped *tapped, const struct call *call,
                                        const struct shortcut_key *key)
 {
@@ -192,6 +196,7 @@ static struct call_fate on_call(void *context, const struct call *call)
     return census->judge(census->judge_context, site);
 }
 
+/* Remembers the running task's latest record, which is part of the kind of its next calls (C1). */
 static void on_record(void *context, const struct rt_record_kind *kind, const char *text)
 {
     struct call_census *census = ((const struct tapped *)context)->census;

@@ -6,7 +6,7 @@
 
 struct tap {
     struct call_listener listener;
-    struct rt inner; /* the tables that the side had */
+    struct rt inner; /* The side's original function tables. */
     struct rt_node_table node;
     struct rt_stream_table streams;
     struct rt_disk_table disks;
@@ -26,7 +26,8 @@ static const struct rt *inner(struct rt *rt)
     return &tap_of(rt)->inner;
 }
 
-/* Tells the listener. Returns the error that it wants, and leaves a hang for the side (T3). */
+/* Reports a call to the listener, and returns the error to inject or RT_OK. A hang is stored for
+ * the side to carry out (T3). */
 static enum rt_error announce(struct rt *rt, struct call call, rt_time deadline)
 {
     struct rt_side *side = rt_side_of(rt);
@@ -44,8 +45,9 @@ static enum rt_error announce(struct rt *rt, struct call call, rt_time deadline)
     return fate.error;
 }
 
-/* For a call whose arguments outlive a wait. One that fails takes its time too, or a loop that
- * tries again would never let the fault end. A write to the store hangs inside the side (T3). */
+/* Works like announce, but carries out a hang itself, so the call's arguments must stay valid
+ * across a wait. Only a write to the store hangs inside the side (T3). A failing call also takes
+ * time, because a retry loop would otherwise never let the fault end. */
 static enum rt_error begin(struct rt *rt, struct call call, rt_time deadline)
 {
     struct rt_side *side = rt_side_of(rt);
@@ -61,7 +63,8 @@ static enum rt_error begin(struct rt *rt, struct call call, rt_time deadline)
     return err;
 }
 
-/* After `announce`: the call may have been refused before it came to hang. */
+/* Clears a hang that announce has stored, since the call may have been refused before it could
+ * hang. Returns `err`. */
 static enum rt_error end(struct rt *rt, enum rt_error err)
 {
     rt_side_of(rt)->hangs_until = 0;
@@ -70,7 +73,8 @@ static enum rt_error end(struct rt *rt, enum rt_error err)
 
 /* ---- the node ---- */
 
-/* A machine has enough memory to start its software. */
+/* Begins an allocating call. No fault is injected at the instant of the boot, because a machine
+ * has enough memory to start its software. */
 static enum rt_error begin_allocation(struct rt *rt, enum call_name name)
 {
     if (machine_uptime(rt_side_of(rt)->machine) == 0) {
@@ -110,6 +114,7 @@ static void tap_record(struct rt *rt, const struct rt_record_kind *kind, const i
 
 /* ---- streams and datagrams ---- */
 
+/* Announces a call on a stream. An injected error resets the stream. */
 static void begin_on_stream(struct rt *rt, enum call_name name, struct rt_stream *stream,
                             rt_time deadline)
 {
@@ -283,7 +288,7 @@ static enum rt_error tap_vm_shut_down(struct rt *rt, struct rt_vm *vm, rt_time d
     return err != RT_OK ? err : inner(rt)->vms->shut_down(rt, vm, deadline);
 }
 
-/* Letting a guest go on neither fails nor waits, and so is no point. */
+/* Releasing a quiesced guest neither fails nor waits, so it is not an injection point. */
 static enum rt_error tap_vm_quiesce(struct rt *rt, struct rt_vm *vm, bool held, rt_time deadline)
 {
     enum rt_error err = held ? begin(rt, (struct call){.name = CALL_VM_QUIESCE}, deadline) : RT_OK;
@@ -361,7 +366,7 @@ static void tap_software(struct tap *tap, struct rt *rt)
     tap->streams.write = tap_write;
     tap->streams.send = tap_send;
     tap->streams.receive = tap_receive;
-    tap->streams.read_pages = NULL; /* T2 */
+    tap->streams.read_pages = NULL; /* Packet trains must not read on behalf of a task (T2). */
     rt->streams = &tap->streams;
 
     tap->disks = *rt->disks;

@@ -1,11 +1,14 @@
-/* testbed/calls/call_tap.h - stands between a machine's software and its tables of rt/rt.h.
+/* testbed/calls/call_tap.h - intercepts the calls from a machine's software to its function
+ * tables of rt/rt.h.
  *
- *  T1. A tap changes nothing in a run until its listener gives a call another fate. A machine without
- *      one pays nothing for the possibility.
- *  T2. The listener hears each call of call_table.h that a task makes, before it has any effect.
- *      No train reads in a task's place, so the calls are the same with and without trains.
- *  T3. A call hangs inside the side, so that another task may close its stream meanwhile, and so
- *      that a request is one that its disk or store has. Its deadline and a cancellation end the hang. */
+ *  T1. A tap changes nothing in a run until its listener makes a call fail or hang. A machine
+ *      without a tap has no overhead.
+ *  T2. The listener receives each call of call_table.h that a task makes, before the call has
+ *      any effect. No packet train reads on behalf of a task, so the calls are the same with and
+ *      without trains.
+ *  T3. A call hangs inside the rt_side rather than in the tap, so that another task may close
+ *      its stream meanwhile, and so that the disk or store already holds the hanging request.
+ *      The call's deadline or a cancellation ends the hang. */
 #ifndef ORRERY_TESTBED_CALL_TAP_H
 #define ORRERY_TESTBED_CALL_TAP_H
 
@@ -13,30 +16,31 @@
 #include "testbed/language/call_table.h"
 #include "words/arena.h"
 
-/* What does not apply is zero. */
+/* The description of one call. Members that do not apply are zero. */
 struct call {
     enum call_name name;
-    const char *function;   /* a constant */
-    const char *operation;  /* of a disk; a constant */
-    const char *key;        /* of the store; borrowed */
-    struct rt_address peer; /* with the port of the service, whichever end has it */
+    const char *function;  /* The name of the calling function; a string constant. */
+    const char *operation; /* The disk operation; a string constant. */
+    const char *key;       /* The key in the store; borrowed. */
+    /* The peer's address, with the service's port, whichever end listens on it. */
+    struct rt_address peer;
 };
 
 struct call_fate {
     enum rt_error error;
-    sim_time hangs_ns; /* only for a call that can hang */
+    sim_time hangs_ns; /* How long the call hangs; only for a call that can hang. */
 };
 
-/* Both are called on the task that makes the call or the record. */
+/* The callbacks of a tap. Both run on the task that makes the call or writes the record. */
 struct call_listener {
     struct call_fate (*called)(void *context, const struct call *call);
     void (*recorded)(void *context, const struct rt_record_kind *kind, const char *text);
     void *context;
 };
 
-/* To a side that has all its tables. The arena outlives it. */
+/* Attaches a tap to a side whose function tables are all set. The arena must outlive the side. */
 void call_tap_attach(struct rt_side *side, struct arena *arena, struct call_listener listener);
-/* For good. Calls that are under way end as they would have. */
+/* Detaches the tap permanently. Calls in progress end as they would have with it. */
 void call_tap_detach(struct rt_side *side);
 
 #endif

@@ -16,6 +16,8 @@ bool compose_recognizes(const char *name, const char *bytes)
            strstr(bytes, "\nservices:") != NULL;
 }
 
+/* Writes the comments that list the files and shell variables that were read, and what the
+ * reader left out. */
 static void write_head(struct compose_writer *writer, char *const *environment)
 {
     struct compose_reader *reader = writer->reader;
@@ -38,6 +40,7 @@ static void write_head(struct compose_writer *writer, char *const *environment)
     }
 }
 
+/* Marks the project's unused top-level keys as left out. */
 static void mark_rest_of_project(struct compose_writer *writer)
 {
     static const char *const used[] = {"name", "version", "services", "secrets", "configs"};
@@ -102,7 +105,7 @@ static const char *write_scenario(struct compose_writer *writer,
         texts[0], writer->network, texts[1], texts[2], texts[3], write_timeline(writer, texts[4]));
 }
 
-/* C2 */
+/* Loads the generated scenario, and fails the import if it is invalid (C2). */
 static void check_scenario(struct compose_reader *reader, const char *text)
 {
     struct diagnostics *diagnostics = diagnostics_new();

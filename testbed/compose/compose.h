@@ -14,21 +14,22 @@
 
 #define COMPOSE_LEFT_OUT "# left out: "
 
-/* Lists end with NULL. */
+/* The inputs of an import. All lists end with NULL. */
 struct compose_request {
-    const char *const
-        *files; /* each overrides those before it; a single one gets its override file */
+    /* Each file overrides the files before it. For a single file, its override file is read too. */
+    const char *const *files;
     const char *const *env_files, *const *profiles;
     char *const *environment;
     const char *output; /* the scenario's path */
 };
 
 struct compose_result {
-    const char *scenario, *error; /* one of them; the arena's */
+    const char *scenario, *error; /* Exactly one of the two is set. The arena owns it. */
     uint32_t vm_count, left_out;
 };
 
-/* Whether its name ends as that of a YAML file, or a line of it begins with `services:`. */
+/* Returns whether a file looks like a Compose file: its name has a YAML extension, or one of its
+ * lines begins with `services:`. */
 bool compose_recognizes(const char *name, const char *bytes);
 struct compose_result compose_import(struct arena *arena, const struct compose_request *request);
 

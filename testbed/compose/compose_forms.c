@@ -10,7 +10,8 @@
 
 /* ---- commands ---- */
 
-/* Returns what follows it. Quotes group and are dropped; `...` and $(...) group and stay. */
+/* Copies one word of a command into `word`, and returns the text after it. Quotes group
+ * characters and are dropped; `...` and $(...) group characters and are kept. */
 static const char *read_word(struct compose_reader *reader, const char *at, char *word)
 {
     char closing = '\0', *end = word;
@@ -34,6 +35,8 @@ static const char *read_word(struct compose_reader *reader, const char *at, char
     return at;
 }
 
+/* Splits a command into a new array of words, stopping at the first shell operator as Compose
+ * does. */
 static json_t *words_of(struct compose_reader *reader, const char *text)
 {
     json_t *words = json_array();
@@ -58,7 +61,7 @@ struct item {
     struct compose_reader *reader;
     const char *folder;
     json_t *map, *value;
-    char *text; /* a copy of a single value */
+    char *text; /* A writable copy of `value` if that is a string, and otherwise empty. */
 };
 
 static void add_variable(struct item item)
@@ -77,7 +80,7 @@ static void add_dependency(struct item item)
     json_object_set_new(item.map, item.text, json_pack("{ss}", "condition", "service_started"));
 }
 
-/* The long form, in which a single value stands under `key`. */
+/* Returns the item as a map. A single value becomes a map that has the value under `key`. */
 static json_t *long_form(struct item item, const char *key)
 {
     return json_is_object(item.value) ? item.value
@@ -91,7 +94,8 @@ static void add_env_file(struct item item)
         item.map, compose_host_path(item.reader, item.folder, compose_member(file, "path")), file);
 }
 
-/* By its path in the container. An override replaces it as a whole. */
+/* Adds a mount, keyed by its path in the container. An override file replaces a mount as a
+ * whole. */
 static void add_mount(struct item item, json_t *mount, const char *folder)
 {
     const json_t *target = compose_take(item.reader, mount, "target");
@@ -112,7 +116,8 @@ static void add_config(struct item item)
     add_mount(item, long_form(item, "source"), "/");
 }
 
-/* What an absolute path names outside of the project gets the type "host". */
+/* Adds a volume in its long form. A bind mount gets the type "host" if its source begins with
+ * `~` or is an absolute path outside the project. */
 static void add_volume(struct item item)
 {
     struct compose_reader *reader = item.reader;
@@ -183,7 +188,7 @@ static void check_shape(struct compose_reader *reader, const json_t *value, unsi
     }
 }
 
-/* Returns a reference. */
+/* Checks a key's value, and returns a new reference to its long form. */
 static json_t *long_value(struct compose_reader *reader, const struct form *form, json_t *value,
                           const char *folder)
 {

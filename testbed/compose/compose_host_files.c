@@ -145,7 +145,7 @@ static void raise_date(struct arena *arena, const char *path, time_t *date)
     fts_close(walk);
 }
 
-/* Does the same for the host's files in a map of volumes, secrets or configs. */
+/* Calls raise_date for each of the host's files in a map of volumes, secrets or configs. */
 static void raise_date_for_mounts(struct arena *arena, json_t *mounts, time_t *date)
 {
     const char *key = NULL;

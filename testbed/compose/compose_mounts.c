@@ -24,7 +24,8 @@ static bool can_mount(struct compose_writer *writer, const char *target)
     return can;
 }
 
-/* Sharing matters when one of those that have it may write. */
+/* Records that the current VM mounts `source`. If the source is already mounted and either user
+ * may write, marks the sharing as left out. */
 static void note_use(struct compose_writer *writer, const char *source, const char *target,
                      bool writes)
 {
@@ -39,7 +40,8 @@ static void note_use(struct compose_writer *writer, const char *source, const ch
     }
 }
 
-/* Owner and mode are the host's, where they matter. */
+/* Adds a file or folder of the host to the image's `files`, with the host's owner and mode where
+ * they matter. */
 static void add_host_file(struct mounts *mounts, const char *path, const char *target, bool writes)
 {
     struct compose_writer *writer = mounts->writer;
@@ -87,7 +89,8 @@ static void add_volume(struct mounts *mounts, const char *target, json_t *volume
     compose_leave_rest(writer, arena_print(writer->arena, "volumes.%s.", target), volume);
 }
 
-/* `section` is "secrets" or "configs". Compose sets owner and mode only of what it writes itself. */
+/* Adds a secret or a config to the image's `files`; `section` is "secrets" or "configs". Compose
+ * applies an owner and a mode only to files that it writes itself. */
 static void add_content(struct mounts *mounts, const char *section, const char *target, json_t *use)
 {
     struct compose_writer *writer = mounts->writer;

@@ -1,4 +1,4 @@
-/* testbed/compose/compose_names.c - the names that an import makes up give way to the user's. */
+/* testbed/compose/compose_names.c - generates names that do not collide with the user's names. */
 #include "testbed/compose/compose_writer.h"
 
 #include "testbed/language/yaml/name_range.h"
@@ -14,7 +14,8 @@ static void reserve(struct compose_writer *writer, const char *name, const char 
     json_object_set_new(writer->names, name, json_string(service));
 }
 
-/* Guests resolve the names of VMs, so a VM must not be named like another service's alias. */
+/* Reserves a service's host names and aliases. Guests resolve the names of VMs, so a VM must not
+ * be named like another service's alias. */
 static void reserve_host_names(struct compose_writer *writer, const char *name,
                                const json_t *service)
 {
@@ -84,7 +85,7 @@ const char *compose_vm_name(struct compose_writer *writer, const char *service, 
             wanted = arena_print(writer->arena, "%s-%u", wanted, replica);
         }
         if (strcmp(compose_member(writer->names, wanted), service) == 0) {
-            json_object_del(writer->names, wanted); /* It was reserved for this service. */
+            json_object_del(writer->names, wanted); /* The name was reserved for this service. */
         }
         json_object_set_new(writer->vm_names, key, json_string(compose_new_name(writer, wanted)));
     }

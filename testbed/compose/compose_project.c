@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* What the files of a project, or of one that it includes, are read with. */
+/* The context in which the files of a project, or of an included project, are read. */
 struct source {
     struct compose_reader *reader;
     const char *folder;
@@ -33,14 +33,15 @@ static const char *folder_of(struct source source, const char *file)
 
 /* ---- merging ---- */
 
-/* Maps are merged and lists joined, but commands and variables are replaced, also by null. */
+/* Merges `over` into `base`, the map under the key `name`. Maps are merged and lists are
+ * concatenated, but commands and variables are replaced, even by null. */
 static void merge(json_t *base, json_t *over, const char *name)
 {
     const char *key = NULL;
     json_t *value = NULL;
     json_object_foreach(over, key, value)
     {
-        if (json_is_true(value)) { /* R2 */
+        if (json_is_true(value)) { /* A mark of !reset or !override drops the old value (R2). */
             json_object_del(base, key + 1);
         }
     }
@@ -59,6 +60,7 @@ static void merge(json_t *base, json_t *over, const char *name)
     }
 }
 
+/* Recursively removes the marks of !reset and !override (R2). */
 static void remove_marks(json_t *map)
 {
     const char *key = NULL;
@@ -76,7 +78,8 @@ static void remove_marks(json_t *map)
 
 /* ---- files ---- */
 
-/* A copy of one of a file's `services` in its long form, with what it extends. */
+/* Returns a copy of the service `name` in its long form, merged over the service that it
+ * extends. */
 static json_t *read_service(struct source source, const char *file, const json_t *services,
                             const char *name)
 {
@@ -112,7 +115,8 @@ static json_t *read_service(struct source source, const char *file, const json_t
     return base;
 }
 
-/* Of secrets or configs. */
+/* Makes the file paths in a map of secrets or configs absolute, and fills in contents that come
+ * from variables. */
 static void resolve_contents(struct source source, json_t *all)
 {
     const char *name = NULL;
@@ -131,7 +135,8 @@ static void resolve_contents(struct source source, json_t *all)
     }
 }
 
-/* The present variables, and under them those of the files, or else of the folder's `.env`. */
+/* Returns the source's variables, with defaults from the env files or, if there are none, from
+ * the folder's `.env`. */
 static json_t *with_env_files(struct source source, const json_t *files)
 {
     json_t *all = compose_own(source.reader, json_object());
@@ -160,6 +165,8 @@ static json_t *paths_in(struct source source, json_t *paths)
     return paths;
 }
 
+/* Gives each variable without a value in `environment` the value of the project's variable of
+ * that name. */
 static void inherit_variables(struct source source, json_t *environment)
 {
     const char *name = NULL;
@@ -179,7 +186,8 @@ static void inherit_variables(struct source source, json_t *environment)
 
 static json_t *read_files(struct source source, const json_t *files);
 
-/* What several files include is taken once. */
+/* Reads one entry of `include`, and adds what the project does not have yet. So a file that is
+ * included several times counts once. */
 static void include(struct source source, json_t *entry, json_t *project)
 {
     const json_t *files =
@@ -251,6 +259,8 @@ static json_t *list_of(struct compose_reader *reader, const char *const *texts)
     return list;
 }
 
+/* Returns the list of files to read. A single file with a standard name is followed by its
+ * override file, if that exists. */
 static json_t *with_override(struct source source, const char *const *given)
 {
     static const char *const overrides[] = {"compose.override.yml", "compose.override.yaml",
@@ -271,7 +281,8 @@ static json_t *with_override(struct source source, const char *const *given)
     return files;
 }
 
-/* It is a variable of the files, and so is found before they are read with theirs. */
+/* Returns the project's normalized name. The files can use the name as a variable, so it is
+ * determined before they are interpolated. */
 static json_t *name_of(struct source source, const json_t *files)
 {
     struct compose_reader *reader = source.reader;
@@ -292,6 +303,8 @@ static json_t *name_of(struct source source, const json_t *files)
     return compose_own(reader, json_string(name + strspn(name, "_-")));
 }
 
+/* Returns whether a service with these `profiles` is enabled by --profile or COMPOSE_PROFILES. A
+ * service without profiles is always enabled. */
 static bool is_active(struct source source, const char *const *wanted, const json_t *profiles)
 {
     struct arena *arena = source.reader->arena;

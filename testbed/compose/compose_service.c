@@ -8,7 +8,7 @@
 #define VMS_MAX        64U
 #define MEMORY_MIB     512U
 #define MEMORY_MIB_MAX 60000
-#define KERNEL_MIB     96U /* beside a container's limit */
+#define KERNEL_MIB     96U /* The memory that is added to a container's limit for the kernel. */
 #define HOST_MIB       4096U
 #define CPU            "intel/icelake" /* images are built for processors with AVX */
 #define GUEST          "      "
@@ -21,6 +21,8 @@ static const char *take_text(struct compose_writer *writer, json_t *map, const c
 
 /* ---- texts ---- */
 
+/* Returns the length of the placeholder {name} or {address} that starts at `at`, or 0 if there
+ * is none. */
 static size_t placeholder_at(const char *text, const char *at)
 {
     bool is = strncmp(at, "{name}", strlen("{name}")) == 0 ||
@@ -28,7 +30,8 @@ static size_t placeholder_at(const char *text, const char *at)
     return is && (at == text || at[-1] != '$') ? strcspn(at, "}") + 1 : 0;
 }
 
-/* For `env`, `command` and their like, so that nothing in it is filled in. */
+/* Quotes a text for `env`, `command` and similar keys, escaping its placeholders so that the
+ * loader substitutes nothing. */
 static const char *literal(struct compose_writer *writer, const char *text)
 {
     struct compose_text escaped;
@@ -41,7 +44,8 @@ static const char *literal(struct compose_writer *writer, const char *text)
     return compose_quoted(writer, compose_text_close(writer->arena, &escaped));
 }
 
-/* The same for sh, with a blank before it. */
+/* Prints a space and then a word quoted for sh. Placeholders are broken up, so that the loader
+ * does not substitute them. */
 static void print_word(FILE *out, const char *word)
 {
     bool is_plain = word[0] != '\0' && word[strspn(word, COMPOSE_LETTERS "-./:=,@%+")] == '\0';
@@ -85,7 +89,8 @@ static uint32_t replicas_of(struct compose_writer *writer, const char *name)
     return count[0] != '\0' ? (uint32_t)strtoul(count, NULL, 10) : service != NULL;
 }
 
-/* Replicas count from 1; 0 stands for the service as a whole. */
+/* Returns the VM's name for a replica of the service `given`. Replicas count from 1; 0 stands
+ * for the service as a whole. */
 static const char *vm_name(struct compose_writer *writer, const char *given, uint32_t replica)
 {
     return compose_vm_name(writer, given, replicas_of(writer, given) > 1 ? replica : 0);
@@ -167,7 +172,8 @@ static void print_program(struct compose_writer *writer, FILE *out, json_t *serv
     }
 }
 
-/* Returns whether it has a check of its own. */
+/* Prints the `ready` command for a `healthcheck`. Returns whether the service defines an enabled
+ * check of its own. */
 static bool print_ready(struct compose_writer *writer, FILE *out, json_t *check)
 {
     json_t *test = compose_take(writer->reader, check, "test");
@@ -200,7 +206,8 @@ static bool print_ready(struct compose_writer *writer, FILE *out, json_t *check)
     return true;
 }
 
-/* NULL if Compose has no such condition. */
+/* Translates a condition of `depends_on` into a value of `until`. Returns NULL if Compose has no
+ * such condition. */
 static const char *milestone_of(const json_t *dependency)
 {
     const char *condition = compose_member(dependency, "condition");
@@ -210,7 +217,8 @@ static const char *milestone_of(const json_t *dependency)
                                                                       : NULL;
 }
 
-/* A server has to come back after a fault, whatever its policy. Only what may be a job can finish. */
+/* Prints the restart policy. A server must come back after a fault, whatever its policy in
+ * Compose, so only a service that may be a job is allowed to finish. */
 static void print_restart(struct compose_writer *writer, FILE *out, const char *name,
                           json_t *service, bool has_check)
 {
@@ -267,7 +275,8 @@ static void print_dependencies(struct compose_writer *writer, FILE *out, json_t 
 
 /* ---- the VM ---- */
 
-/* Of "512m" or "1.5GB"; 0 if it is no such size, or too large. */
+/* Converts a size such as "512m" or "1.5GB" to MiB. Returns 0 if the size is invalid or too
+ * large. */
 static uint32_t mebibytes_of(const char *text)
 {
     static const char units[] = "bkmg";
@@ -279,7 +288,7 @@ static uint32_t mebibytes_of(const char *text)
     return count >= 0 && count <= MEMORY_MIB_MAX ? (uint32_t)count : 0;
 }
 
-/* The largest -Xms or -Xmx of a JVM in a text, or 0. */
+/* Returns the largest JVM heap size (-Xms or -Xmx) in a text, in MiB, or 0 if there is none. */
 static uint32_t heap_of(const char *text)
 {
     uint32_t most = 0;
@@ -290,6 +299,8 @@ static uint32_t heap_of(const char *text)
     return most;
 }
 
+/* Returns the VM's memory in MiB: the container's limit plus room for the kernel, or else a
+ * default plus the JVM's heap. */
 static uint32_t memory_of(struct compose_writer *writer, json_t *service, const char *guest)
 {
     json_t *limits =
@@ -305,7 +316,8 @@ static uint32_t memory_of(struct compose_writer *writer, json_t *service, const 
     return MEMORY_MIB + heap_of(guest);
 }
 
-/* Without a tag, `docker save` would write all that the name has. */
+/* Prints the VM's image, with the `docker save` command that creates its archive. A missing tag
+ * becomes `latest`, because `docker save` would otherwise write all tags of the name. */
 static void print_image(struct compose_writer *writer, const char *name, json_t *service)
 {
     const char *image = take_text(writer, service, "image");

@@ -30,7 +30,7 @@ struct tree {
     char place[PATH_MAX];
     yaml_parser_t parser;
     yaml_event_t event;
-    json_t *anchors; /* by name: the value, its size and its height */
+    json_t *anchors; /* Maps each anchor's name to its value, size and height. */
     uint32_t deepest;
     const char *text;
     struct cursor cursor;
@@ -91,7 +91,8 @@ static const char *anchor_name(struct tree *tree)
 
 /* ---- events ---- */
 
-/* A cause of a syntax error that an editor does not show. It may lie in the line before. */
+/* Returns a hint at an easily overlooked cause of a syntax error in `line`, or "". A no-break
+ * space may also be in the previous line. */
 static const char *hint_at(const char *text, size_t line)
 {
     for (size_t at = 0; *text != '\0' && at <= line; at += *text++ == '\n') {
@@ -108,6 +109,8 @@ static const char *hint_at(const char *text, size_t line)
     return "";
 }
 
+/* Parses the next YAML event, and updates the place for error messages. Returns false after an
+ * error. */
 static bool advance(struct tree *tree)
 {
     yaml_event_delete(&tree->event);
@@ -149,7 +152,8 @@ static json_t *shortest_real(double real)
                                           : json_sprintf("%.*g", digits > 6 ? digits : 6, real);
 }
 
-/* NULL if it is none. */
+/* Parses a number, and returns it as the string that Compose would print. Returns NULL if the
+ * text is not a number. */
 static json_t *read_number(const char *text, bool prints_octal)
 {
     char digits[NUMBER_BYTES] = "", *end = digits;
@@ -174,7 +178,8 @@ static json_t *read_number(const char *text, bool prints_octal)
                                                                            : NULL;
 }
 
-/* NULL if it stays as it is written. */
+/* Normalizes a plain scalar that is a null, boolean, date or number. Returns NULL if the text
+ * stays as written. */
 static json_t *read_plain(const char *text, const char *key)
 {
     return is_like(text, "?(~|null|Null|NULL)") ? json_null()
@@ -186,7 +191,8 @@ static json_t *read_plain(const char *text, const char *key)
                : read_number(text, strcmp(key, "mode") == 0);
 }
 
-/* `key` NULL: it is one. */
+/* Converts the current scalar event, interpolating variables. `key` is NULL if the scalar is
+ * itself a map's key, which is taken literally. */
 static json_t *read_scalar(struct tree *tree, const char *key)
 {
     const yaml_event_t *event = &tree->event;
@@ -205,7 +211,8 @@ static json_t *read_scalar(struct tree *tree, const char *key)
 
 static json_t *read_value(struct tree *tree, const char *key, uint32_t depth);
 
-/* Keys of the map itself win over merged ones, and earlier merges over later ones. */
+/* Reads the entries of a mapping into `map`. The map's own keys win over keys merged with `<<`,
+ * and earlier merges win over later merges. */
 static void read_map(struct tree *tree, json_t *map, bool is_in_list, uint32_t depth)
 {
     struct compose_reader *reader = tree->reader;
@@ -234,7 +241,7 @@ static void read_map(struct tree *tree, json_t *map, bool is_in_list, uint32_t d
     }
 }
 
-/* False after an error. */
+/* Counts a value's depth and size against the limits. Returns false after an error. */
 static bool reach(struct tree *tree, uint32_t depth, size_t bytes)
 {
     tree->deepest = depth > tree->deepest ? depth : tree->deepest;
@@ -257,7 +264,8 @@ static json_t *read_alias(struct tree *tree, uint32_t depth)
                : NULL;
 }
 
-/* The present event begins it. `key` is "-" for an item of a list, the key for a member of such an item, and else "". */
+/* Reads the value that begins at the current event. `key` is "-" for an item of a list, the
+ * member's key for a member of such an item, NULL for a map's key, and otherwise "". */
 static json_t *read_value(struct tree *tree, const char *key, uint32_t depth)
 {
     struct compose_reader *reader = tree->reader;

@@ -32,14 +32,15 @@ static size_t name_length(const char *text)
     return isdigit((unsigned char)*text) ? 0 : strspn(text, COMPOSE_LETTERS);
 }
 
-/* The brace that closes this one, or else the last; NULL if there is none. */
+/* Returns the brace that matches the opening brace at `text`, or else the last closing brace, or
+ * NULL if there is none. */
 static const char *closing_brace(const char *text)
 {
     uint32_t open = 0;
     for (const char *at = text; *at != '\0'; at++) {
         if (*at == '{' && at[1] != '\0') {
             open++;
-            at++; /* Compose does not look at what follows an opening brace */
+            at++; /* Compose skips the character after an opening brace. */
         } else if (*at == '}' && --open == 0) {
             return at;
         }
@@ -47,7 +48,8 @@ static const char *closing_brace(const char *text)
     return strrchr(text, '}');
 }
 
-/* Of NAME, or of NAME with -, + or ? and a text. After a colon, an empty value counts as unset. */
+/* Returns the value of NAME, or of NAME followed by -, + or ? and a text. With a colon before
+ * the sign, an empty value counts as unset. */
 static const char *evaluate(struct compose_reader *reader, const struct compose_scope *scope,
                             const char *form, uint32_t depth)
 {
@@ -147,7 +149,8 @@ static char *trimmed(struct arena *arena, const char *text, size_t length)
     return arena_copy(arena, text, kept);
 }
 
-/* `at` is behind a backslash. Returns the last byte of the escape. */
+/* Decodes one escape sequence into `out`. `at` points just past the backslash. Returns a pointer
+ * to the sequence's last byte. */
 static const char *unescape(const char *at, char quote, FILE *out)
 {
     static const char letters[] = "abfnrtv\\", meanings[] = "\a\b\f\n\r\t\v\\";
@@ -164,7 +167,7 @@ static const char *unescape(const char *at, char quote, FILE *out)
     return at;
 }
 
-/* Moves `*text` behind it. */
+/* Reads a quoted or unquoted value of an env file, and advances `*text` past it. */
 static const char *read_value(struct compose_reader *reader, const struct compose_scope *scope,
                               const char **text)
 {
@@ -193,7 +196,8 @@ static const char *read_value(struct compose_reader *reader, const struct compos
     return quote == '"' ? compose_interpolate(reader, scope, value) : value;
 }
 
-/* Returns what follows it. A name alone takes its value from the scope. */
+/* Reads one assignment into the scope's last map, and returns the text after it. A name without
+ * a value takes its value from the scope. */
 static const char *read_assignment(struct compose_reader *reader, const struct compose_scope *scope,
                                    const char *at, bool is_raw)
 {

@@ -25,25 +25,28 @@ static const struct {
     {"faults later", {.wait_percent = 150}},
 };
 
-/* The exit status of a copy is OUTCOME_STATUS more. */
+/* How a copy ended. The copy's exit status is its outcome plus OUTCOME_STATUS. */
 enum outcome { SAME_FUTURE, FAILS_ALIKE, FAILS_OTHERWISE, PASSES, UNDECIDED, OUTCOMES };
 #define OUTCOME_STATUS 64
 
 struct instant_row {
-    sim_time at;    /* all before it has happened */
-    uint32_t fault; /* that it lies before or after; or SIM_NONE */
+    sim_time at;    /* The instant of the copy. All earlier events have happened. */
+    uint32_t fault; /* The fault that the instant directly precedes or follows, or SIM_NONE. */
     bool is_after;
     enum outcome outcomes[FUTURES];
 };
 
-/* What the jobs find out, one after another. */
+/* The results so far, which each stage's job passes on to the next. */
 struct findings {
     struct failure failure;
     sim_time end;
     uint32_t count;
     struct instant_row rows[INSTANTS_MAX];
-    uint32_t first_doomed;       /* of the rows; all later ones are, too */
-    sim_time free_at, doomed_at; /* around the point of no return */
+    /* The first row from which on the failure is unavoidable in every row. */
+    uint32_t first_doomed;
+    /* The bounds of the bisection: the failure is avoidable at the first instant, and
+     * unavoidable at the second. */
+    sim_time free_at, doomed_at;
 };
 
 struct search {
@@ -52,8 +55,9 @@ struct search {
     void (*stage)(struct search *search);
     bool has_succeeded;
     struct checkpoint checkpoint;
-    struct instant_row *row; /* that copies are made for */
-    bool needs_all;          /* of them, and not only one that escapes */
+    struct instant_row *row; /* The row for which copies are being run. */
+    /* Run all copies, instead of stopping at the first copy that avoids the failure. */
+    bool needs_all;
 };
 
 /* ---- copies ---- */
@@ -66,7 +70,9 @@ static struct failure finish(struct run *run, sim_time until)
     return failure_of(run_result_of(run));
 }
 
-/* Without its faults, a run may wait for ever for what they would have caused. */
+/* Runs one copy with the faults of futures[index], and returns its outcome as an exit status.
+ * The copy's time is limited, because without its faults a run may wait forever for their
+ * effects. */
 static int try_future(void *context, uint32_t index, FILE *out)
 {
     const struct search *search = context;
@@ -84,6 +90,7 @@ static int try_future(void *context, uint32_t index, FILE *out)
     return OUTCOME_STATUS + (run_result_of(run)->verdict == RUN_PASS ? PASSES : UNDECIDED);
 }
 
+/* Records a copy's outcome, and returns whether more copies are needed. */
 static bool note_future(void *context, uint32_t index, const struct job_end *end)
 {
     const struct search *search = context;
@@ -92,6 +99,7 @@ static bool note_future(void *context, uint32_t index, const struct job_end *end
     return search->needs_all || outcome <= FAILS_ALIKE;
 }
 
+/* Returns whether no copy of this row avoided the run's failure. */
 static bool is_doomed(const struct instant_row *row)
 {
     bool is = true;
@@ -141,6 +149,8 @@ static bool end_stage(void *context, uint32_t index, const struct job_end *end)
     return true;
 }
 
+/* Runs a stage in a child process, and takes over its findings. Returns whether the stage
+ * succeeded. */
 static bool run_stage(struct search *search, void (*stage)(struct search *search))
 {
     search->stage = stage;
@@ -150,7 +160,7 @@ static bool run_stage(struct search *search, void (*stage)(struct search *search
     return search->has_succeeded;
 }
 
-/* The latest fault that began before that; SIM_NONE if none did. */
+/* Returns the latest fault that began before `limit`, or SIM_NONE if none did. */
 static uint32_t fault_before(const struct run_result *result, sim_time limit)
 {
     uint32_t latest = SIM_NONE;
@@ -164,6 +174,7 @@ static uint32_t fault_before(const struct run_result *result, sim_time limit)
     return latest;
 }
 
+/* Runs the original to its end, and creates a row for each instant at which copies will be made. */
 static void choose_instants(struct search *search)
 {
     struct findings *found = &search->found;
@@ -203,6 +214,8 @@ static void try_middle(struct search *search)
     *(is_doomed(&middle) ? &found->doomed_at : &found->free_at) = middle.at;
 }
 
+/* Bisects the interval in which the failure becomes unavoidable, down to a millisecond or for
+ * HALVINGS_MAX steps. */
 static void halve(struct search *search)
 {
     const struct findings *found = &search->found;
@@ -214,7 +227,7 @@ static void halve(struct search *search)
     }
 }
 
-/* ---- words ---- */
+/* ---- printing ---- */
 
 static void print_rows(FILE *out, const struct findings *found, const struct scenario *scenario)
 {

@@ -14,7 +14,7 @@ struct guest {
     struct replay *replay;
     struct gdb_server *server;
     uint32_t processors;
-    bool is_process; /* else the target is the machine */
+    bool is_process; /* The target is one process, rather than the whole machine. */
     struct guest_process process;
 };
 
@@ -58,6 +58,7 @@ static size_t read_memory(void *context, uint32_t thread, uint64_t address, uint
                : guest_process_read_absent(&guest->process, address, out, length);
 }
 
+/* Prints in GDB how the process ended. */
 static void tell_end(const struct guest *guest, const struct gdb_stop *stop)
 {
     struct report_text text = {0};
@@ -77,7 +78,7 @@ static void tell_end(const struct guest *guest, const struct gdb_stop *stop)
     gdb_server_say(guest->server, &text);
 }
 
-/* That thread, or the first one if it has exited. */
+/* Returns `thread`, or the target's first thread if `thread` has exited. */
 static uint32_t living(struct guest *guest, uint32_t thread)
 {
     uint32_t index = 0;

@@ -4,8 +4,9 @@
 
 #include "testbed/debug/replay.h"
 
-/* Serves GDB from that instant on, until it leaves. `process` is as guest_process_find takes it, or NULL.
- * False, and why, if there is nothing to look at. */
+/* Serves GDB, starting at `instant`, until GDB disconnects. `process` is a name for
+ * guest_process_find, or NULL for the whole machine. Returns false, with the reason in `why`, if
+ * there is nothing to debug. */
 SIM_CHECKED bool gdb_guest_serve(const struct replay_options *options, struct instant instant,
                                  const char *process, struct report_text *why);
 

@@ -14,8 +14,10 @@
 
 #define CTRL_C 3
 
-static volatile sig_atomic_t awaited_at = -1; /* the output, while GDB waits */
+/* The output descriptor while GDB waits for an answer, and otherwise -1. */
+static volatile sig_atomic_t awaited_at = -1;
 
+/* Sends a keep-alive blank while GDB waits, and ends the process if GDB has disconnected. */
 static void on_timer(int number)
 {
     int before = errno;
@@ -37,7 +39,7 @@ static void send_bytes(struct gdb_link *link, const char *bytes, size_t length)
     }
 }
 
-/* -1 if GDB is gone. */
+/* Returns the next byte from GDB, or -1 if GDB has disconnected. */
 static int next_byte(struct gdb_link *link)
 {
     while (link->taken == link->buffered && !link->is_gone) {
@@ -54,7 +56,7 @@ bool gdb_link_is_interrupted(struct gdb_link *link)
     struct pollfd input = {.fd = link->input, .events = POLLIN};
     while (link->taken < link->buffered || poll(&input, 1, 0) > 0) {
         int byte = next_byte(link);
-        if (byte == '$') { /* it has not waited for the answer */
+        if (byte == '$') { /* GDB has sent its next packet without waiting for the answer. */
             link->taken--;
             return false;
         }

@@ -1,4 +1,5 @@
-/* testbed/debug/gdb_link.h - the packets of GDB's remote protocol: checksums, escapes, acknowledgements, and gdb_server.h G2. */
+/* testbed/debug/gdb_link.h - the packets of GDB's remote protocol: checksums, escapes,
+ * acknowledgements, and the keep-alive (G2 in gdb_server.h). */
 #ifndef ORRERY_TESTBED_GDB_LINK_H
 #define ORRERY_TESTBED_GDB_LINK_H
 
@@ -12,19 +13,19 @@ struct gdb_link {
     uint8_t buffer[4096];
     size_t buffered, taken;
     bool is_gone, has_no_acks;
-    char *last; /* packet that was sent */
+    char *last; /* The last packet sent, kept for retransmission. */
     size_t last_length;
 };
 
 void gdb_link_open(struct gdb_link *link, int input, int output);
-/* False if none has come that is to be answered. */
+/* Reads from GDB. Returns true if `packet` now holds a valid packet that needs an answer. */
 bool gdb_link_receive(struct gdb_link *link, char packet[GDB_PACKET_BYTES + 1]);
 void gdb_link_send(struct gdb_link *link, const char *bytes, size_t length);
-/* GDB has sent Ctrl-C, or is gone. */
+/* Returns, without blocking, whether GDB has sent Ctrl-C or has disconnected. */
 bool gdb_link_is_interrupted(struct gdb_link *link);
 void gdb_link_close(struct gdb_link *link);
 
-/* The value of a hexadecimal digit, or -1. */
+/* Returns the value of a hexadecimal digit, or -1 for any other byte. */
 int gdb_digit(int byte);
 
 #endif

@@ -7,7 +7,7 @@
 
 #define FIRST_REAL_TIME 32U
 
-/* In Linux's order. */
+/* The name and GDB's number of each signal, indexed by its number in Linux. */
 static const struct {
     char name[7];
     uint8_t of_gdb;
@@ -46,6 +46,7 @@ static uint64_t word_at(const struct gdb_target *target, uint32_t thread, uint64
     return get_le64(bytes);
 }
 
+/* Returns the value for `key` in the process's auxiliary vector, or 0. */
 static uint64_t auxiliary(const struct gdb_target *target, uint64_t key)
 {
     const uint8_t *pairs = target->auxv;
@@ -57,7 +58,8 @@ static uint64_t auxiliary(const struct gdb_target *target, uint64_t key)
     return 0;
 }
 
-/* The program's own end just below the thread pointer, and are aligned as in its file. */
+/* Returns the address of the main program's thread-local variables, or 0 if it has none. They
+ * end just below the thread pointer, and are aligned as in the program's file. */
 static uint64_t of_program(const struct gdb_target *target, uint32_t thread, uint64_t pointer)
 {
     for (uint64_t i = 0; i < (uint16_t)auxiliary(target, AT_PHNUM); i++) {
@@ -73,7 +75,8 @@ static uint64_t of_program(const struct gdb_target *target, uint32_t thread, uin
     return 0;
 }
 
-/* A library's are found in the thread's dynamic vector, whose entry -1 has its length. */
+/* A library's variables are found through the dynamic thread vector, whose entry -1 holds the
+ * vector's length. */
 uint64_t gdb_linux_locals(const struct gdb_target *target, uint32_t thread,
                           struct gdb_module module)
 {

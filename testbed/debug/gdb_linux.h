@@ -4,19 +4,20 @@
 
 #include "testbed/debug/gdb_server.h"
 
-/* GDB's number for one of Linux's, which is from 1 to GDB_SIGNALS. */
+/* Translates a Linux signal number, from 1 to GDB_SIGNALS, into GDB's number. */
 uint32_t gdb_linux_signal(uint32_t number);
-/* "SIGSEGV" */
+/* Appends the name of a Linux signal, such as "SIGSEGV". */
 void gdb_linux_add_signal(struct report_text *text, uint32_t number);
 
 /* With this symbol, glibc tells debuggers where a link map has the number of its module. */
 #define GDB_LINUX_MODULE_SYMBOL "_thread_db_link_map_l_tls_modid"
 
 struct gdb_module {
-    uint64_t link_map; /* 0: the program */
-    uint64_t symbol;   /* the address of that symbol; 0 if it is not known */
+    uint64_t link_map; /* The address of the module's link map, or 0 for the main program. */
+    uint64_t symbol;   /* The address of GDB_LINUX_MODULE_SYMBOL, or 0 if it is not known. */
 };
-/* Where a thread has the thread-local variables of a module. 0: it has none yet, or the library's cannot be found. */
+/* Returns the address of a module's thread-local variables in a thread. Returns 0 if the thread
+ * has not allocated them yet, or if they cannot be found. */
 uint64_t gdb_linux_locals(const struct gdb_target *target, uint32_t thread,
                           struct gdb_module module);
 

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* Places in the area of FXSAVE. */
+/* Offsets in the FXSAVE area. */
 enum {
     CONTROL_AT = 0,
     STATUS_AT = 2,
@@ -36,7 +36,7 @@ struct walk {
     const struct gdb_registers *of;
     bool is_64, has_avx, describes;
     enum gdb_register_set set;
-    bool is_known; /* the next one */
+    bool is_known; /* Whether the next register's value is known. */
 };
 
 void gdb_print_hex(FILE *out, const void *bytes, size_t length)
@@ -51,6 +51,7 @@ static void say(const struct walk *walk, const char *xml)
     (void)fputs(walk->describes ? xml : "", walk->out);
 }
 
+/* Prints one register: its description, its value, or `x` digits if the value is unknown. */
 static void put(const struct walk *walk, const char *name, const char *type, const uint8_t *bytes,
                 uint32_t length)
 {
@@ -145,7 +146,7 @@ static void put_all(struct walk *walk, uint64_t features)
         (void)snprintf(name, sizeof name, "ymm%uh", i);
         put(walk, name, "uint128", walk->of->floats + X86_XSAVE_AVX_AT + (size_t)16 * i, 16);
     }
-    /* Without this one GDB looks for no shared libraries. */
+    /* Without this feature, GDB does not look for shared libraries. */
     say(walk, "</feature><feature name='org.gnu.gdb.i386.linux'>");
     put_number(walk, walk->is_64 ? "orig_rax" : "orig_eax", "int", UINT64_MAX, width);
     say(walk, "</feature><feature name='org.gnu.gdb.i386.segments'>");

@@ -1,4 +1,5 @@
-/* testbed/debug/gdb_registers.h - the registers of x86, as GDB is told of them and gets them. */
+/* testbed/debug/gdb_registers.h - describes the registers of x86 to GDB, and encodes their
+ * values. */
 #ifndef ORRERY_TESTBED_GDB_REGISTERS_H
 #define ORRERY_TESTBED_GDB_REGISTERS_H
 
@@ -9,8 +10,10 @@
 
 struct gdb_registers {
     struct x86_registers core;
-    uint8_t floats[X86_XSAVE_BYTES]; /* as XSAVE has them */
-    /* Of a task: a bit for each general register that is known besides RIP. 0: all registers are. */
+    /* The floating-point and vector state, in the layout of XSAVE. */
+    uint8_t floats[X86_XSAVE_BYTES];
+    /* For a task, a bit for each general register whose value is known; RIP is always known. 0
+     * means that all registers are known. */
     uint32_t known;
 };
 
@@ -19,12 +22,12 @@ enum gdb_register_set {
     GDB_BASIC_REGISTERS,     /* The general, x87 and SSE registers, which GDB knows without XML. */
 };
 
-/* The document target.xml. */
+/* Prints the document target.xml. */
 void gdb_registers_describe(FILE *out, uint64_t features, bool is_linux);
-/* The answer to `g`. */
+/* Prints the answer to the packet `g`. */
 void gdb_registers_print(FILE *out, uint64_t features, enum gdb_register_set set,
                          const struct gdb_registers *registers);
-/* Two digits for each byte. */
+/* Prints two hexadecimal digits for each byte. */
 void gdb_print_hex(FILE *out, const void *bytes, size_t length);
 
 #endif

@@ -16,24 +16,24 @@
 #define NO_ROOM   "E1c" /* ENOSPC */
 
 #define SIGINFO_BYTES      128U
-#define SIGINFO_USED_BYTES 48U /* the kernel keeps no more */
+#define SIGINFO_USED_BYTES 48U /* The kernel stores only this many bytes of a siginfo. */
 
 struct gdb_server {
     struct gdb_link link;
     const struct gdb_target *target;
-    uint32_t thread;         /* whose registers and memory are asked for */
-    uint32_t mover;          /* that GDB has chosen for steps; 0: the same */
-    bool has_switched;       /* to another thread, since the last stop */
-    bool is_asking;          /* which thread is to step back */
-    uint64_t module_symbol;  /* GDB_LINUX_MODULE_SYMBOL */
+    uint32_t thread;        /* The thread whose registers and memory GDB reads. */
+    uint32_t mover;         /* The thread that GDB has chosen for stepping, or 0 to use `thread`. */
+    bool has_switched;      /* GDB has selected another thread since the last stop. */
+    bool is_asking;         /* A dummy event was sent to find out which thread is to step back. */
+    uint64_t module_symbol; /* The address of GDB_LINUX_MODULE_SYMBOL, or 0. */
     uint32_t listed_threads; /* The number of threads sent since qfThreadInfo. */
     enum gdb_register_set register_set;
     struct gdb_stop stop;
     struct gdb_points points;
-    int files[FILES_MAX]; /* -1: free */
+    int files[FILES_MAX]; /* The descriptors of the files that GDB has opened. A free slot is -1. */
 };
 
-/* ---- arguments: each function steps over what it has taken ---- */
+/* ---- arguments: each function advances past what it has parsed ---- */
 
 static bool take_text(const char **at, const char *text)
 {
@@ -51,7 +51,7 @@ static bool take_number(const char **at, uint64_t *out)
     return *at > first;
 }
 
-/* "A,B", and nothing more. */
+/* Parses two hexadecimal numbers "A,B", which must end the packet. */
 static bool take_last_pair(const char **at, uint64_t *first, uint64_t *second)
 {
     return take_number(at, first) && take_text(at, ",") && take_number(at, second) && **at == '\0';
@@ -69,7 +69,8 @@ static bool take_hex_text(const char **at, char out[PATH_MAX])
     return strlen(out) == length && gdb_digit((uint8_t) * *at) < 0;
 }
 
-/* Any or all of them stand for the one that has stopped. */
+/* Parses a thread ID. The IDs for "any" (0) and "all" (-1) give the thread that stopped. Returns
+ * false if the ID is malformed or unknown. */
 static bool take_thread(const struct gdb_server *server, const char **at, uint32_t *out)
 {
     uint64_t id = 0;
@@ -83,8 +84,9 @@ static bool take_thread(const struct gdb_server *server, const char **at, uint32
     return id == 0 || *out != 0;
 }
 
-/* ---- answers: each prints one, or returns it ---- */
+/* ---- answers: each handler prints its answer to `out`, or returns it ---- */
 
+/* Prints the stop reply for the last stop, and selects the thread that stopped. */
 static const char *tell_stop(struct gdb_server *server, const char *at, FILE *out)
 {
     static const char *const words[] = {[GDB_STEPPED] = "",
@@ -120,6 +122,7 @@ static const char *go(struct gdb_server *server, struct gdb_motion motion, FILE 
     return tell_stop(server, "", out);
 }
 
+/* Answers vCont, which continues or steps forward. */
 static const char *go_on(struct gdb_server *server, const char *at, FILE *out)
 {
     struct gdb_motion motion = {.thread = server->stop.thread, .is_alone = true};
@@ -147,13 +150,15 @@ static uint32_t mover_of(const struct gdb_server *server)
     return server->mover != 0 ? server->mover : server->thread;
 }
 
+/* Answers `bs` and `bc`, which step or continue backward. */
 static const char *go_back(struct gdb_server *server, const char *at, FILE *out)
 {
     if (strcmp(at, "s") != 0 && strcmp(at, "c") != 0) {
         return GDB_MALFORMED;
     }
-    /* GDB does not say which thread steps, and the last one that it has looked at may be another. But after
-     * an event that it ignores, it reads the registers of the right one, and asks again. */
+    /* GDB does not say which thread is to step, and the thread that it read last may be a
+     * different thread. But after an event that it ignores, GDB reads the registers of the right
+     * thread and repeats the request. */
     if (*at == 's' && server->mover == 0 && server->has_switched && !server->is_asking) {
         server->is_asking = true;
         server->thread = server->stop.thread;
@@ -226,8 +231,9 @@ static const char *tell_alive(struct gdb_server *server, const char *at, FILE *o
     return take_thread(server, &at, &thread) && *at == '\0' ? "OK" : GDB_MALFORMED;
 }
 
-/* Types 0 and 1 are breakpoints 2 is a watchpoint for writes, and 4 one for all accesses.
- * As with a real x86, GDB makes one for reads (3) of that. */
+/* Adds or removes a breakpoint or watchpoint, and returns the answer. Types 0 and 1 are
+ * breakpoints, 2 watches writes, and 4 watches all accesses. As on a real x86, GDB emulates a
+ * read watchpoint (3) with type 4. */
 static const char *change_point(struct gdb_points *points, const char *at, bool adds)
 {
     uint64_t type, address, length;
@@ -353,7 +359,7 @@ static const char *describe_thread(struct gdb_server *server, const char *at, FI
     return "";
 }
 
-/* A piece of a document. */
+/* Answers qXfer with the requested piece of a document. */
 static const char *transfer(struct gdb_server *server, const char *at, FILE *out)
 {
     const struct gdb_target *target = server->target;
@@ -406,7 +412,7 @@ static const char *monitor(struct gdb_server *server, const char *at, FILE *out)
     return size > 0 ? "" : "OK";
 }
 
-/* ---- of a Linux process ---- */
+/* ---- requests about a Linux process ---- */
 
 static const char *pass_signals(struct gdb_server *server, const char *at, FILE *out)
 {
@@ -420,7 +426,8 @@ static const char *pass_signals(struct gdb_server *server, const char *at, FILE 
     return *at == '\0' ? "OK" : GDB_MALFORMED;
 }
 
-/* GDB offers to look up symbols, and then tells the address of the one that it was asked for. */
+/* Answers qSymbol. When GDB offers to look up symbols, asks for GDB_LINUX_MODULE_SYMBOL; when
+ * GDB replies, stores the address. */
 static const char *ask_symbol(struct gdb_server *server, const char *at, FILE *out)
 {
     if (strcmp(at, ":") != 0) {
@@ -432,6 +439,7 @@ static const char *ask_symbol(struct gdb_server *server, const char *at, FILE *o
     return "";
 }
 
+/* Answers qGetTLSAddr with the address of a thread-local variable. */
 static const char *tell_local(struct gdb_server *server, const char *at, FILE *out)
 {
     struct gdb_module module = {.symbol = server->module_symbol};
@@ -554,7 +562,7 @@ static const struct {
     {"X", NULL, READ_ONLY},
 };
 
-/* What is not known gets an empty answer. */
+/* Dispatches a packet and sends the answer. An unknown request gets an empty answer. */
 static void answer(struct gdb_server *server, const char *packet)
 {
     char *bytes = NULL;

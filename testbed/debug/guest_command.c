@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PATIENCE_NS (120 * SIM_S) /* for a guest that boots, or stands still */
+#define PATIENCE_NS (120 * SIM_S) /* The timeout for a guest that is booting or stalled. */
 
 static void on_output(struct agent_job *job, bool is_error, const char *bytes, size_t length)
 {
@@ -32,7 +32,7 @@ struct pc *guest_command_pc(struct run *run, uint32_t vm)
     return instance != NULL ? vm_instance_pc(instance) : NULL;
 }
 
-/* The guest has taken the job, and runs. */
+/* Returns whether the guest has started the job and its machine is running. */
 static bool is_under_way(struct world *world, const struct agent_job *job)
 {
     struct vm_instance *instance = vm_world_current(&world->vms, &world->vms.specs[job->vm]);
@@ -40,7 +40,7 @@ static bool is_under_way(struct world *world, const struct agent_job *job)
            machine_runs(vm_instance_machine(instance));
 }
 
-/* NULL while the job may yet end. */
+/* Returns the reason to give up on the job, or NULL while the job may still complete. */
 static const char *trouble_of(struct run *run, const struct agent_job *job, bool has_begun,
                               sim_time stalled_ns)
 {
@@ -59,7 +59,8 @@ static const char *trouble_of(struct run *run, const struct agent_job *job, bool
     return command->goes_on == NULL || command->goes_on(command->context) ? NULL : "was left";
 }
 
-/* NULL if the job has exited, and all its output is written. */
+/* Advances the simulation until the job ends. Returns NULL if the job exited and all its output
+ * was written, and otherwise the reason. */
 static const char *await(struct run *run, const struct agent_job *job)
 {
     const struct guest_command *command = job->context;
@@ -75,7 +76,8 @@ static const char *await(struct run *run, const struct agent_job *job)
             return trouble;
         }
         until += GUEST_COMMAND_SLICE_NS;
-        while (sim_run(world->sim, until) == SIM_STOP_ASKED) { /* the scenario's end */
+        /* Continue past the scenario's end. */
+        while (sim_run(world->sim, until) == SIM_STOP_ASKED) {
         }
     }
     return "has given output that cannot be written";

@@ -13,8 +13,8 @@
 
 #define FETCH_LIMIT_S 120
 
-/* Prints the ID and the number of debug files where GDB looks for them; then
- * the program, the auxiliary vector, and the mappings. */
+/* A shell script that describes the process `$p`. It prints the process ID and the number of
+ * debug files in GDB's search paths; then the program, the auxiliary vector, and the mappings. */
 static const char questions[] =
     "\nPATH=/.orrery/bin\n"
     "case $p in '' | *[!0-9]*) p=$(pidof -- \"$p\" | tr ' ' '\\n' | sort -n | head -n 1) ;; esac\n"
@@ -26,11 +26,11 @@ static const char questions[] =
 
 struct fetched_file {
     struct fetched_file *next;
-    int file; /* -1: the guest has none */
+    int file; /* A descriptor of the contents, or -1 if the file could not be fetched. */
     char path[];
 };
 
-/* A question to a branch, whose answer goes into a file in memory. */
+/* A query that runs in a branch of the run. The answer is written to an in-memory file. */
 struct question {
     struct guest_process *process;
     const char *text;
@@ -61,7 +61,8 @@ static bool done(void *context, uint32_t index, const struct job_end *end)
     return true;
 }
 
-/* The file with the answer, or -1. */
+/* Runs a query in a child process. Returns the descriptor of the answer's file, or -1 on
+ * failure. */
 static int ask_branch(struct question question)
 {
     question.file = memfd_create("answer", MFD_CLOEXEC);
@@ -89,7 +90,9 @@ static int ask_file(const struct question *question, FILE *out)
     return guest_command_fetch(question->process->run, command, question->text, question->why);
 }
 
-/* A device may have no end. And GDB tries several debug files for each library, which cost a branch each. */
+/* Returns whether to try fetching a path. Devices are skipped because they may be endless. Debug
+ * files are skipped if the guest has none, because GDB tries several for each library and each
+ * try costs a branch. */
 static bool is_worth_asking(const struct guest_process *process, const char *path)
 {
     const char *ending = strrchr(path, '.');
@@ -97,6 +100,8 @@ static bool is_worth_asking(const struct guest_process *process, const char *pat
            (process->has_debug_files || ending == NULL || strcmp(ending, ".debug") != 0);
 }
 
+/* Returns the cached descriptor of a guest's file, fetching the file on first use. Returns -1 if
+ * the file is unavailable. */
 static int file_of(struct guest_process *process, const char *path)
 {
     struct fetched_file *each = process->files;
@@ -150,7 +155,8 @@ size_t guest_process_read_absent(struct guest_process *process, uint64_t address
 
 /* ---- the process ---- */
 
-/* The answer is a struct linux_process, and then what `questions` prints. */
+/* Looks up the process in the branch, and writes a struct linux_process followed by the output
+ * of `questions`. Returns 0 on success. */
 static int ask_process(const struct question *question, FILE *out)
 {
     const struct guest_process *process = question->process;

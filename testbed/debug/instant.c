@@ -1,7 +1,7 @@
 #include "testbed/debug/instant.h"
 
 #define SLICE_NS (10 * SIM_MS)
-#define SLICES   16384 /* a slice is also this fraction of the age of the run */
+#define SLICES   16384 /* A slice is extended by the run's age divided by this number. */
 
 struct waiter {
     struct run *run;
@@ -14,7 +14,8 @@ bool instant_go_on(struct run *run, sim_time until)
     return run_go(run, end < until ? end : until) == RUN_GOES_ON;
 }
 
-/* Any news ends the slice, for the condition may be due earlier now. */
+/* Records whether the condition is met. Every update ends the slice, because the condition may
+ * now be due earlier. */
 static void on_probe(void *context, enum truth truth)
 {
     struct waiter *waiter = context;

@@ -1,5 +1,5 @@
-/* testbed/debug/instant.h - brings a run to the instant at which somebody wants to look. The run has
- * the hash that it has without that. */
+/* testbed/debug/instant.h - advances a run to the instant that the user wants to inspect. Doing
+ * so does not change the run's hash. */
 #ifndef ORRERY_TESTBED_INSTANT_H
 #define ORRERY_TESTBED_INSTANT_H
 
@@ -7,9 +7,10 @@
 #include "words/report_text.h"
 
 struct instant {
-    sim_time at;                        /* SIM_NEVER: the end of the run */
-    const struct expression *condition; /* or NULL; it comes first */
-    /* Called every so often on the way. May be NULL. */
+    sim_time at; /* The time to stop at, or SIM_NEVER for the end of the run. */
+    /* A condition to stop at, or NULL. With a condition, `at` is only a limit. */
+    const struct expression *condition;
+    /* Called after each slice of the run. May be NULL. */
     void (*passes)(void *context);
     void *context;
 };
@@ -17,12 +18,14 @@ struct instant {
 struct arrival {
     bool is_there, is_over;
 };
+/* Advances the run to the instant. Returns whether the instant was reached, and whether the run
+ * is over. */
 struct arrival instant_reach(struct run *run, const struct instant *instant);
 
-/* Runs for a while, to `until` at most. False if the run is over then. */
+/* Runs one slice, but not beyond `until`. Returns false if the run is then over. */
 bool instant_go_on(struct run *run, sim_time until);
 
-/* For one that has not come. */
+/* Appends to `why` that the run ended before the instant. */
 void instant_add_missed(struct report_text *why, const struct run *run);
 
 #endif

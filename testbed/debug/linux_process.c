@@ -8,7 +8,8 @@
 #define TIF_NEED_FPU_LOAD 14U
 #define SIGNAL_GROUP_EXIT 4U
 
-/* What an interrupt pushes; and struct pt_regs, which is at the top of a thread's kernel stack. */
+/* The frame that an interrupt pushes, and Linux's struct pt_regs, which is at the top of a
+ * thread's kernel stack. */
 struct interrupt_frame {
     uint64_t rip, cs, flags, rsp, ss;
 };
@@ -22,7 +23,8 @@ struct view {
     struct board *board;
 };
 
-/* All page tables map the kernel. */
+/* Reads a word of kernel memory. The current page tables suffice, because all page tables map
+ * the kernel. */
 static uint64_t word_at(struct view view, uint64_t address)
 {
     return linux_kernel_word(board_memory(view.board), address);
@@ -52,7 +54,7 @@ bool linux_process_find(struct linux_process *process, struct board *board)
     return true;
 }
 
-/* L1. 0 if the task is no thread of the process. */
+/* Returns a task's thread ID, or 0 if the task is not a thread of the process (L1). */
 static uint32_t thread_of(struct view view, uint64_t task)
 {
     const struct linux_process *process = view.process;
@@ -88,7 +90,7 @@ uint32_t linux_process_current(const struct linux_process *process, struct board
     return thread_of(view, task_on(view, processor));
 }
 
-/* Returns how many of its tasks have not exited, up to `max`. */
+/* Lists up to `max` tasks of the process that have not exited, and returns their number. */
 static uint32_t list_tasks(struct view view, uint64_t *out, uint32_t max)
 {
     const uint32_t *fields = view.process->kernel.fields;
@@ -118,6 +120,7 @@ void linux_process_threads(const struct linux_process *process, struct board *bo
     }
 }
 
+/* Returns the physical address of a task's top-level page table. */
 static struct gpa tables_of(struct view view, uint64_t task)
 {
     return (struct gpa){field_of(view, field_of(view, task, TASK_MEMORY), MM_TABLES) -
@@ -151,8 +154,9 @@ static bool is_in_user_mode(const struct x86_registers *registers)
     return (registers->segments[X86_CS].selector & 3) == 3;
 }
 
-/* The processor is at the kernel's first instruction. SYSCALL has kept the user's stack. An interrupt has aligned the
- * kernel's to 16 bytes, and pushed its frame and perhaps an error code. */
+/* Reconstructs the user-mode registers of a processor that is at the kernel's first instruction.
+ * After SYSCALL, the stack is still the user's. An interrupt has aligned the kernel stack to 16
+ * bytes, and pushed its frame and perhaps an error code. */
 static void undo_entry(const struct guest_mmu *memory, struct x86_registers *r)
 {
     enum { USER_CS = 0x33, USER_SS = 0x2b };
@@ -164,7 +168,7 @@ static void undo_entry(const struct guest_mmu *memory, struct x86_registers *r)
     take_frame(&frame, r);
 }
 
-/* Linux has saved them by the time that it allows interrupts. */
+/* An entry is over once interrupts are enabled, because Linux has saved the registers by then. */
 void linux_entry_follow(struct linux_entry *entry, struct board *board, uint32_t processor,
                         const struct x86_where *where)
 {
@@ -177,6 +181,7 @@ void linux_entry_follow(struct linux_entry *entry, struct board *board, uint32_t
     entry->was_in_user_mode = where->is_user;
 }
 
+/* Reads the user-mode registers that Linux has saved for a task. */
 static void take_saved(struct view view, uint64_t task, struct x86_registers *out)
 {
     static const uint8_t order[] = {15, 14, 13,      12,      X86_EBP, X86_EBX, 11,     10,
@@ -194,7 +199,8 @@ static void take_saved(struct view view, uint64_t task, struct x86_registers *ou
     out->cr3 = tables_of(view, task).v;
 }
 
-/* A stretch can allow interrupts, forbid them again, and go on to another thread. */
+/* Returns whether the kernel entry in progress belongs to this task. It may not, because a
+ * single stretch can enable interrupts, disable them again, and switch threads. */
 static bool is_entering(struct view view, uint64_t task, const struct linux_entry *entry)
 {
     return entry->is_under_way && entry->registers.cr3 == tables_of(view, task).v &&
@@ -249,7 +255,8 @@ bool linux_process_event(const struct linux_process *process, struct board *boar
     struct x86_registers r;
     x86_get_registers(board_processor_at(board, processor), &r);
     *out = (struct gdb_stop){.number = (uint32_t)r.general[X86_EDI]};
-    if (event == LINUX_SEND_SIGNAL) { /* its arguments: the signal, its siginfo, and the task */
+    /* The function's arguments are the signal, its siginfo, and the task. */
+    if (event == LINUX_SEND_SIGNAL) {
         out->reason = GDB_SIGNAL;
         out->address = r.general[X86_ESI];
         out->thread = thread_of(view, r.general[X86_EDX]);

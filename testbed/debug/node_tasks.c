@@ -22,25 +22,25 @@
 #define CALLS_SHOWN 4U
 #define STACK_BYTES (1U << 20)
 #define ALWAYS_KNOWN                                                                               \
-    (1U << X86_EBX | 1U << X86_ESP | 1U << X86_EBP | 0xf000U) /* those that a call keeps */
+    (1U << X86_EBX | 1U << X86_ESP | 1U << X86_EBP | 0xf000U) /* The callee-saved registers. */
 
 struct thread {
-    const struct world_machine *machine; /* NULL: the simulator itself has failed */
+    const struct world_machine *machine; /* NULL for a failure in the simulator itself. */
     struct task_view view;
-    struct gdb_registers registers; /* none are known if RIP is 0 */
+    struct gdb_registers registers; /* No register is known if RIP is 0. */
     void *frames[FRAMES_MAX];
     int frame_count;
 };
 
 struct tasks {
-    struct thread *threads; /* the one that has failed is the first */
+    struct thread *threads; /* After a failure, the failed thread comes first. */
     uint32_t count;
     struct boot_file program;
     uintptr_t loaded_at;
     int memory;
 };
 
-/* Of the failure; its RIP is 0 if there was none. */
+/* The registers and backtrace at the failure. RIP is 0 if nothing has failed. */
 static struct thread failed;
 static const struct node_tasks_options *catcher;
 
@@ -48,7 +48,8 @@ static const struct node_tasks_options *catcher;
 
 #ifdef __x86_64__
 
-/* In the order of the frame of a suspended task, with the stack pointer in the place of the return address. */
+/* The callee-saved registers, in the order of a suspended task's frame. The stack pointer takes
+ * the place of the return address. */
 static const struct {
     int in_context;
     uint32_t in_gdb;
@@ -66,7 +67,8 @@ static __attribute__((no_sanitize_address)) void trace(void)
     (void)setcontext(&home);
 }
 
-/* N1: the task calls `trace` from where it stands. */
+/* Records the registers and backtrace of a suspended task. This runs `trace` on the task's own
+ * stack, which destroys the saved frame (N1). */
 static void note_suspended(struct thread *thread, const uint64_t *frame)
 {
     ucontext_t there;
@@ -142,6 +144,7 @@ static struct thread *add_thread(struct tasks *tasks, const struct thread *threa
     return &tasks->threads[tasks->count++];
 }
 
+/* Collects a thread for the failure, if any, and for each task of the selected machines. */
 static void gather(struct tasks *tasks, const struct node_tasks_options *options)
 {
     const struct task *running = task_running();
@@ -197,7 +200,7 @@ static void open_symbols(struct tasks *tasks)
     (void)dl_iterate_phdr(note_program, tasks);
 }
 
-/* ---- words ---- */
+/* ---- printing ---- */
 
 static void add_state(struct report_text *text, const struct thread *thread)
 {
@@ -214,7 +217,8 @@ static void add_state(struct report_text *text, const struct thread *thread)
     }
 }
 
-/* The innermost functions, without those of tasks and assertions themselves. */
+/* Appends the names of the thread's innermost functions, skipping the functions that implement
+ * tasks and assertions. */
 static void add_calls(struct report_text *text, const struct tasks *tasks,
                       const struct thread *thread)
 {
@@ -347,7 +351,8 @@ static void show_and_end(void)
     _exit(COMMAND_HELD);
 }
 
-/* The stack of a task is too small for what follows. */
+/* Records the failure's registers and backtrace, and then shows the tasks on a separate stack,
+ * because a task's stack is too small for that. */
 static __attribute__((noinline)) void on_failure(const char *cause)
 {
     static ucontext_t here, roomy;

@@ -1,6 +1,7 @@
 /* testbed/debug/node_tasks.h - the tasks of node software in this process, as a list or as GDB's threads.
  *
- *  N1. Looking at a task's stack overwrites what it would go on with. The run must not go on afterwards.
+ *  N1. Inspecting a task's stack overwrites the state that the task needs to resume. The run
+ *      must not continue afterwards.
  *  N2. Stacks are known only where the host is x86-64. */
 #ifndef ORRERY_TESTBED_NODE_TASKS_H
 #define ORRERY_TESTBED_NODE_TASKS_H
@@ -10,15 +11,18 @@
 
 struct node_tasks_options {
     struct run *run;
-    const char *machine;       /* NULL: all, or the one whose task has failed */
-    struct gdb_server *server; /* NULL: the list is printed */
+    /* The machine to show. NULL selects the machine whose task has failed, or else all machines. */
+    const char *machine;
+    struct gdb_server *server; /* The server for GDB, or NULL to print a list. */
 };
 
-/* Whether a machine of that name has node software. */
+/* Returns whether a machine of that name exists and has node software. */
 bool node_tasks_has_machine(struct run *run, const char *name);
-/* After node_tasks_catch: lists them, or serves GDB until it leaves. False, and why, if there is nothing to look at. */
+/* Lists the tasks, or serves GDB until it disconnects. Call node_tasks_catch first. Returns
+ * false, with the reason in `why`, if there is nothing to show. */
 SIM_CHECKED bool node_tasks_show(const struct node_tasks_options *options, struct report_text *why);
-/* From now on a failed assertion, or a crash of a user's service, shows them and ends the process. Borrows the options. */
+/* Installs a handler so that a failed assertion, or a crash of a user's service, shows the tasks
+ * and ends the process. The options are borrowed. */
 void node_tasks_catch(const struct node_tasks_options *options);
 
 #endif

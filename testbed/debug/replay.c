@@ -12,10 +12,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define NEAR_STEPS 1024U /* a copy is parked so far before a point that is sought, ... */
-#define NEAR_RATIO 64U   /* ... another so many times as far, and so on */
+/* The least distance before the target of a seek at which a copy is parked. */
+#define NEAR_STEPS 1024U
+#define NEAR_RATIO 64U /* Each earlier copy is parked this many times as far from the target. */
 
-/* Kinds of a process's memory: what it alone has, and that with its share of the rest. */
+/* Fields of smaps_rollup: a process's private memory, and its private memory plus its share of
+ * the shared memory. */
 #define OWN   "Private_Dirty:"
 #define SHARE "Pss:"
 
@@ -28,12 +30,12 @@ struct replay {
     struct replay_options with;
     struct copy parked[REPLAY_PARKED_MAX + 1]; /* in the order of the run */
     uint32_t count;
-    uint64_t bytes; /* that they take at most */
+    uint64_t bytes; /* An upper bound on the memory of the parked copies. */
     struct copy present;
     struct linux_process process;
     struct linux_threads threads;
     bool knows_threads;
-    bool is_interrupted; /* the move that is under way */
+    bool is_interrupted; /* GDB has interrupted the current move. */
 };
 
 /* ---- copies ---- */
@@ -53,7 +55,7 @@ static void ask(const struct copy *copy, const struct copy_order *order, void *a
             copy_receive(copy->socket, answer, length, NULL));
 }
 
-/* `from` is NULL for a copy of this process. */
+/* Forks the copy `from`, or this process if `from` is NULL, and returns the new copy. */
 static struct copy fork_copy(const struct replay *replay, const struct copy *from, bool is_over)
 {
     static const struct copy_order order = {.verb = COPY_FORK};
@@ -75,6 +77,7 @@ static struct copy fork_copy(const struct replay *replay, const struct copy *fro
     return copy;
 }
 
+/* Ends a copy by closing its socket, and reaps the copies that have exited. */
 static void drop(const struct copy *copy)
 {
     (void)close(copy->socket);
@@ -82,7 +85,8 @@ static void drop(const struct copy *copy)
     }
 }
 
-/* This takes as long as a fork. `copy` is NULL for this process. */
+/* Returns a copy's memory of the kind OWN or SHARE, in bytes. `copy` is NULL for this process.
+ * Measuring takes as long as a fork. */
 static uint64_t memory_of(const struct copy *copy, const char *kind)
 {
     char line[128];
@@ -110,7 +114,8 @@ uint32_t replay_parked(const struct replay *replay, uint64_t *bytes)
     return replay->count;
 }
 
-/* R2: the one that leaves the smallest gap for its distance from that work. */
+/* Returns the index of the parked copy whose removal leaves the smallest gap relative to its
+ * distance from `work` (R2). */
 static uint32_t least_needed(const struct replay *replay, int64_t work)
 {
     const struct copy *parked = replay->parked;
@@ -133,7 +138,8 @@ static void unpark(struct replay *replay, uint32_t at)
     memmove(&parked[at], &parked[at + 1], (--replay->count - at) * sizeof *parked);
 }
 
-/* R2. To measure all takes long, so it leaves a quarter of the memory free for those to come. */
+/* Drops parked copies to meet the memory limit (R2). Measuring all copies is slow, so a quarter
+ * of the limit is left free for future copies. */
 static void make_room(struct replay *replay, int64_t work)
 {
     (void)replay_parked(replay, &replay->bytes);
@@ -145,7 +151,7 @@ static void make_room(struct replay *replay, int64_t work)
     }
 }
 
-/* How many of the parked ones come no later in the run. */
+/* Returns the number of parked copies that are no later in the run than `state`. */
 static uint32_t rank_of(const struct replay *replay, const struct copy_state *state)
 {
     uint32_t rank = replay->count;
@@ -156,7 +162,8 @@ static uint32_t rank_of(const struct replay *replay, const struct copy_state *st
     return rank;
 }
 
-/* `bytes` is the memory that it has in common with no other that is parked. */
+/* Adds a copy to the parked copies, and enforces their limits. `bytes` is the memory that the
+ * copy shares with no other parked copy. */
 static void park(struct replay *replay, struct copy copy, uint64_t bytes)
 {
     uint32_t at = rank_of(replay, &copy.state);
@@ -173,11 +180,12 @@ static void park(struct replay *replay, struct copy copy, uint64_t bytes)
 
 static void park_fork(struct replay *replay, const struct copy *from)
 {
-    uint64_t bytes = memory_of(from, OWN); /* a fork shares it */
+    /* Measure first, because the fork makes this memory shared. */
+    uint64_t bytes = memory_of(from, OWN);
     park(replay, fork_copy(replay, from, false), bytes);
 }
 
-/* The last one that has made at most so many steps. */
+/* Returns the last parked copy that has made at most `steps` steps. */
 static const struct copy *parked_by(const struct replay *replay, uint64_t steps)
 {
     uint32_t at = replay->count - 1;
@@ -187,7 +195,8 @@ static const struct copy *parked_by(const struct replay *replay, uint64_t steps)
     return &replay->parked[at];
 }
 
-/* False if the run is over, or GDB has interrupted it. */
+/* Has a copy carry out a move, and parks forks of it on the way. Returns false if the run ends
+ * first or GDB interrupts. */
 static bool move(struct replay *replay, struct copy *copy, struct copy_order order)
 {
     for (;; order.has_begun = true) {
@@ -208,7 +217,8 @@ static bool move(struct replay *replay, struct copy *copy, struct copy_order ord
 
 /* ---- going back ---- */
 
-/* R1 */
+/* Parks copies at shrinking distances before the point `steps` (R1). Returns false if a move was
+ * cut short. */
 static bool approach(struct replay *replay, uint64_t steps)
 {
     for (uint64_t gap; (gap = steps - parked_by(replay, steps)->state.steps) > 2 * NEAR_STEPS;) {
@@ -220,12 +230,14 @@ static bool approach(struct replay *replay, uint64_t steps)
         }
         park(replay, copy, memory_of(&copy, OWN));
         if (parked_by(replay, steps)->socket != copy.socket) {
-            break; /* there is no memory for it */
+            break; /* The copy was dropped again for lack of room. */
         }
     }
     return true;
 }
 
+/* Replaces the present copy with a copy at the point `steps`. Returns false, keeping the present
+ * copy, if that point was not reached. */
 static bool seek(struct replay *replay, uint64_t steps)
 {
     if (!approach(replay, steps)) {
@@ -240,7 +252,8 @@ static bool seek(struct replay *replay, uint64_t steps)
     return is_there;
 }
 
-/* To the last thing before the present that the order asks for. False, and the present stays, if there is none. */
+/* Moves back to the latest stop before the present that matches the order. Returns false,
+ * without moving, if there is none or GDB interrupts. */
 static bool go_back(struct replay *replay, struct copy_order order, struct gdb_stop *stop)
 {
     order.verb = COPY_SCAN;
@@ -264,6 +277,7 @@ static bool go_back(struct replay *replay, struct copy_order order, struct gdb_s
 
 /* ---- moves ---- */
 
+/* Returns an order that stops at an instruction of any thread of the target. */
 static struct copy_order order_for_any(const struct replay *replay)
 {
     return (struct copy_order){.verb = COPY_FORWARD, .steps = true, .process = replay->process};
@@ -276,7 +290,8 @@ static bool go_to_next(struct replay *replay)
     return move(replay, &replay->present, order);
 }
 
-/* From between two slices, where a process may be gone, and a VM that is off has no registers. */
+/* Moves back to the target's last instruction if necessary. Between two slices a process may be
+ * gone, and a VM that is off has no registers. Returns false if there is no such instruction. */
 static bool go_to_last(struct replay *replay)
 {
     struct gdb_stop stop;
@@ -304,7 +319,7 @@ struct gdb_stop replay_go(struct replay *replay, const struct gdb_motion *motion
     bool is_machine = replay->process.id == 0;
     order.steps = motion->steps;
     order.points = *points;
-    /* GDB would try to step over the handler, forwards. */
+    /* Ignore signals in a backward step, because GDB would try to step forward over the handler. */
     order.points.signals = motion->is_backward && motion->steps ? 0 : points->signals;
     order.stepper = motion->thread;
     order.breaker = motion->is_alone ? motion->thread : 0;
@@ -329,7 +344,7 @@ struct gdb_stop replay_go(struct replay *replay, const struct gdb_motion *motion
     return stop;
 }
 
-/* ---- looking ---- */
+/* ---- inspecting ---- */
 
 const struct copy_state *replay_state(const struct replay *replay)
 {
@@ -380,7 +395,7 @@ bool replay_hash(struct replay *replay, char out[17])
     return copy.state.is_over;
 }
 
-/* ---- life ---- */
+/* ---- creating and freeing ---- */
 
 static void on_passing(void *context)
 {

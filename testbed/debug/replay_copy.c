@@ -21,20 +21,22 @@ static struct {
     int socket;
     int64_t inherited_work, pause_at;
     struct x86_watch watch;
-    struct board *board; /* NULL: the VM runs nowhere */
+    struct board *board; /* NULL while the VM is not running on any host. */
     struct x86_where where;
     struct linux_entry entries[BOARD_PROCESSORS_MAX];
     struct copy_order order;
     struct copy_state state;
-    bool is_stepper;  /* the stretch that runs is of order.stepper */
-    bool has_stepped; /* such a one has run */
-    /* Blocks end before all that were breakpoints, for GDB takes them away and sets them again at each stop. */
+    bool is_stepper;  /* The current stretch belongs to order.stepper. */
+    bool has_stepped; /* A stretch of order.stepper has run. */
+    /* The addresses before which code blocks end. Former breakpoints stay in the list, because
+     * GDB removes and sets them again at each stop. */
     uint64_t fences[(2 * GDB_BREAKS_MAX) + LINUX_EVENTS];
     uint32_t fence_count;
-    /* What the watchpoints held before the stores that may have changed them. */
+    /* The contents of the watched ranges before the stores that may have changed them. */
     bool has_stored;
     struct copy_bytes before[GDB_WATCHES_MAX];
-    const struct gdb_watch *touched; /* by the stretch that runs; or NULL */
+    /* The access watchpoint that the current stretch has hit, or NULL. */
+    const struct gdb_watch *touched;
 } copy;
 
 /* ---- messages ---- */
@@ -85,7 +87,7 @@ static void answer(const void *bytes, size_t length)
     }
 }
 
-/* ---- looking ---- */
+/* ---- inspecting ---- */
 
 int64_t copy_work(void)
 {
@@ -112,7 +114,7 @@ static uint32_t present_processor(void)
     return number;
 }
 
-/* Y4; 0 if another process runs. */
+/* Returns the ID of the running thread (Y4), or 0 if another process is running. */
 static uint32_t present_thread(void)
 {
     return copy.order.process.id != 0 && copy.board != NULL
@@ -194,6 +196,7 @@ static void add_fences(const uint64_t *addresses, uint32_t count)
     }
 }
 
+/* Makes `order` the current move, and installs its breakpoints and watchpoints. */
 static void begin(const struct copy_order *order)
 {
     const struct gdb_points *points = &order->points, *old = &copy.order.points;
@@ -224,7 +227,8 @@ static void fork_copy(int socket)
     }
 }
 
-/* Tells where it stands, and returns with an order to move. */
+/* Sends the copy's state, and answers queries until an order to move or finish arrives. Ends the
+ * process if the socket closes. */
 static void stand(void)
 {
     struct copy_order order;
@@ -249,13 +253,16 @@ static void stand(void)
 
 /* ---- the watch ---- */
 
+/* Returns whether the current instruction belongs to the target and, unless `thread` is 0, to
+ * that thread. */
 static bool is_subject(uint32_t thread)
 {
     uint32_t present = copy.order.process.id == 0 || copy.where.is_user ? present_thread() : 0;
     return present != 0 && (thread == 0 || thread == present);
 }
 
-/* A reason to stop has come, with the instruction that follows so many steps. */
+/* Records a stop at the instruction that follows `steps` steps. A forward move halts there,
+ * whereas a scan continues. */
 static void meet_stop(struct gdb_stop stop, uint64_t steps)
 {
     copy.state.stop = stop;
@@ -271,7 +278,9 @@ static void meet(enum gdb_reason reason, uint64_t steps, uint64_t address)
               steps);
 }
 
-/* A scan has no use for the end of a process, since nothing of the process comes after that. */
+/* Checks whether the kernel is about to signal or end the process, and records a stop if the
+ * order asks for it. A scan ignores the end of the process, because nothing of the process comes
+ * after that. */
 static void look_at_events(void)
 {
     const struct copy_order *order = &copy.order;
@@ -296,6 +305,7 @@ static bool breaks_here(void)
            is_subject(copy.order.breaker);
 }
 
+/* Records a stop if an access watchpoint was hit or a watched value has changed. */
 static void look_at_watches(void)
 {
     struct copy_bytes now;
@@ -316,6 +326,8 @@ static void look_at_watches(void)
     }
 }
 
+/* Returns whether the page of `linear` holds a watchpoint. Before the first store to such a
+ * page, saves the watched values. */
 static bool guards(struct x86_watch *watch, uint64_t linear, bool stores)
 {
     const struct gdb_points *points = &copy.order.points;
@@ -366,6 +378,8 @@ static bool breaks_at(struct x86_watch *watch, uint64_t linear)
     return has_address(copy.fences, copy.fence_count, linear);
 }
 
+/* Handles the stops that are due before a stretch of instructions. Returns whether the processor
+ * must single-step. */
 static bool before(struct x86_watch *watch, const struct x86_where *where)
 {
     const struct copy_order *order = &copy.order;
@@ -374,7 +388,7 @@ static bool before(struct x86_watch *watch, const struct x86_where *where)
     copy.touched = NULL;
     uint32_t processor = present_processor();
     linux_entry_follow(&copy.entries[processor], copy.board, processor, where);
-    look_at_watches(); /* an interrupt has pushed */
+    look_at_watches(); /* An interrupt may have pushed onto watched memory. */
     if (order->verb == COPY_FORWARD && breaks_here()) {
         meet(GDB_BREAK, watch->steps, 0);
     } else if (order->verb == COPY_FORWARD && copy.has_stepped && is_subject(order->stepper)) {
@@ -433,7 +447,7 @@ static _Noreturn void finish(void)
 
 _Noreturn void copy_serve(int socket, bool is_over)
 {
-    (void)signal(SIGCHLD, SIG_IGN); /* copies of it need nobody to wait for them */
+    (void)signal(SIGCHLD, SIG_IGN); /* Forked copies are then reaped automatically. */
     (void)signal(SIGINT, SIG_IGN);
     copy.socket = socket;
     copy.state.is_over = is_over;

@@ -1,9 +1,11 @@
-/* testbed/debug/replay_copy.h - a process that has a copy of a run, and moves it forward as it is told.
+/* testbed/debug/replay_copy.h - a process that holds a copy of a run, and moves it forward on
+ * request.
  *
  *  Y1. A point of the run is a number of steps that the PC's processors have made together (cpu/x86/x86_watch.h).
  *  Y2. A copy waits for orders wherever it has stopped, which is mostly deep within a slice of the PC.
  *  Y3. Each order is one message on its socket, and so is each answer. When the socket closes, the copy ends.
- *  Y4. If an order names a process, the threads are its own, and only their user mode counts. Else thread 1 is processor 0, and so on. */
+ *  Y4. If an order names a process, thread IDs refer to that process's threads, and only their
+ *      user mode counts. Otherwise thread 1 is processor 0, and so on. */
 #ifndef ORRERY_TESTBED_REPLAY_COPY_H
 #define ORRERY_TESTBED_REPLAY_COPY_H
 
@@ -12,26 +14,33 @@
 
 #include <sys/types.h>
 
-/* Work is the CPU time that it took to get somewhere, in ns. It decides where copies pause and are parked, and no result. */
+/* The work after which a moving copy pauses. Work is the CPU time, in ns, that it took to reach
+ * a point. It determines where copies pause and are parked, but affects no result. */
 #define COPY_PAUSE_WORK (250 * SIM_MS)
 
 struct copy_order {
     enum copy_verb {
-        COPY_FORWARD, /* to the next breakpoint, changed value, finished step, signal or end */
-        COPY_SCAN,    /* until `goal` steps are made, and tell of the last such thing before that */
-        COPY_SEEK,    /* to the instruction that follows `goal` steps */
-        /* Those three are answered by a struct copy_state. */
-        COPY_REGISTERS, /* of the stepper: struct gdb_registers */
-        COPY_READ,    /* `length` bytes at `address`, as the stepper sees them: struct copy_bytes */
-        COPY_THREADS, /* of the process: struct linux_threads */
-        COPY_FORK,    /* with a socket, on which the new copy sends its struct copy_state */
-        COPY_FINISH,  /* a run that is over: its hash in 17 bytes */
+        /* Run to the next stop: a breakpoint, changed value, finished step, signal or end. */
+        COPY_FORWARD,
+        COPY_SCAN, /* Run until `goal` steps are made, and report the last stop that was passed. */
+        COPY_SEEK, /* Run to the instruction that follows `goal` steps. */
+        /* The three verbs above are answered by a struct copy_state. */
+        COPY_REGISTERS, /* Answer with the stepper's struct gdb_registers. */
+        /* Answer with a struct copy_bytes: `length` bytes at `address`, as the stepper sees
+         * them. */
+        COPY_READ,
+        COPY_THREADS, /* Answer with the process's struct linux_threads. */
+        /* Fork. The order carries a socket, on which the new copy sends its struct copy_state. */
+        COPY_FORK,
+        COPY_FINISH, /* Finish a run that is over, and answer with its hash in 17 bytes. */
     } verb;
     uint64_t goal, address, length;
-    bool steps;                /* instructions of `stepper` are stops */
-    bool is_content;           /* also with the first of them, which it has not executed yet */
-    bool has_begun;            /* after a pause: the stepper may have made its step */
-    uint32_t stepper, breaker; /* threads; 0: any */
+    bool steps;      /* Each instruction of `stepper` is a stop. */
+    bool is_content; /* Stop even at the stepper's first instruction, before executing it. */
+    /* The order resumes after a pause, so the stepper may already have made its step. */
+    bool has_begun;
+    /* The thread that steps, and the thread whose breakpoints count. 0 means any thread. */
+    uint32_t stepper, breaker;
     struct linux_process process;
     struct gdb_points points;
 };
@@ -42,9 +51,11 @@ struct copy_state {
     int64_t work;
     sim_time time;
     bool has_paused, is_over;
-    bool has_processors;  /* the VM runs somewhere */
-    struct gdb_stop stop; /* why it stands; after a scan, what was found */
-    uint64_t found_at;    /* by a scan: the steps before that instruction; UINT64_MAX: nothing */
+    bool has_processors;  /* The VM is running on some host. */
+    struct gdb_stop stop; /* Why the copy stopped or, after a scan, the stop that was found. */
+    /* After a scan, the number of steps before the instruction found, or UINT64_MAX if none was
+     * found. */
+    uint64_t found_at;
 };
 
 struct copy_bytes {
@@ -52,17 +63,22 @@ struct copy_bytes {
     uint8_t bytes[GDB_READ_BYTES];
 };
 
-/* Counts the steps of a VM in this process. Before the run begins. */
+/* Starts counting a VM's steps in this process. Call this before the run begins. */
 void copy_watch(struct run *run, uint32_t vm);
-/* The work of this process so far, with that of those it was copied from. */
+/* Returns the work of this process so far, including the work inherited from the processes it
+ * was forked from. */
 int64_t copy_work(void);
-/* As fork, and the child keeps that work. */
+/* Forks as fork(2) does. The child inherits the parent's count of work. */
 pid_t copy_fork(void);
-/* In a new process, between two calls of run_go: sends its state, and obeys. */
+/* Turns a newly forked process into a copy, which sends its state and then serves orders. The
+ * run must be between two calls of run_go. */
 _Noreturn void copy_serve(int socket, bool is_over);
 
-/* `passed` is a descriptor that goes along, or -1. False if the other end is gone. */
+/* Sends one message, together with the descriptor `passed` unless that is -1. Returns false if
+ * the other end is closed. */
 bool copy_send(int socket, const void *bytes, size_t length, int passed);
+/* Receives one message of `length` bytes, and stores an attached descriptor in `*passed` unless
+ * that is NULL. Returns false if the other end is closed. */
 SIM_CHECKED bool copy_receive(int socket, void *bytes, size_t length, int *passed);
 
 #endif

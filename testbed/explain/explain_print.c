@@ -15,13 +15,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PARAGRAPH_LINES 4u /* so heading, wrong line and notes always fit */
+/* This limit ensures that the heading, the failure's line and the notes always fit. */
+#define PARAGRAPH_LINES 4u
 #define INPUTS_SHOWN    3u
 #define LABEL_COLUMNS   5
 
 /* ---- wrapping -------------------------------------------------------------------------------- */
 
-/* A figure and its unit stay on one line, and so do minutes and their seconds. */
+/* Returns whether a line break at `end` would separate a figure from its unit, or minutes from
+ * their seconds. */
 static bool ends_with_figure(const char *text, const char *end)
 {
     const char *space = memrchr(text, ' ', (size_t)(end - text));
@@ -31,8 +33,8 @@ static bool ends_with_figure(const char *text, const char *end)
     return space != NULL && isdigit((unsigned char)space[1]) && isdigit((unsigned char)end[-1]);
 }
 
-/* Prints the words of `*text` that fit, and steps over them. Returns the columns used. A recording
- * may hold any bytes, so control characters are replaced. */
+/* Prints the words of `*text` that fit, and advances `*text` past them. Returns the columns
+ * used. A recording may hold any bytes, so control characters are replaced. */
 static uint32_t put_words(FILE *out, const char **text, uint32_t columns)
 {
     const char *stop = *text + strlen(*text), *end = *text, *space = NULL;
@@ -53,7 +55,8 @@ static uint32_t put_words(FILE *out, const char **text, uint32_t columns)
     return used;
 }
 
-/* Wraps a text behind its margin. Returns the number of lines. */
+/* Prints `text` wrapped and indented after the label `margin`, in at most PARAGRAPH_LINES lines.
+ * Returns the number of lines. */
 static uint32_t put_paragraph(FILE *out, const char *margin, const char *text)
 {
     static const char more[] = " ...";
@@ -67,7 +70,7 @@ static uint32_t put_paragraph(FILE *out, const char *margin, const char *text)
     return lines;
 }
 
-/* Room for any moment up to the end. */
+/* Returns the column width that fits any timestamp of the run. */
 static int time_columns(const struct explained *run)
 {
     char widest[REPORT_FIGURE_BYTES];
@@ -180,7 +183,8 @@ static uint32_t put_story(FILE *out, const struct explained *run, const char *wa
     return lines + put_paragraph(out, "", notes.bytes + strspn(notes.bytes, " "));
 }
 
-/* The first line is the headline of the report. */
+/* Prints the recorded account of what the servers did. Its first line is the headline of the
+ * report. */
 static void put_servers(FILE *out, const struct explained *run)
 {
     uint32_t kind = recording_kind_find(run->recording, guest_record_kinds[GUEST_ACCOUNT].name);
@@ -224,7 +228,9 @@ void explain_print_story(FILE *out, struct explained *run)
 struct inputs {
     struct report_text text;
     uint32_t count;
-    bool skips_timeline; /* items are compared by position, which misleads if one is missing */
+    /* Set if the timelines differ in length: items are compared by position, which would then
+     * mislead. */
+    bool skips_timeline;
 };
 
 static void add_input(void *context, const char *path, const char *a, const char *b)
@@ -293,7 +299,8 @@ static void put_row(FILE *out, const struct comparison *comparison,
     put_cells(out, cells, margin, row->is_difference ? '*' : '|');
 }
 
-/* How many rows from `first` on say the same of both runs. Faults stay, as landmarks. */
+/* Returns how many consecutive rows from `first` on are identical for both runs. The count stops
+ * at a fault, because faults are always shown for orientation. */
 static uint32_t count_alike(const struct comparison *comparison, uint32_t first)
 {
     uint32_t end = first;

@@ -1,4 +1,5 @@
-/* testbed/explain/explained.c - opens or makes a recording, and words the orders of its story. */
+/* testbed/explain/explained.c - opens or makes a recording, and describes the orders in its
+ * story. */
 #include "testbed/explain/explained.h"
 
 #include "testbed/language/scenario_load.h"
@@ -16,7 +17,7 @@
 
 /* ---- orders ---------------------------------------------------------------------------------- */
 
-/* NULL if the scenario has none for it. */
+/* Returns the timeline item of an order's step, or NULL if the scenario has no matching item. */
 static const struct scenario_item *item_of(const struct explained *run, const struct step *order)
 {
     const struct history_action *action = &run->history->actions[order->action];
@@ -27,6 +28,8 @@ static const struct scenario_item *item_of(const struct explained *run, const st
     return strcmp(item->name, action->name) == 0 ? item : NULL;
 }
 
+/* Rewrites the sentence of each order's step from its timeline item, and marks the items that
+ * act as faults. */
 static void word_orders(struct explained *run)
 {
     const struct steps *steps = &run->story->steps;
@@ -49,6 +52,8 @@ static void word_orders(struct explained *run)
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
+/* Runs the scenario and returns its in-memory recording. On failure it returns NULL, with the
+ * reason in `why`. */
 static struct recording *record(struct explained *explained, const struct scenario *scenario,
                                 const char *version, char why[WHY_BYTES])
 {
@@ -69,7 +74,8 @@ static struct recording *record(struct explained *explained, const struct scenar
                     : NULL;
 }
 
-/* A story can do without the scenario, so nothing is said if it does not load. */
+/* Loads the scenario stored in a recording. Returns NULL without a message if that fails,
+ * because a story does not need the scenario. */
 static struct scenario *load_recorded(const struct recording *recording)
 {
     const char *text = recording_scenario(recording);

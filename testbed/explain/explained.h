@@ -13,17 +13,18 @@
 #include <stdio.h>
 
 struct explained {
-    const char *path;               /* borrowed */
-    struct recording_memory memory; /* of a scenario file, which was run */
+    const char *path; /* borrowed */
+    /* The in-memory recording, if the input was a scenario that had to be run. */
+    struct recording_memory memory;
     struct recording *recording;
-    struct scenario *scenario; /* NULL if this version cannot load that of the recording */
+    struct scenario *scenario; /* NULL if this version cannot load the recording's scenario. */
     struct history *history;
     struct story *story;
     struct arena arena;
 };
 
-/* A recording is only read; a scenario is run. False, with the reason printed to
- * `errors`. It is to be closed either way. */
+/* Reads a recording, or runs a scenario, and builds the story. On failure it prints the reason
+ * to `errors` and returns false. The caller must call explained_close in either case. */
 SIM_CHECKED bool explained_open(struct explained *run, const char *path, const char *version,
                                 FILE *errors);
 void explained_close(struct explained *run);

@@ -22,14 +22,15 @@ enum episode_kind { EPISODE_NONE, EPISODE_DOWN, EPISODE_DISK, EPISODE_TO_FAILURE
 
 struct episode {
     enum episode_kind kind;
-    uint32_t vm; /* in the history, or SIM_NONE */
+    uint32_t vm; /* The VM's index in the history, or SIM_NONE. */
     sim_time from, until;
-    bool ends_in_error; /* a wait for a disk */
+    bool ends_in_error; /* The wait for a disk ended with an I/O error. */
 };
 
 struct wait {
     sim_time from, until;
-    char what[WORDS_BYTES]; /* follows "was"; empty: none is under way */
+    /* The words that follow "The longest wait was"; empty if no wait is in progress. */
+    char what[WORDS_BYTES];
 };
 
 static int64_t value_of(const struct record_kind *kind, const struct record *record,
@@ -44,8 +45,9 @@ static bool is_kind(const struct record_kind *kind, const char *name)
     return strcmp(kind->name, name) == 0;
 }
 
-/* ---- the episode ---- */
+/* ---- the period to explain ---- */
 
+/* Replaces `best` by `other` if `other` is longer and began no later than the failure. */
 static void offer_episode(struct episode *best, struct episode other, const struct story *story)
 {
     if (other.from <= story->wrong_at && other.until - other.from > best->until - best->from) {
@@ -65,7 +67,8 @@ static void find_outages(struct episode *best, const struct explained *run, uint
     }
 }
 
-/* A stall holds up all requests of a disk; with a dead path only some of them are slow. */
+/* Offers each long disk wait as the period to explain. Both stalls and request latencies count:
+ * a stall delays all requests of a disk, while a dead path delays only some. */
 static void find_disk_waits(struct episode *best, const struct explained *run, uint32_t subject)
 {
     struct record record;
@@ -92,6 +95,7 @@ static void find_disk_waits(struct episode *best, const struct explained *run, u
     }
 }
 
+/* Chooses the period to explain, as longest_wait.h describes. */
 static struct episode episode_of(const struct explained *run)
 {
     const struct story *story = run->story;
@@ -128,14 +132,16 @@ struct search {
     const struct explained *run;
     struct episode episode;
     struct wait longest;
-    /* Those under way. */
-    struct wait of_vm, *of_members, *of_quorum; /* the last two by machine */
-    struct failover failover;                   /* that the episode is; else `until` is 0 */
-    uint32_t owner;                             /* the machine that last took the VM */
+    /* The waits in progress. */
+    struct wait of_vm, *of_members, *of_quorum; /* The last two are arrays indexed by machine. */
+    /* The failover that the period covers; `until` is 0 if there is none. */
+    struct failover failover;
+    uint32_t owner; /* the machine that last took the VM */
     sim_time last_fault;
-    bool saw_tcp_timeout; /* within the episode */
+    bool saw_tcp_timeout; /* A TCP timeout occurred within the period. */
 };
 
+/* Ends a wait, clips it to the period, and keeps it if it is the longest so far. */
 static void end_wait(struct search *search, struct wait *wait, sim_time at)
 {
     wait->from = MAX(wait->from, search->episode.from);
@@ -147,7 +153,8 @@ static void end_wait(struct search *search, struct wait *wait, sim_time at)
     wait->what[0] = '\0';
 }
 
-/* A record that only repeats a wait does not interrupt it. */
+/* Ends the current wait in `wait` and begins one described by the three strings. If the
+ * description is unchanged, the current wait continues. */
 static void begin_wait(struct search *search, struct wait *wait, sim_time at, const char *before,
                        const char *name, const char *after)
 {
@@ -159,7 +166,8 @@ static void begin_wait(struct search *search, struct wait *wait, sim_time at, co
     }
 }
 
-/* A failover waits only for the nodes that had the VM. */
+/* Begins or ends the wait for a member when its membership phase changes. A failover waits only
+ * for the nodes that had the VM. */
 static void read_member(struct search *search, const struct history_cluster *cluster,
                         const struct record_kind *kind, const struct record *record)
 {
@@ -193,7 +201,8 @@ static void read_member(struct search *search, const struct history_cluster *clu
     }
 }
 
-/* NULL unless it is a node of the VM's cluster. That of its replica holds nothing up. */
+/* Returns the cluster member that wrote the record, or NULL unless it belongs to the VM's
+ * cluster. The cluster of the VM's replica delays nothing. */
 static const struct history_member *writer_of(const struct search *search,
                                               const struct record *record)
 {
@@ -231,7 +240,7 @@ static void read_cluster(struct search *search, const struct history_member *wri
     } else if (is_kind(kind, "cluster.quorum") || is_kind(kind, "machine.state")) {
         end_wait(search, &search->of_quorum[writer->machine], record->time);
     }
-    /* While a node has quorum, another one's wait for it holds up no restart. */
+    /* The new owner has quorum, so the other nodes' waits for quorum do not delay the restart. */
     if (is_own && is_kind(kind, "group.owned")) {
         search->owner = writer->machine;
         for (uint32_t i = 0; i < search->run->history->machine_count; i++) {
@@ -268,7 +277,8 @@ static void read_record(struct search *search, const struct record *record)
     }
 }
 
-/* Nodes that are down record nothing, so these waits come from the steps of the failover. */
+/* Finds the failover that the period covers, and derives waits from its steps, because nodes
+ * that are down record nothing. */
 static void read_failover(struct search *search)
 {
     const struct history *history = search->run->history;
@@ -294,6 +304,7 @@ static void read_failover(struct search *search)
     }
 }
 
+/* Returns whether the period is long enough for the `disk-timeout` of some node to have expired. */
 static bool may_have_timed_out(const struct scenario *scenario, const struct episode *episode)
 {
     bool may = scenario == NULL;
@@ -303,8 +314,9 @@ static bool may_have_timed_out(const struct scenario *scenario, const struct epi
     return may;
 }
 
-/* Nodes do not record their paths. A request that succeeds in the time of a path's time-out, while
- * TCP retransmits and nothing is repaired, has gone another way. */
+/* Infers what a disk waited for, unless a recorded wait covers half of the period. Nodes do not
+ * record their storage paths. A request is assumed to have switched paths if it succeeds within
+ * a path timeout while TCP retransmits and no fault ends. */
 static void name_disk_wait(struct search *search)
 {
     const struct episode *episode = &search->episode;
@@ -342,6 +354,7 @@ static void name_disk_wait(struct search *search)
     }
 }
 
+/* Returns the longest wait within the period that the records show. */
 static struct wait longest_recorded(const struct explained *run, const struct episode *episode)
 {
     size_t machines = run->history->machine_count;
@@ -361,7 +374,7 @@ static struct wait longest_recorded(const struct explained *run, const struct ep
     if (episode->kind == EPISODE_DOWN) {
         end_wait(&search, &search.of_vm, SIM_NEVER);
     }
-    /* A disk that answers again has not waited for what still goes on. */
+    /* If the disk answered again, it did not depend on the waits that are still in progress. */
     if (episode->kind != EPISODE_DISK || episode->until == run->history->end) {
         end_waits_of_nodes(&search, SIM_NEVER);
     }

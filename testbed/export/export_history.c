@@ -8,9 +8,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define LISTED_MAX (UINT32_C(1) << 25) /* more than any run records */
+/* A limit on listed values that is higher than any run records. */
+#define LISTED_MAX (UINT32_C(1) << 25)
 
-/* Goes to the next record that is part of a history. */
+/* Reads the next record that is part of an operation history. Returns false at the end of the
+ * recording. */
 static bool next_of_history(struct recording *recording, struct record *record,
                             enum guest_record *kind)
 {
@@ -45,7 +47,8 @@ const char *export_history_find(struct recording *recording, const char *wanted,
     return found;
 }
 
-/* A recording may hold anything. */
+/* Rebuilds a workload's history from the recording. Invalid records are skipped, because a
+ * recording is untrusted input. */
 static void read_history(struct recording *recording, const char *workload,
                          struct op_history *history)
 {
@@ -90,7 +93,8 @@ static void print_listed(FILE *out, const struct op_history *history, uint32_t f
     fputc(']', out);
 }
 
-/* Of a transaction or a compare-and-set. In EDN a comma is a blank. */
+/* Prints the steps of a transaction or a compare-and-set as JSON or EDN. EDN treats commas as
+ * white space. */
 static void print_steps(FILE *out, const struct op_history *history,
                         const struct operation *operation, bool has_result, bool is_json)
 {
@@ -123,8 +127,8 @@ static int by_process(const void *left, const void *right)
     return order != 0 ? order : (a->invoked > b->invoked) - (a->invoked < b->invoked);
 }
 
-/* For Jepsen a process is gone after an operation without a known end. So it goes on under a number
- * that nobody has. This changes the order of the operations. */
+/* Gives a process an unused number after each of its indeterminate operations, because Jepsen
+ * never reuses such a process. This reorders the array of operations. */
 static void renumber_processes(struct op_history *history)
 {
     int64_t *given = op_history_array(history->count, sizeof *given), unused = -1;
@@ -148,7 +152,8 @@ static void renumber_processes(struct op_history *history)
     free(given);
 }
 
-/* A read or write is a transaction of one step; a set has the operations of Jepsen's own checker. */
+/* Prints one invocation or completion in EDN. A read or write becomes a transaction of one step,
+ * and a set uses the operations of Jepsen's own set checker. */
 static void print_event(FILE *out, const struct op_history *history,
                         const struct operation *operation, uint32_t index)
 {
@@ -220,7 +225,8 @@ void export_for_elle(FILE *out, struct recording *recording, const struct export
 
 /* ---- Porcupine ---- */
 
-/* It has no operations that failed. One that may take effect at any time returns after all others. */
+/* Failed operations are left out. An indeterminate write may take effect at any time, so it is
+ * given a return time after all other operations. */
 void export_for_porcupine(FILE *out, struct recording *recording,
                           const struct export_options *options, struct export_count *count)
 {

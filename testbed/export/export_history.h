@@ -4,8 +4,9 @@
 
 #include "testbed/export/export.h"
 
-/* The name of the workload `wanted`, or for NULL of the first, if it has operations; else NULL.
- * `other` becomes that of a second one, where none is wanted. Both are the recording's. */
+/* Returns the name of the workload `wanted`, or of the first workload if `wanted` is NULL.
+ * Returns NULL if no such workload has operations. If `wanted` is NULL and there is a second
+ * workload, `*other` is set to its name. The recording owns both strings. */
 const char *export_history_find(struct recording *recording, const char *wanted,
                                 const char **other);
 void export_for_elle(FILE *out, struct recording *recording, const struct export_options *options,

@@ -6,7 +6,8 @@
 
 #include <string.h>
 
-/* The first row that has a phrase of the sentence counts. Each phrase has several words, so no name is one. */
+/* Maps phrases to causes. The first row with a phrase that occurs in the sentence applies. Each
+ * phrase has several words, so that no name can match it. */
 static const struct {
     uint32_t cause;
     const char *phrases[9];
@@ -58,7 +59,7 @@ static const struct {
     {CAUSE_NODE_DOWN, {"is off", "hung, and", "no node can take the order", "did not rejoin"}},
 };
 
-/* What stands before the colon. Anything else is a failure. */
+/* Maps the words before a sentence's colon to an outcome. Any other words mean a failure. */
 static const struct {
     enum order_outcome outcome;
     const char *leads[9];

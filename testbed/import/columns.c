@@ -47,7 +47,8 @@ struct column_title column_title_of(const char *title)
     return reduced;
 }
 
-/* What is left of `plain` behind the first name of a list; NULL if it does not begin so. */
+/* Matches the first name of a list against the start of `plain`. Returns the rest of `plain`, or
+ * NULL if they do not match. */
 static const char *behind(const char *plain, const char *name)
 {
     for (; *name != '\0' && *name != ';' && *name != '|'; name++) {
@@ -66,7 +67,8 @@ static const char *behind(const char *plain, const char *name)
     return plain;
 }
 
-/* Whether the title has the first name of a list. Sets the unit if so. */
+/* Returns whether the title is the first name of a list, optionally followed by a unit, which is
+ * stored in `*unit_bytes`. */
 static bool has_name(const char *plain, const char *name, int64_t *unit_bytes)
 {
     const char *rest = plain != NULL ? behind(plain, name) : NULL;
@@ -74,7 +76,8 @@ static bool has_name(const char *plain, const char *name, int64_t *unit_bytes)
     return rest != NULL && (*rest == '\0' || *unit_bytes != 0);
 }
 
-/* Looks at the names of a list up to the first of the characters `ends`. */
+/* Returns whether the title matches a name in the list, and sets the match's rank and unit. The
+ * search stops at the first separator that is in `ends`. */
 static bool find_name(const struct table_kind *kind, const struct column_title *title,
                       const char *names, const char *ends, struct column_match *match)
 {

@@ -16,7 +16,7 @@
 
 #include "testbed/import/inventory.h"
 
-/* What the function that reads a row can ask for. */
+/* The values that the function which reads a row can ask for. */
 enum field {
     FIELD_NONE,
     /* Texts. */
@@ -65,9 +65,10 @@ enum field {
 #define FIELD_FIRST_FLAG   FIELD_DYNAMIC
 
 enum column_decision {
-    COLUMN_MAPPED, /* into `field`; without one, the export script has done it */
-    COLUMN_SET,    /* its value gives `key`; one that gives none is marked */
-    COLUMN_MARKED, /* a note, unless its value is usual */
+    /* The value is read into `field`. Without a field, the export script has mapped it already. */
+    COLUMN_MAPPED,
+    COLUMN_SET,    /* The value sets `key`. A value that cannot be translated is marked. */
+    COLUMN_MARKED, /* The column produces a note, unless its value is usual. */
     COLUMN_WITHOUT_BEARING,
 };
 
@@ -75,11 +76,13 @@ struct column_rule {
     const char *names; /* NULL ends a list of rules */
     enum column_decision decision;
     enum field field;
-    const char *words; /* what it becomes; of a marked one, what Orrery does instead */
-    const char *usual; /* patterns with ';' between them; an empty value is always usual */
-    const char *key;   /* of the part in the scenario: "failover.period" */
-    /* "0=none;1=propose", or else the unit of a number from `least` to `most`. A value such as
-     * "transport: smb" names a key below `key`. */
+    /* What the column becomes or, for a marked column, what Orrery does instead. */
+    const char *words;
+    /* The patterns of the usual values, separated by ';'. An empty value is always usual. */
+    const char *usual;
+    const char *key; /* The key to set in the scenario's part, such as "failover.period". */
+    /* Either a translation of values, such as "0=none;1=propose", or the unit of a number from
+     * `least` to `most`. A value such as "transport: smb" names a key below `key`. */
     const char *values;
     int64_t least, most;
 };
@@ -100,12 +103,16 @@ struct row;
 
 struct table_kind {
     const char *name;     /* NULL ends a list of kinds */
-    const char *required; /* columns */
-    const char *telling; /* further ones by which it is known without its name; NULL: it never is */
-    const struct column_rule *rules;  /* NULL: the whole table is without bearing */
-    const struct column_rule *shared; /* with other kinds; they come second */
-    int64_t unit_bytes;               /* of a size that names no unit */
-    /* Whether the row is skipped whatever else it holds, as a template is. May be NULL. */
+    const char *required; /* The columns that the table must have. */
+    /* Further columns that identify the table when it has no name, or NULL if only its name
+     * does. */
+    const char *telling;
+    const struct column_rule *rules; /* NULL if the whole table is irrelevant to the import. */
+    /* The rules shared with other kinds, which are tried after `rules`. */
+    const struct column_rule *shared;
+    int64_t unit_bytes; /* The unit of a size that names no unit itself. */
+    /* Returns whether to skip the row regardless of its other values, as for a template. May be
+     * NULL. */
     bool (*omits)(struct inventory *inventory, const struct row *row);
     bool lists_vms;
     /* Returns the part that the row is about, or NULL to skip the row. Without this function, a
@@ -113,35 +120,37 @@ struct table_kind {
     struct inventory_part *(*read)(struct inventory *inventory, struct row *row);
 };
 
-/* In the order in which they are read. */
+/* The tables of RVTools, in the order in which they are read. */
 extern const struct table_kind rvtools_tables[];
 extern const struct column_rule rvtools_vm_columns[], rvtools_other_columns[];
-/* The first is Get-VM, which may also come as a table. */
+/* The objects of Hyper-V. The first is Get-VM, which may also come as a table. */
 extern const struct table_kind hyperv_objects[];
 extern const struct column_rule hyperv_shared_columns[];
 
 #define COLUMN_TITLE_BYTES 64u
 
-/* A title, reduced to what is compared. */
+/* A column's title, normalized for comparison to lowercase letters, digits and '#'. */
 struct column_title {
     char plain[COLUMN_TITLE_BYTES];
 };
 
 struct column_match {
-    const struct column_rule *rule; /* NULL: unknown */
-    uint32_t rank;                  /* which of the rule's names it has */
+    const struct column_rule *rule; /* NULL if no rule names the column. */
+    uint32_t rank;                  /* The index of the matching name among the rule's names. */
     int64_t unit_bytes;             /* 0: the title has no unit */
 };
 
 struct column_title column_title_of(const char *title);
+/* Finds the first rule of the kind that names the title (C1). */
 struct column_match column_match(const struct table_kind *kind, const struct column_title *title);
-/* Whether each column of the list `names` is among the titles. */
+/* Returns whether each column of the list `names` is among the titles. */
 bool columns_include(const struct table_kind *kind, const char *names,
                      const struct column_title *titles, uint32_t count);
-/* The bytes of "MB", "gib" and so on, which are powers of two as in Windows; 0 if it is no unit. */
+/* Returns the bytes in a unit such as "MB" or "gib", or 0 if `name` is not a unit. All units are
+ * powers of two, as in Windows. */
 int64_t column_unit(const char *name);
 
-/* The page of the docs. */
+/* Prints docs/formats/inventory-columns.md. */
 void columns_print(FILE *out);
 
 #endif

@@ -1,8 +1,9 @@
 /* testbed/import/columns_hyperv.c - the decision for each property of the objects of Hyper-V and of
  * failover clusters.
  *
- * Export-OrreryInventory.ps1 turns the EXPORTED ones into keys of its own. It copies those that are
- * set or marked here into `settings`, and a test compares its lists with these. */
+ * Export-OrreryInventory.ps1 turns the EXPORTED properties into keys of its own. It copies the
+ * properties that are set or marked here into `settings`, and a test compares the script's lists
+ * with these rules. */
 #include "testbed/import/columns.h"
 #include "testbed/import/inventory.h"
 #include "testbed/import/readers.h"

@@ -1,8 +1,8 @@
 /* testbed/import/columns_rvtools.c - the decision for each table and column of RVTools.
  *
- * A column has the name that RVTools shows, and after '|' the one that it writes with
- * -DBColumnNames, where that is more than the same letters. Sizes are in MiB, also where a title
- * says MB. */
+ * Each column is listed under the name that RVTools displays. After '|' follows the name that
+ * RVTools writes with -DBColumnNames, if its letters differ. Sizes are in MiB, even where a
+ * title says MB. */
 #include "testbed/import/columns.h"
 #include "testbed/import/readers.h"
 

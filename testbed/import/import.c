@@ -24,7 +24,8 @@ static bool is_utf8(const char *text, size_t length)
     return true;
 }
 
-/* Excel's plain "CSV" is in the code page of its Windows. Only names depend on the guess. */
+/* Converts text from Windows-1252 to UTF-8, which the caller frees. Excel saves plain "CSV" in
+ * the system's code page, so Windows-1252 is a guess; a wrong guess affects only names. */
 static char *from_code_page(struct inventory *inventory, const char *file, char *text,
                             size_t length)
 {
@@ -46,7 +47,7 @@ static char *from_code_page(struct inventory *inventory, const char *file, char 
     return converted;
 }
 
-/* UTF-8, which the caller frees, also after an error. */
+/* Returns the file's text as UTF-8. The caller frees the text, even after an error. */
 static char *decode(struct inventory *inventory, const struct import_file *file)
 {
     struct text_error error;
@@ -75,6 +76,8 @@ static bool begins_with(const struct import_file *file, const char signature[4])
     return file->length >= 4 && memcmp(file->bytes, signature, 4) == 0;
 }
 
+/* Reads a JSON file into the inventory, or appends the tables of a workbook or CSV file to
+ * `tables`. */
 static void read_file(struct inventory *inventory, const struct import_file *file,
                       struct inventory_list *tables)
 {

@@ -10,7 +10,7 @@
 #include "sim/assert.h"
 
 #define NOTE_BYTES      1024u
-#define NOTES_MAX       64u /* of a part */
+#define NOTES_MAX       64u /* The maximum number of notes of one part. */
 #define WHOLE_NOTES_MAX 1024u
 #define NAME_BYTES      1024u
 
@@ -58,7 +58,8 @@ bool inventory_failed(const struct inventory *inventory)
     return inventory->error[0] != '\0';
 }
 
-/* NULL if the part has that note already. */
+/* Adds a note to a part and returns it. Returns NULL if the part has that note already, or has
+ * too many. */
 __attribute__((format(printf, 3, 0))) static char *add_note(struct inventory *inventory,
                                                             struct inventory_part *part,
                                                             const char *format, va_list arguments)
@@ -152,7 +153,7 @@ void inventory_limit(struct inventory *inventory, struct inventory_part *part, c
 
 void inventory_append(struct inventory *inventory, struct inventory_list *list, void *item)
 {
-    /* The room doubles whenever the count reaches a power of two. */
+    /* The capacity doubles whenever the count reaches a power of two. */
     if ((list->count & (list->count - 1)) == 0) {
         void **larger = arena_alloc(&inventory->arena, (2 * (size_t)list->count + 1) * sizeof item);
         for (uint32_t i = 0; i < list->count; i++) {

@@ -13,7 +13,8 @@
 
 /* ---- VMs ---- */
 
-/* Without a demand, a VM would shrink to its minimum and migrate far too fast. */
+/* Guesses and clamps the settings of dynamic memory. A demand is always set, because without one
+ * a VM would shrink to its minimum and migrate far too fast. */
 static void complete_dynamic_memory(struct inventory *inventory, struct inventory_vm *vm)
 {
     struct inventory_part *part = &vm->part;
@@ -66,6 +67,7 @@ static void complete_vm(struct inventory *inventory, struct inventory_vm *vm)
 
 /* ---- clusters ---- */
 
+/* Invents hosts until the cluster has `count` of them. */
 static void add_hosts(struct inventory *inventory, struct inventory_cluster *cluster,
                       uint32_t count)
 {
@@ -79,7 +81,8 @@ static void add_hosts(struct inventory *inventory, struct inventory_cluster *clu
     }
 }
 
-/* Get-VM says that a VM is clustered, but not in which cluster; a table may lack its host, too. */
+/* Gives each clustered VM a cluster and a host, and each cluster at least two hosts. Get-VM says
+ * that a VM is clustered, but not in which cluster, and a table may lack the VM's host too. */
 static void gather_unnamed_cluster(struct inventory *inventory)
 {
     struct inventory_cluster *unnamed = NULL;
@@ -114,7 +117,8 @@ static void gather_unnamed_cluster(struct inventory *inventory)
     }
 }
 
-/* Divides it into equal parts, and returns when the first is small enough. */
+/* Splits a cluster that has more than CLUSTER_HOSTS_MAX hosts into clusters of nearly equal
+ * size. */
 static void split_cluster(struct inventory *inventory, struct inventory_cluster *cluster)
 {
     uint32_t parts = (cluster->hosts.count + CLUSTER_HOSTS_MAX - 1) / CLUSTER_HOSTS_MAX;
@@ -157,6 +161,7 @@ static void complete_cluster(struct inventory *inventory, struct inventory_clust
     inventory_limit(inventory, part, "isolation", &cluster->isolation_s, 1, 86400);
 }
 
+/* Removes from a VM's list of owners the hosts that are outside its cluster. */
 static void keep_members(struct inventory *inventory, struct inventory_vm *vm,
                          struct inventory_list *hosts)
 {
@@ -178,7 +183,8 @@ static void complete_rules(struct inventory *inventory, struct inventory_vm *vm)
     keep_members(inventory, vm, &vm->possible_owners);
     struct inventory_list settings = vm->part.settings;
     vm->part.settings = (struct inventory_list){0};
-    INVENTORY_EACH(setting, setting, settings) { /* Windows has nowhere to fail back to, either */
+    /* Drop failback without preferred owners, where Windows has no target either. */
+    INVENTORY_EACH(setting, setting, settings) {
         if (vm->preferred_owners.count > 0 || strcmp(setting->key, "failover.failback") != 0) {
             inventory_append(inventory, &vm->part.settings, setting);
         }
@@ -232,6 +238,7 @@ static void complete_replica(struct inventory *inventory, struct inventory_vm *v
 
 /* ---- networks ---- */
 
+/* Replaces each network of a list by the network into which it is merged, without duplicates. */
 static void resolve_carriers(struct inventory *inventory, struct inventory_list *networks)
 {
     struct inventory_list all = *networks;
@@ -245,11 +252,13 @@ static void resolve_carriers(struct inventory *inventory, struct inventory_list 
     }
 }
 
+/* Merges a network's role, VMs and rate into its carrier. */
 static void carry(struct inventory *inventory, struct inventory_network *network)
 {
     struct inventory_network *carrier = network->carrier;
     inventory_note(inventory, &carrier->part, "guess: it also stands for %s", network->part.name);
-    /* Of "none", "cluster" and "cluster-and-client", the longer allows more. */
+    /* Keep the more permissive role. Of "none", "cluster" and "cluster-and-client", the longer
+     * name allows more. */
     if (network->role != NULL &&
         (carrier->role == NULL || strlen(network->role) > strlen(carrier->role))) {
         carrier->role = network->role;
@@ -266,12 +275,14 @@ static bool is_for_storage(const struct inventory_network *network)
             strncasecmp(name, "san", 3) == 0);
 }
 
-/* The speed that most hosts have for their fastest NIC. Those with another get a note. */
+/* Returns the rate that most hosts have for their fastest NIC. Hosts with a different rate get a
+ * note. */
 static int64_t usual_uplink(struct inventory *inventory)
 {
     char rate[QUANTITY_TEXT_BYTES];
     int64_t usual_bps = inventory->uplink_bps, lead = 0;
-    INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) { /* Boyer and Moore's vote */
+    /* This is the Boyer-Moore majority vote. */
+    INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         if (host->hardware.uplink_bps > 0) {
             usual_bps = lead == 0 ? host->hardware.uplink_bps : usual_bps;
             lead += host->hardware.uplink_bps == usual_bps ? 1 : -1;
@@ -287,7 +298,7 @@ static int64_t usual_uplink(struct inventory *inventory)
     return usual_bps;
 }
 
-/* The network of VMs that name none. */
+/* Returns the network for VMs that name none, and creates it if necessary. */
 static struct inventory_network *first_lan(struct inventory *inventory)
 {
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {

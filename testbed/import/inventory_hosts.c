@@ -1,6 +1,6 @@
 /* testbed/import/inventory_hosts.c - the hardware of hosts.
  *
- *  H1. What is not known of a host is taken from the other hosts of its cluster.
+ *  H1. A host's unknown values are taken from the other hosts of its cluster.
  *  H2. No guess keeps a VM from migrating, or leaves it without room when a host is drained. */
 #include "testbed/import/inventory.h"
 
@@ -14,7 +14,8 @@
 
 /* ---- processors ---- */
 
-/* Whether it is a word of the language, as it is or as a mode of EVC: "intel-icelake". */
+/* Returns whether `text` names `cpu`, either as the scenario language does or as an EVC mode
+ * such as "intel-icelake". */
 static bool is_spelling(const char *text, const char *cpu)
 {
     size_t maker = strcspn(cpu, "/");
@@ -22,6 +23,8 @@ static bool is_spelling(const char *text, const char *cpu)
            strcasecmp(text + maker + 1, cpu + maker + 1) == 0;
 }
 
+/* Returns the scenario language's name for a processor model or EVC mode, or NULL if it is not
+ * recognized. */
 static const char *cpu_named(const char *processor)
 {
     /* In a Xeon Scalable's number the second digit is the generation, in an EPYC's the last. */
@@ -56,6 +59,7 @@ static const char *cpu_named(const char *processor)
     return NULL;
 }
 
+/* Returns whether `host` has a known CPU whose vendor fits the processor of `maker_of`. */
 static bool has_cpu(const struct inventory_host *host, const struct inventory_host *maker_of)
 {
     const char *processor = maker_of->hardware.processor, *cpu = host->hardware.cpu;
@@ -69,7 +73,8 @@ static bool same_cpu(const struct inventory_host *a, const struct inventory_host
            strcmp(a->hardware.cpu, b->hardware.cpu) == 0;
 }
 
-/* A host with the processor that most of the cluster have, and of the right maker; or NULL. */
+/* Returns a neighbour that has the most common CPU of the host's vendor, or NULL if there is
+ * none. */
 static const struct inventory_host *usual_neighbour(const struct inventory_host *host,
                                                     struct inventory_list neighbours)
 {
@@ -109,6 +114,8 @@ static bool is_mixed(struct inventory_list hosts)
     return false;
 }
 
+/* Decides which of the host's VMs run in processor compatibility mode. `mixed` means that the
+ * cluster has different CPUs. */
 static void choose_compatibility(struct inventory *inventory, struct inventory_host *host,
                                  bool mixed)
 {
@@ -140,7 +147,8 @@ static void add_vm(struct inventory *inventory, struct inventory_vm *vm)
     }
 }
 
-/* Whether the VMs of each host certainly fit on the others, whatever the order of their moves. */
+/* Returns whether the VMs of each host are certain to fit on the other hosts, in whatever order
+ * they move. */
 static bool can_drain_each(struct inventory_list hosts)
 {
     INVENTORY_EACH(host, drained, hosts) {
@@ -159,6 +167,7 @@ static bool can_drain_each(struct inventory_list hosts)
     return true;
 }
 
+/* Returns a memory size that holds the host's own VMs and all VMs of its busiest neighbour. */
 static int64_t roomy_memory(const struct inventory_host *host, struct inventory_list neighbours)
 {
     int64_t guest_bytes = 0;
@@ -192,6 +201,8 @@ static void guess_memory(struct inventory *inventory, struct inventory_list host
     }
 }
 
+/* Raises the host's memory if its running VMs would not fit, and shrinks VMs that are off and
+ * larger than the host. */
 static void fit_memory(struct inventory *inventory, struct inventory_host *host)
 {
     char size[QUANTITY_TEXT_BYTES];
@@ -205,7 +216,8 @@ static void fit_memory(struct inventory *inventory, struct inventory_host *host)
     inventory_limit(inventory, &host->part, "memory", bytes, INVENTORY_MIB, 64 * INVENTORY_TIB);
     *bytes -= *bytes % INVENTORY_MIB;
     INVENTORY_EACH(vm, vm, host->vms) {
-        if (vm->off && vm->memory_bytes > *bytes) { /* it still cannot start here */
+        /* Even at the reduced size, the VM cannot start here. */
+        if (vm->off && vm->memory_bytes > *bytes) {
             inventory_limit(inventory, &vm->part, "memory", &vm->memory_bytes, INVENTORY_MIB,
                             *bytes);
             vm->minimum_bytes = vm->minimum_bytes < *bytes ? vm->minimum_bytes : *bytes;
@@ -213,7 +225,7 @@ static void fit_memory(struct inventory *inventory, struct inventory_host *host)
     }
 }
 
-/* ---- the hosts of a cluster, or one that is alone ---- */
+/* ---- the hosts of a cluster, or a standalone host ---- */
 
 static void complete_neighbours(struct inventory *inventory, struct inventory_list hosts)
 {

@@ -1,4 +1,5 @@
-/* testbed/import/inventory_json.c - what powershell/Export-OrreryInventory.ps1 writes.
+/* testbed/import/inventory_json.c - reads the JSON that powershell/Export-OrreryInventory.ps1
+ * writes.
  *
  * docs/formats/inventory.md has the format. A missing key and null both mean "not known". */
 #include "testbed/import/inventory.h"
@@ -12,21 +13,22 @@
 #include "testbed/import/row.h"
 
 #define FORMAT      "orrery-inventory"
-#define VERSION     2 /* 1 lacks `settings`, `rules`, `scsi` and `assigned_bytes` */
+#define VERSION     2 /* Version 1 lacks `settings`, `rules`, `scsi` and `assigned_bytes`. */
 #define VALUES_MAX  1000000u
 #define NUMBER_MAX  (INT64_C(1) << 52)
 #define PLACE_BYTES 64u
-#define NAMES_MAX   64u /* in a list of names */
+#define NAMES_MAX   64u /* The maximum length of a list of names. */
 
 /* An object of the document. */
 struct entry {
     struct inventory *inventory;
     const char *file;
-    char place[PLACE_BYTES]; /* "vms[3]." */
+    char place[PLACE_BYTES]; /* The object's path for messages, such as "vms[3].". */
     const json_t *object;
 };
 
-/* Windows PowerShell writes the result of an empty pipeline as {}. */
+/* Returns a key's value, or NULL if it is missing, null or {}. Windows PowerShell writes the
+ * result of an empty pipeline as {}. */
 static const json_t *value_of(const struct entry *entry, const char *key)
 {
     const json_t *value = json_object_get(entry->object, key);
@@ -39,7 +41,7 @@ static void complain(const struct entry *entry, const char *key, const char *com
     inventory_fail(entry->inventory, "%s: %s%s %s", entry->file, entry->place, key, complaint);
 }
 
-/* NULL if it is missing or empty. */
+/* Returns a copy of a key's string, or NULL if the string is missing or empty. */
 static const char *text_of(const struct entry *entry, const char *key)
 {
     const json_t *value = value_of(entry, key);
@@ -71,7 +73,8 @@ static bool flag_of(const struct entry *entry, const char *key, bool otherwise)
     return value != NULL ? json_is_true(value) : otherwise;
 }
 
-/* Its position among `words`, from 1; 0 if it is missing. */
+/* Returns the position of a key's value in `words`, counted from 1. Returns 0 if the value is
+ * missing or, after recording an error, invalid. */
 static uint32_t choice_of(const struct entry *entry, const char *key, const char *const *words)
 {
     const char *text = text_of(entry, key), *complaint = "has to be one of:";
@@ -95,8 +98,9 @@ static const char *word_of(const struct entry *entry, const char *key, const cha
     return choice > 0 ? words[choice - 1] : NULL;
 }
 
-/* NULL at the end. PowerShell writes a list of one item as that item, and Windows PowerShell may
- * wrap a list as {"value": [...], "Count": N}. */
+/* Returns the item at `index` of the list under `key`, or NULL past the end. PowerShell writes a
+ * list of one item as that item, and Windows PowerShell may wrap a list as {"value": [...],
+ * "Count": N}. */
 static const json_t *item_of(const struct entry *entry, const char *key, size_t index)
 {
     const json_t *list = value_of(entry, key);
@@ -154,7 +158,7 @@ static void *part_of(const struct entry *entry, const char *key, enum inventory_
     return name != NULL ? inventory_find_or_add(entry->inventory, kind, name) : NULL;
 }
 
-/* A property as the cell of a table. */
+/* Returns a property's value as text, as a table's cell would hold it. */
 static const char *cell_of(struct inventory *inventory, const json_t *value)
 {
     if (json_is_string(value) || json_is_null(value)) {
@@ -167,6 +171,8 @@ static const char *cell_of(struct inventory *inventory, const json_t *value)
     return cell;
 }
 
+/* Applies the column rules of `kind` to an object's properties, treating the object as a table
+ * with one row. */
 static void read_object(const struct entry *entry, const struct table_kind *kind, json_t *object,
                         struct inventory_part *part)
 {
@@ -191,7 +197,8 @@ static void read_object(const struct entry *entry, const struct table_kind *kind
     free(header);
 }
 
-/* `settings` has an object for each cmdlet, with properties as Windows calls them. */
+/* Reads `settings`, which has an object for each cmdlet, with the property names that Windows
+ * uses. */
 static void read_settings(const struct entry *entry, struct inventory_part *part)
 {
     const char *cmdlet;
@@ -214,7 +221,8 @@ static void read_settings(const struct entry *entry, struct inventory_part *part
     }
 }
 
-/* `known` has the keys that its reader has asked for, besides `name` and `settings`. */
+/* Reads the entry's `settings`, and adds a note for each unknown key. `known` lists the keys
+ * that the caller has read, besides `name` and `settings`, each between spaces. */
 static void read_rest(const struct entry *entry, struct inventory_part *part, const char *known)
 {
     const char *key;
@@ -387,7 +395,8 @@ static void read_document(const struct entry *entry)
     }
 }
 
-/* Counts before jansson builds its tree, which takes some 200 bytes for a value. */
+/* Checks the number of values and list items in the text, and records an error if there are too
+ * many. This runs before jansson builds its tree, which takes some 200 bytes for a value. */
 static bool is_within_limits(struct inventory *inventory, const char *file, const char *text)
 {
     uint32_t depth = 0, value_count = 0, item_count = 0;

@@ -1,8 +1,9 @@
-/* testbed/import/inventory_match.c - hosts that vInfo and vHost call differently.
+/* testbed/import/inventory_match.c - matches up hosts that vInfo and vHost name differently.
  *
- * One table may have domains and the other not, or only one may have been made anonymous. Taken as
- * they are, such tables would double the hosts, and the empty half would hide any lack of memory.
- * The host that has the VMs stays, and takes what vHost says of its other self. */
+ * One table may have domains and the other not, or only one may have been made anonymous. Taken
+ * as they are, such tables would double the hosts, and the empty half would hide any lack of
+ * memory. So the host that has the VMs is kept, and takes over the data of its counterpart in
+ * vHost. */
 #include "testbed/import/inventory.h"
 
 #include <inttypes.h>
@@ -11,7 +12,8 @@
 
 struct matching {
     struct inventory *inventory;
-    struct inventory_list unlisted, idle; /* hosts of VMs that vHost lacks; its hosts without VMs */
+    /* The hosts that have VMs but are not in vHost, and the hosts in vHost that have no VMs. */
+    struct inventory_list unlisted, idle;
     uint32_t agreed_count, guessed_count;
 };
 
@@ -29,7 +31,8 @@ static bool has_same_short_name(const struct matching *matching,
            (a[length] == '\0' || b[length] == '\0' || unlisted->cluster == idle->cluster);
 }
 
-/* A host that vHost lacks beside one that is really empty is no disagreement about names. */
+/* Matches two hosts of the same cluster, unless the idle host seems to be really empty. In that
+ * case the other host is just missing from vHost, and the names do not disagree. */
 static bool is_in_same_cluster(const struct matching *matching,
                                const struct inventory_host *unlisted,
                                const struct inventory_host *idle)
@@ -67,6 +70,7 @@ static void count_as_agreed(struct matching *matching, struct inventory_host *ho
     }
 }
 
+/* Merges each unlisted host with the first remaining idle host that `is_like` accepts. */
 static void pair(struct matching *matching, likeness *is_like)
 {
     INVENTORY_EACH(host, host, matching->unlisted) {

@@ -1,7 +1,9 @@
-/* testbed/import/inventory_names.c - names that a scenario accepts, for those that people gave.
+/* testbed/import/inventory_names.c - turns the real names of parts into names that a scenario
+ * accepts.
  *
- * A part whose real name is no such name, or is taken, keeps it as its label. So does a host with
- * a domain. A label that is taken gets a number, since no two parts may be shown alike. */
+ * A part whose real name is invalid or already taken keeps that name as its label. So does a
+ * host with a domain. A label that is taken gets a number, because no two parts may be displayed
+ * alike. */
 #include "testbed/import/inventory.h"
 
 #include <ctype.h>
@@ -10,8 +12,9 @@
 
 #include "words/utf8.h"
 
-#define STEM_BYTES  32u  /* a drain joins its own name to that of a VM */
-#define LABEL_BYTES 240u /* and a number: 255 at most */
+/* Keys are kept short, because a drain joins its own name to a VM's name. */
+#define STEM_BYTES  32u
+#define LABEL_BYTES 240u /* This leaves room for a number within the limit of 255 bytes. */
 
 /* Words that YAML or the language read as something else. */
 static const char *const reserved[] = {
@@ -25,7 +28,8 @@ struct names {
     json_t *taken; /* keys and labels in lower case, each with the last number that it was given */
 };
 
-/* 1 for the first who asks for a text, 2 for the second, and so on. */
+/* Counts a request for a name within a scope, ignoring case. Returns 1 for the first request, 2
+ * for the second, and so on. */
 static uint32_t ask_for(struct names *names, const char *scope, const char *text)
 {
     char *folded = arena_print(&names->inventory->arena, "%s%s", scope, text);
@@ -37,6 +41,7 @@ static uint32_t ask_for(struct names *names, const char *scope, const char *text
     return (uint32_t)count;
 }
 
+/* Reserves and returns `text`, with a number appended if it is already taken in the scope. */
 static const char *unique(struct names *names, const char *scope, const char *text, bool is_label)
 {
     const char *tried = text;
@@ -47,7 +52,8 @@ static const char *unique(struct names *names, const char *scope, const char *te
     return tried;
 }
 
-/* The letter of U+00C0 to U+00FF without its accent, or '-'. */
+/* Maps a character to one that a key may contain. A letter from U+00C0 to U+00FF loses its
+ * accent, and any other invalid character becomes '-'. */
 static char plain_letter(uint32_t code)
 {
     static const char latin[] = "AAAAAAACEEEEIIIIDNOOOOO-OUUUUYTsaaaaaaaceeeeiiiidnooooo-ouuuuyty";
@@ -57,6 +63,8 @@ static char plain_letter(uint32_t code)
     return code < 0x80 && (isalnum((int)code) || code == '_') ? (char)code : '-';
 }
 
+/* Makes a valid key of the first `length` bytes of a name. `kind` is prefixed if the key would
+ * not begin with a letter. */
 static const char *stem_of(struct names *names, const char *name, size_t length, const char *kind)
 {
     char stem[STEM_BYTES + 1];
@@ -76,7 +84,8 @@ static const char *stem_of(struct names *names, const char *name, size_t length,
                        needs_kind && used > 0 ? "-" : "", stem);
 }
 
-/* On one line, as the language shows it. */
+/* Returns a name as a one-line label, in which each run of blanks and control characters is a
+ * single space. */
 static const char *label_of(struct names *names, const char *name)
 {
     char label[LABEL_BYTES + UTF8_BYTES];
@@ -101,7 +110,7 @@ static void name_part(struct names *names, struct inventory_part *part, const ch
     const char *label = label_of(names, title);
     if (label[0] != '\0' && strcmp(label, part->key) != 0) {
         part->label = unique(names, "label ", label, true);
-        /* It must not look like the name of another part, either. */
+        /* The label must not equal another part's key either. */
         if (ask_for(names, "", part->label) > 1 && ask_for(names, "reserved ", part->label) == 1) {
             part->label = unique(names, "label ", label, true);
             ask_for(names, "", part->label);
@@ -134,7 +143,8 @@ void inventory_name_parts(struct inventory *inventory)
         cluster->filer_key = cluster->shares.count > 0 ? unique(&names, "", "filer", false) : NULL;
         cluster->share_key = unique(&names, "", "witness", false);
         cluster->drain_key = unique(&names, "", "empty", false);
-        /* A volume's LUN has its name, beside these parts of the array. */
+        /* A LUN is named after its volume, and so must not collide with these other parts of the
+         * array. */
         static const char *const others[] = {"quorum", "disk1", "controller1", "controller2"};
         for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
             ask_for(&names, scope, others[i]);

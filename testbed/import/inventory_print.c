@@ -23,7 +23,8 @@ static void print_size(FILE *out, const char *before, int64_t bytes)
     print_quantity(out, before, QUANTITY_SIZE, bytes);
 }
 
-/* Text from a file stays on its line. In quotes, ' and $ are doubled. */
+/* Prints text from an input file, replacing control characters so that it stays on one line.
+ * With `quoted`, adds single quotes and doubles ' and $. */
 static void print_text(FILE *out, const char *text, bool quoted)
 {
     char bytes[UTF8_BYTES];
@@ -68,8 +69,9 @@ static void print_keys(FILE *out, const char *before, struct inventory_list part
     fputs(parts.count > 0 ? "]\n" : "", out);
 }
 
-/* Each setting of a group ("failover."; "" for those in none) as "key: value", the first after
- * `first` and the others after `between`. Returns whether there was one. */
+/* Prints each setting of a group as "key: value", with `first` before the first setting and
+ * `between` before the others. A group is a prefix such as "failover.", or "" for top-level
+ * settings. Returns whether anything was printed. */
 static bool print_settings(FILE *out, const struct inventory_part *part, const char *group,
                            const char *first, const char *between)
 {
@@ -101,7 +103,8 @@ static void print_setting_map(FILE *out, const struct inventory_part *part, cons
     fputs(print_settings(out, part, group, first, ", ") ? "}\n" : "", out);
 }
 
-/* The ways to the storage of `cluster`, which may be NULL, and with `others` all further networks that it has. */
+/* Prints the list of the storage networks of `cluster`, which may be NULL. With `others`, the
+ * list also has all other networks that the machine is attached to. */
 static void print_networks_with(FILE *out, const struct inventory *inventory, const char *before,
                                 const struct inventory_cluster *cluster, bool others)
 {
@@ -147,7 +150,8 @@ static struct inventory_list volumes_on_luns(const struct inventory_cluster *clu
     return cluster->copies > 0 ? (struct inventory_list){0} : cluster->volumes;
 }
 
-/* Of an array or a file server that is to hold these. */
+/* Prints the controllers and disks of an array or a file server that is large enough for
+ * `volumes`. */
 static void print_hardware(FILE *out, struct inventory_list volumes)
 {
     int64_t total_bytes = 2 * INVENTORY_GIB;
@@ -155,7 +159,7 @@ static void print_hardware(FILE *out, struct inventory_list volumes)
         total_bytes += volume->size_bytes;
     }
     fputs("    controllers: 2\n    disks:\n", out);
-    /* A LUN lies on one disk, the one with the most free space. */
+    /* A LUN is stored on a single disk, the disk with the most free space. */
     uint32_t pools = total_bytes <= POOL_BYTES_MAX ? 1 : volumes.count;
     for (uint32_t i = 0; i < pools; i++) {
         print_size(out, "      - {size: ",
@@ -172,7 +176,8 @@ static void print_file_server(FILE *out, const struct inventory *inventory,
             "  %s:\n    # guess: all but the names and protocols of its shares, and the sizes of "
             "datastores\n",
             cluster->filer_key);
-    const bool has_fabric = cluster->bus != INVENTORY_ISCSI; /* which carries no share */
+    /* A fabric cannot carry the traffic of a share. */
+    const bool has_fabric = cluster->bus != INVENTORY_ISCSI;
     print_networks_with(out, inventory, "    portals", has_fabric ? NULL : cluster, has_fabric);
     print_hardware(out, cluster->shares);
     fputs("    shares:\n", out);
@@ -254,7 +259,8 @@ static void print_pool(FILE *out, const struct inventory_cluster *cluster)
 {
     fputs("    pool:\n      disks:\n", out);
     INVENTORY_EACH(host, host, cluster->hosts) {
-        const int first = host->stored_bytes > 0 ? 2 : 1; /* the first is for its own VMs */
+        /* If the host stores VMs locally, they are on its first disk. */
+        const int first = host->stored_bytes > 0 ? 2 : 1;
         for (int i = first; i < first + INVENTORY_POOL_DRIVES; i++) {
             fprintf(out, "        - %s/disk%d\n", host->part.key, i);
         }
@@ -446,7 +452,8 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
     }
 }
 
-/* In MB/s: a tenth of the slowest network, so that no guess keeps a migration from ending. */
+/* Returns the limit for a guessed dirty rate, in MB/s. It is a tenth of the slowest network's
+ * rate, so that no guess keeps a migration from ending. */
 static int64_t largest_dirty_rate(const struct inventory *inventory)
 {
     int64_t slowest_bps = INT64_MAX;

@@ -1,4 +1,4 @@
-/* testbed/import/inventory_storage.c - the disks of VMs, and the volumes on which they lie. */
+/* testbed/import/inventory_storage.c - the disks of VMs, and the volumes that store them. */
 #include "testbed/import/inventory.h"
 
 #include <ctype.h>
@@ -10,9 +10,10 @@
 #define GUESSED_DISK    (100 * INVENTORY_GIB)
 #define DISK_BYTES_MAX  (62 * INVENTORY_TIB)
 #define STORE_BYTES_MAX (63 * INVENTORY_TIB)
-#define POOL_BYTES_MAX  (500 * INVENTORY_TIB) /* of all mirrors, in slabs of the usual size */
-#define FILL_BYTES_MAX  (56 * INVENTORY_TIB)  /* of a volume */
-#define RAW_VOLUME      "raw-luns"
+/* The maximum total size of a pool's mirrors, with slabs of the usual size. */
+#define POOL_BYTES_MAX (500 * INVENTORY_TIB)
+#define FILL_BYTES_MAX (56 * INVENTORY_TIB) /* The most data that is placed on one volume. */
+#define RAW_VOLUME     "raw-luns"
 
 /* ---- disks ---- */
 
@@ -64,7 +65,8 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
     }
 }
 
-/* Names the file by all that decides whether another VM means the same one; NULL if it is none. */
+/* Returns a key that is equal for all VMs that use the same disk file, or NULL if the disk is
+ * not a listed VMDK or VHD file. */
 static const char *identity_of(struct inventory *inventory, const struct inventory_vm *vm,
                                const struct inventory_disk *disk)
 {
@@ -82,7 +84,8 @@ static const char *identity_of(struct inventory *inventory, const struct invento
     return identity;
 }
 
-/* A file that several VMs have stays with the first. `owners` has the positions of such VMs. */
+/* Removes from a VM the disks that an earlier VM also has. `owners` maps each disk file's
+ * identity to the position of its first VM. */
 static void drop_shared_disks(struct inventory *inventory, uint32_t position, json_t *owners)
 {
     struct inventory_vm *vm = inventory->parts[INVENTORY_VMS].items[position];
@@ -114,7 +117,8 @@ static void drop_shared_disks(struct inventory *inventory, uint32_t position, js
 
 /* ---- volumes ---- */
 
-/* The volume of "C:\ClusterStorage\Volume1\..." or "[datastore1] ...", or NULL. */
+/* Returns the volume's name in a path such as "C:\ClusterStorage\Volume1\..." or "[datastore1]
+ * ...", or NULL for another path. */
 static const char *volume_in(struct inventory *inventory, const char *path)
 {
     static const char root[] = ":\\ClusterStorage\\";
@@ -128,7 +132,7 @@ static const char *volume_in(struct inventory *inventory, const char *path)
     return NULL;
 }
 
-/* The server and share of a path on SMB, or NULL. */
+/* Returns the server and share at the start of a UNC path, or NULL for another path. */
 static const char *share_in(struct inventory *inventory, const char *path)
 {
     if (path == NULL || strncmp(path, "\\\\", 2) != 0) {
@@ -139,7 +143,8 @@ static const char *share_in(struct inventory *inventory, const char *path)
     return arena_copy(&inventory->arena, path, length);
 }
 
-/* Of several with that name, the one of the cluster's vCenter. */
+/* Returns the datastore of this name, or NULL. Among several, the datastore in the cluster's
+ * vCenter is preferred. */
 static struct inventory_volume *datastore_of(struct inventory *inventory,
                                              const struct inventory_cluster *cluster,
                                              const char *name)
@@ -154,6 +159,8 @@ static struct inventory_volume *datastore_of(struct inventory *inventory,
     return found;
 }
 
+/* Returns the cluster's volume of this name that has room for `stored_bytes` more, and creates a
+ * volume if there is none. */
 static struct inventory_volume *volume_of(struct inventory *inventory,
                                           struct inventory_cluster *cluster, const char *name,
                                           int64_t stored_bytes)
@@ -193,7 +200,8 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
     return volume;
 }
 
-/* The name of the volume that a disk gets; a note says so if its path means something else. */
+/* Returns the name of the volume on which to place a disk. Adds a note if that differs from what
+ * the disk's path says. */
 static const char *place_of(struct inventory *inventory, struct inventory_vm *vm,
                             const struct inventory_disk *disk)
 {
@@ -223,12 +231,13 @@ static const char *place_of(struct inventory *inventory, struct inventory_vm *vm
 static void place_disks(struct inventory *inventory, struct inventory_vm *vm)
 {
     INVENTORY_EACH(disk, disk, vm->disks) {
-        /* A dynamic disk needs room for its tables, its log, and a block that is begun. */
+        /* A dynamic disk needs room for its tables, its log, and a partly filled block. */
         int64_t stored_bytes = (disk->fixed ? disk->size_bytes : disk->used_bytes) +
                                disk->size_bytes / 1024 + 64 * INVENTORY_MIB;
         const char *name = place_of(inventory, vm, disk);
         if (vm->replica_host != NULL) {
-            vm->replica_host->stored_bytes += 3 * disk->size_bytes; /* with the journal */
+            /* This includes the replica's journal. */
+            vm->replica_host->stored_bytes += 3 * disk->size_bytes;
             stored_bytes += 64 * INVENTORY_MIB;
         }
         if (!vm->clustered) {

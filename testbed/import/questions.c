@@ -7,8 +7,10 @@
 
 #include "sim/assert.h"
 
-#define HOSTS_MAX   16u /* drains, multiplied by VMs, have a limit */
-#define ISOLATION_S 240 /* of Windows, from 2016 */
+/* The most hosts in one question, because the number of drains times the number of VMs is
+ * limited. */
+#define HOSTS_MAX   16u
+#define ISOLATION_S 240 /* The default isolation period of Windows Server 2016 and later. */
 #define RECOVERY_S  210
 
 struct subject {

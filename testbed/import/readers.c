@@ -12,7 +12,7 @@ static bool is_blank(const struct row *row, enum field field)
     return row_text(row, field)[0] == '\0';
 }
 
-/* Whether the row and a part both have a value, and not the same. */
+/* Returns whether the row's field and `known` both have a value, and the values differ. */
 static bool differs(const struct row *row, enum field field, const char *known)
 {
     return known != NULL && !is_blank(row, field) && strcasecmp(row_text(row, field), known) != 0;
@@ -23,7 +23,8 @@ static bool agrees(const struct row *row, enum field field, const char *known)
     return known != NULL && strcasecmp(row_text(row, field), known) == 0;
 }
 
-/* What people put below a table: a line of sums, or a remark. */
+/* Returns whether the row is a line of sums or a remark that somebody added below the table, and
+ * adds a note if so. */
 static bool is_footer(struct inventory *inventory, const struct row *row)
 {
     static const char *const sums[] = {"", "total", "totals", "grand total", "sum", "summe"};
@@ -59,7 +60,8 @@ bool omits_templates(struct inventory *inventory, const struct row *row)
 
 /* ---- clusters and hosts ---- */
 
-/* Clusters in different datacenters or vCenters may have the same name. */
+/* Finds or adds the cluster that a row names, or returns NULL if it names none. Clusters in
+ * different datacenters or vCenters may have the same name. */
 static struct inventory_cluster *cluster_of(struct inventory *inventory, const struct row *row)
 {
     const char *name = row_text(row, FIELD_CLUSTER);
@@ -115,7 +117,8 @@ struct inventory_part *read_vhost(struct inventory *inventory, struct row *row)
     return &host->part;
 }
 
-/* The table has no datacenters, so its rows of one name go to those clusters in turn. */
+/* vCluster has no column for the datacenter, so rows with the same name are assigned to the
+ * clusters of that name in order. */
 struct inventory_part *read_vcluster(struct inventory *inventory, struct row *row)
 {
     struct inventory_cluster *found = NULL;
@@ -189,7 +192,8 @@ static bool is_off(const struct row *row)
            strcmp(state.plain, "suspended") == 0 || strstr(state.plain, "saved") != NULL;
 }
 
-/* NULL if the row is no VM, a bad one, or one that is there already. */
+/* Adds the VM that a row describes. Returns NULL if the row is a footer, is invalid, or repeats
+ * an earlier row. */
 static struct inventory_vm *add_vm(struct inventory *inventory, struct row *row)
 {
     enum field memory = row_has(row, FIELD_MEMORY) ? FIELD_MEMORY : FIELD_ASSIGNED;
@@ -262,7 +266,8 @@ struct inventory_part *read_get_vm(struct inventory *inventory, struct row *row)
     return &vm->part;
 }
 
-/* The first item of a list with commas or semicolons, which then loses it. */
+/* Returns the first item of a list separated by commas or semicolons, and advances `*list` past
+ * it. */
 static const char *take_item(struct inventory *inventory, const char **list)
 {
     size_t length = strcspn(*list, ",;");
@@ -272,7 +277,8 @@ static const char *take_item(struct inventory *inventory, const char **list)
     return item;
 }
 
-/* The two cells are lists that go together. A kind that is the same for all may stand once. */
+/* Adds a VM's placement rules from two cells that hold parallel lists of kinds and names. A kind
+ * that applies to all rules may be given only once. */
 static void read_rules(struct inventory *inventory, const struct row *row, struct inventory_vm *vm)
 {
     const char *kinds = row_text(row, FIELD_RULE_KINDS), *names = row_text(row, FIELD_RULE_NAMES);
@@ -309,7 +315,8 @@ struct inventory_part *read_vinfo(struct inventory *inventory, struct row *row)
 
 /* ---- tables that name a VM of vInfo ---- */
 
-/* How well the row fits this VM of its name; 0 if it is about another. */
+/* Scores how well the row matches a VM of the same name. Returns 0 if the row is about a
+ * different VM. */
 static uint32_t fit(const struct row *row, const struct inventory_vm *vm)
 {
     const char *host = vm->host != NULL ? vm->host->part.name : NULL;
@@ -322,6 +329,8 @@ static uint32_t fit(const struct row *row, const struct inventory_vm *vm)
            2u * agrees(row, FIELD_OBJECT, vm->object) + agrees(row, FIELD_HOST, host);
 }
 
+/* Returns the VM that matches the row best. Returns NULL if none matches or the best match is
+ * ambiguous. */
 static struct inventory_vm *vm_of(struct inventory *inventory, struct row *row)
 {
     struct inventory_vm *best = NULL;

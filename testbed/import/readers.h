@@ -1,6 +1,7 @@
 /* testbed/import/readers.h - what a row of each table adds to the inventory.
  *
- * These are the `omits` and `read` functions of columns.h. Each refuses a row before it changes anything. */
+ * These are the `omits` and `read` functions of columns.h. A function that refuses a row does so
+ * before it changes anything. */
 #ifndef ORRERY_TESTBED_READERS_H
 #define ORRERY_TESTBED_READERS_H
 
@@ -18,7 +19,7 @@ struct inventory_part *read_vnic(struct inventory *inventory, struct row *row);
 struct inventory_part *read_vdisk(struct inventory *inventory, struct row *row);
 struct inventory_part *read_vpartition(struct inventory *inventory, struct row *row);
 struct inventory_part *read_vcpu(struct inventory *inventory, struct row *row);
-/* Only finds the VM that the row is about. */
+/* Returns the VM that the row is about, or NULL, and reads no other value. */
 struct inventory_part *read_of_vm(struct inventory *inventory, struct row *row);
 
 #endif

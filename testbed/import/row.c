@@ -10,7 +10,7 @@
 #include "words/diagnostics.h"
 #include "words/numeral.h"
 
-#define CELL_BYTES      512u /* longer ones are cut */
+#define CELL_BYTES      512u /* Longer cells are truncated. */
 #define COMPLAINT_BYTES 768u
 #define NAMES_IN_A_NOTE 6u
 
@@ -19,7 +19,7 @@ struct column {
     const char *title;
     char cell[CELL_BYTES];
     uint32_t filled_count;
-    /* Of the rows that are about no single part. */
+    /* The number of marked values, and the first of them, in rows that are about no single part. */
     uint32_t marked_count;
     const char *first_marked;
 };
@@ -33,7 +33,7 @@ struct row {
     struct column *fields[FIELDS];
     int64_t values[FIELDS];
     bool rounded[FIELDS];
-    bool has_strays; /* cells to the right of the header */
+    bool has_strays; /* Some row had values beyond the header's last column. */
     uint32_t width;
     struct column columns[];
 };
@@ -131,7 +131,8 @@ static bool means(const char *cell, const char *word)
                                         : strcasecmp(cell, word) == 0;
 }
 
-/* Rounded to the nearest. In a column of whole numbers, "4,096" and "4.096" are 4096. */
+/* Multiplies a number by `unit`, rounding to the nearest integer. Returns a complaint, or NULL.
+ * In a column of whole numbers, "4,096" and "4.096" are 4096. */
 static const char *multiply(const struct numeral *number, int64_t unit, int64_t *out)
 {
     numeral_wide value = number->mantissa, divisor = 1;
@@ -149,7 +150,8 @@ static const char *multiply(const struct numeral *number, int64_t unit, int64_t 
     return NULL;
 }
 
-/* These return a complaint, or NULL. */
+/* Converts a size to bytes, using the unit of the cell, of the title or of the table. Returns a
+ * complaint, or NULL. */
 static const char *scan_size(struct row *row, enum field field, const struct numeral *number)
 {
     const struct column *column = row->fields[field];
@@ -173,6 +175,7 @@ static const char *scan_size(struct row *row, enum field field, const struct num
     return complaint;
 }
 
+/* Parses a field's cell into `row->values`. Returns a complaint, or NULL. */
 static const char *scan(struct row *row, enum field field)
 {
     struct numeral number;
@@ -238,7 +241,8 @@ void *row_refuse(struct row *row, enum field field, const char *complaint)
 
 /* ---- settings and marks ---- */
 
-/* In a list such as "0;none" or "0=off;1=on": the end of the first pattern that the cell fits. */
+/* Finds the first pattern that matches the cell in a list such as "0;none" or "0=off;1=on".
+ * Returns the end of that pattern, or NULL. */
 static const char *find_value(const char *list, const char *cell)
 {
     char pattern[COLUMN_TITLE_BYTES];
@@ -254,7 +258,8 @@ static const char *find_value(const char *list, const char *cell)
     return NULL;
 }
 
-/* NULL if the language has no word for the cell. */
+/* Translates a cell into the value of the rule's setting. Returns NULL if the scenario language
+ * cannot express it. */
 static const char *setting_of(struct arena *arena, const struct column_rule *rule, const char *cell)
 {
     if (rule->most == 0) {
@@ -313,7 +318,8 @@ static void apply_rules(struct row *row, struct inventory_part *part)
 
 /* ---- whole rows ---- */
 
-/* Tables that were joined repeat their header. */
+/* Returns whether the row is neither empty nor a repeated header, which concatenated tables
+ * contain. */
 static bool has_values(const struct row *row)
 {
     for (uint32_t i = 0; i < row->width; i++) {
@@ -326,7 +332,7 @@ static bool has_values(const struct row *row)
     return false;
 }
 
-/* R3. The first cell of a remark, or NULL. */
+/* Returns the row's first filled cell if the row is a remark (R3), and otherwise NULL. */
 static const char *remark_of(const struct row *row)
 {
     const char *first = NULL;
@@ -391,7 +397,7 @@ void row_drop(struct row *row, uint32_t line, const char *complaint)
     }
 }
 
-/* C2. */
+/* Adds notes that name the columns that have values but no rule (C2). */
 static void note_unknown_columns(struct row *row)
 {
     struct inventory *inventory = row->inventory;

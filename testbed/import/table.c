@@ -10,7 +10,7 @@
 
 #define DELIMITERS       ",;\t|"
 #define HEADER_LINES_MAX 64u
-#define HEADER_BYTES_MAX (1u << 20) /* with all that stands above it */
+#define HEADER_BYTES_MAX (1u << 20) /* The limit for the header together with all lines above it. */
 
 struct reading {
     struct inventory *inventory;
@@ -21,13 +21,15 @@ struct reading {
     uint32_t line;
 
     struct row *row;
-    uint32_t count, filled; /* its cells, and those up to the last that is not empty */
+    /* The number of cells in the current row, and their number without trailing empty cells. */
+    uint32_t count, filled;
     bool is_comment, has_ended;
 };
 
 /* ---- the kind of a table ---- */
 
-/* The kind in "vInfo", "tabvInfo" or "RVTools_tabvInfo.csv", or NULL. */
+/* Returns the kind of table for a name such as "vInfo", "tabvInfo" or "RVTools_tabvInfo.csv", or
+ * NULL. */
 static const struct table_kind *kind_named(const char *name)
 {
     const char *tab = strcasestr(name, "RVTools_tab");
@@ -67,7 +69,7 @@ static const struct table_kind *kind_of_header(const struct reading *reading)
         if (has_columns(reading, kind, kind->telling)) {
             return kind;
         }
-        /* Any other list with names and memory is read as that of Get-VM. */
+        /* Any other table with names and memory is read as the output of Get-VM. */
         if (kind->lists_vms && has_columns(reading, get_vm, "")) {
             return get_vm;
         }
@@ -75,7 +77,8 @@ static const struct table_kind *kind_of_header(const struct reading *reading)
     return NULL;
 }
 
-/* libcsv lets its buffer grow by a fixed step, which is slow for a long cell unless it is large. */
+/* Initializes a CSV parser whose buffer grows by the size of the whole text. libcsv grows its
+ * buffer by a fixed step, and a small step is slow for a long cell. */
 static void parser_init(struct csv_parser *parser, char delimiter, size_t text_bytes)
 {
     int failed = csv_init(parser, 0);
@@ -105,7 +108,8 @@ static size_t line_length(const char *line)
     return length + (line[length] == '\n');
 }
 
-/* Looks for a header of this kind, or of any with NULL. Returns what follows it, or NULL. */
+/* Searches for a header of this kind, or of any kind if `kind` is NULL. Returns the text after
+ * the header, or NULL. */
 static const char *find_header(struct reading *reading, const struct table_kind *kind)
 {
     const char *text = reading->table->text, *line = text;
@@ -133,7 +137,8 @@ static const char *find_header(struct reading *reading, const struct table_kind 
     return NULL;
 }
 
-/* Beside the vInfo of a workbook, a sheet of another name is somebody's copy or summary. */
+/* Returns whether the table's workbook has a sheet vInfo. In such a workbook, a sheet with an
+ * unknown name is somebody's copy or summary. */
 static bool is_beside_vinfo(const struct inventory_table *table, struct inventory_list tables)
 {
     INVENTORY_EACH(table, other, tables) {
@@ -145,7 +150,7 @@ static bool is_beside_vinfo(const struct inventory_table *table, struct inventor
     return false;
 }
 
-/* NULL if it is not to be read. */
+/* Determines the current table's kind. Returns NULL if the table is skipped or is in error. */
 static const struct table_kind *kind_of(struct reading *reading, struct inventory_list tables)
 {
     const struct inventory_table *table = reading->table;
@@ -221,7 +226,7 @@ static void read_rows(struct reading *reading, const struct table_kind *kind)
     for (uint32_t number = reading->line + 1; *line != '\0' && !inventory_failed(inventory);
          number++) {
         size_t length = line_length(line);
-        if (reading->has_ended) { /* otherwise a quoted value goes on */
+        if (reading->has_ended) { /* Otherwise this line continues a quoted value. */
             reading->line = number;
             reading->has_ended = line[strspn(line, " \t")] == '\n';
         }

@@ -8,10 +8,11 @@
 
 #include "testbed/import/inventory.h"
 
-/* Whether a sheet or a file of this name is a table of RVTools that is without bearing. */
+/* Returns whether a sheet or a file of this name is a table of RVTools that is irrelevant to the
+ * import. */
 bool table_is_without_bearing(const char *name);
-/* Reads a list of `struct inventory_table`, which may be in any order. A sheet of an unknown kind
- * gets a note, and so does such a file of RVTools; any other such file is an error. */
+/* Reads a list of `struct inventory_table`, which may be in any order. A table of an unknown
+ * kind produces a note if it is a sheet or one of RVTools' files, and otherwise an error. */
 void table_read_all(struct inventory *inventory, struct inventory_list tables);
 
 #endif

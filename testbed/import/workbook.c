@@ -9,9 +9,9 @@
 #include "testbed/import/xml_archive.h"
 #include "words/utf8.h"
 
-#define ROWS_MAX     1048576u /* as in Excel */
+#define ROWS_MAX     1048576u /* The same limit as in Excel. */
 #define COLUMNS_MAX  16384u
-#define VALUE_BYTES  512u /* longer ones are cut */
+#define VALUE_BYTES  512u /* Longer values are truncated. */
 #define EXPONENT_MAX 30
 #define DECIMALS_MAX 9
 
@@ -33,14 +33,15 @@ struct workbook {
     const char *file;
     struct xml_archive *archive;
     size_t kept_bytes;
-    const char *folder; /* from which the targets of relationships start */
+    const char *folder; /* The folder against which the targets of relationships are resolved. */
     struct inventory_list relationships, sheets;
-    struct buffer strings, offsets; /* texts with a final zero, and a uint32_t for each */
+    /* The shared strings, each zero-terminated, and a uint32_t offset for each. */
+    struct buffer strings, offsets;
 
     /* The sheet, and the cell or shared string, that are being read. */
     const char *place;
     struct buffer table;
-    uint32_t row, column, written_column; /* from 1 */
+    uint32_t row, column, written_column; /* All three count from 1. */
     char type[16], value[VALUE_BYTES];
     size_t value_length;
     bool in_value, in_phonetics;
@@ -51,7 +52,8 @@ static bool is(const char *name, const char *word)
     return name[0] == word[0] && strcmp(name, word) == 0;
 }
 
-/* Appends `count` bytes, or that many times `filler` if there are none. */
+/* Appends `count` bytes to a buffer, or `count` copies of `filler` if `bytes` is NULL. Records
+ * an error if the workbook's size limit is exceeded. */
 static void append(struct workbook *book, struct buffer *buffer, const void *bytes, size_t count,
                    char filler)
 {
@@ -83,6 +85,7 @@ static const char *kept(struct workbook *book, const char *text)
 
 /* ---- which parts there are ---- */
 
+/* Resolves a relationship's target to the name of a part in the archive. */
 static const char *part_at(struct workbook *book, const char *target)
 {
     const char *folder = target[0] == '/' ? "" : book->folder;
@@ -111,7 +114,8 @@ static void on_relationship(void *context, const char *name, const char **attrib
     }
 }
 
-/* Those of a part; "" is the package itself. */
+/* Loads the relationships of a part, replacing the current list. The part "" is the package
+ * itself. */
 static void read_relationships(struct workbook *book, const char *part)
 {
     const char *slash = strrchr(part, '/'), *name = slash != NULL ? slash + 1 : part;
@@ -122,7 +126,8 @@ static void read_relationships(struct workbook *book, const char *part)
                      (struct xml_reader){.begin = on_relationship, .context = book});
 }
 
-/* The first with this ID and this type; NULL stands for any. */
+/* Returns the first relationship with this ID and this type, or NULL. A NULL argument matches
+ * anything. */
 static const struct relationship *related(const struct workbook *book, const char *id,
                                           const char *type)
 {
@@ -171,7 +176,8 @@ static void on_text(void *context, const char *text, size_t length)
     }
 }
 
-/* Ends the value, in which "_x000D_" stands for a character. Control characters become blanks. */
+/* Returns the collected value, and starts a new one. Escapes such as "_x000D_" are decoded, and
+ * control characters become blanks. */
 static const char *take_value(struct workbook *book)
 {
     char *out = book->value;
@@ -225,7 +231,8 @@ static const char *shared_string(struct workbook *book, const char *value)
     return book->strings.bytes + offset;
 }
 
-/* X2: "1.5E+3" gives "1500", and "4.096" gives "4.0960". What is no number stays as it is. */
+/* Rewrites a number as X2 requires: "1.5E+3" gives "1500", and "4.096" gives "4.0960". Other
+ * text is returned unchanged. */
 static const char *plain_number(const char *value, char out[2 * VALUE_BYTES])
 {
     const char *whole = value + (value[0] == '-');
@@ -264,7 +271,8 @@ static void fail_at_reference(struct workbook *book, const char *reference)
                    book->place, book->row, reference);
 }
 
-/* Without a reference, a row or a cell follows the one before it. */
+/* Starts the row that `reference` names, adding empty lines for skipped rows. Without a
+ * reference, a row or a cell follows its predecessor. */
 static void begin_row(struct workbook *book, const char *reference)
 {
     unsigned long row = *reference != '\0' ? strtoul(reference, NULL, 10) : book->row + 1;
@@ -345,7 +353,8 @@ static void read_sheet(struct workbook *book, const struct sheet *sheet,
         inventory_fail(book->inventory, "%s: the workbook is damaged: the sheet has no content",
                        book->place);
     }
-    if (relationship == NULL || !is(relationship->type, "worksheet")) { /* a chart, or macros */
+    /* Skip sheets of charts or macros. */
+    if (relationship == NULL || !is(relationship->type, "worksheet")) {
         return;
     }
     book->table = (struct buffer){0};
@@ -361,6 +370,7 @@ static void read_sheet(struct workbook *book, const struct sheet *sheet,
     inventory_append(book->inventory, tables, table);
 }
 
+/* Reads the workbook's list of sheets, its relationships and its shared strings. */
 static void read_outline(struct workbook *book)
 {
     if (xml_archive_has(book->archive, "_rels/.rels")) {

@@ -13,11 +13,12 @@
 
 #include "testbed/import/inventory.h"
 
-#define WORKBOOK_SHEETS_MAX     256u
-#define WORKBOOK_TEXT_BYTES_MAX ((size_t)64 << 20) /* the file, its strings and its cells */
+#define WORKBOOK_SHEETS_MAX 256u
+/* The limit for the file, its shared strings and its cells together. */
+#define WORKBOOK_TEXT_BYTES_MAX ((size_t)64 << 20)
 
-/* Appends a `struct inventory_table` for each sheet, in their order. A sheet whose name `skips`
- * answers with true is not read. */
+/* Appends a `struct inventory_table` for each sheet, in order. A sheet is not read if `skips`
+ * returns true for its name. */
 void workbook_read(struct inventory *inventory, const char *file, const char *bytes, size_t length,
                    bool (*skips)(const char *name), struct inventory_list *tables);
 

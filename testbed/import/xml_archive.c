@@ -18,7 +18,9 @@ struct xml_archive {
     const char *file, *bytes;
     size_t length, at;
     unzFile zip;
-    uint64_t parsed_bytes; /* a part may be read more than once */
+    /* The total parsed so far, which has its own limit because a part may be read more than
+     * once. */
+    uint64_t parsed_bytes;
     XML_Parser parser;
     struct xml_reader reader;
     char chunk[CHUNK_BYTES];
@@ -88,7 +90,8 @@ static bool fail_as_too_large(struct xml_archive *archive)
                           XML_ARCHIVE_PARTS_MAX);
 }
 
-/* minizip gives no more bytes than the archive declares. If there are more, the checksum is wrong. */
+/* Unpacks the current part, and returns whether it has the declared size and checksum. minizip
+ * returns no more bytes than declared, so a longer part fails the checksum. */
 static bool is_as_declared(struct xml_archive *archive, uint64_t declared_bytes)
 {
     uint64_t bytes = 0;
@@ -102,6 +105,8 @@ static bool is_as_declared(struct xml_archive *archive, uint64_t declared_bytes)
     return unzCloseCurrentFile(archive->zip) == UNZ_OK && count == 0 && bytes == declared_bytes;
 }
 
+/* Checks the declared sizes of all parts against the limits and, with `unpacks`, their contents
+ * against those sizes (A1). */
 static bool check_parts(struct xml_archive *archive, bool unpacks)
 {
     uint64_t bytes = 0, packed_bytes = 0;
@@ -117,7 +122,8 @@ static bool check_parts(struct xml_archive *archive, bool unpacks)
             info.uncompressed_size > XML_ARCHIVE_BYTES_MAX - bytes) {
             return fail_as_too_large(archive);
         }
-        if (info.compressed_size > archive->length - packed_bytes) { /* parts overlap */
+        /* The parts must be overlapping. */
+        if (info.compressed_size > archive->length - packed_bytes) {
             return fail_as_damaged(archive);
         }
         if ((info.flag & ENCRYPTED) != 0) {

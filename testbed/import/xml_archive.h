@@ -9,13 +9,14 @@
 
 #include "testbed/import/inventory.h"
 
-#define XML_ARCHIVE_BYTES_MAX (UINT64_C(256) << 20) /* unpacked */
+/* The limit for the unpacked size of all parts. */
+#define XML_ARCHIVE_BYTES_MAX (UINT64_C(256) << 20)
 #define XML_ARCHIVE_PARTS_MAX 4096u
 
 struct xml_archive;
 
-/* Names come without their prefix. Any function may be NULL. An error of the inventory ends the
- * reading. */
+/* The callbacks for parsing one part, any of which may be NULL. Names are passed without their
+ * namespace prefix. Parsing stops once the inventory has an error. */
 struct xml_reader {
     void (*begin)(void *context, const char *name, const char **attributes);
     void (*end)(void *context, const char *name);
@@ -23,14 +24,16 @@ struct xml_reader {
     void *context;
 };
 
-/* NULL after an error of the inventory. `bytes` are borrowed until it is closed. */
+/* Opens and checks an archive. On failure, records an error in the inventory and returns NULL.
+ * `bytes` is borrowed until xml_archive_close. */
 struct xml_archive *xml_archive_open(struct inventory *inventory, const char *file,
                                      const char *bytes, size_t length);
 bool xml_archive_has(struct xml_archive *archive, const char *part);
 void xml_archive_read(struct xml_archive *archive, const char *part, struct xml_reader reader);
 void xml_archive_close(struct xml_archive *archive);
 
-/* The value of the attribute with this name, whatever its prefix; "" if there is none. */
+/* Returns the value of the attribute with this name, whatever its prefix, or "" if there is
+ * none. */
 const char *xml_attribute(const char **attributes, const char *name);
 
 #endif

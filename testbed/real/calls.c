@@ -17,21 +17,22 @@
 
 enum knock { ASKED, RELEASED, DENIED };
 
-/* A piece of a call, so small that a pipe takes it whole. */
+/* One piece of a call, small enough to be written to a pipe atomically. */
 struct told {
-    world_node_call *call; /* NULL: more follows */
+    world_node_call *call; /* NULL if more pieces follow. */
     uint8_t data[248];
 };
 
 struct shown {
     world_witness_call *call;
-    world_question *question; /* in its place */
+    world_question *question; /* Set instead of `call` for a consultation. */
     enum world_showing how;
     uint64_t data[];
 };
 
 /* ---- the supervisor ---- */
 
+/* Sends a one-byte notification to the machine's process. */
 static void knock(const struct plan *plan, uint32_t machine, enum knock why)
 {
     const uint8_t byte = (uint8_t)why;
@@ -39,6 +40,7 @@ static void knock(const struct plan *plan, uint32_t machine, enum knock why)
     SIM_ASSERT(length == 1);
 }
 
+/* Waits up to a millisecond for the semaphore. Returns whether it was posted. */
 static bool is_answered(sem_t *answered)
 {
     struct timespec until;
@@ -66,7 +68,7 @@ bool calls_ask(struct calls *calls, uint32_t machine, world_node_call *look, voi
         if (!board->runs[machine]) {
             return false;
         }
-        news_gather(calls->reader); /* A1 */
+        news_gather(calls->reader); /* The machine may be blocked on a full pipe (A1). */
     }
     memcpy(data, board->question, bytes);
     return true;
@@ -143,7 +145,8 @@ void calls_forget(struct calls *calls, uint32_t machine)
 
 /* ---- a machine ---- */
 
-/* Answers the questions that have come. Returns ASKED unless another knock has followed. */
+/* Answers the pending questions. Returns RELEASED or DENIED if such a notification followed
+ * them, and otherwise ASKED. */
 static enum knock take_knocks(const struct process *process)
 {
     struct plan_board *board = process->plan->board;
@@ -155,7 +158,8 @@ static enum knock take_knocks(const struct process *process)
     return (enum knock)why;
 }
 
-/* False if the answer is no. */
+/* Waits for the supervisor's reply, and answers its questions meanwhile. Returns false if the
+ * reply is DENIED. */
 static bool await_release(const struct process *process)
 {
     struct pollfd knocks = {process->plan->machines[process->number].knocks[0], POLLIN, 0};
@@ -166,6 +170,8 @@ static bool await_release(const struct process *process)
     return why == RELEASED;
 }
 
+/* Sends a NEWS_SHOW message and, unless it is WORLD_IN_PASSING, waits for the reply. Returns
+ * false if the reply is DENIED. */
 static bool show(const struct process *process, const struct shown *head, const void *data,
                  size_t bytes)
 {
@@ -178,7 +184,8 @@ static bool show(const struct process *process, const struct shown *head, const 
     if (head->how == WORLD_IN_PASSING) {
         return true;
     }
-    /* At time 0 the supervisor waits for this process to serve, and would not hear it. */
+    /* At time 0 the supervisor waits for this process to start serving, and would otherwise
+     * never read the message. */
     (void)sem_post(&process->plan->board->serving[process->number]);
     return await_release(process);
 }
@@ -212,7 +219,7 @@ static void answer_questions(struct rt *rt, void *context)
     }
 }
 
-/* The pieces that have come of a call. */
+/* The pieces of a call that have arrived so far. */
 struct inbox {
     world_node_call *call;
     uint8_t *data;
@@ -246,7 +253,8 @@ static void take_orders(struct rt *rt, void *context)
     struct told told;
     struct inbox inbox = {0};
     SIM_ASSERT(watch != NULL);
-    /* The services have been spawned before, and those that listen do so in their first turn. */
+    /* Let the services run before reporting that this process serves. They were spawned earlier,
+     * and open their listeners in their first turn. */
     enum rt_error err = rt_sleep_until(rt, rt_now(rt) + SIM_MS);
     (void)sem_post(&process->plan->board->serving[process->number]);
     while (err == RT_OK) {

@@ -4,14 +4,15 @@
  *     ask    shared memory, and a byte on the pipe `knocks`
  *     show   news; a byte on `knocks` lets the machine go on, and answers a consultation
  *
- *  A1. Nobody waits for a process that waits for him: a machine answers questions while it waits for
- *      a witness, and the supervisor empties the pipe of news while it waits for an answer. */
+ *  A1. No two processes wait for each other: a machine answers questions while it waits for a
+ *      witness, and the supervisor drains the message pipe (news.h) while it waits for an
+ *      answer. */
 #ifndef ORRERY_TESTBED_REAL_CALLS_H
 #define ORRERY_TESTBED_REAL_CALLS_H
 
 #include "testbed/real/process.h"
 
-/* ---- the supervisor; start with {plan, reader} ---- */
+/* ---- the supervisor; initialize struct calls with {plan, reader} ---- */
 
 struct calls {
     const struct plan *plan;
@@ -22,28 +23,34 @@ struct calls {
     } backlogs[PLAN_MACHINES_MAX];
 };
 
+/* Runs `look` in the machine's process, waits, and copies the answer back into `data`. Returns
+ * false if the process is not running. */
 bool calls_ask(struct calls *calls, uint32_t machine, world_node_call *look, void *data,
                size_t bytes);
+/* Sends a call with a copy of the data to the machine's process, without waiting. */
 void calls_tell(struct calls *calls, uint32_t machine, world_node_call *call, const void *data,
                 size_t bytes);
-/* Sends what had to wait. */
+/* Sends the queued calls that did not fit into the pipes before. */
 void calls_go_on(struct calls *calls);
-/* Whether the call in a NEWS_SHOW reads the media. */
+/* Returns whether the call in a NEWS_SHOW message reads the disks. */
 bool calls_need_disks(const struct news *news);
-/* Makes that call. */
+/* Makes the call in a NEWS_SHOW message, and releases the machine if it waits for the call. */
 void calls_witness(const struct calls *calls, const struct news *news);
-/* The process is dead: the next one gets nothing that was meant for it. */
+/* Discards everything queued for a machine whose process has died, so that its next process
+ * receives none of it. */
 void calls_forget(struct calls *calls, uint32_t machine);
 
 /* ---- a machine ---- */
 
-/* Starts the tasks that take calls. */
+/* Starts the tasks that receive calls from the supervisor. */
 void calls_listen(struct process *process);
-/* Of world_stand_in; the context is the process. */
+/* Sends a witness call to the supervisor, and waits for it unless `how` is WORLD_IN_PASSING.
+ * This and calls_consult are callbacks of world_stand_in, whose context is the process. */
 void calls_show(void *context, enum world_showing how, world_witness_call *call, const void *data,
                 size_t bytes);
+/* Asks the supervisor a question, and waits for the answer. */
 bool calls_consult(void *context, world_question *question, const void *data, size_t bytes);
-/* Does nothing any more but answer questions. */
+/* Stops all other work in this process, and only answers the supervisor's questions from now on. */
 _Noreturn void calls_stand_still(const struct process *process);
 
 #endif

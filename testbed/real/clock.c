@@ -1,17 +1,18 @@
-/* testbed/real/clock.c - runs the guests in slices, and drops the time that they cannot have. */
+/* testbed/real/clock.c - runs the guests in slices, and drops the time that cannot be caught up. */
 #include "testbed/real/clock.h"
 
-#define SLICE_NS    SIM_MS
-#define TURN_NS     (2 * SIM_MS)   /* of real time, after which node software goes on */
-#define LAG_MAX_NS  (100 * SIM_MS) /* the most that is ever made up */
-#define REST_MAX_NS (8 * SIM_MS)   /* between two turns, while no guest does anything */
+#define SLICE_NS   SIM_MS
+#define TURN_NS    (2 * SIM_MS) /* The real time after which the kernel yields to node software. */
+#define LAG_MAX_NS (100 * SIM_MS) /* The largest lag that is caught up rather than dropped. */
+/* The longest sleep between two turns while the guests are idle. */
+#define REST_MAX_NS (8 * SIM_MS)
 
 static void never(void *context)
 {
     (void)context;
 }
 
-/* A kernel without events would not move its clock. */
+/* Schedules a dummy event, because a kernel without events would not advance its clock. */
 void clock_open(struct process *process)
 {
     struct sim *sim = process->world->sim;
@@ -30,7 +31,7 @@ void clock_tell_lease(const struct process *process, struct vm_instance *instanc
     process_tell(process, NEWS_LEASE, &lease, sizeof lease);
 }
 
-/* C2 */
+/* Skips to `now` with the host frozen (C2), and then reports the leases of its instances. */
 static void drop_time(const struct process *process, sim_time now)
 {
     struct world_machine *machine = process->machine;
@@ -49,7 +50,8 @@ static bool is_lease_due(const struct process *process, sim_time now)
     return watchdog != 0 && now - process->began >= watchdog;
 }
 
-/* False if it is still behind. */
+/* Runs the kernel towards the current real time, for about TURN_NS at most. Returns false if it
+ * is still behind. */
 static bool run_turn(struct process *process)
 {
     struct sim *sim = process->world->sim;

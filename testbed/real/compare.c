@@ -16,7 +16,7 @@ struct comparison {
     uint32_t outcomes, other_outcomes, times, other_times;
 };
 
-/* Counts that say what became of something, and not how much went by meanwhile. */
+/* The counts that describe an outcome, rather than an amount that depends on timing. */
 static const char *const outcome_counts[] = {
     "moved",           "failed",          "restarts",       "failovers", "moves",
     "removals",        "votes",           "witness.votes",  "io.failed", "ledger.missing",
@@ -28,7 +28,8 @@ static bool is_word(const struct property_row *row)
     return row->type == PROPERTY_WORD || row->type == PROPERTY_NODE;
 }
 
-/* Whoever asks for votes first wins an election. */
+/* Returns whether a race decides the property. That is true of the leader, because the first
+ * node to ask for votes wins an election. */
 static bool is_race(const struct property_row *row)
 {
     return property_is(row, "leader");
@@ -69,7 +70,7 @@ static bool are_equal(const struct property_row *row, struct expression_value a,
            (!a.known || (is_word(row) ? strcmp(a.word, b.word) == 0 : a.number == b.number));
 }
 
-/* Whether the scenario's expectations or its table ask for that property of any part. */
+/* Returns whether an expectation of the scenario mentions this property, for any part. */
 static bool is_asked(const struct scenario *scenario, const struct property_row *row)
 {
     size_t length = strlen(row->name);
@@ -84,7 +85,9 @@ static bool is_asked(const struct scenario *scenario, const struct property_row 
     return false;
 }
 
-/* Outcomes, and what the scenario asks for; of the other times those that are not 0 or a percentile. */
+/* Returns whether the property gets a row. Shown are the properties that the scenario asks for,
+ * `outcome` and `state`, other outcomes that differ, and times of at least 1 ms that are not
+ * percentiles. */
 static bool is_shown(const struct comparison *comparison, const struct property_row *row,
                      struct expression_value a, struct expression_value b)
 {
@@ -135,6 +138,7 @@ static void add_row(struct comparison *comparison, struct scenario_part part,
 
 /* ---- verdicts ---- */
 
+/* Returns whether the expression refers to a measured quantity rather than only to outcomes. */
 static bool reads_figures(const struct expression *expression)
 {
     for (uint32_t i = 0; expression != NULL && i < expression->reference_count; i++) {
@@ -146,7 +150,7 @@ static bool reads_figures(const struct expression *expression)
     return false;
 }
 
-/* Whether it may go either way by the speed of the host, or by a race. */
+/* Returns whether the expectation's result may depend on the speed of the host or on a race. */
 static bool rests_on_figures(const struct scenario_expect *expect)
 {
     bool rests = expect->kind == SCENARIO_EXPECT_WITHIN || reads_figures(expect->holds) ||
@@ -175,7 +179,8 @@ static const char *word_of(enum truth held)
     return held == TRUTH_TRUE ? "pass" : held == TRUTH_FALSE ? "fail" : "unknown";
 }
 
-/* These two return whether an outcome of the cluster differs. Only what differs gets a row. */
+/* Adds a row for each expectation whose result differs between the runs. Returns whether any of
+ * them is independent of timing. */
 static bool add_expectations(struct comparison *comparison)
 {
     const struct scenario *scenario = comparison->real->scenario;
@@ -197,6 +202,7 @@ static bool add_expectations(struct comparison *comparison)
     return differs;
 }
 
+/* Adds a row for each oracle that failed in only one of the runs. Returns whether there was any. */
 static bool add_oracles(struct comparison *comparison)
 {
     bool differs = false;
@@ -225,7 +231,7 @@ static void add_verdicts(struct comparison *comparison)
                   verdicts[comparison->real->verdict], has_figures && !differs);
 }
 
-/* Oracles that judged only the simulated run. */
+/* Prints what was not compared, including the oracles that judged only the simulated run. */
 static void print_not_compared(FILE *out, const struct comparison *comparison)
 {
     struct report_text text = {0};

@@ -4,7 +4,8 @@
 #include <string.h>
 
 struct departure {
-    _Atomic uint32_t instance; /* 0 while it is being written */
+    /* The instance's number, or 0 while the digests are being written. */
+    _Atomic uint32_t instance;
     uint64_t state;
     uint64_t pages[];
 };
@@ -39,7 +40,8 @@ static uint64_t state_of(const struct vm_instance *instance)
     return digest;
 }
 
-/* The handle of a pattern is the same in every process, and costs no downtime. */
+/* Returns the digest of one page. For a pattern page the handle serves as the digest: it is the
+ * same in every process, and using it adds no downtime. */
 static uint64_t mark_of(const struct page_pool *pool, struct vm_instance *instance, uint64_t index)
 {
     struct page page = vm_memory_peek(vm_instance_memory(instance), index), pattern;

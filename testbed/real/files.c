@@ -15,7 +15,8 @@
 
 /* ---- names ---- */
 
-/* That of a controller is its array's. */
+/* Returns the length of the prefix of the machine's name that names its folder. A controller
+ * uses the folder of its array. */
 static int folder_length(const struct world_machine *machine)
 {
     return (int)strcspn(machine->name, "/");
@@ -25,7 +26,8 @@ void files_disk_path(const struct world_machine *machine, const char *name,
                      char out[PLAN_PATH_BYTES])
 {
     int length = folder_length(machine);
-    const char *own = machine->node == NULL ? name + length + 1 : name; /* a LUN is array/name */
+    /* A LUN is named "array/name". */
+    const char *own = machine->node == NULL ? name + length + 1 : name;
     (void)snprintf(out, PLAN_PATH_BYTES, "%.*s/%s.img", length, machine->name, own);
     for (char *slash; (slash = strchr(out + length + 1, '/')) != NULL;) {
         *slash = '.';
@@ -37,7 +39,8 @@ void files_store_path(const struct world_machine *machine, char out[PLAN_PATH_BY
     (void)snprintf(out, PLAN_PATH_BYTES, "%.*s/store", folder_length(machine), machine->name);
 }
 
-/* The next part of a disk that the machine's software may open. Nobody opens a node's whole disk. */
+/* Returns the next part of a disk that the machine's software may open, or NULL, and advances
+ * `*at`. A node's whole disk is skipped, because nothing opens it. */
 static const struct rt_disk_place *next_place(const struct world_machine *machine, uint32_t *at)
 {
     const struct rt_disk_place *place = NULL;
@@ -90,7 +93,7 @@ static bool write_place(const struct world *world, const struct rt_disk_place *p
             continue;
         }
         page_copy_out(world->pages, content, 0, PAGE_BYTES, bytes);
-        errno = ENOSPC; /* of a write that is cut short */
+        errno = ENOSPC; /* A short write sets no errno of its own. */
         if (pwrite(fd, bytes, PAGE_BYTES, (off_t)((page - first) * PAGE_BYTES)) != PAGE_BYTES) {
             return false;
         }
@@ -157,7 +160,8 @@ static void read_page(struct page_pool *pool, const struct rt_disk_place *place,
     rope_close(&data, pool);
 }
 
-/* The first page from `page` on that the file or the disk has; the file may have a hole there now. */
+/* Returns the first page from `page` on that holds data in the file or on the world's disk. The
+ * disk counts too, because the file may now have a hole there. */
 static uint64_t next_page(const struct rt_disk_place *place, int fd, uint64_t page)
 {
     uint64_t used = disk_next_used_page(place->disk, page), first = first_page(place);
@@ -179,7 +183,7 @@ uint32_t files_place(const struct world_machine *machine, const char *name)
     return at;
 }
 
-/* A file that somebody has removed from the folder of --keep has lost its data, like an empty one. */
+/* A file that was removed from the folder of --keep reads as zeros, like an empty file. */
 void files_read_range(const struct world_machine *machine, int folder, struct files_range range)
 {
     const struct rt_disk_place *place = rt_disks_place(machine->side, range.place);

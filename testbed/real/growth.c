@@ -12,8 +12,9 @@
 
 #define TEXT_BYTES_MAX (16u << 20)
 
-/* A lock could be held by a process that is frozen. So a reader looks whether the version was even,
- * and the same, before and after it made its copy. */
+/* The shared scenario text, protected by a sequence lock, because a frozen process could hold an
+ * ordinary lock. A reader checks that the version was even and the same before and after it made
+ * its copy. */
 struct growth {
     _Atomic uint32_t version, item_count, length;
     char text[TEXT_BYTES_MAX];
@@ -65,7 +66,8 @@ static void *load(void *context)
     return longer;
 }
 
-/* The stack of a task is too small for the loader. */
+/* Loads the published scenario in a thread, because the stack of a task is too small for the
+ * loader. */
 static struct scenario *load_in_thread(const struct plan *plan)
 {
     pthread_t thread;

@@ -1,4 +1,5 @@
-/* testbed/real/hypervisor.c - the border between node software and the simulated hypervisor. */
+/* testbed/real/hypervisor.c - the adapter between node software on POSIX and the simulated
+ * hypervisor. */
 #include "testbed/real/hypervisor.h"
 
 #include "testbed/real/clock.h"
@@ -9,20 +10,21 @@
 
 #define WORD_PAGES 64u
 
-/* For a call that changes nothing. */
+/* Returns the simulator's runtime, for a call that arms no events. */
 static struct rt *side(void)
 {
     return process_self()->side;
 }
 
-/* For one that may arm events. */
+/* Returns the simulator's runtime for a call that may arm events, and wakes the clock task. */
 static struct rt *stirred_side(void)
 {
     clock_stir(process_self());
     return side();
 }
 
-/* For one that may block, too (clock.h, C3). */
+/* Returns the simulator's runtime for a call that may block, after advancing the kernel to the
+ * present (clock.h, C3). */
 static struct rt *present_side(void)
 {
     clock_catch_up(process_self());
@@ -41,13 +43,14 @@ static enum rt_error side_wait(struct rt *rt, struct rt_condition *condition, rt
     (void)rt;
     enum rt_error err = rt_wait(process_self()->rt, condition, deadline);
     (void)present_side();
-    if (process_self()->creations > 0) { /* another may have had the number meanwhile */
+    /* Another instance may have used the reserved number during the wait. */
+    if (process_self()->creations > 0) {
         hypervisor_take_numbers(process_self(), 1);
     }
     return err;
 }
 
-/* Deadlines are the node's. */
+/* Returns the POSIX node's time, in which all deadlines are given. */
 static rt_time side_now(struct rt *rt)
 {
     (void)rt;
@@ -60,7 +63,8 @@ static void side_signal(struct rt *rt, struct rt_condition *condition, bool all)
     process_self()->rt->node->signal(process_self()->rt, condition, all);
 }
 
-/* What the model of the hypervisor takes long for; cancelling does not end it. */
+/* Sleeps for the time that the model of the hypervisor assigns to a slow operation. A
+ * cancellation does not abort the operation. */
 static void take_time(struct rt *rt, sim_time ns)
 {
     if (ns > 0 && !process_self()->is_in_kernel) {
@@ -70,6 +74,8 @@ static void take_time(struct rt *rt, sim_time ns)
 
 /* ---- bytes and pages ---- */
 
+/* Moves a buffer from the simulator's allocator to the node's. If `err` is an error, it only
+ * returns `err`. */
 static enum rt_error take_bytes(struct rt *rt, enum rt_error err, void **bytes, uint32_t length)
 {
     if (err != RT_OK) {
@@ -84,6 +90,7 @@ static enum rt_error take_bytes(struct rt *rt, enum rt_error err, void **bytes, 
     return own != NULL ? RT_OK : RT_NO_MEMORY;
 }
 
+/* Returns a copy of a simulator's page as a page of the POSIX node. */
 static struct rt_page page_for_node(struct rt *rt, struct rt_page theirs)
 {
     const struct page_pool *pool = process_self()->world->pages;
@@ -148,7 +155,7 @@ static enum rt_error vms_pages_put(struct rt *rt, struct rt_vm *vm, uint64_t wor
 /* ---- requests of guests to their disks ---- */
 
 struct request {
-    struct rt_vm_disk_request shown; /* first */
+    struct rt_vm_disk_request shown; /* Must be the first member: vms_disk_done casts it back. */
     struct rt_vm_disk_request *theirs;
 };
 
@@ -179,7 +186,8 @@ static enum rt_error add_page(struct rt_slices *out, const uint8_t *bytes, uint3
     return rt_pages_append(rt_side_of(side()), out, (struct slice){page, 0, length});
 }
 
-/* Whatever pieces a socket has made of them, the guest gets its pages whole. */
+/* Copies the data of a read into the simulator's pages. The guest gets whole pages, however a
+ * socket has fragmented the data. */
 static enum rt_error give_data(struct rt *rt, const struct rt_slices *read, struct rt_slices *out)
 {
     uint8_t bytes[PAGE_BYTES];
@@ -260,7 +268,7 @@ static enum rt_error vms_state_save(struct rt *rt, struct rt_vm *vm, void **byte
     return take_bytes(rt, err, bytes, err == RT_OK ? *length : 0);
 }
 
-/* ---- calls that pass the border as they are ---- */
+/* ---- calls that are forwarded unchanged ---- */
 
 #define LIST(...) __VA_ARGS__
 /* NOLINTBEGIN(bugprone-macro-parentheses): these are lists and names. */
@@ -314,7 +322,8 @@ PASS(enum rt_error, memory, set, stirred_side, (struct rt_vm *vm, uint64_t pages
 PASS(enum rt_error, memory, reserve, present_side, (struct rt_vm *vm, uint64_t pages), (vm, pages))
 PASS(enum rt_error, memory, await_request, present_side, (rt_time deadline), (deadline))
 
-/* Without names, so that the compiler warns when a call is added to rt_types.h. */
+/* The initializers are positional, so that the compiler warns when a call is added to
+ * rt_types.h. */
 static const struct rt_vm_table vms_table = {
     vms_create, vms_destroy, vms_find, vms_info, vms_config, vms_pause, vms_resume, vms_state_save,
     vms_state_load, vms_log_start, vms_log_stop, vms_harvest, vms_peek, vms_throttle, vms_page_get,

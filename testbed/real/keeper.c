@@ -24,9 +24,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#define REAP_MS       100
-#define FIRST_TURN_S  10
-#define MEMORY_FOLDER "/tmp" /* covered in the run's own mount namespace, and nowhere else */
+#define REAP_MS      100
+#define FIRST_TURN_S 10
+/* A tmpfs is mounted over this path, only in the run's own mount namespace. */
+#define MEMORY_FOLDER "/tmp"
 
 enum verb { START, SIGNAL, SET_PORT, RUN_TOOL };
 struct request {
@@ -35,21 +36,24 @@ struct request {
     int value;
 };
 
-/* The first answer says how far the keeper came. */
+/* The keeper's first answer is READY, or names the setup step that failed. */
 enum step { READY, NAMESPACES, FOLDER };
 struct answer {
     enum step step;
     int error; /* errno, or 0 */
 };
 
-/* ---- inside ---- */
+/* ---- the keeper's side ---- */
 
 struct inside {
     const struct keeper *keeper;
-    int switches;                       /* its own network namespace */
-    pid_t processes[PLAN_MACHINES_MAX]; /* each leads a process group; 0: off */
+    int switches; /* A descriptor of the keeper's own network namespace. */
+    /* Each machine's process, which leads a process group; 0 if the machine is off. */
+    pid_t processes[PLAN_MACHINES_MAX];
 };
 
+/* Sends an answer to the supervisor, and exits if the answer reports a failed setup step or
+ * cannot be sent. */
 static void give_answer(const struct keeper *keeper, enum step step, int error)
 {
     const struct answer answer = {step, error};
@@ -66,7 +70,9 @@ static void enter(const struct inside *inside, uint32_t machine)
     SIM_ASSERT(result == 0);
 }
 
-/* At the start an array is there before the nodes, and these before the clients. */
+/* Forks the process of a machine, and returns 0 or an errno value. At the start of the run it
+ * waits until the process serves, so that arrays are ready before nodes, and nodes before
+ * clients. */
 static int start(struct inside *inside, uint32_t machine, int options)
 {
     const struct plan *plan = inside->keeper->plan;
@@ -96,7 +102,7 @@ static int signal_machine(struct inside *inside, uint32_t machine, int number)
 {
     pid_t process = inside->processes[machine];
     siginfo_t info;
-    if (process == 0) { /* it has died, and the supervisor is about to read that */
+    if (process == 0) { /* The process has died, and the supervisor is about to read NEWS_DIED. */
         return 0;
     }
     (void)kill(-process, number);
@@ -142,6 +148,7 @@ static int carry_out(struct inside *inside, struct request request)
     return done ? 0 : EIO;
 }
 
+/* Reaps the machines that have exited on their own, and reports them to the supervisor. */
 static void reap(struct inside *inside)
 {
     int status = 0;
@@ -150,14 +157,15 @@ static void reap(struct inside *inside)
             if (inside->processes[i] == ended) {
                 inside->processes[i] = 0;
                 inside->keeper->plan->board->runs[i] = false;
-                (void)kill(-ended, SIGKILL); /* its ping, or its tgtd */
+                (void)kill(-ended, SIGKILL); /* Also kill its children, such as ping or tgtd. */
                 news_send(inside->keeper->plan, i, NEWS_DIED, &status, sizeof status);
             }
         }
     }
 }
 
-/* Tools inherit the descriptors, so that `ip` can move interfaces there. */
+/* Creates a network namespace for each machine. Tools inherit the descriptors, so that `ip` can
+ * move interfaces into the namespaces. */
 static bool make_namespaces(struct inside *inside)
 {
     static const char own[] = "/proc/self/ns/net";
@@ -187,7 +195,7 @@ _Noreturn static void keep(const struct keeper *keeper)
             continue;
         }
         if (recv(keeper->socket, &request, sizeof request, 0) != sizeof request) {
-            _exit(EXIT_SUCCESS); /* K1 */
+            _exit(EXIT_SUCCESS); /* The supervisor is gone (K1). */
         }
         give_answer(keeper, READY, carry_out(&inside, request));
     }
@@ -204,7 +212,8 @@ __attribute__((format(printf, 2, 3))) static bool write_file(const char *path, c
     return written && close(fd) == 0;
 }
 
-/* The user is root in there, and nobody else exists. */
+/* Creates new user, mount, network and PID namespaces. The user is mapped to root in them, and
+ * no other user exists. */
 static bool unshare_all(void)
 {
     unsigned user = geteuid(), group = getegid();
@@ -215,8 +224,9 @@ static bool unshare_all(void)
            mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0;
 }
 
-/* A new PID namespace begins with the first child, hence this process in between. In a session of
- * its own, so that Ctrl-C reaches the supervisor alone. */
+/* Creates the namespaces and forks the keeper. This intermediate process is needed because a new
+ * PID namespace begins only with the first child. It starts its own session, so that Ctrl-C
+ * reaches only the supervisor. */
 _Noreturn static void run_gate(const struct keeper *keeper)
 {
     const char *folder = keeper->plan->options->keep;
@@ -257,6 +267,7 @@ static struct answer await_answer(const struct keeper *keeper)
     return answer;
 }
 
+/* Sends a request to the keeper and waits. Returns 0 or an errno value. */
 static int ask(const struct keeper *keeper, struct request request)
 {
     return send(keeper->socket, &request, sizeof request, MSG_NOSIGNAL) < 0
@@ -264,7 +275,8 @@ static int ask(const struct keeper *keeper, struct request request)
                : await_answer(keeper).error;
 }
 
-/* For requests that fail only if somebody killed the keeper, or memory has run out. */
+/* Sends a request and asserts that it succeeds. It is for requests that fail only if the keeper
+ * was killed or memory has run out. */
 static void demand(const struct keeper *keeper, struct request request)
 {
     errno = ask(keeper, request);

@@ -11,9 +11,9 @@
 
 #define WHY_BYTES       512u
 #define LOSS_STEPS      1000000
-#define BURSTS_A_SECOND 2000 /* a bucket holds what the link sends in 0.5 ms */
-/* Linux passes a change of carrier on at once if the two ends of a veth have different indices, and
- * else within a second. */
+#define BURSTS_A_SECOND 2000 /* A token bucket holds what the link sends in 0.5 ms. */
+/* Ports get interface indices from here on, so that the two ends of a veth differ. Linux then
+ * propagates a change of carrier at once; otherwise that takes up to a second. */
 #define FIRST_PORT_INDEX 1000u
 
 struct wire {
@@ -25,7 +25,7 @@ struct wire {
 struct network {
     struct keeper *keeper;
     const struct world *world;
-    struct wire *wires; /* by link: as the kernel has them */
+    struct wire *wires; /* The state of each link as it is currently configured in Linux. */
     bool is_on[PLAN_MACHINES_MAX];
     bool has_rules;
 };
@@ -43,6 +43,7 @@ static const struct scenario_network *network_of(const struct network *network, 
 
 /* ---- rates ---- */
 
+/* Writes the tc command for one direction of a link, if its rate or queue has changed. */
 static void write_bucket(struct network *network, uint32_t link, uint32_t direction)
 {
     struct wire *wire = &network->wires[link];
@@ -64,7 +65,8 @@ static void write_bucket(struct network *network, uint32_t link, uint32_t direct
                  queue + burst < INT32_MAX ? queue + burst : INT32_MAX);
 }
 
-/* A machine's namespace has what it sends, and that of the switches what goes to it. */
+/* Updates the token buckets in one namespace. A machine's namespace shapes the traffic that the
+ * machine sends, and the switches' namespace shapes the traffic to the machines. */
 static bool set_buckets(struct network *network, uint32_t machine, char *why, size_t capacity)
 {
     for (uint32_t link = 0; link < network->world->scenario->link_count; link++) {
@@ -185,7 +187,8 @@ bool network_filters(const struct scenario_fault *fault)
            (fault->target == SCENARIO_FAULT_LINK && fault->direction != SCENARIO_BOTH);
 }
 
-/* Drops a share of what comes from one link and goes to another; SIM_NONE stands for any. */
+/* Writes an nftables rule that drops a share of the frames from link `from` to link `to`.
+ * SIM_NONE stands for any link. */
 static void write_rule(struct network *network, uint32_t from, uint32_t to, int64_t share_ppb)
 {
     struct keeper *keeper = network->keeper;
@@ -206,7 +209,7 @@ static void write_rule(struct network *network, uint32_t from, uint32_t to, int6
     network->has_rules = true;
 }
 
-/* A rule that matches nothing; the next change of a fault removes it. */
+/* Tests nftables with a rule that matches nothing. The next change of a fault removes that rule. */
 bool network_can_filter(struct network *network, char *why, size_t capacity)
 {
     if (!tool_is_there(TOOL_NFT, why, capacity)) {
@@ -252,7 +255,7 @@ static void write_loss(struct network *network, const struct scenario_fault *fau
     }
 }
 
-/* A switch without power drops everything, and its links stay up. */
+/* Writes the rules for a switch without power, which drops everything while its links stay up. */
 static void write_dead_switch(struct network *network, const struct scenario_fault *fault)
 {
     const struct scenario *scenario = network->world->scenario;
@@ -263,7 +266,8 @@ static void write_dead_switch(struct network *network, const struct scenario_fau
     }
 }
 
-/* nft replaces the old rules by the new ones in one transaction. */
+/* Writes the complete rule set for the active faults. nft replaces the old rules with the new
+ * ones in one transaction. */
 static void write_rules(struct network *network, const struct fault_driver *faults)
 {
     if (network->has_rules) {

@@ -1,4 +1,5 @@
-/* testbed/real/news.c - cuts news into pieces that a pipe keeps whole, and joins them again. */
+/* testbed/real/news.c - splits messages into pieces that a pipe writes atomically, and
+ * reassembles them. */
 #include "testbed/real/news.h"
 
 #include <errno.h>
@@ -72,7 +73,7 @@ void news_reader_free(struct news_reader *reader)
     free(reader);
 }
 
-/* False if the pipe was empty. */
+/* Reads from the pipe into the buffer. Returns false if the pipe was empty. */
 static bool read_more(struct news_reader *reader)
 {
     if (reader->first > 0) {
@@ -97,7 +98,7 @@ void news_gather(struct news_reader *reader)
     }
 }
 
-/* Whether so many bytes are there, after reading if they were not. */
+/* Returns whether `length` bytes are buffered, after reading from the pipe if necessary. */
 static bool has_bytes(struct news_reader *reader, size_t length)
 {
     if (reader->end - reader->first < length) {
@@ -123,7 +124,7 @@ const struct news *news_peek(struct news_reader *reader)
     while (!reader->has_news && has_bytes(reader, sizeof piece)) {
         memcpy(&piece, reader->bytes + reader->first, sizeof piece);
         bool is_whole = has_bytes(reader, sizeof piece + piece.length);
-        SIM_ASSERT(is_whole); /* N2 */
+        SIM_ASSERT(is_whole); /* A piece is written atomically (N2). */
         struct joined *joined = &reader->joined[piece.machine];
         joined->length = piece.kind == NEWS_DIED ? 0 : joined->length;
         join(joined, reader->bytes + reader->first + sizeof piece, piece.length);

@@ -3,7 +3,7 @@
  *     64 bytes from 10.0.1.4: icmp_seq=7 ttl=64 time=0.231 ms
  *     no answer yet for icmp_seq=8
  *
- * It prints nothing when it sends, so a request is recorded when a line first names it. */
+ * ping prints nothing when it sends, so a request is recorded when a line first mentions it. */
 #include "testbed/real/pinger.h"
 
 #include "rt/posix_node.h"
@@ -20,7 +20,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define WINDOW 32768u /* requests that can be open: half of what 16 bits tell apart */
+/* The most outstanding requests: half the range of the 16-bit sequence number. */
+#define WINDOW 32768u
 
 struct pinger {
     struct process *process;
@@ -30,8 +31,9 @@ struct pinger {
     int fd;
     char line[256];
     size_t length;
-    uint64_t sent, settled;  /* requests, which count from 1 */
-    rt_time expires[WINDOW]; /* by number; 0: it was answered */
+    /* The numbers, counted from 1, of the last request sent and of the last one settled. */
+    uint64_t sent, settled;
+    rt_time expires[WINDOW]; /* The timeout of each request, by number; 0 once it is answered. */
 };
 
 static void say(const struct pinger *pinger, enum vm_record kind, uint64_t number, sim_time rtt)
@@ -42,7 +44,7 @@ static void say(const struct pinger *pinger, enum vm_record kind, uint64_t numbe
                     (const int64_t[]){(int64_t)number, rtt}, "");
 }
 
-/* Gives up the requests that have expired by then. */
+/* Records the requests that have timed out by `now` as lost. */
 static void settle(struct pinger *pinger, rt_time now)
 {
     while (pinger->settled < pinger->sent) {
@@ -57,6 +59,7 @@ static void settle(struct pinger *pinger, rt_time now)
     }
 }
 
+/* Records all requests up to `number` as sent. */
 static void send_up_to(struct pinger *pinger, uint64_t number)
 {
     rt_time now = rt_now(pinger->process->rt);
@@ -84,7 +87,7 @@ static void take_line(struct pinger *pinger, const char *line)
     }
 }
 
-/* False at the end of its output. */
+/* Reads and parses the available output of ping. Returns false at the end of the output. */
 static bool read_lines(struct pinger *pinger)
 {
     char bytes[1024];
@@ -101,7 +104,8 @@ static bool read_lines(struct pinger *pinger)
     return count != 0;
 }
 
-/* ping exits with 0 or 1 when it has sent all its requests, and is killed by `stop`. */
+/* Reaps ping and ends the item. ping exits with 0 or 1 when it has sent all its requests, and is
+ * killed by `stop`. */
 static void end(void *context)
 {
     struct pinger *pinger = context;

@@ -5,10 +5,14 @@
 #include "testbed/language/action.h"
 #include "testbed/real/news.h"
 
-/* world_stand_in.action_of: for the supervisor, and for the process of a machine. */
+/* Returns the item's action, with `ping` replaced by one that forwards to the machine's process.
+ * It is the supervisor's world_stand_in.action_of. */
 const struct action *pinger_action_in_supervisor(void *context, const struct scenario_item *item);
+/* Returns the item's action, with `ping` replaced by an empty one. It is a machine's
+ * world_stand_in.action_of. */
 const struct action *pinger_action_in_machine(void *context, const struct scenario_item *item);
-/* In the supervisor. False if the record is the start or the end of a ping, and has been dealt with. */
+/* Handles a machine's record in the supervisor. Returns false if the record is the start or the
+ * end of a ping, which needs no further handling. */
 bool pinger_take(struct world *world, const struct news_record *record);
 
 #endif

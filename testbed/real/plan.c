@@ -13,7 +13,8 @@ struct mapping {
     struct mapping *next;
     void *memory;
     size_t bytes;
-    void *place, *private; /* where the world had a pointer to its own copy, and that pointer */
+    /* The address of the world's pointer that was redirected here, and its original value. */
+    void *place, *private;
 };
 
 void *plan_share(struct plan *plan, size_t bytes)
@@ -28,7 +29,9 @@ void *plan_share(struct plan *plan, size_t bytes)
     return mapping->memory;
 }
 
-/* world_sharing.share. The replica of a VM points to the same settings as the VM. */
+/* Copies an object to shared memory and redirects the pointer at `place` to it
+ * (world_sharing.share). Pointers to the same object stay equal, because a replica points to the
+ * same settings as its VM. */
 static void move_to_shared(void *context, void *place, size_t bytes)
 {
     struct plan *plan = context;
@@ -75,7 +78,8 @@ bool plan_open(struct plan *plan, struct world *world, const struct real_options
         return false;
     }
     (void)fcntl(plan->news[0], F_SETFL, O_NONBLOCK);
-    (void)fcntl(plan->news[0], F_SETPIPE_SZ, NEWS_PIPE_BYTES); /* else writers wait sooner */
+    /* If this fails, writers only block sooner. */
+    (void)fcntl(plan->news[0], F_SETPIPE_SZ, NEWS_PIPE_BYTES);
     return add_machines(plan, SCENARIO_NODE) && add_machines(plan, SCENARIO_CLIENT) &&
            add_machines(plan, SCENARIO_CONTROLLER);
 }
@@ -114,7 +118,8 @@ sim_time plan_now(const struct plan *plan)
     return host_now() - plan->board->epoch;
 }
 
-/* The first 8 bytes of a pattern are its handle (sim/pages/page.h, P2), and so are those of zero. */
+/* The first 8 bytes of a pattern page are its handle (sim/pages/page.h, P2). The same holds for
+ * the zero page. */
 bool plan_is_pattern(const struct page_pool *pool, const uint8_t *bytes, struct page *out)
 {
     uint8_t expected[PAGE_BYTES];

@@ -27,16 +27,18 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define MEMORY_BYTES (UINT64_C(16) << 30) /* of node software; guests are not in its ledger */
+/* The memory limit of node software, which does not include guests. */
+#define MEMORY_BYTES (UINT64_C(16) << 30)
 
 static struct process self;
 
-/* The tables of the POSIX node, with the calls that know of the scenario replaced. */
+/* Copies of the POSIX node's function tables, in which the calls that depend on the scenario are
+ * replaced. */
 static struct {
     const struct rt_node_table *simulated;
     struct rt_node_table node;
     struct rt_stream_table streams;
-    int socket; /* to ask for the state of NICs */
+    int socket; /* A socket for querying the state of NICs. */
 } tables;
 
 struct process *process_self(void)
@@ -73,7 +75,7 @@ static rt_time node_wall_clock(struct rt *rt)
     return SIM_WALL_CLOCK_START + plan_now(self.plan);
 }
 
-/* By the scenario's seed, so that time-outs are drawn as in the simulated run. */
+/* Draws from the scenario's seed, so that random timeouts are the same as in the simulated run. */
 static uint64_t node_draw(struct rt *rt, const char *site, uint64_t ordinal)
 {
     (void)rt;
@@ -96,7 +98,7 @@ static void node_record(struct rt *rt, const struct rt_record_kind *kind, const 
     clock_stir(&self);
 }
 
-/* A NIC bears the name of its network, and has the kernel's carrier. */
+/* Describes a NIC. It is named after its network, and its carrier state comes from Linux. */
 static enum rt_error nic_info(struct rt *rt, uint32_t number, struct rt_nic_info *out)
 {
     struct ifreq request = {0};
@@ -137,7 +139,8 @@ static void replace_calls(struct rt *rt)
 
 /* ---- records and orders ---- */
 
-/* The power of anything but a VM is the supervisor's to record. */
+/* Forwards a record to the supervisor. Power changes of anything but a VM are left out, because
+ * the supervisor records them itself. */
 static void on_record(void *context, const struct record *record)
 {
     const struct world *world = self.world;
@@ -164,7 +167,8 @@ _Noreturn void process_finish(struct world_machine *machine, void *nothing)
     calls_stand_still(&self);
 }
 
-/* Actions need a timeline and a judge. These know this machine alone, and nothing fires by itself. */
+/* Creates the timeline and the judge that actions need. Both see only this machine, and no item
+ * fires on its own. */
 static void add_timeline(struct world *world)
 {
     struct judge *judge =
@@ -178,7 +182,7 @@ static void add_timeline(struct world *world)
     recorder_listen(world->recorder, SIM_NONE, on_record, NULL);
 }
 
-/* ---- life ---- */
+/* ---- startup ---- */
 
 static void power_on(void *is_first)
 {

@@ -3,7 +3,8 @@
  *     node software ── rt ──┬── rt/posix_*: tasks, sockets, files, pages
  *                           └── hypervisor.c ── side ── vm/: guests, on the world's kernel (clock.h)
  *
- * It has the whole world, as it was before time 0, and gives power to its own machine alone. */
+ * The process has a copy of the whole world as it was before time 0, but powers on only its own
+ * machine. */
 #ifndef ORRERY_TESTBED_REAL_PROCESS_H
 #define ORRERY_TESTBED_REAL_PROCESS_H
 
@@ -12,29 +13,35 @@
 struct process {
     const struct plan *plan;
     struct world *world;
-    uint32_t number; /* in the plan */
+    uint32_t number; /* The machine's index in the plan. */
     struct world_machine *machine;
-    struct rt *rt;   /* what its software runs on */
-    struct rt *side; /* the simulator's, for the hypervisor; NULL on a client without software */
+    struct rt *rt; /* The POSIX runtime on which the machine's software runs. */
+    /* The simulator's runtime, used for the hypervisor; NULL on a client without software. */
+    struct rt *side;
     struct world_stand_in stand_in;
-    sim_time began;     /* the time of the run at which it got power */
-    uint32_t creations; /* of instances, which may wait for memory: hypervisor.c */
-    /* clock.c */
+    sim_time began; /* The time of the run at which the machine was powered on. */
+    /* The number of VM creations in progress, which may wait for memory (hypervisor.c). */
+    uint32_t creations;
+    /* The state of clock.c. */
     struct rt_condition stirred;
-    bool is_in_kernel; /* the world's events run, so nothing may block */
+    bool is_in_kernel; /* The world's events are running, so nothing may block. */
 };
 
-/* Becomes that machine, until it is killed. The keeper has put it into its namespace. */
+/* Runs the machine in this process until the process is killed. The keeper has already moved the
+ * process into the machine's namespace. */
 _Noreturn void process_run(const struct plan *plan, uint32_t machine, int options);
-/* The one that this is: the calls of rt.h have no other context. */
+/* Returns the state of the current process. It is global because the calls of rt.h have no other
+ * context. */
 struct process *process_self(void);
 
-/* A world_node_call: the run is over. The process gives its totals, and stands still. */
+/* Sends the machine's totals at the end of the run, and afterwards only answers questions. It is
+ * a world_node_call. */
 _Noreturn void process_finish(struct world_machine *machine, void *nothing);
 
+/* Sends a message to the supervisor (news.h). */
 void process_tell(const struct process *process, enum news_kind kind, const void *bytes,
                   size_t length);
-/* Starts a task that nobody joins. */
+/* Starts a detached task. */
 void process_spawn(const struct process *process, const char *name,
                    void (*body)(struct rt *rt, void *context), void *context);
 

@@ -13,14 +13,17 @@
 #include "testbed/run/run.h"
 
 struct real_options {
-    struct run_driver driver; /* first: run_options.driver points here */
-    const char *keep;         /* a new folder for the disks; NULL: they are in memory, and vanish */
-    bool tgt;                 /* arrays are served by tgtd instead of our target */
+    /* Must be the first member, because run_options.driver points to it. */
+    struct run_driver driver;
+    /* A new folder for the disk files, or NULL to hold them in memory until the run ends. */
+    const char *keep;
+    bool tgt; /* arrays are served by tgtd instead of our target */
 };
 
 extern const struct run_driver real_driver;
 
-/* False and a message that names the first thing of the scenario that real processes cannot do. */
+/* Returns whether real processes can run the scenario. If not, `why` names the first unsupported
+ * feature. */
 SIM_CHECKED bool real_accepts(const struct scenario *scenario, char *why, size_t capacity);
 
 /* Prints the outcomes and times of two runs of one scenario side by side; with `verbose`, all metrics. */

@@ -1,4 +1,5 @@
-/* testbed/real/refusals.c - what real processes cannot do, said before the run and by name. */
+/* testbed/real/refusals.c - checks before the run for features that real processes do not
+ * support, and names them. */
 #include "cluster/replica/replica.h"
 #include "testbed/language/action.h"
 #include "testbed/language/scale.h"
@@ -19,7 +20,7 @@ struct refusal {
     bool is_said;
 };
 
-/* Keeps the first that applies. */
+/* Writes a refusal if `applies` is true. Only the first refusal is kept. */
 __attribute__((format(printf, 4, 5))) static void refuse_if(struct refusal *refusal, bool applies,
                                                             const struct yaml_node *source,
                                                             const char *format, ...)
@@ -112,6 +113,7 @@ static void check_vm(struct refusal *refusal, const struct scenario_vm *vm)
               vm->source, "the first copy of '%s' on media", vm->name);
 }
 
+/* Returns whether a real run supports this fault kind on the fault's target. */
 static bool is_real(const struct scenario_fault *fault, enum fault_kind kind)
 {
     switch (fault->target) {

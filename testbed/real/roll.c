@@ -7,11 +7,11 @@ struct entry {
     struct entry *next;
     struct world *world;
     int64_t number;
-    uint32_t vm, host; /* origins */
-    uint32_t expiry;   /* an event */
-    bool runs;         /* by the records */
+    uint32_t vm, host; /* The origins of the VM and of its node. */
+    uint32_t expiry;   /* The event that fires when the lease expires. */
+    bool runs;         /* The instance is running according to the records. */
     bool has_run;
-    bool has_lapsed; /* L1: it was the supervisor who said that it is paused */
+    bool has_lapsed; /* The supervisor, not the node, recorded the instance as paused (L1). */
 };
 
 static void say(const struct entry *entry, enum vm_record kind, uint64_t cause)
@@ -94,7 +94,7 @@ void roll_take_lease(struct roll *roll, const struct news_lease *lease)
 {
     struct entry *entry = *find(roll, lease->instance);
     struct sim *sim = roll->world->sim;
-    if (entry->has_lapsed && lease->runs) { /* L2 */
+    if (entry->has_lapsed && lease->runs) { /* The instance runs after all (L2). */
         entry->has_lapsed = false;
         entry->runs = true;
         say(entry, VM_RUNS, 0);

@@ -1,8 +1,9 @@
 /* testbed/real/supervisor.c - the driver of a real run.
  *
- * Its world is a shadow: no machine has software there, but timeline, faults, judge and oracles work
- * on it as ever. The world's kernel follows the real clock, and what the processes say is recorded in
- * it as it arrives. What happens to the shadow's machines and links is done to the real ones. */
+ * The supervisor's world mirrors the real machines. It runs no node software, but the timeline,
+ * the faults, the judge and the oracles work on it as usual. Its kernel follows the real clock,
+ * and the records from the processes are added as they arrive. Every change to its machines and
+ * links is also applied to the real ones. */
 #include "testbed/judge/judge_wires.h"
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_storage.h"
@@ -27,8 +28,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define TICK_NS          (2 * SIM_MS) /* an item of the timeline is at most so late */
-#define TOTALS_NS        (60 * SIM_S) /* for a process to give its totals */
+/* The polling interval, and so the most by which a timeline item is late. */
+#define TICK_NS          (2 * SIM_MS)
+#define TOTALS_NS        (60 * SIM_S) /* The time that the processes have to send their totals. */
 #define NOTABLE_DELAY_NS (100 * SIM_US)
 
 struct supervisor {
@@ -42,20 +44,23 @@ struct supervisor {
     struct roll roll;
     struct timeline *timeline;
     struct oracles *oracles;
-    uint32_t follow_event; /* the network follows the faults */
-    uint32_t last_event;   /* never runs; a kernel without events would not move its clock */
+    uint32_t follow_event; /* The event that applies changed faults to the Linux networks. */
+    /* A dummy event that never runs; a kernel without events would not advance its clock. */
+    uint32_t last_event;
     bool has_begun, is_over;
     enum { RUNS, GIVES_TOTALS, IS_DONE } phases[PLAN_MACHINES_MAX];
     bool blind[ORACLES];
 };
 
+/* Marks an oracle as unable to judge this run. */
 static void blind(struct supervisor *supervisor, enum oracle oracle)
 {
     supervisor->blind[oracle] = true;
     oracles_blind(supervisor->oracles, oracle);
 }
 
-/* These hear the witness inside our own target, which knows nothing from before its process began. */
+/* Disables the oracles that depend on the witness inside our own iSCSI target. That witness
+ * knows nothing from before its process started. */
 static void blind_to_arrays(struct supervisor *supervisor)
 {
     static const enum oracle all[] = {ORACLE_FENCES, ORACLE_ANSWERS, ORACLE_RESERVED,
@@ -65,7 +70,7 @@ static void blind_to_arrays(struct supervisor *supervisor)
     }
 }
 
-/* ---- news ---- */
+/* ---- messages from the machines ---- */
 
 static void take_record(struct supervisor *supervisor, const struct news *news)
 {
@@ -86,7 +91,8 @@ static void cut_power(void *context)
     world_set_power(own->machine->world, own->part, false, 0);
 }
 
-/* Whoever kills a machine from outside has injected a fault. Any other end is a bug. */
+/* Handles the unexpected end of a machine's process. A kill from outside counts as an injected
+ * crash; any other end is a bug. */
 static void take_death(struct supervisor *supervisor, const struct news *news)
 {
     struct plan_machine *own = &supervisor->plan.machines[news->machine];
@@ -104,8 +110,9 @@ static void take_death(struct supervisor *supervisor, const struct news *news)
     }
 }
 
-/* The arrays stand still meanwhile, or the copy of a shared volume would be of no one instant. At
- * the end nothing is taken on trust: the files are read whole. */
+/* Updates the world's disks from the files. The arrays are stopped meanwhile, so that the copy
+ * of a shared volume is consistent. At the end of the run the files are read in full, instead of
+ * only the noted writes. */
 static void read_disks(struct supervisor *supervisor, bool is_end)
 {
     const struct plan *plan = &supervisor->plan;
@@ -153,7 +160,7 @@ static void take(struct supervisor *supervisor, const struct news *news)
     (void)sim_because(sim, before);
 }
 
-/* All that has been said until now, at the present instant of the world. */
+/* Handles all messages that have been sent so far, without advancing the world's clock. */
 static void take_all(struct supervisor *supervisor)
 {
     sim_time now = plan_now(&supervisor->plan);
@@ -163,6 +170,8 @@ static void take_all(struct supervisor *supervisor)
     }
 }
 
+/* Runs the world in real time until `until`, and handles each message at the time at which it
+ * was sent. */
 static enum sim_stop run(void *context, sim_time until)
 {
     struct supervisor *supervisor = context;
@@ -179,7 +188,8 @@ static enum sim_stop run(void *context, sim_time until)
         if (sim_run(sim, next) == SIM_STOP_ASKED) {
             return SIM_STOP_ASKED;
         }
-        news = news_peek(supervisor->reader); /* an event may have taken that one */
+        /* An event may have consumed the message peeked above. */
+        news = news_peek(supervisor->reader);
         if (news != NULL && news->time <= sim_now(sim)) {
             take(supervisor, news);
         } else if (sim_now(sim) >= until) {
@@ -193,7 +203,8 @@ static enum sim_stop run(void *context, sim_time until)
 
 /* ---- machines and links ---- */
 
-/* Its cables are pulled before it dies, or the kernel would say goodbye to its peers. */
+/* Kills a machine's process and handles its last messages. Its ports go down first, because
+ * Linux would otherwise close its connections and so notify its peers. */
 static void kill_machine(struct supervisor *supervisor, uint32_t machine)
 {
     keeper_signal(&supervisor->keeper, machine, SIGSTOP);
@@ -206,6 +217,7 @@ static void kill_machine(struct supervisor *supervisor, uint32_t machine)
     calls_forget(&supervisor->calls, machine);
 }
 
+/* Applies a power-on, crash, freeze or thaw to the machine's process. */
 static void change(struct supervisor *supervisor, uint32_t machine, enum machine_news news)
 {
     const struct plan_machine *own = &supervisor->plan.machines[machine];
@@ -229,7 +241,8 @@ static void change(struct supervisor *supervisor, uint32_t machine, enum machine
     }
 }
 
-/* The world gives power to the controllers of an array one by one, but freezes it as a whole. */
+/* Applies a change of a world's machine to the affected processes. The world powers the
+ * controllers of an array one by one, but freezes the array as a whole. */
 static void on_change(void *context, struct world_machine *changed, enum machine_news news)
 {
     struct supervisor *supervisor = context;
@@ -310,7 +323,7 @@ static bool can_ping(const struct plan *plan, const struct scenario_ping *ping, 
     return tool_is_there(TOOL_PING, why, capacity);
 }
 
-/* Whether this host has what the items from `first` on need. */
+/* Returns whether this host has the tools and devices that the items from `first` on need. */
 static bool is_equipped(struct supervisor *supervisor, const struct scenario *scenario,
                         uint32_t first, char *why, size_t capacity)
 {
@@ -342,7 +355,8 @@ static bool prepare(struct plan *plan, char *why, size_t capacity)
     return plan->options->keep == NULL || files_make_folder(plan->options->keep, why, capacity);
 }
 
-/* The files come last: a run that is refused leaves the folder of --keep empty. */
+/* Sets up the keeper, the networks and the disk files. The files come last, so that a refused
+ * run leaves the folder of --keep empty. */
 static bool build(struct supervisor *supervisor, char *why, size_t capacity)
 {
     struct plan *plan = &supervisor->plan;
@@ -443,7 +457,8 @@ static bool admit(void *context, struct scenario *longer, char *why, size_t capa
 
 /* ---- the end ---- */
 
-/* Each process that runs gives its totals, and then stands still. */
+/* Asks each running process for its totals and waits for them. The processes do no further work
+ * afterwards. */
 static void collect_totals(struct supervisor *supervisor)
 {
     const struct plan *plan = &supervisor->plan;
@@ -465,6 +480,7 @@ static void collect_totals(struct supervisor *supervisor)
     }
 }
 
+/* Returns the report's note on how the real run differs from a simulated one. */
 static const char *describe(const struct supervisor *supervisor)
 {
     struct world *world = supervisor->plan.world;

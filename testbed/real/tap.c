@@ -1,4 +1,4 @@
-/* testbed/real/tap.c - the frames of guests as bytes on the kernel's network, and back. */
+/* testbed/real/tap.c - converts between the frames of guests and the bytes on a TAP device. */
 #include "testbed/real/tap.h"
 
 #include "nic/frame_bytes.h"
@@ -21,10 +21,10 @@ enum { UPLINK, HOST };
 
 struct tap {
     struct process *process;
-    int fd; /* -1: frames are dropped */
+    int fd; /* The TAP device, or -1 to drop all frames. */
     struct frame_sink guests;
     uint8_t bytes[FRAME_BYTES_MAX];
-    uint32_t length; /* of the frame that was read */
+    uint32_t length; /* The length of the frame that was last read into `bytes`. */
 };
 
 static void send_frame(void *context, struct frame *frame)
@@ -33,12 +33,14 @@ static void send_frame(void *context, struct frame *frame)
     struct net *net = &tap->process->world->net;
     uint8_t bytes[FRAME_BYTES_MAX];
     if (tap->fd >= 0) {
-        (void)!write(tap->fd, bytes, frame_bytes(net, frame, bytes)); /* a network may lose it */
+        /* A failed write is just a lost frame. */
+        (void)!write(tap->fd, bytes, frame_bytes(net, frame, bytes));
     }
     frame_free(net->frames, net->pages, frame);
 }
 
-/* Guests have no use for what the parser does not know, such as IPv6. */
+/* Passes the frame that was read to the guests. Frames that the parser does not know, such as
+ * IPv6, are dropped because guests do not use them. */
 static void deliver(void *context)
 {
     struct tap *tap = context;
@@ -65,7 +67,8 @@ static void receive_frames(struct rt *rt, void *context)
     }
 }
 
-/* Asking for the carrier makes Linux tell the bridge of it now, instead of within a second. */
+/* Queries the device's carrier, which makes Linux notify the bridge of it now instead of within
+ * a second. */
 static void announce_carrier(struct ifreq *request)
 {
     struct ethtool_value value = {.cmd = ETHTOOL_GLINK};
@@ -81,7 +84,8 @@ static int open_device(uint32_t nic)
     (void)snprintf(request.ifr_name, sizeof request.ifr_name, NETWORK_TAP, nic);
     int fd = open("/dev/net/tun", O_RDWR | O_NONBLOCK | O_CLOEXEC);
     bool is_attached = fd >= 0 && ioctl(fd, TUNSETIFF, &request) == 0;
-    SIM_ASSERT(is_attached); /* `ip` has made it by the same calls */
+    /* This cannot fail, since `ip` created the device with the same calls. */
+    SIM_ASSERT(is_attached);
     announce_carrier(&request);
     return fd;
 }

@@ -4,7 +4,8 @@
 
 #include "testbed/real/process.h"
 
-/* Without plan.has_taps the guests of a node reach each other, and nobody else. */
+/* Connects the node's virtual switches to its TAP devices. Without plan.has_taps, the node's
+ * guests can reach only each other. */
 void tap_connect(struct process *process);
 
 #endif

@@ -35,7 +35,8 @@ void tgt_serve(const struct process *process)
     files_store_path(machine, path);
     const char *log_path = arena_print(arena, "%s.tgtd.log", path);
     int log = open(log_path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-    /* Its control socket lies in the run's folder, so no other tgtd of this host is ever asked. */
+    /* The control socket is in the run's folder, so tgtadm never reaches another tgtd on this
+     * host. */
     bool good = log >= 0 && setenv("TGT_IPC_SOCKET", arena_print(arena, "%s.tgtd", path), 1) == 0 &&
                 tool_start(TOOL_TGTD, (const char *const[]){"--foreground", NULL}, -1, log) > 0;
     uint32_t tries = 0;

@@ -28,7 +28,8 @@ const char *tool_name(enum tool tool)
     return tools[tool].name;
 }
 
-/* Relative folders do not count: the processes of a run have another working directory. */
+/* Searches a colon-separated list of folders for the tool. Relative folders are ignored, because
+ * the processes of a run have a different working directory. */
 static bool find_in(const char *folders, enum tool tool, char path[PATH_MAX])
 {
     while (folders != NULL && *folders != 0) {

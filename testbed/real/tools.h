@@ -6,17 +6,17 @@
 
 #include <sys/types.h>
 
-/* The first three read their commands from standard input. */
+/* The external programs. ip, tc and nft read their commands from standard input. */
 enum tool { TOOL_IP, TOOL_TC, TOOL_NFT, TOOL_PING, TOOL_TGTD, TOOL_TGTADM };
 
-/* False, and a message that names its package, if it is not installed. */
+/* Returns whether the tool is installed. If not, `why` names the package that has it. */
 SIM_CHECKED bool tool_is_there(enum tool tool, char *why, size_t capacity);
-/* `arguments` end with NULL. `input` may be -1; `output` also gets its errors. Returns its process,
- * or -1. */
+/* Starts the tool, and returns its process id or -1. `arguments` ends with NULL. `input` may be
+ * -1; `output` receives both standard output and standard error. */
 pid_t tool_start(enum tool tool, const char *const *arguments, int input, int output);
-/* The same, and waits. True if it succeeded. */
+/* Starts the tool like tool_start and waits for it. Returns whether it succeeded. */
 bool tool_run(enum tool tool, const char *const *arguments, int input, int output);
-/* Has one of the first three carry out the commands in `input`. */
+/* Runs ip, tc or nft on the commands in `input`. Returns whether it succeeded. */
 bool tool_run_script(enum tool tool, int input, int output);
 const char *tool_name(enum tool tool);
 

@@ -1,4 +1,5 @@
-/* testbed/real/witnesses.c - both ends of the way from a node's witnesses to the supervisor's. */
+/* testbed/real/witnesses.c - sends disk events from a node's witnesses, and receives them in the
+ * supervisor. */
 #include "testbed/real/witnesses.h"
 
 #include "testbed/real/process.h"
@@ -7,7 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* NEWS_DISK: this, and the request's slices. Each is followed by its bytes if its page is a literal. */
+/* The header of a NEWS_DISK message. The request's slices come after it, each followed by its
+ * bytes if its page is a literal. */
 struct disk_news {
     uint32_t spec, disk;
     enum block_call call;
@@ -75,7 +77,8 @@ void witnesses_relay(struct process *process)
 struct open_request {
     struct open_request *next;
     struct block_witness *witness;
-    uint64_t theirs, ours; /* tickets */
+    /* The request's tickets at the node's witness and at the supervisor's. */
+    uint64_t theirs, ours;
     struct disk_request request;
 };
 
@@ -120,6 +123,7 @@ static void begin(struct witnesses *witnesses, const struct news *news,
     open->ours = block_witness_begin(witness, &open->request);
 }
 
+/* Completes a request at its witness, and records IO_WRONG if the witness finds wrong data. */
 static void judge(const struct world *world, const struct news *news, struct open_request *open)
 {
     const struct disk_news *told = news->bytes;

@@ -10,8 +10,8 @@
 #define NOTES_AT_ONCE 8u
 
 struct writes {
-    _Atomic uint64_t written, read; /* notes */
-    _Atomic bool is_incomplete;     /* J2 */
+    _Atomic uint64_t written, read; /* The numbers of notes written and read so far. */
+    _Atomic bool is_incomplete;     /* Notes may be missing (J2). */
     struct files_range notes[NOTES];
 };
 
@@ -38,7 +38,8 @@ struct opened {
 static struct {
     const struct rt_disk_table *posix;
     struct rt_disk_table table;
-    struct opened *opened; /* the newest first, for addresses are used again */
+    /* The opened disks, newest first, because a disk's address may be reused. */
+    struct opened *opened;
 } disks;
 
 static enum rt_error open_file(struct rt *rt, const char *name, struct rt_disk **out)
@@ -55,7 +56,8 @@ static enum rt_error open_file(struct rt *rt, const char *name, struct rt_disk *
     return err;
 }
 
-/* The POSIX side gets a copy of the request, so that the end of the original can wait (J1). */
+/* A write in progress. The POSIX side gets a copy of the request, so that the original completes
+ * only after the write is noted (J1). */
 struct write {
     struct rt_disk_request copy, *original;
     struct rt_condition completed;

@@ -1,27 +1,31 @@
 /* testbed/real/writes.h - keeps the supervisor's copy of the disks close to the files.
  *
- * A node stands still while a witness reads its disks, often with a VM paused. So each process notes
- * in shared memory what it has written, and the supervisor reads that while it has nothing to do.
+ * A node is blocked while a witness reads its disks, often with a VM paused. To keep that short,
+ * each process notes in shared memory which ranges it has written, and the supervisor copies
+ * those ranges while it is idle.
  *
- *  J1. A write is noted before its software hears that it is done. So the copy of a process that is
- *      stopped lacks only writes that nobody relies on.
- *  J2. Where notes may be missing, all files of that machine are read. */
+ *  J1. A write is noted before the software sees it complete. The copy of a stopped process's
+ *      disks therefore lacks only writes that nothing relies on.
+ *  J2. If notes of a machine may be missing, all its files are read in full. */
 #ifndef ORRERY_TESTBED_REAL_WRITES_H
 #define ORRERY_TESTBED_REAL_WRITES_H
 
 #include "testbed/real/process.h"
 
-/* Before the keeper is forked. Where no witness reads disks during the run, nothing is noted. */
+/* Allocates the shared memory for the notes; call it before the keeper is forked. If no witness
+ * reads disks during the run, nothing is noted. */
 void writes_share(struct plan *plan);
 
-/* In the process of a machine: its disks become the files of files.h. */
+/* Redirects the disks of a machine's process to the files of files.h, and notes the writes to
+ * them. */
 void writes_attach(struct process *process);
 
-/* In the supervisor. Reads a little of what was noted; false if there was nothing. */
+/* Copies a few of the noted ranges into the supervisor's disks. Returns false if there were
+ * none. */
 bool writes_follow(const struct plan *plan, int folder);
-/* Reads all of it. */
+/* Copies all noted ranges into the supervisor's disks. */
 void writes_catch_up(const struct plan *plan, int folder);
-/* J2: the process was killed. */
+/* Marks the notes of a killed process as incomplete (J2). */
 void writes_lose(const struct plan *plan, uint32_t machine);
 
 #endif

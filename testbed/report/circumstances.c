@@ -27,21 +27,23 @@
 #include <string.h>
 
 #define ROUNDS_OF_2008_R2 10U
-#define TAKEOVER_NS_LEAST (20 * SIM_S)         /* that was published of a file server */
-#define MEASURED_LINK_BPS INT64_C(10000000000) /* the fastest on which Hyper-V was timed */
+#define TAKEOVER_NS_LEAST (20 * SIM_S) /* The shortest published takeover time of a file server. */
+#define MEASURED_LINK_BPS INT64_C(10000000000) /* The fastest link on which Hyper-V was timed. */
 
 struct survey {
     const struct scenario *scenario;
     const struct judge *judge;
-    enum scenario_version version; /* of the part that is being looked at */
+    enum scenario_version version; /* The version of the part that is being examined. */
     struct circumstances met;
 };
 
+/* Records a circumstance for the current version, if `holds` is true. */
 static void note(struct survey *s, enum circumstance circumstance, bool holds)
 {
     s->met.versions[circumstance] |= (uint32_t)holds << s->version;
 }
 
+/* Makes the version of the node `index` the current version. */
 static void look_from(struct survey *s, uint32_t index)
 {
     const struct scenario_node *node = &s->scenario->nodes[index];
@@ -64,6 +66,8 @@ static bool has_succeeded(const struct survey *s, uint32_t item)
 
 /* ---- migrations ---- */
 
+/* Returns a node's migration settings at the time `at`, including the changes by
+ * `set-migration`. */
 static struct scenario_migration_rules rules_at(const struct survey *s, uint32_t node, sim_time at)
 {
     struct scenario_migration_rules rules = s->scenario->nodes[node].migration;
@@ -86,7 +90,8 @@ static struct scenario_migration_rules rules_at(const struct survey *s, uint32_t
     return rules;
 }
 
-/* Of a live migration that has completed. Returns whether its node's settings compress it. */
+/* Notes the circumstances of the transport of a completed live migration. Returns whether the
+ * node's settings compress the migration. */
 static bool survey_transport(struct survey *s, const struct scenario_migration_rules *rules,
                              const struct scenario_network *network)
 {
@@ -109,8 +114,8 @@ static void survey_migration(struct survey *s, uint32_t item)
         return;
     }
     struct scenario_migration_rules rules = rules_at(s, move->from_node, move->started);
-    rules.compress_workers =
-        precopy->had_workers ? 0 : rules.compress_workers; /* the order's own */
+    /* The order's own compression overrides the node's. */
+    rules.compress_workers = precopy->had_workers ? 0 : rules.compress_workers;
     look_from(s, move->from_node);
     for (uint32_t i = 0; i < precopy->stream_count; i++) {
         note(s, MET_BROKEN_CHANNEL,
@@ -125,7 +130,8 @@ static void survey_migration(struct survey *s, uint32_t item)
     }
 }
 
-/* Its network is taken to be that of its node's which carried most migrations. */
+/* Notes the circumstances of a migration by a patch. The migration is assumed to use the network
+ * of its source node that carried the most migration traffic. */
 static void survey_patch_move(struct survey *s, const struct own_move *move)
 {
     const struct scenario_indices *nics = &s->scenario->nodes[move->from].nics;
@@ -235,7 +241,8 @@ static uint32_t members_among(const struct survey *s, struct scenario_parts part
     return count;
 }
 
-/* It had members on both sides, and others that reached both. */
+/* Returns whether a partition separated some members of the cluster while other members reached
+ * both sides. */
 static bool had_partial_partition(const struct survey *s, uint32_t cluster)
 {
     for (uint32_t i = 0; i < s->scenario->item_count; i++) {
@@ -285,7 +292,8 @@ static void survey_volume(struct survey *s, uint32_t index)
 
 /* ---- VMs ---- */
 
-/* How many VMs have booted on its new node while it waited to start there. */
+/* Returns how many VMs booted on the new node while the outage's VM waited to start there.
+ * Returns 0 if none of those boots ended before the VM started. */
 static int64_t boots_ahead(const struct survey *s, const struct outage *outage)
 {
     sim_time started = outage->ended - outage_part(outage, OUTAGE_BOOT);

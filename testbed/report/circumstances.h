@@ -4,7 +4,7 @@
 
 #include "testbed/report/report.h"
 
-/* The table of differences.c says each in words. */
+/* The table in differences.c describes each circumstance. */
 enum circumstance {
     MET_SILENCE_ACROSS_SUBNETS,
     MET_MIXED_ISOLATION,
@@ -43,7 +43,8 @@ enum circumstance {
     CIRCUMSTANCES
 };
 
-/* For each, a bit for every enum scenario_version of a node or cluster that met it. */
+/* For each circumstance, a mask of the enum scenario_version values of the nodes and clusters in
+ * which it occurred. */
 struct circumstances {
     uint32_t versions[CIRCUMSTANCES];
 };

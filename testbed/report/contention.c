@@ -79,7 +79,8 @@ static bool is_migrating_vm(const struct view *view, struct scenario_part part)
     return part.kind == SCENARIO_VM && part.index == view->vm;
 }
 
-/* The node whose NIC a part used when the span began. Of another VM only the last move is known. */
+/* Returns the node whose NIC a part used when the span began, or SIM_NONE. For VMs other than
+ * the migrating VM, only the last move is taken into account. */
 static uint32_t node_of(const struct view *view, struct scenario_part part)
 {
     if (part.kind != SCENARIO_VM) {
@@ -92,6 +93,8 @@ static uint32_t node_of(const struct view *view, struct scenario_part part)
                                        : vm->node;
 }
 
+/* Returns whether the traffic of `item` used the migration's link, in the same direction, during
+ * the span. */
 static bool competes(const struct view *view, uint32_t item)
 {
     struct flow flow = flow_of(&view->result->scenario->timeline[item]);
@@ -119,7 +122,8 @@ static uint32_t next_flow(const struct run_result *result, uint32_t from)
     return first;
 }
 
-/* Such traffic stops when the VM is paused. */
+/* Returns whether there is competing traffic and the migrating VM sends all of it. Such traffic
+ * stops when the VM is paused. */
 static bool is_only_own(const struct view *view)
 {
     bool any = false;
@@ -160,7 +164,8 @@ void contention_add_names(const struct run_result *result, uint32_t item,
 
 /* ---- how much -------------------------------------------------------------------------------- */
 
-/* A pre-copy that was too short for a sample is judged by the whole run. */
+/* Returns the share of a node's cores that guests used during pre-copy. If pre-copy was too
+ * short for a sample, returns the share over the whole run. */
 static uint64_t guests_percent(const struct run_result *result, uint32_t node,
                                const struct judge_load *load)
 {
@@ -201,7 +206,8 @@ struct contention contention_of(const struct run_result *result, uint32_t item)
 
 /* ---- the downtime beside other traffic ------------------------------------------------------- */
 
-/* Migrations in pre-copy on the link at the end of the span; at least this one. */
+/* Returns how many migrations were copying over the link at the end of the span, including this
+ * one. */
 static uint64_t migrations_on_link(const struct view *view)
 {
     uint64_t count = 1;
@@ -218,7 +224,8 @@ static uint64_t migrations_on_link(const struct view *view)
     return count;
 }
 
-/* The payload rate that a paused VM's pages would get: what other traffic leaves, within the caps. */
+/* Returns the payload rate that a paused VM's pages would get: its share of what other traffic
+ * leaves, within the caps. */
 static uint64_t paused_bps(const struct view *view, const struct judge_load *load,
                            const struct migration_policy *policy, uint64_t capacity_bps)
 {

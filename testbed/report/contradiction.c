@@ -13,7 +13,7 @@
 
 #define LIST_END_SHOWN 3U
 
-/* "append 5 to k1, read k2 [... 2 3 4]" */
+/* Appends the steps of a transaction, such as "append 5 to k1, read k2 [... 2 3 4]". */
 static void add_steps(struct report_text *text, const struct op_history *history,
                       const struct operation *txn)
 {
@@ -62,7 +62,7 @@ void contradiction_add_operation(struct report_text *text, const struct op_histo
     }
 }
 
-/* Keeps the order of starts. */
+/* Inserts a span with this text, keeping the spans sorted by start time. */
 static void add_span(struct contradiction *out, struct contradiction_span span,
                      const struct report_text *text)
 {
@@ -120,8 +120,9 @@ static void add_action(const struct run_result *result, struct contradiction *ou
              &text);
 }
 
-/* The last of those that lie within the time of the operations, and then of those that were over
- * before. Those of one instant keep the order of the timeline. */
+/* Adds the last faults and actions that overlap the operations, and if room is left, the last
+ * ones that ended earlier. Actions that start at the same instant keep the order of the
+ * timeline. */
 static void add_actions(const struct run_result *result, struct contradiction *out)
 {
     uint32_t chosen[CONTRADICTION_ACTIONS_MAX], count = 0;
@@ -153,7 +154,8 @@ static bool has_span(const struct contradiction *out, const struct report_text *
     return has;
 }
 
-/* The first and the last of that time, half of the room for each. Output that repeats is shown once. */
+/* Adds the service events, or with `of_output` the output lines, since `from`. If there are too
+ * many, the first and the last get half of the room each. Output that repeats is shown once. */
 static void add_happenings(const struct run_result *result, struct contradiction *out,
                            sim_time from, bool of_output)
 {
@@ -245,7 +247,7 @@ static void add_workload(struct contradiction *out, const struct judge_workload 
     }
 }
 
-/* SIM_NEVER if neither has failed. */
+/* Returns when the oracle `services` or `assertions` first failed, or SIM_NEVER if neither did. */
 static sim_time failure_of_oracles(const struct run_result *result)
 {
     struct oracle_verdict services, assertions;

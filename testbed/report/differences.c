@@ -13,7 +13,7 @@
 
 static const struct difference {
     const char *name;
-    uint32_t versions; /* from which Orrery differs */
+    uint32_t versions; /* A mask of the versions from which Orrery differs. */
     const char *when, *what;
     const char *error; /* the direction in which a real cluster departs from the result */
 } differences[CIRCUMSTANCES] = {

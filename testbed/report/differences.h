@@ -4,10 +4,11 @@
 
 #include "testbed/report/report.h"
 
-/* Calls `line` with a sentence for each that a node or cluster with a `version` has met in this run. */
+/* Calls `line` with a sentence for each difference that affected a node or cluster with a
+ * `version` in this run. */
 void differences_tell(const struct run_result *result,
                       void (*line)(void *context, const char *text), void *context);
-/* All of them, as docs/differences.md. */
+/* Prints all differences, as the content of docs/differences.md. */
 void differences_print(FILE *out);
 
 #endif

@@ -1,4 +1,4 @@
-/* testbed/report/item_words.c - words an item by its keys. */
+/* testbed/report/item_words.c - describes an item by its keys. */
 #include "testbed/report/item_words.h"
 
 #include "testbed/judge/judge.h"
@@ -29,7 +29,7 @@ enum item_role item_role_of(const struct scenario_item *item)
     return item->kind == SCENARIO_FAULT ? ITEM_BREAKS : ITEM_ORDERS;
 }
 
-/* Of all keys of an action, those that say who, where and how. The rest are settings. */
+/* Returns whether a key of an action says who, where or how, and is not merely a setting. */
 static bool is_worth_saying(const struct scenario *scenario, const struct yaml_node *value)
 {
     static const char *const keys[] = {"to",   "from", "how",   "do",

@@ -6,12 +6,13 @@
 #include "testbed/language/scenario_timeline.h"
 #include "words/report_text.h"
 
-/* `power` does what faults and their ends do, and the fuzzer uses it so. */
+/* Whether an item is an order, injects a fault, or ends a fault. A `power` item can have any of
+ * these roles, and the fuzzer uses it for faults. */
 enum item_role { ITEM_ORDERS, ITEM_BREAKS, ITEM_HEALS };
 enum item_role item_role_of(const struct scenario_item *item);
 
-/* "db loses power" for a `power` that breaks or heals; else the words of the scenario, such as
- * "live-migrate web to node2". */
+/* Appends a short description of an item. A `power` that injects or ends a fault reads like "db
+ * loses power". Other items use the words of the scenario, such as "live-migrate web to node2". */
 void item_words_add(struct report_text *text, const struct scenario *scenario,
                     const struct scenario_item *item);
 

@@ -10,6 +10,7 @@ static int by_name(const void *a, const void *b)
     return strverscmp(*(const char *const *)a, *(const char *const *)b);
 }
 
+/* Returns the length of a name without its trailing digits. */
 static size_t stem_length(const char *name)
 {
     size_t length = strlen(name);
@@ -19,6 +20,7 @@ static size_t stem_length(const char *name)
     return length;
 }
 
+/* Returns whether `name` is `before` with its trailing number increased by one. */
 static bool follows(const char *name, const char *before)
 {
     size_t stem = stem_length(name);
@@ -27,7 +29,7 @@ static bool follows(const char *name, const char *before)
            strtoull(name + stem, NULL, 10) == strtoull(before + stem, NULL, 10) + 1;
 }
 
-/* How many names the first entry stands for. */
+/* Returns how many names the first entry of the list covers: the length of a range, or 1. */
 static uint32_t entry_length(const char *const *names, uint32_t count)
 {
     uint32_t length = 1;

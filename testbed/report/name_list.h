@@ -4,8 +4,9 @@
 
 #include "words/report_text.h"
 
-/* Sorts the names, drops repetitions, and writes three or more with consecutive numbers as a range.
- * After `most` entries it says how many names are left. */
+/* Appends a list of names. It sorts `names` in place, drops duplicates, and writes three or more
+ * names with consecutive numbers as a range. After `most` entries it gives only the number of
+ * remaining names. */
 void name_list_add(struct report_text *text, const char **names, uint32_t count, uint32_t most);
 
 #endif

@@ -1,7 +1,8 @@
 /* testbed/report/precopy_estimate.c - a fluid model of pre-copy.
  *
- * Each working set is cut into slices, and one more slice holds all other data. A slice knows how
- * many of its bytes wait to be sent, and the sender goes round them as it goes round memory. */
+ * Each working set is divided into slices, and one more slice holds all other data. Each slice
+ * counts its unsent bytes, and the sender cycles through the slices as a real sender cycles
+ * through memory. */
 #include "testbed/report/precopy_estimate.h"
 
 #include "sim/assert.h"
@@ -14,15 +15,15 @@
 #define SLICES 32u
 /* A migration that is still going on after so many rounds is taken never to end. */
 #define ROUNDS_MAX 5000u
-/* The limit on the changes of a rate that are followed in one round. */
+/* The most phase changes of a write rate that are followed in one round. */
 #define PHASE_STEPS_MAX 1000u
 #define TIME_NS_MAX     (365 * SCENARIO_DAY_NS)
 
 struct fluid {
     const struct precopy_case *given;
     struct migration_progress progress;
-    uint64_t *waiting; /* bytes, by slice */
-    uint64_t left;     /* their sum */
+    uint64_t *waiting; /* The unsent bytes of each slice. */
+    uint64_t left;     /* The sum of `waiting`. */
     uint32_t slice_count, cursor;
     sim_time now;
 };
@@ -46,7 +47,8 @@ static uint64_t limited(uint64_t bps, uint64_t limit_bps)
     return limit_bps > 0 && limit_bps < bps ? limit_bps : bps;
 }
 
-/* Touches since `from`, in bytes of 4 KiB pages. Beyond the limit the mean so far is continued. */
+/* Returns how much a writer has written since `from`, counting 4 KiB for each touch. After
+ * PHASE_STEPS_MAX phase changes, the mean rate so far is extrapolated. */
 static uint64_t written_since(const struct fluid *fluid, const struct scenario_load *writer,
                               sim_time from)
 {
@@ -98,7 +100,8 @@ static void send(struct fluid *fluid, uint64_t bytes)
     fluid->waiting[fluid->cursor] -= bytes;
 }
 
-/* A continuous policy ends the round at the first check at which the rest fits. */
+/* Returns the duration of the next round. A continuous policy ends the round at the first check
+ * at which the remaining data fit its threshold. */
 static sim_time round_ns(const struct fluid *fluid, uint64_t bps)
 {
     const struct migration_policy *policy = &fluid->given->policy;

@@ -11,20 +11,22 @@
 
 struct precopy_case {
     const struct scenario_vm *vm;
-    const struct scenario_load *writers; /* in place of the guest's `all_writers`, and as many */
+    /* Replaces the guest's `all_writers`, and has the same length. */
+    const struct scenario_load *writers;
     struct migration_policy policy;
-    uint64_t bps;    /* of pages, where the policy does not limit them; above 0 */
-    sim_time starts; /* run time */
+    /* The rate at which pages are sent unless the policy limits it. Must be above 0. */
+    uint64_t bps;
+    sim_time starts; /* The time in the run at which the migration starts. */
 };
 
 struct precopy_estimate {
     bool completes;
-    sim_time took_ns; /* with the downtime */
+    sim_time took_ns; /* The total time, including the downtime. */
     sim_time downtime_ns;
 };
 
 struct precopy_estimate precopy_estimate(const struct precopy_case *given);
-/* The memory that a writer can dirty, in whole units of the VM's dirty tracking. */
+/* Returns the memory that a writer can dirty, rounded up to units of the VM's dirty tracking. */
 uint64_t precopy_tracked_bytes(const struct scenario_vm *vm, const struct scenario_load *writer);
 
 #endif

@@ -1,4 +1,5 @@
-/* testbed/report/report_cluster.c - tells of a cluster's quorum, members, networks and witness. */
+/* testbed/report/report_cluster.c - reports on a cluster's quorum, members, networks and
+ * witness. */
 #include "cluster/members/raft/raft.h"
 #include "testbed/judge/judge_cluster.h"
 #include "testbed/language/part_labels.h"
@@ -8,7 +9,8 @@
 
 #include <string.h>
 
-/* Of each kind of event so many get a sentence. The table has the rest. */
+/* The most nodes that a set names, the most events of one kind that get a sentence, and the most
+ * lost objects that are named. The table of events has the rest. */
 #define SET_NAMES_TOLD   4U
 #define TOLD_MAX         3u
 #define LOST_OBJECTS_MAX 6u
@@ -17,8 +19,9 @@ struct subject {
     const struct scenario *scenario;
     const struct scenario_cluster *cluster;
     const struct judge_cluster *facts;
-    bool is_real;  /* its array may be one that refuses to fence */
-    bool is_vague; /* for likeness */
+    bool is_real; /* The run is real, so an array may refuse to fence. */
+    /* Omit node names and round times down to seconds, so that sentences can be compared. */
+    bool is_vague;
 };
 
 static struct subject subject_of(const struct run_result *result, uint32_t index)
@@ -37,7 +40,7 @@ static const char *name_of(const struct subject *subject, int64_t member)
                : part_shown(subject->scenario, subject->cluster->nodes.items[member]);
 }
 
-/* "node1, node2 and the witness", or "9 nodes and the witness" */
+/* Appends a set of voters, such as "node1, node2 and the witness" or "9 nodes and the witness". */
 static void add_set(struct report_text *text, const struct subject *subject, uint32_t set)
 {
     uint32_t nodes = set_size(set & ~set_of(RAFT_WITNESS));
@@ -62,7 +65,8 @@ static void add_instant(struct report_text *text, const struct subject *subject,
                report_moment(subject->is_vague ? at - at % SIM_S : at, figure));
 }
 
-/* The member that an event is about; of the quorum and the witness, whether it is there. */
+/* Returns the member that an event is about. For an event of the quorum or the witness, returns
+ * whether the quorum or witness is available. */
 static int64_t key_of(const struct cluster_event *event)
 {
     switch (event->kind) {
@@ -77,7 +81,7 @@ static int64_t key_of(const struct cluster_event *event)
     }
 }
 
-/* The next event of that kind with that key, or NULL. */
+/* Returns the first event from `event` on that has this kind and key, or NULL. */
 static const struct cluster_event *next_event(const struct cluster_event *event,
                                               enum members_record kind, int64_t key)
 {
@@ -108,7 +112,7 @@ static void add_span(struct report_text *text, const struct subject *subject,
     }
 }
 
-/* ---- sentences: each of these adds nothing for an event that is not worth one ---- */
+/* ---- sentences: each function appends nothing for an event that needs no sentence ---- */
 
 static void tell_quorum(struct report_text *text, const struct subject *subject,
                         const struct cluster_event *event)
@@ -200,7 +204,8 @@ static void tell_witness(struct report_text *text, const struct subject *subject
     }
 }
 
-/* Whether an earlier event of the kind has the same text, which is a member or a reason. */
+/* Returns whether an earlier event of the same kind has the same text, which names a member or a
+ * reason. */
 static bool is_repeat(const struct subject *subject, const struct cluster_event *event)
 {
     const struct cluster_event *first = subject->facts->events;
@@ -210,7 +215,8 @@ static bool is_repeat(const struct subject *subject, const struct cluster_event 
     return first != event;
 }
 
-/* The LUNs that are left once those that answer have been fenced. */
+/* Describes the LUNs on which a node remains unfenced after all LUNs that respond have been
+ * fenced. */
 static void tell_unfenced(struct report_text *text, const struct subject *subject,
                           const struct cluster_event *event)
 {
@@ -342,7 +348,7 @@ static void tell_forced(struct report_text *text, const struct subject *subject,
 static const struct {
     enum members_record kind;
     void (*add)(struct report_text *, const struct subject *, const struct cluster_event *);
-    const char *more; /* "office ... 5 times in all" */
+    const char *more; /* The predicate of the summary "office ... 5 times in all". */
 } sentences[] = {
     {CLUSTER_QUORUM, tell_quorum, "lost its quorum"},
     {CLUSTER_FORCED, tell_forced, "had its quorum forced"},
@@ -359,8 +365,8 @@ static const struct {
     {CLUSTER_REFUSED, tell_refused, "found a new reason to refuse messages"},
 };
 
-/* What sentences about several nodes have in common: they are told without the name of the node, and
- * in whole seconds. */
+/* Returns an event's sentence without node names and in whole seconds. Similar events of
+ * different nodes then give equal texts. */
 static struct report_text likeness(const struct subject *subject, size_t sentence,
                                    const struct cluster_event *event)
 {
@@ -490,7 +496,7 @@ static void add_entry(struct report_text *text, const struct subject *subject,
     }
 }
 
-/* What happened after the cluster had formed; NULL if nothing did. */
+/* Returns a table of the events after the cluster had formed, or NULL if there were none. */
 static struct report_table *event_table(const struct subject *subject, uint32_t rows_max)
 {
     const struct cluster_event *formed = next_event(subject->facts->events, CLUSTER_QUORUM, true);

@@ -20,7 +20,7 @@
 static const struct copy_kind {
     const char *word, *noun;
     int64_t piece_bytes, usual_depth;
-    int64_t requests; /* that a piece makes one after the other, at least */
+    int64_t requests; /* The least number of sequential requests per piece. */
 } kinds[] = {
     {"backup", "backup", 256 * KIB, 1, 1},
     {"move-storage", "storage move", 256 * KIB, 4, 1},
@@ -47,7 +47,7 @@ static int64_t quantity_of(const struct scenario_item *item, const char *key)
     return value != NULL && *value > 0 ? *value : 0;
 }
 
-/* Without a name if there is none. */
+/* Returns the volume or VM that an item copies. The name is NULL if there is none. */
 static struct source source_of(const struct scenario *scenario, const struct scenario_item *item)
 {
     const uint32_t *volume = scale_item_argument(item, "volume", SCHEMA_INDEX);
@@ -66,7 +66,9 @@ static struct source source_of(const struct scenario *scenario, const struct sce
     return (struct source){0};
 }
 
-/* By the data sheet of the disk; 0 where that, the network or `rate` would not allow twice as much. */
+/* Returns the copy rate that the latency in the disk's data sheet allows at this depth. Returns
+ * 0 if the depth is not the bottleneck, because the disk, the network or `rate` would not allow
+ * twice the rate. */
 static int64_t limit_bps(const struct scenario *scenario, int64_t rate_bps,
                          struct scenario_place place, const struct copy_kind *kind, int64_t depth)
 {
@@ -116,7 +118,8 @@ static void tell_limit(const struct teller *teller, const struct scenario_item *
     }
 }
 
-/* A line may be slower than either disk, so it tells only of a copy that came near the limit. */
+/* Reports a replica's first copy that was limited by its depth, and returns whether it did. The
+ * copy must have come near the limit, because the line may be slower than either disk. */
 static bool tell_first_copy(const struct teller *teller, uint32_t vm)
 {
     static const struct copy_kind kind = {.piece_bytes = MIB, .requests = 1};

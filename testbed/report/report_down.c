@@ -1,4 +1,5 @@
-/* testbed/report/report_down.c - who was down, for how long, where they went, and what they lost. */
+/* testbed/report/report_down.c - which VMs were down, for how long, where they ran again, and
+ * what they lost. */
 #include "sim/assert.h"
 #include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_groups.h"
@@ -17,18 +18,20 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define ROWS_MIN   16U /* the VMs of one host */
-#define OPEN_ROWS  6U  /* of more VMs that never ran again, only the names are news */
+#define ROWS_MIN   16U /* Enough rows for the VMs of one host. */
+#define OPEN_ROWS  6U  /* If more VMs never ran again, a long table gives only their names. */
 #define NAMES_TOLD 24U
 
 struct row {
     const struct outage *outage;
-    const struct judge_failover *failover; /* to a replica, or NULL */
+    /* The failover to a replica during the outage, or NULL. */
+    const struct judge_failover *failover;
     const char *name;
     sim_time length;
 };
 
-/* Migrations and volumes pause VMs, and tell of that themselves. */
+/* Returns whether an outage belongs in the table. Mere pauses are left to the sections on
+ * migrations and volumes. */
 static bool is_listed(const struct outage *outage)
 {
     return outage->cause != OUTAGE_PAUSE || outage->restarted;
@@ -47,17 +50,19 @@ static const struct judge_failover *failover_of(const struct run_result *result,
     return failover;
 }
 
+/* Returns the time span of the writes that the row's failover lost, or -1 if it lost none. */
 static sim_time loss_of(const struct row *row)
 {
     return judge_failover_lost_writes(row->failover) ? row->failover->lost : -1;
 }
 
+/* Returns whether the outage lasted to the end of the run. */
 static bool is_open(const struct row *row)
 {
     return row->outage->ended == SIM_NEVER;
 }
 
-/* As far as the table shows it. */
+/* Returns whether the losses of two rows are equal at the precision of the table. */
 static bool lost_the_same(const struct row *a, const struct row *b)
 {
     char first[REPORT_FIGURE_BYTES], second[REPORT_FIGURE_BYTES];
@@ -102,7 +107,7 @@ static struct row row_of(const struct run_result *result, const struct outage *o
                         outage_length(result->judge, outage)};
 }
 
-/* The worst first. The caller frees them. */
+/* Returns the rows of the listed outages, the worst first. The caller frees the array. */
 static struct row *rows_of(const struct run_result *result, uint32_t count)
 {
     struct row *rows = calloc(count, sizeof *rows);
@@ -171,7 +176,8 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
     uint32_t most = page->rows_max == SECTION_ROWS ? ROWS_MIN : page->rows_max;
     uint32_t open = 0;
     uint32_t shown = 0;
-    uint32_t named[2] = {0}; /* of those that ran again, and of the others */
+    /* The counts of VMs without a row: those that ran again, and those that did not. */
+    uint32_t named[2] = {0};
     sim_time longest_named = 0;
     SIM_ASSERT(names != NULL);
     for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
@@ -203,7 +209,8 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
     free((void *)names);
 }
 
-/* A single VM outside of clusters and replicas has had its sentence. */
+/* Shows the table of outages. It is omitted for a single outage without a cluster or a replica
+ * failover, which a sentence has already described. */
 static void show(struct report_page *page)
 {
     uint32_t count = report_outage_count(page->result);
@@ -310,7 +317,8 @@ static bool is_down_at(const struct judge *judge, uint32_t vm, sim_time at)
     return o != NULL;
 }
 
-/* Only a cluster keeps the start order, which matters after a failover to a lone host. */
+/* Reports a VM that started while a VM of its `start-after` was down. This can happen after a
+ * failover to a lone host, because only a cluster keeps the start order. */
 static void tell_early_start(const struct teller *teller, const struct outage *outage)
 {
     const struct scenario_vm *vms = teller->scenario->vms;

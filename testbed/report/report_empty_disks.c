@@ -13,7 +13,8 @@
 
 #define NAMED_MAX 3u
 
-/* Takes each piece of work: "first copy", and the VM or volume that it was of. */
+/* A callback for each piece of work on empty disks. It gets the kind of work, such as "first
+ * copy", and the VM or volume. */
 struct visitor {
     void (*visit)(void *context, const char *work, const char *name, const char *shown);
     void *context;
@@ -56,7 +57,7 @@ static bool is_empty_volume(const struct scenario *scenario, const struct scenar
     return volume->image == NULL;
 }
 
-/* The part that an item names under that key. */
+/* Returns the index of the part that an item names under `key`. */
 static uint32_t part_named(const struct scenario_item *item, const char *key)
 {
     uint32_t index;

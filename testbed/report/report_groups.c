@@ -1,5 +1,5 @@
-/* testbed/report/report_groups.c - what the users of clustered VMs felt, why, and what the downtime
- * was made of; and the moves that a cluster made by itself. */
+/* testbed/report/report_groups.c - reports the outages of clustered VMs, with their causes and
+ * phases, and the moves that a cluster made by itself. */
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_patch.h"
 #include "testbed/language/scenario_machines.h"
@@ -18,7 +18,7 @@
 #define NAMES_TOLD     3u
 #define TOGETHER_NS    (2 * SIM_S)
 
-/* Different names, of which the first few are sorted for telling. */
+/* A set of distinct names. The first few are kept sorted for printing. */
 struct names {
     const char *first[NAMES_TOLD];
     uint32_t count;
@@ -39,7 +39,8 @@ struct incidents {
     struct arena arena;
     struct incident items[INCIDENTS_MAX];
     uint32_t count;
-    uint32_t outages; /* all, also those that found no room */
+    /* The number of all outages, including those that did not fit into `items`. */
+    uint32_t outages;
 };
 
 static void names_add(struct arena *arena, struct names *names, const char *name)
@@ -62,7 +63,7 @@ static void names_add(struct arena *arena, struct names *names, const char *name
     names->count++;
 }
 
-/* "a, b and c", or "7 VMs" */
+/* Appends the names, such as "a, b and c", or their count if there are many, such as "7 VMs". */
 static void add_names(struct report_text *text, const struct names *names, const char *plural)
 {
     if (names->count > NAMES_TOLD) {
@@ -80,10 +81,11 @@ static void add_names(struct report_text *text, const struct names *names, const
 
 /* ---- incidents ---- */
 
+/* Returns whether this section reports the outage. */
 static bool is_told(const struct run_result *result, const struct outage *outage)
 {
     const struct scenario_vm *vm = scenario_vm_on(result->scenario, outage->vm, outage->from);
-    /* A failover to a replica is told by its action. */
+    /* A failover to a replica is reported by its action. */
     bool stays =
         outage->to == SIM_NONE || vm == scenario_vm_on(result->scenario, outage->vm, outage->to);
     return vm->cluster != SIM_NONE && stays && (outage->cause != OUTAGE_PAUSE || outage->restarted);
@@ -106,7 +108,7 @@ static const char *outcome_of(const struct outage *outage)
     return outage->failed ? "failed" : outage->left_off ? "off" : "down";
 }
 
-/* Why it waits, without the name of its old node if that comes first. */
+/* Returns why the VM waited, with a leading name of its old node removed. */
 static const char *wait_of(const struct scenario *scenario, const struct outage *outage)
 {
     const char *node = scenario->nodes[outage->from].name;
@@ -151,7 +153,8 @@ static void add_outage(const struct run_result *result, const struct outage *out
     }
 }
 
-/* Those that last until the end come first. The caller closes the arena. */
+/* Groups the outages into incidents. Incidents that last to the end of the run come first. The
+ * caller closes all->arena. */
 static void gather(const struct run_result *result, struct incidents *all)
 {
     memset(all, 0, sizeof *all);
@@ -164,9 +167,11 @@ static void gather(const struct run_result *result, struct incidents *all)
     }
 }
 
-/* A cause in words. One about nodes has their names between `lead` and a predicate. */
+/* A cause in words. If it concerns nodes, their names go between `lead` and the singular or
+ * plural predicate. */
 struct cause {
-    const char *lead, *of_one, *of_many; /* the last two: NULL if it is not about nodes */
+    /* The predicates are NULL if the cause does not concern nodes. */
+    const char *lead, *of_one, *of_many;
 };
 
 static struct cause cause_of_reason(enum group_reason reason)
@@ -208,7 +213,7 @@ static struct cause cause_of(const struct outage *outage)
                                            : causes[outage->cause];
 }
 
-/* Without names: "the node lost power". */
+/* Returns a cause without node names, such as "the node lost power". */
 static struct report_text cause_text(struct cause cause)
 {
     struct report_text text = {0};
@@ -312,7 +317,8 @@ static uint32_t count_moves(const struct judge *judge)
     return count;
 }
 
-/* Of the moves of a patch, only one that has failed gets a sentence of its own. */
+/* Returns whether the report of a patch covers this move. Only a failed move of a patch gets a
+ * sentence of its own. */
 static bool is_told_by_patch(const struct judge *judge, const struct own_move *move)
 {
     return (move->completed || move->how == NULL) && judge_patch_has_move(judge, move);
@@ -353,7 +359,7 @@ static void tell_moves(const struct teller *teller)
     }
 }
 
-/* Of the first VM; the others are counted. */
+/* Reports the first VM that ran on two nodes at once, and the number of further cases. */
 static void tell_second_copies(const struct teller *teller)
 {
     const struct scenario *scenario = teller->scenario;

@@ -1,4 +1,4 @@
-/* testbed/report/report_html_tiles.c - the few figures that stand below the verdict of a page. */
+/* testbed/report/report_html_tiles.c - the key figures below the verdict of an HTML report. */
 #include "testbed/report/report_html_private.h"
 
 #include "testbed/judge/judge_disks.h"
@@ -45,7 +45,7 @@ __attribute__((format(printf, 3, 4))) static void print_figure(const struct html
     fprintf(page->out, "</dt><dd>%s</dd></div>\n", value);
 }
 
-/* The client that got no answer for longest. */
+/* Prints a tile for the longest time that a client got no answer. */
 static void print_longest_gap(const struct html_page *page)
 {
     const struct scenario *scenario = page->result->scenario;
@@ -68,7 +68,7 @@ static void print_longest_gap(const struct html_page *page)
     }
 }
 
-/* The VM that its disks kept waiting for longest. */
+/* Prints a tile for the longest disk stall of any VM, if it lasted at least `least`. */
 static void print_longest_stall(const struct html_page *page, sim_time least)
 {
     const struct scenario *scenario = page->result->scenario;
@@ -88,7 +88,7 @@ static void print_longest_stall(const struct html_page *page, sim_time least)
     }
 }
 
-/* Of all workloads together. */
+/* Prints a tile for the acknowledged values that all workloads together lost, if any. */
 static void print_lost_values(const struct html_page *page)
 {
     uint64_t lost = 0, owed = 0;
@@ -107,7 +107,7 @@ static void print_lost_values(const struct html_page *page)
     }
 }
 
-/* The service that took longest to be ready again. Returns that time, or 0. */
+/* Prints a tile for the service that took longest to be ready again. Returns that time, or 0. */
 static sim_time print_longest_return(const struct html_page *page)
 {
     const struct scenario *scenario = page->result->scenario;
@@ -148,7 +148,8 @@ static void print_outages(const struct html_page *page, const struct report_wors
     }
 }
 
-/* Returns whether a patch has moved a VM. */
+/* Prints a tile for the longest downtime in a move of a patch. Returns whether a patch has moved
+ * a VM. */
 static bool print_patches(const struct html_page *page)
 {
     const struct scenario *scenario = page->result->scenario;
@@ -173,8 +174,9 @@ static bool print_patches(const struct html_page *page)
     return worst.longest_vm != SIM_NONE;
 }
 
-/* The order that took longest. A single migration has figures of its own, and a failover that is
- * shorter than the downtime would be taken for it. */
+/* Prints a tile for the order that took longest. Single migrations are skipped, because they
+ * have their own tiles. A failover shorter than `down_ns` is skipped, because readers would
+ * mistake it for the downtime. */
 static void print_longest_order(const struct html_page *page, sim_time down_ns)
 {
     const struct scenario *scenario = page->result->scenario;

@@ -1,4 +1,5 @@
-/* testbed/report/report_memory.c - assigned, demanded and free memory, and who was short of it. */
+/* testbed/report/report_memory.c - assigned, demanded and free memory, and which VMs were short
+ * of memory. */
 #include "testbed/judge/judge_memory.h"
 #include "testbed/report/sections.h"
 
@@ -18,7 +19,7 @@ static const struct judge_memory *of_vm(const struct judge *judge, uint32_t vm)
 
 /* ---- sentences ---- */
 
-/* How much a VM is affected by something; 0: not at all. */
+/* Returns how much one kind of trouble affects a VM, or 0 if it does not. */
 typedef int64_t measure(const struct judge *judge, const struct judge_memory *vm);
 
 static int64_t short_ns(const struct judge *judge, const struct judge_memory *vm)
@@ -85,7 +86,8 @@ static void add_keeping(struct report_text *text, const struct teller *teller, u
                                                     : "has no balloon driver");
 }
 
-/* Each sentence names the VM that is affected most, and counts the others. */
+/* The kinds of memory trouble. The sentence for each names the VM that is affected most, and
+ * counts the others. */
 static const struct {
     measure *how_much;
     void (*add)(struct report_text *text, const struct teller *teller, uint32_t vm);
@@ -206,7 +208,8 @@ static int by_shortage(const void *left, const void *right)
     return (a->vm > b->vm) - (a->vm < b->vm);
 }
 
-/* Those that were short for longest come first, and those of which nothing is known last. */
+/* Returns the table of VMs. The VMs that were short of memory for longest come first, and VMs
+ * without a known demand come last. */
 static struct report_table *vm_table(const struct run_result *result, uint32_t rows_max)
 {
     static const char *const headings[] = {"VM",    "startup", "assigned", "demand",

@@ -12,11 +12,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A table of rounds shows all of them up to this number; of more, the first and the last. */
+/* A table shows up to ROUNDS_SHOWN rounds. If there are more, it shows only the first and the
+ * last few. */
 #define ROUNDS_SHOWN       16U
 #define ROUNDS_SHOWN_FIRST 8U
 #define ROUNDS_SHOWN_LAST  6U
-/* Of more migrations than the first, the table has the worst: so many, or all that did not complete up to the first. */
+/* With more than MIGRATIONS_SHOWN migrations, the table shows the MIGRATIONS_WORST worst. It
+ * shows further incomplete ones, up to MIGRATIONS_SHOWN rows. */
 #define MIGRATIONS_SHOWN 12U
 #define MIGRATIONS_WORST 5U
 
@@ -33,7 +35,8 @@ static void add_round(struct report_table *table, const struct judge_round *roun
     report_row(table, NULL);
 }
 
-/* What was sent after the pause; the rest of the pause is what disks and resumption took. */
+/* Adds the row for what was sent while the VM was paused. A note gives the rest of the pause,
+ * which went to disks and resuming. */
 static void add_final(struct report_table *table, const struct judge_migration *m)
 {
     const struct judge_round *final = &m->rounds[m->round_count - 1];
@@ -102,7 +105,8 @@ sim_time report_spacing_wait(const struct run_result *result, uint32_t item)
     return rules->spacing_ns > 0 && waited > 0 ? waited : 0;
 }
 
-/* How long it stood in the queue of its two nodes, and of its source. */
+/* Returns how long a migration waited in the queue of its two nodes, and for the spacing of its
+ * source. */
 static sim_time waited_for_turn(const struct run_result *result, uint32_t item)
 {
     const struct judge_migration *m = judge_migration(result->judge, item);
@@ -154,7 +158,8 @@ static bool began_before(const struct run_result *result, uint32_t item, uint32_
     return at < other_at || (at == other_at && item < other);
 }
 
-/* Migrations that began, the earliest first, of one instant in the order of the scenario; the caller frees the list. */
+/* Returns the migrations that began, sorted by start time and then by scenario order. The caller
+ * frees the list. */
 static uint32_t *migrations_in_order(const struct run_result *result, uint32_t *count)
 {
     uint32_t *items = calloc((size_t)result->scenario->item_count + 1, sizeof *items);
@@ -177,6 +182,7 @@ static uint32_t *migrations_in_order(const struct run_result *result, uint32_t *
     return items;
 }
 
+/* Returns a migration's downtime for ranking, or SIM_NEVER if the migration did not complete. */
 static sim_time harm_of_migration(const struct run_result *result, uint32_t item)
 {
     const struct judge_migration *m = judge_migration(result->judge, item);
@@ -186,7 +192,7 @@ static sim_time harm_of_migration(const struct run_result *result, uint32_t item
     return m->paused_known && m->running_known ? m->resumed_at - m->paused_at : 0;
 }
 
-/* Brings the worst to the front, and returns how many of them get a row. */
+/* Moves the worst migrations to the front of `items`, and returns how many of them get a row. */
 static uint32_t choose_worst(const struct run_result *result, uint32_t *items, uint32_t count,
                              uint32_t most)
 {

@@ -23,7 +23,8 @@ static struct scenario_part part_of_row(const struct scenario *scenario, uint32_
                : (struct scenario_part){SCENARIO_LINE, row - scenario->network_count};
 }
 
-/* Replication shares its port with the web. */
+/* Returns the heading of the column for the HTTP port, which replication shares with web
+ * traffic. */
 static const char *http_heading(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -36,7 +37,7 @@ static const char *http_heading(const struct scenario *scenario)
     return scenario->standby_count > 0 ? "replication" : "web";
 }
 
-/* A bit for each kind that some row has. */
+/* Returns a mask of the kinds of traffic that any network or line carried. */
 static uint32_t kinds_carried(const struct run_result *result)
 {
     uint32_t kinds = 0;

@@ -1,7 +1,9 @@
-/* testbed/report/report_range.c - how far a migration depends on what its scenario leaves open.
+/* testbed/report/report_range.c - how much a migration's outcome depends on what the scenario
+ * does not specify.
  *
- * One dirty rate fits a small set that is rewritten all the time as well as a large one that is
- * written once. The run takes one of them; this section estimates the others. */
+ * The same dirty rate fits a small working set that is rewritten constantly and a large set that
+ * is written once. The run assumes one size; this section estimates the outcomes for the other
+ * sizes. */
 #include "testbed/language/rules/policy_rules.h"
 #include "testbed/language/rules/workload_rules.h"
 #include "testbed/language/scenario_timeline.h"
@@ -65,7 +67,8 @@ static void widen(struct span *span, sim_time value)
     span->most = value > span->most ? value : span->most;
 }
 
-/* The rate at which this run sent pages, or the link's if the policy held them back. */
+/* Returns the rate at which the migration sent pages, or the link's capacity if the policy
+ * limited the rate. */
 static uint64_t page_bps(const struct run_result *result, uint32_t item)
 {
     const struct judge_migration *m = judge_migration(result->judge, item);
@@ -78,6 +81,8 @@ static uint64_t page_bps(const struct run_result *result, uint32_t item)
     return paced || bps == 0 ? report_move_capacity_bps(result, item) : bps;
 }
 
+/* Estimates the migration for this working set and spread, and widens `range` to include the
+ * result. */
 static void try_guest(const struct run_result *result, uint32_t item, int64_t set_bytes,
                       int64_t spread_bytes, struct range *range)
 {
@@ -134,7 +139,7 @@ static struct range range_of(const struct run_result *result, uint32_t item)
 
 /* ---- showing --------------------------------------------------------------------------------- */
 
-/* Narrower than the estimate is accurate. */
+/* Returns whether a span is narrower than the error of the estimate. */
 static bool is_narrow(struct span span)
 {
     return span.most - span.least <= span.most / 20 + 10 * SIM_MS;
@@ -176,7 +181,8 @@ static void add_range(const struct run_result *result, uint32_t item, struct rep
     }
 }
 
-/* Its zero pages come first only because the scenario does not say where they lie. */
+/* Returns whether the VM's zero pages are at the start of memory only because the scenario does
+ * not say where they are. */
 static bool zero_place_is_open(const struct scenario_vm *vm)
 {
     const struct scenario_content *content = &vm->guest.content;
@@ -184,8 +190,9 @@ static bool zero_place_is_open(const struct scenario_vm *vm)
            content->zero_ppb > 0 && yaml_tree_get(content->source, "zero-at") == NULL;
 }
 
-/* A policy that pauses the VM in its first pass then finds only data in the rest, where a real
- * guest may have as many zero pages as anywhere. */
+/* Appends the range of the downtime if the policy paused the VM during the first pass. The
+ * unsent memory then holds only data, while a real guest may have as many zero pages there as
+ * elsewhere. */
 static void add_zero_range(const struct run_result *result, uint32_t item, struct report_text *text)
 {
     const struct judge_migration *m = judge_migration(result->judge, item);
@@ -214,7 +221,7 @@ static void add_zero_range(const struct run_result *result, uint32_t item, struc
     }
 }
 
-/* How much of what a writer rewrites was zero at the start. */
+/* Returns how many of the bytes that a writer rewrites were zero at the start. */
 static uint64_t zero_bytes_of(const struct scenario_vm *vm, const struct scenario_load *writer)
 {
     uint64_t pages = (uint64_t)vm->memory_bytes / RT_PAGE_BYTES;
@@ -255,7 +262,7 @@ static void add_writer_among_zeroes(const struct run_result *result, uint32_t it
     }
 }
 
-/* This is the first live migration of its VM that sent anything. */
+/* Returns whether the item is the first live migration of its VM that sent anything. */
 static bool is_first_move(const struct run_result *result, uint32_t item)
 {
     const struct scenario_item *items = result->scenario->timeline;

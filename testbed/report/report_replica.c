@@ -1,4 +1,5 @@
-/* testbed/report/report_replica.c - the section on replicas: how they fared, and why. */
+/* testbed/report/report_replica.c - the section on the health and lag of replicas, and their
+ * causes. */
 #include "testbed/judge/facts.h"
 #include "testbed/judge/judge_replica.h"
 #include "testbed/language/scenario_replica.h"
@@ -9,7 +10,7 @@
 
 #define PARAGRAPHS_MAX 3u
 
-/* One way that changes take. */
+/* One replication leg of a VM: to its replica, or on to its extended replica. */
 struct way {
     uint32_t vm, number;
     const struct judge_replica *replica;
@@ -18,7 +19,8 @@ struct way {
     const char *name, *to;
 };
 
-/* Ways are numbered two for each VM. False if there is no such way. */
+/* Gets the leg at `index`, where each VM has two indices. Returns false if that leg does not
+ * exist. */
 static bool way_at(const struct run_result *result, uint32_t index, struct way *out)
 {
     uint32_t vm = index / 2, number = index % 2;
@@ -45,7 +47,8 @@ static bool is_worse(const struct way *a, const struct way *b)
                                                 : a->leg->age_max > b->leg->age_max;
 }
 
-/* The next way, from the worst to the best. Start with {0}. */
+/* Advances to the next leg, from the worst to the best. Start with {0}. Returns false after the
+ * last leg. */
 static bool next_way(const struct run_result *result, struct way *way)
 {
     struct way best = {0}, other;
@@ -202,7 +205,8 @@ static void show(struct report_page *page)
     if (page->rows_max < SECTION_ROWS) {
         return;
     }
-    /* The worst ones, and as many more that had to be resynchronised. */
+    /* Describe the worst legs, and then legs that had to be resynchronised, up to twice as many
+     * in all. */
     shown = 0;
     for (struct way way = {0}; shown < 2 * PARAGRAPHS_MAX && next_way(page->result, &way);) {
         const bool has_story = way.leg->first_copy > 0 || !way.leg->is_usable ||
@@ -216,7 +220,8 @@ static void show(struct report_page *page)
     }
 }
 
-/* After a failover its sentence says why a replica is not well. */
+/* Returns whether the scenario asks about replicas, or a replica is unhealthy in a run without
+ * outages. After a failover, the failover's sentence explains the health. */
 static bool concerns(const struct run_result *result)
 {
     return report_asks(result, "replica") ||

@@ -1,8 +1,8 @@
 /* testbed/report/report_script.h - the script that drove a run, as a part of its verdict.
  *
  *  V1. A run that fails stays failed, and one that is unknown stays unknown.
- *  V2. Otherwise a script that needed something in vain makes the verdict unknown, for a real
- *      cluster may have taken it another way, also past its failure.
+ *  V2. Otherwise a script that used an unsupported feature makes the verdict unknown, even if
+ *      the script failed, because it might have taken another path on a real cluster.
  *  V3. Otherwise a script that failed makes the run fail, with the script's exit status. */
 #ifndef ORRERY_TESTBED_REPORT_SCRIPT_H
 #define ORRERY_TESTBED_REPORT_SCRIPT_H
@@ -13,18 +13,22 @@
 struct report_script {
     const char *name;
     int status;
-    const char *error;        /* that ended it; may be "" */
-    const char *const *needs; /* sentences, each with its place */
+    const char *error; /* The error that ended the script; may be "". */
+    /* A sentence for each unsupported feature, with its place in the script. */
+    const char *const *needs;
     uint32_t need_count;
 };
 
-/* Adds the script, which is borrowed, to a result that has been decided. */
+/* Attaches the borrowed script to a result that has a verdict, and updates the verdict (V1 to
+ * V3). */
 void report_script_add(struct run_result *result, const struct report_script *script);
-/* True if the run failed by V3. */
+/* Returns whether the run failed because of its script (V3). */
 bool report_script_has_failed(const struct run_result *result);
-/* "patch.ps1 ended with exit status 1: ..." */
+/* Appends a sentence such as "patch.ps1 ended with exit status 1: ...". */
 void report_script_failure(struct report_text *text, const struct report_script *script);
-/* Its sentences lead the report where they decide the verdict, and else they end it. */
+/* Calls `line` with each sentence about the script. If the sentences decide the verdict, they
+ * are given when `leading` is true, at the start of the report; otherwise when it is false, at
+ * the end. */
 void report_script_tell(const struct run_result *result, bool leading,
                         void (*line)(void *context, const char *text), void *context);
 

@@ -9,7 +9,7 @@
 
 #include <inttypes.h>
 
-/* A boot that has taken longer is not merely under way. */
+/* A boot that has taken longer than this counts as stuck. */
 #define BOOT_NS (5 * SIM_S)
 
 void report_add_last_lines(struct report_text *text, const struct judge_lines *lines)
@@ -169,7 +169,7 @@ static const char *result_of(const struct judge_assertion *assertion)
                                  : "never true";
 }
 
-/* Those that failed come first. */
+/* Shows the table of assertions, the failed ones first. */
 static void show(struct report_page *page)
 {
     static const char *const kinds[] = {"always", "sometimes", "reachable", "unreachable"};

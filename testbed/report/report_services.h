@@ -1,11 +1,11 @@
-/* testbed/report/report_services.h - what the sentences about guests' commands share. */
+/* testbed/report/report_services.h - a helper for the sentences about the commands of guests. */
 #ifndef ORRERY_TESTBED_REPORT_SERVICES_H
 #define ORRERY_TESTBED_REPORT_SERVICES_H
 
 #include "testbed/judge/judge_services.h"
 #include "testbed/report/teller.h"
 
-/* "; its output ends with '...'", or nothing. */
+/* Appends "; its output ends with '...'", or nothing if there are no lines. */
 void report_add_last_lines(struct report_text *text, const struct judge_lines *lines);
 
 #endif

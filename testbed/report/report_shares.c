@@ -20,7 +20,8 @@ static void tell_server(const struct teller *teller, uint32_t san)
     teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
 }
 
-/* The VMs for which `is_meant` holds, by the name of the first. */
+/* Adds a sentence about the VMs for which `is_meant` holds. It names the first VM, counts the
+ * others, and ends with `one` or `several`. */
 static void tell_vms(const struct teller *teller, bool (*is_meant)(const struct judge_share_vm *),
                      const char *one, const char *several)
 {

@@ -3,7 +3,7 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/report/sections.h"
 
-/* Competition for a shorter time gets no row. */
+/* A traffic class that competed for a NIC for less time than this gets no row. */
 #define SHOWN_NS_MIN (100 * SIM_MS)
 
 static void tell(const struct teller *teller)

@@ -3,7 +3,8 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/sections.h"
 
-#define SCATTERED_BYTES (UINT64_C(256) << 10) /* below this mean, requests cost more than bytes */
+/* Below this mean size of a piece, the number of requests dominates the time of a merge. */
+#define SCATTERED_BYTES (UINT64_C(256) << 10)
 
 static void tell_problems(const struct teller *teller)
 {

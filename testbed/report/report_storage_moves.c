@@ -1,4 +1,5 @@
-/* testbed/report/report_storage_moves.c - what storage moves copied, and what the guests felt. */
+/* testbed/report/report_storage_moves.c - what storage moves copied, and how long they held the
+ * I/O of guests. */
 #include "testbed/judge/judge_layouts.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/report/sections.h"

@@ -20,7 +20,7 @@
 
 #define DECISIONS_MAX 24u
 #define WHAT_BYTES    400u
-/* With no more replicas than this on a node, no version would have them take turns. */
+/* Up to this many replicas on a node transfer at once in every version. */
 #define TRANSFERS_IN_WINDOWS 3
 
 struct decision {
@@ -30,7 +30,8 @@ struct decision {
     char what[WHAT_BYTES]; /* the sentence up to the key */
 };
 
-/* One for each row at most, the weightiest first. */
+/* The defaults that decided an outcome: at most one per row of the version table, the most
+ * important first. */
 struct decisions {
     const struct run_result *result;
     const struct scenario *scenario;
@@ -51,7 +52,8 @@ static void note_setting(void *context, const struct version_setting *setting)
     finding->defaults_of = setting->defaults_of;
 }
 
-/* Counts only if the cluster, node or VM with this index leaves the key to its default. */
+/* Records that the default of `key` decided an outcome. Does nothing if the key is already
+ * recorded, or if the cluster, node or VM with the index `part` sets the key itself. */
 __attribute__((format(printf, 4, 5))) static void decided(struct decisions *all, const char *key,
                                                           uint32_t part, const char *format, ...)
 {
@@ -77,7 +79,7 @@ __attribute__((format(printf, 4, 5))) static void decided(struct decisions *all,
 
 /* ---- outages ---- */
 
-/* For how much of that time the cluster had no quorum. */
+/* Returns for how long between `from` and `until` the cluster had no quorum. */
 static sim_time time_without_quorum(const struct judge_cluster *cluster, sim_time from,
                                     sim_time until)
 {
@@ -95,7 +97,8 @@ static sim_time time_without_quorum(const struct judge_cluster *cluster, sim_tim
     return sum + (has ? 0 : until - since);
 }
 
-/* The others give a node up when its lease is over: after the heartbeats, and the isolation. */
+/* Records the defaults that decided how long the detection of a failed node took. The cluster
+ * gives a node up when its lease ends: after the missed heartbeats and the isolation time. */
 static void explain_detection(struct decisions *all, const struct outage *outage, uint32_t index)
 {
     const struct scenario_cluster *cluster = &all->scenario->clusters[index];
@@ -205,7 +208,8 @@ static void explain_outage(struct decisions *all, const struct outage *outage)
     }
 }
 
-/* The longest comes first, because the rest of the report names that one. */
+/* Records the defaults behind all outages. The longest outage comes first, because the rest of
+ * the report names it. */
 static void explain_outages(struct decisions *all)
 {
     const struct judge *judge = all->result->judge;
@@ -417,7 +421,8 @@ static void gather(const struct run_result *result, struct decisions *all)
 
 /* ---- in words ---- */
 
-/* A bit for each version of a node that has a cluster, or of any node if VMs are replicated. */
+/* Returns a mask of the versions of all clusters, and of the nodes that have one. If the mask
+ * would be empty and VMs are replicated, it has SCENARIO_VERSION_NONE. */
 static uint32_t versions_in(const struct scenario *scenario)
 {
     uint32_t set = 0;

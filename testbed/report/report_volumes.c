@@ -21,7 +21,7 @@ static const struct scenario_parts *members_of(const struct scenario *scenario, 
 
 /* ---- sentences ------------------------------------------------------------------------------ */
 
-/* One sentence for each reason, about the node that was redirected longest. */
+/* Adds a sentence about the longest redirection of I/O for this reason, if there was any. */
 static void tell_redirection(const struct teller *teller, enum csv_reason reason)
 {
     const struct scenario *scenario = teller->scenario;
@@ -120,7 +120,7 @@ static void tell(const struct teller *teller)
 
 /* ---- tables --------------------------------------------------------------------------------- */
 
-/* A table that leaves out the rows beyond the page's limit, and is not shown without any. */
+/* A table that omits the rows beyond the page's limit, and is not shown if it has no rows. */
 struct listing {
     struct report_page *page;
     const char *alignment;
@@ -129,6 +129,8 @@ struct listing {
     uint32_t rows;
 };
 
+/* Counts a row, creating the table on first use. Returns whether the row is within the page's
+ * limit. */
 static bool begin_row(struct listing *listing)
 {
     if (listing->table == NULL) {
@@ -230,7 +232,8 @@ static void describe(struct report_table *table, const struct volume_event *even
     }
 }
 
-/* A node that leaves its cluster in order has lost nothing when it gives its volumes up. */
+/* Returns whether the event is a loss of access by a node that left its cluster in an orderly
+ * way, which is no failure. */
 static bool is_of_leaving(const struct run_result *result, const struct volume_event *event)
 {
     if (event->kind != CSV_RECORD_ACCESS || event->said.access.reason != CSV_NO_QUORUM) {
@@ -303,7 +306,8 @@ static bool concerns(const struct run_result *result)
         for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
             was_redirected |= volume->access[member].requests > 0;
         }
-        bool is_mirror = result->scenario->volumes[i]->lun == SIM_NONE; /* it always is */
+        /* The I/O of a mirror is always redirected. */
+        bool is_mirror = result->scenario->volumes[i]->lun == SIM_NONE;
         if ((was_redirected && !is_mirror) || volume->problem != NULL ||
             report_asks(result, result->scenario->volumes[i]->given)) {
             return true;

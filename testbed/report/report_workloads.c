@@ -14,7 +14,7 @@
 
 #define RUNS_SHOWN 12U
 
-/* " (the values 3, 21 to 50 and 7 more)" */
+/* Appends a list such as " (the values 3, 21 to 50 and 7 more)". */
 static void add_values(struct report_text *text, const struct set_values *all)
 {
     uint32_t known = MIN(all->count, SET_CHECK_SHOWN), first = 0;
@@ -194,7 +194,8 @@ static void tell_checkup(const struct teller *teller, const char *name,
     }
 }
 
-/* Returns whether something kept it from a verdict. */
+/* Appends what the checks of a workload confirmed, or why they could not run. Returns whether
+ * something prevented a verdict, or the checkup failed. */
 static bool add_verdicts(struct report_text *text, const struct scenario_workload *as,
                          const struct judge_workload *workload)
 {
@@ -283,6 +284,7 @@ static void keep_first_clause(void *context, const char *sentence)
     }
 }
 
+/* Returns whether the expression reads a property of the part `name`. */
 static bool names(const char *expression, const char *name)
 {
     const char *at = strstr(expression, name);

@@ -5,8 +5,9 @@
 #include "testbed/report/report.h"
 #include "words/report_text.h"
 
-/* "w lost 1 of 10 acknowledged values (the value 5)", of the first workload that the expression
- * names and that got a wrong answer. Empty if there is none. */
+/* Returns a clause such as "w lost 1 of 10 acknowledged values (the value 5)" for the first
+ * workload that the expression names and that got a wrong answer. The text is empty if there is
+ * no such workload. */
 struct report_text report_wrong_answer(const struct run_result *result, const char *expression);
 
 #endif

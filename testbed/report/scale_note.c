@@ -122,7 +122,7 @@ void scale_note_json(json_t *document, struct scale_note note, const struct scen
     }
 }
 
-/* Beside the verdict. */
+/* Adds a sentence beside the verdict that lists what the scale cannot estimate. */
 static void tell(const struct teller *teller)
 {
     const uint32_t causes = scale_note_of(teller->scenario).doubts;

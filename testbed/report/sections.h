@@ -1,8 +1,8 @@
 /* testbed/report/sections.h - how a feature adds to the report, in text, HTML and JSON.
  *
- * It brings a file report_NAME.c with a `struct report_section`, and a row in sections.c.
- * report_disks.c is an example. A section adds nothing to a run that does not use its feature.
- * Its properties are in the JSON metrics anyway (testbed/judge/facts.h). */
+ * A feature provides a file report_NAME.c with a `struct report_section`, and a row in
+ * sections.c. report_disks.c is an example. A section adds nothing to a run that does not use
+ * its feature. The feature's properties are in the JSON metrics anyway (testbed/judge/facts.h). */
 #ifndef ORRERY_TESTBED_SECTIONS_H
 #define ORRERY_TESTBED_SECTIONS_H
 
@@ -31,52 +31,56 @@ struct report_field {
     const char *name;
     enum report_field_type type;
     const char *meaning;
-    const struct report_field
-        *fields; /* of an object, or of each of a list; ends with a NULL name */
+    /* The fields of an object, or of each object in a list. A NULL name ends them. */
+    const struct report_field *fields;
     bool may_miss;
 };
 
-/* The rows of a table in the text, unless that is verbose or short of lines. */
+/* The usual row limit of a table in the text report. A verbose report has more, and a crowded
+ * report fewer. */
 #define SECTION_ROWS 10u
 
-/* What a text that is short of lines keeps. */
+/* The priority of a section when the text report is short of lines, highest first. */
 enum section_rank { SECTION_STAYS, SECTION_ANSWERS, SECTION_EXPLAINS, SECTION_BACKGROUND };
 
 /* Where a section goes: the terminal or the HTML page. */
 struct report_page {
     const struct run_result *result;
-    uint32_t rows_max; /* that a table should have */
+    uint32_t rows_max; /* The most rows that a table should have. */
     /* Shows a table whose first row is its headings, and frees it. NULL shows nothing. */
     void (*table)(struct report_page *page, struct report_table *table);
-    /* An empty text shows nothing. */
+    /* Shows a paragraph. An empty text shows nothing. */
     void (*paragraph)(struct report_page *page, const struct report_text *text);
 };
 
 struct display; /* viz/paint/display.h */
 struct json_t;
 
-/* All but the title is optional. */
+/* A section of the report. All members but the title are optional. */
 struct report_section {
-    const char *title; /* its heading in HTML, if it shows anything */
-    /* Sentences beside the verdict, after those about migrations. */
+    const char *title; /* The heading in HTML, which appears if the section shows anything. */
+    /* Adds sentences beside the verdict, after the sentences about migrations. */
     void (*tell)(const struct teller *teller);
     void (*show)(struct report_page *page);
-    /* Whether the scenario's question or what happened concerns the section. If not, and the run has
-     * another story, the text has `show` only with --verbose. NULL: it always does. */
+    /* Returns whether the section is relevant to the scenario's expectations or to what
+     * happened. If it is not, and the run has something else to report, the text report calls
+     * `show` only with --verbose. NULL means always relevant. */
     bool (*concerns)(const struct run_result *result);
-    void (*show_always)(struct report_page *page); /* follows `show`, in any case */
-    bool leads;                                    /* it is shown before the migrations */
-    /* Pictures for the HTML page, before `show`. Draws the next one, or returns false. `next` starts at 0. */
+    /* Called after `show`, even if `show` is left out. */
+    void (*show_always)(struct report_page *page);
+    bool leads; /* The section is shown before the migrations. */
+    /* Draws the next picture for the HTML page, or returns false if none is left. `*next` starts
+     * at 0. The pictures precede the output of `show`. */
     bool (*draw)(const struct run_result *result, uint32_t *next, struct display *display);
     /* Sets members of the JSON document; `fields` describes them and ends with {0}. */
     void (*json)(struct json_t *document, const struct run_result *result);
     const struct report_field *fields;
-    enum section_rank rank; /* of `show` */
+    enum section_rank rank; /* The priority of the output of `show`. */
 };
 
-/* In the order of the report; ends with NULL. */
+/* All sections, in the order of the report. The list ends with NULL. */
 extern const struct report_section *const report_sections[];
-/* Only the text has this one, behind the leading sections. */
+/* The table of migrations. Only the text report has this section, after the leading sections. */
 extern const struct report_section report_section_migrations;
 
 #endif

@@ -12,10 +12,10 @@
 struct sentence {
     const char *text;
     struct sentence_traits traits;
-    uint32_t said; /* its place among all, as they were said */
+    uint32_t said; /* The position in the order in which the sentences were added. */
     enum sentence_topic topic;
-    uint32_t turn;        /* the earliest find room */
-    bool has_own_figures; /* that those like it may not share */
+    uint32_t turn;        /* Sentences with the lowest turns are kept (N3). */
+    bool has_own_figures; /* Similar sentences may have other figures. */
     bool is_joined;
 };
 
@@ -47,6 +47,7 @@ static bool are_alike(const struct sentence *a, const struct sentence *b)
     return a->traits.harm == b->traits.harm && strcmp(a->traits.like, b->traits.like) == 0;
 }
 
+/* Returns whether `own` is the sentence whose text is kept when it is joined with similar ones. */
 static bool stands_for_its_like(const struct sentences *all, const struct sentence *own)
 {
     for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
@@ -92,7 +93,8 @@ static int by_harm(const void *first, const void *second)
     return a->said < b->said ? -1 : 1;
 }
 
-/* Words the sentence at `first`, together with all later ones that are like it. */
+/* Writes the sentence at `first` to `text`, joined with all later similar sentences, which it
+ * marks as joined. */
 static void join(struct sentences *all, uint32_t first, bool is_crowded, const char **names,
                  struct report_text *text)
 {
@@ -103,7 +105,7 @@ static void join(struct sentences *all, uint32_t first, bool is_crowded, const c
     for (const struct sentence *each = greatest; each < all->items + all->count; each++) {
         if (each > all->items + first && strcmp(each->text, all->items[first].text) == 0 &&
             strcmp(each->traits.name, all->items[first].traits.name) == 0) {
-            all->items[each - all->items].is_joined = true; /* it says nothing new */
+            all->items[each - all->items].is_joined = true; /* An exact duplicate. */
         } else if (are_alike(each, greatest)) {
             names[count++] = each->traits.name;
             names_differ |= strcmp(each->traits.name, names[0]) != 0;
@@ -136,7 +138,7 @@ static void join(struct sentences *all, uint32_t first, bool is_crowded, const c
     }
 }
 
-/* N2 */
+/* Joins similar sentences and drops routine ones (N2). */
 static void join_all(struct sentences *all, bool is_crowded)
 {
     const char **names = (const char **)calloc((size_t)all->count + 1, sizeof *names);
@@ -176,7 +178,7 @@ static int news_first(const void *first, const void *second)
     return a != b ? a - b : by_harm(first, second);
 }
 
-/* N3 */
+/* Keeps at most `most` sentences, picking from the topics in turn (N3). */
 static void choose(struct sentences *all, uint32_t most)
 {
     static const struct {
@@ -199,6 +201,7 @@ static void choose(struct sentences *all, uint32_t most)
     qsort(all->items, all->count, sizeof *all->items, news_first);
 }
 
+/* Moves the first sentence about an order directly after the worst harm (N3). */
 static void advance_first_order(struct sentences *all)
 {
     uint32_t at = 0;

@@ -1,11 +1,12 @@
 /* testbed/report/sentences.h - puts the sentences of a report in order, and joins those that are alike.
  *
- *  N1. Sentences come in the order of their harm, the greatest of each kind first. Those without
- *      harm keep the order in which they were said.
- *  N2. In a brief report, those that are alike become one with a list of names, and routine is left
- *      out. Two that differ in their figures stay apart while there is room.
- *  N3. If there are still too many, harm, orders, faults and the rest take turns. The first
- *      result of an order stands right behind the worst harm. */
+ *  N1. Sentences are sorted by kind of harm, and within a kind by size, the greatest first.
+ *      Sentences without harm keep the order in which they were added.
+ *  N2. In a brief report, similar sentences are joined into one with a list of names, and
+ *      routine sentences are left out. Two sentences that differ in their figures stay separate
+ *      if there is room.
+ *  N3. If there are still too many sentences, they are picked in turn from harm, orders, faults
+ *      and the rest. The first result of an order directly follows the worst harm. */
 #ifndef ORRERY_TESTBED_SENTENCES_H
 #define ORRERY_TESTBED_SENTENCES_H
 
@@ -13,15 +14,15 @@
 #include "words/report_text.h"
 
 enum harm {
-    HARM_NO_NEWS = -2, /* all stayed well, or it follows from another sentence */
-    HARM_ROUTINE = -1, /* it only repeats the scenario */
+    HARM_NO_NEWS = -2, /* Nothing went wrong, or another sentence implies this one. */
+    HARM_ROUTINE = -1, /* The sentence only repeats the scenario. */
     HARM_NONE,
     HARM_UNPROTECTED,  /* a replica's health is critical */
-    HARM_INTERRUPTION, /* a VM was down or had no disk, for `size` */
+    HARM_INTERRUPTION, /* A VM was down or had no disk; `size` is the duration. */
     HARM_MISSED_MOVE,
     HARM_STUCK,      /* a step never ended, and others wait for it */
-    HARM_STILL_DOWN, /* `size` VMs */
-    HARM_LOST_DATA,  /* the writes of a time of `size` */
+    HARM_STILL_DOWN, /* VMs are down at the end; `size` is their number. */
+    HARM_LOST_DATA, /* Data were lost; `size` is the amount, such as the time span of the writes. */
     HARM_RUN_INTERRUPTED,
     HARM_ORACLE,
 };
@@ -29,8 +30,8 @@ enum harm {
 struct sentence_traits {
     enum harm harm;
     int64_t size;
-    /* Sentences with the same `like` are alike, and `name` stands for each in the list. Without
-     * them, sentences are alike that differ only in their first word. */
+    /* Sentences with the same `like` can be joined, and `name` represents each in the joined
+     * list. If `like` is NULL, sentences that differ only in their first word can be joined. */
     const char *like, *name;
 };
 
@@ -40,28 +41,29 @@ enum sentence_topic {
     TOPIC_FAILED_ORDER,
     TOPIC_FAULT,
     TOPIC_TRAFFIC,
-    TOPIC_HARM,    /* whatever its topic was given as */
-    TOPIC_NO_NEWS, /* likewise */
+    TOPIC_HARM,    /* Any sentence with harm, whatever topic it was added under. */
+    TOPIC_NO_NEWS, /* Any sentence with HARM_NO_NEWS, whatever topic it was added under. */
     TOPICS
 };
 
 #define SENTENCES_ALL UINT32_MAX
 
-/* All zero is empty. */
+/* The sentences of a report. A zeroed struct is an empty collection. */
 struct sentences {
     struct arena arena;
     struct sentence *items;
     uint32_t count, capacity;
-    enum sentence_topic topic; /* of those that are added next */
+    enum sentence_topic topic; /* The topic of the sentences that are added next. */
 };
 
-/* Copies all texts. */
+/* Adds a sentence. The text and the strings in `traits` are copied. */
 void sentences_add(struct sentences *all, const char *text, struct sentence_traits traits);
-/* Whether one has this time, and is about that VM, about downtime or about harm. One that another
- * may stand for does not count. */
+/* Returns whether a sentence contains the duration `ns`, and is about `vm`, downtime or harm. A
+ * sentence whose figures may disappear in joining does not count. */
 bool sentences_mention(const struct sentences *all, const char *vm, sim_time ns);
-/* Calls `line` with each of SENTENCES_ALL, or with a brief report of `most`, and frees them.
- * Returns how many found no room. */
+/* Calls `line` for each sentence of a brief report of at most `most` sentences, or for every
+ * sentence if `most` is SENTENCES_ALL. Frees the sentences, and returns how many were omitted
+ * for lack of room. */
 uint32_t sentences_tell(struct sentences *all, uint32_t most,
                         void (*line)(void *context, const char *text), void *context);
 

@@ -12,17 +12,19 @@ struct teller {
     const struct scenario *scenario;
     const struct judge *judge;
     struct sentences *sentences;
-    struct sentence_traits traits; /* of what teller_say is given */
+    struct sentence_traits traits; /* The traits that teller_say gives a sentence. */
 };
 
 void teller_say(const struct teller *teller, const struct report_text *text);
-/* For a sentence that tells of harm, or that may be one of many. */
+/* Adds a sentence with its own traits. Use it for a sentence that reports harm, or that may be
+ * joined with others. */
 void teller_say_as(const struct teller *teller, const struct report_text *text,
                    struct sentence_traits traits);
-/* A property of an item; 0 if it is unknown. */
+/* Returns a numeric property of an item, or 0 if the property is unknown or negative. */
 uint64_t teller_number(const struct teller *teller, uint32_t item, const char *property);
-/* The names of a node and of any part. */
+/* Returns the display name of a node, or "?" for an invalid index. */
 const char *teller_node(const struct teller *teller, uint32_t node);
+/* Returns the display name of any part. */
 const char *teller_part(const struct teller *teller, struct scenario_part part);
 
 #endif

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #define ROWS_FEW   3U
-#define LIST_BYTES 85U /* beyond which a list might need a third line */
+#define LIST_BYTES 85U /* A longer list of omissions might need a third line. */
 
 void line_counter_init(struct line_counter *counter)
 {
@@ -30,7 +30,8 @@ uint32_t line_counter_close(struct line_counter *counter)
 /* ---- printing ---- */
 
 struct text_section {
-    struct report_page page; /* first, so that its address is that of the whole */
+    /* Must be first, so that a pointer to it can be cast to this struct. */
+    struct report_page page;
     FILE *out;
 };
 
@@ -147,7 +148,7 @@ uint32_t text_tables_least(const struct text_tables *tables)
     return lines;
 }
 
-/* Gives the table so many rows if `room` has the lines for them. */
+/* Gives the table `rows` rows if `*room` has enough lines, and deducts those lines. */
 static void widen(const struct text_tables *tables, struct text_table *table, uint32_t rows,
                   uint32_t *room)
 {

@@ -1,7 +1,7 @@
 /* testbed/report/text_tables.h - chooses the sections of the text report and their rows, and prints them.
  *
- * If they need more lines than there are, they get room in the order of their rank (sections.h):
- * first each for a few rows, then for more. */
+ * If the sections need more lines than are available, they get room in the order of their rank
+ * (sections.h): first for a few rows each, then for more. */
 #ifndef ORRERY_TESTBED_TEXT_TABLES_H
 #define ORRERY_TESTBED_TEXT_TABLES_H
 
@@ -13,19 +13,20 @@ struct text_tables {
     const struct run_result *result;
     struct text_table {
         const struct report_section *section;
-        uint32_t rows, lines; /* as chosen; both 0 if it is left out */
+        uint32_t rows, lines; /* The chosen size; both are 0 if the section is left out. */
         uint32_t usual_lines;
     } items[TEXT_TABLES_MAX];
     uint32_t count;
 };
 
-/* Chooses all that concern the run. */
+/* Selects all sections that are relevant to the run, at their usual size. */
 void text_tables_init(struct text_tables *tables, const struct run_result *result);
-/* The lines that are printed however few there are. */
+/* Returns the number of lines that are printed however little room there is. */
 uint32_t text_tables_least(const struct text_tables *tables);
+/* Shortens or drops sections so that they fit into `lines`. */
 void text_tables_fit(struct text_tables *tables, uint32_t lines);
 void text_tables_print(FILE *out, const struct text_tables *tables, bool leading);
-/* Continues a list with what was left out: ", more rows, disks, replicas". */
+/* Appends what was left out to a list, such as ", more rows, disks, replicas". */
 void text_tables_add_omitted(struct report_text *list, const struct text_tables *tables);
 
 /* Counts the lines that are written to `out`. */
@@ -35,6 +36,7 @@ struct line_counter {
     size_t length;
 };
 void line_counter_init(struct line_counter *counter);
+/* Closes the counter's stream, and returns the number of lines written. */
 uint32_t line_counter_close(struct line_counter *counter);
 
 #endif

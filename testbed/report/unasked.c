@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What a VM can suffer. */
+/* The kinds of harm to a VM. */
 enum {
     LOST_WRITES = 1 << 0,
     LOST_RECORDS = 1 << 1,
@@ -29,8 +29,9 @@ enum {
 static const struct kind {
     uint32_t harms;
     const char *words;
-    const char *property, *substitute; /* the second, where the first has no value */
-    const char *demand;                /* NULL: a limit of time */
+    /* `substitute` is used if `property` has no value for some VM. */
+    const char *property, *substitute;
+    const char *demand; /* The comparison to suggest, or NULL for a time limit. */
 } kinds[UNASKED_KINDS] = {
     {LOST_WRITES, "lost writes", "replica.lost", NULL, NULL},
     {LOST_RECORDS, "missing records", "ledger.missing", NULL, "== 0"},
@@ -42,7 +43,8 @@ static const struct kind {
 };
 
 static const struct {
-    const char *action; /* that is about the VM; NULL: the property is the VM's own */
+    /* A glob for an action on the VM, or NULL if the property is the VM's own. */
+    const char *action;
     const char *property;
     uint32_t harms;
 } questions[] = {
@@ -73,10 +75,10 @@ static const struct {
 
 struct survey {
     const struct run_result *result;
-    uint32_t *harms; /* by VM: those that no expectation has asked about so far */
+    uint32_t *harms; /* For each VM, the harms that no expectation has covered so far. */
 };
 
-/* -1 where it has no value. */
+/* Returns a numeric property of a VM, or -1 if it has no value. */
 static int64_t value_of(const struct survey *s, uint32_t vm, const char *property)
 {
     const struct expression_value value =
@@ -108,15 +110,17 @@ static void find_harms(const struct survey *s)
     for (uint32_t vm = 0; vm < s->result->scenario->vm_count; vm++) {
         const struct judge_replica *replica = judge_replica(s->result->judge, vm);
         const bool lost_writes = replica != NULL && judge_failover_lost_writes(replica->failover);
-        s->harms[vm] |= (lost_writes ? LOST_WRITES : LOST_RECORDS) | DAMAGED_RECORDS |
-                        FAILED_REQUESTS; /* if their properties are above 0 */
+        /* These count only if their properties are above 0. */
+        s->harms[vm] |=
+            (lost_writes ? LOST_WRITES : LOST_RECORDS) | DAMAGED_RECORDS | FAILED_REQUESTS;
         s->harms[vm] |= value_of(s, vm, "io.longest-stall") >= SIM_S ? STALL : 0;
     }
 }
 
 /* ---- what expectations ask ---- */
 
-/* SIM_NONE for a drain or a patch, which is about whatever it moves. */
+/* Returns the part that an item is about. The index is SIM_NONE for a drain or a patch, which is
+ * about every VM that it moves. */
 static struct scenario_part subject_of(const struct scenario_item *item)
 {
     if (item->kind == SCENARIO_PING) {
@@ -146,7 +150,8 @@ static uint32_t harms_measured(const char *action, const char *property)
     return 0;
 }
 
-/* A state that is watched during the run also tells how long the VM was away. */
+/* Marks the harms that a property of a part measures as covered. A state that is watched during
+ * the run also covers how long the VM was away. */
 static void take_question(const struct survey *s, struct scenario_part part, const char *property,
                           bool is_watched)
 {
@@ -181,7 +186,7 @@ static void take_condition(const struct survey *s, const struct expression *cond
 
 /* ---- in words ---- */
 
-/* A round limit that the time clearly breaks. */
+/* Returns a comparison with a round limit that the time `ns` violates. */
 static const char *limit_below(sim_time ns)
 {
     if (ns >= 10 * SIM_S) {
@@ -200,6 +205,7 @@ static const char *property_of(const struct survey *s, const struct kind *kind)
     return kind->property;
 }
 
+/* Adds a suggested condition for one kind of harm, if any VM has that harm uncovered. */
 static void offer(const struct survey *s, const struct kind *kind, struct unasked *out)
 {
     const struct scenario *scenario = s->result->scenario;

@@ -1,7 +1,10 @@
-/* testbed/report/unasked.h - harm to VMs that no expectation asks about, and the conditions that would.
+/* testbed/report/unasked.h - finds harm to VMs that no expectation checks, and suggests
+ * conditions that would.
  *
- *  U1. Each condition is false in this run. Margins may leave it open in a scaled one.
- *  U2. An expectation asks about a VM's harm if it reads a property that measures it, with any limit. */
+ *  U1. Each suggested condition is false in this run. In a scaled run, the error bounds may
+ *      leave it undecided.
+ *  U2. An expectation covers a harm to a VM if it reads a property that measures the harm,
+ *      whatever its limit. */
 #ifndef ORRERY_TESTBED_UNASKED_H
 #define ORRERY_TESTBED_UNASKED_H
 
@@ -11,7 +14,7 @@
 #define UNASKED_KINDS 7U
 
 struct unasked {
-    uint32_t count; /* of conditions; 0 unless the run has passed */
+    uint32_t count; /* The number of conditions; 0 unless the run has passed. */
     struct report_text sentence;
     struct report_text conditions[UNASKED_KINDS]; /* the worst harm first */
 };

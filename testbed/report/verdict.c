@@ -20,7 +20,8 @@ uint32_t run_result_missed_call(const struct run_result *result)
     return SIM_NONE;
 }
 
-/* It has not ended, or could demand nothing. */
+/* Returns whether any checkup has not ended, or was refused because it had no requirement to
+ * check. */
 static bool has_vain_checkup(const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;

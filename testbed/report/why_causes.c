@@ -10,10 +10,11 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/report/precopy_estimate.h"
 
-/* A link, a cap or a processor counts as fully used from these shares on. */
+/* A link, a cap or a processor counts as fully used at or above these shares. */
 #define LINK_FULL_PERCENT 90
 #define FULL_PERCENT      80
-/* A thread or a rate limit that is used so much was the limit, even if the link was nearly full. */
+/* A thread or a rate limit with this utilization was the bottleneck, even if the link was nearly
+ * full. */
 #define SATURATED_PERCENT 98
 #define MOSTLY_PERCENT    70
 /* A round no longer gains if three quarters of what it sent is dirty again. */
@@ -21,7 +22,7 @@
 #define SETS_NAMED      3u
 /* Slow start, unread data and waits between rounds keep a migration well below its TCP window. */
 #define WINDOW_PERCENT 40
-/* A wait is worth a sentence from this share of the total time on. */
+/* A wait gets a sentence if it exceeds this share of the total time. */
 #define WAIT_PERCENT 25
 
 static const struct scenario_network *network_of(const struct why_facts *facts)
@@ -34,6 +35,8 @@ static const char *node_name(const struct why_facts *facts, uint32_t node)
     return facts->result->scenario->nodes[node].label.shown;
 }
 
+/* Appends the rate of the pages and its share of the link. `pages` is the start of the clause,
+ * such as "Pages". */
 static void add_speed(const struct why_facts *facts, const char *pages, struct report_text *text)
 {
     char goodput[REPORT_FIGURE_BYTES], rate[REPORT_FIGURE_BYTES];
@@ -55,8 +58,8 @@ static void add_speed(const struct why_facts *facts, const char *pages, struct r
             scenario_part_kind_name(scenario_find(facts->result->scenario, network->name).kind),
             network->label.shown);
     }
-    uint64_t sharers =
-        (facts->sharing_percent + 95) / 100; /* one that came by at the end is none */
+    /* An overlap of under 5% does not count. */
+    uint64_t sharers = (facts->sharing_percent + 95) / 100;
     if (sharers > 1) {
         report_add(text, ", shared by %llu migrations", (unsigned long long)sharers);
     }
@@ -72,7 +75,7 @@ static bool link_is_full(const struct why_facts *facts)
         return false;
     }
     if (facts->streams.links > 1 && facts->contention.migration_percent >= LINK_FULL_PERCENT) {
-        return true; /* one of them is */
+        return true; /* One of the links is full. */
     }
     return report_percent(facts->goodput_bps * facts->sharing_percent / 100, facts->capacity_bps) >=
            LINK_FULL_PERCENT;
@@ -119,7 +122,7 @@ static void tell_cap(const struct why_facts *facts, struct report_text *text)
     add_speed(facts, "Pages", text);
 }
 
-/* A cap that held migrations back for a part of the time only. */
+/* Appends a sentence if the QoS maximum limited migrations for a part of the time. */
 static void add_reached_cap(const struct why_facts *facts, struct report_text *text)
 {
     if (facts->contention.migration_bps == 0 || network_of(facts)->qos.migration.maximum_bps <= 0) {
@@ -140,7 +143,8 @@ static void add_reached_cap(const struct why_facts *facts, struct report_text *t
     }
 }
 
-/* A migration that gets all that its policy allows loses nothing to other traffic. */
+/* Returns whether other traffic slowed the migration on a full link. That is not the case if the
+ * migration reached the rate that its policy allows. */
 static bool shares_full_link(const struct why_facts *facts)
 {
     const struct contention *shares = &facts->contention;
@@ -176,7 +180,8 @@ struct window {
     const char *key;
 };
 
-/* A sender is woken when its buffer is half empty, so it keeps only half of it in flight. */
+/* Returns the smaller of the source's and the target's TCP windows. A sender is woken when its
+ * buffer is half empty, so it keeps only half of the buffer in flight. */
 static struct window window_of(const struct why_facts *facts)
 {
     const struct scenario_node *nodes = facts->result->scenario->nodes;
@@ -221,7 +226,7 @@ static bool slows_a_link_of(const struct why_facts *facts, const struct scenario
     return slows && concerns;
 }
 
-/* Streams fell silent, and others finished their work. */
+/* Returns whether some streams timed out, and the others completed the migration. */
 static bool lost_a_path(const struct why_facts *facts)
 {
     return facts->streams.broken > 0 && facts->timeouts > 0 && facts->m->completed;
@@ -286,7 +291,8 @@ static bool ran_out_of_time(const struct why_facts *facts)
     return is_rule(facts->m, MIGRATION_STOP_TIME) || is_rule(facts->m, MIGRATION_STOP_PROGRESS);
 }
 
-/* The last round that shows how the guest and the sender compare, counted from 1. */
+/* Returns the last round, counted from 1, that was neither throttled nor cut short, and so shows
+ * how the guest's dirty rate compares with the send rate. */
 static uint32_t telling_round(const struct why_facts *facts)
 {
     if (facts->m->first_throttled_round > 0) {
@@ -295,6 +301,8 @@ static uint32_t telling_round(const struct why_facts *facts)
     return facts->rounds - (facts->rounds > 0 && ran_out_of_time(facts) ? 1 : 0);
 }
 
+/* Returns whether the guest dirtied pages about as fast as they were sent, so that pre-copy did
+ * not converge by itself. */
 static bool guest_keeps_up(const struct why_facts *facts)
 {
     const struct judge_migration *m = facts->m;
@@ -306,7 +314,8 @@ static bool guest_keeps_up(const struct why_facts *facts)
     if (round < 2 || round > facts->rounds || (converged && !helped)) {
         return false;
     }
-    /* After a raise, the last round is the one that gains. */
+    /* If a raised threshold made pre-copy converge, the last round gains, so use the round
+     * before it. */
     const struct judge_round *shown =
         &m->rounds[round - (converged && round == facts->rounds ? 2 : 1)];
     return report_percent(shown->dirtied, shown->pages) >= PLATEAU_PERCENT;
@@ -358,8 +367,8 @@ static bool was_refused(const struct why_facts *facts)
     return facts->m->is_refused_by_target;
 }
 
-/* The longest wait for the source's `spacing` among the migrations that overlap this one. A wait
- * counts only if it was longer than the transfer that followed it. */
+/* Returns the longest wait for the source's `spacing` among the migrations that overlap this
+ * one. A wait counts only if it was longer than the transfer that followed it. */
 static sim_time longest_spacing_wait(const struct why_facts *facts)
 {
     const struct scenario *scenario = facts->result->scenario;
@@ -385,7 +394,8 @@ static sim_time longest_spacing_wait(const struct why_facts *facts)
     return longest;
 }
 
-/* If migrations pile up on a full link, starting them sooner would not end them sooner. */
+/* Returns whether the source's `spacing` was the bottleneck. It was not if migrations piled up
+ * on a full link, because starting them sooner would not end them sooner. */
 static bool is_spaced(const struct why_facts *facts)
 {
     return !(link_is_full(facts) && facts->sharing_percent > 150) &&
@@ -404,7 +414,8 @@ static void tell_spacing(const struct why_facts *facts, struct report_text *text
     add_speed(facts, "Pages", text);
 }
 
-/* Whether another migration between the same two nodes ended before this one could copy. */
+/* Returns whether another migration between the same two nodes ended while this one waited to
+ * begin pre-copy. */
 static bool followed_another(const struct why_facts *facts)
 {
     const struct judge_migration *m = facts->m;
@@ -423,7 +434,7 @@ static bool followed_another(const struct why_facts *facts)
     return false;
 }
 
-/* The parts of the total time in which no page was sent. */
+/* Appends sentences about the long waits before any page was sent: the queue and the set-up. */
 static void add_waits(const struct why_facts *facts, struct report_text *text)
 {
     const struct judge_migration *m = facts->m;
@@ -470,7 +481,8 @@ static void tell_policy(const struct why_facts *facts, struct report_text *text)
 static bool streams_lack_cpu(const struct why_facts *facts)
 {
     enum migration_limit limit = facts->streams.limit;
-    /* Pages that differ, or migrations that come and go, make limits take turns. */
+    /* Varying pages and overlapping migrations make the bottleneck alternate, so a lower
+     * utilization suffices unless the network offers another cause. */
     bool is_disturbed = had_timeouts(facts) || link_is_degraded(facts) || window_is_full(facts);
     return facts->streams.percent >= (is_disturbed ? MIGRATION_REACHED_PERCENT : MOSTLY_PERCENT) &&
            limit != MIGRATION_LIMIT_POLICY && limit != MIGRATION_LIMIT_BANDWIDTH;
@@ -522,7 +534,7 @@ static void tell_none(const struct why_facts *facts, struct report_text *text)
 
 static const struct cause {
     const char *word;
-    bool (*applies)(const struct why_facts *facts); /* NULL: always */
+    bool (*applies)(const struct why_facts *facts); /* NULL if the cause always applies. */
     void (*tell)(const struct why_facts *facts, struct report_text *text);
     const char *meaning;
 } causes[REPORT_LIMITS] = {
@@ -565,7 +577,8 @@ const char *report_limit_meaning(enum report_limit limit)
     return causes[limit].meaning;
 }
 
-/* The others are read from the models of processors, frames and TCP, which real processes lack. */
+/* Returns whether this run can show the cause. Some causes are read from the models of
+ * processors, frames and TCP, which a run of real processes lacks. */
 static bool can_tell(const struct why_facts *facts, uint32_t limit)
 {
     return facts->result->real == NULL || limit <= REPORT_LIMIT_BANDWIDTH ||

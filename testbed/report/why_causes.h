@@ -8,18 +8,18 @@
 
 #include <string.h>
 
-/* How a migration ends that the target refused; its reason follows. */
+/* The start of the result text of a migration that the target refused. The reason follows. */
 #define REFUSED "refused by the target"
 
-/* What the explanation rests on. */
+/* The facts about a migration on which its explanation is based. */
 struct why_facts {
     const struct run_result *result;
     uint32_t item;
     const struct judge_migration *m;
     const struct scenario_migrate *migrate;
-    uint32_t rounds; /* before the pause */
+    uint32_t rounds; /* The number of rounds before the pause. */
     const struct judge_round *last;
-    uint64_t sharing_percent; /* migrations that shared its link, itself included: 100 for each */
+    uint64_t sharing_percent; /* 100 for each migration that shared the link, including this one. */
     uint64_t busy_percent;
     uint32_t busy_node;
     struct contention contention;
@@ -34,9 +34,10 @@ static inline bool is_rule(const struct judge_migration *m, enum migration_decis
     return strcmp(m->rule, migration_decision_text(decision)) == 0;
 }
 
-/* The first cause in the table that applies. */
+/* Returns the limit of the first cause in the table that applies. */
 enum report_limit why_limit(const struct why_facts *facts);
-/* A sentence for each cause that applies, up to the first that explains the rate of the pages. */
+/* Appends a sentence for each cause that applies, up to the first cause that explains the rate
+ * of the pages. */
 void why_add_causes(const struct why_facts *facts, struct report_text *text);
 
 #endif

@@ -8,11 +8,12 @@
 #include "testbed/language/versions.h"
 #include "testbed/report/why_causes.h"
 
-/* A rate that is this share of a link's, or more, needs one more. */
+/* A rate of at least this share of a link's capacity shows that another link was used. */
 #define BEYOND_LINK_PERCENT 110
 #define NEARLY_ALL_PERCENT  90
 
-/* A limit counts if it held back half of what its end moved. The one that was used most wins. */
+/* Finds the limit that slowed more than half of the bytes at one end, and stores it in `out` if
+ * it outranks the limit found so far. */
 static void find_limit(const struct judge_precopy *precopy, bool at_target, struct why_streams *out)
 {
     int64_t all = 0;
@@ -36,7 +37,8 @@ static void find_limit(const struct judge_precopy *precopy, bool at_target, stru
     }
 }
 
-/* Nodes without costs record no streams, but the time that compression took. They expand on one thread. */
+/* Derives the limit from the time that compression took, for nodes without page costs, which
+ * record no streams. Such nodes decompress on one thread. */
 static void find_limit_of_compression(struct why_facts *facts)
 {
     const struct judge_migration *m = facts->m;
@@ -59,7 +61,8 @@ static void find_limit_of_compression(struct why_facts *facts)
     }
 }
 
-/* The links of a network that carried streams to the end. Of a team, as many count as their rate needs. */
+/* Returns how many links of a network carried streams to the end. For a team, the number is
+ * inferred from the rate. */
 static uint32_t links_on(const struct why_facts *facts, const struct scenario_network *network)
 {
     const struct judge_precopy *precopy = judge_precopy(facts->result->judge, facts->item);
@@ -149,7 +152,7 @@ void why_add_busy_part(const struct why_facts *facts, struct report_text *text)
     report_add(text, " %u%% of the time", streams->percent);
 }
 
-/* Whether the node's version has SMB, and the scenario does not give it that. */
+/* Returns whether the node's version supports migration by SMB, and the node does not use it. */
 static bool could_take_smb(const struct why_facts *facts, uint32_t index)
 {
     const struct scenario_node *node = &facts->result->scenario->nodes[index];

@@ -1,4 +1,4 @@
-/* testbed/report/why_streams.h - what the streams of a migration say of its speed. */
+/* testbed/report/why_streams.h - explains a migration's speed from the records of its streams. */
 #ifndef ORRERY_TESTBED_WHY_STREAMS_H
 #define ORRERY_TESTBED_WHY_STREAMS_H
 
@@ -8,25 +8,28 @@
 struct why_facts; /* why_causes.h */
 
 struct why_streams {
-    uint32_t count; /* 0: the source recorded none */
+    uint32_t count; /* The number of streams; 0 if the source recorded none. */
     uint32_t broken;
-    uint32_t links;                         /* that carried them to the end */
-    const struct scenario_network *network; /* of the first of those */
-    /* What held most bytes back, where, and for how much of the time. */
+    uint32_t links; /* The number of links that carried streams to the end. */
+    const struct scenario_network *network; /* The network of the first of those links. */
+    /* The limit that slowed the most bytes, the end at which it applied, and for what share of
+     * the time. */
     enum migration_limit limit;
     bool at_target;
     uint32_t percent;
 };
 
-/* Sets facts->streams, and widens facts->capacity_bps to all their links. */
+/* Sets facts->streams, and sets facts->capacity_bps to the capacity of all links that the
+ * streams used. */
 void why_find_streams(struct why_facts *facts);
-/* For a limit of threads or cores: "The ... was the bottleneck: ...", without the full stop. */
+/* Appends "The ... was the bottleneck: ...", without a full stop, for a limit of threads or
+ * cores. */
 void why_add_busy_part(const struct why_facts *facts, struct report_text *text);
-/* A sentence on what would lift that limit. */
+/* Appends a sentence on what would lift a limit of threads or cores. */
 void why_add_cpu_remedy(const struct why_facts *facts, struct report_text *text);
-/* The same for full links. */
+/* Appends a sentence on what would lift the limit of full links. */
 void why_add_link_remedy(const struct why_facts *facts, struct report_text *text);
-/* Sentences on streams that broke, and on compression that had no core. */
+/* Appends sentences on streams that broke, and on pages that were not compressed. */
 void why_add_stream_troubles(const struct why_facts *facts, struct report_text *text);
 
 #endif

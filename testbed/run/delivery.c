@@ -15,8 +15,9 @@
 
 struct deliveries {
     struct world *world;
-    struct delivery *first, **last; /* all that are followed, and some that have ended */
-    struct delivery *waiting;       /* D6, the earliest first */
+    /* The monitored orders, including some that have ended but are not yet removed. */
+    struct delivery *first, **last;
+    struct delivery *waiting; /* The orders that wait for a thaw, earliest first (D6). */
     uint64_t last_id;
     uint32_t event;
 };
@@ -33,14 +34,14 @@ static sim_time now_of(const struct delivery *delivery)
     return sim_now(delivery->world->sim);
 }
 
-/* 0 while it is off. */
+/* Returns the number of the node's current boot, or 0 while it is off. */
 static uint64_t incarnation_of(const struct world *world, uint32_t node)
 {
     const struct machine *machine = world->nodes[node].machine;
     return machine_is_on(machine) ? machine_incarnation(machine) : 0;
 }
 
-/* Whether its node has had power ever since it got the order. */
+/* Returns whether the order's node has had power ever since it received the order. */
 static bool is_held(const struct delivery *delivery)
 {
     return delivery->incarnation != 0 &&
@@ -66,7 +67,7 @@ struct answer {
 
 static void finish(struct delivery *delivery, struct result result)
 {
-    SIM_ASSERT(!delivery->has_ended); /* D1 */
+    SIM_ASSERT(!delivery->has_ended); /* An order ends only once (D1). */
     SIM_ASSERT((result.outcome == OUTCOME_SUCCEEDED) == (result.cause == CAUSE_NONE));
     delivery->has_ended = true;
     delivery->result = result;
@@ -77,7 +78,8 @@ static void finish(struct delivery *delivery, struct result result)
 
 #define FINISH_AS(delivery, ...) finish(delivery, timeline_result((delivery)->world, __VA_ARGS__))
 
-/* D1 */
+/* Returns whether an answer with this ticket counts: the order is still open and has not been
+ * resent (D1). */
 static bool counts(struct order_ticket ticket)
 {
     SIM_ASSERT(ticket.id == ticket.delivery->ticket.id);
@@ -93,7 +95,7 @@ static void hear_stage(struct world *world, const void *data)
         answer->ticket.delivery->stage = answer->stage;
         answer->ticket.delivery->remark = answer->remark;
         if (answer->stage == STAGE_UNSETTLED || answer->stage == STAGE_DURABLE) {
-            timeline_look_soon(world->timeline); /* it now waits for another node */
+            timeline_look_soon(world->timeline); /* The order may now wait for another node. */
         }
     }
 }
@@ -155,11 +157,12 @@ enum order_need delivery_need_of_vm(const struct world *world, uint32_t node, ui
     return world_is_group(world, node, vm) ? NEEDS_QUORUM : NEEDS_NODE;
 }
 
+/* Assigns the order its id and deadline, and begins to monitor it if it has an item. */
 static void enlist(struct delivery *delivery)
 {
     struct deliveries *all = delivery->world->timeline->deliveries;
     uint64_t now = (uint64_t)now_of(delivery);
-    SIM_ASSERT(delivery->ticket.delivery == delivery); /* it was not copied */
+    SIM_ASSERT(delivery->ticket.delivery == delivery); /* The struct must not have been copied. */
     SIM_ASSERT(delivery->ticket.id == 0);
     delivery->ticket.id = all->last_id = now > all->last_id ? now : all->last_id + 1;
     delivery->deadline = now_of(delivery) + delivery->patience_ns;
@@ -180,7 +183,8 @@ void delivery_follow(struct delivery *delivery, uint32_t node)
     delivery->incarnation = incarnation_of(delivery->world, node);
 }
 
-/* D5. Returns whether its member has quorum. */
+/* Returns whether the member that holds the order has quorum. If so, the order may have been
+ * proposed, and its timeout restarts (D5). */
 static bool note_quorum(struct delivery *delivery)
 {
     if (!is_held(delivery) || !world_has_quorum(delivery->world, delivery->node)) {
@@ -195,7 +199,8 @@ static bool note_quorum(struct delivery *delivery)
 static void unpack(struct world_machine *node, void *data)
 {
     struct parcel *parcel = data;
-    SIM_ASSERT(machine_is_on(node->machine) && !node->frozen); /* D6 */
+    /* A hung node takes no orders (D6). */
+    SIM_ASSERT(machine_is_on(node->machine) && !node->frozen);
     parcel->take(node, parcel->ticket, parcel->data);
 }
 
@@ -209,7 +214,8 @@ static void send_parcel(const struct delivery *delivery, uint64_t cause)
 static void await_thaw(struct delivery *delivery)
 {
     struct delivery **link = &delivery->world->timeline->deliveries->waiting;
-    SIM_ASSERT(!delivery->waits && delivery->stage != STAGE_FOR_CLUSTER); /* D4 */
+    /* An order for a cluster goes to another member instead (D4). */
+    SIM_ASSERT(!delivery->waits && delivery->stage != STAGE_FOR_CLUSTER);
     while (*link != NULL) {
         link = &(*link)->next_waiting;
     }
@@ -237,14 +243,15 @@ void delivery_resend(struct delivery *delivery, uint32_t node)
 {
     struct parcel *parcel = delivery->parcel;
     SIM_ASSERT(!delivery->has_ended);
-    SIM_ASSERT(delivery->ticket.attempt == 0 || delivery->stage == STAGE_FOR_CLUSTER); /* D4 */
+    /* Only an order for a cluster is resent (D4). */
+    SIM_ASSERT(delivery->ticket.attempt == 0 || delivery->stage == STAGE_FOR_CLUSTER);
     delivery_follow(delivery, node);
     delivery->silent_since = SIM_NEVER;
     if (delivery->stage == STAGE_FOR_CLUSTER) {
         (void)note_quorum(delivery);
     }
     delivery->ticket.attempt++;
-    /* The node's clock may be slow. */
+    /* The node gets only 90% of the remaining time, because its clock may be slow. */
     delivery->ticket.patience_ns = ((delivery->deadline - now_of(delivery)) / 10 * 9) + 1;
     parcel->ticket = delivery->ticket;
     if (delivery->world->nodes[node].frozen) {
@@ -270,9 +277,9 @@ void delivery_send(struct delivery *delivery, uint32_t node, order_taker *take, 
     }
 }
 
-/* ---- lost nodes (D2): each look returns the time until the next, or SIM_NEVER ---- */
+/* ---- lost nodes (D2): each check returns the time until the next, or SIM_NEVER ---- */
 
-/* For how long it has been so. */
+/* Returns for how long `is_silent` has been true without interruption. */
 static sim_time count_silence(struct delivery *delivery, bool is_silent)
 {
     if (!is_silent || delivery->silent_since == SIM_NEVER) {
@@ -299,7 +306,7 @@ bool delivery_is_written_off(const struct world *world, uint32_t node)
     return world->nodes[node].frozen && is_removed(world, node);
 }
 
-/* D4 */
+/* Returns whether the order should be resent to the member `contact` (D4). */
 static bool is_better_member(struct delivery *delivery, uint32_t contact)
 {
     const struct world *world = delivery->world;
@@ -312,6 +319,8 @@ static bool is_better_member(struct delivery *delivery, uint32_t contact)
             delivery->deadline - now_of(delivery) <= ORDER_SILENCE_NS);
 }
 
+/* Checks an order that is not yet in the cluster database: resends it to a better member (D4),
+ * or ends it at its timeout (D5). */
 static sim_time look_for_member(struct delivery *delivery)
 {
     const struct scenario *scenario = delivery->world->scenario;
@@ -334,7 +343,8 @@ static sim_time look_for_member(struct delivery *delivery)
     return DELIVERY_LOOK_NS;
 }
 
-/* A cluster that works ends its orders by itself, also those that stand still. */
+/* Checks an order that is in the cluster database. It ends the order only if the cluster cannot
+ * work on it, because a working cluster ends its orders itself, including stalled ones. */
 static sim_time look_at_cluster(struct delivery *delivery)
 {
     const struct world *world = delivery->world;
@@ -375,7 +385,7 @@ static void take_power_loss(struct delivery *delivery)
     }
 }
 
-/* D3: NULL, or what keeps the node from answering. */
+/* Returns what keeps the node from answering, or NULL if nothing does (D3). */
 static const char *silence_of(const struct delivery *delivery, uint32_t node)
 {
     const struct world *world = delivery->world;
@@ -388,21 +398,24 @@ static const char *silence_of(const struct delivery *delivery, uint32_t node)
                : NULL;
 }
 
+/* Returns how long the order's node may be silent before the order is given up. */
 static sim_time limit_of(const struct delivery *delivery, bool hangs, bool is_fenced)
 {
     if (delivery->need == NEEDS_TO_LEAVE && !hangs) {
         return ORDER_PATIENCE_NS + ORDER_SILENCE_NS;
     }
-    /* After the commit point a removal says nothing of the result. */
+    /* After the commit point, the node's removal does not determine the result. */
     if (!is_fenced || delivery->stage == STAGE_COMMITS || delivery->stage == STAGE_UNSETTLED) {
         return ORDER_PATIENCE_NS;
     }
     bool is_journaled =
         delivery->waits ? delivery->hooks.give_up != NULL : delivery->stage == STAGE_DURABLE;
-    return is_journaled && hangs ? 0 : ORDER_SILENCE_NS; /* its VM fails over */
+    /* The hung node's VM fails over, so there is no need to wait. */
+    return is_journaled && hangs ? 0 : ORDER_SILENCE_NS;
 }
 
-/* Fencing stops what a node does to VMs. Other orders it may take up again when it has rejoined. */
+/* Ends an order whose node has been silent for too long. Fencing stops what a node does to VMs,
+ * so such orders fail; the node may resume other orders after it rejoins, so they are in doubt. */
 static void give_up(struct delivery *delivery, const struct world_machine *node, const char *why,
                     bool is_fenced)
 {
@@ -436,6 +449,8 @@ static void give_up(struct delivery *delivery, const struct world_machine *node,
     }
 }
 
+/* Checks an order that a single node holds, and gives it up if the node has been silent for too
+ * long. */
 static sim_time look_at_node(struct delivery *delivery)
 {
     const struct world *world = delivery->world;
@@ -462,7 +477,7 @@ static sim_time look_at_node(struct delivery *delivery)
 static sim_time look_at(struct delivery *delivery)
 {
     if (delivery->pending_records > 0) {
-        return SIM_NEVER; /* another look follows them */
+        return SIM_NEVER; /* Another check follows when the records are processed. */
     }
     if (delivery->stage == STAGE_FOR_CLUSTER) {
         return look_for_member(delivery);
@@ -498,13 +513,14 @@ void deliveries_look(struct deliveries *all)
     }
 }
 
-/* ---- life ---- */
+/* ---- creation and events ---- */
 
 static void on_due(void *all)
 {
     deliveries_look(all);
 }
 
+/* Schedules a check when a node loses quorum while an order needs quorum. */
 static void on_quorum(void *context, const struct record *record)
 {
     const struct deliveries *all = context;

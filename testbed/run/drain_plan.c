@@ -17,7 +17,9 @@
 #include <stdlib.h>
 
 struct move {
-    uint32_t vm, source, target; /* nodes; target SIM_NONE: it stays, or its cluster chooses */
+    /* `source` and `target` are nodes; `target` is SIM_NONE if the VM stays or its cluster
+     * chooses. */
+    uint32_t vm, source, target;
     bool is_group;
 };
 
@@ -25,11 +27,11 @@ struct drain {
     struct world *world;
     struct timeline_item *item;
     const struct scenario_drain *order;
-    const struct scenario_cluster *cluster; /* of the node, or NULL */
+    const struct scenario_cluster *cluster; /* The drained node's cluster, or NULL. */
     struct drain_plan *plan;
     struct move *moves;
     uint32_t count;
-    uint32_t *companies; /* by VM (D4) */
+    uint32_t *companies; /* The LUN group of each VM (D4). */
 };
 
 /* ---- the VMs and their targets ---- */
@@ -54,7 +56,8 @@ static void look_at_assignment(struct world_machine *node, void *data)
     }
 }
 
-/* What the VM has now. */
+/* Returns the bytes of memory now assigned to the VM, or its startup memory if it has no
+ * instance. */
 static uint64_t size_of(struct world *world, uint32_t vm)
 {
     struct assignment assignment = {vm, (uint64_t)world->scenario->vms[vm].startup_bytes};
@@ -70,7 +73,8 @@ static void look_at_room(struct world_machine *node, void *bytes)
     *(uint64_t *)bytes = admission_room_pages(&node->vm_host) * PAGE_BYTES;
 }
 
-/* In whole grains, as a host gives memory, and one for its tables. */
+/* Returns the memory that the VM needs on a target: its size rounded up to the host's allocation
+ * grain, plus one grain for its tables. */
 static uint64_t need_of(const struct drain *drain, uint32_t vm)
 {
     uint64_t bytes = size_of(drain->world, vm);
@@ -78,7 +82,7 @@ static uint64_t need_of(const struct drain *drain, uint32_t vm)
     return (bytes + grain - 1) / grain * grain + grain;
 }
 
-/* Whether the drain that a return undoes moved the VM, in any of its repetitions. */
+/* Returns whether any repetition of the drain that this return undoes has moved the VM. */
 static bool was_moved(const struct drain *drain, uint32_t vm)
 {
     const struct scenario_item *undone = &scenario_of(drain)->timeline[drain->order->undoes];
@@ -91,7 +95,8 @@ static bool was_moved(const struct drain *drain, uint32_t vm)
     return moved;
 }
 
-/* It has gone down with its member, which the cluster may hold for its owner for minutes. */
+/* Returns whether the VM has gone down with its member, which the cluster may still regard as
+ * its owner for minutes. */
 static bool is_lost(struct world *world, uint32_t vm)
 {
     uint32_t home = world_home_of_vm(world, vm);
@@ -106,12 +111,13 @@ static bool is_at_other_site(const struct drain *drain, uint32_t vm)
            world_vm_at_primary(drain->world, vm);
 }
 
-/* A cluster knows where its VMs are by the time that it takes the order. */
+/* Returns whether the VM belongs in the plan. A return lists a cluster's VMs wherever they are,
+ * because the cluster knows their location when it takes the order. */
 static bool is_to_move(const struct drain *drain, uint32_t vm)
 {
     uint32_t node = world_node_of_vm(drain->world, vm);
     bool is_group = world_is_group(drain->world, drain->order->node, vm);
-    if (drain->order->undoes == SIM_NONE) { /* a hand-over that is under way may yet fail */
+    if (drain->order->undoes == SIM_NONE) { /* A hand-over in progress may still fail. */
         return node == drain->order->node ||
                (is_group && node != SIM_NONE &&
                 world_home_of_vm(drain->world, vm) == drain->order->node);
@@ -128,7 +134,7 @@ bool drain_plan_goes_before(const struct scenario_vm *a, const struct scenario_v
                : a->startup_bytes > b->startup_bytes;
 }
 
-/* The VMs that are to move, largest first (D1). */
+/* Collects the VMs to move, sorted as D1 describes. */
 static void gather(struct drain *drain)
 {
     const struct scenario *scenario = scenario_of(drain);
@@ -168,7 +174,7 @@ static bool has_networks(const struct scenario *scenario, uint32_t node, uint32_
     return true;
 }
 
-/* Why the VM cannot go there, added to the text; false where it can. */
+/* Returns whether the VM cannot move to the node, and if so appends the reason to `why`. */
 static bool refuses(const struct drain *drain, uint32_t node, uint32_t vm,
                     const uint64_t *free_bytes, struct report_text *why)
 {
@@ -222,12 +228,13 @@ void drain_plan_say_stays(struct timeline_item *item, struct drain_plan *plan, u
     world_say(world, RUN_DRAIN_STAYS, world->action_origins[item->number], 0, values, text.bytes);
 }
 
+/* Returns whether two VMs are in the same LUN group (D4). */
 static bool are_neighbours(const struct drain *drain, uint32_t vm, uint32_t other)
 {
     return drain->companies[vm] == drain->companies[other];
 }
 
-/* The first one in the plan that has to go where this one goes (D4), or NULL. */
+/* Returns the first earlier move that must have the same target as `move` (D4), or NULL. */
 static const struct move *leader_of(const struct drain *drain, const struct move *move)
 {
     for (const struct move *m = drain->moves; m < move; m++) {
@@ -238,6 +245,8 @@ static const struct move *leader_of(const struct drain *drain, const struct move
     return NULL;
 }
 
+/* Chooses the move's target and subtracts the VM from its free memory (D1), or records that the
+ * VM stays (D2). */
 static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
 {
     const struct move *leader = leader_of(drain, move);
@@ -265,7 +274,8 @@ static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
         drain_plan_say_stays(drain->item, drain->plan, move->vm, why.bytes);
         return;
     }
-    /* One that hangs has named no free memory, and so is the last choice. */
+    /* A hung node has reported no free memory, so it is the last choice and has nothing to
+     * subtract from. */
     if (!drain->world->nodes[move->target].frozen) {
         free_bytes[move->target] -= need_of(drain, move->vm);
     }
@@ -289,7 +299,8 @@ static void choose_all(struct drain *drain)
 
 /* ---- the orders ---- */
 
-/* For the cluster if `node` is SIM_NONE. */
+/* Adds an empty order with room for `moves` moves. It is for `node`, or for the cluster if
+ * `node` is SIM_NONE. */
 static struct given_order *add_order(struct drain *drain, uint32_t node, uint32_t moves)
 {
     struct given_order *given = &drain->plan->orders[drain->plan->count++];
@@ -315,7 +326,7 @@ static void add_move(const struct drain *drain, struct stored_order *order, cons
                             .is_quick = item->kind == SCENARIO_QUICK_MIGRATE};
 }
 
-/* A bit for each member that the order does not allow as a target. */
+/* Returns a bit set of the members that the item does not allow as targets. */
 static uint32_t excluded_members(const struct drain *drain)
 {
     uint32_t excluded = UINT32_MAX;
@@ -345,7 +356,8 @@ static void write_for_cluster(struct drain *drain)
     }
 }
 
-/* With the moves from the same source, which are then struck off. */
+/* Adds one order with all moves that have the same source as `first`, and clears their targets
+ * to mark them as done. */
 static void write_for_host(struct drain *drain, struct move *first)
 {
     const struct move *end = drain->moves + drain->count;
@@ -362,7 +374,8 @@ static void write_for_host(struct drain *drain, struct move *first)
     }
 }
 
-/* D5. An order without moves takes no share. */
+/* Divides the limit on simultaneous migrations among the orders (D5). An order without moves
+ * gets no share. */
 static void divide_limit(const struct drain *drain)
 {
     struct drain_plan *plan = drain->plan;

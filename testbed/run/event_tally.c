@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CAUSES_MAX  256u /* further ones count among the others */
+#define CAUSES_MAX  256u /* Further causes are counted under "all others". */
 #define CAUSE_BYTES 64u
 #define SHOWN_MAX   24u
 #define OTHERS      "all others"
@@ -20,7 +20,7 @@ struct cause {
 };
 
 struct event_tally {
-    struct cause causes[CAUSES_MAX]; /* the commonest first */
+    struct cause causes[CAUSES_MAX]; /* Sorted with the most frequent cause first. */
     uint32_t count;
     uint64_t events;
 };

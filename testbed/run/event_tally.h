@@ -1,4 +1,5 @@
-/* testbed/run/event_tally.h - the table of `orrery run --events`: what makes a run dear. */
+/* testbed/run/event_tally.h - the table of `orrery run --events`, which shows what makes a run
+ * expensive. */
 #ifndef ORRERY_TESTBED_EVENT_TALLY_H
 #define ORRERY_TESTBED_EVENT_TALLY_H
 
@@ -8,10 +9,11 @@
 
 struct event_tally;
 
-/* Counts the events of `sim` from now on. Freed after the run. */
+/* Starts counting the events of `sim` by cause. The caller frees the tally after the run. */
 struct event_tally *event_tally_new(struct sim *sim);
 void event_tally_free(struct event_tally *tally);
-/* The commonest causes first. `events` is the run's own count, which includes those that were worked out. */
+/* Prints the table, with the most frequent causes first. `events` is the run's own count, which
+ * includes events that were computed without being run. */
 void event_tally_print(const struct event_tally *tally, uint64_t events, FILE *out);
 
 #endif

@@ -1,4 +1,5 @@
-/* testbed/run/given_orders.c - the orders that were given, and what has been heard of them. */
+/* testbed/run/given_orders.c - tracks the orders that were sent, and processes the records about
+ * them. */
 #include "testbed/run/given_orders.h"
 
 #include "testbed/language/scenario_clusters.h"
@@ -8,7 +9,8 @@
 
 #include <stdlib.h>
 
-/* A reading writes no record, so each waits for the next wave. */
+/* A queued record about an order. A record handler must not write records, so each is processed
+ * in the next wave. */
 struct heard {
     struct heard *next;
     struct given_order *given;
@@ -18,9 +20,9 @@ struct heard {
 
 struct given_orders {
     struct timeline *timeline;
-    struct given_order *given; /* the latest first */
+    struct given_order *given; /* All orders that were sent, latest first. */
     struct heard *first, **last;
-    uint32_t first_kind; /* of the records of orders */
+    uint32_t first_kind; /* The recorder's number for the first of orders_record_kinds. */
     uint32_t event;
 };
 
@@ -36,12 +38,14 @@ static const struct scenario_cluster *cluster_of(const struct given_order *given
     return &scenario->clusters[scenario->nodes[given->order.host].cluster];
 }
 
+/* Returns the node's bit in `dropped_by`, or 0 if the order is not for a cluster. */
 static uint32_t bit_of(const struct given_order *given, uint32_t node)
 {
     return given->order.in_cluster ? 1U << scenario_member_of(cluster_of(given), node) : 0;
 }
 
-/* H1. False if no member is left. */
+/* Resends the order to the next member with quorum that has not dropped it (H1). Returns false
+ * if there is none. */
 static bool hand_on(struct given_order *given)
 {
     const struct world *world = given->delivery.world;
@@ -58,7 +62,8 @@ static bool hand_on(struct given_order *given)
 
 /* ---- records ---- */
 
-/* A member may drop an old copy of an order that another has been given since. */
+/* Handles a member's drop of the order: resends the order, or ends it if no member is left (H1).
+ * The drop of an old copy is only noted, if another member has received the order since. */
 static void hear_drop(struct given_order *given, const struct move_news *news)
 {
     const struct delivery *delivery = &given->delivery;
@@ -139,8 +144,8 @@ static struct move_news news_of(struct world *world, enum orders_record kind,
         news.vm = (uint32_t)said->vm;
         cause = CAUSE_NO_TARGET;
     } else if (kind != ORDERS_TAKEN && kind != ORDERS_REBOOTS) {
-        const struct order_move_fails_fields *said =
-            record_fields(record); /* the others begin alike */
+        /* The remaining kinds begin with the same fields. */
+        const struct order_move_fails_fields *said = record_fields(record);
         news.vm = (uint32_t)said->vm;
         news.source = (uint32_t)said->source;
         news.target = (uint32_t)said->target;
@@ -161,7 +166,7 @@ static void take_record(void *context, const struct record *record)
         given = given->next;
     }
     if (given == NULL) {
-        return; /* this is the process of a node */
+        return; /* The process of a node has sent no orders. */
     }
 
     struct heard *heard = arena_alloc(&world->arena, sizeof *heard);
@@ -196,9 +201,10 @@ void given_orders_close(struct given_orders *orders)
     sim_event_free(orders->timeline->world->sim, orders->event);
 }
 
-/* ---- giving ---- */
+/* ---- sending ---- */
 
-/* A host that has just booted takes its return itself, which so waits until it has rejoined. */
+/* Returns the node that receives the order first, or SIM_NONE. A return goes to its own host, so
+ * that on a host that has just booted it waits until the host has rejoined. */
 static uint32_t first_node(struct given_order *given)
 {
     const struct world *world = given->delivery.world;
@@ -211,7 +217,8 @@ static uint32_t first_node(struct given_order *given)
     return world_groups_contact(world, given->node);
 }
 
-/* H3 */
+/* Returns whether the order has no migration in progress while a member with quorum does not
+ * have the order (H3). */
 static bool is_unattended(const struct given_order *given)
 {
     const struct timeline *timeline = given->delivery.item->timeline;
@@ -264,7 +271,8 @@ static void prepare(struct timeline_item *item, struct given_order *given)
     if (order->in_cluster) {
         delivery->stage = STAGE_FOR_CLUSTER;
         delivery->near = given->node;
-        delivery->needs_near = order->kind == ORDER_DRAIN; /* H2 */
+        /* A drain fails if its member loses power (H2). */
+        delivery->needs_near = order->kind == ORDER_DRAIN;
         delivery->quiet_until = item->fired_at + order->mode.for_ns;
     } else {
         delivery->stage = order->kind == ORDER_SETTINGS ? STAGE_OPEN : STAGE_VOLATILE;

@@ -2,10 +2,13 @@
  *
  * The records end an order, unless delivery.h gives it up.
  *
- *  H1. If a member drops it, the next one with quorum gets it, and it fails when none is left.
- *  H2. The drain of a member fails when that loses power, and is given up if it has no memory for it.
- *  H3. So is, a minute later, an order with no migration under way that a member with quorum does not
- *      have: that member lacks the memory, or a forced quorum has taken the order back. */
+ *  H1. If a member drops an order, the next member with quorum gets it. The order fails when no
+ *      such member is left.
+ *  H2. The drain of a member fails when that member loses power, and is given up if the member
+ *      has no memory for the order.
+ *  H3. An order is also given up, a minute later than under H2, if it has no migration in
+ *      progress and a member with quorum does not have it. That member then lacks the memory, or
+ *      a forced quorum has rolled the order back. */
 #ifndef ORRERY_TESTBED_RUN_GIVEN_ORDERS_H
 #define ORRERY_TESTBED_RUN_GIVEN_ORDERS_H
 
@@ -14,35 +17,41 @@
 #include "testbed/run/timeline_item.h"
 #include "testbed/world/service_orders.h"
 
-/* A record about one VM of an order; or of a patch, with the node in `source`. */
+/* The content of a record about one VM of an order, or about one node of a patch, which is then
+ * in `source`. */
 struct move_news {
     enum orders_record kind;
     uint32_t vm, source, target;
-    uint32_t node;              /* that wrote it */
-    enum order_outcome outcome; /* of an order that ends, or a move that fails */
-    const char *text;           /* a reason, if the record has a cause */
+    uint32_t node;              /* The node that wrote the record. */
+    enum order_outcome outcome; /* The outcome of an order that ends, or of a move that fails. */
+    const char *text;           /* The record's text; a REASON string if the record has a cause. */
 };
 
-/* The caller's storage, until the end of the run. Start with the first four fields. */
+/* An order given to cluster/orders. The caller sets the first four fields, and keeps the struct
+ * until the end of the run. */
 struct given_order {
-    struct stored_order order; /* without an id */
+    struct stored_order order; /* The caller leaves the order's id unset. */
     struct order_terms terms;
-    uint32_t node; /* that gets it; of a cluster, the member that is asked first */
-    /* Optional. It is called in an event, also after the item has ended. */
+    /* The node that receives the order; for a cluster, the member that is asked first. */
+    uint32_t node;
+    /* An optional callback for the order's progress records. It is called from an event, even
+     * after the item has ended. */
     void (*hears)(struct timeline_item *item, const struct move_news *news);
 
-    struct delivery delivery; /* zeroes until it is given */
+    struct delivery delivery; /* All zero until the order is sent. */
     /* The rest is private. */
     struct given_order *next;
-    uint32_t drops;      /* by the member that had it, without a proposal */
-    uint32_t dropped_by; /* a bit for each member that has dropped it, and said nothing since */
+    /* How often the member that held the order has dropped it without proposing it. */
+    uint32_t drops;
+    /* One bit for each member that has dropped the order and reported nothing since. */
+    uint32_t dropped_by;
 };
 
 struct given_orders *given_orders_new(struct timeline *timeline);
 void given_orders_close(struct given_orders *orders);
 
-/* The item's `go_on` is called when it has ended. An item that has ended itself may give one too, and has to
- * look for its end. */
+/* Sends the order. The item's `go_on` is called when the order has ended. An item that has
+ * already ended may also send an order, but then has to poll for its end. */
 void given_order_start(struct timeline_item *item, struct given_order *given);
 
 static inline bool given_order_is_over(const struct given_order *given)
@@ -55,9 +64,10 @@ static inline bool given_order_has_failed(const struct given_order *given)
     return given->delivery.result.outcome != OUTCOME_SUCCEEDED;
 }
 
-/* For an item that is one order of a cluster, and ends with it. It is refused if `node` is SIM_NONE or
- * no member runs. The second is the item's `go_on`. */
+/* Starts an item that consists of one order to a cluster. The item is refused if `node` is
+ * SIM_NONE or no member runs. */
 void given_order_start_item(struct timeline_item *item, uint32_t node, struct stored_order order);
+/* Ends an item of given_order_start_item once its order has ended. Use it as the item's `go_on`. */
 void given_order_follow_item(struct timeline_item *item);
 
 #endif

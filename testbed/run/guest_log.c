@@ -16,7 +16,8 @@ struct guest_log {
     FILE *const *out;
 };
 
-/* Where the commands of an item run, or SIM_NONE. */
+/* Returns the VM in which an `exec` or `workload` item runs its commands, or SIM_NONE for any
+ * other part. */
 static uint32_t vm_of_command(const struct scenario *scenario, struct scenario_part part)
 {
     if (part.kind != SCENARIO_ACTION) {
@@ -28,7 +29,8 @@ static uint32_t vm_of_command(const struct scenario *scenario, struct scenario_p
     return exec != NULL ? exec->vm : workload != NULL ? workload->vm : SIM_NONE;
 }
 
-/* `service` is -1 for none. */
+/* Prints one log line, unless it is filtered out. `service` is -1 if the line is not from a
+ * service. */
 static void print_line(const struct guest_log *log, const struct record *record, int64_t service,
                        const char *lead, const char *text)
 {

@@ -6,8 +6,8 @@
 
 #include <stdio.h>
 
-/* Writes them from now on, while `*out` is not NULL: those of one VM's services, or for SIM_NONE
- * all, with the consoles and the faults. */
+/* Prints the log to `*out` from now on, whenever `*out` is not NULL. The log covers the services
+ * and commands of `vm`; with SIM_NONE it covers all VMs, and also the consoles and the faults. */
 void guest_log_open(struct world *world, uint32_t vm, FILE *const *out);
 
 #endif

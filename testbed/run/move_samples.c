@@ -14,7 +14,8 @@
 /* While nothing migrates, the interval grows with the age of the run. */
 #define IDLE_DIVISOR 16384
 
-/* Counters of a link in the direction of the pages, and of its node. */
+/* The byte counters of a link in the direction of the migration, and the CPU time of its node's
+ * guests. */
 struct counters {
     uint64_t bytes_of[FRAME_TRAFFICS];
     sim_time guests_ns;
@@ -23,8 +24,9 @@ struct counters {
 struct watch {
     struct watch *next;
     uint32_t item;
-    sim_time read_at;       /* SIM_NEVER: not yet */
-    struct counters seen[]; /* by member of the team: the source's, then the target's */
+    sim_time read_at; /* When the counters were last read, or SIM_NEVER. */
+    /* One entry per member of the NIC team: first the source's, then the target's. */
+    struct counters seen[];
 };
 
 struct move_samples {
@@ -34,7 +36,9 @@ struct move_samples {
     sim_time next;
     struct {
         sim_time read_at, guests_ns;
-    } nodes[]; /* Many migrations share an end, and to ask it takes a look at each of its VMs. */
+        /* A cache per node: many migrations share a node, and reading its CPU time visits all its
+     * VMs. */
+    } nodes[];
 };
 
 static uint32_t links_per_node(const struct move_samples *samples, uint32_t item)
@@ -99,7 +103,7 @@ sim_time move_samples_next(const struct move_samples *samples)
     return samples->next;
 }
 
-/* What the counters have gained since `seen`, which is brought up to date. */
+/* Returns how much the counters have grown since `seen`, and updates `seen`. */
 static struct counters read_gain(const struct link *link, sim_time guests_ns, struct counters *seen)
 {
     struct link_statistics now = link_statistics(link);
@@ -113,7 +117,8 @@ static struct counters read_gain(const struct link *link, sim_time guests_ns, st
     return gain;
 }
 
-/* Of a team, the member with the most migration traffic counts. */
+/* Records a sample of the migration's source or target. In a NIC team, the member with the most
+ * migration traffic is sampled. */
 static void take_end(struct move_samples *samples, struct watch *watch, bool target)
 {
     struct world *world = samples->world;

@@ -11,10 +11,11 @@
 
 struct move_samples;
 
-/* Borrows both. Before the run. */
+/* Creates the sampler, which borrows both arguments. Call it before the run starts. */
 struct move_samples *move_samples_new(struct world *world, const struct judge *judge);
 void move_samples_free(struct move_samples *samples);
-/* When move_samples_take is due; SIM_NEVER if the timeline has no live migration. */
+/* Returns when move_samples_take is due next, or SIM_NEVER if the timeline can have no live
+ * migration. */
 sim_time move_samples_next(const struct move_samples *samples);
 void move_samples_take(struct move_samples *samples);
 

@@ -4,7 +4,8 @@
 #include "testbed/language/scenario_networks.h"
 #include "testbed/language/scenario_vms.h"
 
-/* In floating point: the result is only shown, and sums of sizes must not overflow. */
+/* Returns the larger value. This file uses floating point, because its result is only displayed
+ * and sums of sizes must not overflow. */
 static double larger(double a, double b)
 {
     return a > b ? a : b;
@@ -15,7 +16,8 @@ static double transfer_ns(const struct scenario *scenario, double bytes, uint32_
     return bytes * 8e9 / (double)scenario->networks[network].rate_bps;
 }
 
-/* One copy of a VM's memory, over the network that its migration has taken, or else the fastest. */
+/* Returns the time to copy a VM's memory once, over the network that its migration has chosen,
+ * or else over the fastest candidate. */
 static double copy_ns(const struct run *run, const struct scenario *scenario, uint32_t item)
 {
     const struct scenario_migrate *migrate = &scenario->timeline[item].action.migrate;
@@ -34,7 +36,7 @@ static double copy_ns(const struct run *run, const struct scenario *scenario, ui
                                : 0;
 }
 
-/* Its `for`, whichever action it has. */
+/* Returns the value of the item's key `for`, or 0 if it has none. */
 static double given_ns(const struct scenario_item *item)
 {
     const struct schema_key *key = schema_key_find(action_of(item)->map, "for");
@@ -66,7 +68,8 @@ static double duration_ns(const struct run *run, const struct scenario *scenario
     return sum;
 }
 
-/* How much longer than estimated the drains and migrations have taken that are over. */
+/* Returns the ratio of actual to estimated duration for the drains and migrations that have
+ * ended, or 1 if there are none. */
 static double correction(const struct run *run, const struct scenario *scenario)
 {
     double estimated = 0, taken = 0;
@@ -101,15 +104,16 @@ sim_time run_estimate_end(const struct run *run, const struct scenario *scenario
         if (end != SIM_NEVER) {
             last = larger(last, (double)end);
         } else if (start != SIM_NEVER) {
-            /* What is overdue, like a migration in its later rounds, gets a quarter more. */
+            /* An overdue item, such as a migration in its later rounds, is expected to take a
+             * quarter longer than it has so far. */
             double taken = now - (double)start;
             last = larger(last, (double)start +
                                     (taken < duration || duration == 0 ? duration : taken * 1.25));
         } else if (item->when == NULL) {
             last = larger(last, (double)item->at_ns + duration);
         } else {
-            waiting += larger(0, (double)item->delay_ns) +
-                       duration; /* such items mostly wait for each other */
+            /* Conditional items mostly wait for each other, so their times add up. */
+            waiting += larger(0, (double)item->delay_ns) + duration;
         }
     }
     sim_time tail = scenario->end.kind == SCENARIO_END_WHEN ? scenario->end.then_ns

@@ -4,8 +4,9 @@
 
 #include "testbed/run/run.h"
 
-/* The simulated time of the end: exact with `end: {at: T}`, otherwise a guess from the sizes and
- * durations of what the timeline has yet to finish. Never before now, nor after the run's limit. */
+/* Returns the simulated time at which the run will end. It is exact with `end: {at: T}`, and
+ * otherwise estimated from the sizes and durations of the unfinished items. It is never before
+ * now or after the run's limit. */
 sim_time run_estimate_end(const struct run *run, const struct scenario *scenario);
 
 #endif

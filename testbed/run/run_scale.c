@@ -4,7 +4,7 @@
 
 static const struct {
     const char *kind;
-    const char *field; /* NULL: all */
+    const char *field; /* NULL stands for all fields of the kind. */
     bool multiplied;
 } exceptions[] = {
     /* Counts that grow with the data. */
@@ -26,9 +26,9 @@ static const struct {
     {"vm.work", "loads", true},
     {"volume.carried", "requests", true},
     {"volume.carried", "time", true}, /* a sum over those requests */
-    /* What was not divided. */
+    /* Sizes that scaling does not divide. */
     {"part.network", "mtu", false},
-    /* A check says how much it really looked at. */
+    /* Checks report how much they really compared. */
     {"io.witnessed", NULL, false},
     {"replica.checked", NULL, false},
     {"snapshot.checked", NULL, false},

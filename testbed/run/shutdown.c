@@ -1,4 +1,4 @@
-/* testbed/run/shutdown.c - give the orders, cut the power, wait, rejoin. */
+/* testbed/run/shutdown.c - sends the orders, cuts the power, and waits for the nodes to rejoin. */
 #include "testbed/run/shutdown.h"
 
 #include "testbed/language/action.h"
@@ -18,11 +18,13 @@ struct shutdown {
     sim_time until; /* the end of the phase */
     struct result result;
     uint32_t count;
-    struct given_order *orders;         /* of the nodes that were on */
-    uint64_t incarnations[MEMBERS_MAX]; /* theirs at the start */
-    bool are_members[MEMBERS_MAX];      /* as is_member last said */
+    struct given_order *orders;         /* One order for each node that was on. */
+    uint64_t incarnations[MEMBERS_MAX]; /* The boot number of each such node at the start. */
+    bool are_members[MEMBERS_MAX];      /* The last result of is_member for each such node. */
 };
 
+/* Returns what happens to the VMs in this shutdown, with `as-cluster` and the conditional choice
+ * resolved. */
 static enum groups_shutdown decide(const struct scenario *scenario, struct scenario_part part,
                                    int vms, bool comes_back)
 {
@@ -30,7 +32,7 @@ static enum groups_shutdown decide(const struct scenario *scenario, struct scena
         return SHUTDOWN_CLUSTER;
     }
     if (scenario->nodes[part.index].cluster == SIM_NONE) {
-        return SHUTDOWN_WAIT; /* nobody asks */
+        return SHUTDOWN_WAIT; /* The value is not used outside a cluster. */
     }
     if (vms == SCENARIO_SHUTDOWN_AS_CLUSTER) {
         vms = scenario->clusters[scenario->nodes[part.index].cluster].on_shutdown;
@@ -41,7 +43,8 @@ static enum groups_shutdown decide(const struct scenario *scenario, struct scena
     return (enum groups_shutdown)vms;
 }
 
-/* Whether it is in a cluster, and was neither evicted nor is yet to be added. */
+/* Returns whether the node is a member of a cluster, that is, neither evicted nor still to be
+ * added. */
 static bool is_member(const struct timeline *timeline, uint32_t node)
 {
     const struct scenario *scenario = timeline->world->scenario;
@@ -95,7 +98,8 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
     }
 }
 
-/* A node that has booted again meanwhile knows nothing of the shutdown. */
+/* Switches the nodes off. A node that has rebooted meanwhile stays on, because it knows nothing
+ * of the shutdown. */
 static void cut_power(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
@@ -126,7 +130,7 @@ static void cut_power_when_stopped(struct timeline_item *item)
         const struct machine *machine = world->nodes[given->node].machine;
         if (given->delivery.item == NULL && machine_runs(machine) &&
             machine_incarnation(machine) == shutdown->incarnations[i]) {
-            given_order_start(item, given); /* it hung at the start */
+            given_order_start(item, given); /* The node was hung when the shutdown began. */
         }
         are_over = (given->delivery.item == NULL || given_order_is_over(given)) && are_over;
     }
@@ -153,7 +157,9 @@ static void cut_power_when_stopped(struct timeline_item *item)
     sim_event_arm(world->sim, item->event, shutdown->until);
 }
 
-/* A node that has just booted does not know who is a member before it has quorum. */
+/* Returns whether a node is back: with quorum if it is a member, and otherwise powered on.
+ * Membership is updated only from a node with quorum, because a node that has just booted does
+ * not know the members. */
 static bool is_back(const struct timeline *timeline, struct shutdown *shutdown, uint32_t index)
 {
     const struct world *world = timeline->world;

@@ -1,18 +1,20 @@
-/* testbed/run/shutdown.h - orders nodes to shut down, and is their power switch.
+/* testbed/run/shutdown.h - orders nodes to shut down, and switches their power off and on.
  *
- * Each node stops its VMs and leaves its cluster by itself (cluster/orders/orders.h).
- * For the actions `shut-down` and `power`. It owns item->state and item->event, and ends the item
- * as an order does: when the power is off or, after `for_ns`, when all nodes are on and the
- * members have rejoined. A node that a fault keeps without power comes back when that ends. */
+ * This module serves the actions `shut-down` and `power`. Each node stops its VMs and leaves its
+ * cluster on its own (cluster/orders/orders.h). The module owns item->state and item->event, and
+ * ends the item like an order: when the power is off or, with `for_ns`, when all nodes are on
+ * again and the members have rejoined. A node that a fault keeps without power comes back when
+ * the fault ends. */
 #ifndef ORRERY_TESTBED_SHUTDOWN_H
 #define ORRERY_TESTBED_SHUTDOWN_H
 
 #include "testbed/run/timeline_item.h"
 
-/* `part` is a cluster or a node. `for_ns` is QUANTITY_ABSENT if they stay off. */
+/* Starts the shutdown of `part`, a cluster or a node. `for_ns` is how long the power stays off,
+ * or QUANTITY_ABSENT if the nodes do not come back. */
 /* `vms` is one of schema_shutdown_choices. */
 void shutdown_start(struct timeline_item *item, struct scenario_part part, int vms, int64_t for_ns);
-/* For `go_on` and `wake`. */
+/* Advances the shutdown. Use it as the action's `go_on` and `wake`. */
 void shutdown_go_on(struct timeline_item *item);
 
 #endif

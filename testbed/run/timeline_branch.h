@@ -1,4 +1,5 @@
-/* testbed/run/timeline_branch.h - gives a copy of a run another future. No scenario repeats such a run. */
+/* testbed/run/timeline_branch.h - changes the remaining timeline in a copy of a run. No scenario
+ * reproduces such a run. */
 #ifndef ORRERY_TESTBED_TIMELINE_BRANCH_H
 #define ORRERY_TESTBED_TIMELINE_BRANCH_H
 
@@ -7,15 +8,17 @@
 struct run;
 
 struct timeline_branch {
-    bool calls_off_all;    /* items that have not started */
-    bool calls_off_faults; /* the same of faults alone */
-    bool heals;            /* faults that act end now */
-    /* Faults that are due come after this share of the time that is left until then; 0: when they would. */
+    bool calls_off_all;    /* Cancel all items that have not started. */
+    bool calls_off_faults; /* Cancel only the faults that have not started. */
+    bool heals;            /* End the active faults now. */
+    /* Scheduled faults start after this percentage of their remaining delay; 0 leaves their
+     * times unchanged. */
     uint32_t wait_percent;
 };
 
 struct timeline *run_timeline(struct run *run);
-/* Between two calls of run_go. False if it has changed nothing. */
+/* Applies `branch` to the timeline, between two calls of run_go. Returns false if nothing
+ * changed. */
 bool timeline_branch(struct timeline *timeline, const struct timeline_branch *branch);
 
 #endif

@@ -11,8 +11,8 @@ struct call_item {
     struct call_item *next;
     struct timeline_item *item;
     const struct scenario_item *written;
-    uint64_t calls;  /* that have matched */
-    uint64_t writes; /* to a store, while it acted */
+    uint64_t calls;  /* The number of calls that have matched. */
+    uint64_t writes; /* The number of writes to a store while the fault was active. */
     struct guest_listener listener;
 };
 
@@ -27,7 +27,7 @@ static bool is_fault(const struct scenario_item *item, uint32_t ways)
     return item->kind == SCENARIO_FAULT && fault_is(&item->action.fault, ways);
 }
 
-/* L1 */
+/* Fires the item at once if it is a fault of the call, and otherwise schedules it (L1). */
 static void start(const struct call_item *each)
 {
     struct timeline_item *item = each->item;
@@ -40,6 +40,7 @@ static void start(const struct call_item *each)
     }
 }
 
+/* Returns the error or the hang that the item's call fault injects. */
 static struct call_fate strike_call(const struct call_item *each, enum call_name name, sim_time now)
 {
     const struct scenario_fault *fault = &each->written->action.fault;
@@ -49,6 +50,7 @@ static struct call_fate strike_call(const struct call_item *each, enum call_name
     return (struct call_fate){.hangs_ns = each->item->fired_at + fault->for_ns - now};
 }
 
+/* Returns the error or the latency that the item's store fault injects into a write. */
 static struct call_fate strike_store(struct call_item *each, enum call_name name, struct sim *sim)
 {
     const int64_t *value = each->written->action.fault.value;
@@ -63,7 +65,7 @@ static struct call_fate strike_store(struct call_item *each, enum call_name name
     return (struct call_fate){.hangs_ns = MAX(value[FAULT_STORE_LATENCY], 0)};
 }
 
-/* What one item that has started does to a call. */
+/* Returns the effect of one started item on a call. */
 static struct call_fate strike(struct call_item *each, const struct call_site *site, bool matches)
 {
     struct sim *sim = each->item->timeline->world->sim;
@@ -79,6 +81,8 @@ static struct call_fate strike(struct call_item *each, const struct call_site *s
     return (struct call_fate){RT_OK, 0};
 }
 
+/* Starts the items that wait for this call, and returns the combined effect of the active faults
+ * on it. */
 static struct call_fate judge_call(void *context, const struct call_site *site)
 {
     const struct timeline *timeline = context;
@@ -125,7 +129,8 @@ static bool waits_for_guest(const struct scenario_item *item)
     return item->trigger == SCENARIO_CALL && item->call.machine.kind == SCENARIO_VM;
 }
 
-/* L3, L4 */
+/* Counts a guest's matching calls, and starts the item at the nth (L3, L4). Returns true to hold
+ * the thread if the item has no delay. */
 static bool hear_guest(void *context, const struct guest_call *call)
 {
     struct call_item *each = context;

@@ -12,38 +12,42 @@
 struct timeline_item {
     struct timeline *timeline;
     uint32_t number;
-    uint32_t event;  /* its firing, then the action's `wake` */
+    uint32_t event;  /* The event that fires the item, and afterwards calls the action's `wake`. */
     int64_t risings; /* how often its condition became true */
     bool fired, ended, cancelled;
-    bool called_off; /* a repetition that will not fire any more */
-    bool is_owned;   /* a migration whose target has become the owner */
+    bool called_off; /* The item is a repetition that will no longer fire. */
+    bool is_owned;   /* The item is a migration whose target has become the VM's owner. */
     enum truth was;
     sim_time fired_at;
-    sim_time waited_ns;       /* for a change of settings, before it fired */
-    uint64_t cause;           /* id of its RUN_ACTION_STARTS */
-    uint64_t trigger;         /* of what made its condition true; 0: the clock */
-    struct delivery delivery; /* of testbed/actions/order.h; its end arms `event` */
-    bool is_followed;         /* likewise */
-    void *state;              /* the action's own */
+    sim_time waited_ns; /* How long the item waited for a change of settings before it fired. */
+    uint64_t cause;     /* The id of the item's RUN_ACTION_STARTS record. */
+    /* The id of the record that made its condition true; 0 if the clock fired it. */
+    uint64_t trigger;
+    /* Used by testbed/actions/order.h; the end of the delivery arms `event`. */
+    struct delivery delivery;
+    bool is_followed; /* The order stays open after its task returns (order.h). */
+    void *state;      /* Private state of the item's action. */
     struct timeline_item *next_fired;
 };
 
 struct timeline {
     struct world *world;
-    struct sweep_point *point; /* NULL: the scenario sweeps nothing */
+    /* The injection point of the sweep, or NULL if the scenario has no sweep. */
+    struct sweep_point *point;
     struct judge *judge;
     struct fault_driver *faults;
     struct deliveries *deliveries;
     struct given_orders *given_orders;
-    struct timeline_calls *calls; /* NULL: nobody watches the calls of node software */
+    struct timeline_calls *calls; /* NULL while nothing watches the calls of node software. */
     struct timeline_item *items;
-    struct timeline_item *fired; /* by number: all that are under way, and some that have ended */
-    struct readings *readings;   /* of the items */
+    /* A list, sorted by number, of all items in progress and some that have ended. */
+    struct timeline_item *fired;
+    struct readings *readings; /* The record handlers of the items. */
     uint32_t start_event, end_event, look_event;
     bool has_begun, end_armed, is_disarmed;
     bool has_looked_ahead; /* an item has asked which others are yet to come */
     enum truth end_was;
-    uint64_t news; /* the last record that a migration ended, or of a machine */
+    uint64_t news; /* The id of the last record about a migration's end or a machine's state. */
     const char *ended;
 };
 
@@ -57,7 +61,7 @@ static inline const void *timeline_arguments(const struct timeline_item *item)
     return action_arguments(timeline_scenario_item(item));
 }
 
-/* What carries the item out. */
+/* Returns the action that carries out the item. A real run may substitute its own. */
 static inline const struct action *timeline_row(const struct timeline_item *item)
 {
     const struct world_stand_in *stand_in = item->timeline->world->stand_in;
@@ -65,36 +69,39 @@ static inline const struct action *timeline_row(const struct timeline_item *item
                             : action_of(timeline_scenario_item(item));
 }
 
-/* The part that the key `name` of an item names; SIM_NONE if its action has no such key. */
+/* Returns the index of the part that the item's key `name` refers to, or SIM_NONE if its action
+ * has no such key. */
 uint32_t timeline_argument(const struct scenario_item *item, const char *name);
-/* The VM that an item is about, or SIM_NONE. */
+/* Returns the VM that an item is about, or SIM_NONE. */
 uint32_t timeline_vm_of(const struct scenario_item *item);
 
-/* It is due at a known time, or it is under way and ends by itself. */
+/* Returns whether the item is due at a known time, or is in progress and will end on its own. */
 bool timeline_is_pending(const struct timeline_item *item);
-/* The item's time has come. */
+/* Records the item's start, and starts its action. */
 void timeline_fire(struct timeline_item *item);
-/* The first half of that: records it, and starts nothing. */
+/* Records the item's start without starting its action. */
 void timeline_say_start(struct timeline_item *item);
-/* Records that it has ended, and how; once. Not from a reading, which may only arm events. */
+/* Records the item's end and result; only the first call counts. Do not call it from a record
+ * handler, which may only arm events. */
 void timeline_say_end(struct timeline_item *item, struct result result);
-/* The same for a success, which is told by this word. */
+/* Ends the item successfully, with `word` as its sentence. */
 void timeline_say_done(struct timeline_item *item, const char *word);
-/* The same with the arguments of timeline_result. */
+/* Ends the item with a result built from the arguments of timeline_result. */
 #define timeline_end_as(item, ...)                                                                 \
     timeline_say_end(item, timeline_result((item)->timeline->world, __VA_ARGS__))
-/* A result that lasts as long as the world. Its sentence is the outcome, and then the reason unless
- * that is empty. The format is that of cluster/base/format.h. */
+/* Returns a result that stays valid as long as the world. Its sentence is the outcome, followed
+ * by the reason unless that is empty. `reason` is a format string of cluster/base/format.h. */
 __attribute__((format(printf, 3, 4))) struct result timeline_result(struct world *world,
                                                                     enum order_outcome outcome,
                                                                     const char *reason, ...);
-/* The reason of a record that has a cause, for as long. */
+/* Combines a record's cause and sentence into a REASON string that stays valid as long as the
+ * world. */
 const char *timeline_reason(struct world *world, int64_t cause, const char *sentence);
-/* Keeps the repetitions of an item that have not fired from firing. */
+/* Cancels the repetitions of the item `first` that have not fired yet. */
 void timeline_call_off(struct timeline *timeline, uint32_t first);
-/* Calls `go_on` of all items that are under way. */
+/* Calls `go_on` of all items in progress. */
 void timeline_go_on(struct timeline *timeline);
-/* Does that in the next wave, and looks whether the run is over. */
+/* Schedules timeline_go_on, and a check whether the run is over, for the next wave. */
 void timeline_look_soon(struct timeline *timeline);
 
 #endif

@@ -11,7 +11,7 @@
 
 #define NOT_RUNNING REASON(WRONG_STATE, "the VM is not running")
 
-/* ---- on the node: the hypervisor's log has each change too, for other software there ---- */
+/* ---- on the node: each change also goes to the hypervisor's log, for other software there ---- */
 
 struct request {
     enum vms_verb verb;
@@ -22,14 +22,15 @@ struct request {
 };
 
 struct held_order {
-    struct vms_order order; /* first */
+    struct vms_order order; /* Must be the first member: the callbacks cast it back. */
     struct request request;
     struct order_ticket ticket;
     struct world_machine *node;
     bool was_on, has_acted;
 };
 
-/* The end of the instance follows from this record. Returns what it followed from itself. */
+/* Records that the VM is off, and makes that record the cause of the instance's end. Returns the
+ * previous cause. */
 static uint64_t say_off(struct world *world, const struct request *request)
 {
     const int64_t values[] = {0};
@@ -61,6 +62,8 @@ static bool may_stop(struct vms_order *given)
                                " after the guest had stopped");
 }
 
+/* Makes the fault driver forget a power loss of the VM, so that the end of that fault does not
+ * undo the administrator's order. */
 static void outlast_faults(struct world *world, const void *vm)
 {
     fault_driver_forget_power_loss(world->timeline->faults,
@@ -84,7 +87,8 @@ static void on_acts(struct vms_order *given)
                    sizeof held->request.vm);
     }
     if (!restarts && !vms_is_clustered(given->vm)) {
-        delivery_set_stage(world, held->ticket, STAGE_OPEN, NULL); /* its store may have it */
+        /* The host's store may now have the order. */
+        delivery_set_stage(world, held->ticket, STAGE_OPEN, NULL);
     }
 }
 
@@ -132,8 +136,9 @@ static void take_request(struct world_machine *node, struct order_ticket ticket,
     struct world *world = node->world;
     struct vms_vm *record = world_vm_record(world, (uint32_t)(node - world->nodes), request->vm);
     struct vm_instance *instance = instance_on(node, request->vm);
+    /* Nobody could log on to a frozen guest. */
     if (request->verb == VMS_ORDER_RESTART && instance != NULL &&
-        machine_is_frozen(vm_instance_machine(instance))) { /* nobody can log on to it */
+        machine_is_frozen(vm_instance_machine(instance))) {
         delivery_end(world, ticket, timeline_result(world, OUTCOME_REFUSED, NOT_RUNNING));
         return;
     }
@@ -177,6 +182,7 @@ static bool has_power(const struct world *world, uint32_t node)
     return node != SIM_NONE && machine_is_on(world->nodes[node].machine);
 }
 
+/* Returns the result of an order for which no node has power. */
 static struct result lack_of_node(struct world *world, const struct vm_order *order)
 {
     if (order->verb == VMS_ORDER_RESTART) {
@@ -205,8 +211,9 @@ static void give_to(const struct vm_order *order, struct delivery *delivery, uin
     }
 }
 
-/* Until a hand-over has ended, either host may get the VM. Before the commit point the source answers for
- * it. After that the end of its copy would not stop the VM, so the target goes first. */
+/* Sends a power-off to the hosts of a VM. Until a hand-over has ended, either host may get the
+ * VM. Before the commit point the source is responsible for it. After that point, destroying the
+ * source's copy would not stop the VM, so the target gets the order first. */
 static void turn_off(struct world *world, struct vm_order *order, uint32_t source, uint32_t target)
 {
     const struct vm_view view = world_see_vm(world, source, order->vm);
@@ -241,7 +248,9 @@ static struct vm_order *new_order(struct world *world, struct vm_order wanted)
     return order;
 }
 
-/* A lone host that hangs gets both halves of a reset together, or none. Returns whether the first is left. */
+/* Crashes the guest as the first half of a reset, and returns false. If the VM's standalone host
+ * hangs, it does nothing and returns true: that host must get the crash and the power-on
+ * together, or neither. */
 static bool begin_reset(struct world *world, const struct vm_order *order)
 {
     uint32_t host = world_node_of_vm(world, order->vm);
@@ -263,7 +272,7 @@ struct vm_order *vm_order_give(struct world *world, struct vm_order wanted)
     const struct scenario_vm *vm = &scenario->vms[order->vm];
     if (vm->starts_with_node && vm->replica.site_count > 0 &&
         scenario_site_of(scenario, order->vm, home) != world->replicas[order->vm].primary) {
-        home = world_owner_of_vm(world, order->vm); /* a former primary has started it since */
+        home = world_owner_of_vm(world, order->vm); /* A former primary has started the VM since. */
     }
     if (sets_power(order) && world_is_group(world, home, order->vm)) {
         order->at_home.stage = STAGE_FOR_CLUSTER;
@@ -288,13 +297,14 @@ static struct result with_outcome(struct world *world, struct result result,
                            timeline_reason(world, result.cause, result_detail(result)));
 }
 
-/* It has succeeded when both hosts have stored it. */
+/* Advances a power-off during a hand-over, and returns whether it has ended. The order has
+ * succeeded when both hosts have stored it. */
 static bool result_in_hand_over(struct world *world, struct vm_order *order, struct result *out)
 {
     const struct delivery *source = &order->at_home;
     const struct delivery *target = &order->at_target;
-    uint32_t home =
-        world_home_of_vm(world, order->vm); /* the target, if that has become the owner */
+    /* This is the target if the target has become the owner. */
+    uint32_t home = world_home_of_vm(world, order->vm);
     SIM_ASSERT(order->verb == VMS_ORDER_OFF);
     if (order->owes_source && target->stage == STAGE_OPEN && has_power(world, home)) {
         order->owes_source = false;
@@ -340,7 +350,7 @@ bool vm_order_result(struct vm_order *order, struct result *out)
 
 /* ---- crashes ---- */
 
-/* Whether its lone host is at work on a start. */
+/* Returns whether the VM's standalone host is starting or restarting it. */
 static bool is_starting(const struct world *world, uint32_t vm)
 {
     uint32_t home = world_home_of_vm(world, vm);

@@ -8,9 +8,10 @@
 
 #include <string.h>
 
-#define LOOK_NS     SIM_S
-#define CALM_NS     (30 * SIM_S)
-#define PATIENCE_NS (600 * SIM_S) /* A3, beyond the longest time in an expectation */
+#define LOOK_NS SIM_S
+#define CALM_NS (30 * SIM_S)
+/* The timeout of A3 is this much beyond the longest time in an expectation. */
+#define PATIENCE_NS (600 * SIM_S)
 
 static sim_time longer_of(sim_time a, sim_time b)
 {
@@ -49,7 +50,8 @@ static bool find_open_item(const struct session *session, struct report_text *op
 
 /* ---- the world (A2) --------------------------------------------------------------------------- */
 
-/* A part is restless while its property has that value, in that state or else in any. */
+/* The conditions that count as unsettled: a part's `property` has `value` and, unless `state` is
+ * NULL, the part is in that state. */
 static const struct unrest {
     enum scenario_part_kind kind;
     const char *property, *value, *state;
@@ -110,6 +112,7 @@ static bool find_absent_vm(const struct session *session, struct report_text *op
     return false;
 }
 
+/* Returns whether anything in the world is unsettled, and describes it in `open`. */
 static bool find_unrest(const struct session *session, struct report_text *open)
 {
     bool is_found = find_absent_vm(session, open);
@@ -119,7 +122,8 @@ static bool find_unrest(const struct session *session, struct report_text *open)
     return is_found;
 }
 
-/* Long enough for a silent node to be noticed, and for a failback to begin. */
+/* Returns how long the world must stay settled: long enough for a silent node to be noticed, and
+ * for a failback to begin. */
 static sim_time calm_of(const struct scenario *scenario)
 {
     sim_time longest = 0;
@@ -129,7 +133,7 @@ static sim_time calm_of(const struct scenario *scenario)
     return CALM_NS + longest;
 }
 
-/* ---- patience (A3) ---------------------------------------------------------------------------- */
+/* ---- the timeout (A3) ------------------------------------------------------------------------ */
 
 static sim_time longest_time_in(const struct expression_node *node)
 {
@@ -142,6 +146,7 @@ static sim_time longest_time_in(const struct expression_node *node)
     return longer_of(longest_time_in(node->left), longest_time_in(node->right));
 }
 
+/* Returns how long to wait for a world that does not settle. */
 static sim_time patience_of(const struct scenario *scenario)
 {
     sim_time longest = 0;

@@ -15,7 +15,7 @@ struct state {
 };
 
 struct branches {
-    struct draft *draft; /* has the orders of `present` */
+    struct draft *draft; /* The draft holds the orders of `present`. */
     struct state *present;
 };
 
@@ -67,7 +67,8 @@ static sim_time time_of(const json_t *order)
     return text != NULL && quantity_parse(QUANTITY_TIME, text, &at, ignored) ? at : 0;
 }
 
-/* B1. Orders lie in the order of their times. Returns how many it drops. */
+/* Drops the orders for instants after `now` from the draft (B1), and returns their number. The
+ * orders are sorted by time. */
 static uint32_t drop_later(struct branches *branches, sim_time now)
 {
     const json_t *orders = branches->present->orders;

@@ -77,7 +77,7 @@ static json_t *migration_of(const struct scenario *scenario, uint32_t from, uint
                      (json_int_t)downtime);
 }
 
-/* The live migrations that have completed, in no order. */
+/* Returns the VM's completed live migrations, in no particular order. */
 static json_t *migrations_of(const struct session *session, uint32_t vm)
 {
     const struct scenario *scenario = session_scenario(session);
@@ -138,7 +138,8 @@ static json_t *disks_of(const struct session *session, uint32_t vm)
     return disks;
 }
 
-/* Why it does not run although nobody has switched it off. */
+/* Adds the reasons why a VM that nobody switched off may not be running: it lacks storage, or it
+ * is saved. */
 static void add_holds(json_t *details, const struct session *session, uint32_t vm)
 {
     const struct scenario *scenario = session_scenario(session);
@@ -151,7 +152,8 @@ static void add_holds(json_t *details, const struct session *session, uint32_t v
                                               "saved", owned->saves > owned->restores));
 }
 
-/* The node of each site, which of them has the VM, and which had it before the last failover. */
+/* Describes a VM's replication: the node of each site, which site has the VM, and which had it
+ * before the last failover. Returns JSON null if the VM has no replica. */
 static json_t *replica_of(const struct session *session, uint32_t vm)
 {
     const struct scenario *scenario = session_scenario(session);
@@ -175,7 +177,8 @@ static json_t *replica_of(const struct session *session, uint32_t vm)
 
 /* ---- clusters ---- */
 
-/* For each network: the nodes whose heartbeats this one misses there, while it hears them elsewhere. */
+/* Returns, for each network, the nodes whose heartbeats this node misses there while still
+ * receiving them on another network. */
 static json_t *missed_of(const struct session *session, uint32_t node)
 {
     const struct scenario *scenario = session_scenario(session);
@@ -216,7 +219,7 @@ static const char *migrates_by(const struct world_machine *node)
     return rules->compress_workers > 0 ? "compression" : "tcp";
 }
 
-/* The networks whose metric is not automatic. */
+/* Returns the names of the cluster's networks whose metric is set explicitly. */
 static json_t *given_metrics_of(const struct scenario *scenario, uint32_t index)
 {
     const struct scenario_cluster *cluster = &scenario->clusters[index];
@@ -232,7 +235,8 @@ static json_t *given_metrics_of(const struct scenario *scenario, uint32_t index)
     return names;
 }
 
-/* For each node of its cluster: how that reaches the volume, and why not directly. */
+/* Returns, for each node of the volume's cluster, how the node reaches the volume, and the
+ * reason if its access is not direct. */
 static json_t *access_of(const struct session *session, uint32_t index)
 {
     const struct scenario *scenario = session_scenario(session);
@@ -256,7 +260,7 @@ static json_t *access_of(const struct session *session, uint32_t index)
 
 /* ---- snapshots ---- */
 
-/* The nearest snapshot from this layer down, or null. */
+/* Returns the name of the nearest snapshot among this layer and its ancestors, or JSON null. */
 static json_t *snapshot_below(struct manifest *tree, const struct layer *layer)
 {
     while (layer != NULL && layer->name[0] == '\0') {
@@ -288,7 +292,8 @@ static void add_snapshots(json_t *details, const struct judge_snapshots *known)
 
 /* ---- items of the timeline ---- */
 
-/* Why it did not succeed, or NULL. VMs that a drain leaves, and a request that comes too late, do not count. */
+/* Returns why an item did not succeed, or NULL. A drain that leaves VMs behind, and a request
+ * that comes too late, do not count as failures. */
 static const char *failure_of(const struct session *session, uint32_t item)
 {
     const struct judge *judge = session_judge(session);

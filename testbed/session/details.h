@@ -5,7 +5,7 @@
 
 #include "testbed/session/session.h"
 
-/* A new object; empty for the kinds that have no details. */
+/* Returns a part's details as a new JSON object, which is empty for kinds that have no details. */
 json_t *details_of(const struct session *session, struct scenario_part part);
 
 #endif

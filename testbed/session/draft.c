@@ -15,7 +15,7 @@
 #include <sys/stat.h>
 
 #define SAVED_MARK "# Saved by Orrery, with the orders that were given to it."
-/* The first line. Its checksum is of all other lines. */
+/* The first line of a saved file. Its checksum covers all other lines. */
 #define SAVED_LINE       SAVED_MARK " Checksum: %08x\n"
 #define SAVED_LINE_BYTES (sizeof SAVED_LINE + 8)
 
@@ -23,17 +23,18 @@ struct draft {
     struct scenario_tree tree;
     struct diagnostics *sources; /* the text that the tree's places point into */
     json_t *orders;
-    /* For excerpts, each an object of orders: all by their names, the same of those that are kept,
-     * and the first migration by the name of its VM. */
+    /* Indexes for excerpts: all orders by name, the kept orders by name, and each VM's first
+     * migration by the VM's name. */
     json_t *named, *kept, *first_moves;
-    uint32_t indexed_count; /* of the orders */
-    /* How many items of each kind there are among the first so many of the present scenario. */
+    uint32_t indexed_count; /* The number of orders that have been indexed. */
+    /* The number of items of each kind among the first `counted` items of the present scenario. */
     uint32_t kind_counts[SCENARIO_ACTIONS_MAX], counted;
 };
 
 /* ---- JSON as YAML ----------------------------------------------------------------------------- */
 
-/* As "90s": it begins like a number, but no reader takes it for one. */
+/* Returns whether the text is a quantity such as "90s", which begins like a number but which no
+ * YAML reader takes for a number. */
 static bool is_quantity(const char *text)
 {
     size_t digits = strspn(text, "0123456789.");
@@ -76,7 +77,7 @@ static struct yaml_node *node_of(struct arena *arena, json_t *value)
     return node;
 }
 
-/* Takes the reference. */
+/* Sets a key of the YAML mapping `root` to a JSON value, and releases the reference to `value`. */
 static void put(struct arena *arena, struct yaml_node *root, const char *key, json_t *value)
 {
     yaml_tree_put(root, key, (struct source_place){0}, node_of(arena, value));
@@ -110,7 +111,8 @@ struct draft *draft_new(const struct scenario *scenario, bool ignore_files, stru
     struct arena arena;
     arena_init(&arena);
     struct yaml_node *root = portable_tree(&arena, scenario, scenario->directory);
-    put(&arena, root, "name", json_string(scenario->name)); /* it may have been that of the file */
+    /* The name may have come from the file's name. */
+    put(&arena, root, "name", json_string(scenario->name));
     const char *text = portable_text(&arena, root);
     const struct scenario_options options = {.directory = scenario->directory,
                                              .ignore_files = ignore_files};
@@ -195,7 +197,8 @@ static json_t *last_order(const struct draft *draft)
     return json_array_get(draft->orders, json_array_size(draft->orders) - 1);
 }
 
-/* The loader checks where the first migration of a VM leads. NULL for another order. */
+/* Returns the VM that an order migrates, or NULL for another kind of order. Excerpts need this
+ * because the loader checks the destination of a VM's first migration. */
 static const char *moved_vm(const json_t *order)
 {
     const json_t *live = json_object_get(order, scenario_action_word(SCENARIO_MIGRATE));
@@ -203,7 +206,7 @@ static const char *moved_vm(const json_t *order)
     return json_string_value(json_object_get(live != NULL ? live : quick, "vm"));
 }
 
-/* All but the last, which may yet be dropped. */
+/* Indexes all orders but the last, which may still be dropped. */
 static void index_orders(struct draft *draft)
 {
     while (draft->indexed_count + 1 < json_array_size(draft->orders)) {
@@ -218,6 +221,7 @@ static void index_orders(struct draft *draft)
 
 static void pick(const struct draft *draft, json_t *order, json_t *picked);
 
+/* Adds to `picked` each order whose name occurs as a string in `value`. */
 static void pick_named(const struct draft *draft, json_t *value, json_t *picked)
 {
     if (json_is_string(value)) {
@@ -230,7 +234,7 @@ static void pick_named(const struct draft *draft, json_t *value, json_t *picked)
     }
 }
 
-/* Adds an order, which may be NULL, and then the orders that it may name. */
+/* Adds an order, which may be NULL, to `picked`, and then the orders that it may refer to. */
 static void pick(const struct draft *draft, json_t *order, json_t *picked)
 {
     if (order != NULL && json_object_get(picked, name_of(order)) == NULL) {
@@ -268,7 +272,7 @@ struct scenario *draft_excerpt(struct draft *draft, sim_time end, uint32_t *firs
     json_decref(orders);
     json_decref(picked);
     *first_new = excerpt != NULL ? scenario_find(excerpt, name_of(order)).index : SIM_NONE;
-    if (*first_new == SIM_NONE) { /* its name is a range */
+    if (*first_new == SIM_NONE) { /* The order's name is a range. */
         scenario_free(excerpt);
         return NULL;
     }
@@ -277,7 +281,8 @@ struct scenario *draft_excerpt(struct draft *draft, sim_time end, uint32_t *firs
 
 /* ---- orders ----------------------------------------------------------------------------------- */
 
-/* As the loader would name it, unless that name is taken. NULL for an item without an action. */
+/* Returns the name that the loader would give the item, or the next unused name if that is
+ * taken. Returns NULL for an item without an action. */
 static json_t *free_name(struct draft *draft, const json_t *item, const struct scenario *present)
 {
     uint32_t kind = 1;
@@ -299,7 +304,8 @@ static json_t *free_name(struct draft *draft, const json_t *item, const struct s
     return json_string(name);
 }
 
-/* A time that cannot be read is left to the loader. */
+/* Returns false, with the reason in `why`, if the time `at` has passed. A time that cannot be
+ * parsed is left for the loader to reject. */
 static bool is_ahead(const json_t *at, sim_time now, struct report_text *why)
 {
     char error[QUANTITY_ERROR_BYTES];
@@ -357,7 +363,8 @@ void draft_set_orders(struct draft *draft, json_t *orders)
 
 /* ---- saving ----------------------------------------------------------------------------------- */
 
-/* A file whose first line has no checksum cannot tell. */
+/* Returns whether a saved file no longer matches its checksum. A file whose first line has no
+ * checksum counts as unedited. */
 static bool is_edited(const char *text)
 {
     char line[SAVED_LINE_BYTES];
@@ -394,7 +401,7 @@ static bool print_saved(const void *text, FILE *out)
     return fprintf(out, SAVED_LINE, crc32c(0, text, strlen(text))) > 0 && fputs(text, out) != EOF;
 }
 
-/* Whether the text will load where it is to lie. */
+/* Returns whether the text would load from `folder`, where it is to be saved. */
 static bool is_loadable(const char *path, const char *folder, const char *text,
                         struct report_text *why)
 {
@@ -411,7 +418,9 @@ static bool is_loadable(const char *path, const char *folder, const char *text,
     return loads;
 }
 
-/* Standard output, pipes and devices could not be run again, and a write to them may never return. */
+/* Returns whether `path` is a regular file or does not exist yet. Standard output, pipes and
+ * devices are refused, because they could not be run again and a write to them may block
+ * forever. */
 static bool is_file(const char *path, struct report_text *why)
 {
     struct stat status;

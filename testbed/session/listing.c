@@ -20,7 +20,8 @@ static bool is_replicated(const struct session *session, uint32_t vm)
     return session_scenario(session)->vms[vm].replica.site_count > 0;
 }
 
-/* A drain has an item for every VM; those that it never came to are left out. */
+/* Returns whether to list an item. A drain has an item for every VM, and the items that never
+ * started are left out. */
 static bool is_used(const struct session *session, uint32_t item)
 {
     return !session_scenario(session)->timeline[item].of_drain ||
@@ -172,7 +173,8 @@ static json_t *map_of(const struct scenario *scenario, const struct schema_map *
     return settings;
 }
 
-/* Of a struct that stands under a key of the file, or under a key `inner` of that. */
+/* Returns the settings of `object`, using the schema of the top-level key `outer` or, if given,
+ * of its subkey `inner`. */
 static json_t *settings_under(const struct scenario *scenario, const char *outer, const char *inner,
                               const void *object)
 {
@@ -190,7 +192,8 @@ static json_t *settings_of_item(const struct scenario *scenario, const struct sc
                      scenario->timeline[item->drain].name);
 }
 
-/* One that says nothing about its snapshots or failover still has the defaults of those. */
+/* Returns a VM's settings, including the defaults for snapshots and failover even if the
+ * scenario omits those keys. */
 static json_t *settings_of_vm(const struct scenario *scenario, const struct scenario_vm *vm)
 {
     json_t *settings = settings_under(scenario, "vms", NULL, vm);

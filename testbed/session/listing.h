@@ -6,18 +6,19 @@
 
 #include "testbed/session/session.h"
 
-/* A sort of parts that can be listed. */
+/* A kind of part that can be listed. */
 struct listing_kind {
-    const char *name; /* "nodes"; NULL ends the table */
+    const char *name; /* A plural such as "nodes". NULL ends the table. */
     enum scenario_part_kind part;
-    /* Optional: picks among the parts of that kind. */
+    /* An optional filter for the parts of that kind. */
     bool (*includes)(const struct session *session, uint32_t index);
 };
 extern const struct listing_kind listing_kinds[];
 
-/* All return a new reference. */
+/* Returns a part's name, label, properties, details and, optionally, settings. All three
+ * functions here return a new reference. */
 json_t *listing_part(const struct session *session, struct scenario_part part, bool with_settings);
-/* Of a checked expression: its value, unit and text. */
+/* Evaluates a checked expression, and returns its value, unit and text. */
 json_t *listing_value(const struct session *session, const struct expression *expression);
 json_t *listing_record(const struct recorder *recorder, const struct record *record);
 

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LIMIT_NS (3600 * SIM_S) /* where a request names none */
+#define LIMIT_NS (3600 * SIM_S) /* The default for a request's `limit`. */
 
 static json_t *param(const struct method_call *call, const char *name)
 {
@@ -48,7 +48,8 @@ static void add_unknown(struct report_text *why, const char *what,
 
 /* ---- expressions ------------------------------------------------------------------------------ */
 
-/* Checking an expression allocates in the scenario, so each gets a copy with an arena of its own. */
+/* A client's expression, with a shallow copy of the scenario. Checking an expression allocates
+ * in the scenario, so the copy has an arena of its own. */
 struct question {
     struct scenario scenario;
     struct expression *expression;
@@ -59,6 +60,8 @@ static void question_close(struct question *question)
     arena_close(&question->scenario.arena);
 }
 
+/* Parses and checks an expression. Returns false, with the reason in `call->why`, if it is
+ * invalid. */
 static bool question_open(struct question *question, struct method_call *call, const char *text,
                           bool is_condition)
 {
@@ -83,7 +86,7 @@ static bool question_open(struct question *question, struct method_call *call, c
     return good;
 }
 
-/* NULL after an error. */
+/* Evaluates an expression. Returns NULL, with the reason in `call->why`, if it is invalid. */
 static json_t *value_of(struct method_call *call, const char *text)
 {
     struct question question;
@@ -203,7 +206,7 @@ static enum rpc_error call_settle(struct method_call *call)
     return RPC_OK;
 }
 
-/* Its arrival has stopped the run (rpc_wants_pause). */
+/* Does nothing, because the request's arrival has already stopped the run (rpc_wants_pause). */
 static enum rpc_error call_pause(struct method_call *call)
 {
     (void)call;
@@ -263,7 +266,8 @@ static enum rpc_error call_list(struct method_call *call)
     return RPC_OK;
 }
 
-/* False, and why, if the pattern matches no kind. */
+/* Adds the kinds of records that match a pattern to `wanted`. Returns false, with the reason in
+ * `why`, if no kind matches. */
 static bool want_kinds(json_t *wanted, const char *pattern, struct report_text *why)
 {
     bool matches = false;
@@ -508,7 +512,7 @@ static bool is_texts(const json_t *value)
     return is;
 }
 
-/* What is wrong with the value, or NULL. */
+/* Returns a message if the value does not fit the type, and otherwise NULL. */
 static const char *flaw_of(enum method_type type, const json_t *value,
                            char error[QUANTITY_ERROR_BYTES])
 {

@@ -5,17 +5,18 @@
 
 #include "testbed/session/rpc.h"
 
-#define METHODS_STEP_MAX        10000U /* records of one `step` */
-#define METHODS_EXPRESSIONS_MAX 10000U /* of one `get` */
+#define METHODS_STEP_MAX        10000U /* The most records that one `step` may ask for. */
+#define METHODS_EXPRESSIONS_MAX 10000U /* The most expressions in one `get`. */
 
 enum method_type {
     METHOD_TEXT,
     METHOD_TEXTS,
-    METHOD_TIME,    /* text of the language: "90s" */
-    METHOD_KIND,    /* a name in listing_kinds */
-    METHOD_INTEGER, /* in a result, a string where a double could not hold it (json_output.h) */
+    METHOD_TIME, /* A time as the scenario language writes it, such as "90s". */
+    METHOD_KIND, /* a name in listing_kinds */
+    /* In a result, an integer that a double cannot hold is sent as a string (json_output.h). */
+    METHOD_INTEGER,
     METHOD_FLAG,
-    METHOD_ITEM, /* of the timeline */
+    METHOD_ITEM, /* An item of the timeline. */
     METHOD_OBJECTS,
     METHOD_ANY,
 };
@@ -26,8 +27,9 @@ struct method_field {
     enum method_type type;
     const char *meaning;
     bool required;
-    const struct method_field *members; /* of METHOD_OBJECTS */
-    const char *const *words;           /* that a text may be, up to NULL; or NULL */
+    const struct method_field *members; /* For METHOD_OBJECTS, the members of each object. */
+    /* The NULL-terminated list of a text's possible values, or NULL for any text. */
+    const char *const *words;
 };
 
 struct method_call {
@@ -49,10 +51,10 @@ extern const struct method methods[];
 /* The parameters of the notification `record`. */
 extern const struct method_field methods_record_fields[];
 
-/* NULL, and why, if there is none. */
+/* Finds a method by name. Returns NULL, with the reason in `why`, if there is none. */
 const struct method *methods_find(const char *name, struct report_text *why);
 const struct method_field *methods_find_param(const struct method *method, const char *name);
-/* Checks the parameters, and calls it. */
+/* Finds the method `name`, checks the call's parameters, and calls the method. */
 enum rpc_error methods_call(const char *name, struct method_call *call);
 
 #endif

@@ -7,7 +7,8 @@
 
 static json_t *object_schema(const struct method_field *fields);
 
-/* The keys of an item, whose values docs/orrery.schema.json describes. */
+/* Returns the schema of a timeline item. It lists only the keys; docs/orrery.schema.json
+ * describes their values. */
 static json_t *item_schema(void)
 {
     const struct schema_map *map = schema_key_find(&schema_scenario, "timeline")->map;
@@ -23,7 +24,7 @@ static json_t *item_schema(void)
                      false);
 }
 
-/* NULL if it may be any text. */
+/* Returns the array of a text field's possible values, or NULL if any text is allowed. */
 static json_t *words_of(const struct method_field *field)
 {
     json_t *words = field->type == METHOD_KIND || field->words != NULL ? json_array() : NULL;

@@ -32,7 +32,7 @@ static bool print_json(const void *result, FILE *out)
     return report_json(out, result);
 }
 
-/* A case that has passed has no `element`. */
+/* Prints one JUnit test case. `element` is "failure" or "error", or NULL for a case that passed. */
 static void print_case(FILE *out, const char *file, const char *name, const char *element,
                        const char *type, const char *message, const char *text)
 {
@@ -49,7 +49,8 @@ static void print_case(FILE *out, const char *file, const char *name, const char
     fprintf(out, "</%s>\n    </testcase>\n", element);
 }
 
-/* V2 of report_script.h: the failure of a script with needs is not known to be its own. */
+/* Returns whether the script failed through its own fault. That is not certain for a script that
+ * used unsupported features (V2 of report_script.h). */
 static bool has_failed_alone(const struct run_result *result)
 {
     return result->script->status != 0 && result->script->need_count == 0 &&
@@ -70,8 +71,9 @@ static void print_script_cases(FILE *out, const struct run_result *result)
     }
 }
 
-/* A case for the run, one for its script, and one for each need of that. As in `orrery test`, a
- * verdict that is unknown counts as an error. */
+/* Prints JUnit XML with a case for the run, a case for its script, and a case for each
+ * unsupported feature that the script used. As in `orrery test`, an unknown verdict counts as an
+ * error. */
 static bool print_junit(const void *context, FILE *out)
 {
     static const char *const elements[] = {[RUN_FAIL] = "failure", [RUN_UNKNOWN] = "error"};
@@ -114,7 +116,8 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
 {
     struct report_text why = {0};
     bool good = true;
-    if (files->save != NULL) { /* first: it is all that cannot be made again */
+    /* Save the scenario first, because it is the only output that cannot be recreated. */
+    if (files->save != NULL) {
         good = is_written(session_save(session, files->save, false, &why), &why);
         saved = good ? files->save : saved;
     }

@@ -11,7 +11,7 @@
 #define PAUSE_BYTES_MAX 256U
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
-/* Takes the reference. */
+/* Sends a message as one line, and releases the reference to it. */
 static void send_message(const struct rpc_client *client, json_t *message)
 {
     char *text = json_dumps(message, JSON_COMPACT);
@@ -98,7 +98,7 @@ static size_t waiting_bytes(const struct rpc_client *client)
     return client->input_end - client->input_start;
 }
 
-/* NULL while the first line is not whole. */
+/* Returns the end of the first buffered line, or NULL while that line is incomplete. */
 static const char *line_end(const struct rpc_client *client)
 {
     return waiting_bytes(client) > 0
@@ -177,7 +177,9 @@ static bool is_blank(const char *line, size_t length)
     return length == 0;
 }
 
-/* RFC 8259 section 9 lets a parser limit numbers and strings. Beyond that a text is JSON still. */
+/* Describes the parser's limit that a text has exceeded, or returns NULL for any other error.
+ * RFC 8259 section 9 lets a parser limit numbers and strings, but a text beyond those limits is
+ * still JSON. */
 static const char *limit_met(const json_error_t *error)
 {
     switch (json_error_code(error)) {
@@ -191,7 +193,8 @@ static const char *limit_met(const json_error_t *error)
     }
 }
 
-/* `*out` stays NULL for a blank line. */
+/* Checks a line against the limits (P2), and parses it into `*out`. For a blank line, `*out`
+ * stays NULL. */
 static enum rpc_error parse(const char *line, size_t length, json_t **out, struct report_text *why)
 {
     if (length > RPC_LINE_BYTES_MAX) {
@@ -252,7 +255,7 @@ static bool is_id(const json_t *id)
     return id == NULL || json_is_string(id) || json_is_number(id) || json_is_null(id);
 }
 
-/* NULL if it is a request. */
+/* Returns why the value is not a valid JSON-RPC request, or NULL if it is valid. */
 static const char *flaw_of(const json_t *request)
 {
     const char *version = json_string_value(json_object_get(request, "jsonrpc"));
@@ -276,7 +279,7 @@ static const char *flaw_of(const json_t *request)
     return is_id(id) ? NULL : "an \"id\" is a string or a number";
 }
 
-/* NULL for a notification. */
+/* Carries out one request, and returns its response, or NULL for a notification. */
 static json_t *answer(struct rpc_server *server, struct rpc_client *client, json_t *request)
 {
     json_t *id = json_object_get(request, "id");

@@ -12,12 +12,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define ITEM_ROOM 65536U /* then the next order is replayed, and there is as much room again */
+/* The spare room for items. When it is used up, the next order is replayed, which makes as much
+ * room again. */
+#define ITEM_ROOM 65536U
 #define SLICE_NS  (100 * SIM_MS)
-#define IDLE_NS   (10 * SIM_MS) /* a request to a real run waits at most so long */
-#define SLICES    16384         /* a slice is also this fraction of the age of the run */
-/* Excerpts stay in memory until the next whole load, which comes when they have so many times its
- * size. So whole loads cost a fixed share of all loads, however many orders there are. */
+#define IDLE_NS   (10 * SIM_MS) /* The longest that a request to a real run has to wait. */
+#define SLICES    16384         /* A slice is extended by the run's age divided by this number. */
+/* Excerpts stay in memory until the next whole load, which happens when they reach this multiple
+ * of a whole load's size. So whole loads cost a fixed share of all loads, however many orders
+ * there are. */
 #define EXCERPTS_PER_WHOLE 4U
 
 /* A scenario and its run. */
@@ -35,14 +38,15 @@ struct session {
     sim_time now;
     uint64_t records_left;
     uint64_t items_loaded;
-    size_t whole_bytes, excerpt_bytes; /* of the last whole load, and of all excerpts since */
+    /* The memory of the last whole load, and of all excerpts since. */
+    size_t whole_bytes, excerpt_bytes;
     bool is_met;
     bool is_finished;
 };
 
 /* ---- takes ------------------------------------------------------------------------------------ */
 
-/* Owns the scenario, also where it fails. */
+/* Creates a run of the scenario. Takes ownership of the scenario, even on failure. */
 static bool take_open(struct take *take, const struct session *session, struct scenario *scenario,
                       const char *record, struct report_text *why)
 {
@@ -61,7 +65,7 @@ static bool take_open(struct take *take, const struct session *session, struct s
     return take->run != NULL;
 }
 
-/* For a run without outputs, or one whose outputs nobody wants. */
+/* Finishes a run and ignores errors in its outputs, which must be absent or unwanted. */
 static void take_finish(struct take *take)
 {
     char ignored[256];
@@ -86,7 +90,7 @@ static bool may_go_on(const struct session *session)
            session->options.may_go_on(session->options.context);
 }
 
-/* False if it was stopped on the way. */
+/* Advances a new run to `until`. Returns false if `may_go_on` stopped it earlier. */
 static bool take_replay(struct take *take, const struct session *session, sim_time until)
 {
     do {
@@ -101,7 +105,7 @@ static uint64_t take_hash(const struct take *take)
     return run_hash_value(&hash);
 }
 
-/* ---- life ------------------------------------------------------------------------------------- */
+/* ---- creating and freeing -------------------------------------------------------------------- */
 
 static void on_record(void *context, const struct record *record)
 {
@@ -119,6 +123,7 @@ static void on_record(void *context, const struct record *record)
     }
 }
 
+/* Makes `take` the session's current run. */
 static void adopt(struct session *session, struct take take)
 {
     session->take = take;
@@ -202,7 +207,8 @@ uint64_t session_items_loaded(const struct session *session)
 static void go_to(struct session *session, sim_time until)
 {
     enum run_state state = run_go(session->take.run, until);
-    SIM_ASSERT(state == RUN_GOES_ON); /* its end is queued, behind the last instant */
+    /* The run's end is scheduled after the session's last instant. */
+    SIM_ASSERT(state == RUN_GOES_ON);
     session->now = run_now(session->take.run);
     judge_advance(run_judge(session->take.run), session->now);
 }
@@ -217,7 +223,8 @@ bool session_idle(struct session *session, bool waits)
     return session->now < SESSION_LAST_NS;
 }
 
-/* Any news of the probe ends the slice, for it may be due earlier now. */
+/* Records whether the condition is met. Every update ends the slice, because the condition may
+ * now be due earlier. */
 static void on_probe(void *context, enum truth truth)
 {
     struct session *session = context;
@@ -253,7 +260,9 @@ enum session_stop session_run(struct session *session, const struct session_goal
 
 /* ---- orders ----------------------------------------------------------------------------------- */
 
-/* Runs `longer`, which it owns, up to now, and goes on with that run. */
+/* Runs the scenario `longer` from the start up to now, and makes that run the session's. Returns
+ * false if the replay was stopped, or changed the past without permission. Takes ownership of
+ * `longer`. */
 static bool replay(struct session *session, struct scenario *longer, bool rewrites,
                    enum session_way *way, struct report_text *why)
 {
@@ -274,7 +283,8 @@ static bool replay(struct session *session, struct scenario *longer, bool rewrit
     }
     struct take dropped = is_taken ? session->take : take;
     const struct session_options options = session->options;
-    session->options.on_record = NULL; /* that a run is taken down is no news of the session */
+    /* The records of tearing down a run are not reported to clients. */
+    session->options.on_record = NULL;
     take_finish(&dropped);
     take_close(&dropped);
     session->options = options;
@@ -287,7 +297,8 @@ static bool replay(struct session *session, struct scenario *longer, bool rewrit
     return is_taken;
 }
 
-/* Owns the load if it succeeds. */
+/* Adds the items of `load`, from `first_new` on, to the current run in place. Takes ownership of
+ * `load` on success. */
 static bool grow(struct session *session, struct scenario *load, uint32_t first_new, char *why,
                  size_t capacity)
 {
@@ -302,7 +313,8 @@ static bool grow(struct session *session, struct scenario *load, uint32_t first_
     return true;
 }
 
-/* The quick way for the last order. Where it fails, a whole load decides. */
+/* Tries to apply the last order by loading only an excerpt. If this returns false, the caller
+ * falls back to a whole load. */
 static bool grow_by_excerpt(struct session *session)
 {
     char ignored[256];
@@ -319,7 +331,8 @@ static bool grow_by_excerpt(struct session *session)
     return true;
 }
 
-/* G4 of scenario_growth.h. */
+/* Loads the whole scenario into the run if excerpts were applied since the last whole load (G4
+ * of scenario_growth.h). */
 static void catch_up(struct session *session)
 {
     struct report_text why = {0};
@@ -331,6 +344,8 @@ static void catch_up(struct session *session)
     }
 }
 
+/* Applies the draft's last order in the cheapest way that works: by an excerpt, by a whole load,
+ * or by a replay. */
 static bool take_order(struct session *session, bool rewrites, enum session_way *way,
                        struct report_text *why)
 {
@@ -402,7 +417,8 @@ bool session_save(struct session *session, const char *path, bool replaces, stru
     return draft_save(session->draft, session->now + 1, path, replaces, why);
 }
 
-/* A hash is known only when the world has been taken down, so a copy of the process does that. */
+/* The hash is known only after the world has been torn down, so a forked process finishes the
+ * run. */
 bool session_hash(struct session *session, char out[17])
 {
     int ends[2];

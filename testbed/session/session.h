@@ -1,4 +1,4 @@
-/* testbed/session/session.h - a run that stands still until it is told to go on, and takes orders.
+/* testbed/session/session.h - a run that advances only on request, and takes orders.
  *
  *     order ──► draft ──► loader ──┬─ run_grow ───────────────────────► the same run goes on
  *                                  └─ a new run, replayed to now ── same hash? ──► it takes over
@@ -6,11 +6,12 @@
  *  S1. Between two calls everything up to and including session_now has happened.
  *  S2. An order, and the end, come 1 ns after now. So they run in the first wave of their instant,
  *      as they do in a file, and the saved scenario has the hash of the session.
- *  S3. Running in pieces, waiting for conditions and reading values leave the hash alone.
+ *  S3. Running in pieces, waiting for conditions and reading values do not change the hash.
  *  S4. A call that fails changes nothing.
  *  S5. With a driver the run is real. Its time passes between calls too, it has no hash, and it
  *      takes only the orders that need no replay.
- *  S6. What an order costs that needs no replay does not grow with the orders before it. */
+ *  S6. The cost of an order that needs no replay does not grow with the number of earlier
+ *      orders. */
 #ifndef ORRERY_TESTBED_SESSION_H
 #define ORRERY_TESTBED_SESSION_H
 
@@ -19,56 +20,62 @@
 
 #include <jansson.h>
 
-/* No scenario has a later end than 1 ns after this. */
+/* The last instant of a session. The latest end that a scenario can have is 1 ns after it. */
 #define SESSION_LAST_NS ((SIM_S * 3600 * 8760) - 1)
 
 struct session;
 
 struct session_options {
-    const struct scenario *scenario;   /* not kept; its end is replaced */
-    const struct recording *recording; /* that it came from, or NULL; borrowed */
+    const struct scenario *scenario; /* The scenario is copied, and the copy's end is replaced. */
+    /* The recording that the scenario came from, or NULL. It is borrowed. */
+    const struct recording *recording;
     const char *version;
-    const struct run_driver *driver; /* S5; borrowed, or NULL */
-    bool replays; /* every order: the reference for those that take effect in place */
-    /* Both are optional. The first is asked every so often while time passes. */
+    const struct run_driver *driver; /* The driver of a real run (S5), or NULL. It is borrowed. */
+    /* Replay for every order. This is the reference behavior for orders that take effect in
+     * place. */
+    bool replays;
+    /* Both callbacks are optional. `may_go_on` is polled while time passes, and pauses the run
+     * by returning false. */
     bool (*may_go_on)(void *context);
     void (*on_record)(void *context, const struct recorder *recorder, const struct record *record);
     void *context;
 };
 
-/* The world at time 0, powered on. NULL, and why. */
+/* Creates a session whose world is powered on, at time 0. Returns NULL, with the reason in
+ * `why`, on failure. */
 SIM_CHECKED struct session *session_new(const struct session_options *options,
                                         struct report_text *why);
 void session_free(struct session *session);
 
 sim_time session_now(const struct session *session);
-/* Borrowed until the next order. */
+/* Returns the current scenario. The pointer is valid until the next order. */
 const struct scenario *session_scenario(const struct session *session);
 const struct judge *session_judge(const struct session *session);
 struct world *session_world(const struct session *session);
-/* The items of the timeline from this one on came from orders. */
+/* Returns the index of the first timeline item that came from an order. All later items did too. */
 uint32_t session_first_order(const struct session *session);
-/* The fixed end that the file has, or else 0. */
+/* Returns the fixed end that the scenario's file gives, or 0 if it gives none. */
 sim_time session_own_end(const struct session *session);
-/* How many items the loader has read for its orders: what they have cost. */
+/* Returns how many items the loader has read for the session's orders, as a measure of their
+ * cost. */
 uint64_t session_items_loaded(const struct session *session);
 
 enum session_stop {
-    SESSION_REACHED, /* the instant */
+    SESSION_REACHED, /* The goal's `at_most` was reached. */
     SESSION_MET,     /* the condition became true, or the records were written */
-    SESSION_PAUSED,  /* may_go_on said no */
-    SESSION_AT_END,  /* SESSION_LAST_NS */
+    SESSION_PAUSED,  /* `may_go_on` returned false. */
+    SESSION_AT_END,  /* SESSION_LAST_NS was reached before the goal. */
 };
 
 struct session_goal {
     sim_time at_most;
-    const struct expression *condition; /* or NULL */
-    uint64_t records;                   /* or 0 */
+    const struct expression *condition; /* The condition to stop at, or NULL. */
+    uint64_t records;                   /* The number of records to stop after, or 0. */
 };
 enum session_stop session_run(struct session *session, const struct session_goal *goal);
 
-/* S5: brings a real run to the present, and with `waits` a moment further. False, and nothing
- * happens, if it is simulated. */
+/* Advances a real run to the present and, with `waits`, slightly further (S5). Returns false if
+ * the session has reached its last instant or, without doing anything, if the run is simulated. */
 bool session_idle(struct session *session, bool waits);
 
 enum session_way { SESSION_IN_PLACE, SESSION_REPLAYED, SESSION_REWRITTEN };
@@ -77,21 +84,23 @@ struct session_order {
     uint32_t first_item;
     enum session_way way;
 };
-/* Gives an order (draft.h), and lets 1 ns pass. One that shapes the world from time 0 would change
- * the past: it is refused, unless nothing has happened yet or the caller `rewrites`. */
+/* Gives an order (draft.h), and lets 1 ns pass. An order that affects the world from time 0
+ * would change the past, so it is refused unless nothing has happened yet or `rewrites` is set.
+ * Returns false, with the reason in `why`, for a refused order. */
 SIM_CHECKED bool session_do(struct session *session, const json_t *item, bool rewrites,
                             struct session_order *out, struct report_text *why);
 
 /* Writes the scenario of the session as it would be if it ended now. */
 SIM_CHECKED bool session_save(struct session *session, const char *path, bool replaces,
                               struct report_text *why);
-/* The hash of that scenario. False by S5, or where the host cannot start a process. */
+/* Computes the run hash of the scenario that session_save would write. Returns false for a real
+ * run (S5), or if the host cannot start a process. */
 SIM_CHECKED bool session_hash(struct session *session, char out[17]);
 
-/* Ends the run and judges it; the result is borrowed. Of all calls above, only session_now,
- * session_scenario and session_save remain. */
+/* Ends the run and judges it. The result is borrowed. Of the functions above, only session_now,
+ * session_scenario, session_save and session_free may be called afterwards. */
 const struct run_result *session_finish(struct session *session);
-/* After that: runs it again, to write a recording that has all orders in its scenario. */
+/* Runs a finished session again, to write a recording whose scenario has all orders. */
 SIM_CHECKED bool session_record(struct session *session, const char *path, struct report_text *why);
 
 #endif

@@ -1,4 +1,4 @@
-/* testbed/world/bindings.c - binds uses to NICs, and takes virtual switches out and puts them back. */
+/* testbed/world/bindings.c - binds uses to NICs, and removes and restores virtual switches. */
 #include "testbed/world/bindings.h"
 
 #include "testbed/language/rules/timeline_rules.h"
@@ -9,7 +9,7 @@
 #include "testbed/language/scenario_vms.h"
 #include "testbed/world/node_services.h"
 
-/* In the order in which world_build.c adds them. */
+/* The first two ports of a virtual switch, in the order in which world_build.c adds them. */
 enum { UPLINK_PORT, HOST_PORT };
 
 static struct world_machine *node_of(const struct world *world, uint32_t link)
@@ -74,7 +74,8 @@ static void tell_cluster(const struct world_machine *node, uint32_t nic, struct 
     const char *network = node->world->scenario->networks[node->networks[nic]].name;
     const struct world_link *link = node->links[nic];
     if (members != NULL && link->overrides_role) {
-        /* NOT_FOUND: the cluster has MEMBERS_NETWORKS_MAX others, and never uses this one. */
+        /* RT_NOT_FOUND is harmless: the cluster then has MEMBERS_NETWORKS_MAX other networks,
+         * and never uses this one. */
         (void)!members_use_network(members, network, nic_is_bound(link->nic, NIC_USE_CLUSTER));
     }
 }

@@ -14,7 +14,7 @@
 
 #include <stdio.h>
 
-#define CHUNK_PAGES 64u /* a bit for each in a word */
+#define CHUNK_PAGES 64u /* The pages of a chunk, so that their bitmap fits in one word. */
 #define CHUNKS_MAX  (DISK_WITNESS_WHOLE_BYTES / PAGE_BYTES / CHUNK_PAGES)
 
 static uint64_t least(uint64_t a, uint64_t b)
@@ -29,7 +29,8 @@ static uint64_t pages_of(const struct disk_reader *reader)
     return reader->medium.info.sectors / DISK_PAGE_SECTORS;
 }
 
-/* The caller releases the slices. */
+/* Reads pages into the reader's request, and returns whether that succeeded. The caller releases
+ * the slices. */
 static bool read_pages(struct disk_reader *reader, uint64_t first, uint64_t count)
 {
     reader->request.op = RT_DISK_READ;
@@ -53,7 +54,8 @@ struct page disk_reader_page(void *context, uint64_t number)
     return reader->page;
 }
 
-/* A bit for each page that may not be as it began. All of them began as zeroes, or none. */
+/* Returns a bitmap of the chunk's pages that may differ from their initial content. Either all
+ * these pages were initially zero, or none. */
 static uint64_t changes_in_chunk(struct disk_reader *reader, const struct block_fill *fill,
                                  uint64_t first, uint64_t count)
 {
@@ -75,7 +77,8 @@ static uint64_t changes_in_chunk(struct disk_reader *reader, const struct block_
     return changes;
 }
 
-/* The end of the pages from `first` on that take no space, and so read as zeroes. */
+/* Returns the end of the unallocated pages, which read as zeroes, from `first` on. Returns
+ * `first` if there are none. */
 static uint64_t end_of_hole(struct disk_reader *reader, uint64_t first, uint64_t end)
 {
     struct rt_disk_request status = {.op = RT_DISK_BLOCK_STATUS,
@@ -88,7 +91,8 @@ static uint64_t end_of_hole(struct disk_reader *reader, uint64_t first, uint64_t
     return first + (is_hole ? status.allocated_sectors / DISK_PAGE_SECTORS : 0);
 }
 
-/* All pages of the range began as zeroes, or none. */
+/* Calls `visit` for the possibly changed pages of a range, sampling at most CHUNKS_MAX chunks.
+ * Either all pages of the range were initially zero, or none. */
 static void changes_in_range(struct disk_reader *reader, const struct block_fill *fill,
                              uint64_t first, uint64_t end,
                              void (*visit)(void *context, uint64_t page), void *context)
@@ -170,13 +174,15 @@ static void compare(struct disk_reader *reader, struct disk_comparison with,
     }
     if (findings->wrong == 0 && !with.skips_unwritten &&
         block_witness_count(with.judge) < BLOCK_WITNESS_PAGES) {
-        int64_t pages = findings->pages; /* which depends on no handle */
+        /* Restored below, so that the count does not depend on page handles. */
+        int64_t pages = findings->pages;
         disk_reader_changes(reader, block_witness_fill(with.judge), compare_unwatched, &comparing);
         findings->pages = pages + findings->wrong;
     }
 }
 
-/* The lenient judge is a copy, so it is made only if the strict one objects. */
+/* Tolerating unflushed writes needs a copy of the witness, so that copy is made only if the
+ * strict comparison fails. */
 void disk_witness_compare(struct disk_reader *reader, struct disk_comparison comparison,
                           struct disk_findings *findings)
 {
@@ -194,7 +200,8 @@ void disk_witness_compare(struct disk_reader *reader, struct disk_comparison com
 
 /* ---- the present disks of VMs ---- */
 
-/* The active layer of a VM with snapshots, as stored_disks_open gives the disk of another. */
+/* Opens a disk of the active layer of a VM with snapshots as `out`, as stored_disks_open does
+ * for other VMs. Returns the tree that the caller closes, or NULL if the disk cannot be checked. */
 static struct tree *open_active(struct world *world, uint32_t site_vm, uint32_t number,
                                 enum stored_view how, struct scsi_medium *out)
 {
@@ -209,11 +216,12 @@ static struct tree *open_active(struct world *world, uint32_t site_vm, uint32_t 
     if (active != NULL) {
         *out = vhd_medium(active->disks[number].vhd);
     } else {
-        out->info.sectors = UINT64_MAX; /* none of them can be read */
+        out->info.sectors = UINT64_MAX; /* Every page then counts as unreadable. */
     }
     return tree;
 }
 
+/* Compares one stored disk of a VM with its block witness. */
 static struct disk_findings look_at(struct stored_disks *disks, uint32_t site_vm, uint32_t number,
                                     struct disk_comparison comparison)
 {
@@ -223,7 +231,7 @@ static struct disk_findings look_at(struct stored_disks *disks, uint32_t site_vm
     const struct block_witness *judge =
         vm_world_witness(&world->vms, &world->vm_specs[site_vm], number);
     if (block_witness_count(judge) == 0 && block_witness_fill(judge).count == 0) {
-        return found; /* its file may not even have been made */
+        return found; /* Nothing was written, so the disk's file may not exist. */
     }
     struct tree *tree = NULL;
     if (scenario_site_vm(world->scenario, site_vm)->folder.name != NULL) {
@@ -255,7 +263,8 @@ static void say_wrong(struct world *world, uint32_t site_vm, uint32_t number,
     }
 }
 
-/* Mounting a volume costs far more than comparing, so half of the looks at its files are left out. */
+/* Returns whether to skip this check. Mounting a volume costs far more than comparing, so half
+ * of the checks of files on volumes are skipped. */
 static bool is_too_dear(const struct world *world, const struct vm_spec *spec, uint32_t disk)
 {
     const struct scenario_vm *vm =
@@ -265,6 +274,7 @@ static bool is_too_dear(const struct world *world, const struct vm_spec *spec, u
            written * UINT64_C(0x9e3779b97f4a7c15) >> 63 != 0;
 }
 
+/* Compares a disk of a running VM when its witness asks for a check (K3). */
 static void on_look(void *context, const struct vm_spec *spec, uint32_t disk, enum vm_look occasion)
 {
     static const char *const when[] = {
@@ -290,8 +300,9 @@ static void on_look(void *context, const struct vm_spec *spec, uint32_t disk, en
     stored_disks_close(&disks);
 }
 
-/* An error that is swallowed does harm only if the power fails before the next flush. A look at what
- * that would leave needs no such luck. */
+/* Marks all witnesses as suspicious when a fault starts that makes writes, flushes or calls
+ * fail. A swallowed error does harm only if the power fails before the next flush; checking the
+ * durable data finds it without that coincidence. */
 static void on_fault(void *context, const struct record *record)
 {
     struct world *world = context;
@@ -305,7 +316,8 @@ static void on_fault(void *context, const struct record *record)
     }
 }
 
-/* A disk that has just been changed. A listener has to leave the record to an event. */
+/* The findings for a disk that has just been changed. A listener must not write records, so they
+ * are kept for an event. */
 struct change {
     struct world *world;
     uint32_t node, site_vm, disk;
@@ -342,7 +354,7 @@ static void say_later(struct change change)
     }
 }
 
-/* K4 */
+/* Checks that all writes to a removed disk are durable (K4). */
 static void on_plugged(void *context, const struct record *record)
 {
     const struct scsi_changed_fields *said = record_fields(record);
@@ -358,7 +370,7 @@ static void on_plugged(void *context, const struct record *record)
     say_later(change);
 }
 
-/* K5 */
+/* Checks that the file of a resized disk durably has its new size (K5). */
 static void on_resized(void *context, const struct record *record)
 {
     const struct storage_resized_fields *said = record_fields(record);
@@ -390,7 +402,8 @@ void world_witness_disks(struct world *world)
     world->vms.look_context = world;
 }
 
-/* snapshot_witness.c looks at the disks of a VM with a folder, here and in a backup. */
+/* Compares a disk, including its unwritten pages. A VM with a folder is skipped, because
+ * snapshot_witness.c checks its disks, both at the end and in a backup. */
 static struct disk_findings look_at_whole(struct stored_disks *disks, uint32_t site_vm,
                                           uint32_t number)
 {

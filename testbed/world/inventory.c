@@ -78,7 +78,7 @@ struct vm_view world_see_vm(const struct world *world, uint32_t node, uint32_t v
                             .target = known->target};
 }
 
-/* During a hand-over no entry claims the VM, and its source answers for it. */
+/* During a hand-over no host's entry claims the VM, so the source counts as its home. */
 uint32_t world_home_of_vm(const struct world *world, uint32_t vm)
 {
     const struct scenario *scenario = world->scenario;

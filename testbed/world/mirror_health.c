@@ -1,7 +1,8 @@
 /* testbed/world/mirror_health.c - the one definition of a mirror's health, and of the states of drives.
  *
- * It is what the latest coordinator has found, less the drives of nodes that have lost power since. So it
- * does not wait until the cluster notices a crash, and holds while there is no coordinator. */
+ * The health is what the latest coordinator has found, minus the drives of nodes that have lost
+ * power since. It therefore changes before the cluster notices a crash, and is also defined
+ * while there is no coordinator. */
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/world/world_mirrors.h"
 
@@ -11,6 +12,7 @@ static struct world_machine *node_with(const struct world_pool *pool, uint32_t d
                          pool->cluster->nodes.items[pool->layout.drives[drive].member]);
 }
 
+/* Returns whether the pool's cluster has had quorum, and no running node has it now. */
 static bool has_lost_quorum(struct world_pool *pool)
 {
     const struct scenario_parts *nodes = &pool->cluster->nodes;
@@ -24,6 +26,8 @@ static bool has_lost_quorum(struct world_pool *pool)
     return pool->has_formed && !has_quorum;
 }
 
+/* Computes a mirror's health and its smallest number of copies, and records them if they have
+ * changed. */
 static void say_health(struct world_mirror *mirror, bool lacks_cluster)
 {
     struct drive_set in_use = {{0}}, in_reach = {{0}};
@@ -63,7 +67,8 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
     }
 }
 
-/* A drive has the last of the states that the mirrors give it. */
+/* Records a drive's state and usage if they have changed. The state is the highest enum
+ * pool_drive_state that any mirror gives the drive. */
 static void say_drive(struct world_pool *pool, uint32_t drive)
 {
     const struct pool_layout *layout = &pool->layout;

@@ -1,6 +1,6 @@
-/* testbed/world/mirror_witness.c - holds what the coordinator of a mirror does against what is on the
- * drives. The rules are those of cluster/pool/pool.h. Copies are compared with each
- * other in whole pages, and with what was written in bytes. */
+/* testbed/world/mirror_witness.c - checks the actions of a mirror's coordinator against the
+ * content of the drives. The rules are those of cluster/pool/pool.h. Copies are compared with
+ * each other in whole pages, and with the written data byte by byte. */
 #include "testbed/language/scenario_clusters.h"
 #include "testbed/world/world_mirrors.h"
 
@@ -9,9 +9,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#define FEW_PAGES 64U /* that are compared one by one */
+#define FEW_PAGES 64U /* Up to this many pages are compared one by one instead of by extent maps. */
 
-/* The first is enough: what follows from it says no more. */
+/* Records a violation. Only a mirror's first violation is recorded, because its consequences add
+ * no information. */
 __attribute__((format(printf, 2, 3))) static void say_wrong(struct world_mirror *mirror,
                                                             const char *format, ...)
 {
@@ -34,9 +35,10 @@ static const char *name_of(const struct world_mirror *mirror, uint32_t drive)
     return mirror->layout->drives[drive].name;
 }
 
-/* ---- looking at the drives ---- */
+/* ---- checking the drives ---- */
 
-/* Whether the drive is to have the data: each that is neither new nor being filled, or else the current ones. */
+/* Returns whether the drive is expected to hold the data. Current drives are; with `stale_too`,
+ * so is every drive that is neither new nor being filled. */
 static bool counts(const struct world_mirror *mirror, uint32_t drive, bool stale_too)
 {
     return !drive_set_has(&mirror->replaced, drive) &&
@@ -70,7 +72,8 @@ static bool is_marked_on(const struct world_mirror *mirror, uint32_t drive, uint
     return (bits >> region % 8 & 1) != 0;
 }
 
-/* The first of `count` pages from `sector` on in which two copies differ; `count` if there is none. */
+/* Returns the index of the first of `count` pages from `sector` on in which two copies differ,
+ * or `count` if they are equal. */
 static uint64_t first_difference(const struct world_mirror *mirror,
                                  const struct pool_copy copies[2], uint64_t sector, uint64_t count)
 {
@@ -101,7 +104,8 @@ static uint64_t first_difference(const struct world_mirror *mirror,
     return at;
 }
 
-/* The first sector before `end`, within one slab, at which copies differ; `end` if they do not. `pair` gets them. */
+/* Returns the first sector in [sector, end), a range within one slab, at which two copies
+ * differ, and stores those copies in `pair`. Returns `end` if all copies are equal. */
 static uint64_t find_difference(const struct world_mirror *mirror, uint64_t sector, uint64_t end,
                                 bool stale_too, struct pool_copy pair[2])
 {
@@ -145,7 +149,8 @@ static void expect_equal(struct world_mirror *mirror, const struct pool_sight *s
     }
 }
 
-/* P2: where copies differ, each current one has the mark. */
+/* Checks that wherever the copies of a slab differ, each current drive has the region marked
+ * (P2). */
 static void expect_slab_equal_unless_marked(struct world_mirror *mirror, uint64_t at)
 {
     const struct pool_layout *layout = mirror->layout;
@@ -165,7 +170,8 @@ static void expect_slab_equal_unless_marked(struct world_mirror *mirror, uint64_
     }
 }
 
-/* For the slabs that have a copy on one of these drives. Those that nothing has touched are equal. */
+/* Checks P2 for all slabs that have a copy on one of `drives`. Slabs that were never written are
+ * equal and are skipped. */
 static void expect_equal_unless_marked(struct world_mirror *mirror, const struct drive_set *drives)
 {
     const struct pool_copy *copy = mirror->shape->table;
@@ -184,6 +190,7 @@ static void expect_equal_unless_marked(struct world_mirror *mirror, const struct
     }
 }
 
+/* Notes which slots of a drive a write has touched. */
 static void touch(const struct world_mirror *mirror, const struct pool_sight *sight)
 {
     const struct pool_layout *layout = mirror->layout;
@@ -214,7 +221,7 @@ static void expect_marked(struct world_mirror *mirror, const struct pool_sight *
     }
 }
 
-/* Whether the drive has the slice from byte `at` on. */
+/* Returns whether the drive durably holds the slice's bytes at byte offset `at`. */
 static bool has_slice(struct page_pool *pool, const struct disk *drive, uint64_t at,
                       const struct rt_slice *slice)
 {
@@ -241,7 +248,8 @@ static bool has_slice(struct page_pool *pool, const struct disk *drive, uint64_t
     return has_all;
 }
 
-/* P1: on each drive that the coordinator or the database takes for current. */
+/* Checks that an answered write is on each drive that the coordinator or the database considers
+ * current (P1). */
 static void expect_written(struct world_mirror *mirror, const struct pool_sight *sight)
 {
     const struct pool_copy *copies = pool_copies_at(mirror->layout, mirror->shape, sight->sector);
@@ -266,7 +274,8 @@ static void expect_written(struct world_mirror *mirror, const struct pool_sight 
 
 /* ---- copies that move ---- */
 
-/* P12 */
+/* Checks that the copies of a sector are on different nodes and are spread over the fault
+ * domains (P12). */
 static void expect_spread(struct world_mirror *mirror, uint64_t sector)
 {
     const struct pool_layout *layout = mirror->layout;
@@ -288,7 +297,8 @@ static void expect_spread(struct world_mirror *mirror, uint64_t sector)
     }
 }
 
-/* P10, P11 */
+/* Applies the move of a copy to the witness's table, and checks that the new slot was free and
+ * holds the same data (P10, P11). */
 static void see_move(struct world_mirror *mirror, struct pool_move move)
 {
     const uint64_t sector = move.slab * mirror->layout->slab_sectors;
@@ -327,14 +337,15 @@ static void see_proposed_moves(struct world_mirror *mirror, const struct pool_si
     }
 }
 
-/* ---- sights ---- */
+/* ---- events from the pool ---- */
 
 static void see_findings(struct world_mirror *mirror, const struct pool_sight *sight)
 {
     for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
         mirror->states[i] = sight->states[i];
+        /* A current drive in maintenance must be used (P13). */
         if (sight->health == POOL_NO_COPY && sight->states[i] == POOL_DRIVE_IN_MAINTENANCE &&
-            drive_set_has(sight->current, i)) { /* P13 */
+            drive_set_has(sight->current, i)) {
             say_wrong(mirror, "it is offline, and does not use %s, which is current",
                       name_of(mirror, i));
         }
@@ -426,10 +437,11 @@ static void see_coordinator(struct world_mirror *mirror, const struct pool_sight
     }
 }
 
-/* P4 and P7: it may finish only what it began in time. */
+/* Checks an action of a superseded coordinator, which may only finish what it began before the
+ * later epoch (P4, P7). */
 static void see_old_coordinator(struct world_mirror *mirror, const struct pool_sight *sight)
 {
-    /* Its clock may be slow. */
+    /* The reported wait is doubled, because the coordinator's clock may be slow. */
     const sim_time began = sim_now(mirror->world->sim) - (2 * sight->waited_ns);
     const char *deed = NULL;
     if (sight->what == POOL_ANSWERS && sight->epoch < mirror->serving &&
@@ -461,9 +473,9 @@ static void see_drive(struct world_mirror *mirror, const struct pool_sight *sigh
         say_wrong(mirror,
                   "%s gets a write of epoch %" PRIu64 " after it has admitted epoch %" PRIu64,
                   name_of(mirror, sight->drive), sight->epoch, admitted->epoch);
+        /* This violates P9. */
     } else if (sight->what == POOL_SUBMITS && sight->epoch == admitted->epoch &&
-               sight->serial < admitted->serial &&
-               sight->sector != mirror->shape->label_sector) { /* P9 */
+               sight->serial < admitted->serial && sight->sector != mirror->shape->label_sector) {
         say_wrong(mirror, "%s gets a write that was given up, after it was attached again",
                   name_of(mirror, sight->drive));
     }

@@ -1,5 +1,5 @@
-/* testbed/world/move_witness.c - the ground truth of storage moves. When a node takes two locations
- * to be equal, both are read from their media, without any node, and compared page by page. */
+/* testbed/world/move_witness.c - the ground truth of storage moves. When a node claims that two
+ * locations are equal, both are read directly from their media and compared page by page. */
 #include "cluster/disks/disks_records.h"
 #include "testbed/images/stored_disk.h"
 #include "testbed/language/scenario_places.h"
@@ -13,12 +13,13 @@ enum content { CONTENT_READ, CONTENT_UNREADABLE, CONTENT_UNKNOWN };
 struct comparison {
     struct world *world;
     uint32_t vm;
-    int64_t values[4]; /* of IO_MOVE_COMPARED */
-    uint32_t event;    /* that records it; SIM_NONE afterwards */
+    int64_t values[4]; /* The fields of the IO_MOVE_COMPARED record. */
+    uint32_t event;    /* The event that writes the record; SIM_NONE once it has run. */
     struct comparison *earlier;
 };
 
-/* A parent does not grow with its child, so it has to reach only as far as the disk did at first. */
+/* Reads the parent of a differencing disk into `out`, and returns whether that succeeded. A
+ * parent does not grow with its child, so it only has to cover the disk's initial size. */
 static bool read_parent(struct volume_image *image, const struct scenario_vm_disk *disk,
                         struct memory_disk *out, bool *needs_parent)
 {
@@ -29,10 +30,11 @@ static bool read_parent(struct volume_image *image, const struct scenario_vm_dis
     memory_disk_init(&first, out->pages.pool, (uint64_t)disk->size_bytes);
     bool reaches = stored_disk_from_file(image, disk->parent, &first, needs_parent);
     memory_disk_close(&first);
-    return reaches; /* `out` has all that it holds */
+    return reaches; /* The first read has already put all the parent's data into `out`. */
 }
 
-/* Of the ancestors of a differencing disk, only the parent that the scenario names is known. */
+/* Reads a disk that is a file on a volume. Returns CONTENT_UNKNOWN for a differencing disk that
+ * depends on an ancestor other than the parent named in the scenario. */
 static enum content read_file(const struct world *world, const struct scenario_vm_disk *disk,
                               struct memory_disk *out)
 {
@@ -44,7 +46,8 @@ static enum content read_file(const struct world *world, const struct scenario_v
     bool read = volume_image_open(&image, &volume) &&
                 (disk->parent == NULL || read_parent(&image, disk, out, &has_unknown_parent)) &&
                 stored_disk_from_file(&image, disk->path, out, &is_child);
-    if (read && !is_child && disk->parent != NULL) { /* it has moved back, without its parent */
+    /* The disk has moved back, and no longer has a parent. */
+    if (read && !is_child && disk->parent != NULL) {
         memory_disk_close(out);
         memory_disk_init(out, world->pages, bytes);
         read = stored_disk_from_file(&image, disk->path, out, &is_child);
@@ -57,7 +60,8 @@ static enum content read_file(const struct world *world, const struct scenario_v
     return is_child && has_unknown_parent ? CONTENT_UNKNOWN : CONTENT_READ;
 }
 
-/* `grown_bytes` is 0 for a disk that never grows. */
+/* Reads the content of a disk, in any format, into `out`. `grown_bytes` is its current size, or
+ * 0 for a disk that never grows. */
 static enum content read_disk(const struct world *world, const struct scenario_vm_disk *disk,
                               uint64_t grown_bytes, struct memory_disk *out)
 {
@@ -87,7 +91,8 @@ static void say(void *context)
                     world->vm_specs[comparison->vm].origin, 0, comparison->values, "");
 }
 
-/* A listener may look at the model, but has to leave the record to an event. */
+/* Compares the two locations of a DISKS_EQUAL record. The result is recorded in an event,
+ * because a listener may read the model but must not write records. */
 static void compare(struct world *world, const void *data)
 {
     const struct record *record = data;
@@ -100,7 +105,7 @@ static void compare(struct world *world, const void *data)
     }
     struct layout_view view;
     if (!world_see_layout(world, node, vm, &view)) {
-        return; /* its process has been killed meanwhile */
+        return; /* The node's process has been killed meanwhile. */
     }
     uint64_t bytes = view.parts[locations[record->values[1]].part].bytes;
     enum content old = read_disk(world, locations[record->values[1]].disk, bytes, &from);

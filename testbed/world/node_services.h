@@ -12,22 +12,23 @@
 
 #include "testbed/world/world.h"
 
-struct world_sharing; /* stand_in.h */
+struct world_sharing; /* Defined in stand_in.h. */
 
 struct node_service {
     const char *name;
-    /* The settings for a node, a client or a controller, allocated in world->arena. NULL: that
- * machine does not run the service. */
+    /* Returns the settings for a node, a client or a controller, allocated in world->arena, or
+     * NULL if that machine does not run the service. */
     const void *(*settings)(struct world *world, struct scenario_part machine);
-    /* Starts it on machine->rt. world_service returns the result until power-off. */
+    /* Starts the service on machine->rt. world_service returns the result until power-off. */
     void *(*start)(struct world_machine *machine, const void *settings);
     /* Optional: drops other pointers into the machine's memory at power-off. */
     void (*forget)(struct world_machine *machine);
     /* Optional: asserts the invariants of the running service. */
     void (*check)(struct rt *rt, const void *running);
-    /* Optional: its part of world_share. */
+    /* Optional: does the service's part of world_share. */
     void (*share)(struct world_machine *node, const struct world_sharing *sharing);
-    /* It may hold pages at the end of a run; the oracle "leaks" does not blame a migration. */
+    /* The service may hold pages at the end of a run, so the oracle "leaks" does not blame a
+     * migration for them. */
     bool holds_pages;
 };
 
@@ -56,12 +57,14 @@ struct node_service {
 #define NODE_SERVICE_DECLARE(name) extern const struct node_service node_service_##name;
 NODE_SERVICES(NODE_SERVICE_DECLARE)
 
-/* The running service; NULL while the machine is off, or if it does not run this one. */
+/* Returns the running service, or NULL if the machine is off or does not run this service. */
 void *world_service(const struct world_machine *machine, const struct node_service *service);
-/* The same for an administrator, to whom the node may be another process (stand_in.h). */
+/* Returns whether the node runs the service. Unlike world_service, it also works if the node is
+ * another process (stand_in.h). */
 bool world_runs_service(const struct world *world, uint32_t node,
                         const struct node_service *service);
-/* Its settings, whether the machine is on or off; NULL if it does not run this one. */
+/* Returns the service's settings, whether the machine is on or off, or NULL if the machine does
+ * not run this service. */
 const void *world_service_settings(const struct world_machine *machine,
                                    const struct node_service *service);
 
@@ -69,7 +72,8 @@ const void *world_service_settings(const struct world_machine *machine,
 
 /* Registers the kinds of records of all services. */
 void node_services_add_kinds(struct world *world);
-/* N1. Returns whether the machine runs any service. */
+/* Makes the settings of all services for a machine (N1). Returns whether the machine runs any
+ * service. */
 bool node_services_configure(struct world *world, struct scenario_part machine);
 void node_services_start(struct world_machine *machine);
 void node_services_forget(struct world_machine *machine);

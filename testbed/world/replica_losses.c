@@ -8,10 +8,11 @@
 #include <string.h>
 #include <strings.h>
 
-/* An array of these has one for each disk, and then one for each ledger. */
+/* The value of one counter. An array of counts has one entry for each disk, followed by one for
+ * each ledger. */
 struct count {
     uint64_t value;
-    sim_time at; /* when the VM had come so far */
+    sim_time at; /* The time at which the counter had this value. */
 };
 
 struct branch {
@@ -19,8 +20,9 @@ struct branch {
     uint32_t site;
     sim_time began;
     struct count *start;
-    uint64_t *read_at_start; /* what `read_counter` said then */
-    const struct count *end; /* NULL while its site is on it */
+    uint64_t *read_at_start; /* The values of read_counter when the branch began. */
+    /* The final counts, or NULL while this is the site's current branch. */
+    const struct count *end;
 };
 
 struct replica_mark {
@@ -32,8 +34,9 @@ struct failover {
     struct failover *later;
     int64_t site, request, how;
     const struct branch *former, *own;
-    struct count *kept;           /* of the former branch */
-    const struct branch *yielded; /* L4: where its own branch had led; else NULL */
+    struct count *kept; /* The counts of the former branch that survived the failover. */
+    /* If the failover has yielded, the branch that it had led to (L4); otherwise NULL. */
+    const struct branch *yielded;
     int64_t said_bytes, said_records, said_left;
 };
 
@@ -42,9 +45,10 @@ struct replica_losses {
     struct world *world;
     const struct scenario_vm *vm;
     uint32_t counters;
-    sim_time *empty_at;                         /* by counter: the last mark at which it was 0 */
-    struct branch *branches[REPLICA_SITES_MAX]; /* the last of each site; NULL: it has had none */
-    struct failover *failovers;                 /* that are not cancelled, oldest first */
+    sim_time *empty_at; /* For each counter, the time of the last mark at which it was 0. */
+    /* The latest branch of each site, or NULL if it has had none. */
+    struct branch *branches[REPLICA_SITES_MAX];
+    struct failover *failovers; /* The failovers that were not cancelled, oldest first. */
 };
 
 /* ---- counting ---- */
@@ -61,13 +65,14 @@ static bool is_replicated(const struct scenario_vm *vm, uint32_t counter)
     return vm->disks[disk_of(vm, counter)].replicate;
 }
 
-/* Whether it is not replicated only because it is not attached at first. */
+/* Returns whether the disk is unreplicated only because it is not attached at the start. */
 static bool is_added(const struct scenario_vm_disk *disk)
 {
     const struct yaml_node *given = yaml_tree_get(disk->source, "replicate");
     return !disk->attached && (given == NULL || strcasecmp(given->text, "true") == 0);
 }
 
+/* Returns a site's raw counter: the bytes written to a disk, or the durable records of a ledger. */
 static uint64_t read_counter(const struct replica_losses *losses, uint32_t site, uint32_t counter)
 {
     const struct scenario_vm *vm = losses->vm;
@@ -80,6 +85,7 @@ static uint64_t read_counter(const struct replica_losses *losses, uint32_t site,
                      .durable;
 }
 
+/* Returns the count at the end of a branch, or the current count if the branch is still open. */
 static struct count tip(const struct replica_losses *losses, const struct branch *branch,
                         uint32_t counter)
 {
@@ -97,12 +103,12 @@ static struct count least(struct count a, struct count b)
     return (struct count){a.value < b.value ? a.value : b.value, a.at < b.at ? a.at : b.at};
 }
 
-/* How far the history of a branch is also that of a mark. */
+/* Returns the count up to which a branch and a mark have the same history. */
 static struct count shared(const struct replica_losses *losses, const struct branch *branch,
                            const struct replica_mark *mark, uint32_t counter)
 {
     for (struct count ours = tip(losses, branch, counter);; branch = branch->parent) {
-        SIM_ASSERT(branch != NULL); /* all come from the first */
+        SIM_ASSERT(branch != NULL); /* All branches descend from the first one. */
         struct count theirs = mark->counts[counter];
         for (const struct branch *other = mark->branch; other != NULL; other = other->parent) {
             if (other == branch) {
@@ -121,7 +127,7 @@ static struct count *new_counts(const struct replica_losses *losses)
     return arena_alloc(&losses->world->arena, losses->counters * sizeof(struct count));
 }
 
-/* The caller fills `start`. */
+/* Creates a branch that begins now. The caller fills in its `start`. */
 static struct branch *new_branch(const struct replica_losses *losses, uint32_t site,
                                  const struct branch *parent)
 {
@@ -169,7 +175,8 @@ void replica_losses_boot(struct replica_losses *losses, uint32_t site)
     }
 }
 
-/* The records that an administrator has discarded are no failover's loss. */
+/* The new branch starts without the discarded records, so that no failover counts as losing what
+ * an administrator discarded. */
 void replica_losses_go_back(struct replica_losses *losses, uint32_t site,
                             const struct replica_mark *before)
 {
@@ -197,12 +204,13 @@ static bool descends(const struct branch *branch, const struct branch *ancestor)
 
 /* ---- failovers ---- */
 
+/* Returns the branch whose writes the failover loses (L1, L4). */
 static const struct branch *loser_of(const struct failover *failover)
 {
     return failover->yielded != NULL ? failover->yielded : failover->former;
 }
 
-/* L5 */
+/* Returns whether the counter's missing writes count as lost rather than as left behind (L5). */
 static bool counts_as_lost(const struct scenario_vm *vm, const struct failover *failover,
                            uint32_t counter)
 {
@@ -210,7 +218,8 @@ static bool counts_as_lost(const struct scenario_vm *vm, const struct failover *
            (failover->how != REPLICA_HOW_PLANNED && is_added(&vm->disks[disk_of(vm, counter)]));
 }
 
-/* L5. How much of a disk that is not replicated the earlier failovers from that site have lost. */
+/* Returns how much of an unreplicated disk the earlier failovers from `site` have already lost
+ * (L5). */
 static struct count lost_before(const struct replica_losses *losses, uint32_t site,
                                 uint32_t counter)
 {
@@ -223,18 +232,20 @@ static struct count lost_before(const struct replica_losses *losses, uint32_t si
     return lost;
 }
 
-/* Of one counter: how much, and from when on. */
+/* Returns how much of one counter the failover has lost, and the time from which writes are
+ * lost. */
 static struct count loss_of(const struct replica_losses *losses, const struct failover *failover,
                             uint32_t counter)
 {
     struct count kept = failover->kept[counter];
     const struct branch *loser = loser_of(failover);
-    if (failover->yielded != NULL) { /* L4 */
+    if (failover->yielded != NULL) { /* The failover loses its own branch (L4). */
         kept = (struct count){failover->own->start[counter].value, failover->own->began};
     }
     for (const struct failover *next = failover->later; next != NULL; next = next->later) {
         const struct replica_mark start = {next->own, next->own->start};
-        if (next->yielded == NULL && is_replicated(losses->vm, counter)) { /* L6 */
+        /* A later failover may recover data (L6). */
+        if (next->yielded == NULL && is_replicated(losses->vm, counter)) {
             const struct count back = shared(losses, loser, &start, counter);
             kept = back.value > kept.value ? back : kept;
         }
@@ -313,7 +324,8 @@ static void say_lacking(const struct replica_losses *losses, const struct failov
     }
 }
 
-/* Makes `next` a failover from another branch. That of a disk that is not replicated is left as it is. */
+/* Makes `next` a failover from the branch `former`, and recomputes what it kept. The counts of
+ * unreplicated disks stay unchanged. */
 static void rebase(const struct replica_losses *losses, struct failover *next,
                    const struct branch *former)
 {
@@ -326,7 +338,8 @@ static void rebase(const struct replica_losses *losses, struct failover *next,
     }
 }
 
-/* L7. Where a failover from that cut belongs in the list: at the end, or before the one that has overtaken it. */
+/* Returns where a failover from `cut` belongs in the list: at the end, or before the failover
+ * that has overtaken it (L7). */
 static struct failover **place_of(struct replica_losses *losses, int64_t how,
                                   const struct replica_mark *cut)
 {
@@ -359,13 +372,14 @@ void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life
         .kept = new_counts(losses),
         .said_bytes = -1};
     for (uint32_t i = 0; i < losses->counters; i++) {
-        if (!is_replicated(losses->vm, i)) { /* L5 */
+        if (!is_replicated(losses->vm, i)) { /* Each site keeps its own version (L5). */
             failover->kept[i] = lost_before(losses, failover->former->site, i);
             own->start[i] = last_there != NULL ? last_there->counts[i] : (struct count){0};
             continue;
         }
         bool lacks = lacking != NULL && lacking[disk_of(losses->vm, i)] && last_there != NULL;
-        failover->kept[i] = shared(losses, failover->former, lacks ? last_there : cut, i); /* L2 */
+        /* For a lacking disk, see L2. */
+        failover->kept[i] = shared(losses, failover->former, lacks ? last_there : cut, i);
         own->start[i] = lacks ? failover->kept[i] : cut->counts[i];
     }
     replica_losses_record(losses);
@@ -383,10 +397,10 @@ void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life
     if (failover->later != NULL) {
         rebase(losses, failover->later, own);
     }
-    replica_losses_record(losses); /* L6 */
+    replica_losses_record(losses); /* Earlier losses may have shrunk (L6). */
 }
 
-/* The one that took the VM to this site last, or NULL. */
+/* Returns the list link of the last failover to the site, or NULL. */
 static struct failover **last_to(struct replica_losses *losses, uint32_t site)
 {
     struct failover **last = NULL;
@@ -417,7 +431,8 @@ bool replica_losses_is_overtaken(const struct replica_losses *losses, int64_t re
            failover->later->how == REPLICA_HOW_UNPLANNED;
 }
 
-/* Where another failover has followed, the loss stays. One that had yielded to it stands again. */
+/* If another failover has followed, the loss stays. A failover that had yielded to the cancelled
+ * one takes effect again. */
 void replica_losses_cancel(struct replica_losses *losses, uint32_t site)
 {
     struct failover **link = last_to(losses, site);
@@ -437,7 +452,8 @@ void replica_losses_cancel(struct replica_losses *losses, uint32_t site)
     replica_losses_record(losses);
 }
 
-/* L4. Planned failovers may have taken the VM on since. */
+/* Marks the last unplanned failover from which the site's branch descends (L4). Planned
+ * failovers may have moved the VM on since then. */
 void replica_losses_yield(struct replica_losses *losses, uint32_t site)
 {
     struct failover *last = NULL;

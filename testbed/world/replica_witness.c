@@ -1,4 +1,5 @@
-/* testbed/world/replica_witness.c - holds what node software says of cuts against the media.
+/* testbed/world/replica_witness.c - checks the claims of node software about cuts against the
+ * media.
  *
  * At each cut it marks what the guest had written to all its disks. When a site claims to hold that
  * cut, its medium is compared with the mark. When a VM boots from it, the mark becomes the start of
@@ -19,9 +20,9 @@
 
 #include <string.h>
 
-/* The disks of one site while it is the primary. */
+/* The write history of one site's disks during one period as the primary. */
 struct era {
-    struct block_history *disks[VM_DISKS_MAX]; /* NULL: not replicated */
+    struct block_history *disks[VM_DISKS_MAX]; /* NULL for a disk that is not replicated. */
     struct era *older;
 };
 
@@ -29,7 +30,7 @@ struct cut {
     int64_t id;
     struct era *era;
     uint32_t mark;
-    const bool *left_out; /* by disk, as it was in the site when the cut was made */
+    const bool *left_out; /* The site's `left_out` when the cut was made. */
     const struct replica_mark *place;
     struct cut *older;
     struct guest_receipt receipts[];
@@ -42,12 +43,13 @@ struct replica_witness {
     struct era *eras;
     struct cut *cuts;
     struct site {
-        struct era *era;           /* NULL: it has made no cut since its witnesses were reset */
-        const bool *left_out;      /* by disk: its last copy has (replica.h R10); NULL: none */
-        const struct cut *checked; /* last, after a merge */
-        uint32_t merges;           /* in a row up to that */
-        bool intact;               /* its disks should still hold that */
-        int64_t test;              /* the request of its test copy */
+        struct era *era; /* NULL if the site has made no cut since its witnesses were reset. */
+        /* Flags each disk that the site's last copy left out (replica.h R10); NULL if none. */
+        const bool *left_out;
+        const struct cut *checked; /* The cut with which the site's disks were last compared. */
+        uint32_t merges;           /* The number of consecutive merges up to `checked`. */
+        bool intact;               /* The site's disks should still match `checked`. */
+        int64_t test;              /* The request number of the site's test copy. */
     } sites[REPLICA_SITES_MAX];
 };
 
@@ -107,7 +109,8 @@ static void repeat_cut(struct replica_witness *witness, const struct cut *same, 
     witness->cuts = cut;
 }
 
-/* By disk: whether it was removed and is out of the site's reach. NULL: none is. */
+/* Returns a flag for each disk that was removed and is out of the site's reach, or NULL if there
+ * is no such disk. */
 static bool *lacking_at(const struct replica_witness *witness, uint32_t site)
 {
     struct world *world = witness->world;
@@ -125,7 +128,8 @@ static bool *lacking_at(const struct replica_witness *witness, uint32_t site)
     return lacking;
 }
 
-/* The sender or the receiver lacked it, so the replica has some earlier content of it. */
+/* Returns whether the sender or the receiver of the cut lacked the disk, in which case the
+ * replica has some earlier content of it. */
 static bool is_left_out(const struct cut *cut, const bool *lacking, uint32_t disk)
 {
     return (cut->left_out != NULL && cut->left_out[disk]) || (lacking != NULL && lacking[disk]);
@@ -152,7 +156,8 @@ void replica_witness_end_era(struct replica_witness *witness, uint32_t site)
     witness->sites[site].era = NULL;
 }
 
-/* Others write the site's disks from now on. */
+/* Resets the witnesses of the site's replicated disks to unknown content, because replication
+ * rather than the guest writes them from now on. */
 static void forget_content(struct replica_witness *witness, uint32_t site)
 {
     struct world *world = witness->world;
@@ -166,8 +171,8 @@ static void forget_content(struct replica_witness *witness, uint32_t site)
     }
 }
 
-/* The tables of VHDs that the last host had not written are lost. A boot tells the block witnesses
- * so, but a VM that stays off is resynchronised too. */
+/* Informs the block witnesses of a VM that is off that the VHD tables which its last host had
+ * not written are lost. A boot does this too, but a VM can be resynchronised without booting. */
 static void lose_host_cache(const struct replica_witness *witness, uint32_t site_vm)
 {
     for (uint32_t i = 0; i < witness->vm->disk_count; i++) {
@@ -193,11 +198,13 @@ static void compare_unwatched(void *context, uint64_t page)
     if (!block_history_watches(c->history, page)) {
         uint64_t pages = c->found.pages, wrong = c->found.wrong;
         block_history_compare_page(c->history, c->mark, page, &c->found);
-        c->found.pages = pages + (c->found.wrong - wrong); /* so it depends on no handle */
+        /* Count only wrong pages, so that the total does not depend on page handles. */
+        c->found.pages = pages + (c->found.wrong - wrong);
     }
 }
 
-/* In the pages that were written after mark `since`, or in all. `test` may be NULL. */
+/* Compares a disk with its history in the pages written after mark `since`, or in all pages if
+ * `since` is 0. If `test` is not NULL, the pages that it watches are compared too. */
 static void compare_disk(struct comparing *c, uint32_t since, const struct block_witness *test)
 {
     c->found = (struct block_comparison){.read = disk_reader_page, .context = &c->reader};
@@ -212,7 +219,8 @@ static void compare_disk(struct comparing *c, uint32_t since, const struct block
     disk_reader_close(&c->reader);
 }
 
-/* The active layer of a site's snapshots, or NULL: the oracle `merges` reports broken chains. */
+/* Returns the active layer of a site's snapshots, or NULL if it cannot be opened. The oracle
+ * `merges` reports broken chains. */
 static const struct open_layer *open_active(struct tree *tree)
 {
     struct open_layer *active = NULL;
@@ -222,7 +230,8 @@ static const struct open_layer *open_active(struct tree *tree)
     return active;
 }
 
-/* A long series of merges is compared whole ever more rarely. */
+/* Returns the mark up to which the site has already been checked, or 0 for a full comparison. In
+ * a series of merges, the interval between full comparisons doubles each time. */
 static uint32_t checked_up_to(struct site *site, const struct cut *cut,
                               enum replica_occasion occasion)
 {
@@ -233,6 +242,7 @@ static uint32_t checked_up_to(struct site *site, const struct cut *cut,
     return (site->merges & (site->merges + 1)) != 0 ? before->mark : 0;
 }
 
+/* Compares the site's stored disks with a cut, and records the result. */
 static void check(struct replica_witness *witness, uint32_t site, const struct cut *cut,
                   enum replica_occasion occasion)
 {
@@ -281,9 +291,10 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
     }
 }
 
-/* ---- lives ---- */
+/* ---- failovers ---- */
 
-/* A disk that is not replicated stays as that site left it; a test copy's begins empty. */
+/* Initializes the block witnesses and ledger receipts of a VM that boots from `cut`. An
+ * unreplicated disk stays as the site left it, or begins empty for a test copy. */
 static void seed(const struct replica_witness *witness, uint32_t site, const struct cut *cut,
                  bool is_test)
 {
@@ -311,7 +322,8 @@ static void seed(const struct replica_witness *witness, uint32_t site, const str
     }
 }
 
-/* By disk: whether the primary's VM has it, and the site lacks it. NULL: no disk is lacking. */
+/* Returns a flag for each disk that is attached at the primary but lacking at the site, or NULL
+ * if the site lacks no disk. */
 static const bool *missed_at(const struct replica_witness *witness, uint32_t site)
 {
     const struct world_replica *replica = witness->replica;
@@ -326,6 +338,7 @@ static const bool *missed_at(const struct replica_witness *witness, uint32_t sit
     return lacking;
 }
 
+/* Handles a REPLICA_LIFE record: a failover, a test failover or a cancellation. */
 static void take_life(struct replica_witness *witness, uint32_t site, const int64_t *values)
 {
     struct replica_losses *losses = witness->replica->losses;
@@ -338,7 +351,8 @@ static void take_life(struct replica_witness *witness, uint32_t site, const int6
         replica_losses_fail_over(losses, values, cut->place, missed_at(witness, site));
         seed(witness, site, cut, true);
         witness->sites[site].test = values[2];
-    } else if (!replica_losses_knows(losses, values[2])) { /* else said again after a restart */
+    } else if (!replica_losses_knows(losses, values[2])) {
+        /* A node repeats the record after a restart. */
         check(witness, site, cut, REPLICA_BEFORE_BOOT);
         replica_losses_fail_over(losses, values, cut->place, missed_at(witness, site));
         forget_content(witness, site);

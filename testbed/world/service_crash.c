@@ -27,7 +27,8 @@ static const struct {
 static struct sigaction former[FATAL_COUNT];
 static void (*diverted)(const char *cause);
 
-/* False if no service is running. It neither allocates nor locks, so a signal handler may call it. */
+/* Prints the crash message for the running service. Returns false if no service is running. It
+ * neither allocates nor locks, so a signal handler may call it. */
 static bool tell(const char *cause)
 {
     const struct task *task = task_running();
@@ -53,7 +54,8 @@ static bool tell(const char *cause)
     return true;
 }
 
-/* A handler that was there before, such as a sanitizer's, has more to say and gets its turn. */
+/* Handles a fatal signal. A previously installed handler, such as a sanitizer's, is called too,
+ * because it prints more detail. */
 static void on_signal(int number, siginfo_t *info, void *context)
 {
     size_t i = 0;
@@ -80,7 +82,8 @@ static void on_assertion(const char *condition, const char *file, int line)
     }
 }
 
-/* The handler needs a stack of its own, because the crash may be an overflow of the task's. */
+/* Installs the signal handlers and the assertion hook, once. The handlers need their own stack,
+ * because the crash may be an overflow of the task's stack. */
 static void catch_crashes(void)
 {
     static char stack[STACK_BYTES];

@@ -13,18 +13,19 @@
 #define SERVICE_CRASH_STATUS     1
 #define SERVICE_CRASH_TEXT_BYTES 512U
 
-/* The running task belongs to this service from now on, and so do all that it spawns. */
+/* Attributes the running task, and all tasks that it spawns, to this service from now on. */
 void service_crash_watch(const char *service);
 
-/* For a debugger: from now on every fatal signal and failed assertion, on a task or not, first calls `divert`
- * on the stack where it happened, or on that of signals. */
+/* Makes the next fatal signal or failed assertion, on a task or not, first call `divert`, for a
+ * debugger. The call runs on the stack of the failure, or on the signal stack. */
 void service_crash_divert(void (*divert)(const char *cause));
 
 struct service_crash {
     char message[SERVICE_CRASH_TEXT_BYTES];
     char signature[SERVICE_CRASH_TEXT_BYTES]; /* the message without machine and time */
 };
-/* Whether a process that wrote `said` to standard error ended in this way. */
+/* Returns whether `said`, the standard error of a process, reports a service's crash, and if so
+ * fills in `out`. */
 bool service_crash_read(const char *said, struct service_crash *out);
 
 #endif

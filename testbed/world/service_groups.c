@@ -66,7 +66,8 @@ static void describe_place(struct world *world, const struct scenario_cluster *c
     const char **networks =
         (const char **)arena_alloc(&world->arena, vm->nics.count * sizeof *networks);
     group->first_owner = scenario_member_of(cluster, vm->node);
-    if (group->number < scenario->vm_count) { /* a replica waits no longer than its node */
+    /* A replica gets no isolation time beyond that of its node. */
+    if (group->number < scenario->vm_count) {
         group->longer_isolation_ns =
             group_rules_isolation(scenario, vm) - cluster->node_isolation_ns;
     }
@@ -98,9 +99,10 @@ static void describe_place(struct world *world, const struct scenario_cluster *c
     }
 }
 
-/* ---- what groups have to do with each other ---- */
+/* ---- relations between groups ---- */
 
-/* A class is numbered by where its name first appears. */
+/* Returns the number of an affinity or anti-affinity class, derived from where its name first
+ * appears, or 0 if `name` is NULL. */
 static uint32_t class_of(const struct scenario *scenario, const char *name)
 {
     for (uint32_t i = 0; name != NULL && i < scenario->vm_count; i++) {
@@ -121,6 +123,8 @@ static int by_name(const void *a, const void *b)
                   ((const struct group_settings *)b)->name);
 }
 
+/* Sorts the groups by name, and fills in their LUN groups, affinity classes and start
+ * dependencies. */
 static void relate(struct world *world, struct group_settings *groups, uint32_t count)
 {
     const struct scenario *scenario = world->scenario;
@@ -165,7 +169,8 @@ static void describe_groups(struct world *world, uint32_t cluster, struct groups
         }
     }
     relate(world, groups, out->count);
-    for (uint32_t i = 0; i < out->count; i++) { /* records name a standby as its VM */
+    /* Records identify a standby by the number of its original VM. */
+    for (uint32_t i = 0; i < out->count; i++) {
         groups[i].number = scenario_vm_original(scenario, groups[i].number);
     }
     out->groups = groups;
@@ -241,7 +246,8 @@ static const struct groups_settings *describe_cluster(struct world *world, uint3
     return out;
 }
 
-/* The nodes of a cluster share the settings that were made for the first. */
+/* Returns the settings for a cluster node, or NULL. All nodes of a cluster share the settings
+ * made for the first. */
 static const void *settings_of(struct world *world, struct scenario_part machine)
 {
     const struct scenario_node *nodes = world->scenario->nodes;
@@ -288,7 +294,8 @@ static void arm_watchdog(struct world *world, const void *data)
     }
 }
 
-/* It is hardware, and bites while the node is frozen too. */
+/* Arms the node's watchdog, or disarms it for RT_FOREVER. The watchdog is hardware, so it also
+ * resets a frozen node. */
 static void set_watchdog(void *context, rt_time in_ns)
 {
     const struct watchdog_setting setting = {context, in_ns};

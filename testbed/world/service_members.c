@@ -14,7 +14,8 @@
 #include "testbed/world/service_groups.h"
 #include "testbed/world/stand_in.h"
 
-#define ONE_TASK_BPS INT64_C(50000000000) /* a task keeps up with that */
+/* The highest network rate that a single task can keep up with. */
+#define ONE_TASK_BPS INT64_C(50000000000)
 
 static uint32_t address_on(const struct world_machine *machine, uint32_t network)
 {
@@ -26,8 +27,8 @@ static uint32_t address_on(const struct world_machine *machine, uint32_t network
     return 0;
 }
 
-/* Fills the next place with the networks that are numbered as the one at `first`. A node knows them
- * by the one that it is on. */
+/* Adds one network entry for all cluster networks that share the number of the network at index
+ * `first`. A node names the entry after the network that it is on itself. */
 static void add_network(struct world *world, const struct scenario_cluster *cluster, uint32_t first,
                         struct members_settings *out)
 {
@@ -66,6 +67,7 @@ static void add_network(struct world *world, const struct scenario_cluster *clus
     };
 }
 
+/* Adds the networks that the cluster uses or, if `used` is false, those of the role `none`. */
 static void add_networks(struct world *world, const struct scenario_cluster *cluster, bool used,
                          struct members_settings *out)
 {
@@ -82,7 +84,8 @@ static void add_networks(struct world *world, const struct scenario_cluster *clu
     }
 }
 
-/* The client that is a witness, or the controllers of the file server that has it. */
+/* Returns how many machines serve a file-share witness, and the first of them in `first`. They
+ * are either one client or the controllers of a file server. */
 static uint32_t witness_machines(const struct scenario *scenario, struct scenario_part witness,
                                  struct scenario_part *first)
 {
@@ -172,13 +175,15 @@ static void describe(struct world *world, const struct scenario_cluster *cluster
     add_networks(world, cluster, false, out);
 }
 
-/* What a node has told others. Unlike the node's memory, this outlives a crash. */
+/* The last term and vote that a node has sent to others. Unlike the node's memory, this survives
+ * a crash. */
 struct ballot {
     const struct world_machine *node;
     uint64_t term;
     uint32_t vote;
 };
 
+/* Records a violation if a node's term goes back, or its vote changes within a term. */
 static void observe_vote(void *observer, uint64_t term, uint32_t vote)
 {
     struct ballot *last = observer;
@@ -283,7 +288,8 @@ static void *start_member(struct world_machine *machine, const void *settings)
         members_start(machine->rt, settings, world_service(machine, &node_service_storage));
     world_restore_bindings(machine, members);
     if (members != NULL && machine->prevents_quorum) {
-        (void)!members_prevent_quorum(members); /* it has no quorum yet */
+        /* This cannot fail, because the node has no quorum yet. */
+        (void)!members_prevent_quorum(members);
     }
     return members;
 }

@@ -30,7 +30,8 @@ const struct node_service node_service_memory = {
 
 /* ---- settings ---- */
 
-/* The test copy of a replica may run beside the VM itself. */
+/* A VM counts once for each of its sites, because the test copy of a replica may run beside the
+ * VM itself. */
 struct host_memory_options world_host_memory(const struct scenario *scenario,
                                              const struct scenario_node *node)
 {

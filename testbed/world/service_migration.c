@@ -6,7 +6,8 @@
 #include "testbed/world/node_services.h"
 #include "testbed/world/world_costs.h"
 
-/* Fitted: docs/internals/validation.md, "Fast networks". */
+/* The cost of a page with RDMA, fitted to measurements: see docs/internals/validation.md, "Fast
+ * networks". */
 #define RDMA_PAGE_NS 1250
 #define PAGE_BIT_NS  (INT64_C(8) * RT_PAGE_BYTES * SIM_S)
 
@@ -40,8 +41,8 @@ static const void *settings_of(struct world *world, struct scenario_part machine
     return settings;
 }
 
-/* What is left of a page's cost when the calls have charged theirs. Both ends copy and check the page.
- * The receiver also stores it, and makes at most one call for four. */
+/* Returns the part of a page's cost that the runtime calls do not already charge. Both ends copy
+ * and check the page. The receiver also stores it, and makes at most one call per four pages. */
 static struct migration_page_cost beyond_calls(const struct rt_costs *calls, sim_time page_ns)
 {
     sim_time send_ns = page_ns - RT_PAGE_BYTES / 1024 * calls->stream_per_kib - calls->page_crc;

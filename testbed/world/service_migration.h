@@ -6,7 +6,8 @@
 #include "testbed/world/world.h"
 
 const struct scenario_migration_rules *world_migration_rules(const struct world_machine *node);
-/* Of these, those of the transport take effect at once. They outlive a reboot. */
+/* Replaces the node's migration rules, which survive a reboot. The transport settings take
+ * effect at once. */
 void world_set_migration_rules(struct world_machine *node,
                                const struct scenario_migration_rules *rules);
 

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 
 struct node_orders {
-    struct orders_settings settings; /* all nodes share its lists */
+    struct orders_settings settings; /* All nodes share the host and VM lists in these settings. */
     void *memory;
 };
 

@@ -11,7 +11,7 @@ static uint64_t or_zero(int64_t quantity)
     return quantity != QUANTITY_ABSENT ? (uint64_t)quantity : 0;
 }
 
-/* The replicated disks first, then the others. */
+/* Lists the VM's disks for the replica service: the replicated disks first, then the others. */
 static void describe_disks(struct world *world, const struct scenario_vm *vm,
                            const struct vm_spec *test, struct replica_vm *out)
 {
@@ -34,7 +34,7 @@ static void describe_site(struct world *world, uint32_t node, uint32_t site, str
         arena_alloc(&world->arena, scenario->node_count * sizeof *addresses);
     uint32_t count = 0;
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        /* The node that acts for the site at first is asked first. */
+        /* The list begins with the node that initially acts for the site. */
         uint32_t other =
             (scenario_site_vm(scenario, replica->site_vms[site])->node + i) % scenario->node_count;
         uint32_t network = replica_network(scenario, out->number, node, other);

@@ -67,7 +67,8 @@ const struct node_service node_service_file_server = {
 
 /* ---- nodes ---- */
 
-/* The controllers take turns in the list, so the standby is tried second. */
+/* Lists the addresses at which the node reaches a share. The controllers alternate in the list,
+ * so the standby is tried second. */
 static void add_portals(struct world *world, uint32_t node, const struct scenario_file_share *share,
                         struct share_settings *out)
 {

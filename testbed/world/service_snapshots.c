@@ -18,6 +18,8 @@
 
 /* ---- settings ---- */
 
+/* Returns the path of a disk's file relative to the VM's folder, or NULL if they are not in the
+ * same file system. */
 static const char *path_from_folder(struct world *world, const struct scenario_vm *vm,
                                     const struct scenario_vm_disk *disk)
 {
@@ -53,7 +55,8 @@ static struct snapshot_vm describe(struct world *world, uint32_t index)
         .merges_only_off = !vm->snapshots.live_merge,
         .exports_only_off = !vm->snapshots.live_export,
     };
-    /* Saved memory also holds the guest's addresses, and the number in a model's pages. */
+    /* The hardware digest also covers the guest's addresses and, for a model guest, the VM's
+     * number, because saved memory contains them. */
     state_put_u32(&config, spec->pc == NULL ? out.number : SIM_NONE);
     for (uint32_t i = 0; i < spec->nic_count; i++) {
         state_put_u64(&config, spec->nics[i].mac.v);
@@ -150,6 +153,8 @@ struct world_export *world_export_of(const struct world *world, uint32_t item)
     return &world->snapshots->exports[item];
 }
 
+/* Copies the folder in a VM's `from` onto the VM's storage. On failure it returns false, with
+ * the reason in `why`. */
 static bool put_in_place(struct world *world, uint32_t index, char *why, size_t why_capacity)
 {
     const struct scenario_vm *vm = &world->scenario->vms[index];
@@ -215,7 +220,7 @@ struct backed_up_vm *world_backed_up(const struct world *world, const struct wor
 bool world_unpack_backup(struct world *world, const struct memory_disk *volume,
                          struct backed_up_vm *vm, char why[TREE_WHY_BYTES])
 {
-    struct memory_disk scratch; /* opening replays journals */
+    struct memory_disk scratch; /* A copy is needed because opening the files replays journals. */
     memory_disk_copy(&scratch, volume);
     struct tree_copy copy = {.from = stored_vm_open_copy(world, vm, &scratch)};
     copy.to =
@@ -225,7 +230,8 @@ bool world_unpack_backup(struct world *world, const struct memory_disk *volume,
     copy.present = copy.from->manifest.active;
     bool is_whole = copy.from->loaded && !copy.from->manifest.incomplete;
     enum rt_error err = is_whole ? tree_load(copy.to, RT_FOREVER) : RT_INVALID;
-    /* An interrupted growth leaves a base larger than its layers. It reopens at their size. */
+    /* An interrupted resize leaves a base disk larger than its layers. After all layers have
+     * been opened once, the base reopens at their size. */
     err = err != RT_OK ? err : tree_open_all(copy.from);
     tree_close(copy.from, 0);
     err = err != RT_OK ? err : tree_copy(&copy);

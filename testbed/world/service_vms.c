@@ -14,7 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A VM or its test copy, as the nodes of each of its sites are told of it. */
+/* The settings of a VM or its test copy for each of its sites, on a standalone host and in a
+ * cluster. */
 struct known_vm {
     uint32_t vm;
     struct {
@@ -24,7 +25,7 @@ struct known_vm {
 
 struct node_vms {
     struct vms_settings settings;
-    const struct known_vm *known; /* in the order of their names; all nodes share them */
+    const struct known_vm *known; /* Sorted by name, and shared by all nodes. */
     void *memory;
 };
 
@@ -51,6 +52,7 @@ static struct vms_vm_settings describe(struct world *world, const struct scenari
     return out;
 }
 
+/* Builds the settings of a VM, or of its test copy, for all its sites. */
 static struct known_vm know(struct world *world, uint32_t index, bool is_test)
 {
     const struct scenario_vm *vm = &world->scenario->vms[index];
@@ -131,7 +133,8 @@ static void add_spare_disks(struct world *world, uint32_t node, struct vms_setti
     settings->spare_disks = names;
 }
 
-/* A VM has an area for its saved state on the node that it begins on. */
+/* Registers the disk areas to which a standalone host saves VMs when it stops. A VM has its own
+ * area only on its first node; elsewhere it uses the spare space of the disks. */
 static void add_saved_disks(struct world *world, uint32_t node, struct node_vms *own)
 {
     const struct scenario *scenario = world->scenario;

@@ -5,13 +5,13 @@
 #include "cluster/vms/vms.h"
 #include "testbed/world/world.h"
 
-/* A node's record of a VM of the scenario; NULL while the node is off. */
+/* Returns a node's record of a scenario VM, or NULL while the node is off. */
 struct vms_vm *world_vm_record(const struct world *world, uint32_t node, uint32_t vm);
 
-/* ---- world_guests.c: the two things that befall a VM without any node software ---- */
+/* ---- world_guests.c: the two changes to a VM that bypass node software ---- */
 
-/* A run begins with the VM running. If its node has to reclaim memory first, or guests that boot
- * there may give some back, the node is ordered to start it instead. */
+/* Makes the VM run from the start of the run. If its node has to reclaim memory first, or guests
+ * that boot there may give some back, the node is ordered to start the VM instead. */
 void world_begin_with_vm(struct world *world, uint32_t vm);
 void world_crash_guest(struct vm_instance *instance);
 

@@ -29,7 +29,7 @@ static void add_parents(struct world *world, struct scenario_part volume,
     out->parents = parents;
 }
 
-/* A bit for each member at the node's site. */
+/* Returns a bit set of the members at the node's site. */
 static uint32_t members_near(const struct scenario *scenario,
                              const struct scenario_cluster *cluster, uint32_t node)
 {
@@ -42,7 +42,8 @@ static uint32_t members_near(const struct scenario *scenario,
     return members;
 }
 
-/* A volume begins at the site where most of its disks are used, so that few VMs have to follow. */
+/* Returns the members of the site where a volume is first coordinated. That is the site where
+ * most of its disks are used, so that few VMs have to follow the volume. */
 static uint32_t first_site_of(const struct scenario *scenario, const struct scenario_volume *volume)
 {
     const struct scenario_cluster *cluster = &scenario->clusters[volume->cluster];

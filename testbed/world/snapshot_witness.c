@@ -1,9 +1,10 @@
-/* testbed/world/snapshot_witness.c - knows what each snapshot must hold, and looks whether it does.
+/* testbed/world/snapshot_witness.c - remembers what each snapshot must hold, and checks that it
+ * does.
  *
- * When a VM's disks are frozen, their witnesses and the receipts of its ledgers are copied. Applying
- * the snapshot puts the copies back, so from then on anything newer that the guest reads is wrong.
- * The files are compared with the copies before a snapshot is deleted, after a merge, and
- * at the end, when those of exports and backups are compared too. */
+ * When a VM's disks are frozen, their witnesses and the receipts of the VM's ledgers are copied.
+ * Applying the snapshot restores the copies, so from then on it is an error if the guest reads
+ * anything newer. The files are compared with the copies before a snapshot is deleted, after a
+ * merge, and at the end of the run, when the files of exports and backups are compared too. */
 #include "cluster/snapshots/snapshots_records.h"
 #include "rt/reason.h"
 #include "testbed/images/offline_node.h"
@@ -26,13 +27,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PRESENT 0u /* in an export, the number of the state that is no snapshot */
+/* The number that an export gives to the VM's current state, as opposed to its snapshots. */
+#define PRESENT 0u
 
-/* Shared by a VM, its exports and its clones. */
+/* The expected content of a VM's disks at one instant. It is reference-counted, and shared by
+ * the VM, its exports and its clones. */
 struct known_state {
     uint32_t users, disk_count;
-    uint32_t vm;          /* that had it */
-    uint64_t disks_state; /* vm/hypervisor/memory_witness.h */
+    uint32_t vm;          /* The VM from which the state was copied. */
+    uint64_t disks_state; /* See vm/hypervisor/memory_witness.h. */
     struct guest_receipt receipts[GUEST_DISK_LOADS_MAX];
     struct block_witness *disks[];
 };
@@ -89,7 +92,8 @@ static struct known_state *copy_present(const struct world *world, uint32_t vm)
     return state;
 }
 
-/* It hides an earlier state of that number, whose freeze was never committed. */
+/* Adds a state to the front of the list. It hides any earlier state with the same number, whose
+ * freeze was never committed. */
 static void remember(struct known_states **list, uint32_t number, struct known_state *state)
 {
     struct known_states *entry = world_take(1, sizeof *entry);
@@ -118,7 +122,7 @@ void known_states_free(struct known_states *known)
     }
 }
 
-/* NULL for a snapshot that was taken before this run. */
+/* Returns the state with this number, or NULL for a snapshot that was taken before this run. */
 static const struct known_state *recall(const struct known_states *list, uint32_t number)
 {
     while (list != NULL && list->number != number) {
@@ -127,6 +131,7 @@ static const struct known_state *recall(const struct known_states *list, uint32_
     return list != NULL ? list->state : NULL;
 }
 
+/* Returns a copy of the list that shares its states. */
 static struct known_states *share(const struct known_states *list)
 {
     struct known_states *copy = NULL;
@@ -157,6 +162,7 @@ static void forget_deleted(struct known_states **list, const struct manifest *ma
     }
 }
 
+/* Reverts the VM's witnesses and receipts to `state`, or to unknown content if `state` is NULL. */
 static void go_back(struct world *world, uint32_t vm, const struct known_state *state,
                     const char *name)
 {
@@ -190,11 +196,13 @@ void world_note_export(struct world *world, uint32_t vm, struct world_export *ex
 {
     export->known = share(world->snapshots->vms[vm].known);
     SIM_ASSERT(export->known != NULL);
-    export->known->number = PRESENT; /* it has just been frozen */
+    /* The newest state is the one that the export has just frozen. */
+    export->known->number = PRESENT;
 }
 
-/* A guest that was not quiesced is in a backup as after a loss of power. While its disks are being
- * replaced, nobody can say which of two states the backup has. */
+/* A backup holds a guest that was not quiesced as a power loss would leave it. No expected
+ * content is kept while the VM's disks are being replaced, because the backup may then have
+ * either state. */
 void world_note_backup(struct world *world, uint32_t vm, uint32_t node, struct scenario_part place,
                        struct world_export *backup)
 {
@@ -237,15 +245,17 @@ struct check {
     struct world *world;
     uint32_t vm;
     struct tree *tree;
-    const struct known_states *copied; /* of an export or a backup; NULL: the VM's own files */
-    const char *copy_name;             /* "export" or "backup" */
+    /* The states of the export or backup being checked; NULL for the VM's own files. */
+    const struct known_states *copied;
+    const char *copy_name; /* "export" or "backup" */
     bool of_merge;
-    bool may_lack_unflushed; /* in the active layer */
+    bool may_lack_unflushed; /* The active layer may lack unflushed writes. */
     struct disk_findings found;
     char wrong[RECORD_TEXT_MAX + 1];
 };
 
-/* `state` NULL: the present. */
+/* Compares the disks of a layer with `state`, or with the VM's current witnesses if `state` is
+ * NULL. */
 static void compare_layer(struct check *check, const struct open_layer *open,
                           const struct known_state *state)
 {
@@ -269,7 +279,7 @@ static void compare_layer(struct check *check, const struct open_layer *open,
     }
 }
 
-/* Of an export or a backup, only what is wrong. */
+/* Records the result of a check. For an export or a backup, only a failure is recorded. */
 static void say_checked(const struct check *check, const struct layer *layer)
 {
     char text[3 * RECORD_TEXT_MAX] = "";
@@ -296,12 +306,13 @@ static void check_layer(struct check check, uint32_t number)
     const struct known_state *state = layer != NULL ? recall(known, layer->state) : NULL;
     struct open_layer *open = NULL;
     if (check.tree->loaded && (layer == NULL || manifest->incomplete)) {
-        return; /* the node that asks has lost the VM, or an import is under way */
+        return; /* The reporting node has lost the VM, or an import is in progress. */
     }
     enum rt_error err =
         check.tree->loaded ? tree_open(check.tree, number, RT_FOREVER, &open) : RT_INVALID;
     if (err == RT_NO_SPACE) {
-        return; /* a layer that is still blank has no room to be made, so nothing can be judged */
+        /* There is no space to create a layer that is still blank, so nothing can be checked. */
+        return;
     }
     if (err != RT_OK) {
         snprintf(check.wrong, sizeof check.wrong, "%s",
@@ -346,7 +357,7 @@ static void check_now(struct world *world, uint32_t vm, uint32_t number, bool of
 struct sighting {
     uint32_t vm, value;
     enum snapshot_sight sight;
-    struct manifest manifest; /* of SNAPSHOT_SEES_COMMITTED */
+    struct manifest manifest; /* Set only for SNAPSHOT_SEES_COMMITTED. */
 };
 
 static void take_sighting(struct world *world, const void *data)
@@ -448,8 +459,8 @@ static void record_export(struct world *world, struct world_export *export)
     struct offline_node node = offline_node_of(world->pages);
     const struct scenario_vm *vm = scenario_site_vm(world->scenario, export->known->state->vm);
     struct tree *tree = vm_folder_tree(&node.rt, &export->folder, vm);
-    for (uint32_t i = 0; i < tree->disk_count && i < vm->disk_count;
-         i++) { /* they may have grown */
+    /* The disks may have been resized. */
+    for (uint32_t i = 0; i < tree->disk_count && i < vm->disk_count; i++) {
         tree->disks[i].sectors_min = (uint64_t)vm->disks[i].size_bytes / DISK_SECTOR_BYTES;
         tree->disks[i].base.info.sectors =
             (uint64_t)scenario_disk_largest(&vm->disks[i]) / DISK_SECTOR_BYTES;
@@ -464,7 +475,8 @@ static void record_backup(struct world *world, const struct world_export *backup
 {
     for (const struct backed_up_vm *vm = backup->vms; vm != NULL; vm = vm->next) {
         if (vm->files.known != NULL) {
-            struct memory_disk scratch; /* opening replays journals */
+            /* A copy is needed because opening the files replays journals. */
+            struct memory_disk scratch;
             memory_disk_copy(&scratch, &backup->volume);
             struct tree *tree = stored_vm_open_copy(world, vm, &scratch);
             check_copy(world, tree, vm->files.known, "backup");

@@ -8,19 +8,21 @@
 
 struct world_snapshots {
     struct watched_vm {
-        struct snapshot_vm *settings; /* NULL: it has no folder */
+        struct snapshot_vm *settings; /* NULL if the VM has no folder. */
         struct known_states *known;
-        uint32_t applies; /* that its witnesses have followed */
-    } * vms;              /* with their standbys, for each site has its own snapshots */
+        /* The number of applied snapshots that the VM's witnesses have followed. */
+        uint32_t applies;
+    } * vms; /* Includes the standbys, because each site has its own snapshots. */
     struct vm_folders folders;
-    struct world_export *exports; /* by item of the timeline */
+    struct world_export *exports; /* Indexed by timeline item. */
     uint32_t export_count;
 };
 
-/* The `observe` of the settings; the context is the world. */
+/* Receives an event from the snapshot service. It is the `observe` callback of the service's
+ * settings, with the world as its context. */
 void snapshot_witness_observe(void *context, uint32_t vm, enum snapshot_sight sight, uint32_t value,
                               const struct manifest *manifest);
-/* Whether the witnesses of the VM's disks describe the active layer of this manifest. */
+/* Returns whether the witnesses of the VM's disks describe the active layer of this manifest. */
 bool snapshot_witness_follows(const struct world *world, uint32_t vm,
                               const struct manifest *manifest);
 void known_states_free(struct known_states *known);

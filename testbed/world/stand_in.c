@@ -1,4 +1,4 @@
-/* testbed/world/stand_in.c - calls here, or passes on to another process. */
+/* testbed/world/stand_in.c - makes each call directly, or forwards it to another process. */
 #include "testbed/world/stand_in.h"
 
 #include "testbed/world/node_services.h"

@@ -25,16 +25,16 @@
 struct view {
     struct page_pool *pool;
     struct disk *disk;
-    const struct world_mirror *mirror; /* in place of that */
+    const struct world_mirror *mirror; /* Set instead of `disk` for a mirror. */
     uint64_t first_sector;
     enum stored_view how;
-    struct extent_map written; /* unless it is writable, what was written is kept here */
-    struct folder *root;       /* of a shared volume */
+    struct extent_map written; /* Holds the written pages, unless the view is STORED_WRITABLE. */
+    struct folder *root;       /* The root folder, if the view is of a shared volume. */
     struct vhd_chain *chain;
     struct storage_vhd *vhd;
 };
 
-/* A directory below a root that others use too. */
+/* A subdirectory of a root folder that may be shared with other VMs. */
 struct directory {
     struct folder folder;
     struct folder *root;
@@ -48,17 +48,19 @@ struct stored_vm {
     struct offline_node node;
     struct tree_disk *disks;
     struct directory directory;
-    struct folder *own_root;    /* of a folder that is no directory of a shared volume */
-    bool was_touched;           /* so a file that is missing may have been taken away */
-    bool lacks_room;            /* for a file that no node has made yet */
-    struct scenario_part place; /* of the one disk of stored_disks_open */
-    struct stored_vm *next;     /* on another place */
-    struct view views[];        /* of each disk, then of the folder */
+    /* The root of the VM's folder, if that folder has its own file system. */
+    struct folder *own_root;
+    /* An administrator gave orders about its files, so a missing file may have been removed. */
+    bool was_touched;
+    bool lacks_room;            /* There is no space for a file that no node has created yet. */
+    struct scenario_part place; /* The place of the single disk of stored_disks_open. */
+    struct stored_vm *next;     /* The entry for the next place in stored_disks. */
+    struct view views[];        /* One view per disk, followed by one for the folder. */
 };
 
 /* ---- the medium ---- */
 
-/* Where a page lies. Returns how many copies it has; the first is the one to read. */
+/* Finds where the copies of a page are stored, and returns their number. Reads use the first. */
 static uint32_t spots_of(const struct view *view, uint64_t number,
                          struct world_spot out[POOL_COPIES_MAX])
 {
@@ -70,7 +72,7 @@ static uint32_t spots_of(const struct view *view, uint64_t number,
     return 1;
 }
 
-/* A page from `number` on, before which none is allocated. */
+/* Returns a page at or after `number` such that no page from `number` up to it is allocated. */
 static uint64_t next_used_page(const struct view *view, uint64_t number)
 {
     struct world_spot spots[POOL_COPIES_MAX];
@@ -92,7 +94,7 @@ static struct page page_at(const struct view *view, uint64_t number)
                                        : disk_page_seen(spots->disk, spots->page);
 }
 
-/* Takes over the reference. */
+/* Writes a page to the view, and takes over the caller's reference to it. */
 static void put_page(struct view *view, uint64_t number, struct page page)
 {
     if (view->how == STORED_WRITABLE) {
@@ -109,7 +111,8 @@ static void put_page(struct view *view, uint64_t number, struct page page)
     }
 }
 
-/* The page with a piece of a request in it, which begins `done` bytes into its data. */
+/* Returns the page of `piece` with the request applied to that piece. The piece begins `done`
+ * bytes into the request's data. */
 static struct page patch(struct rt *rt, const struct view *view, struct rt_slice piece,
                          const struct rt_disk_request *request, uint64_t done)
 {
@@ -122,7 +125,7 @@ static struct page patch(struct rt *rt, const struct view *view, struct rt_slice
             are_pages =
                 are_pages && data->items[i].bytes == NULL && data->items[i].length == PAGE_BYTES;
         }
-        if (are_pages) { /* so clones share their pages */
+        if (are_pages) { /* Reusing the page lets clones share their pages. */
             return page_ref(view->pool, rt_pages_of(data->items[done / PAGE_BYTES].page));
         }
     }
@@ -134,7 +137,8 @@ static struct page patch(struct rt *rt, const struct view *view, struct rt_slice
     return page_literal(view->pool, bytes, PAGE_BYTES);
 }
 
-/* Only a hole is measured: whoever finds data reads on anyway. */
+/* Answers a block status request. Only the length of a hole is exact, because a caller that
+ * finds data goes on to read it anyway. */
 static void tell_status(const struct view *view, struct rt_disk_request *request)
 {
     uint64_t first = view->first_sector + request->sector, page = first / DISK_PAGE_SECTORS;
@@ -206,7 +210,7 @@ static enum rt_error remove_below(struct folder *folder, const char *name, rt_ti
 
 /* ---- opening ---- */
 
-/* With a view of each of so many disks, and one more. */
+/* Allocates a stored VM with one view for each of `disks` disks and one for the folder. */
 static struct stored_vm *stored_vm_new(struct world *world, uint32_t disks, enum stored_view how)
 {
     struct stored_vm *stored = world_take(1, sizeof *stored + (disks + 1) * sizeof *stored->views);
@@ -238,7 +242,8 @@ static struct scsi_medium medium_of(const struct stored_vm *stored, struct view 
                                 .thin = true};
 }
 
-/* A shared volume is mounted once, in the first view of it. */
+/* Returns the root folder of the disk's shared volume. Each volume is mounted only once, in its
+ * first view. */
 static struct folder *root_of(struct stored_vm *stored, struct view *view,
                               const struct scenario_vm_disk *disk)
 {
@@ -254,14 +259,16 @@ static struct folder *root_of(struct stored_vm *stored, struct view *view,
     return first->root;
 }
 
-/* Whether an administrator has given an order about its file, or that of its parent. */
+/* Returns whether an administrator has given an order about the disk's file or its parent's
+ * file. */
 static bool is_touched(const struct world *world, const struct scenario_vm_disk *disk)
 {
     return scenario_place_of(world->scenario, disk).holds_files &&
            (world_has_noted_file(world, disk->path) || world_has_noted_file(world, disk->parent));
 }
 
-/* A node makes the file of a disk when it first uses it. NO_SPACE if there is no room for that. */
+/* Creates the disk's file if it is still blank, as a node does on first use. Returns RT_NO_SPACE
+ * if there is no room for it. */
 static enum rt_error create_if_blank(struct rt *rt, struct folder *root,
                                      const struct scenario_vm_disk *disk)
 {
@@ -305,8 +312,9 @@ static bool open_disk(struct stored_vm *stored, struct view *view,
     return good;
 }
 
-/* A disk that can grow is as large as its file, unless its snapshots turn out to be smaller. What is
- * copied out of a backup must fit the VM, whose file an interrupted growth may have left larger. */
+/* Sets the size of a resizable disk to that of its file; its snapshots may later turn out to be
+ * smaller. In a backup the size is limited to `known_bytes`, because the copy must fit the VM,
+ * and an interrupted resize may have left the file larger. */
 static void find_size(const struct stored_vm *stored, const struct view *view,
                       const struct scenario_vm_disk *disk, uint64_t known_bytes,
                       struct tree_disk *out)
@@ -334,6 +342,8 @@ static bool open_folder(struct stored_vm *stored, struct view *view,
     return stored->directory.root != NULL;
 }
 
+/* Gets the VM's layout from its owner. Returns false if the layout is uncertain, because the
+ * owner does not answer, lacks quorum or is migrating the VM. */
 static bool find_layout(const struct world *world, uint32_t vm, struct layout_view *view)
 {
     uint32_t node = world_owner_at_site(world, vm);
@@ -341,7 +351,7 @@ static bool find_layout(const struct world *world, uint32_t vm, struct layout_vi
            (!world_is_group(world, node, vm) || world_has_quorum(world, node));
 }
 
-/* A disk, or after them the folder. */
+/* Returns the location of a part: a disk, or the folder if `part` equals the number of disks. */
 static const struct scenario_vm_disk *locate(const struct scenario_vm *vm,
                                              const struct layout_view *layout, uint32_t part)
 {
@@ -351,7 +361,8 @@ static const struct scenario_vm_disk *locate(const struct scenario_vm *vm,
     return part < vm->disk_count ? &vm->disks[part] : &vm->folder;
 }
 
-/* In memory from world_take. NULL if no node knows them for certain. */
+/* Returns the locations of the VM's disks and folder, in an array from world_take that the
+ * caller frees. Returns NULL if no node knows them for certain. */
 static const struct scenario_vm_disk **find_parts(const struct world *world, uint32_t vm,
                                                   bool may_have_moved)
 {
@@ -483,12 +494,14 @@ void stored_vm_close(struct tree *tree)
 
 /* ---- single disks ---- */
 
-/* With no disk open, but with the volume mounted if an earlier one lay on it. */
+/* Returns the entry for a place, with no disk open. Its volume is still mounted if an earlier
+ * disk was on it. */
 static struct stored_vm *turn_to(struct stored_disks *disks, struct scenario_part place)
 {
     for (struct stored_vm **link = &disks->places; *link != NULL;) {
         struct stored_vm *each = *link;
-        if (each->views->chain == NULL) { /* no volume, or one that may have failed */
+        /* Nothing to reuse: there is no volume, or it may have failed to open. */
+        if (each->views->chain == NULL) {
             *link = each->next;
             stored_vm_close(&each->tree);
         } else if (scenario_same_part(each->place, place)) {
@@ -527,7 +540,8 @@ struct rt *stored_disks_open(struct stored_disks *disks, uint32_t vm, uint32_t n
     } else if (disk->grown_bytes > 0) {
         find_size(stored, stored->views, disk, 0, &found);
     }
-    if (stored->lacks_room) { /* which the files made for earlier disks may have taken */
+    /* Files created for earlier disks may have used the space, so retry. */
+    if (stored->lacks_room) {
         stored_disks_close(disks);
         return was_mounted ? stored_disks_open(disks, vm, number, out) : NULL;
     }

@@ -1,10 +1,12 @@
-/* testbed/world/world_alarm.c - says when the guests of a scaled run have to probe their disks. */
+/* testbed/world/world_alarm.c - signals when the guests of a scaled run have to send test
+ * requests to their disks. */
 #include "testbed/language/scenario_places.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/world/world_private.h"
 #include "vm/guest/disk_probe.h"
 
-/* An outage of storage begins with a fault, an action or one of these, or within seconds of it. */
+/* The records that may precede a storage outage. An outage begins within seconds of a fault, an
+ * action or one of these records. */
 static const char *const omens[] = {
     "fault.stops",    "machine.state",  "net.link_state",   "connection.struck", "cluster.member",
     "cluster.quorum", "volume.mounted", "volume.unmounted", "volume.access",     "mirror.drive",
@@ -24,7 +26,8 @@ static bool slows_for_a_while(const struct scenario_fault *fault)
            (fault->value[FAULT_DISK_LATENCY] > 0 || fault->value[FAULT_DISK_THROTTLE] > 0);
 }
 
-/* A VM that migrates live probes when it arrives, and concerns no other. */
+/* Raises the alarm when an action starts. Live migrations and drains are exempt: a migrated VM
+ * sends a test request when it arrives, and no other VM is affected. */
 static void on_action(void *context, const struct record *record)
 {
     const struct world *world = context;

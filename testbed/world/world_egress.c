@@ -27,7 +27,8 @@ static int compare_vms(const void *first, const void *second)
     return (a > b) - (a < b);
 }
 
-/* The replicas and test copies of a VM have its settings. */
+/* Adds the QoS rules of the VMs on a network to the policy. Replicas and test copies use the
+ * settings of their VM. */
 static void list_vms(struct world *world, uint32_t network, struct qos_policy *policy)
 {
     uint32_t count = world_spec_count(world->scenario);
@@ -48,7 +49,7 @@ static void list_vms(struct world *world, uint32_t network, struct qos_policy *p
     policy->vms = vms;
 }
 
-/* NULL where the scenario sets nothing. */
+/* Returns the QoS policy of a network, or NULL if the scenario sets none. */
 static const struct qos_policy *policy_of(struct world *world, uint32_t network)
 {
     const struct scenario *scenario = world->scenario;
@@ -119,7 +120,8 @@ struct teamed_nic {
     const char *network;
 };
 
-/* Node software sees one NIC, which has a carrier as long as a member has. */
+/* Reports a team's carrier to node software, which sees a single NIC that has a carrier as long
+ * as any member has. */
 static void show_carrier(void *context, struct link *link)
 {
     const struct teamed_nic *teamed = context;

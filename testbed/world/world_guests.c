@@ -1,6 +1,6 @@
-/* testbed/world/world_guests.c - the two things that befall a VM without any node software: it is
- * running when a run begins, and it crashes. scripts/check-walls.sh lets no other file of the
- * testbed create, start, pause or destroy an instance. */
+/* testbed/world/world_guests.c - the two changes to a VM that bypass node software: running from
+ * the start of a run, and crashing. scripts/check-walls.sh lets no other file of the testbed
+ * create, start, pause or destroy an instance. */
 #include "testbed/world/service_vms.h"
 
 #include "cluster/storage/layout.h"
@@ -22,10 +22,11 @@ static void begin_running(struct world *world, uint32_t vm, struct world_machine
     enum vm_error error = vm_instance_boot(instance);
     SIM_ASSERT(error == VM_OK);
     vm_supervisor_note(instance, RT_VM_ON);
-    (void)sim_because(world->sim, before); /* others that boot have nothing to do with it */
+    (void)sim_because(world->sim, before); /* This boot is not the cause of the following ones. */
 }
 
-/* The hypervisor records a start that finds no memory. */
+/* Ignores the result of the start, because the hypervisor itself records a start that fails for
+ * lack of memory. */
 static void on_started(struct vms_order *order, enum rt_error err, const char *why)
 {
     (void)order, (void)err, (void)why;

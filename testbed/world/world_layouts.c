@@ -44,7 +44,8 @@ static struct layout_location location_on(struct world *world, uint32_t node,
         return (struct layout_location){.part = location->part, .place = "nowhere"};
     }
     struct storage_volume *volume = arena_alloc(&world->arena, sizeof *volume);
-    struct scenario_vm_disk area = *location->disk; /* on a node's disks each needs its own name */
+    /* On a node's own disks, each location needs a unique name. */
+    struct scenario_vm_disk area = *location->disk;
     area.name = arena_print(&world->arena, "%s@%u", area.name, index);
     bool reached = world_fill_volume(world, node, vm, &area, volume);
     volume->name = location->disk->name;

@@ -16,7 +16,8 @@ uint32_t world_machine_number(const struct world *world, struct scenario_part ma
            (machine.kind == SCENARIO_CONTROLLER ? scenario->client_count : 0);
 }
 
-/* The address of a VM is that of the node on which it is now. */
+/* Returns the number of the machine with this address, or SIM_NONE. A VM's address maps to the
+ * node that it is on now. */
 static uint32_t machine_of(void *context, struct ip4 address)
 {
     struct world *world = context;

@@ -35,7 +35,7 @@ static bool is_on(const struct scenario_vm_disk *part, uint32_t lun)
            scenario_same_part(part->on, (struct scenario_part){SCENARIO_LUN, lun});
 }
 
-/* A disk that is not attached ties a VM to no LUN. */
+/* Returns whether the VM uses the LUN at the start. A detached disk does not count. */
 static bool lives_on_at_first(const struct scenario_vm *vm, uint32_t lun)
 {
     bool lives = is_on(&vm->saved, lun) || is_on(&vm->folder, lun) || is_on(&vm->journal, lun);
@@ -46,6 +46,7 @@ static bool lives_on_at_first(const struct scenario_vm *vm, uint32_t lun)
     return lives;
 }
 
+/* Returns whether any possible location of the VM's disks is on the LUN. */
 static bool may_come_to(const struct scenario_vm *vm, uint32_t lun)
 {
     bool comes = false;
@@ -55,7 +56,8 @@ static bool may_come_to(const struct scenario_vm *vm, uint32_t lun)
     return comes;
 }
 
-/* Adds the VMs that pass the test at one of their sites. Returns the node of the first. */
+/* Adds to `list` the VMs for which `passes` is true at any of their sites. Returns the node of
+ * the first such VM, or SIM_NONE. */
 static uint32_t add_vms(const struct world *world, const uint32_t *numbers, uint32_t lun,
                         bool (*passes)(const struct scenario_vm *vm, uint32_t lun), uint32_t *list,
                         uint32_t *count)
@@ -78,7 +80,8 @@ static uint32_t add_vms(const struct world *world, const uint32_t *numbers, uint
     return node;
 }
 
-/* `filled` counts, by node, the LUNs that it sees and that are done. */
+/* Fills in the first owner and the VMs of a LUN on each node that sees it. `filled` counts, per
+ * node, the LUNs that are done. */
 static void fill_lun(struct world *world, const uint32_t *numbers, uint32_t lun, uint32_t *filled)
 {
     const struct scenario *scenario = world->scenario;

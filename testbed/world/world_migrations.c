@@ -10,7 +10,7 @@
 
 #include <stdio.h>
 
-/* Where the disks go. */
+/* Fills in where the migration moves the VM's disks. Returns NULL, or the reason for a refusal. */
 static const char *plan_storage(struct world *world, const struct scenario_migrate *migrate,
                                 uint32_t source, uint32_t target, struct migration_order *order)
 {

@@ -113,7 +113,8 @@ static bool is_good(const struct world_mirror *mirror, uint32_t drive)
     return drive_set_has(&mirror->current, drive) && !drive_set_has(&mirror->replaced, drive);
 }
 
-/* The last, if none is. */
+/* Returns the index of the first copy on a current drive that was not replaced, or of the last
+ * copy if there is none. */
 static uint32_t first_good(const struct world_mirror *mirror, const struct pool_copy *copies)
 {
     uint32_t first = 0;
@@ -183,7 +184,8 @@ void world_fill_mirror(const struct world_mirror *mirror, const struct memory_di
 void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *out)
 {
     const struct pool_layout *layout = mirror->layout;
-    uint64_t next_used[POOL_DRIVES_MAX] = {0}; /* until copies move, later slabs lie further on */
+    /* A cache per drive, valid until copies move: later slabs are at higher offsets. */
+    uint64_t next_used[POOL_DRIVES_MAX] = {0};
     memory_disk_init(out, mirror->world->pages, mirror->shape->sectors * POOL_SECTOR_BYTES);
     for (uint64_t sector = 0; sector < mirror->shape->sectors; sector += layout->slab_sectors) {
         const struct pool_copy *copies = pool_copies_at(layout, mirror->shape, sector);
@@ -206,7 +208,8 @@ void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *ou
 
 /* ---- replacing a drive ---- */
 
-/* SIM_NONE if the volume is no mirror in the pool of that disk. */
+/* Returns the disk's drive number in the mirror's pool, or SIM_NONE if the volume is not a
+ * mirror in that disk's pool. */
 static uint32_t drive_of(const struct world_mirror *mirror, const struct disk *disk)
 {
     for (uint32_t drive = 0; mirror->layout != NULL && drive < mirror->layout->drive_count;
@@ -234,7 +237,8 @@ static void ask_pool(struct world_machine *node, void *data)
     }
 }
 
-/* Whoever stands at the rack sees which drives have failed or are new, also before the pool does. */
+/* Asks a mirror's coordinator whether it can do without the drive. The question lists the failed
+ * and the new drives, because an administrator at the rack sees them even before the pool does. */
 static enum pool_answer ask_coordinator(const struct world *world, uint32_t volume, uint32_t drive)
 {
     const struct world_mirror *mirror = &world->mirrors[volume];

@@ -1,4 +1,5 @@
-/* testbed/world/world_opening.c - has the disks of the first VMs opened, and tells when that is done. */
+/* testbed/world/world_opening.c - opens the disks of the initially running VMs, and detects when
+ * that is done. */
 #include "testbed/world/world_opening.h"
 
 #include "testbed/language/action.h"
@@ -6,15 +7,17 @@
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/language/scenario_vms.h"
 
-/* If no VM gets its disks for so long, the rest wait for something else, such as a quorum. */
+/* The opening ends if no VM gets its disks for this long. The remaining VMs are then waiting for
+ * something else, such as quorum. */
 #define PATIENCE_NS (3 * SIM_S)
 
 struct world_opening {
-    uint32_t waiting; /* VMs */
-    uint32_t event;   /* ends it */
+    uint32_t waiting; /* The number of VMs whose disks are not open yet. */
+    uint32_t event;   /* The event that ends the opening. */
 };
 
-/* A part of a node's own disk is there at once. */
+/* Returns whether an initially running VM has a disk that takes time to open. A raw part of a
+ * node's own disk is available at once. */
 static bool has_disks_to_open(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
@@ -87,7 +90,8 @@ void world_opening_end(struct world *world)
     for (uint32_t node = 0; node < world->scenario->node_count; node++) {
         for (struct vm_instance *instance = world->nodes[node].vm_host.instances; instance != NULL;
              instance = vm_instance_neighbour(instance)) {
-            /* The state of a paused guest may be on its way to another node. */
+            /* A paused guest is left unchanged, because its state may be in transit to another
+             * node. */
             if (virtual_disks_admit(vm_instance_disks(instance)) &&
                 vm_instance_state(instance) == VM_RUNNING && vm_instance_guest(instance) != NULL) {
                 guest_begin_disks_now(vm_instance_guest(instance));

@@ -1,4 +1,5 @@
-/* testbed/world/world_replicas.c - standbys, test copies and carried disks; which site is which. */
+/* testbed/world/world_replicas.c - builds standbys, test copies and carried disks, and tracks
+ * the roles of the sites. */
 #include "testbed/world/world_replicas.h"
 
 #include "testbed/language/rules/replica_rules.h"
@@ -54,7 +55,8 @@ const struct vm_nic_spec *world_find_nic(const struct world *world, uint32_t vm,
     return nic;
 }
 
-/* A VM has one address on each network, wherever it is. */
+/* Gives the spec a NIC on each of the networks. A VM has the same address on a network at all
+ * its sites, so an existing NIC is reused. */
 static void connect_to(struct world *world, uint32_t vm, struct vm_spec *spec,
                        const uint32_t *networks, uint32_t count)
 {
@@ -218,7 +220,8 @@ void world_say_truth(const struct world_replica *replica, enum replica_truth kin
     say(replica, replica_truth_kinds, kind, values, text);
 }
 
-/* No node makes this cut: it is what the disks hold before anything runs. */
+/* Records the first cut of a replica that begins already seeded. No node makes this cut: it is
+ * the content of the disks before anything runs. */
 static void say_first_cut(const struct world_replica *replica)
 {
     const int64_t values[] = {replica->vm, 0, REPLICA_FIRST_CUT, false, 0};
@@ -263,7 +266,8 @@ const struct scenario_vm *world_vm_at_primary(const struct world *world, uint32_
                                                  : vm);
 }
 
-/* From now on an administrator switches the VM on at the primary. */
+/* Updates the primary after a failover to `site` or its cancellation. The primary's node becomes
+ * the VM's home, where an administrator switches it on. */
 static void take_life(struct world_replica *replica, uint32_t site, bool is_cancelled)
 {
     struct world *world = replica->world;
@@ -278,7 +282,9 @@ static void take_life(struct world_replica *replica, uint32_t site, bool is_canc
     world_note_home(world, replica->vm, replica->sites[replica->primary].node);
 }
 
-/* A primary may also hear late of a failover that has been cancelled. It then soon starts again. */
+/* Makes `winner` the primary when the current primary yields to it. The roles stay as they are
+ * if the winner's failover has been cancelled: a primary that learns of it late soon starts
+ * again. */
 static void take_yield(struct world_replica *replica, uint32_t site, uint32_t winner)
 {
     if (site == replica->primary && replica->sites[winner].has_failover) {
@@ -326,7 +332,8 @@ static void take_sighting(struct world *world, const void *data)
     }
 }
 
-/* The node stands still, for the witness reads its disks, and gives a VM its receipts. */
+/* The node waits for the call, because the witness reads the node's disks and sets the VM's
+ * receipts. */
 void world_observe_replica(void *context, enum replica_record kind, const int64_t *values,
                            const char *text)
 {

@@ -14,16 +14,19 @@
 struct world_replica {
     struct world *world;
     uint32_t vm;
-    uint32_t first_test; /* into vm_specs: one for each site */
-    /* As an administrator sees it. */
+    /* The index in vm_specs of the first test copy; there is one for each site. */
+    uint32_t first_test;
+    /* The roles and states of the sites, as an administrator sees them. */
     uint32_t primary, former;
     struct world_site {
-        uint32_t node;     /* that acted for it last */
-        uint32_t to;       /* the site that it sends to, or REPLICA_NO_SITE */
-        uint32_t life;     /* the highest in which the VM has started there */
-        bool pending;      /* a failover to it has yet to be completed */
-        bool has_yielded;  /* to another site, since it last was the primary */
-        bool has_failover; /* there was one, and the last is not cancelled */
+        uint32_t node; /* The node that last acted for the site. */
+        uint32_t to;   /* The site to which this site replicates, or REPLICA_NO_SITE. */
+        /* The highest failover generation (REPLICA_LIFE) in which the VM has started here. */
+        uint32_t life;
+        bool pending;     /* A failover to this site has yet to be completed. */
+        bool has_yielded; /* The site has yielded to another site since it was last the primary. */
+        /* There has been a failover to this site, and the last one was not cancelled. */
+        bool has_failover;
     } sites[REPLICA_SITES_MAX];
     struct machine *media_power;
     struct disk *media;
@@ -32,40 +35,48 @@ struct world_replica {
     struct replica_losses *losses;
 };
 
-/* VMs, standbys and test copies. */
+/* Returns the number of VM specs: all VMs, standbys and test copies. */
 uint32_t world_spec_count(const struct scenario *scenario);
-/* The specs of standbys and test copies, once those of the VMs are filled. */
+/* Fills in the specs of standbys and test copies. Call it after those of the VMs. */
 void world_fill_standbys(struct world *world);
-/* The VM's NIC on a network, at whichever site or test copy; or NULL. */
+/* Returns the VM's NIC on a network, at any of its sites or test copies, or NULL. */
 const struct vm_nic_spec *world_find_nic(const struct world *world, uint32_t vm, uint32_t network);
 /* Fills in the volumes of a VM's test copy and carried disk; returns how many. */
 uint32_t world_replica_volumes(struct world *world, uint32_t vm, struct storage_volume *out);
-/* After the disks. */
+/* Creates the witnesses, the loss accounting and the carried disks of replicated VMs. Call it
+ * after the disks have been built. */
 void world_add_replicas(struct world *world);
-/* Records the sites. */
+/* Records the sites of all replicated VMs, and the first cut of replicas that begin already
+ * seeded. */
 void world_say_replicas(struct world *world);
-/* At the end of a run: what former primaries that still run have written since. */
+/* Updates the recorded losses at the end of a run, to include what former primaries that still
+ * run have written since the failover. */
 void world_record_losses(struct world *world);
-/* Before the nodes. */
+/* Frees the witnesses and the carried disks. Call it before the nodes are freed. */
 void world_free_replicas(struct world *world);
-/* Any VM, as it is at the site where it should run now. */
+/* Returns the VM's description at its current primary site, or the VM itself if it has no
+ * replica. */
 const struct scenario_vm *world_vm_at_primary(const struct world *world, uint32_t vm);
-/* The observer of the replica service; the context is the node's world_machine. */
+/* Receives an event from the replica service, as its observer. The context is the node's
+ * world_machine. */
 void world_observe_replica(void *context, enum replica_record kind, const int64_t *values,
                            const char *text);
+/* Writes a ground-truth record about a replicated VM. */
 void world_say_truth(const struct world_replica *replica, enum replica_truth kind,
                      const int64_t *values, const char *text);
 
 struct replica_witness *replica_witness_new(const struct world_replica *replica);
 void replica_witness_free(struct replica_witness *witness);
-/* Before the block witnesses of a site are replaced. The cuts so far stay known. */
+/* Detaches the site's write history from its block witnesses; call it before they are replaced.
+ * Earlier cuts remain known. */
 void replica_witness_end_era(struct replica_witness *witness, uint32_t site);
-/* Before `primary` and `former` change with the record. */
+/* Passes a record of the replica service to the witness. Call it before the record changes
+ * `primary` and `former`. */
 void replica_witness_hear(struct replica_witness *witness, enum replica_record kind,
                           const int64_t *values, const char *text);
 
-/* A lone host at a former primary that has not heard of the failover, and so would start the VM when it
- * boots; or SIM_NONE. */
+/* Returns a standalone host at a former primary that has not learned of the failover, and so
+ * would start the VM when it boots. Returns SIM_NONE if there is none. */
 uint32_t world_unaware_host(const struct world *world, uint32_t vm);
 
 #endif

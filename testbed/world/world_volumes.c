@@ -17,8 +17,9 @@ struct plain_file {
     struct plain_file *next;
     uint32_t volume;
     const char *path;
-    bool has_data;   /* a VM's file was given this name */
-    uint32_t orders; /* that name it, without those that were refused */
+    /* The file may hold data, for example because a VM's file was given this name. */
+    bool has_data;
+    uint32_t orders; /* The number of orders that name the file, not counting refused ones. */
 };
 
 void world_fill_volumes(struct world *world, const struct volume_files *volumes)
