@@ -14,12 +14,14 @@ struct node {
     const struct rt_service *service;
     struct rt_service_settings settings;
     uint32_t peers[PEERS_MAX];
-    uint64_t self; /* from 1 */
+    uint64_t self; /* This host's position in `peers`, counted from 1. */
     const char *state;
 };
 
 enum { OPTION_SELF = 256, OPTION_STATE, OPTION_ARGUMENTS };
 
+/* Parses a positional argument. The first is the service's name, and the others are the peers'
+ * addresses. */
 static void take_argument(struct argp_state *state, struct node *node, const char *text)
 {
     struct in_addr address;
@@ -83,7 +85,8 @@ static void print_line(void *context, const char *line)
     fflush(stdout);
 }
 
-/* A signal ends the process as a crash ends a simulated machine, which node software has to bear. */
+/* Runs the service until its event loop ends, and returns the exit status. A signal ends the
+ * process as a crash ends a simulated machine, which node software must tolerate. */
 static int run_node(struct node *node)
 {
     char name[32];

@@ -6,13 +6,13 @@
 
 #include <argp.h>
 
-/* Start with {0}. */
+/* The parsed options. Initialize the struct with {0}. */
 struct real_arguments {
     struct real_options options;
-    const struct run_driver *driver; /* for run_options; NULL without --real */
+    const struct run_driver *driver; /* The driver for run_options, or NULL without --real. */
 };
 
-/* A child whose input is a struct real_arguments. Its options are in group 5. */
+/* An argp child parser whose input is a struct real_arguments. Its options are in group 5. */
 extern const struct argp real_arguments_parser;
 
 #endif

@@ -36,7 +36,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     case OPTION_SCALE:
         a->scale = command_line_scale(state, arg);
         return 0;
-    case ARGP_KEY_END: /* last, so that they win over --set */
+    case ARGP_KEY_END: /* The scale and the seed come last, so that they override --set. */
         if (a->scale.value > 0) {
             scenario_arguments_add(a, a->scale.assignment);
         }

@@ -4,18 +4,19 @@
 
 #include "cli/base/command_line.h"
 
-/* Start with {0}. Once parsing has ended, `set` has the seed and the scale too. */
+/* The parsed options. Initialize the struct with {0}. After parsing, `set` also contains the
+ * assignments for the seed and the scale. */
 struct scenario_arguments {
-    const char **set; /* "PATH=VALUE", in order */
+    const char **set; /* The assignments, each "PATH=VALUE", in order. */
     uint32_t set_count;
-    char seed[32]; /* "seed=N", or "" */
+    char seed[32]; /* "seed=N", or "" without --seed. */
     struct command_line_scale scale;
 };
 
-/* A child whose input is a struct scenario_arguments. Its options are in group 1. */
+/* An argp child parser whose input is a struct scenario_arguments. Its options are in group 1. */
 extern const struct argp scenario_arguments_parser;
 
-/* The assignment is borrowed. */
+/* Appends a "PATH=VALUE" assignment to `set`. The string is borrowed. */
 void scenario_arguments_add(struct scenario_arguments *arguments, const char *assignment);
 void scenario_arguments_close(struct scenario_arguments *arguments);
 

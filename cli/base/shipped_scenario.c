@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+/* Returns the installed path for an argument that matches `pattern`. Returns the argument itself
+ * if it does not match, if nothing is installed under that name, or if ./scenarios exists. */
 static char *installed(const char *pattern, char *argument)
 {
     static struct arena paths;

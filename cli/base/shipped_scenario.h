@@ -1,4 +1,5 @@
-/* cli/base/shipped_scenario.h - the manual calls shipped scenarios by their paths in the source tree. */
+/* cli/base/shipped_scenario.h - maps the source-tree paths that the manual uses for shipped
+ * scenarios to the installed files. */
 #ifndef ORRERY_CLI_SHIPPED_SCENARIO_H
 #define ORRERY_CLI_SHIPPED_SCENARIO_H
 
@@ -9,7 +10,8 @@ char *shipped_scenario(char *argument);
 /* The same, and also for a folder below scenarios/. That folder itself is not looked up:
  * `orrery test scenarios/` in the wrong place must not pass. */
 char *shipped_scenario_or_folder(char *argument);
-/* The same for any file or folder in a folder of scenarios/, such as one to import. */
+/* Works like shipped_scenario, but for any file or folder in a subfolder of scenarios/, such as
+ * an example to import. */
 char *shipped_example(char *argument);
 
 #endif

@@ -1,4 +1,4 @@
-/* cli/boot/boot_folder.c - picks what a lone board needs out of vm.yaml. */
+/* cli/boot/boot_folder.c - extracts from vm.yaml the settings that a standalone board needs. */
 #include "cli/boot/boot_folder.h"
 
 #include "testbed/language/files/vm_folder.h"
@@ -14,7 +14,8 @@ struct reading_folder {
     void *context;
 };
 
-/* Without the doubling of `$`. NULL unless it is a scalar. */
+/* Returns the text of a scalar with each `$$` unescaped to `$`, or NULL if the node is not a
+ * scalar. */
 static const char *text_of(struct arena *arena, const struct yaml_node *node)
 {
     if (node == NULL || node->kind != YAML_NODE_SCALAR) {
@@ -27,6 +28,8 @@ static const char *text_of(struct arena *arena, const struct yaml_node *node)
     return text;
 }
 
+/* Passes a scalar node to the callback as the value of `option`. A file name is resolved against
+ * the VM's folder. */
 static void offer(const struct reading_folder *folder, const char *option,
                   const struct yaml_node *node, bool is_file)
 {
@@ -37,6 +40,7 @@ static void offer(const struct reading_folder *folder, const char *option,
     }
 }
 
+/* Passes every boot option that vm.yaml contains to the callback. */
 static void offer_all(const struct reading_folder *folder, const struct yaml_node *root)
 {
     static const char *const files[] = {"kernel", "multiboot", "rom", "initrd", "symbols"};

@@ -4,8 +4,9 @@
 
 #include "words/arena.h"
 
-/* Calls `take` with the long name and the value of each option; "disk" once for each disk. The
- * values live in the arena. False, and a message, if the folder is not that of a PC. */
+/* Reads the VM folder at `path`, and calls `take` with the long name and the value of each
+ * option. The option "disk" comes once for each disk. The values live in the arena. Prints a
+ * message and returns false if the folder does not describe a PC. */
 bool boot_folder_read(struct arena *arena, const char *path,
                       void (*take)(void *context, const char *option, const char *value),
                       void *context);

@@ -12,7 +12,8 @@
 #define JOBS_MAX  1024U
 #define SEEDS_MAX 100000
 
-/* A whole number at the start of `text`; moves it on. */
+/* Parses the whole number at the start of `*text`, and advances `*text` past it. Returns false
+ * if there is no valid number. */
 static bool take_number(const char **text, int64_t *out)
 {
     char *end = NULL;

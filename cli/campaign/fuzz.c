@@ -27,7 +27,7 @@ struct fuzz_arguments {
     struct command_line_scale scale;
     struct fuzz_results results;
     struct script_fuzz script;
-    uint64_t plan; /* to print; 0: none */
+    uint64_t plan; /* The number of the plan to print, or 0 to search. */
     bool bad_path;
 };
 
@@ -119,6 +119,7 @@ static uint64_t parse_count(struct argp_state *state, const char *option, const 
     return count;
 }
 
+/* Returns the mask of fault families that one word of --faults stands for. */
 static uint32_t parse_family(struct argp_state *state, const char *word)
 {
     char hint[DIAGNOSTICS_QUOTE_BYTES];
@@ -140,6 +141,7 @@ static uint32_t parse_family(struct argp_state *state, const char *word)
     return FAMILIES_ALL;
 }
 
+/* Parses the options that govern how plans are generated. */
 static error_t parse_rule(int key, char *arg, struct argp_state *state, struct plan_rules *rules)
 {
     switch (key) {
@@ -269,6 +271,7 @@ static const struct argp parser = {
            "findings so far on disk.",
 };
 
+/* Prints the plan that --plan selects as a scenario, and returns the exit status. */
 static int print_plan(struct fuzz_arguments *a)
 {
     const struct fuzz_results *r = &a->results;
@@ -284,6 +287,7 @@ static int print_plan(struct fuzz_arguments *a)
     return fuzz_status(&a->fuzz);
 }
 
+/* Runs the search, writes its results, and returns the exit status. */
 static int search(struct fuzz_arguments *a)
 {
     struct fuzz *fuzz = &a->fuzz;

@@ -40,6 +40,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
 static const struct argp parser = {.options = options, .parser = parse_option};
 const struct argp_child fuzz_results_parsers[] = {{.argp = &parser}, {0}};
 
+/* Returns true unless `output` is the same file as `input`, in which case an error is printed. */
 static bool spares(const char *output, const char *input)
 {
     if (output != NULL && output_check_same(output, input)) {
@@ -126,6 +127,7 @@ bool fuzz_results_quiet(const struct fuzz_results *results)
            is_standard_output(results->html) || is_standard_output(results->write_baseline_path);
 }
 
+/* Adds all findings to the baseline and saves it. Returns false if saving fails. */
 static bool write_baseline(struct test_baseline *baseline, const struct fuzz *fuzz)
 {
     for (const struct fuzz_subject *subject = fuzz->subjects; subject != NULL;

@@ -1,4 +1,5 @@
-/* cli/campaign/merge.c - `orrery merge FILE...`: one result from the shards and nights of a campaign. */
+/* cli/campaign/merge.c - `orrery merge FILE...`: combines the results of a campaign's shards and
+ * nightly runs. */
 #include "cli/base/command.h"
 #include "cli/base/output_check.h"
 #include "cli/campaign/fuzz_results.h"
@@ -53,6 +54,7 @@ static const struct argp parser = {
         "two files have the same plan; 4 if a shard is missing or damaged and nothing was found.",
 };
 
+/* Returns whether the result file can be read without errors. */
 static bool is_whole(const char *path)
 {
     struct fuzz alone = {0};
@@ -61,8 +63,9 @@ static bool is_whole(const char *path)
     return whole;
 }
 
-/* A damaged file counts as a missing shard, unless the result would take its place: it may hold
- * many nights, and can perhaps be mended. */
+/* Merges one result file into `fuzz`, and returns false on an error. A damaged file counts as a
+ * missing shard, unless it is the only input or the merged result would overwrite it: the file
+ * may hold many nights of results, and can perhaps be repaired. */
 static bool merge_file(const struct merge_arguments *a, struct fuzz *fuzz, const char *path)
 {
     if (a->count == 1 || access(path, F_OK) != 0 || output_check_same(path, a->results.json) ||
@@ -74,6 +77,7 @@ static bool merge_file(const struct merge_arguments *a, struct fuzz *fuzz, const
     return true;
 }
 
+/* Merges all files, writes the results, and returns the exit status. */
 static int merge(const struct merge_arguments *a, struct fuzz *fuzz)
 {
     for (int i = 0; i < a->count; i++) {

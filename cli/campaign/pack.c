@@ -1,4 +1,5 @@
-/* cli/campaign/pack.c - `orrery pack` and `orrery unpack`: a finding as one file that repeats elsewhere. */
+/* cli/campaign/pack.c - `orrery pack` and `orrery unpack`: a finding as one file that can be
+ * reproduced on another machine. */
 #include "testbed/pack/pack.h"
 #include "cli/base/command.h"
 #include "cli/base/scenario_arguments.h"
@@ -15,7 +16,7 @@ enum { OPTION_OUTPUT = 'o', OPTION_FORCE = 'f', OPTION_CELL = 256 };
 
 struct arguments {
     struct pack_request request;
-    struct scenario_arguments *scenario; /* NULL: it unpacks */
+    struct scenario_arguments *scenario; /* NULL for `orrery unpack`. */
 };
 
 static error_t parse_option(int key, char *arg, struct argp_state *state)
@@ -80,7 +81,8 @@ static const char *own_version(struct arena *arena)
     return arena_print(arena, "%s (commit %s)", ORRERY_VERSION, orrery_commit);
 }
 
-/* "a/lost.zip" gives "lost". */
+/* Returns the file name without its folder and extension: "a/lost.zip" gives "lost". An empty or
+ * hidden name gives "finding". */
 static const char *stem_of(struct arena *arena, const char *path)
 {
     const char *name = basename(host_folder_join(arena, "/", path)), *dot = strrchr(name, '.');
@@ -89,6 +91,7 @@ static const char *stem_of(struct arena *arena, const char *path)
                                              : name;
 }
 
+/* Prints the command that the user is likely to run next. */
 static void print_next(const char *command, const char *file)
 {
     char *line = repeat_command_new(

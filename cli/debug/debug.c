@@ -1,4 +1,5 @@
-/* cli/debug/debug.c - `orrery debug FILE`: runs up to an instant, and lets one look into a guest or into node software. */
+/* cli/debug/debug.c - `orrery debug FILE`: runs up to an instant, and lets the user inspect a
+ * guest or node software. */
 #include <argp.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -40,8 +41,8 @@ struct debug {
     uint64_t memory_bytes;
     bool gdb, keeps_timeline;
     struct instant instant;
-    /* What follows from them. */
-    uint32_t vm; /* SIM_NONE: node software */
+    /* The state that is derived from the options above. */
+    uint32_t vm; /* The VM to inspect, or SIM_NONE for node software. */
     struct run *run;
     struct report_text why;
 };
@@ -95,6 +96,7 @@ static const struct argp_option options[] = {
 
 /* ---- options ---- */
 
+/* Ends the program with a usage error if the options are incomplete or conflict. */
 static void check_together(struct argp_state *state, const struct debug *d)
 {
     bool is_command = d->command != NULL || d->copy != NULL || d->keeps_timeline;
@@ -193,6 +195,8 @@ static const struct argp parser = {
         "or the VM is off.",
 };
 
+/* Resolves --vm into `d->vm`. Returns false, with the reason in `d->why`, if there is no such VM
+ * or its guest cannot be inspected as requested. */
 static bool find_vm(struct debug *d, const struct scenario *scenario)
 {
     struct nearest_word nearest;
@@ -217,6 +221,8 @@ static bool find_vm(struct debug *d, const struct scenario *scenario)
     return d->why.length == 0;
 }
 
+/* Parses and checks the condition of `--at when:`. Returns false, with the reason in `d->why`,
+ * if the condition is invalid. */
 static bool take_condition(struct debug *d, struct scenario *scenario)
 {
     struct diagnostics *diagnostics = diagnostics_new();
@@ -250,6 +256,8 @@ struct fetch {
     int *status;
 };
 
+/* Writes the guest's file to `out`, as a callback of whole_file_write. Sets errno to ECANCELED
+ * if the failure was on the guest's side. */
 static bool fetch_file(const void *context, FILE *out)
 {
     const struct fetch *fetch = context;
@@ -261,6 +269,7 @@ static bool fetch_file(const void *context, FILE *out)
     return *fetch->status == 0;
 }
 
+/* Carries out --copy. Returns the exit status, or -1 with the reason in `d->why`. */
 static int copy_file(struct debug *d)
 {
     int status = 0;
@@ -275,14 +284,17 @@ static int copy_file(struct debug *d)
     return error == ECANCELED && status < 0 ? -1 : error != 0 ? COMMAND_WRONG_INPUT : COMMAND_HELD;
 }
 
-/* The shell is on the guest's first serial port, and its job writes a byte once it has opened that. */
+/* An interactive shell on the guest's first serial port. The shell's job writes one byte, which
+ * `said` counts, once it has opened the port. */
 struct shell {
     const struct debug *debug;
     size_t said;
-    double due_s; /* of the wall clock: when the next slice may begin */
+    double due_s; /* The wall-clock time at which the next slice may begin. */
 };
 
-/* Simulated time passes no faster than real time, so that a guest costs little while the user thinks. */
+/* Shows the guest's output and forwards the user's keys between two slices of the run. Returns
+ * false once the user has left. Simulated time passes no faster than real time, so that a guest
+ * costs little while the user thinks. */
 static bool serve_terminal(void *context)
 {
     struct shell *shell = context;
@@ -300,6 +312,8 @@ static bool serve_terminal(void *context)
     return !guest_terminal_left() && isatty(STDIN_FILENO) != 0;
 }
 
+/* Runs an interactive shell in the guest. Returns the exit status, or -1 with the reason in
+ * `d->why`. */
 static int open_shell(struct debug *d)
 {
     struct shell shell = {.debug = d};
@@ -328,7 +342,8 @@ static int open_shell(struct debug *d)
     return guest_terminal_left() ? COMMAND_HELD : status;
 }
 
-/* Without a terminal, standard input is the script. */
+/* Runs standard input as a script in the guest. This replaces the shell when there is no
+ * terminal. */
 static int run_script(struct debug *d)
 {
     static char text[GUEST_COMMAND_BYTES_MAX + 1];
@@ -341,8 +356,9 @@ static int run_script(struct debug *d)
     return guest_command_run(d->run, &command, &d->why);
 }
 
-/* ---- looking; -1 is a failure that `why` tells ---- */
+/* ---- inspecting; a status of -1 is a failure whose reason is in `why` ---- */
 
+/* Runs up to the requested instant. Returns false if the run ends earlier. */
 static bool reach(struct debug *d)
 {
     bool is_there = instant_reach(d->run, &d->instant).is_there;
@@ -352,6 +368,7 @@ static bool reach(struct debug *d)
     return is_there;
 }
 
+/* Inspects the run as the options request, and returns the status. `server` is NULL without GDB. */
 static int look(struct debug *d, struct gdb_server *server)
 {
     if (d->vm == SIM_NONE) {
@@ -375,7 +392,8 @@ static int look(struct debug *d, struct gdb_server *server)
                                        : run_script(d);
 }
 
-/* Waits for one GDB. The socket is gone once that has come. */
+/* Waits for one GDB to connect to the Unix socket at `path`, and then removes the socket.
+ * Returns the connection, or -1. */
 static int await_gdb(const char *path)
 {
     int listener = local_socket_listen(path), connection = -1;
@@ -457,5 +475,5 @@ int cmd_debug(int argc, char **argv)
         perror("orrery: standard output");
         status = COMMAND_WRONG_INPUT;
     }
-    _exit(status); /* a run that was looked into cannot be taken down */
+    _exit(status); /* A run that was inspected cannot be torn down. */
 }

@@ -1,5 +1,5 @@
-/* cli/disks/host_folder.c - what touches names runs on the loop's thread; what may wait for a disk
- * for long, on one of libuv's. */
+/* cli/disks/host_folder.c - operations on names run on the loop's thread; operations that may
+ * wait long for a disk run on a libuv thread. */
 #include "cli/disks/host_folder.h"
 
 #include <dirent.h>
@@ -25,15 +25,16 @@
 #define LINK_BYTES 32u
 #define DEPTH_MAX  64u
 
-/* All opens of a file share one descriptor, or their locks would refuse each other. One that
- * has lost data stays in the list without users and without a descriptor (O4). */
+/* An open file. All opens of a file share one descriptor, because their locks would otherwise
+ * conflict. A file that has lost data stays in the list after its last close, without a
+ * descriptor (O4). */
 struct host_file {
     struct share_file base;
     struct host_file *next;
     int fd;
     uint32_t users;
     bool writes, is_dirty, has_lost_data, has_lost_lock;
-    bool is_syncing; /* the kernel reports a failure once, so those who sync take turns */
+    bool is_syncing; /* Serializes flushes, because the kernel reports a failure only once. */
     struct rt_condition synced;
 };
 
@@ -41,11 +42,12 @@ struct host_folder {
     struct share_files base;
     struct rt *rt;
     int root;
-    uint64_t device;     /* of the root */
-    bool has_lost_names; /* O4 */
+    uint64_t device;     /* The device of the root directory. */
+    bool has_lost_names; /* A flush of a directory has failed (O4). */
     struct host_file *files;
 };
 
+/* Translates an errno value into an error of the runtime. */
 static enum rt_error error_of(int number)
 {
     switch (number) {
@@ -71,7 +73,7 @@ static enum rt_error error_of(int number)
     case EISDIR:
     case ENAMETOOLONG:
         return RT_INVALID;
-    case EMFILE: /* the connection ends, and its descriptors with it */
+    case EMFILE: /* This error ends the connection, which frees its descriptors. */
     case ENFILE:
     case ENOMEM:
         return RT_NO_MEMORY;
@@ -84,6 +86,7 @@ static enum rt_error error_of(int number)
     }
 }
 
+/* Returns errno if the result of a system call is negative, and otherwise 0. */
 static int failure_of(long result)
 {
     return result < 0 ? errno : 0;
@@ -91,7 +94,8 @@ static int failure_of(long result)
 
 /* ---- names ---- */
 
-/* O1 */
+/* Opens a path beneath `root` without following symbolic links (O1). The empty path is `root`
+ * itself. */
 static int open_beneath(int root, const char *path, int flags)
 {
     struct open_how how = {.flags = (unsigned)(flags | O_CLOEXEC),
@@ -99,7 +103,8 @@ static int open_beneath(int root, const char *path, int flags)
     return (int)syscall(SYS_openat2, root, path[0] != 0 ? path : ".", &how, sizeof how);
 }
 
-/* The directory that holds the path's last name, which is about to change. */
+/* Opens the parent directory of a path that is about to change, and points `*name` to the last
+ * component. Returns -1 with errno on failure, which is EIO once a directory's flush has failed. */
 static int open_above(const struct host_folder *folder, const char *path, const char **name)
 {
     char above[SHARE_PATH_BYTES];
@@ -110,8 +115,11 @@ static int open_above(const struct host_folder *folder, const char *path, const 
     return folder->has_lost_names ? -1 : open_beneath(folder->root, above, O_RDONLY | O_DIRECTORY);
 }
 
-/* O2. An id has the time of birth in it, because the number of an inode is used again. The root's
- * device is not in it, because that may have another number after a reboot. */
+/* Gets the status of `name` in `directory`, and returns 0 or an errno value. Anything but a
+ * regular file or a directory gives ENOENT (O2).
+ *
+ * The id includes the birth time, because inode numbers are reused. The id does not depend on
+ * the root's device, whose number may change with a reboot. */
 static int describe(const struct share_files *files, int directory, const char *name,
                     struct share_status *out)
 {
@@ -145,7 +153,7 @@ static enum rt_error look_up(struct share_files *files, const char *path, struct
     return error_of(number);
 }
 
-/* NULL, with errno. */
+/* Opens a directory beneath `above` for listing. Returns NULL and sets errno on failure. */
 static DIR *open_directory(int above, const char *path)
 {
     int fd = open_beneath(above, path, O_RDONLY | O_DIRECTORY);
@@ -224,7 +232,7 @@ static void do_read(void *context)
     job->range.bytes = done;
 }
 
-/* Without `bytes` it writes zeroes. */
+/* Writes the job's range, with zeroes if `bytes` is NULL. */
 static void do_write(void *context)
 {
     static const uint8_t zeroes[65536];
@@ -240,6 +248,8 @@ static void do_write(void *context)
     }
 }
 
+/* Punches a hole over the job's range, or writes zeroes if the file system does not support
+ * holes. */
 static void do_clear(void *context)
 {
     struct job *job = context;
@@ -258,11 +268,12 @@ static void do_resize(void *context)
 
 /* ---- changes of names ---- */
 
-/* Makes the change that has returned `number` durable, and closes its directory. */
+/* Makes a change of names durable, and closes its directory. `number` is the change's errno
+ * value, or 0. Returns the flush's error if there is one, and otherwise `number`. */
 RT_BLOCKS static int end_change(struct host_folder *folder, int directory, int number)
 {
     struct job job = {.fd = directory, .number = number};
-    if (number == 0 || number == EEXIST) { /* the request may be a repetition */
+    if (number == 0 || number == EEXIST) { /* EEXIST may come from a repeated request. */
         posix_on_thread(folder->rt, do_sync, &job);
         if (job.number != 0 && !folder->has_lost_names) {
             folder->has_lost_names = true;
@@ -296,21 +307,24 @@ static struct host_file *find_file(const struct host_folder *folder, uint64_t id
     return file;
 }
 
-/* The very file of a descriptor, for the functions that take a path. */
+/* Returns the /proc path of a descriptor, so that a function that takes a path reaches exactly
+ * the same file. */
 static const char *link_of(int fd, char out[LINK_BYTES])
 {
     snprintf(out, LINK_BYTES, "/proc/self/fd/%d", fd);
     return out;
 }
 
+/* Opens the file of `fd` again with a read or write lock. Returns the new descriptor, or -1 with
+ * errno. */
 static int lock(int fd, bool writes)
 {
     char link[LINK_BYTES];
     return file_lock_open(link_of(fd, link), writes ? O_RDWR : O_RDONLY);
 }
 
-/* A reader's lock becomes a writer's. If that is refused, it stays a reader's, or else the
- * file is of no more use. */
+/* Upgrades a read lock to a write lock, and returns 0 or an errno value. If the upgrade is
+ * refused, the read lock is taken again; if that fails too, the file becomes unusable. */
 static int lock_to_write(struct host_file *file)
 {
     char link[LINK_BYTES];
@@ -330,7 +344,9 @@ static int lock_to_write(struct host_file *file)
     return number;
 }
 
-/* O3. `*held` keeps others out until it is closed, or is -1. */
+/* Checks that a file may be renamed or, with `loses_name`, removed or replaced (O3). Returns 0
+ * or an errno value. `*held` receives a descriptor that locks other programs out until it is
+ * closed, or -1. */
 static int claim(const struct host_folder *folder, int above, const char *name, bool loses_name,
                  int *held)
 {
@@ -343,7 +359,7 @@ static int claim(const struct host_folder *folder, int above, const char *name, 
     if (own != NULL && own->users > 0) {
         number = loses_name ? FILE_LOCK_BUSY : own->writes ? 0 : lock_to_write(own);
     } else if (number == 0 && !status.is_directory) {
-        *held = lock(fd, true); /* unlike the next, this never waits */
+        *held = lock(fd, true); /* Unlike file_lock_to_replace, this call never waits. */
         *held = *held < 0 && errno == EACCES ? file_lock_to_replace(link_of(fd, link)) : *held;
         number = failure_of(*held);
     }
@@ -360,7 +376,8 @@ static void release(int held)
     }
 }
 
-/* O3, for the files below a directory, one at a time. What clients cannot open is passed over. */
+/* Checks, one file at a time, that no other program has locked a file below a directory (O3).
+ * Entries that clients cannot open are skipped. Returns 0 or an errno value. */
 static int claim_below(const struct host_folder *folder, int above, const char *name)
 {
     DIR *levels[DEPTH_MAX] = {open_directory(above, name)};
@@ -413,7 +430,7 @@ static enum rt_error rename_path(struct share_files *files, const char *from, co
     number = number != 0 ? number : claim_below(folder, source, old_name);
     if (number == 0 && replaces && strcmp(from, to) != 0) {
         number = claim(folder, target, new_name, true, &held[1]);
-        replaces = number == 0; /* what clients do not see is not replaced */
+        replaces = number == 0; /* An entry that clients cannot see is not replaced. */
         number = number == ENOENT || number == ELOOP ? 0 : number;
     }
     if (number == 0) {
@@ -469,6 +486,8 @@ static struct rt *rt_of(const struct share_file *file)
     return ((struct host_folder *)file->files)->rt;
 }
 
+/* Runs `work` for the file on a worker thread, and refreshes the file's status. Fails if the
+ * file has been unlinked or, except for a sync, has lost its lock. */
 RT_BLOCKS static enum rt_error run_job(struct share_file *base, void (*work)(void *),
                                        struct job *job)
 {
@@ -496,7 +515,7 @@ static enum rt_error flush(struct share_file *base)
     enum rt_error err = run_job(base, do_sync, &(struct job){0});
     file->is_syncing = false;
     if (err != RT_OK && err != RT_CLOSED && !file->has_lost_data) {
-        file->has_lost_data = true; /* O4 */
+        file->has_lost_data = true; /* All later flushes fail too (O4). */
         char link[LINK_BYTES], path[PATH_MAX] = "";
         (void)!readlink(link_of(file->fd, link), path, sizeof path - 1);
         terminal_complain("%s: a flush failed, so writes may be lost; all later ones fail too",
@@ -506,7 +525,8 @@ static enum rt_error flush(struct share_file *base)
     return err == RT_OK && file->has_lost_data ? RT_MEDIUM : err;
 }
 
-/* A failure of the last writes would not be reported to a later open. */
+/* Drops one user of the file. The last close flushes first, because a failure of the last writes
+ * would not be reported to a later open. */
 static void close_file(struct share_file *base)
 {
     struct host_folder *folder = (struct host_folder *)base->files;
@@ -558,6 +578,7 @@ static enum rt_error clear(struct share_file *file, struct share_range range, bo
     return err == RT_OK && through ? flush(file) : err;
 }
 
+/* Narrows `*range` to its first extent of data, or to zero bytes if the range holds no data. */
 static enum rt_error find_data(struct share_file *file, struct share_range *range)
 {
     int fd = ((struct host_file *)file)->fd;

@@ -3,20 +3,21 @@
  *  O1. The kernel resolves every path beneath the folder, and follows no symbolic link on the way
  *      (openat2). So no name leads outside, whatever other programs do meanwhile.
  *  O2. Only regular files and directories exist for clients.
- *  O3. An open file has the lock of sim/file_lock.h, and one that another program has locked is
+ *  O3. An open file holds the lock of sim/file_lock.h. A file that another program has locked is
  *      neither removed, renamed nor replaced, nor is a directory above it renamed. A file that a
- *      client has open is not removed or replaced either; if another program does that, its
- *      requests fail.
- *  O4. After a failed flush all later ones of that file fail, also after it is opened again, for
- *      its data may be gone. After that of a directory, no name is changed any more. */
+ *      client has open is not removed or replaced either; if another program does that, the
+ *      client's requests fail.
+ *  O4. After a flush of a file fails, all later flushes of that file fail, even if it is opened
+ *      again, because its data may be lost. After a flush of a directory fails, no name is
+ *      changed any more. */
 #ifndef ORRERY_CLI_DISKS_HOST_FOLDER_H
 #define ORRERY_CLI_DISKS_HOST_FOLDER_H
 
 #include "san/share/share_files.h"
 
-/* NULL, with errno. */
+/* Opens the folder at `path` for serving. Returns NULL and sets errno on failure. */
 struct share_files *host_folder_open(struct rt *rt, const char *path);
-/* Its files are closed. */
+/* Closes the folder. All of its files must already be closed. */
 void host_folder_close(struct share_files *files);
 
 #endif

@@ -8,15 +8,17 @@
 
 #define SERVE_ADDRESS_BYTES 24u
 
-/* The value of an option, ADDR[:PORT]. Ends the program with the reason if it is none. */
+/* Parses an option's value of the form ADDR[:PORT]. Ends the program with the reason if the
+ * value is invalid. */
 struct rt_address serve_take_address(struct argp_state *state, const char *option, const char *text,
                                      uint16_t usual_port);
-/* "10.0.0.1:3260" */
+/* Formats an address as in "10.0.0.1:3260", and returns `out`. */
 const char *serve_print_address(struct rt_address address, char out[SERVE_ADDRESS_BYTES]);
-/* Says so if one of them cannot be listened at; a server tells only that it could not. */
+/* Checks that each portal can be listened on. Otherwise prints the reason and returns false; a
+ * server itself would report only that it failed. */
 bool serve_check_portals(struct rt *rt, const struct rt_address *portals, uint32_t count);
 
-/* With the arguments that follow "share". */
+/* Runs `orrery serve share` with the arguments that follow "share", and returns the exit status. */
 int serve_share(int argc, char **argv);
 
 #endif

@@ -38,7 +38,7 @@ enum {
 struct server {
     const char *folder, *state;
     struct share share;
-    /* The second of NFS is that of the portmapper. */
+    /* The addresses to listen on. nfs_portals[1] is the portmapper's. */
     struct rt_address smb_portal, nfs_portals[2];
     struct share_server_options smb, nfs;
     bool has_portmapper, has_warned, has_begun;
@@ -59,7 +59,7 @@ static const struct argp_option options[] = {
      "make the share continuously available, and keep its persistent handles in this folder", 0},
     {0}};
 
-/* Whether the path, or the nearest directory above it that exists, lies within the folder. */
+/* Returns whether the path, or its nearest existing ancestor, is inside the folder. */
 static bool lies_within(const char *path, const char *folder)
 {
     char given[PATH_MAX], own[PATH_MAX], other[PATH_MAX];
@@ -72,6 +72,7 @@ static bool lies_within(const char *path, const char *folder)
     return realpath(folder, other) != NULL && share_path_is_within(own + 1, other + 1);
 }
 
+/* Rejects conflicting options, and fills in the default portals. */
 static void check_arguments(struct argp_state *state, struct server *server)
 {
     if (server->folder == NULL) {
@@ -96,6 +97,7 @@ static void check_arguments(struct argp_state *state, struct server *server)
     server->nfs.portal_count += server->has_portmapper;
 }
 
+/* Parses the value of --close-idle. Returns 0 for "never". */
 static rt_time take_idle_time(struct argp_state *state, const char *text)
 {
     if (strcmp(text, "never") == 0) {
@@ -167,6 +169,7 @@ static const struct argp parser = {
            "Exit status: 130 or 143 when a signal ended it, 2 when it could not begin.",
 };
 
+/* Prints the share's URLs, and a warning that there is no authentication. */
 static void announce(const struct server *server)
 {
     char address[SERVE_ADDRESS_BYTES];
@@ -183,6 +186,7 @@ static void announce(const struct server *server)
     fflush(stdout);
 }
 
+/* Runs the SMB and NFS servers until a signal arrives. */
 RT_BLOCKS static void serve_folder(struct rt *rt, struct server *server)
 {
     struct smb_server *smb = NULL;

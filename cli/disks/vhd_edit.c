@@ -17,7 +17,7 @@ struct edit {
     bool (*change)(struct rt *rt, const struct edit *edit, struct disk_image *image);
     struct disk_image_options opening;
     bool needs_size, needs_parent, keeps_content;
-    /* From the command line. */
+    /* The values from the command line. */
     const char *path, *parent;
     uint64_t bytes;
     bool subtracts, adds, forces;
@@ -70,12 +70,15 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     }
 }
 
+/* Prints an error about `path`, and returns false. */
 static bool refuse(const char *path, const char *why)
 {
     terminal_complain("%s: %s", path, why);
     return false;
 }
 
+/* Returns whether `err` is RT_OK. Otherwise prints `why`, or the error's own text if `why` is
+ * empty. */
 static bool succeeded(const char *path, enum rt_error err, const char *why)
 {
     return err == RT_OK || refuse(path, why[0] != 0 ? why : host_node_error(err));
@@ -87,7 +90,8 @@ static void note_damage(void *context, const struct vhd_damage *damage)
     *is_damaged |= !damage->repairable;
 }
 
-/* Opening a disk does not notice blocks that overlap, and a change would spread that damage. */
+/* Checks the disk, and returns false after a message if it has damage that cannot be repaired.
+ * Opening a disk does not detect overlapping blocks, and a change would spread that damage. */
 static bool is_sound(struct rt *rt, const struct disk_file *disk)
 {
     struct vhd_file file = {.medium = scsi_medium_of_disk(rt, disk->file, true)};
@@ -99,7 +103,8 @@ static bool is_sound(struct rt *rt, const struct disk_file *disk)
             refuse(disk->path, "is damaged, and was not changed; see 'orrery vhd check'"));
 }
 
-/* VHD specification, "Hard Disk Footer Format", field "Saved State". */
+/* Returns true unless a saved VM depends on the disk, in which case an error is printed (VHD
+ * specification, "Hard Disk Footer Format", field "Saved State"). */
 static bool has_no_saved_state(const struct disk_file *disk)
 {
     struct vhd_info info;
@@ -153,6 +158,8 @@ static bool is_differencing(const struct disk_file *disk)
            refuse(disk->path, "is not a differencing disk, so it has no parent");
 }
 
+/* Writes the parent's path and identity into the child. Prints a message and returns false on
+ * failure. */
 static bool record_parent(struct rt *rt, const struct disk_file *child,
                           const struct disk_file *parent)
 {
@@ -163,7 +170,8 @@ static bool record_parent(struct rt *rt, const struct disk_file *child,
            succeeded(child->path, vhd_reconnect(rt, child->vhd, &options, why, RT_FOREVER), why);
 }
 
-/* The child gets the parent's new time stamp, so that it and its own children stay valid. */
+/* Merges a differencing disk into its parent. The child then records the parent's new time
+ * stamp, so that the child and its own children stay valid. */
 static bool merge(struct rt *rt, const struct edit *edit, struct disk_image *image)
 {
     const struct disk_file *child = &image->files[0], *parent = &image->files[1];
@@ -183,6 +191,8 @@ static bool merge(struct rt *rt, const struct edit *edit, struct disk_image *ima
     return true;
 }
 
+/* Returns whether the child may be reconnected to `parent`, which must be the recorded parent
+ * unless --force is given. Prints the reason for a refusal. */
 static bool may_adopt(const struct edit *edit, const struct disk_image *child,
                       const struct disk_image *parent)
 {
@@ -191,7 +201,7 @@ static bool may_adopt(const struct edit *edit, const struct disk_image *child,
     vhd_info(parent->files[0].vhd, &of_parent);
     if (edit->forces || of_child.format != of_parent.format ||
         vhd_names_parent(child->files[0].vhd, parent->files[0].vhd)) {
-        return true; /* another format is refused when the parent is recorded */
+        return true; /* A different format is refused later, when the parent is recorded. */
     }
     char why[VHD_WHY_BYTES];
     snprintf(why, sizeof why, "%s; if it holds the same data, as after a merge, --force accepts it",
@@ -215,7 +225,8 @@ static bool reconnect(struct rt *rt, const struct edit *edit, struct disk_image 
     return is_done;
 }
 
-/* Asked before the disk is locked, because the new parent's chain may lead back to it. */
+/* Checks that the new parent's chain does not contain the edited disk. This must happen before
+ * that disk is locked, because the check may open it. */
 static bool makes_no_loop(struct rt *rt, const struct edit *edit, struct disk_image *parent)
 {
     const struct disk_image_options options = {.kind = DISK_IMAGE_VHD, .is_survey = true};
@@ -226,6 +237,7 @@ static bool makes_no_loop(struct rt *rt, const struct edit *edit, struct disk_im
     return good;
 }
 
+/* Opens and checks the disk, applies the edit, and returns the exit status. */
 static int open_and_change(struct rt *rt, const struct posix_stop *stop, void *context)
 {
     static struct disk_image image;

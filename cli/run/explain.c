@@ -1,4 +1,4 @@
-/* cli/run/explain.c - `orrery explain RUN [NEIGHBOUR]`: how did a run come to fail? */
+/* cli/run/explain.c - `orrery explain RUN [NEIGHBOUR]`: shows how a run came to fail. */
 #include <argp.h>
 
 #include "cli/base/command.h"
@@ -65,6 +65,8 @@ static const struct argp parser = {
         "Exit status: 0 explained, whether the run passed or failed, 2 wrong input.",
 };
 
+/* Prints the run's story and, with a neighbour, the comparison of both. Returns false if a run
+ * cannot be opened. */
 static bool explain(const struct explain_arguments *arguments)
 {
     struct explained run, neighbour;
@@ -74,7 +76,7 @@ static bool explain(const struct explain_arguments *arguments)
         is_open &= explained_open(&neighbour, arguments->neighbour, ORRERY_VERSION, stderr);
     }
     if (is_open) {
-        /* The story is that of the failure, in whichever order the two were given. */
+        /* Print the story of the failing run, in whichever order the two were given. */
         bool swaps = compares && run.story->failure == NULL && neighbour.story->failure != NULL;
         explain_print_story(stdout, swaps ? &neighbour : &run);
         if (compares) {
@@ -89,6 +91,8 @@ static bool explain(const struct explain_arguments *arguments)
     return is_open;
 }
 
+/* Prints from which instant on the failure was unavoidable (--doomed). Returns false on an
+ * error. */
 static bool tell_doom(const char *path)
 {
     struct run_input input;

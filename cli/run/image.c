@@ -32,9 +32,10 @@ struct builder {
     char **files;
     int file_count;
     bool updates, lists_all, lists_cache, prunes;
-    long days; /* of --prune; -1: not given */
+    long days; /* The value of --prune, or -1 if no number was given. */
     struct arena arena;
-    const char *done; /* names of parts and images that this command has dealt with, each in <> */
+    /* The names of the parts and images that this command has handled, each enclosed in <>. */
+    const char *done;
 };
 
 static const struct argp_option options[] = {
@@ -98,7 +99,7 @@ static const struct argp parser = {
            "Exit status: 0 all are built, 2 wrong input, or an image could not be built.",
 };
 
-/* True the first time for each name. */
+/* Marks a name as handled. Returns true if it had not been marked before. */
 static bool is_new(struct builder *builder, const char *name)
 {
     const char *entry = arena_print(&builder->arena, "<%s>", name);
@@ -107,7 +108,8 @@ static bool is_new(struct builder *builder, const char *name)
     return is;
 }
 
-/* The script says what went wrong. */
+/* Runs the embedded build script with these arguments, and returns whether it succeeded. The
+ * script prints its own errors. */
 static bool run_script(struct arena *arena, const char *const *arguments)
 {
     size_t count = 0;
@@ -129,6 +131,7 @@ static bool run_script(struct arena *arena, const char *const *arguments)
     return waitpid(child, &status, 0) == child && status == 0;
 }
 
+/* Returns whether the package is the kernel, or is listed in the image's definition. */
 static bool is_named(const struct scenario_image *image, const char *package)
 {
     bool is = strncmp(package, "linux-image", strlen("linux-image")) == 0;
@@ -139,7 +142,7 @@ static bool is_named(const struct scenario_image *image, const char *package)
     return is;
 }
 
-/* Returns how many it has left out. */
+/* Prints the versions of a part's packages. Returns the number of packages that were left out. */
 static uint32_t list_versions(struct builder *builder, const struct scenario_image *image,
                               const struct image_part *part)
 {
@@ -161,7 +164,8 @@ static uint32_t list_versions(struct builder *builder, const struct scenario_ima
     return others;
 }
 
-/* Only a container runs as the user of its image. */
+/* Prints a hint if the image names a user but a service would run as root. Only a container runs
+ * as the user of its image. */
 static void name_user(struct builder *builder, const struct scenario *scenario,
                       const struct scenario_image *image, const struct image_part *root)
 {
@@ -197,6 +201,8 @@ static void list_image(struct builder *builder, const struct scenario_image *ima
     }
 }
 
+/* Builds the parts of an image that are missing or are to be updated, and lists the image.
+ * Prints a message and returns false on failure. */
 static bool build_image(struct builder *builder, const struct scenario *scenario,
                         const struct scenario_image *image)
 {
@@ -205,7 +211,8 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
     struct boot_options boot;
     char why[WHY_BYTES];
     bool good = image_store_parts(&builder->arena, scenario, image, parts, why, sizeof why);
-    for (uint32_t i = IMAGE_PARTS; good && i-- > 0;) { /* what needs no download fails first */
+    /* The reverse order lets a part that needs no download fail first. */
+    for (uint32_t i = IMAGE_PARTS; good && i-- > 0;) {
         if (parts[i].name == NULL || parts[i].arguments == NULL ||
             !is_new(builder, parts[i].name) ||
             (access(parts[i].link, F_OK) == 0 && !(builder->updates && parts[i].is_fetched))) {
@@ -230,7 +237,9 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
 
 /* ---- the cache ---- */
 
-/* A finding needs the parts that it was found with, and those that it would run with now. */
+/* Protects an image's parts from pruning. A finding needs both the parts that it was found with
+ * and the parts that it would run with now. Prints a message and returns false if neither can be
+ * located. */
 static bool spare_image(struct builder *builder, const struct scenario *scenario,
                         const struct scenario_image *image)
 {
@@ -259,6 +268,8 @@ static void print_part(const char *before, const struct image_cache_part *part)
                    report_size(part->bytes, size), day, part->source);
 }
 
+/* Removes the cached parts that are neither protected nor recently used. Returns false if a
+ * removal fails. */
 static bool prune_cache(struct builder *builder)
 {
     long days = builder->days >= 0 ? builder->days : builder->file_count > 0 ? 1 : PRUNE_DAYS;
@@ -285,6 +296,7 @@ static bool prune_cache(struct builder *builder)
     return true;
 }
 
+/* Carries out --prune and --list, and prints the size of the cache. */
 static bool tend_cache(struct builder *builder)
 {
     char size[REPORT_FIGURE_BYTES], boots[REPORT_FIGURE_BYTES];
@@ -315,6 +327,7 @@ static bool tend_cache(struct builder *builder)
 
 /* ---- the command ---- */
 
+/* Builds the images of every cell of a scenario or, with --prune, protects them from removal. */
 static bool build_file(struct builder *builder, const char *file)
 {
     const struct scenario_options load = {.set = builder->scenario.set,

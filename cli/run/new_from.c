@@ -37,7 +37,8 @@ static bool is_same_file(const char *a, const char *b)
            x.st_ino == y.st_ino;
 }
 
-/* All files are counted before the first is read. */
+/* Adds a file to the inputs without reading it, so that the limits on number and size are
+ * checked before any file is read. Prints a message and returns false if the file is refused. */
 static bool add_file(struct inputs *inputs, const char *path)
 {
     struct stat status;
@@ -72,6 +73,7 @@ static int is_table(const struct dirent *entry)
     return fnmatch("*.csv", entry->d_name, FNM_CASEFOLD | FNM_PERIOD) == 0;
 }
 
+/* Adds a file, or all CSV files of a folder, to the inputs. */
 static bool add_path(struct inputs *inputs, const char *path)
 {
     struct dirent **entries;
@@ -92,7 +94,8 @@ static bool add_path(struct inputs *inputs, const char *path)
     return read;
 }
 
-/* "exports/prod.json" gives "prod.yaml", and "compose.yaml" gives "compose-orrery.yaml". */
+/* Derives the scenario's file name from an input path: "exports/prod.json" gives "prod.yaml",
+ * and "compose.yaml" gives "compose-orrery.yaml". */
 static const char *output_for(struct arena *arena, const char *path)
 {
     size_t end = strlen(path);
@@ -129,6 +132,7 @@ static bool is_regular(const char *path)
     return strcmp(path, "-") != 0 && lstat(path, &status) == 0 && S_ISREG(status.st_mode);
 }
 
+/* Returns whether the file is a question that an earlier import wrote. */
 static bool is_earlier_question(const char *path)
 {
     struct text_error error;
@@ -140,7 +144,8 @@ static bool is_earlier_question(const char *path)
     return is_marked;
 }
 
-/* Nobody has named these files, so even `force` replaces only what an import wrote. */
+/* Writes a question beside the scenario. The user has not named this file, so even `force`
+ * replaces only a file that an import wrote. */
 static bool write_question(const struct import_question *question, const char *output, bool force)
 {
     char path[PATH_MAX];
@@ -179,6 +184,7 @@ static bool write_files(const struct import_result *result, const char *output, 
     return true;
 }
 
+/* Imports Compose files and writes the scenario. */
 static bool write_composed(struct inputs *inputs, const struct new_from *from, bool force)
 {
     const char *output = inputs->output;

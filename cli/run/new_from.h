@@ -7,14 +7,17 @@
 #define NEW_FROM_FILES_MAX 256u
 
 struct new_from {
-    const char *paths[NEW_FROM_FILES_MAX + 1]; /* these three end with NULL */
+    /* `paths`, `env_files` and `profiles` each end with NULL. */
+    const char *paths[NEW_FROM_FILES_MAX + 1];
     const char *env_files[NEW_FROM_FILES_MAX + 1],
-        *profiles[NEW_FROM_FILES_MAX + 1]; /* a folder stands for the CSV files in it */
+        /* In `paths`, a folder stands for the CSV files in it. */
+        *profiles[NEW_FROM_FILES_MAX + 1];
     uint32_t count;
-    const char *cluster; /* NULL: all */
+    const char *cluster; /* The cluster to import, or NULL for all clusters. */
 };
 
-/* Without `output`, the scenario is named after the first path. Returns the exit status. */
+/* Imports the files, writes the scenario, and returns the exit status. Without `output`, the
+ * scenario is named after the first path. */
 int new_from_write(const struct new_from *from, const char *output, bool force);
 
 #endif

@@ -29,6 +29,7 @@ bool question_file_path(const char *base_path, const char *suffix, char out[PATH
     return length >= 0 && length < PATH_MAX;
 }
 
+/* Prints the question's text, with the value of `extends` replaced by the base's name. */
 static bool print_question(const void *context, FILE *out)
 {
     const char *text = ((const struct question *)context)->text;

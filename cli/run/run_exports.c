@@ -24,6 +24,8 @@ static uint32_t vm_of(const struct scenario_item *item)
     return ((const struct snapshot_action *)action_arguments(item))->vm;
 }
 
+/* Returns whether a timeline item is an export that has this name, or that exports the VM of
+ * this name. */
 static bool is_meant(const struct scenario *scenario, uint32_t index, const char *name)
 {
     const struct scenario_item *item = &scenario->timeline[index];
@@ -37,7 +39,8 @@ static bool complain(const char *path)
     return false;
 }
 
-/* An empty folder beside the one that is wanted. */
+/* Creates an empty temporary folder beside `path`, and stores its name in `out`. Prints a
+ * message and returns false on failure. */
 static bool make_temporary(const char *path, char out[PATH_MAX])
 {
     size_t length = strlen(path);
@@ -94,7 +97,8 @@ static void set_text(struct yaml_node *node, const char *text)
     node->length = (uint32_t)strlen(text);
 }
 
-/* A file that the guest needs goes into the folder, as the run has read it. */
+/* Copies a file that the guest needs into the folder as `name`, with the content that the run
+ * read, and makes `node` refer to the copy. */
 static void take_along(struct writer *writer, struct yaml_node *node, const char *path,
                        const char *name)
 {
@@ -107,7 +111,8 @@ static void take_along(struct writer *writer, struct yaml_node *node, const char
     }
 }
 
-/* Takes out what belongs to the scenario around the VM. */
+/* Removes the keys that depend on the scenario around the VM, and copies the guest's files into
+ * the folder. */
 static void make_portable(struct writer *writer, struct yaml_node *root,
                           const struct scenario_guest *of)
 {
@@ -145,7 +150,7 @@ static void set_attached(struct yaml_node *vm, const bool *attached)
     }
 }
 
-/* A disk that can grow is listed as large as it was exported. */
+/* Sets each disk's `size` to its size at the export, because a disk may have grown. */
 static void set_sizes(struct writer *writer, struct yaml_node *listed, const struct scenario_vm *vm)
 {
     struct offline_node node = offline_node_of(writer->folder->pool);
@@ -168,6 +173,7 @@ static void set_sizes(struct writer *writer, struct yaml_node *listed, const str
     free(tree);
 }
 
+/* Prints the start of vm.yaml: the format, the VM's name and id, and its current disk files. */
 static void print_head(FILE *out, struct memory_folder *folder, const struct scenario_vm *vm)
 {
     struct offline_node node = offline_node_of(folder->pool);
@@ -185,6 +191,7 @@ static void print_head(FILE *out, struct memory_folder *folder, const struct sce
     free(tree);
 }
 
+/* Generates vm.yaml and adds it to the export's folder. */
 static void add_configuration(struct writer *writer, uint32_t vm, const bool *attached)
 {
     struct diagnostics *diagnostics = diagnostics_new();
@@ -220,6 +227,8 @@ static bool save_file(const struct memory_file *file, int directory)
     return fd >= 0 && close(fd) == 0 && saved;
 }
 
+/* Writes the folder durably under a temporary name, and renames it to `path`. Prints a message
+ * and returns false on failure. */
 static bool save(const struct memory_folder *folder, const char *path)
 {
     char temporary[PATH_MAX];

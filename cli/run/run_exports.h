@@ -4,9 +4,12 @@
 
 #include "cli/run/run_volumes.h"
 
-/* The name is that of the action, or of a VM: then its last export counts. Both say what is wrong. */
+/* Checks before the run that the timeline has the export and that its folder can be created. The
+ * output's name is an action's or a VM's; for a VM, the last export counts. Prints the reason
+ * and returns false otherwise. */
 bool export_output_check(const struct volume_output *output, const struct scenario *scenario);
-/* Before run_finish. The folder appears whole or not at all. */
+/* Writes the export's folder, which appears whole or not at all. Call this before run_finish.
+ * Prints the reason and returns false on failure. */
 bool export_output_write(const struct volume_output *output, struct run *run);
 
 #endif

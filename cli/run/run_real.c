@@ -1,4 +1,4 @@
-/* cli/run/run_real.c - --real, and --compare. */
+/* cli/run/run_real.c - implements --real and --compare for `orrery run`. */
 #include "cli/run/run_real.h"
 
 #include "testbed/campaign/command_status.h"

@@ -4,21 +4,22 @@
 
 #include "cli/base/real_arguments.h"
 
-/* Start with {0}. */
+/* The options and state of a real run. Initialize the struct with {0}. */
 struct run_real {
     struct real_arguments arguments;
     bool compares;
-    struct run *simulated; /* what it is compared with */
+    struct run *simulated; /* The simulated run for --compare, or NULL. */
 };
 
-/* Its input is a struct run_real. */
+/* An argp child parser whose input is a struct run_real. */
 extern const struct argp run_real_parser;
 
-/* Makes these the options of a real run, after the simulated one of --compare. False and a message. */
+/* Sets up `options` for a real run. With --compare, first simulates the scenario. Prints a
+ * message and returns false on failure. */
 SIM_CHECKED bool run_real_prepare(struct run_real *real, struct run_options *options);
-/* Prints the table of --compare, if that was given. False where writing failed. */
+/* Prints the table of --compare, if that option was given. Returns false if writing fails. */
 bool run_real_compare(const struct run_real *real, const struct run_result *result);
-/* That of the run; where it has passed and the simulated one has not, that of the latter. */
+/* Returns the real run's exit status, or the simulated run's if only the real run passed. */
 int run_real_status(const struct run_real *real, const struct run_result *result);
 void run_real_close(struct run_real *real);
 

@@ -9,7 +9,8 @@
 #include <unistd.h>
 
 #define ERASE_LINE "\r\033[K"
-/* Of CPU time: when the pace of a run is known well enough, and what makes a run long. */
+/* In seconds of CPU time: how long a run must go on before its pace is trusted, and above what
+ * total it counts as long. */
 #define JUDGED_SECONDS 5.0
 #define LONG_SECONDS   60.0
 
@@ -17,7 +18,9 @@ struct status {
     const struct scenario *scenario;
     bool terminal, quiet;
     bool shown, suggested;
-    double next_line; /* in CPU time, so that a busy computer does not make short runs talk */
+    /* When the next line is due. This is CPU time, so that short runs stay silent on a busy
+     * computer. */
+    double next_line;
 };
 
 static void erase(struct status *status)
@@ -39,7 +42,8 @@ static void print_line(const struct status *status, const struct run_progress *p
             status->terminal ? "" : "\n");
 }
 
-/* `scale` is one to suggest, SCALE_AUTO, or 1 for none. */
+/* Warns that the run will take `seconds`. `scale` is the scale to suggest: a number, SCALE_AUTO,
+ * or 1 for no suggestion. */
 static void say_long(struct status *status, const char *basis, double seconds, int64_t scale)
 {
     char time[QUANTITY_TEXT_BYTES];
@@ -56,6 +60,7 @@ static void say_long(struct status *status, const char *basis, double seconds, i
     fputc('\n', stderr);
 }
 
+/* Estimates the run's duration before it starts, and warns if it will be long. */
 static void foretell(struct status *status)
 {
     const struct scale_work work = scale_work(status->scenario);
@@ -67,6 +72,8 @@ static void foretell(struct status *status)
     }
 }
 
+/* Receives the run's progress. Prints the progress line, and warns once if the run turns out to
+ * be long. */
 static void look(void *context, const struct run_progress *progress)
 {
     struct status *status = context;

@@ -1,11 +1,12 @@
-/* cli/run/run_status.h - what `orrery run` says on standard error while it runs. */
+/* cli/run/run_status.h - the progress that `orrery run` prints on standard error. */
 #ifndef ORRERY_CLI_RUN_STATUS_H
 #define ORRERY_CLI_RUN_STATUS_H
 
 #include "testbed/run/run.h"
 
-/* Runs to the end. A terminal gets a progress line after a second. Unless `quiet`, a file gets one
- * now and then, and a run that will take over a minute suggests --scale. */
+/* Runs to the end while printing progress. A terminal gets a progress line after one second.
+ * Unless `quiet` is set, a file gets a line periodically, and --scale is suggested for a run
+ * that will take over a minute. */
 enum run_state run_status_go(struct run *run, const struct scenario *scenario, bool quiet);
 
 #endif

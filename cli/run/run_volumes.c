@@ -26,7 +26,8 @@ bool volume_output_parse(char *argument, struct volume_output *out)
     return true;
 }
 
-/* By "Volume1" or "office/Volume1". SIM_NONE and a message unless there is exactly one. */
+/* Finds a volume by a name such as "Volume1" or "office/Volume1". Prints a message and returns
+ * SIM_NONE unless exactly one volume matches. */
 static uint32_t find_volume(const struct scenario *scenario, const char *name)
 {
     char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES];

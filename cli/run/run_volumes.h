@@ -8,11 +8,13 @@ struct volume_output {
     const char *name, *path;
 };
 
-/* Splits the argument in place. False if it is not NAME=OUT. */
+/* Splits NAME=OUT in place. Returns false if the argument does not have that form. */
 bool volume_output_parse(char *argument, struct volume_output *out);
-/* Before the run: the volume exists, and a file of its size can be made. Prints why not. */
+/* Checks before the run that the volume exists and that a file of its size can be created.
+ * Prints the reason and returns false otherwise. */
 bool volume_output_check(const struct volume_output *output, const struct scenario *scenario);
-/* Before run_finish. Prints why if it fails, and then leaves an older file as it was. */
+/* Writes the volume's image. Call this before run_finish. On failure, prints the reason, leaves
+ * an existing file unchanged and returns false. */
 bool volume_output_write(const struct volume_output *output, struct run *run);
 
 #endif

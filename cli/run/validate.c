@@ -58,7 +58,7 @@ static const struct argp_option options[] = {
     {0},
 };
 
-/* a,b* becomes ['a','b*']. */
+/* Converts comma-separated names to a YAML list: a,b* becomes ['a','b*']. */
 static const char *as_yaml_list(struct arena *arena, const char *names)
 {
     char *list = arena_alloc(arena, 3 * strlen(names) + 1), *end = list;
@@ -193,6 +193,7 @@ static bool print_html(const void *validation, FILE *out)
     return validation_html(validation, out);
 }
 
+/* Writes the report to all outputs, and returns the exit status. */
 static int report(const struct validate_arguments *arguments, const struct validation *validation)
 {
     bool quiet = arguments->quiet || is_stdout(arguments->json) || is_stdout(arguments->html);
@@ -218,6 +219,8 @@ static int report(const struct validate_arguments *arguments, const struct valid
 
 /* ---- the input ---- */
 
+/* Sets `input->cell` to the first cell that matches --cell. Returns false if the file or the
+ * choice is invalid. */
 static bool choose_cell(struct validation_options *input, const char *choice,
                         struct diagnostics *diagnostics)
 {

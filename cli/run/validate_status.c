@@ -21,6 +21,7 @@ static void show(struct validate_status *status)
     }
 }
 
+/* The timer thread: repeats the progress line with the elapsed time until the status is closed. */
 static void *keep_time(void *context)
 {
     struct validate_status *status = context;
@@ -68,8 +69,10 @@ void validate_status_look(void *context, const struct validation_progress *progr
         show(status);
     }
     pthread_mutex_unlock(&status->lock);
-    if (!status->has_thread) { /* without one, only the start of each check is shown */
-        sigset_t all, before;  /* signals have to wake the thread that waits for trials */
+    /* If the thread cannot be created, only the start of each check is shown. */
+    if (!status->has_thread) {
+        /* The new thread blocks signals, which must wake the thread that waits for trials. */
+        sigset_t all, before;
         sigfillset(&all);
         pthread_sigmask(SIG_BLOCK, &all, &before);
         status->has_thread = pthread_create(&status->thread, NULL, keep_time, status) == 0;

@@ -14,6 +14,8 @@ static bool starts_with(const char *line, const char *word)
     return strncmp(line, word, strlen(word)) == 0;
 }
 
+/* Parses the time and the JSON item of an order line, and adds the order. Returns whether the
+ * order was accepted. */
 static bool take_order(struct branches *branches, const char *line, struct report_text *said)
 {
     char *rest = NULL;
@@ -26,7 +28,8 @@ static bool take_order(struct branches *branches, const char *line, struct repor
     return is_taken;
 }
 
-/* In the working directory, as the window's pictures are. */
+/* Saves the scenario with its orders in the working directory, where the window also saves its
+ * pictures. */
 static void save(struct branches *branches, const char *file, struct report_text *said)
 {
     char stem[PATH_MAX];
@@ -38,7 +41,8 @@ static void save(struct branches *branches, const char *file, struct report_text
     fflush(out);
 }
 
-/* True if the run has begun anew. */
+/* Handles one line from the window: save, undo or an order. Returns true if the run was
+ * restarted. */
 static bool take_line(const struct viz_orders *orders, struct branches *branches, const char *line,
                       struct report_text *said)
 {

@@ -5,14 +5,15 @@
 #include "testbed/language/scenario.h"
 
 struct viz_orders {
-    const struct scenario *scenario; /* NULL if it could not be loaded */
-    const char *scratch;             /* a file that may be written */
-    /* Stops the run, and starts that of this file. True once it has begun its recording. */
+    const struct scenario *scenario; /* NULL if the scenario could not be loaded. */
+    const char *scratch; /* The path of a temporary file for the scenario with its orders. */
+    /* Stops the current run, and starts a run of `file`. Returns true once the new run has begun
+     * its recording. */
     bool (*run_again)(void *context, const char *file);
     void *context;
 };
 
-/* Returns when the window has closed its end of the socket. */
+/* Answers the window's requests until the window closes its end of the socket. */
 void viz_orders_serve(const struct viz_orders *orders, int socket);
 
 #endif

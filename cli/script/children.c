@@ -16,12 +16,15 @@
 #include "sim/assert.h"
 #include "words/terminal.h"
 
-#define OWN_ID "orrery script" /* of our requests; the script's are numbers */
+/* The id of this process's requests. The script's ids are numbers. */
+#define OWN_ID "orrery script"
 
-/* For the handler. The last two are 0 unless we wait for PowerShell, or for time to pass. */
+/* The state shared with the signal handler. `powershell` is 0 unless PowerShell is running, and
+ * `waiting_socket` is 0 unless an answer from the session is awaited. */
 static volatile sig_atomic_t signal_seen, powershell, waiting_socket;
 
-/* A terminal sends its Ctrl-C to PowerShell too, which then runs the script's `finally` blocks. */
+/* Kills PowerShell and pauses the session. The first SIGINT does not kill, because a terminal
+ * sends its Ctrl-C to PowerShell too, which then runs the script's `finally` blocks. */
 static void on_signal(int number)
 {
     static const char pause_request[] = "{\"jsonrpc\":\"2.0\",\"method\":\"pause\"}\n";
@@ -54,7 +57,7 @@ int children_signal(void)
     return signal_seen;
 }
 
-/* As fork. */
+/* Forks a child that is killed when this process ends. Returns what fork returns. */
 static pid_t start_child(void)
 {
     pid_t parent = getpid();
@@ -68,6 +71,7 @@ static pid_t start_child(void)
     return child;
 }
 
+/* Waits for a child. Returns its exit status, or 128 plus the signal that killed it. */
 static int wait_for(pid_t child)
 {
     int status = 0;
@@ -76,7 +80,8 @@ static int wait_for(pid_t child)
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-/* A script that was killed may have left half a request behind, which the first line feed ends. */
+/* Sends a JSON-RPC request, and returns whether all of it was sent. A leading line feed ends any
+ * partial request that a killed script left behind. */
 static bool send_request(int socket, const char *method, json_t *params)
 {
     json_t *request = json_pack("{ssssssso*}", "jsonrpc", "2.0", "id", OWN_ID, "method", method,
@@ -96,7 +101,8 @@ static bool send_request(int socket, const char *method, json_t *params)
     return is_sent;
 }
 
-/* Skips the answers that were for the script. NULL if the session has ended. */
+/* Reads the answer to this process's request, skipping answers meant for the script. Returns
+ * NULL if the session has ended. */
 static json_t *read_answer(int socket)
 {
     char *line = NULL;
@@ -135,7 +141,8 @@ json_t *children_call(const struct children *children, const char *method, json_
     return result;
 }
 
-/* Also stops a request that a killed script has left running. False if the session has ended. */
+/* Sends `pause`, and returns false if the session has ended. This also stops a request that a
+ * killed script has left running. */
 static bool is_ready(const struct children *children)
 {
     struct report_text ignored = {0};
@@ -179,7 +186,8 @@ static void write_setting(const char *path, const char *text)
     }
 }
 
-/* The modules replace the cmdlets that reach other computers. This also stops .NET's own calls. */
+/* Moves the process into an empty network namespace, if the kernel allows it. The modules
+ * replace the cmdlets that reach other computers; the namespace also stops direct calls to .NET. */
 static void leave_network(void)
 {
     char users[48], groups[48];
@@ -192,7 +200,7 @@ static void leave_network(void)
     }
 }
 
-/* In the child. Returns the errno of the failure. */
+/* Executes PowerShell in the child process. Returns only on failure, with the errno value. */
 static int become_powershell(int socket, const char *file, char **arguments)
 {
     char number[16];

@@ -9,18 +9,20 @@
 
 struct children {
     pid_t session;
-    int socket; /* to the session's standard input and output */
+    int socket; /* The socket that is connected to the session's standard input and output. */
 };
 
-/* From now on SIGINT, SIGTERM and SIGHUP end PowerShell and stop simulated time, and no more. */
+/* Installs handlers so that SIGINT, SIGTERM and SIGHUP only end PowerShell and stop simulated
+ * time; this process continues. */
 void children_catch_signals(void);
-/* The last such signal, or 0. */
+/* Returns the last signal that was caught, or 0. */
 int children_signal(void);
 
-/* Starts a session, and waits until it has built its world. Returns 0,
- * or the exit status with which it has ended instead. */
+/* Starts a session, and waits until it has built its world. Returns 0, or the session's exit
+ * status if it ended instead. */
 int children_start_session(struct children *children, const struct session_arguments *arguments);
-/* Sends it a request, and takes the reference to `params`. Returns the result; or NULL, and why. */
+/* Sends a request to the session, taking over the reference to `params`. Returns the result, or
+ * NULL with the reason in `why`. */
 json_t *children_call(const struct children *children, const char *method, json_t *params,
                       struct report_text *why);
 /* Runs a file in PowerShell, and returns its exit status; -1, after a message, if there is no
@@ -29,7 +31,7 @@ int children_run_powershell(struct children *children, const char *file, char **
 /* Ends the session with these parameters of `finish`, and prints its report. Returns its exit
  * status. */
 int children_finish(struct children *children, json_t *params);
-/* Ends it without a report or any other output. */
+/* Kills the session, which writes no report or other output. */
 void children_abandon(struct children *children);
 
 #endif

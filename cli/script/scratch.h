@@ -4,9 +4,10 @@
 
 #include "words/arena.h"
 
-/* Makes one in TMPDIR and returns its absolute path; NULL after a message. */
+/* Creates a temporary folder in TMPDIR and returns its absolute path. Prints a message and
+ * returns NULL on failure. */
 SIM_CHECKED const char *scratch_new(struct arena *arena);
-/* With all that is in it. It follows no link. */
+/* Removes the folder and all its contents, without following symbolic links. */
 void scratch_remove(const char *folder);
 
 #endif

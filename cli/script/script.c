@@ -74,7 +74,8 @@ static bool takes_value(const char *option)
            strcmp(option, "--tgt") != 0 && strcmp(option, "--to-end") != 0;
 }
 
-/* Leaves in `argv` what is for argp, and returns how many these are. */
+/* Moves the script's own arguments to `a->script.arguments`. Returns the number of arguments
+ * that remain in `argv` for argp. */
 static int take_script_arguments(struct arguments *a, int argc, char **argv)
 {
     int ours = 1, own = 0, names = 0;
@@ -97,6 +98,8 @@ static int take_script_arguments(struct arguments *a, int argc, char **argv)
     return ours;
 }
 
+/* Checks that no output would overwrite the script. Prints a message and returns false
+ * otherwise. */
 static bool spares_script(const struct arguments *a)
 {
     const struct outcome_files *files = &a->session.files;

@@ -73,7 +73,8 @@ int script_fuzz_take_arguments(struct script_fuzz *fuzz, int argc, char **argv)
     return ours;
 }
 
-/* What follows the scenario in the `orrery script` that repeats a plan. */
+/* Returns the arguments that follow the scenario in the `orrery script` command that reproduces
+ * a plan. The list ends with NULL. */
 static const char *const *repeat_words(struct script_fuzz *fuzz)
 {
     enum { OWN_WORDS_MAX = 8 };
@@ -128,12 +129,15 @@ static struct plan_files name_files(struct script_fuzz *fuzz, const char *folder
     };
 }
 
+/* Returns the path of the file in which trials list the unsupported features that the script
+ * used. */
 static const char *needs_path(struct script_fuzz *fuzz)
 {
     return arena_print(&fuzz->arena, "%s/needs", fuzz->scratch);
 }
 
-/* The limit of a trial counts only its own process, so PowerShell and the session get it too. */
+/* Applies the trial's CPU limit to PowerShell and the session too, because the trial's own timer
+ * counts only its own process. */
 static void limit_children(double seconds)
 {
     if (seconds > 0) {
@@ -142,7 +146,8 @@ static void limit_children(double seconds)
     }
 }
 
-/* Returns the exit status. All that is printed goes into a file. */
+/* Runs the script against the plan, with all output redirected to `files->output`. Returns the
+ * exit status. */
 static int run_script(struct script_fuzz *fuzz, const struct plan_files *files)
 {
     const struct session_arguments session = {
@@ -168,7 +173,8 @@ static int run_script(struct script_fuzz *fuzz, const struct plan_files *files)
     return status;
 }
 
-/* Of a script that came to no result: why, in Orrery's own words. */
+/* Copies Orrery's own error messages from the script's output to standard error. They explain
+ * why a script produced no result. */
 static void pass_on_complaints(const char *path)
 {
     char *line = NULL;
@@ -186,7 +192,8 @@ static void pass_on_complaints(const char *path)
     fclose(output);
 }
 
-/* Its needs are also left for the parent. */
+/* Reads how the script ended from the result's JSON. Also appends the unsupported features that
+ * it used to a file for the parent process. */
 static struct report_script read_ending(struct script_fuzz *fuzz, const json_t *ending)
 {
     const json_t *list = json_object_get(ending, "needs");
@@ -207,13 +214,15 @@ static struct report_script read_ending(struct script_fuzz *fuzz, const json_t *
     };
 }
 
+/* Runs the script, and then runs the scenario with the script's orders to write the trial's
+ * summary. Returns the exit status. */
 static int play_in(struct script_fuzz *fuzz, const struct plan_files *files,
                    struct run_summary_options options, bool has_faults, FILE *out)
 {
     int status = run_script(fuzz, files);
     const json_t *ending = json_object_get(json_load_file(files->result, 0, NULL), "script");
     if (status == KILLED || json_integer_value(json_object_get(ending, "status")) == KILLED) {
-        raise(SIGPROF); /* as at the limit of this process */
+        raise(SIGPROF); /* End as if this process had reached its own CPU limit. */
     }
     if (ending == NULL) {
         pass_on_complaints(files->output);
@@ -234,11 +243,13 @@ static int play_in(struct script_fuzz *fuzz, const struct plan_files *files,
     return run_summary_make(&options, out);
 }
 
+/* Runs one trial with the script, in a temporary folder of its own. */
 static int play(void *context, const struct run_summary_options *options, struct sketch *sketch,
                 FILE *out)
 {
     struct script_fuzz *fuzz = context;
-    setenv("TMPDIR", fuzz->scratch, 1); /* the parent removes what a killed trial leaves */
+    /* The parent removes whatever a killed trial leaves there. */
+    setenv("TMPDIR", fuzz->scratch, 1);
     const char *folder = scratch_new(&fuzz->arena);
     if (folder == NULL) {
         return COMMAND_WRONG_INPUT;
@@ -271,6 +282,7 @@ bool script_fuzz_open(struct script_fuzz *fuzz, struct trial_runner *runner)
     return fuzz->scratch != NULL;
 }
 
+/* Prints each unsupported feature that the trials have listed, once. */
 static void tell_needs(struct script_fuzz *fuzz)
 {
     char *line = NULL;

@@ -9,7 +9,7 @@
 #include "cli/script/script_run.h"
 #include "testbed/fuzz/trials/trial.h"
 
-/* Start with {0}. */
+/* The options and state of --script. Initialize the struct with {0}. */
 struct script_fuzz {
     struct script_options script;
     bool may_fail;
@@ -18,14 +18,16 @@ struct script_fuzz {
     struct arena arena;
 };
 
-/* A child whose input is a struct script_fuzz. */
+/* An argp child parser whose input is a struct script_fuzz. */
 extern const struct argp script_fuzz_parser;
 
-/* With --script, what follows `--` is the script's. Returns how many arguments are left for argp. */
+/* With --script, sets aside the arguments after `--` for the script. Returns how many arguments
+ * are left for argp. */
 int script_fuzz_take_arguments(struct script_fuzz *fuzz, int argc, char **argv);
-/* Lets the script, if there is one, play the runner's trials. False after a message. */
+/* Makes the script, if one was given, drive the runner's trials. Prints a message and returns
+ * false on failure. */
 SIM_CHECKED bool script_fuzz_open(struct script_fuzz *fuzz, struct trial_runner *runner);
-/* Prints what the script needed in vain, each thing once. */
+/* Prints each unsupported feature that the script used, once, and frees the state. */
 void script_fuzz_close(struct script_fuzz *fuzz);
 
 #endif

@@ -97,9 +97,10 @@ struct attempt {
     struct arena arena;
     const char *scratch, *notes;
     json_t *ending; /* the parameters of `finish` */
-    json_t *needs;  /* one of them */
+    json_t *needs;  /* The array of unsupported features inside `ending`. */
 };
 
+/* Sets the environment variables that configure PowerShell and Orrery's modules. */
 static void describe_run(struct attempt *attempt)
 {
     struct arena *arena = &attempt->arena;
@@ -137,8 +138,9 @@ static void describe_run(struct attempt *attempt)
     }
 }
 
-/* ---- how it ended ----------------------------------------------------------------------------- */
+/* ---- how the script ended -------------------------------------------------------------------- */
 
+/* Records a reason why the script could not run in full, in the list of unsupported features. */
 static void add_need(struct attempt *attempt, const char *what, const char *detail)
 {
     json_array_append_new(attempt->needs,
@@ -146,7 +148,8 @@ static void add_need(struct attempt *attempt, const char *what, const char *deta
                                                        attempt->script->name, what, detail)));
 }
 
-/* Each line is "need TEXT" or "error TEXT". */
+/* Adds the script's exit status and notes to `attempt->ending`. Each line of the notes is "need
+ * TEXT" or "error TEXT". */
 static void read_notes(struct attempt *attempt, int status)
 {
     char *line = NULL;
@@ -169,6 +172,7 @@ static void read_notes(struct attempt *attempt, int status)
     fclose(notes);
 }
 
+/* Prints the unsupported features, and the script's exit status unless it is 0. */
 static void tell_ending(const struct attempt *attempt)
 {
     json_int_t status = json_integer_value(json_object_get(attempt->ending, "status"));
@@ -196,7 +200,8 @@ static bool has_stopped_at(const json_t *result, const char *word)
     return stopped != NULL && strcmp(stopped, word) == 0;
 }
 
-/* False, after a message, if --start is wrong. One that never comes is a need. */
+/* Runs the session until the time or condition of --start. Prints a message and returns false if
+ * --start is invalid. A start that never comes is recorded like an unsupported feature. */
 static bool wait_for_start(struct attempt *attempt)
 {
     const char *start = attempt->script->start;
@@ -219,6 +224,7 @@ static bool wait_for_start(struct attempt *attempt)
     return true;
 }
 
+/* Lets the run settle after the script, and records what is still unfinished at the limit. */
 static void wait_for_aftermath(struct attempt *attempt)
 {
     struct report_text ignored = {0};
@@ -233,7 +239,8 @@ static void wait_for_aftermath(struct attempt *attempt)
     json_decref(result);
 }
 
-/* False if there is to be no report. */
+/* Waits for the start, runs the script, and lets the run settle. Returns false if no report
+ * should be written. */
 static bool drive(struct attempt *attempt)
 {
     if (attempt->script->start != NULL && !wait_for_start(attempt)) {

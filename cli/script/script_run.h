@@ -3,8 +3,9 @@
  *     script_run ──┬── orrery session ◄──┐ one socket: first the script's requests,
  *                  └── pwsh ─────────────┘ then ours, for the aftermath and the report
  *
- * The modules in powershell/ learn the rest from the variables ORRERY_SCRIPT_*. They leave what the
- * script needed, and the error that ended it, in a file of notes. */
+ * The modules in powershell/ get their settings from the variables ORRERY_SCRIPT_*. They write
+ * the unsupported features that the script used, and the error that ended it, to a file of
+ * notes. */
 #ifndef ORRERY_CLI_SCRIPT_RUN_H
 #define ORRERY_CLI_SCRIPT_RUN_H
 
@@ -16,21 +17,23 @@
 #define SCRIPT_REBOOT_NS (180 * SIM_S)
 
 struct script_options {
-    const char *name; /* as it was given */
+    const char *name; /* The script's name as the user gave it. */
     const char *computer, *drive, *start;
     sim_time limit_ns, reboot_ns;
-    bool runs_to_end;                      /* at least to the fixed end of the scenario */
-    char **arguments;                      /* the script's own; the list ends with NULL */
-    char path[PATH_MAX], runner[PATH_MAX]; /* set by script_find */
+    bool runs_to_end; /* The run continues at least to the scenario's fixed end. */
+    char **arguments; /* The script's own arguments, ending with NULL. */
+    /* The absolute paths of the script and of its launcher, set by script_find. */
+    char path[PATH_MAX], runner[PATH_MAX];
 };
 
-/* A child whose input is a struct script_options, in group 2. It sets the defaults. */
+/* An argp child parser whose input is a struct script_options, in which it sets the defaults.
+ * Its options are in group 2. */
 extern const struct argp script_parser;
 
-/* Finds the script and Orrery's modules. False after a message. */
+/* Finds the script and Orrery's modules. Prints a message and returns false on failure. */
 SIM_CHECKED bool script_find(struct script_options *script);
-/* Prints the script's output and the report, and returns the exit status. SIGINT, SIGTERM and SIGHUP
- * end the script; the report still follows. */
+/* Runs the script, prints its output and the report, and returns the exit status. SIGINT,
+ * SIGTERM and SIGHUP end the script; the report still follows. */
 int script_run(const struct script_options *script, const struct session_arguments *session);
 
 #endif

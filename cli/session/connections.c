@@ -18,16 +18,16 @@ struct connection {
     struct rpc_client client;
     int input, output;
     bool is_open;
-    bool has_ended;   /* its input; it may still wait for answers */
-    bool is_dead;     /* nobody takes its output */
-    bool was_waiting; /* it had a further request when the present one began */
+    bool has_ended;   /* The input has ended, but the client may still wait for answers. */
+    bool is_dead;     /* The output can no longer be written. */
+    bool was_waiting; /* Another request was already queued when the current request began. */
 };
 
 struct connections {
     struct rpc_server *server;
     int listener;
     struct connection all[CONNECTIONS_MAX];
-    const struct connection *served; /* or NULL */
+    const struct connection *served; /* The connection whose request is being served, or NULL. */
 };
 
 static volatile sig_atomic_t signal_seen;
@@ -73,7 +73,8 @@ static void close_connection(struct connections *connections, struct connection 
     connection->is_open = false;
 }
 
-/* NULL if all are in use: further clients then wait in the kernel. */
+/* Returns an unused connection, or NULL if all are in use. Further clients then wait in the
+ * kernel's backlog. */
 static struct connection *free_connection(struct connections *connections)
 {
     for (size_t i = 0; i < CONNECTIONS_MAX; i++) {
@@ -101,12 +102,13 @@ static void read_input(struct connection *connection)
     if (length > 0) {
         rpc_receive(&connection->client, bytes, (size_t)length);
     } else if (length == 0 || (errno != EINTR && errno != EAGAIN)) {
-        rpc_receive(&connection->client, "\n", 1); /* the last line may lack its own */
+        rpc_receive(&connection->client, "\n", 1); /* The last line may lack its line feed. */
         connection->has_ended = true;
     }
 }
 
-/* Takes in what has arrived; with `waits`, at least one thing or a signal. */
+/* Reads available input and accepts a new client. With `waits`, blocks for up to a second until
+ * something arrives. */
 static void gather(struct connections *connections, bool waits)
 {
     struct pollfd polled[(2 * CONNECTIONS_MAX) + 1];
@@ -119,7 +121,7 @@ static void gather(struct connections *connections, bool waits)
         polled[count++] = (struct pollfd){.fd = reads ? one->input : -1, .events = POLLIN};
         polled[count++] = (struct pollfd){.fd = one->is_open ? one->output : -1};
     }
-    /* The time-out is for a signal that comes just before the call. */
+    /* The timeout covers a signal that arrives just before the call. */
     if (poll(polled, count, waits ? 1000 : 0) <= 0) {
         return;
     }
@@ -134,8 +136,9 @@ static void gather(struct connections *connections, bool waits)
     }
 }
 
-/* C2. A `pause` that was sent together with the request is served in its turn, so a script that is
- * piped in does the same on a quick host and on a slow one. */
+/* Polls for input, and returns whether simulated time may keep advancing (C2). A `pause` that
+ * was sent together with the request waits for its turn, so that a piped script behaves the same
+ * on a fast host and on a slow host. */
 static bool may_go_on(void *context)
 {
     struct connections *connections = context;
@@ -151,7 +154,8 @@ static bool may_go_on(void *context)
     return goes_on;
 }
 
-/* Gives each client a turn. False if none had a request. */
+/* Serves at most one request of each client, and closes finished connections. Returns false if
+ * no client had a request. */
 static bool serve_round(struct connections *connections)
 {
     bool has_served = false;
@@ -192,7 +196,8 @@ int connections_serve(struct rpc_server *server, int listener, const char *path)
         is_idle = !serve_round(&connections);
     }
     if (!server->is_finished) {
-        /* A recording takes as long as the session did, and nobody waits for it. */
+        /* Skip the recording of an abandoned session: it would take as long as the session did,
+         * and nobody waits for it. */
         bool is_abandoned = signal_seen != 0 || standard->is_dead;
         server->files.record = is_abandoned ? NULL : server->files.record;
         free(rpc_finish(server, NULL).report);

@@ -42,7 +42,8 @@ static void print_help(FILE *out)
 
 /* ---- the request ------------------------------------------------------------------------------ */
 
-/* The session reads scalars as the loader does, so all but null can travel as strings. */
+/* Converts a YAML tree to JSON. Scalars other than integers, booleans and null become strings,
+ * which the session parses as the loader does. */
 static json_t *json_of(const struct yaml_node *node)
 {
     if (node->kind == YAML_NODE_SCALAR) {
@@ -65,7 +66,7 @@ static json_t *json_of(const struct yaml_node *node)
     return all;
 }
 
-/* NULL after a message. */
+/* Parses a parameter's YAML text into JSON. Prints a message and returns NULL on an error. */
 static json_t *read_yaml(const char *name, const char *text)
 {
     struct arena arena;
@@ -80,7 +81,8 @@ static json_t *read_yaml(const char *name, const char *text)
     return value;
 }
 
-/* The parameter that an argument names, or else the first. Steps over the name. */
+/* Returns the parameter that an argument NAME=VALUE names, and advances `*argument` to the
+ * value. Returns the method's first parameter if the argument names none. */
 static const struct method_field *field_of(const struct method *method, const char **argument)
 {
     for (const struct method_field *field = method->params; field->name != NULL; field++) {
@@ -115,7 +117,7 @@ static bool add_param(json_t *params, const struct method *method, const char *a
     return json_object_set_new(params, field->name, value) == 0;
 }
 
-/* The session may have another working directory. */
+/* Makes the parameter `path` absolute, because the session may have another working directory. */
 static void anchor_path(json_t *params)
 {
     const char *path = json_string_value(json_object_get(params, "path"));
@@ -127,7 +129,8 @@ static void anchor_path(json_t *params)
     free(folder);
 }
 
-/* NULL after a message. */
+/* Builds the JSON-RPC request from the command's arguments. Prints a message and returns NULL on
+ * an error. */
 static json_t *request_of(const struct method *method, char **arguments)
 {
     json_t *params = json_object();
@@ -170,6 +173,7 @@ static void print_result(const json_t *result)
     }
 }
 
+/* Returns the exit status for a request's result. */
 static int status_of(const json_t *result)
 {
     const char *stopped = text_in(result, "stopped");
@@ -180,7 +184,7 @@ static int status_of(const json_t *result)
     return (int)json_integer_value(json_object_get(result, "status"));
 }
 
-/* NULL at the end. */
+/* Reads one line of JSON. Returns NULL at the end of the input, or if the line is invalid. */
 static json_t *read_message(FILE *in)
 {
     char *line = NULL;
@@ -190,6 +194,7 @@ static json_t *read_message(FILE *in)
     return message;
 }
 
+/* Reads and prints the session's answer, and returns the exit status. */
 static int take_answer(FILE *in, const struct method *method, bool wants_json)
 {
     json_t *answer = read_message(in);
@@ -208,12 +213,14 @@ static int take_answer(FILE *in, const struct method *method, bool wants_json)
         (wants_json ? print_json : print_result)(result);
     }
     if (json_object_get(result, "report") != NULL) {
-        (void)fgetc(in); /* the end comes when the socket is gone, and its name is free again */
+        /* Wait for the end of file, which comes once the socket's name is free again. */
+        (void)fgetc(in);
     }
     json_decref(answer);
     return fflush(stdout) == 0 ? status : COMMAND_WRONG_INPUT;
 }
 
+/* Sends the request to the session at `path`, prints the answer, and returns the exit status. */
 static int ask(const char *path, const struct method *method, const json_t *request,
                bool wants_json)
 {
@@ -225,7 +232,8 @@ static int ask(const char *path, const struct method *method, const json_t *requ
     FILE *in = fdopen(connection, "r");
     SIM_ASSERT(line != NULL && in != NULL);
     signal(SIGPIPE, SIG_IGN);
-    (void)dprintf(connection, "%s\n", line); /* if that fails, so does the answer */
+    /* If this write fails, reading the answer fails too. */
+    (void)dprintf(connection, "%s\n", line);
     free(line);
     int status = take_answer(in, method, wants_json);
     fclose(in);

@@ -27,7 +27,7 @@ static bool address_of(const char *path, struct sockaddr_un *out)
     return true;
 }
 
-/* Closes it, and keeps errno. */
+/* Closes the descriptor, if it is valid, without changing errno. Returns -1. */
 static int give_up(int descriptor)
 {
     int error = errno;
@@ -55,7 +55,8 @@ static bool is_own_user(int connection)
            peer.uid == geteuid();
 }
 
-/* What a session has left that was killed. */
+/* Returns whether the path is a socket of this user that nobody listens on, as a killed session
+ * leaves behind. */
 static bool is_stale(const struct sockaddr_un *address)
 {
     struct stat status;

@@ -1,15 +1,19 @@
 /* cli/session/local_socket.h - Unix sockets between two processes of one user.
  *
- * The file has mode 0600, and both ends also ask the kernel whose process the other is. */
+ * The socket's file has mode 0600, and each end also asks the kernel which user owns the peer
+ * process. */
 #ifndef ORRERY_CLI_LOCAL_SOCKET_H
 #define ORRERY_CLI_LOCAL_SOCKET_H
 
-/* All return a descriptor, or -1. */
+/* Each function returns a descriptor, or -1 on failure. */
 
-/* Replaces a socket that nobody listens on, and no other file. Says why it fails. */
+/* Listens at `path`, replacing a socket that nobody listens on, but no other file. Prints the
+ * reason for a failure. */
 int local_socket_listen(const char *path);
+/* Accepts a connection, unless the peer belongs to another user. */
 int local_socket_accept(int listener);
-/* Waits three seconds for a session that was started a moment ago. Says why it fails. */
+/* Connects to `path`, retrying for three seconds in case the session has only just been started.
+ * Prints the reason for a failure. */
 int local_socket_connect(const char *path);
 
 #endif

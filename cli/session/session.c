@@ -106,7 +106,8 @@ static bool outputs_are_good(const struct session_arguments *a, const struct sce
     return true;
 }
 
-/* False if the session could not begin. */
+/* Loads the scenario, serves the session, and stores the exit status in `*status`. Returns false
+ * if the session could not start. */
 static bool serve(const struct session_arguments *a, int listener, int *status)
 {
     struct run_input input;
@@ -137,7 +138,7 @@ static bool serve(const struct session_arguments *a, int listener, int *status)
     return is_open;
 }
 
-/* The socket is there before the world is built, so that a client need not wait for it long. */
+/* Creates the socket before the world is built, so that a client can connect early. */
 int session_serve(const struct session_arguments *a)
 {
     int status = COMMAND_WRONG_INPUT;

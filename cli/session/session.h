@@ -6,17 +6,18 @@
 #include "cli/base/scenario_arguments.h"
 #include "testbed/session/outcome.h"
 
-/* Start with {0}, and close `scenario`. */
+/* The parsed options. Initialize the struct with {0}, and close `scenario` afterwards. */
 struct session_arguments {
     const char *file, *cell;
-    const char *socket; /* NULL: standard input and output */
+    const char *socket; /* The socket's path, or NULL for standard input and output. */
     struct scenario_arguments scenario;
     struct real_arguments real;
     struct outcome_files files;
     bool replays;
 };
 
-/* A child whose input is a struct session_arguments: the scenario in group 1, outputs in group 3. */
+/* An argp child parser whose input is a struct session_arguments. The scenario's options are in
+ * group 1, and the outputs in group 3. */
 extern const struct argp session_parser;
 
 /* Takes requests until the session ends. Returns the exit status. */

@@ -2,6 +2,8 @@
 #include "viz/captions/caption_private.h"
 #include "viz/history/history_clusters.h"
 
+/* Appends a clause if the member is isolated, losing its lease or being fenced. Returns whether
+ * a clause was added. */
 static bool add_member(struct report_text *text, const struct history *history,
                        const struct history_member *member, sim_time at)
 {
@@ -30,7 +32,7 @@ static bool add_member(struct report_text *text, const struct history *history,
     return true;
 }
 
-/* The most urgent thing, if there is any. */
+/* Appends a clause about the cluster's most urgent problem, if there is any. */
 static void add_cluster(struct report_text *text, const struct history *history,
                         const struct history_cluster *cluster, sim_time at)
 {

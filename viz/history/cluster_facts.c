@@ -120,7 +120,8 @@ struct history_group_state cluster_group_at(const struct history *history, uint3
     return state;
 }
 
-/* A node that leaves in order gives up its quorum a moment before the others know why. */
+/* Returns whether the member leaves gracefully within a second of state number `state`. Such a
+ * node gives up its quorum shortly before the others learn why. */
 static bool leaves(const struct history_member *member, uint32_t state)
 {
     bool left = false;
@@ -131,6 +132,8 @@ static bool leaves(const struct history_member *member, uint32_t state)
     return left;
 }
 
+/* Returns when the member first lost its quorum or membership without leaving gracefully, or
+ * SIM_NEVER. */
 static sim_time first_loss(const struct history_member *member)
 {
     for (uint32_t i = 1; i < member->state_count; i++) {

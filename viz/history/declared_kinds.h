@@ -1,4 +1,4 @@
-/* viz/history/declared_kinds.h - the names of the fields that today's kinds of records have.
+/* viz/history/declared_kinds.h - the field names of each kind of record in this release.
  *
  * A recording of another release may have other fields, or another order. */
 #ifndef ORRERY_VIZ_HISTORY_DECLARED_KINDS_H
@@ -8,10 +8,10 @@
 
 struct declared_kind {
     const char *name;
-    const char *fields[RECORD_VALUES_MAX]; /* NULL behind the last */
+    const char *fields[RECORD_VALUES_MAX]; /* Unused entries are NULL. */
 };
 
-/* NULL for a kind that is not Orrery's own. */
+/* Finds a kind of record by name. Returns NULL for a kind that is not Orrery's own. */
 const struct declared_kind *declared_kind_find(const char *name);
 
 #endif

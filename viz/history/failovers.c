@@ -5,7 +5,7 @@
 #include "viz/history/history_replicas.h"
 #include "viz/history/view_facts.h"
 
-#define EPISODE_PASSES 8 /* a longer chain of overlapping failovers is cut into several episodes */
+#define EPISODE_PASSES 8 /* A longer chain of overlapping failovers is split into several groups. */
 
 const char *const failover_step_words[FAILOVER_STEPS] = {
     [FAILOVER_HEARTBEATS] = "heartbeats missed",
@@ -20,9 +20,10 @@ const char *const failover_step_words[FAILOVER_STEPS] = {
     [FAILOVER_BOOTS] = "boots",
 };
 
-/* ---- of nodes ---- */
+/* ---- failovers of nodes ---- */
 
-/* When the node fell silent that the cluster misses in state number `missed`. */
+/* Returns when a node fell silent. `missed` is the index of the state in which the cluster first
+ * misses the node. */
 static sim_time silent_since(const struct history *history, const struct history_member *member,
                              uint32_t missed)
 {
@@ -39,7 +40,8 @@ static sim_time silent_since(const struct history *history, const struct history
     return since;
 }
 
-/* It ends when the node is fenced or back; a planned one only when it is back. */
+/* Finds a member's next failover, or returns false. The failover ends when the node is fenced or
+ * is back; a planned failover ends only when the node is back. */
 static bool next_of_member(const struct history *history, const struct history_member *member,
                            struct failover *failover)
 {
@@ -66,9 +68,10 @@ static bool next_of_member(const struct history *history, const struct history_m
     return true;
 }
 
-/* ---- of VMs ---- */
+/* ---- failovers of VMs ---- */
 
-/* The VM went on with its memory, here or on another node, and no node was in trouble. */
+/* Returns whether an outage was only a pause: the VM kept its memory, here or on another node,
+ * and no node was in trouble. */
 static bool is_pause(const struct history *history, uint32_t vm,
                      const struct history_outage *outage)
 {
@@ -232,7 +235,7 @@ static enum failover_step step_at(const struct history *history, const struct fa
     return history_power_at(node, at) != HISTORY_ON ? FAILOVER_NODE_DOWN : FAILOVER_WAITS;
 }
 
-/* Lowers `next` to the first item after `at`. */
+/* Lowers `*next` to the time of the first item after `at`. Each item must begin with its time. */
 static void offer(sim_time *next, const void *items, uint32_t count, size_t bytes, sim_time at)
 {
     uint32_t first = facts_first(items, count, bytes, at + 1);
@@ -251,7 +254,7 @@ static void offer_machine(sim_time *next, const struct history_machine *machine,
     }
 }
 
-/* The first instant after `at` at which the step can be another. */
+/* Returns the first instant after `at` at which the failover's step can change. */
 static sim_time next_change(const struct history *history, const struct failover *failover,
                             sim_time at)
 {
@@ -295,9 +298,9 @@ bool failover_next_part(const struct history *history, const struct failover *fa
     return true;
 }
 
-/* ---- episodes ---- */
+/* ---- groups of overlapping failovers ---- */
 
-/* Takes in all failovers that overlap it. True if it has grown. */
+/* Extends a group to cover all failovers that overlap it. Returns true if the group has grown. */
 static bool widen(const struct history *history, struct failover_episode *episode)
 {
     const struct failover_episode before = *episode;

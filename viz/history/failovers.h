@@ -2,8 +2,8 @@
  *
  *     crash ─► heartbeats missed ─► isolated ─► lease ─► fencing ─► waits ─► boots ─► runs
  *
- * A VM that was stopped in order has a failover too, a planned one. A pause from which it goes on
- * with its memory, as in a migration, is none.
+ * A VM that was shut down gracefully has a planned failover. A pause from which the VM resumes
+ * with its memory, as in a migration, is not a failover.
  *
  *  F1. The parts of a failover follow each other without a gap, from its start to its end. */
 #ifndef ORRERY_VIZ_FAILOVERS_H
@@ -17,32 +17,34 @@ enum failover_step {
     FAILOVER_LEASE,
     FAILOVER_FENCING,
     FAILOVER_NO_QUORUM,
-    FAILOVER_NO_POWER,  /* on any node of the cluster */
-    FAILOVER_NODE_DOWN, /* and no cluster takes care of the VM */
+    FAILOVER_NO_POWER,  /* No node of the cluster has power. */
+    FAILOVER_NODE_DOWN, /* The VM's node is down, and no cluster manages the VM. */
     FAILOVER_PLANNED,
-    FAILOVER_WAITS, /* for a node, its disks, or a VM that has to run first */
+    FAILOVER_WAITS, /* The VM waits for a node, its disks, or a VM that has to run first. */
     FAILOVER_BOOTS,
     FAILOVER_STEPS
 };
 extern const char *const failover_step_words[FAILOVER_STEPS];
 
 struct failover {
-    sim_time from, until;    /* the end of the history, if it has not ended */
-    uint32_t vm;             /* SIM_NONE: it is that of the node itself */
-    uint32_t source, target; /* machines; no target where the VM has not run again */
+    sim_time from, until; /* `until` is the end of the history if the failover has not ended. */
+    uint32_t vm;          /* The VM, or SIM_NONE for the failover of the node itself. */
+    /* The machines before and after. `target` is SIM_NONE if the VM has not run again. */
+    uint32_t source, target;
     bool planned;
-    struct { /* where the search goes on */
+    struct { /* The iterator's position. */
         uint32_t machine, state, vm;
         struct history_outage outage;
     } next;
 };
-/* Finds those of the nodes, then those of the VMs. `failover` is zeroed before the first call. */
+/* Advances to the next failover: first those of the nodes, then those of the VMs. Zero
+ * `failover` before the first call. Returns false after the last. */
 bool failover_next(const struct history *history, struct failover *failover);
-/* The same for one VM. */
+/* Works like failover_next, but only for the failovers of one VM. */
 bool failover_next_of(const struct history *history, uint32_t vm, struct failover *failover);
-/* Whether the VM is stopped at this instant because somebody wanted it so. */
+/* Returns whether the VM is down at this instant because of a planned stop. */
 bool failover_is_planned_at(const struct history *history, uint32_t vm, sim_time at);
-/* Whether another site has become the primary of its VM by then. */
+/* Returns whether another site has become the primary of the failover's VM by `at`. */
 bool failover_has_left_site(const struct history *history, const struct failover *failover,
                             sim_time at);
 
@@ -50,17 +52,18 @@ struct failover_part {
     sim_time from, until;
     enum failover_step step;
 };
-/* `part` is zeroed before the first call. */
+/* Advances to the next part of a failover. Zero `part` before the first call. Returns false
+ * after the last part. */
 bool failover_next_part(const struct history *history, const struct failover *failover,
                         struct failover_part *part);
 
-/* Failovers that overlap in time. */
+/* A group of failovers that overlap in time. */
 struct failover_episode {
-    sim_time from, until; /* both 0: the run has none */
-    uint32_t vm;          /* that was down longest, or SIM_NONE */
-    bool planned;         /* all of them */
+    sim_time from, until; /* Both are 0 if the run has no failover. */
+    uint32_t vm;          /* The VM that was down longest, or SIM_NONE. */
+    bool planned;         /* All failovers of the group were planned. */
 };
-/* The one that began last until `at`, else the first. */
+/* Returns the last group of failovers that began by `at`, or else the first group. */
 struct failover_episode failover_episode_at(const struct history *history, sim_time at);
 
 #endif

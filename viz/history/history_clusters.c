@@ -16,6 +16,7 @@
 
 /* ---- who a record is about ---- */
 
+/* Returns the member that wrote the record, or NULL. */
 static struct history_member *writer_of(struct history_book *book, const struct record *record)
 {
     const struct history_place *place = history_place(book, record->origin);
@@ -24,6 +25,7 @@ static struct history_member *writer_of(struct history_book *book, const struct 
                : NULL;
 }
 
+/* Returns the member with this number in the cluster of the record's writer, or NULL. */
 static struct history_member *peer_of(struct history_book *book, const struct record *record,
                                       int64_t number)
 {
@@ -33,7 +35,8 @@ static struct history_member *peer_of(struct history_book *book, const struct re
     return known ? &writer->cluster->members[number] : NULL;
 }
 
-/* A copy of the member's last state, to be changed; NULL if there is no member. */
+/* Appends a copy of the member's last state, and returns it for the caller to change. Returns
+ * NULL if `member` is NULL. */
 static struct history_member_state *change(struct history_book *book, struct history_member *member,
                                            sim_time at)
 {
@@ -72,7 +75,8 @@ static struct history_cluster *cluster_named(struct history_book *book, const ch
     if (history->cluster_count == HISTORY_CLUSTERS_MAX) {
         return NULL;
     }
-    if (history->clusters == NULL) { /* all at once, because machines point into it */
+    /* Allocate the whole array at once, because machines point into it. */
+    if (history->clusters == NULL) {
         history->clusters =
             history_room(book, NULL, 0, HISTORY_CLUSTERS_MAX * sizeof *history->clusters);
     }
@@ -243,7 +247,8 @@ static void take_witness(struct history_book *book, const struct record *record)
 
 /* ---- groups ---- */
 
-/* Records number VMs as the scenario does, and so does the history. */
+/* Returns the VM with this number, or NULL. Records and the history both number VMs as the
+ * scenario does. */
 static struct history_vm *vm_numbered(struct history_book *book, int64_t number)
 {
     return number >= 0 && number < book->history.vm_count ? &book->history.vms[number] : NULL;

@@ -6,11 +6,11 @@
 
 #include "viz/history/history.h"
 
-#define HISTORY_CLUSTERS_MAX 64u /* the nodes of further ones are shown without a frame */
+#define HISTORY_CLUSTERS_MAX 64u /* The nodes of any further clusters are shown without a frame. */
 #define HISTORY_MEMBERS_MAX  16u
-#define HISTORY_WITNESS      (1u << HISTORY_MEMBERS_MAX) /* in a set of voters */
+#define HISTORY_WITNESS      (1u << HISTORY_MEMBERS_MAX) /* The witness's bit in a set of voters. */
 
-/* The numbers of the record cluster.member. */
+/* A member's phase, numbered as in the record cluster.member. */
 enum history_phase {
     HISTORY_ABSENT,
     HISTORY_UP,
@@ -26,12 +26,14 @@ enum history_phase {
 struct history_member_state {
     sim_time at;
     enum history_phase phase;
-    int64_t version;      /* of the phase */
-    int64_t leads_term;   /* 0 unless it takes itself for the leader */
-    sim_time lease_until; /* SIM_NEVER while it is renewed in time, 0 before the first */
+    int64_t version;    /* The version of `phase`. Records with an older version are ignored. */
+    int64_t leads_term; /* The term in which the member believes that it leads, or 0. */
+    /* When the lease expires: SIM_NEVER while it is renewed in time, and 0 before the first
+     * lease. */
+    sim_time lease_until;
     uint32_t view;
     bool quorum, paused;
-    bool left; /* in order, so that nobody had to miss it */
+    bool left; /* The member left gracefully, rather than being missed. */
 };
 
 struct history_member {
@@ -48,13 +50,14 @@ struct history_votes {
 };
 
 struct history_cluster {
-    const char *name, *witness; /* NULL: no witness is known */
+    const char *name, *witness; /* `witness` is NULL if no witness is known. */
     uint32_t index;
     sim_time lease_ns;
-    sim_time formed; /* SIM_NEVER: it has not had quorum yet */
-    /* By number. `cluster` is NULL in those that the recording does not have. */
+    sim_time formed; /* When the cluster first had quorum, or SIM_NEVER. */
+    /* The members, indexed by number. `cluster` is NULL in a member that the recording does not
+     * have. */
     struct history_member members[HISTORY_MEMBERS_MAX];
-    uint32_t present; /* the set of the others */
+    uint32_t present; /* The bit set of the members that the recording has. */
     struct history_votes *votes;
     uint32_t vote_count;
 };
@@ -62,51 +65,59 @@ struct history_cluster {
 /* What the cluster last did about a VM that does not run. */
 struct history_group_state {
     sim_time at;
-    uint32_t boots_on; /* a machine, or SIM_NONE */
-    const char *waits; /* why it cannot start, or NULL */
+    uint32_t boots_on; /* The machine on which the VM is booting, or SIM_NONE. */
+    const char *waits; /* Why the VM cannot start, or NULL. */
     bool stops_in_order;
 };
 
-/* A replicated VM has one at each of its sites that is a cluster. */
+/* A VM's group in one cluster. A replicated VM has a group at each of its sites that is a
+ * cluster. */
 struct history_group {
     struct history_group *next;
-    uint32_t defined_by;          /* a machine, which may not have named its cluster yet */
-    uint32_t possible, preferred; /* sets of members */
+    /* The machine that defined the group, which may not have recorded its cluster yet. */
+    uint32_t defined_by;
+    /* The possible and the preferred owners, as bit sets of members. */
+    uint32_t possible, preferred;
     struct history_group_state *states;
     uint32_t state_count;
 };
 
 /* ---- at an instant (cluster_facts.c) ---- */
 
-/* A node that is off or hangs has no quorum and does not lead. It records nothing either, so its
- * `lease_until` is an upper bound. */
+/* Returns a member's state at an instant. A node that is off or hangs has no quorum and does not
+ * lead. It records nothing either, so its `lease_until` is an upper bound. */
 struct history_member_state cluster_member_at(const struct history *history,
                                               const struct history_member *member, sim_time at);
-/* What is left of a lease that is no longer renewed; 0 for any other. */
+/* Returns the time left on a lease that is no longer being renewed, or 0 for any other lease. */
 sim_time cluster_lease_left(const struct history_member_state *state, sim_time at);
 
 struct cluster_status {
     bool quorum;
-    const struct history_member *leader; /* or NULL */
+    const struct history_member *leader; /* NULL if no member leads. */
     struct history_votes votes;
-    uint32_t votes_all, votes_heard; /* by the leader, of those that still run */
+    /* The number of all votes, and of the votes of running voters that the leader reaches. */
+    uint32_t votes_all, votes_heard;
 };
 struct cluster_status cluster_status_at(const struct history *history,
                                         const struct history_cluster *cluster, sim_time at);
-/* Whether two machines are the same, or nodes of one cluster. SIM_NONE has no peer. */
+/* Returns whether two machines are the same, or are nodes of one cluster. SIM_NONE has no peer. */
 bool cluster_are_peers(const struct history *history, uint32_t a, uint32_t b);
-/* The VM's group in the cluster of that machine, or NULL. */
+/* Returns the VM's group in the cluster of `machine`, or NULL. */
 struct history_group *cluster_group_on(const struct history *history, uint32_t vm,
                                        uint32_t machine);
-/* Its group and its cluster at the site that is its primary then. NULL for none, and for SIM_NONE. */
+/* Returns the VM's group at the site that is its primary at `at`. Returns NULL if there is none
+ * or `vm` is SIM_NONE. */
 const struct history_group *cluster_group_of(const struct history *history, uint32_t vm,
                                              sim_time at);
+/* Returns the cluster of the group that cluster_group_of finds, or NULL. */
 const struct history_cluster *cluster_of_vm(const struct history *history, uint32_t vm,
                                             sim_time at);
-/* Nothing for a VM that is in no cluster, or has run since. */
+/* Returns what the cluster last did about the VM `number`. The state is empty if the VM is in no
+ * cluster, or has run since. */
 struct history_group_state cluster_group_at(const struct history *history, uint32_t number,
                                             sim_time at);
-/* An instant that shows the first loss of a member or of quorum coming; SIM_NEVER if none came. */
+/* Returns an instant at or shortly before the first loss of a member or of quorum, or SIM_NEVER
+ * if there was no such loss. */
 sim_time cluster_first_trouble(const struct history *history);
 
 void history_clusters_free(struct history *history);

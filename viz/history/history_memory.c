@@ -23,7 +23,8 @@ void history_add_memory(struct report_text *text, const struct history_memory *m
                report_size(now.demand, demand));
 }
 
-/* The entry for that instant, which begins as a copy of the last. */
+/* Returns the entry for `at`, for the caller to change. A new entry begins as a copy of the
+ * last. */
 static struct history_memory_change *change(struct history_book *book,
                                             struct history_memory *memory, sim_time at)
 {
@@ -41,7 +42,8 @@ static uint64_t bytes_of(const struct history_book *book, uint64_t instance, enu
     return pages != SIM_NONE ? pages * PAGE_BYTES : 0;
 }
 
-/* A VM that migrates is shown by its older instance, until that is gone. */
+/* Updates a VM's figures after a record about one of its instances. A migrating VM shows its
+ * older instance until that is gone. */
 static void follow_vm(struct history_book *book, struct history_memory *memory, uint64_t instance,
                       sim_time at)
 {

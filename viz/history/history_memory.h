@@ -5,16 +5,16 @@
 #include "viz/history/history.h"
 #include "words/report_text.h"
 
-/* In bytes, from `at` on. */
+/* The memory figures, in bytes, that hold from `at` on. */
 struct history_memory_change {
     sim_time at;
     uint64_t assigned, demand;
-    uint64_t free; /* of a node */
+    uint64_t free; /* Set only for a node. */
 };
 
-/* All zero before the first change. */
+/* Returns the figures at an instant. They are all zero before the first change. */
 struct history_memory_change history_memory_at(const struct history_memory *memory, sim_time at);
-/* "1.17 GiB assigned, 1000 MiB demanded" */
+/* Appends the figures at an instant, as in "1.17 GiB assigned, 1000 MiB demanded". */
 void history_add_memory(struct report_text *text, const struct history_memory *memory, sim_time at);
 
 #endif

@@ -56,7 +56,7 @@ static uint64_t key_of(const struct record *record)
     return history_hash(record->text, strlen(record->text));
 }
 
-/* A mirror begins healthy. */
+/* Finds or adds the mirror that a record names. A new mirror begins healthy. */
 static struct history_mirror *mirror_of(struct history_book *book, const struct record *record)
 {
     struct history *history = &book->history;
@@ -82,7 +82,8 @@ static struct history_health *change(struct history_book *book, const struct rec
     return &mirror->changes[mirror->change_count - 1];
 }
 
-/* The same for news of a coordinator. NULL if that hung or was cut off. */
+/* Works like `change` for a coordinator's record. Returns NULL if the record's epoch is
+ * outdated, because that coordinator hung or was cut off. */
 static struct history_health *change_in_epoch(struct history_book *book,
                                               const struct record *record, int64_t epoch)
 {
@@ -112,7 +113,8 @@ static void take_state(struct history_book *book, const struct record *record)
     next->of = (uint32_t)said->of;
 }
 
-/* A recording without states has only what coordinators have found. */
+/* Reads the health that a coordinator has found. It is used only in recordings that have no
+ * mirror.state records. */
 static void take_health(struct history_book *book, const struct record *record)
 {
     const struct mirror_health_fields *said = record_fields(record);
@@ -131,7 +133,8 @@ static void take_repair(struct history_book *book, const struct record *record)
     }
 }
 
-/* A dead drive is in use again only if it has been replaced, which the pool notices a little later. */
+/* Ends the fault of a dead drive that is in use again, at the time of the last replacement. A
+ * dead drive returns only by being replaced, which the pool notices a little later. */
 static void end_death(struct history *history, const struct record *record)
 {
     sim_time replaced = -1;

@@ -9,14 +9,15 @@
 struct history_health {
     sim_time at;
     enum pool_health health;
-    uint32_t copies, of; /* both 0 in old recordings */
-    uint64_t left_bytes; /* of its repair */
+    /* The current and the full number of copies. Both are 0 in old recordings. */
+    uint32_t copies, of;
+    uint64_t left_bytes; /* The bytes that remain to be repaired. */
 };
 
 struct history_mirror {
-    const char *volume; /* as in struct history_mount */
+    const char *volume; /* The volume's name, as in struct history_mount. */
     int64_t epoch;
-    uint32_t coordinator; /* the latest, a machine; or SIM_NONE */
+    uint32_t coordinator; /* The machine of the latest coordinator, or SIM_NONE. */
     struct history_health *changes;
     uint32_t change_count;
 };
@@ -24,7 +25,7 @@ struct history_mirror {
 struct history_drive_change {
     sim_time at;
     enum pool_drive_state state;
-    uint32_t permille; /* that is allocated */
+    uint32_t permille; /* The allocated share of the drive. */
 };
 
 struct history_drive {
@@ -34,11 +35,11 @@ struct history_drive {
 };
 
 const struct history_drive_change *history_drive_at(const struct history_drive *drive, sim_time at);
-/* Whether the mirror is a volume of that cluster. */
+/* Returns whether the mirror is a volume of the cluster. */
 bool history_mirror_is_of(const struct history_mirror *mirror,
                           const struct history_cluster *cluster);
 const struct history_health *history_health_at(const struct history_mirror *mirror, sim_time at);
-/* "being repaired, 1.2 GiB left", or in brief "repairing". */
+/* Appends a mirror's health, as in "being repaired, 1.2 GiB left" or, with `brief`, "repairing". */
 void history_add_health(struct report_text *text, const struct history_health *health, bool brief);
 
 #endif

@@ -7,7 +7,7 @@
 #include "viz/history/history_mirrors.h"
 #include "viz/history/view_facts.h"
 
-/* A step may be said again, by any member. */
+/* Adds a host's patch step, ignoring repeats: any member may record a step again. */
 static void take_step(struct history_book *book, const struct record *record)
 {
     const struct patch_step_fields *said = record_fields(record);
@@ -34,7 +34,8 @@ static void widen(struct patch_night *night, sim_time from, sim_time until)
     night->until = until > night->until ? until : night->until;
 }
 
-/* Returns whether the member was ever paused. */
+/* Extends `night` over the times in which the member was paused. Returns whether the member was
+ * ever paused. */
 static bool add_pauses(struct patch_night *night, const struct history_member *member, sim_time end)
 {
     bool was_paused = false;
@@ -75,7 +76,7 @@ bool patch_touches(const struct history *history, const struct history_cluster *
     return touches;
 }
 
-/* ---- what is to spare ---- */
+/* ---- headroom ---- */
 
 const char *const spare_costs[SPARE_LACKS] = {
     [SPARE_NO_COPY] = "hit a mirror that already lacked a copy",
@@ -83,7 +84,8 @@ const char *const spare_costs[SPARE_LACKS] = {
     [SPARE_NO_VOTE] = "cost the quorum",
 };
 
-/* It has memory, or is down against its will and waits for some. */
+/* Returns whether the VM occupies memory at `at`, or is down unplanned and needs memory to
+ * restart. */
 static bool needs_memory(const struct history *history, uint32_t vm, sim_time at)
 {
     bool needs = history_stay_at(&history->vms[vm], at) != SIM_NONE;
@@ -118,6 +120,7 @@ static uint64_t memory_of_vms(const struct history *history, const struct histor
     return bytes;
 }
 
+/* Returns what the cluster lacks at an instant, with one bit for each enum spare_lack. */
 static uint32_t lacks_at(const struct history *history, const struct history_cluster *cluster,
                          sim_time at)
 {
@@ -139,7 +142,7 @@ static uint32_t lacks_at(const struct history *history, const struct history_clu
            (uint32_t)lacks_copy(history, cluster, at) << SPARE_NO_COPY;
 }
 
-/* The worst of those that are asked for. */
+/* Returns the cluster's worst lack among the bits of `asked`, or SPARE_ENOUGH. */
 static enum spare_lack lack_at(const struct history *history, const struct history_cluster *cluster,
                                sim_time at, uint32_t asked)
 {
@@ -147,6 +150,7 @@ static enum spare_lack lack_at(const struct history *history, const struct histo
         31 - __builtin_clz((lacks_at(history, cluster, at) & asked) | 1U << SPARE_ENOUGH));
 }
 
+/* Returns the earlier of `next` and the time of the first item after `at`. */
 static sim_time sooner(sim_time next, const void *items, uint32_t count, size_t bytes, sim_time at)
 {
     uint32_t first = facts_first(items, count, bytes, at + 1);
@@ -155,7 +159,8 @@ static sim_time sooner(sim_time next, const void *items, uint32_t count, size_t 
     return *when < next ? *when : next;
 }
 
-/* The next change of the votes, a host or a mirror. The memory of the VMs is looked at only then. */
+/* Returns the time of the next change of the votes, a host or a mirror. The memory of the VMs is
+ * checked only at these times. */
 static sim_time next_change(const struct history *history, const struct history_cluster *cluster,
                             sim_time at)
 {
@@ -173,7 +178,7 @@ static sim_time next_change(const struct history *history, const struct history_
             facts_first(mirror->changes, mirror->change_count, sizeof *mirror->changes, at + 1);
         while (nth > 0 && nth < mirror->change_count && mirror->changes[nth].at < next &&
                mirror->changes[nth].health == mirror->changes[nth - 1].health) {
-            nth++; /* the progress of a repair */
+            nth++; /* Skip changes that only report the progress of a repair. */
         }
         next = sooner(next, mirror->changes + nth, mirror->change_count - nth,
                       sizeof *mirror->changes, at);
@@ -190,7 +195,8 @@ static bool next_lack(const struct history *history, const struct history_cluste
         do {
             at = span->until = next_change(history, cluster, at);
         } while (at < history->end && lack_at(history, cluster, at, asked) == span->lack);
-        /* Votes and leases take a moment to follow a change. */
+        /* Ignore spans under a second, because votes and leases take a moment to follow a
+         * change. */
         if (span->lack != SPARE_ENOUGH && span->until - span->from >= SIM_S) {
             return true;
         }

@@ -1,31 +1,33 @@
-/* viz/history/history_patches.h - what patches did to hosts, and what the cluster had to spare. */
+/* viz/history/history_patches.h - the patching of hosts, and the cluster's headroom over time. */
 #ifndef ORRERY_VIZ_HISTORY_PATCHES_H
 #define ORRERY_VIZ_HISTORY_PATCHES_H
 
 #include "viz/history/history_clusters.h"
 
-/* A step lasts until the next of its machine. */
+/* A step in patching a machine. It lasts until that machine's next step. */
 struct history_patch_step {
     sim_time at;
     uint32_t step;   /* enum patch_step */
-    const char *why; /* it waits, has failed or is skipped; else "" */
+    const char *why; /* Why the patch waits, has failed or is skipped; otherwise "". */
 };
 
-/* From the first step of a patch to its last. Without a patch, the time in which at least two hosts
- * were paused one after the other, as for a patch by hand. `until` is 0 if there is neither. */
+/* The period from the first step of a patch to its last. Without a patch, it is the period in
+ * which at least two hosts were paused in turn, as for manual patching. `until` is 0 if there is
+ * neither. */
 struct patch_night {
     sim_time from, until;
-    bool is_ordered; /* by `patch` */
+    bool is_ordered; /* The period comes from the action `patch`, not from manual pauses. */
 };
 struct patch_night patch_night_of(const struct history *history);
-/* Whether one of its hosts is ever patched or paused. */
+/* Returns whether any host of the cluster is ever patched or paused. */
 bool patch_touches(const struct history *history, const struct history_cluster *cluster);
 
 /* What one more crash would have cost; the worst comes last. */
 enum spare_lack {
     SPARE_ENOUGH,
-    SPARE_NO_COPY,   /* a mirror is not healthy */
-    SPARE_NO_MEMORY, /* the VMs need more than the hosts in service have, without the largest */
+    SPARE_NO_COPY, /* a mirror is not healthy */
+    /* The VMs need more memory than the hosts in service have without the largest host. */
+    SPARE_NO_MEMORY,
     SPARE_NO_VOTE,
     SPARE_LACKS
 };
@@ -34,15 +36,17 @@ extern const char *const spare_costs[SPARE_LACKS];
 
 struct spare_span {
     sim_time from, until;
-    enum spare_lack lack; /* the worst */
+    enum spare_lack lack; /* The worst lack during the span. */
 };
-/* The next time in which the cluster lacks something; start with zeros. False behind the last. */
+/* Advances to the next span in which the cluster lacks headroom. Zero `span` before the first
+ * call. Returns false after the last span. */
 bool spare_next_lack(const struct history *history, const struct history_cluster *cluster,
                      struct spare_span *span);
-/* The same for one lack, also while something worse is lacking. */
+/* Works like spare_next_lack for one kind of lack, including times when something worse is
+ * lacking too. */
 bool spare_next_of(const struct history *history, const struct history_cluster *cluster,
                    enum spare_lack lack, struct spare_span *span);
-/* The sum of those. */
+/* Returns the total length of the spans that spare_next_of finds. */
 sim_time spare_time_lacking(const struct history *history, const struct history_cluster *cluster,
                             enum spare_lack lack);
 

@@ -11,7 +11,8 @@
 
 #define POINTS_MAX 24u
 
-/* The book's map has a VM's replica under cut 0, and its cuts under theirs. */
+/* Returns a key of book->replicas. A VM's replica is stored under cut 0, and each cut under its
+ * own number. */
 static uint64_t key_of(int64_t vm, int64_t cut)
 {
     return (uint64_t)history_u32(vm) << 32 | history_u32(cut);
@@ -33,7 +34,8 @@ static struct history_cut *cut_of(struct history_book *book, const struct record
     return replica != NULL && said->cut > 0 && index != SIM_NONE ? &replica->cuts[index] : NULL;
 }
 
-/* The moment of the record, to be changed; NULL if the record names no known site. */
+/* Returns the moment at the record's time, adding it if necessary, for the caller to change.
+ * Returns NULL if the record names no known site. */
 static struct history_replica_moment *moment_of(struct history_book *book,
                                                 const struct record *record)
 {
@@ -187,7 +189,7 @@ bool history_note_site_snapshots(struct history_book *book, uint32_t vm, uint32_
     return true;
 }
 
-/* A VM shows the snapshots of its primary site. */
+/* Makes a VM show the snapshots of its current primary site. */
 static void show_snapshots(struct history_book *book, const struct history_replica *replica,
                            const struct history_replica_moment *moment)
 {
@@ -199,6 +201,7 @@ static void show_snapshots(struct history_book *book, const struct history_repli
     }
 }
 
+/* Reads a record of a failover to a site, of a test failover, or of a failover's cancellation. */
 static void take_life(struct history_book *book, const struct record *record)
 {
     const struct replica_life_fields *said = record_fields(record);

@@ -7,13 +7,13 @@
 #define HISTORY_SITES 3u
 
 struct history_replica_site {
-    uint32_t machine;       /* that acts for it, or SIM_NONE */
-    uint32_t to;            /* the site that it sends to; HISTORY_SITES: none */
+    uint32_t machine;       /* The machine that acts for the site, or SIM_NONE. */
+    uint32_t to;            /* The site to which this site sends, or HISTORY_SITES for none. */
     uint32_t state, health; /* as words/records/value_words.h numbers them */
     const char *why;
     bool sending;
-    sim_time latest; /* when the cut was made that it has; SIM_NEVER: it has none */
-    int64_t test;    /* the request of its test copy, or 0 */
+    sim_time latest; /* When the site's latest cut was made, or SIM_NEVER if it has no cut. */
+    int64_t test;    /* The request that started the site's test copy, or 0. */
 };
 
 struct history_replica_moment {
@@ -25,7 +25,8 @@ struct history_replica_moment {
 struct history_cut {
     sim_time at;
     bool consistent;
-    /* While each site kept it as a recovery point; `until` 0: it never did. */
+    /* The period in which each site kept the cut as a recovery point. `until` is 0 if the site
+     * never did. */
     sim_time from[HISTORY_SITES], until[HISTORY_SITES];
 };
 
@@ -35,20 +36,22 @@ struct history_replica {
     const char *names[HISTORY_SITES];
     sim_time every_ns[HISTORY_SITES];
     uint32_t points_max[HISTORY_SITES];
-    struct history_replica_moment *moments;            /* at least one */
-    struct history_snapshots snapshots[HISTORY_SITES]; /* as last recorded */
+    struct history_replica_moment *moments; /* There is always at least one moment. */
+    /* Each site's snapshots, as last recorded. */
+    struct history_snapshots snapshots[HISTORY_SITES];
     struct history_cut *cuts;
     uint32_t moment_count, cut_count;
 };
 
 const struct history_replica_moment *history_replica_at(const struct history_replica *replica,
                                                         sim_time at);
-/* NULL for a VM that has none. */
+/* Returns the VM's replica, or NULL if the VM is not replicated. */
 const struct history_replica *history_replica_of(const struct history *history, uint32_t vm);
-/* A machine of the site that is the VM's primary then; SIM_NONE for a VM without a replica. */
+/* Returns a machine of the VM's primary site at `at`, or SIM_NONE for a VM without a replica. */
 uint32_t history_primary_at(const struct history *history, uint32_t vm, sim_time at);
 struct history_book;
-/* Notes what a node says of a VM's snapshots. False if it keeps the VM's replica. */
+/* Stores the snapshots that a node reports for a VM under the node's site. Returns false if that
+ * site holds a replica and is not the primary. */
 bool history_note_site_snapshots(struct history_book *book, uint32_t vm, uint32_t node,
                                  struct history_snapshots snapshots);
 void history_free_replicas(struct history *history);

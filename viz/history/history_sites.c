@@ -10,14 +10,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The part's number in the list of that sort; SIM_NONE if it is of another. */
+/* Returns the part's index in the list of that sort, or SIM_NONE if the part is of another sort. */
 static uint32_t index_of(struct history_book *book, int64_t origin, enum history_sort sort)
 {
     const struct history_place *place = history_place(book, origin);
     return place != NULL && place->sort == sort ? place->index : SIM_NONE;
 }
 
-/* False if the origin is taken. */
+/* Registers an origin as the part of this sort and index. Returns false if the origin is unknown
+ * or already registered. */
 static bool declare(struct history_book *book, int64_t origin, enum history_sort sort,
                     uint32_t index)
 {

@@ -10,28 +10,32 @@ struct history_site {
     const char *name;
 };
 
-/* One of several that make a network. */
+/* One of the switches of a network that has several. */
 struct history_switch {
-    const char *name; /* "lan/1" */
+    const char *name; /* A name such as "lan/1". */
     uint32_t network;
-    struct history_state *states; /* of its power */
+    struct history_state *states; /* The changes of the switch's power. */
     uint32_t state_count;
 };
 
 struct history_line {
     const char *name;
     uint32_t networks[2];
-    uint32_t links[2]; /* what leaves each of them; SIM_NONE where the recording lacks it */
+    /* The link that leaves each of the two networks, or SIM_NONE if the recording lacks it. */
+    uint32_t links[2];
 };
 
-/* Of a machine or a network, by its origin; SIM_NONE for none. A controller is where its array is. */
+/* Returns the site of the machine or network with this origin, or SIM_NONE. A controller is at
+ * its array's site. */
 uint32_t history_site_of(const struct history *history, uint32_t origin);
-/* Whether a network's switches, or this one of them (unless SIM_NONE), have no power. */
+/* Returns whether all switches of a network are off or, unless `number` is SIM_NONE, whether
+ * that switch is. */
 bool history_switch_is_off(const struct history *history, uint32_t network, uint32_t number,
                            sim_time at);
 
 struct history_book;
-/* Notes a change of power. False if the record is not of a switch. */
+/* Records a change of power of a switch or a whole network. Returns false if the record is about
+ * another part. */
 bool history_note_switch_power(struct history_book *book, const struct record *record);
 void history_free_sites(struct history *history);
 

@@ -77,7 +77,8 @@ const struct history_mount *history_worst_mount(const struct history *history, u
 
 /* ---- records, whose text is the volume's name ---- */
 
-/* A key of book->mounts. Without a machine it is that of the volume's latest coordinator. */
+/* Returns a key of book->mounts. With SIM_NONE as the machine, the key leads to the mount of the
+ * volume's latest coordinator. */
 static uint64_t key_of(const struct record *record, uint32_t machine)
 {
     return history_hash(record->text, strlen(record->text)) ^ (uint64_t)machine << 32;

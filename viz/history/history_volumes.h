@@ -22,29 +22,35 @@ struct history_access {
     const char *reason; /* "" for none */
     uint32_t through;   /* the machine that carries redirected I/O, or SIM_NONE */
     bool coordinates;
-    bool is_mirror; /* its best way leads through the coordinator, and counts as HISTORY_DIRECT */
+    /* The access is a mirror's normal path through the coordinator, which counts as
+     * HISTORY_DIRECT. */
+    bool is_mirror;
 };
 
 /* One volume or share on one node. */
 struct history_mount {
-    const char *volume; /* "Volume1" */
+    const char *volume; /* A name such as "Volume1". */
     uint32_t machine;
     struct history_access *changes;
     uint32_t change_count;
     bool is_share;
-    bool was_disturbed; /* it was redirected, or something changed while it was direct */
+    /* The access was redirected at some time, or changed after it had been direct. */
+    bool was_disturbed;
 };
 
-/* Whether it lost its power at some time from `from` to `until`. */
+/* Returns whether the machine lost power at any time from `from` to `until`. */
 bool history_went_off(const struct history_machine *machine, sim_time from, sim_time until);
-/* NULL while the node has no access, as after a loss of power. */
+/* Returns the mount's access at an instant, or NULL while the node has no access, as after a
+ * loss of power. */
 const struct history_access *history_access_at(const struct history *history,
                                                const struct history_mount *mount, sim_time at);
-/* The mount of a node that is worst off; among equals, one that it coordinates. NULL for none.
- * Shares do not count, because a node also connects to those that it does not use. */
+/* Returns the node's mount with the worst access, or NULL if it has none. Among equals, a mount
+ * that the node coordinates wins. Shares do not count, because a node also connects to shares
+ * that it does not use. */
 const struct history_mount *history_worst_mount(const struct history *history, uint32_t machine,
                                                 sim_time at);
-/* "redirected through node1 (no path to the LUN)", or in brief "via node1". */
+/* Appends an access, as in "redirected through node1 (no path to the LUN)" or, with `brief`,
+ * "via node1". */
 void history_add_access(struct report_text *text, const struct history *history,
                         const struct history_access *access, bool brief);
 

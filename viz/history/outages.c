@@ -39,6 +39,7 @@ sim_time outage_stopped_within(const struct history *history, uint32_t vm, sim_t
     return sum;
 }
 
+/* Opens or closes an outage of the VM, as `change` says. */
 static void follow(struct history_book *book, struct history_vm *vm, enum downtime_change change)
 {
     const struct downtime *now = &vm->downtime;
@@ -57,7 +58,8 @@ static void follow(struct history_book *book, struct history_vm *vm, enum downti
     }
 }
 
-/* The VM of that origin; NULL for another part, and once the world is being taken down. */
+/* Returns the VM with this origin. Returns NULL for another part, and once the world is being
+ * torn down. */
 static struct history_vm *vm_of(struct history_book *book, int64_t origin)
 {
     const struct history_place *place = history_place(book, origin);
@@ -70,7 +72,8 @@ static bool is_on(const struct history_vm *vm, uint32_t machine)
     return vm->downtime.last.number != 0 && vm->downtime.last.node == machine;
 }
 
-/* A former primary site that starts the VM again does not replace the instance that runs. */
+/* Returns whether `machine` is at a former primary site while the VM runs at the current
+ * primary. An instance started there does not replace the running instance. */
 static bool is_outdated(const struct history *history, const struct history_vm *vm,
                         uint32_t machine)
 {
@@ -106,7 +109,7 @@ static void take_pc_stopped(struct history_book *book, const struct record *reco
     history_outages_stops(book, record, said->instance);
 }
 
-/* The number of the machine that wrote the record, or SIM_NONE. */
+/* Returns the number of the machine that wrote the record, or SIM_NONE. */
 static uint32_t writer_of(struct history_book *book, const struct record *record)
 {
     const struct history_place *place = history_place(book, record->origin);
@@ -153,7 +156,7 @@ static void take_heartbeat(struct history_book *book, const struct record *recor
     }
 }
 
-/* SIM_NEVER if it is up. */
+/* Returns since when the link has been down, or SIM_NEVER if it is up. */
 static sim_time down_since(const struct history_link *link)
 {
     sim_time since = SIM_NEVER;
@@ -163,7 +166,7 @@ static sim_time down_since(const struct history_link *link)
     return since;
 }
 
-/* A NIC is down from the moment that either direction is. */
+/* Returns since when either direction of a NIC has been down, or SIM_NEVER if both are up. */
 static sim_time nic_down_since(const struct history_book *book, uint32_t first,
                                const struct history_link *nic)
 {
@@ -191,7 +194,8 @@ static bool has_network(const struct history_book *book, const struct history_vm
     return false;
 }
 
-/* Since when the node has had no link on any of the VM's networks; SIM_NEVER if it has one. */
+/* Returns since when the node has had no link on any of the VM's networks, or SIM_NEVER if it
+ * has a link. */
 static sim_time cut_off_since(const struct history_book *book, uint32_t node_links,
                               const struct history_vm *vm)
 {

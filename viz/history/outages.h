@@ -5,17 +5,19 @@
 #include "viz/history/history.h"
 
 struct history_outage {
-    sim_time from, until; /* the end of the history, if the VM did not run again */
-    sim_time stopped;     /* later than `from` if it ran on while nobody reached it */
-    sim_time ran_from;    /* since when it had run */
-    uint32_t source;      /* and on which machine */
-    uint32_t target;      /* SIM_NONE: it did not run again */
-    uint32_t next;        /* where the search goes on */
+    sim_time from, until; /* `until` is the end of the history if the VM did not run again. */
+    /* When the VM stopped. This is later than `from` if the VM kept running while unreachable. */
+    sim_time stopped;
+    sim_time ran_from; /* When the VM had last begun to run. */
+    uint32_t source;   /* The machine on which the VM had run. */
+    uint32_t target;   /* The machine on which the VM ran again, or SIM_NONE if it did not. */
+    uint32_t next;     /* The iterator's position. */
 };
 
-/* Finds the next one. `outage` is zeroed before the first call. */
+/* Advances to the VM's next outage. Zero `outage` before the first call. Returns false after the
+ * last outage. */
 bool outage_next(const struct history *history, uint32_t vm, struct history_outage *outage);
-/* For how much of that time it stood still. */
+/* Returns for how long the VM was stopped between `from` and `until`. */
 sim_time outage_stopped_within(const struct history *history, uint32_t vm, sim_time from,
                                sim_time until);
 

@@ -71,7 +71,8 @@ static void add_votes(struct report_text *text, const struct history *history,
     }
 }
 
-/* Only a leader reports on the witness. */
+/* Appends the witness's description. Its state is shown only while there is a leader, because
+ * only a leader reports on the witness. */
 static void add_witness(struct report_text *text, const struct history_cluster *cluster,
                         const struct cluster_status *status)
 {
@@ -85,7 +86,8 @@ static void add_witness(struct report_text *text, const struct history_cluster *
     }
 }
 
-/* Writes a part of the heading. `row` becomes the next line, or else the rest of this one. */
+/* Writes a part of the heading. `row` then becomes the next line if there is room for one, and
+ * otherwise the rest of the current line. */
 static void write_part(struct display *display, const struct view *view, struct box *row,
                        struct box *rest, const struct text_style *style, const char *words)
 {
@@ -95,7 +97,8 @@ static void write_part(struct display *display, const struct view *view, struct 
     }
 }
 
-/* Without as many of its last clauses as do not fit. The hint has them all. */
+/* Returns the text with trailing clauses removed until it fits `width`. The hint still shows all
+ * clauses. */
 static struct report_text clauses_fitting(const struct view *view, struct report_text text,
                                           int32_t width)
 {

@@ -3,9 +3,9 @@
  *     hv1              [heartbeats missed][isolated          ][lease][fencing]
  *     sql2 → hv4       [heartbeats missed][isolated          ][lease][fencing][waits][boots]  6 min
  *
- * The selected VM comes first, then those that were down longest, and what was planned comes last.
- * Of many VMs, those that fared alike share a bar, which is that of the longest.
- * Where not all have room for a name, the others are thin bars. */
+ * The selected VM comes first, then the VMs that were down longest, and planned failovers come
+ * last. With many VMs, those with similar failovers share one bar, which shows the longest. Bars
+ * that have no room for a name are drawn thin. */
 #include "viz/history/failovers.h"
 #include "viz/panels/view_parts.h"
 #include "words/report_text.h"
@@ -13,10 +13,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TITLE       "Failovers"
-#define BARS_MAX    1024u
-#define SINGLE_MAX  12u /* more VMs than these share bars */
-#define ALIKE_PARTS 50  /* their steps differ by at most one in so many parts of the bar */
+#define TITLE      "Failovers"
+#define BARS_MAX   1024u
+#define SINGLE_MAX 12u /* With more VMs than this, similar VMs share a bar. */
+/* Two failovers are similar if each step differs by at most their length divided by this number. */
+#define ALIKE_PARTS 50
 
 /* In tenths of an em. */
 enum { ROW_LEAST = 13, ROW_MOST = 22, LEGEND = 15, AXIS = 14, EDGES = 27 };
@@ -42,10 +43,11 @@ static const struct {
 
 struct bar {
     struct failover failover;
-    uint32_t rank;                       /* 0: a node, 1: the selected VM, 2: another */
-    uint32_t others;                     /* VMs that share it */
-    bool is_mixed;                       /* their names differ in more than their numbers */
-    sim_time from, took[FAILOVER_STEPS]; /* of the first, with which the others are compared */
+    uint32_t rank;   /* 0 for a node, 1 for the selected VM, and 2 for any other VM. */
+    uint32_t others; /* The number of further VMs that share the bar. */
+    bool is_mixed;   /* The names of the bar's VMs differ in more than their numbers. */
+    /* The start and step durations of the bar's first failover, with which others are compared. */
+    sim_time from, took[FAILOVER_STEPS];
 };
 
 struct bars {
@@ -80,7 +82,8 @@ static struct bar bar_of(const struct view *view, const struct failover *failove
     return bar;
 }
 
-/* Nodes, and a VM that the user has chosen, keep bars of their own. */
+/* Returns whether two failovers are similar enough to share a bar. Nodes, and a VM that the user
+ * has chosen, keep bars of their own. */
 static bool are_alike(const struct view *view, const struct bar *a, const struct bar *b)
 {
     uint32_t least_rank = (view->selection->follows & FOLLOW_VM) != 0 ? 1 : 2;
@@ -94,6 +97,7 @@ static bool are_alike(const struct view *view, const struct bar *a, const struct
     return are;
 }
 
+/* Merges `other` into `bar`, which then shows the longer of the two failovers. */
 static void share(const struct history *history, struct bar *bar, const struct bar *other)
 {
     const struct failover *own = &bar->failover, *next = &other->failover;
@@ -117,7 +121,8 @@ static bool next_shown(const struct view *view, struct failover *one)
     return false;
 }
 
-/* Those that the axes show. `items` has room for BARS_MAX. */
+/* Returns the sorted bars of the failovers in the visible time range. `items` must have room for
+ * BARS_MAX. */
 static struct bars find_bars(const struct view *view, struct bar *items)
 {
     struct bars bars = {.items = items};
@@ -182,7 +187,8 @@ static void draw_part(struct display *display, const struct view *view, struct b
     }
 }
 
-/* A step of a millisecond still shows, and the next one begins a little later for it. */
+/* Draws the steps of one bar. Each step has a minimum width, so that even a millisecond is
+ * visible, and the next step is shifted accordingly. */
 static void draw_bar(struct display *display, const struct view *view,
                      const struct parts_axis *axis, const struct bar *bar, struct box row)
 {
@@ -245,9 +251,10 @@ static void draw_labels(struct display *display, const struct view *view, const 
 /* ---- the panel ---- */
 
 struct legend {
-    const char *name;              /* of the first VM, or else node */
-    sim_time took[FAILOVER_STEPS]; /* for that one */
-    bool occurs[FAILOVER_STEPS];   /* in any bar */
+    /* The VM or node whose durations are shown: the first VM, or a node if there is no VM. */
+    const char *name;
+    sim_time took[FAILOVER_STEPS]; /* The duration of each step for `name`. */
+    bool occurs[FAILOVER_STEPS];   /* Whether the step occurs in any bar. */
 };
 
 static struct legend make_legend(const struct history *history, const struct bars *bars,
@@ -272,7 +279,7 @@ static struct legend make_legend(const struct history *history, const struct bar
     return legend;
 }
 
-/* Returns its height. Without a display it only measures. */
+/* Draws the legend and returns its height. If `display` is NULL, only measures. */
 static int32_t draw_legend(struct display *display, const struct view *view,
                            const struct legend *legend, struct box box)
 {
@@ -305,7 +312,8 @@ static int32_t draw_legend(struct display *display, const struct view *view,
     return row.y + row.height - box.y;
 }
 
-/* The bars from number `first` on, without names. Of more than `box` has pixels, some are left out. */
+/* Draws the bars from number `first` on, thin and without names. If there are more bars than
+ * rows of pixels, some are left out. */
 static void draw_thin(struct display *display, const struct view *view,
                       const struct parts_axis *axis, const struct bars *bars, uint32_t first,
                       struct box labels)

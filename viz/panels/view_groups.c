@@ -2,7 +2,8 @@
  *
  *     [sql2] [app1] [app6] [dc1]       [sql2] [app ×2 down] [web ×14]     [2 down] [61 running]
  *
- * Where not even those fit, the most urgent says [2 of 63 down]. Room that is left shows a square for each VM. */
+ * If not even the coarsest groups fit, the most urgent group reads [2 of 63 down]. Any remaining
+ * room shows a square for each VM. */
 #include "viz/panels/view_tile.h"
 
 #include "words/report_text.h"
@@ -12,7 +13,8 @@
 #define GROUPS_MAX 64u
 #define HEIGHT     13 /* tenths of an em */
 #define GAP        3
-#define NAME_LEAST 70 /* a longer name is cut, if so much of it can be shown */
+/* A name that is too wide is truncated, provided that the area has at least this width. */
+#define NAME_LEAST 70
 
 enum grouping { BY_NAME, BY_FAMILY, BY_STATE_BUT_SELECTED, BY_STATE };
 
@@ -27,8 +29,8 @@ struct groups {
     enum grouping by;
     struct group items[GROUPS_MAX];
     uint32_t count;
-    bool is_brief; /* "3 boot" for "3 booting" */
-    uint32_t of;   /* all VMs of the node, if some groups have no room; else 0 */
+    bool is_brief; /* Use short words, such as "3 boot" for "3 booting". */
+    uint32_t of; /* The node's total number of VMs if some groups have no room, and otherwise 0. */
 };
 
 static const char *name_of(const struct groups *groups, const struct tile *tile)
@@ -77,7 +79,8 @@ static void add_words(struct report_text *text, const struct groups *groups,
     }
 }
 
-/* The most urgent state comes first. False if there are too many groups. */
+/* Sorts the tiles into groups, with the most urgent state first. Returns false if there are too
+ * many groups. */
 static bool gather(struct groups *groups, const struct tile *tiles, uint32_t count)
 {
     groups->count = 0;
@@ -103,7 +106,7 @@ static bool gather(struct groups *groups, const struct tile *tiles, uint32_t cou
     return true;
 }
 
-/* Sets the groups like words in lines. Returns how many have a place. */
+/* Lays out the groups from left to right, wrapping like text. Returns how many groups fit. */
 static uint32_t flow(struct groups *groups, struct box area)
 {
     int32_t gap = parts_em(groups->view, GAP);
@@ -129,7 +132,8 @@ static uint32_t flow(struct groups *groups, struct box area)
     return groups->count;
 }
 
-/* For groups by state that do not all fit. Those that arrive give way: their source still counts them. */
+/* Lays out the most urgent groups when not all groups by state fit, and returns how many were
+ * placed. Arriving VMs are dropped first, because their source node still counts them. */
 static uint32_t flow_most_urgent(struct groups *groups, struct box area)
 {
     uint32_t kept = 0, all = 0, placed = 0;

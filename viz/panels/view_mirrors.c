@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* A bar with the longest wording that fits. */
+/* Draws a mirror's health as a bar, with the longest wording that fits. */
 static void draw_health(struct display *display, const struct view *view, struct box box,
                         const struct history_health *health)
 {
@@ -49,7 +49,8 @@ void view_mirror_cell(struct display *display, const struct view *view, struct b
     }
 }
 
-/* A short outage is not lost between two pixels: each shows the worst health within it. */
+/* Returns the worst health within the time of pixel `x`, so that a short outage stays visible.
+ * Returns NULL beyond the end of the history. */
 static const struct history_health *health_of_pixel(const struct strip *strip,
                                                     const struct history_mirror *mirror, int32_t x)
 {
@@ -86,7 +87,7 @@ void strip_draw_mirror(const struct strip *strip, uint32_t number)
         while (x < end && are_one_span(health_of_pixel(strip, mirror, x), health)) {
             x++;
         }
-        bar.width = x - bar.x - (x - bar.x > 2); /* a gap parts it from the next */
+        bar.width = x - bar.x - (x - bar.x > 2); /* Leave a gap before the next bar. */
         if (health != NULL) {
             draw_health(strip->display, strip->view, bar,
                         &(struct history_health){.health = health->health});

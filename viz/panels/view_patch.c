@@ -65,8 +65,9 @@ struct chart {
     struct display *display;
     const struct view *view;
     struct parts_axis axis;
-    uint32_t shown;  /* a bit for each look that was drawn */
-    int32_t *middle; /* by machine: of its VMs in the picture; 0 if it has no row */
+    uint32_t shown; /* a bit for each look that was drawn */
+    /* For each machine, the vertical center of its memory chart, or 0 if the machine has no row. */
+    int32_t *middle;
 };
 
 struct row {
@@ -151,7 +152,8 @@ static void draw_states(struct chart *chart, const struct history_machine *host,
     }
 }
 
-/* The height of the box is all the memory of the host. */
+/* Draws the memory of a host's VMs over time. The full height of the box stands for all of the
+ * host's memory. */
 static void draw_memory(const struct chart *chart, uint32_t machine, struct box box)
 {
     const struct history *history = chart->view->history;
@@ -184,7 +186,7 @@ static void draw_memory(const struct chart *chart, uint32_t machine, struct box 
     free(gains);
 }
 
-/* How long its patch took, or what became of it. */
+/* Writes the host's name, and how long its patch took or that it failed or was skipped. */
 static void draw_outcome(const struct chart *chart, const struct history_machine *host,
                          const struct row *row)
 {
@@ -215,6 +217,7 @@ static void draw_host(struct chart *chart, uint32_t machine, const struct row *r
 
 /* ---- the cluster ---- */
 
+/* Draws the row that shows when the cluster had no headroom for another crash. */
 static void draw_reserve(struct chart *chart, const struct history_cluster *cluster,
                          const struct row *row)
 {
@@ -234,7 +237,7 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
         lacks[count] = lack;
         count += spare_next_of(history, cluster, lack, &(struct spare_span){0});
     }
-    /* Each has a lane, so that none hides another. */
+    /* Each kind of lack has its own lane, so that none hides another. */
     for (int32_t i = 0; i < count; i++) {
         struct box lane = parts_inset(row->bar, 0, row->bar.height / (5 * count));
         struct report_text why = {0};

@@ -3,8 +3,8 @@
 #include "viz/panels/view_strip.h"
 
 #define ROW_EM    18
-#define NODE_EM   170 /* the least width of a node */
-#define MIRROR_EM 260 /* ... and of a mirror */
+#define NODE_EM   170 /* The minimum width of a node's cell. */
+#define MIRROR_EM 260 /* The minimum width of a mirror's cell. */
 
 static const struct look {
     const char *word;
@@ -22,7 +22,8 @@ static const struct look {
     [POOL_DRIVE_NOT_ADDED] = {"not added", {.ink = INK_PANEL, .outlined = true, .over = INK_EDGE}},
 };
 
-/* The drives of a node follow each other. */
+/* Returns the index after the last drive of the node that has drive `first`. A node's drives are
+ * consecutive. */
 static uint32_t end_of_node(const struct history *history, uint32_t first)
 {
     uint32_t end = first;
@@ -42,7 +43,7 @@ static uint32_t count_nodes(const struct history *history)
     return count;
 }
 
-/* Equal cells, in as few rows as their least width allows. */
+/* A grid of equal cells, in as few rows as their minimum width allows. */
 struct grid {
     int32_t columns, rows;
 };
@@ -54,7 +55,8 @@ static struct grid grid_of(const struct view *view, int32_t width, uint32_t coun
     return (struct grid){rows > 0 ? ((int32_t)count + rows - 1) / rows : 1, rows};
 }
 
-/* Writes the name, and returns the rest of the cell; an empty box if it lies below the area. */
+/* Writes a name into cell `number` of the grid, and returns the rest of the cell. Returns an
+ * empty box if the cell is below the area. */
 static struct box named_cell(struct display *display, const struct view *view, struct box area,
                              struct grid grid, int32_t number, const char *name)
 {
@@ -70,7 +72,7 @@ static struct box named_cell(struct display *display, const struct view *view, s
     return parts_inset(cell, 0, 1);
 }
 
-/* Returns a bit for its state. */
+/* Draws a drive, and returns the bit of its state for the legend. */
 static uint32_t draw_drive(struct display *display, struct box box,
                            const struct history_drive_change *now)
 {

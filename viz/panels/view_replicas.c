@@ -4,7 +4,7 @@
  *          [ primary     ]      12 MiB written since [     ▪▪▪▫▫▫             ]
  *
  * The clock shows the age of a copy, and is full at two intervals. The strip has a cell for each
- * recovery point, the oldest first; an application-consistent one is taller. */
+ * recovery point, the oldest first; the cell of an application-consistent point is taller. */
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_replicas.h"
 #include "viz/history/view_facts.h"
@@ -31,7 +31,8 @@ static bool is_down(const struct row *row, uint32_t site)
                                                    row->view->selection->at) != HISTORY_ON;
 }
 
-/* The sites stand in the order in which the world has their nodes. */
+/* Returns whether to draw the sites from right to left, so that they have the same order as
+ * their nodes in the picture of the world. */
 static bool is_mirrored(const struct row *row)
 {
     const struct history *history = row->view->history;
@@ -45,7 +46,7 @@ static bool is_mirrored(const struct row *row)
     return history->site_count == 0 && a_is_alone != b_is_alone ? a_is_alone : a > b;
 }
 
-/* In thousandths, for steps of 15 degrees. */
+/* Returns the sine of `step` times 15 degrees, in thousandths. */
 static int32_t sine(int32_t step)
 {
     static const int32_t half[] = {0, 259, 500, 707, 866, 966, 1000, 966, 866, 707, 500, 259};
@@ -92,7 +93,8 @@ static void draw_points(const struct row *row, uint32_t site, struct box box)
     }
 }
 
-/* A cluster is not down because the node is that acted for it. */
+/* Appends a site's name and condition. If the node that acted for a cluster is down but the
+ * cluster has quorum, only that node is reported as down. */
 static void add_title(struct report_text *text, const struct row *row, uint32_t number)
 {
     const struct history *history = row->view->history;
@@ -148,7 +150,8 @@ static void draw_arrow(const struct row *row, struct box box, bool leftwards, en
                  3, ink);
 }
 
-/* What a failover has lost, or would lose now. The size of the log is recorded too seldom for that. */
+/* Appends what a failover has lost or would lose now, or why replication is in trouble. The
+ * amount comes from the VM's writes, because the log's size is recorded too seldom. */
 static void add_backlog(struct report_text *text, const struct row *row, uint32_t from)
 {
     const struct history_vm *vm = &row->view->history->vms[row->replica->vm];
@@ -172,7 +175,8 @@ static void add_backlog(struct report_text *text, const struct row *row, uint32_
     }
 }
 
-/* The line from site `first` to the next. The end that is nearer to the primary sends. */
+/* Draws the line from site `first` to the next site. The end that is nearer to the primary is
+ * the sender. */
 static void draw_line(const struct row *row, uint32_t first, struct box box)
 {
     static const enum ink inks[REPLICA_HEALTH_WORDS] = {INK_REPLICA, INK_WARNING, INK_ALARM};
@@ -207,7 +211,8 @@ static void draw_line(const struct row *row, uint32_t first, struct box box)
     }
 }
 
-/* As wide as the longest name, up to a quarter of the row. */
+/* Returns the width of the column of names: that of the longest name that fits into a quarter of
+ * the row. */
 static int32_t names_width(const struct view *view, int32_t row_width)
 {
     int32_t widest = parts_em(view, 80);
@@ -226,7 +231,8 @@ static void draw_row(const struct row *row, struct box box)
     uint32_t sites = row->replica->site_count;
     parts_write(row->display, parts_cut_left(&box, names_width(row->view, box.width)), &style,
                 row->view->history->vms[row->replica->vm].name);
-    int32_t wide = box.width * 2 / (int32_t)(5 * sites - 3); /* lines are half as wide again */
+    /* A line is 1.5 times as wide as a site. */
+    int32_t wide = box.width * 2 / (int32_t)(5 * sites - 3);
     for (uint32_t site = 0; site < sites && wide >= parts_em(row->view, 30); site++) {
         draw_site(row, site, cut(&box, wide));
         if (site + 1 < sites) {
@@ -241,7 +247,7 @@ int32_t view_replicas_height(const struct view *view)
     return parts_em(view, 30) + (rows > 0 ? rows : 1) * parts_em(view, ROW_EM);
 }
 
-/* Where not all fit, the rows begin with the selected VM. */
+/* If not all rows fit, the list begins with the selected VM. */
 void view_replicas(struct display *display, const struct view *view, struct box box)
 {
     const struct history *history = view->history;

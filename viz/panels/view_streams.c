@@ -52,7 +52,8 @@ static const char *limit_of(const struct history_stream *stream)
     return stream->at_target && both[1] != NULL ? both[1] : both[0];
 }
 
-/* A line for as long as it was connected, and above that as many words as fit `room`. */
+/* Draws a line for the duration of a stream's connection, and above it the longest description
+ * that fits `room`. */
 static void draw_stream(struct display *display, const struct view *view,
                         const struct history_stream *stream, struct box bar, struct box room)
 {

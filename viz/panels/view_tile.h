@@ -4,7 +4,7 @@
 
 #include "viz/panels/view_parts.h"
 
-/* The most urgent first. */
+/* The states of a tile, the most urgent first. */
 enum tile_state {
     TILE_DOWN,
     TILE_PAUSED,
@@ -21,16 +21,16 @@ struct tile {
     enum tile_state state;
 };
 
-/* Each state has a pattern besides its colour. Returns the style for `wide` pixels of words at the
- * box's left, which get a plain ground. */
+/* Draws a tile's background, with a colour and a pattern for the state. The leftmost `wide`
+ * pixels get a plain background for text. Returns the style for that text. */
 struct text_style tile_draw_surface(struct display *display, const struct view *view,
                                     enum tile_state state, struct box box, int32_t wide);
 void tile_draw(struct display *display, const struct view *view, const struct tile *tile,
                struct box box);
-/* The width that a tile needs for these words. */
+/* Returns the width that a tile needs for these words. */
 int32_t tile_width(const struct view *view, const char *words);
 
-/* For more tiles than `area` has room for. */
+/* Draws the tiles in groups, for a node with more tiles than fit into `area`. */
 void tile_draw_groups(struct display *display, const struct view *view, const struct tile *tiles,
                       uint32_t count, struct box area);
 

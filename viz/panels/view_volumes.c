@@ -22,7 +22,7 @@ static enum ink ink_of(const struct history_access *access)
     }
 }
 
-/* A bar with the longest wording that fits; `volume` may be NULL. */
+/* Draws an access as a bar, with the longest wording that fits. `volume` may be NULL. */
 static void draw_access(struct display *display, const struct view *view, struct box box,
                         const char *volume, const struct history_access *access)
 {
@@ -36,7 +36,8 @@ static void draw_access(struct display *display, const struct view *view, struct
         if (volume != NULL && wording != WITHOUT_VOLUME) {
             report_add(&text, "%s: ", volume);
         } else if (volume != NULL && access->way > HISTORY_REDIRECTED) {
-            report_add(&text, "I/O "); /* it is not the node that is paused or offline */
+            /* Make clear that the I/O, not the node, is paused or offline. */
+            report_add(&text, "I/O ");
         }
         history_add_access(&text, view->history, access, wording != WHOLE);
         if (wording == WHOLE && volume != NULL) {
@@ -70,7 +71,7 @@ void scene_draw_volumes(struct display *display, const struct view *view, uint32
     if (access == NULL || access->way == HISTORY_DIRECT) {
         return;
     }
-    /* In a low box it is a stripe in the margin, so that the VMs keep their line. */
+    /* In a low box the bar shrinks to a stripe in the margin, so that the VMs keep their row. */
     struct box row = {rest->x, rest->y + rest->height, rest->width, parts_em(view, 3)};
     if (rest->height >= parts_em(view, 32)) {
         row = parts_cut_bottom(rest, parts_em(view, 13));
@@ -82,7 +83,8 @@ void scene_draw_volumes(struct display *display, const struct view *view, uint32
 /* ---- the table: a row for each volume, a column for each node ---- */
 
 struct table {
-    const char *volumes[ROWS_MAX]; /* those that are not direct everywhere come first */
+    /* The volumes that some node does not reach directly come first. */
+    const char *volumes[ROWS_MAX];
     uint32_t nodes[COLUMNS_MAX];
     uint32_t rows, columns;
 };
@@ -251,7 +253,8 @@ void view_volumes(struct display *display, const struct view *view, struct box b
 
 /* ---- strips ---- */
 
-/* A short pause is not lost between two pixels: each shows the worst state within it. */
+/* Returns the worst access within the time of pixel `x`, so that a short pause stays visible.
+ * Returns NULL where there is no access. */
 static const struct history_access *access_of_pixel(const struct strip *strip,
                                                     const struct history_mount *mount, int32_t x)
 {
@@ -284,7 +287,7 @@ void strip_draw_mount(const struct strip *strip, uint32_t number)
         while (x < end && access_of_pixel(strip, mount, x) == access) {
             x++;
         }
-        bar.width = x - bar.x - (x - bar.x > 2); /* a gap parts it from the next */
+        bar.width = x - bar.x - (x - bar.x > 2); /* Leave a gap before the next bar. */
         if (access != NULL) {
             draw_access(strip->display, strip->view, bar, NULL, access);
         }

@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-/* In place of a partner: the other run has the same symptom, only less often. */
+/* The partner of a symptom that the other run also shows, but less often. */
 #define SURPLUS (SIM_NONE - 1)
 
 struct entry {
@@ -21,8 +21,9 @@ struct side {
     const struct step *items;
     uint32_t count;
     struct entry *sorted; /* by shape, then by time */
-    uint32_t *partners;   /* by step: one of the other run, SIM_NONE or SURPLUS */
-    int32_t *scores;      /* by step, for the failure of the first run */
+    /* For each step, the matching step of the other run, SIM_NONE or SURPLUS. */
+    uint32_t *partners;
+    int32_t *scores; /* For each step, its relevance to the first run's failure. */
 };
 
 /* ---- pairing --------------------------------------------------------------------------------- */
@@ -74,7 +75,8 @@ static struct group take_group(struct side *side, uint32_t *next, uint64_t shape
     return group;
 }
 
-/* Pairs in order. The larger group skips a step where its next one is nearer in time. */
+/* Pairs the steps of two groups in order. The larger group skips a step if its next step is
+ * nearer in time. */
 static void pair_groups(struct group few, struct group many)
 {
     for (uint32_t j = 0; j < many.count && few.count > 0; j++) {
@@ -110,12 +112,14 @@ static void pair_steps(struct side *a, struct side *b)
 /* ---- the difference -------------------------------------------------------------------------- */
 
 struct difference {
-    uint32_t side, step;          /* step: SIM_NONE if there is none */
-    const struct step *overtaken; /* of C3: it comes earlier in A, and later in B */
-    sim_time delay_ns;            /* of C4 */
+    uint32_t side, step; /* `step` is SIM_NONE if there is no difference. */
+    /* For C3, the step that comes before `step` in A, and after it in B. */
+    const struct step *overtaken;
+    sim_time delay_ns; /* For C4, how much longer A takes for the step. */
 };
 
-/* The first effect of at least that weight which only one run has (C1, C2). */
+/* Finds the first effect up to `until` that only one run has, and whose weight is at least
+ * `least` (C1, C2). */
 static struct difference first_unpaired(const struct side sides[COMPARISON_SIDES],
                                         enum step_weight least, sim_time until)
 {
@@ -154,7 +158,8 @@ static bool can_race(const struct side *side, uint32_t step)
     return side->partners[step] < SURPLUS && side->items[step].rule->weight != STEP_SYMPTOM;
 }
 
-/* The first two steps of the story that meet at a part, and that the second run swaps (C3). */
+/* Finds the first two steps of the story that involve the same part, and that the second run
+ * takes in opposite order (C3). */
 static struct difference first_race(const struct side *side)
 {
     const struct story *story = side->story;
@@ -171,7 +176,8 @@ static struct difference first_race(const struct side *side)
     return (struct difference){.step = SIM_NONE};
 }
 
-/* The effect in the story at which the first run falls back most behind the second (C4). */
+/* Finds the effect in the story at which the first run loses the most time against the second
+ * (C4). */
 static struct difference most_delayed(const struct side sides[COMPARISON_SIDES])
 {
     const struct story *story = sides[0].story;
@@ -191,8 +197,8 @@ static struct difference most_delayed(const struct side sides[COMPARISON_SIDES])
     return found;
 }
 
-/* A decision of the software tells more than a symptom, and what came before the first wrong moment
- * more than what came after it. */
+/* Finds the difference that matters. A decision of the software is preferred to a symptom, and a
+ * step before the first wrong moment to a step after it. */
 static struct difference find_difference(const struct side sides[COMPARISON_SIDES])
 {
     const struct story *story = sides[0].story;
@@ -257,7 +263,8 @@ static struct comparison_row *find_row(struct comparison *comparison, uint32_t s
     return NULL;
 }
 
-/* By the order of that run where the row has a step of it, and otherwise by time. */
+/* Returns whether `row` belongs after `line`. The order of steps in run `side` decides if the
+ * row has a step of that run, and otherwise the time does. */
 static bool comes_after(const struct comparison_row *row, uint32_t side,
                         const struct story_line *line)
 {
@@ -268,7 +275,7 @@ static bool comes_after(const struct comparison_row *row, uint32_t side,
     return own->step != SIM_NONE ? own->step > line->step : own->at >= line->at;
 }
 
-/* The row of a step, which is added if there is none. */
+/* Returns the row of a step, inserting a row if there is none. */
 static struct comparison_row *row_of(struct comparison *comparison, uint32_t side, uint32_t step)
 {
     struct comparison_row *row = find_row(comparison, side, step);
@@ -295,7 +302,8 @@ static void add_story(struct comparison *comparison, const struct side sides[COM
         struct comparison_row *row = &comparison->rows[comparison->row_count++];
         row->lines[0] = story->lines[i];
         if (partner < SURPLUS) {
-            /* Without "likewise", which was not looked for in the other run. */
+            /* Drop the line's "likewise", because similar steps were not searched for in the
+             * other run. */
             row->lines[0] = story_line_of(story, step);
             row->lines[1] = story_line_of(sides[1].story, partner);
         } else if (step == SIM_NONE && sides[1].story->failure != NULL) {
@@ -305,7 +313,7 @@ static void add_story(struct comparison *comparison, const struct side sides[COM
     }
 }
 
-/* What the second run does instead. */
+/* Adds rows for the most relevant steps that only the second run has. */
 static void add_extras(struct comparison *comparison, const struct side *second)
 {
     for (uint32_t added = 0; added < COMPARISON_EXTRAS; added++) {

@@ -5,17 +5,19 @@
  *
  *  C1. The difference that matters is the first step that only one run has, that is an effect and
  *      not an input, and that has to do with the failure.
- *  C2. A symptom that both runs show is no difference, however often. Nor is what one run does after
- *      the other has ended.
- *  C3. If both runs take the same steps, it is two related ones that they take in opposite order.
- *  C4. If there are none, and only one run fails, it is the step that is delayed most. */
+ *  C2. A symptom that both runs show is not a difference, even if one shows it more often.
+ *      Neither is anything that one run does after the other has ended.
+ *  C3. If both runs take the same steps, the difference is a pair of related steps that they
+ *      take in opposite order.
+ *  C4. If there is no such pair, and only one run fails, the difference is the step that is
+ *      delayed most. */
 #ifndef ORRERY_VIZ_STORY_COMPARISON_H
 #define ORRERY_VIZ_STORY_COMPARISON_H
 
 #include "viz/story/story.h"
 
 #define COMPARISON_SIDES    2u
-#define COMPARISON_EXTRAS   5u /* steps of the second run alone */
+#define COMPARISON_EXTRAS   5u /* The most rows for steps that only the second run has. */
 #define COMPARISON_ROWS_MAX (STORY_LINES_MAX + COMPARISON_EXTRAS + 1)
 
 struct comparison_row {
@@ -27,10 +29,12 @@ struct comparison {
     const struct story *stories[COMPARISON_SIDES];
     struct comparison_row rows[COMPARISON_ROWS_MAX];
     uint32_t row_count;
-    char summary[2 * STORY_TEXT_BYTES]; /* calls the runs A and B */
+    /* A sentence on the difference, which calls the runs A and B. */
+    char summary[2 * STORY_TEXT_BYTES];
 };
 
-/* The rows follow the story of `a`. Both are borrowed; free() the result. */
+/* Compares two stories, in rows that follow the story `a`. Both stories are borrowed. The caller
+ * frees the result with free(). */
 struct comparison *comparison_new(const struct story *a, const struct story *b);
 
 #endif

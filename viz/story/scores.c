@@ -12,26 +12,27 @@ static const int32_t weight_scores[] = {
     [STEP_SYMPTOM] = 22, [STEP_MINOR] = 5, [STEP_ORDINARY] = 25, [STEP_MAJOR] = 40};
 
 enum {
-    SCORE_CAUSE = 20,   /* the failure descends from it */
-    SCORE_AT_ONCE = 25, /* ... and it happens at the first wrong moment */
-    SCORE_SUBJECT = 20, /* it concerns a part that the failure names */
-    SCORE_INVOLVED = 8, /* ... or another part that is involved */
+    SCORE_CAUSE = 20,   /* The step is among the failure's causes. */
+    SCORE_AT_ONCE = 25, /* The step is a cause, and happens at the first wrong moment. */
+    SCORE_SUBJECT = 20, /* The step concerns a part that the failure names. */
+    SCORE_INVOLVED = 8, /* The step concerns another involved part. */
     SCORE_UNINVOLVED = -30,
     SCORE_FAULT = 45,
     SCORE_ORDER = 25,
-    SCORE_PROMPT = 20,    /* an order that a step worth telling follows within PROMPT_NS */
-    SCORE_OF_FAULT = 8,   /* it descends from a fault */
-    SCORE_RECENT = 12,    /* since the last fault or order; each earlier one takes off ... */
-    SCORE_AGE = -6,       /* ... this much, */
-    SCORE_OLDEST = -40,   /* down to this */
-    SCORE_START_UP = -60, /* before the first fault or order */
-    SCORE_AFTERMATH = -5, /* after the first wrong moment */
-    SCORE_RIVAL = 85,     /* the whole score of the step that the wrong one conflicts with */
-    SCORE_LONG_WAIT = 95, /* ... and of one that begins a quarter or more of a VM's downtime */
+    SCORE_PROMPT = 20,  /* The step is an order that a relevant effect follows within PROMPT_NS. */
+    SCORE_OF_FAULT = 8, /* The step's direct cause is a fault. */
+    SCORE_RECENT = 12,  /* The bonus for steps since the last fault or order. */
+    SCORE_AGE = -6,     /* The change of that bonus for each fault or order further back. */
+    SCORE_OLDEST = -40, /* The level at which that bonus stops falling. */
+    SCORE_START_UP = -60, /* The step belongs to the start-up, before the first fault or order. */
+    SCORE_AFTERMATH = -5, /* The step comes after the first wrong moment. */
+    SCORE_RIVAL = 85, /* The minimum total score of the step with which the wrong step conflicts. */
+    /* The minimum total score of a step that begins a quarter or more of a VM's downtime. */
+    SCORE_LONG_WAIT = 95,
 };
 
 #define PROMPT_NS (100 * SIM_MS)
-/* Later than this, the system is at work by itself. */
+/* Steps after this time no longer count as part of the start-up. */
 #define START_UP_NS SIM_S
 
 enum relation { UNINVOLVED, INVOLVED, SUBJECT };
@@ -40,10 +41,10 @@ struct inquiry {
     const struct steps *steps;
     const struct history *history;
     sim_time wrong_at;
-    uint32_t before;    /* the number of steps up to then */
-    uint8_t *relations; /* by origin */
+    uint32_t before;    /* The number of steps up to `wrong_at`. */
+    uint8_t *relations; /* An enum relation for each origin. */
     uint32_t origin_count;
-    bool *is_cause; /* by step */
+    bool *is_cause; /* For each step, whether it is a cause of the failure. */
     bool has_subject, has_vm;
 };
 
@@ -54,6 +55,8 @@ static void relate(struct inquiry *inquiry, uint32_t origin, enum relation relat
     }
 }
 
+/* Returns the closest relation of any of these parts to the failure. If the failure names no
+ * part, everything counts as a subject. */
 static enum relation relation_of(const struct inquiry *inquiry, const struct step_parts *parts)
 {
     uint8_t closest = inquiry->has_subject ? UNINVOLVED : SUBJECT;
@@ -69,7 +72,7 @@ static bool is_of_other_vm(const struct inquiry *inquiry, const struct step *ste
     return inquiry->has_vm && step->vm != SIM_NONE && inquiry->relations[step->vm] != SUBJECT;
 }
 
-/* The parts that the failure names, and the VMs of the actions among them. */
+/* Marks as subjects the parts that the failure names, and the VMs of the actions among them. */
 static void find_subjects(struct inquiry *inquiry, const struct history_mark *failure)
 {
     struct step_parts named = step_parts_of_failure(inquiry->history, failure);
@@ -89,8 +92,8 @@ static void mark_causes(struct inquiry *inquiry, uint32_t step)
     }
 }
 
-/* Starts from the records of the first wrong moment. A missed deadline has none, so the last thing
- * that happened to a subject counts as well. */
+/* Marks the failure's causes, starting from the records of the first wrong moment. A missed
+ * deadline has no such record, so the last step that concerns a subject is a starting point too. */
 static void find_causes(struct inquiry *inquiry)
 {
     const struct history *history = inquiry->history;
@@ -123,8 +126,8 @@ static bool is_in_cluster_of_subject(const struct inquiry *inquiry, uint32_t mac
     return is && history->machines[machine].member != NULL;
 }
 
-/* Whoever shares a step with a subject or takes part in a cause, and what all depend
- * on: arrays, and the voters of their clusters. */
+/* Marks as involved the parts that share a step with a subject or take part in a cause, and the
+ * parts that all depend on: arrays, and the voters of the subjects' clusters. */
 static void find_involved(struct inquiry *inquiry)
 {
     for (uint32_t i = 0; i < inquiry->before; i++) {
@@ -142,7 +145,7 @@ static void find_involved(struct inquiry *inquiry)
     }
 }
 
-/* Without regard to when it happened. */
+/* Returns a step's score before the adjustments for its age. */
 static int32_t score_of(const struct inquiry *inquiry, uint32_t index)
 {
     static const int32_t relation_scores[] = {
@@ -155,7 +158,8 @@ static int32_t score_of(const struct inquiry *inquiry, uint32_t index)
     if (is_of_other_vm(inquiry, step)) {
         relation = UNINVOLVED;
     } else if (relation == UNINVOLVED && step_is_input(step) && step->parts.count <= 1) {
-        relation = INVOLVED; /* it names no machine: it may act on a whole network or cluster */
+        /* An input that names no machine may act on a whole network or cluster. */
+        relation = INVOLVED;
     }
     int32_t score = weight_scores[step->rule->weight] + relation_scores[relation];
     score += step->role == STEP_FAULT ? SCORE_FAULT : step->role == STEP_ORDER ? SCORE_ORDER : 0;
@@ -169,7 +173,8 @@ static int32_t score_of(const struct inquiry *inquiry, uint32_t index)
     return score;
 }
 
-/* An order that goes through the cluster database is not among the causes of its effects. */
+/* Raises the score of orders that a relevant effect follows promptly. An order that goes through
+ * the cluster database is not among the recorded causes of its effects. */
 static void score_prompt_orders(const struct inquiry *inquiry, int32_t *scores)
 {
     sim_time next_effect = SIM_NEVER;
@@ -184,7 +189,8 @@ static void score_prompt_orders(const struct inquiry *inquiry, int32_t *scores)
     }
 }
 
-/* Prefers the steps of the last faults and orders, if the story leads to a moment. */
+/* Favors the steps since the latest faults and orders if the story leads to a particular moment
+ * (`has_moment`), and lowers the scores of start-up steps. */
 static void score_ages(const struct inquiry *inquiry, bool has_moment, int32_t *scores)
 {
     const struct step *items = inquiry->steps->items;
@@ -206,7 +212,8 @@ static void score_ages(const struct inquiry *inquiry, bool has_moment, int32_t *
     }
 }
 
-/* Many failures are two of a kind: instances, leaders, restarts. The first may be long ago. */
+/* Raises the score of the previous step of the same kind as the wrong step. Many failures are a
+ * conflict between two instances, leaders or restarts, of which the first may be long ago. */
 static void score_rivals(const struct inquiry *inquiry, sim_time since, int32_t *scores)
 {
     const struct step *items = inquiry->steps->items, *wrong = NULL;
@@ -238,7 +245,8 @@ static void score_wait(const struct inquiry *inquiry, const struct failover *fai
     }
 }
 
-/* Of the longest failover that concerns the failure. */
+/* Raises the scores of the steps that begin the long parts of the longest failover of a VM that
+ * the failure concerns. */
 static void score_waits(const struct inquiry *inquiry, int32_t *scores)
 {
     const struct history *history = inquiry->history;

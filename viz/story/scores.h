@@ -9,10 +9,11 @@
 
 #include "viz/story/steps.h"
 
-/* A step with less is not told, even if there is room. */
+/* A step with a lower score is left out of the story, even if there is room. */
 #define SCORE_WORTH_TELLING 40
 
-/* A score for each step; the caller frees them. `failure` may be NULL, or that of another run. */
+/* Returns an array with a score for each step, which the caller frees. `failure` may be NULL, or
+ * may belong to another run. */
 int32_t *scores_new(const struct steps *steps, const struct history_mark *failure,
                     sim_time wrong_at);
 

@@ -12,7 +12,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* Kinds of users' services that are never told. What a failed check found, its oracle says. */
+/* The kinds of records from users' services that never appear in a story. The result of a failed
+ * check is reported by its oracle instead. */
 static const char *const routine_kinds[] = {
     "*checked",   "*.compared", "*.witnessed", "*.wrong", "*.totals",
     "*.progress", "*.sent",     "*.step",      "*.done",
@@ -57,7 +58,8 @@ const struct step_rule *step_rule_of_record(const struct step_rule *first,
     return rule;
 }
 
-/* Whether a phrase can follow its subject: "boots web", but not "the lease has expired". */
+/* Returns whether a phrase can follow its subject, as "boots web" can and "the lease has
+ * expired" cannot. */
 static bool begins_with_verb(const char *phrase)
 {
     size_t length = strspn(phrase, "abcdefghijklmnopqrstuvwxyz");
@@ -69,7 +71,7 @@ static bool begins_with_verb(const char *phrase)
            (phrase[length - 1] == 's' || strncmp(phrase + length - 2, "ed ", 3) == 0);
 }
 
-/* The first clause of a meaning, with the name of the VM in place of "a VM". */
+/* Appends the first clause of a meaning, with the VM's name in place of "a VM" or "the VM". */
 static void add_clause(struct report_text *text, const char *meaning, const char *vm)
 {
     const char *end = meaning + strcspn(meaning, ".:;");
@@ -89,8 +91,8 @@ static void add_clause(struct report_text *text, const char *meaning, const char
     }
 }
 
-/* "A node has merged a disk of a VM: how long it took." gives "node1 has merged a disk of db".
- * The record's text and flags follow in brackets. */
+/* Appends a sentence built from a kind's meaning: "A node has merged a disk of a VM: how long it
+ * took." gives "node1 has merged a disk of db". The record's text and flags follow in brackets. */
 static void add_meaning(struct report_text *text, const char *part, const struct record_kind *kind,
                         const struct record *record, const char *vm)
 {

@@ -46,8 +46,8 @@ static size_t name_length(const char *text)
     return length;
 }
 
-/* "node1/lan" names node1. Actions often have ordinary words for names, so they count only in
- * expressions. */
+/* Adds the parts that a text names; "node1/lan" names node1. Actions often have ordinary words
+ * for names, so they count only in expressions. */
 static void add_named(struct step_parts *parts, const struct history *history, const char *text,
                       bool is_expression)
 {
@@ -106,7 +106,8 @@ uint32_t step_vm_of(const struct history *history, uint32_t origin)
                                  : vm_of_request(history, history->actions[place->index].number);
 }
 
-/* Records name their VM by their origin, by a field `vm`, or by the number of a migration. */
+/* Returns the origin of the VM that a record concerns, or SIM_NONE. A record names its VM by its
+ * origin, by a field `vm`, or by the number of a migration. */
 static uint32_t vm_of_record(const struct history *history, const struct record *record)
 {
     const struct record_kind *kind = recording_kind(history->recording, record->kind);
@@ -125,7 +126,8 @@ static uint32_t vm_of_record(const struct history *history, const struct record 
 
 /* ---- one step -------------------------------------------------------------------------------- */
 
-/* Leaves out each figure with the word behind it, because "980 ms" may as well be "1.2 s". */
+/* Hashes a sentence without its figures (P3). The word after each figure is left out too,
+ * because "980 ms" may as well be "1.2 s". */
 static uint64_t shape_of(const char *sentence)
 {
     char kept[EVENT_WORDS_BYTES];
@@ -147,8 +149,8 @@ static uint64_t shape_of(const char *sentence)
 struct reader {
     struct steps *steps;
     struct history_book *book;
-    uint32_t fault;   /* the next one of the history */
-    uint32_t barrier; /* steps before this one take no more repetitions (P2) */
+    uint32_t fault;   /* The index of the history's next fault. */
+    uint32_t barrier; /* No more repetitions are merged into the steps before this index (P2). */
     /* The latest step with each shape, and of each pair of origin and VM. */
     struct history_map by_shape, by_actor;
 };
@@ -158,7 +160,7 @@ static bool is_kind(const struct step *step, const char *name)
     return strcmp(step->kind, name) == 0;
 }
 
-/* False if the history has no fault for the record. */
+/* Describes the step as a fault. Returns false if the history has no fault for the record. */
 static bool tell_fault(struct reader *reader, const struct record *record, struct step *step)
 {
     const struct history *history = reader->steps->history;
@@ -215,7 +217,7 @@ bool step_repeats_fault(const struct steps *steps, const struct step *step)
            steps->items[step->cause].at == step->at && is_kind(step, "machine.state");
 }
 
-/* Whether it says only what its cause has said, or is too short to be felt. */
+/* Returns whether a step adds nothing to its cause, or is a stall too short to be noticed. */
 static bool is_redundant(const struct steps *steps, const struct step *step)
 {
     if (is_kind(step, "io.stalled")) {
@@ -235,7 +237,8 @@ static bool is_redundant(const struct steps *steps, const struct step *step)
            cause->vm == step->vm;
 }
 
-/* The cluster of a replica owns the VM too, and keeps it off. */
+/* Returns whether the step only says that a replica's cluster owns the VM or keeps it off, which
+ * such a cluster always does. */
 static bool is_of_standby(const struct reader *reader, const struct record *record,
                           const struct step *step)
 {
@@ -251,7 +254,8 @@ static bool is_of_standby(const struct reader *reader, const struct record *reco
            !cluster_are_peers(history, primary, places[record->origin].index);
 }
 
-/* Appends it, or counts it as a repetition; a much longer stall is none. Returns its index. */
+/* Appends a step, or merges it into an earlier step as a repetition. A much longer stall is not
+ * a repetition. Returns the resulting step's index. */
 static uint32_t add_step(struct reader *reader, const struct step *step, uint32_t origin)
 {
     struct steps *steps = reader->steps;
@@ -275,7 +279,8 @@ static uint32_t add_step(struct reader *reader, const struct step *step, uint32_
     return steps->count - 1;
 }
 
-/* Returns what `of_event` holds for the event. */
+/* Turns an event into a step, unless it is routine or redundant. Returns the event's entry for
+ * `of_event`. */
 static uint32_t take(struct reader *reader, const struct record *record, uint32_t event,
                      const struct step_rule *first)
 {
@@ -313,7 +318,7 @@ void steps_read(struct steps *steps, struct history *history, sim_time wrong_at)
     size_t bytes = ((size_t)history->event_count + 1) * sizeof *steps->of_event;
     *steps = (struct steps){.history = history, .of_event = malloc(bytes)};
     SIM_ASSERT(rules != NULL && steps->of_event != NULL);
-    memset(steps->of_event, 0xff, bytes); /* SIM_NONE */
+    memset(steps->of_event, 0xff, bytes); /* Set every entry to SIM_NONE. */
     for (uint32_t i = 0; i < kinds; i++) {
         rules[i] = step_rule_of_kind(recording_kind(history->recording, i));
     }

@@ -11,25 +11,27 @@
 
 #define STEP_PARTS_MAX 6u
 
-/* Faults and orders are what the scenario does to the system; effects are how it answers. */
+/* Faults and orders are what the scenario does to the system; effects are the system's response. */
 enum step_role { STEP_EFFECT, STEP_FAULT, STEP_FAULT_END, STEP_ORDER };
 
-/* Machines, VMs, arrays and actions, by origin. Further ones are dropped. */
+/* The origins of the machines, VMs, arrays and actions that a step concerns. Parts beyond
+ * STEP_PARTS_MAX are dropped. */
 struct step_parts {
     uint32_t origins[STEP_PARTS_MAX];
     uint32_t count;
 };
 
 struct step {
-    sim_time at, until;   /* of the first and the last repetition */
-    const char *sentence; /* of the first; it lives as long as the history */
-    sim_time lasted_ns;   /* of a stall; 0 for other steps */
+    sim_time at, until; /* The times of the first and the last repetition. */
+    /* The sentence of the first repetition. It lives as long as the history. */
+    const char *sentence;
+    sim_time lasted_ns; /* The length of a stall, or 0 for other steps. */
     uint64_t shape;
-    uint32_t event; /* the first, in the history */
+    uint32_t event; /* The index of the step's first event in the history. */
     uint32_t count;
     uint32_t cause;   /* the nearest step among its recorded causes, or SIM_NONE */
     uint32_t vm;      /* the origin of the VM that it concerns, or SIM_NONE */
-    uint32_t action;  /* of an order: its index in the history */
+    uint32_t action;  /* For an order, the index of its action in the history. */
     const char *kind; /* the name of its records' kind */
     const struct step_rule *rule;
     enum step_role role;
@@ -40,11 +42,12 @@ struct steps {
     struct history *history;
     struct step *items;
     uint32_t count;
-    /* By event: its step, or else the nearest step among its causes, or SIM_NONE. */
+    /* For each event: its own step, or else the nearest step among its causes, or SIM_NONE. */
     uint32_t *of_event;
 };
 
-/* Reads the recording once more. `wrong_at` is the first wrong moment, or SIM_NEVER. */
+/* Builds the steps by reading the history's recording again. `wrong_at` is the first wrong
+ * moment, or SIM_NEVER. */
 void steps_read(struct steps *steps, struct history *history, sim_time wrong_at);
 void steps_close(struct steps *steps);
 
@@ -53,14 +56,17 @@ static inline bool step_is_input(const struct step *step)
     return step->role == STEP_FAULT || step->role == STEP_ORDER;
 }
 
-/* "db is off" behind "db loses power". */
+/* Returns whether a step only restates the fault that caused it, as "db is off" does after "db
+ * loses power". */
 bool step_repeats_fault(const struct steps *steps, const struct step *step);
-/* Gives it a fuller sentence, which is borrowed. If that names only a VM, the step concerns it. */
+/* Replaces a step's sentence with a fuller sentence, which is borrowed. If the step has no VM
+ * and the new sentence names only a VM, that becomes the step's VM. */
 void step_reword(struct step *step, const struct history *history, const char *sentence);
-/* The parts that a failure names; none for NULL. */
+/* Returns the parts that a failure names, or no parts if `failure` is NULL. */
 struct step_parts step_parts_of_failure(const struct history *history,
                                         const struct history_mark *failure);
-/* The origin of the VM that a part is, or that an action moves or probes; else SIM_NONE. */
+/* Returns `origin` if it is a VM, or the origin of the VM that the action `origin` moves or
+ * probes. Returns SIM_NONE otherwise. */
 uint32_t step_vm_of(const struct history *history, uint32_t origin);
 
 #endif

@@ -9,7 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* What a step loses for each line that is like it, so that a story moves on. */
+/* The score that a step loses for each similar line already chosen, so that a story does not
+ * repeat itself. */
 enum { COST_OF_INPUT = 4, COST_OF_SAME_KIND = 10, COST_OF_SAME_SHAPE = 22 };
 
 /* Parts that do the same within this time share a line. */
@@ -64,7 +65,8 @@ struct story_line story_wrong_line(const struct story *story)
     return line;
 }
 
-/* Whether two sentences differ in their first word alone: "node1 loses quorum", "node2 ...". */
+/* Returns whether two nearly simultaneous steps differ only in their first word, as "node1 loses
+ * quorum" and "node2 loses quorum" do. */
 static bool do_the_same(const struct step *a, const struct step *b)
 {
     const char *rest_a = strchr(a->sentence, ' '), *rest_b = strchr(b->sentence, ' ');
@@ -83,12 +85,13 @@ static bool are_like_orders(const struct history *history, const struct step *a,
 
 struct choice {
     struct story *story;
-    uint32_t count;    /* of the steps that may be told */
-    int32_t *left;     /* by step: its score, less the costs so far */
-    uint32_t *told_in; /* by step: the step whose line tells it, or SIM_NONE */
+    uint32_t count;    /* The number of steps that are candidates for a line. */
+    int32_t *left;     /* For each step, its score less the costs so far. */
+    uint32_t *told_in; /* For each step, the step whose line covers it, or SIM_NONE. */
 };
 
-/* Of equals the one nearest to the first wrong moment; SIM_NONE if none is worth a line. */
+/* Returns the unchosen step with the highest score, or SIM_NONE if no step is worth a line. A
+ * tie goes to the step nearest to the first wrong moment. */
 static uint32_t best_step(const struct choice *choice)
 {
     const struct story *story = choice->story;
@@ -105,6 +108,8 @@ static uint32_t best_step(const struct choice *choice)
     return best;
 }
 
+/* Gives a step a line, merges equivalent steps into that line, and lowers the scores of similar
+ * steps. */
 static void take_step(struct choice *choice, uint32_t taken)
 {
     const struct story *story = choice->story;
@@ -133,7 +138,7 @@ static void take_step(struct choice *choice, uint32_t taken)
     }
 }
 
-/* "; likewise node2, node3" */
+/* Appends the other parts that share the line of step `told`, as in "; likewise node2, node3". */
 static void add_others(struct report_text *text, const struct choice *choice, uint32_t told)
 {
     const struct steps *steps = &choice->story->steps;
@@ -188,8 +193,9 @@ static void write_lines(const struct choice *choice)
     }
 }
 
-/* A broken invariant ends the story. After a missed expectation it matters what became of it, up to
- * the next fault or order that is not part of the same moment. */
+/* Returns how many of the first steps may appear in the story. A broken invariant ends the
+ * story. After a missed expectation the outcome still matters, up to the next fault or order
+ * that is not part of the same moment. */
 static uint32_t steps_in_reach(const struct story *story)
 {
     bool goes_on = story->failure != NULL && !story->failure->is_oracle;

@@ -16,38 +16,41 @@
 
 struct story_line {
     sim_time at;
-    uint32_t step; /* SIM_NONE in the wrong line */
+    uint32_t step; /* The line's step, or SIM_NONE in the line that states the failure. */
     bool follows;
     char text[STORY_TEXT_BYTES];
 };
 
 struct story {
     struct steps steps;
-    const struct history_mark *failure; /* the first one, or NULL */
-    sim_time wrong_at;                  /* without a failure, the end of the recording */
-    int32_t *scores;                    /* by step: viz/story/scores.h */
+    const struct history_mark *failure; /* The run's first failure, or NULL. */
+    sim_time wrong_at; /* The first wrong moment or, without a failure, the end of the recording. */
+    int32_t *scores;   /* The score of each step; see viz/story/scores.h. */
     struct story_line lines[STORY_LINES_MAX];
     uint32_t line_count;
-    uint32_t faults_untold; /* of those up to the first wrong moment */
+    /* The number of faults up to the first wrong moment that no line mentions. */
+    uint32_t faults_untold;
 };
 
-/* The history is borrowed, and must not grow while the story is in use. */
+/* Builds the story of a run. The history is borrowed, and must not grow while the story is in
+ * use. */
 struct story *story_new(struct history *history);
 void story_free(struct story *story);
-/* Scores the steps and chooses the lines anew, after steps were changed. */
+/* Scores the steps and chooses the lines again, after steps were changed. */
 void story_score(struct story *story);
-/* Chooses the lines anew: at most `room`, which is at least 1. */
+/* Chooses the lines again, at most `room` of them. `room` must be from 1 to STORY_LINES_MAX. */
 void story_choose(struct story *story, uint32_t room);
 
-/* The VM that the failure concerns, by its index in the history; or SIM_NONE. */
+/* Returns the index in the history of the VM that the failure concerns, or SIM_NONE. */
 uint32_t story_vm(const struct story *story);
-/* One step as a line by itself. */
+/* Returns a line for a single step, without merging similar steps into it. */
 struct story_line story_line_of(const struct story *story, uint32_t step);
-/* Only for a run that failed. */
+/* Returns the line that states the failure. The run must have failed. */
 struct story_line story_wrong_line(const struct story *story);
-/* What stands before a line: "fault", "heals", "order", "WRONG", "->" if it follows, or "". */
+/* Returns the label before a line: "fault", "heals", "order", "WRONG", "->" for a line that
+ * follows from an earlier line, or "". */
 const char *story_label(const struct story *story, const struct story_line *line);
-/* "FAIL", "PASS", "UNKNOWN", or "INCOMPLETE" if the recording has no verdict. */
+/* Returns "FAIL", "PASS", "UNKNOWN", or "INCOMPLETE" if the recording has no verdict. */
 const char *story_verdict(const struct story *story);
 
 #endif

@@ -13,11 +13,12 @@ enum {
     ROW = 15,
     LABEL_WIDTH = 48,
     STORY_WIDTH = 320,
-    WINDOW_LEAST = 1190 /* leaves the list of events its room */
+    /* The minimum window width for a story, which leaves room for the list of events. */
+    WINDOW_LEAST = 1190
 };
 
-/* Draws time and label at the left of `row`, which loses their room. Returns the style of the
- * sentence: what lies ahead of the present instant is dim. */
+/* Draws a line's time and label, cutting their room from the left of `row`. Returns the style
+ * for the sentence, which is dim if the line is later than the selected instant. */
 static struct text_style draw_margin(struct display *display, const struct view *view,
                                      const struct story *story, const struct story_line *line,
                                      struct box *row)
@@ -146,7 +147,7 @@ static void draw_run(struct display *display, const struct view *view, const str
     view_timeline(display, view, timeline);
 }
 
-/* The same instant and the VM of the same name, in another run. */
+/* Returns a selection for another run, with the same instant and the VM of the same name. */
 static struct selection selection_in(const struct history *other, const struct view *view)
 {
     struct selection selection = *view->selection;
@@ -175,7 +176,8 @@ void story_view_draw_both(struct display *display, const struct view *view,
     parts_cut_bottom(&rest, gap);
     draw_run(display, &other, comparison->stories[1], "B", half_of(view, rest, 1),
              half_of(view, timelines, 1));
-    /* Clicks act on the first run, where the numbers of these VMs and events mean nothing. */
+    /* Disable clicks on the second run's parts. Clicks act on the first run, where the numbers
+     * of these VMs and events mean nothing. */
     for (uint32_t i = 0; i < display->zone_count; i++) {
         display->zones[i].kind = display->zones[i].kind == ZONE_TIME ? ZONE_TIME : ZONE_HINT;
         display->zones[i].part.kind = PART_NONE;

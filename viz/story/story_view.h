@@ -15,10 +15,12 @@
 #include "viz/story/comparison.h"
 #include "viz/views/views.h"
 
-/* As view_draw. The story is left out of a narrow window, and hidden with the list of events. */
+/* Draws the window as view_draw does, with the story at its side. The story is left out of a
+ * narrow window, and is hidden together with the list of events. */
 void story_view_draw(struct display *display, const struct view *view, const struct story *story,
                      int32_t width, int32_t height);
-/* `view` is that of the first run. The second is shown at the same instant. */
+/* Draws two runs side by side. `view` belongs to the first run, and the second run is shown at
+ * the same instant. */
 void story_view_draw_both(struct display *display, const struct view *view,
                           const struct comparison *comparison, int32_t width, int32_t height);
 

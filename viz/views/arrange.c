@@ -1,4 +1,4 @@
-/* viz/views/arrange.c - what all views arrange in the same way. */
+/* viz/views/arrange.c - the layout helpers that all views share. */
 #include "viz/views/views.h"
 
 #include "viz/panels/view_parts.h"

@@ -6,7 +6,7 @@
 
 #include "viz/history/history_clusters.h"
 
-/* How long a stretch lasts for those who watch. */
+/* The limits for a stretch's playback time. */
 #define BUSY_LEAST_NS (500 * SIM_MS)
 #define BUSY_MOST_NS  (4 * SIM_S)
 #define QUIET_MOST_NS SIM_S
@@ -14,10 +14,12 @@
 
 struct stretch {
     sim_time at;
-    sim_time from, until; /* the milestones around it; SIM_NEVER: none follows */
+    /* The milestones before and after `at`. `until` is SIM_NEVER if none follows. */
+    sim_time from, until;
     bool busy;
 };
 
+/* Narrows the stretch if the milestone falls inside it. */
 static void offer(struct stretch *stretch, sim_time milestone)
 {
     if (milestone <= stretch->at) {
@@ -27,7 +29,8 @@ static void offer(struct stretch *stretch, sim_time milestone)
     }
 }
 
-/* Only the selected VM's rounds count, or a drain would never end. */
+/* Adds the milestones of migrations. Only the selected VM's rounds count, because playing back a
+ * drain would otherwise take too long. */
 static void offer_moves(struct stretch *stretch, const struct history *history, uint32_t vm)
 {
     for (uint32_t i = 0; i < history->move_count; i++) {

@@ -1,4 +1,5 @@
-/* viz/views/migration.c - one migration: the memory at both ends, the rounds, and what clients felt. */
+/* viz/views/migration.c - one migration: the memory at both ends, the rounds, and the effect on
+ * clients. */
 #include "viz/views/views.h"
 
 #include "viz/panels/view_parts.h"
@@ -12,8 +13,9 @@ static bool goes_on(const struct history_move *move, sim_time at)
     return move->from <= at && at < move->until;
 }
 
-/* Of those under way the selected VM's, else the one that ends last, so that the selection rests.
- * If none is: the one that ended last, else the first. */
+/* Chooses the migration to show. Among migrations in progress, that is the selected VM's, or
+ * else the last to end, so that the selection stays stable. With none in progress, it is the
+ * last that ended, or else the first. */
 static const struct history_move *choose(const struct history *history,
                                          const struct selection *selection)
 {

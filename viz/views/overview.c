@@ -3,11 +3,12 @@
 
 #include "viz/panels/view_parts.h"
 
-#define NODE_WIDTH 140 /* tenths of an em, which the events must leave to each node */
+/* The width, in tenths of an em, that the list of events must leave for each node. */
+#define NODE_WIDTH 140
 
 static struct view_claim claim(const struct history *history, const struct selection *selection)
 {
-    /* A VM that migrates at some time has more to show than one that was selected for being first. */
+    /* Prefer a VM that migrates at some time to the VM that was selected only for being first. */
     bool has_better = selection->vm == 0 && history->move_count > 0 &&
                       history_move_of(history, 0, selection->at) == SIM_NONE;
     return (struct view_claim){.weight = WEIGHT_DEFAULT,

@@ -8,7 +8,7 @@
 
 static const enum strip_topic topics[] = {STRIPS_LINES, STRIPS_GUEST, STRIPS_END};
 
-/* The VM is down, and no cluster at its site can start it again. */
+/* Returns whether the VM is down and no cluster at its site can restart it. */
 static bool needs_replica(const struct history *history, uint32_t vm, sim_time at)
 {
     for (struct failover one = {0}; failover_next_of(history, vm, &one);) {

@@ -1,4 +1,5 @@
-/* viz/views/storage.c - how each node reaches each shared volume, and what guests and disks make of it. */
+/* viz/views/storage.c - how each node reaches each shared volume, and the effect on guests and
+ * disks. */
 #include "viz/views/views.h"
 
 #include "viz/history/history_mirrors.h"
@@ -46,7 +47,8 @@ static struct view_claim claim(const struct history *history, const struct selec
             made.vm = i;
         }
     }
-    uint32_t worst = SIM_NONE; /* the report speaks of this one */
+    /* The VM with the longest stall, which is the VM that the report names. */
+    uint32_t worst = SIM_NONE;
     const struct history_stall *longest = history_longest_stall(history, &worst);
     if (first > 0 && longest != NULL && longest->from <= selection->at &&
         selection->at < longest->until) {

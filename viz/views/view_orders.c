@@ -8,11 +8,11 @@
 
 #define ROWS_MAX    16U
 #define PATH_BYTES  256U
-#define DRAG_PIXELS 6 /* a shorter way is a click */
+#define DRAG_PIXELS 6 /* A shorter movement counts as a click. */
 
 enum sort {
     HOST = 1,
-    MEMBER = 2, /* a host of a cluster is both */
+    MEMBER = 2, /* A host in a cluster is both HOST and MEMBER. */
     CLIENT = 4,
     VM = 8,
     LINK = 16,
@@ -20,7 +20,8 @@ enum sort {
     ARRAY = 64,
 };
 
-/* In an item, @ is the part, and & the array of a controller. */
+/* The menu's entries for each sort of part. In an item, @ stands for the part, and & for a
+ * controller's array. */
 static const struct {
     uint32_t sorts;
     const char *words, *item;
@@ -64,7 +65,7 @@ struct subject {
     uint32_t sorts;
     const char *shown;
     char path[PATH_BYTES];
-    char owner[PATH_BYTES]; /* the array of a controller; else the same */
+    char owner[PATH_BYTES]; /* For a controller, its array; otherwise the same as `path`. */
 };
 
 static void put_path(char out[PATH_BYTES], const struct history *history, uint32_t origin)
@@ -98,7 +99,7 @@ static struct subject subject_of(const struct history *history, struct display_p
     return subject;
 }
 
-/* Whether a list of parts names this one, or one that belongs to it. */
+/* Returns whether a list of parts names the part `path`, or a part that belongs to it. */
 static bool names(const char *list, const char *path)
 {
     size_t length = strlen(path);
@@ -110,7 +111,8 @@ static bool names(const char *list, const char *path)
     return false;
 }
 
-/* Rows are numbers of offers, and behind those, of faults that can be ended. Returns how many. */
+/* Lists the menu's rows and returns their number. A row is an index into `offers`, or OFFERS
+ * plus the index of an active fault that can be ended. */
 static uint32_t list_rows(const struct history *history, const struct subject *subject, sim_time at,
                           uint32_t rows[ROWS_MAX])
 {
@@ -142,6 +144,7 @@ static void add_row_words(struct report_text *text, const struct history *histor
     }
 }
 
+/* Fills in an item's template and stores it as the pending order. Returns WISH_ORDER. */
 static enum control_wish order(struct selection *selection, const char *item,
                                const struct subject *subject)
 {
@@ -171,7 +174,8 @@ static enum control_wish choose(struct selection *selection, const struct histor
 
 /* ---- inputs ----------------------------------------------------------------------------------- */
 
-/* The node that a dragged VM would go to, or NULL. */
+/* Returns the zone of the node under a dragged VM, or NULL if there is none or the VM is already
+ * on that node. */
 static const struct display_zone *target_of(const struct selection *selection,
                                             const struct history *history,
                                             const struct display *display)
@@ -195,7 +199,8 @@ static enum control_wish drop(struct selection *selection, const struct history 
     return order(selection, "'live-migrate':{'vm':'@','to':'&'}", &subject);
 }
 
-/* Any press closes an open menu, and does no more unless it is on a row. */
+/* Handles a button press, and returns whether it was consumed. A press closes an open menu, and
+ * gives an order if it hits a row. Without a menu, a press on a VM picks the VM up. */
 static bool press(struct selection *selection, const struct history *history,
                   const struct display *display, enum control_wish *wish)
 {
@@ -213,7 +218,8 @@ static bool press(struct selection *selection, const struct history *history,
     return true;
 }
 
-/* A VM is selected only when the button comes up, since that may rearrange the window. */
+/* Drops or selects the held VM. A VM is selected only on release, because selecting may
+ * rearrange the window. */
 static void release(struct selection *selection, const struct history *history,
                     const struct display *display, enum control_wish *wish)
 {
@@ -331,7 +337,7 @@ static void draw_menu(struct display *display, const struct view *view)
     }
 }
 
-/* One line on a sheet, whose top has its middle at `at`. */
+/* Draws one line of text in a small box whose top edge is centered on `at`. */
 static void draw_tag(struct display *display, const struct view *view, struct point at,
                      const char *words)
 {

@@ -17,10 +17,10 @@
 
 /* How much a view matters at an instant. */
 enum view_weight {
-    WEIGHT_EMPTY,   /* the run has nothing for it */
-    WEIGHT_IDLE,    /* nothing of its kind goes on */
-    WEIGHT_DEFAULT, /* the overview's */
-    WEIGHT_SUBJECT, /* the run is mainly about this */
+    WEIGHT_EMPTY,   /* The run has nothing for this view. */
+    WEIGHT_IDLE,    /* Nothing that the view shows is happening at the instant. */
+    WEIGHT_DEFAULT, /* The weight of the overview. */
+    WEIGHT_SUBJECT, /* The run is mainly about this view's topic. */
     WEIGHT_NOTABLE,
     WEIGHT_BUSY,
     WEIGHT_OUTAGE,
@@ -29,12 +29,13 @@ enum view_weight {
 
 struct view_claim {
     enum view_weight weight;
-    uint32_t vm;          /* that it would select, or SIM_NONE */
-    sim_time from, until; /* what axes would show; both 0: the whole run */
+    uint32_t vm; /* The VM that the view would select, or SIM_NONE. */
+    /* The time range that the axes would show. Both are 0 for the whole run. */
+    sim_time from, until;
 };
 
 struct view_row {
-    const char *name, *title; /* for --view, and on its tab */
+    const char *name, *title; /* The name for --view, and the title on the view's tab. */
     char letter;
     enum control_key key;
     struct view_claim (*claim)(const struct history *history, const struct selection *selection);
@@ -44,35 +45,37 @@ extern const struct view_row *const view_rows[VIEW_KINDS];
 extern const struct view_row overview_row, migration_row, failover_row, storage_row, replica_row,
     patch_row;
 
-/* The whole window. */
+/* Draws the whole window. */
 void view_draw(struct display *display, const struct view *view, int32_t width, int32_t height);
-/* Its three stages, for windows with more in them: the background, which returns the whole box; the
- * panels; and help and tooltips. */
+/* The three stages of view_draw, for windows with additional content. view_begin draws the
+ * background and returns the window's box, view_panels draws the panels, and view_overlays draws
+ * help and tooltips. */
 struct box view_begin(struct display *display, int32_t width, int32_t height);
 void view_panels(struct display *display, const struct view *view, struct box box);
 void view_overlays(struct display *display, const struct view *view);
-/* The sentence of the caption. */
+/* Writes the caption's sentence to `out`. */
 void view_sentence(const struct view *view, char *out, size_t capacity);
 void view_help(struct display *display, const struct view *view, struct box box);
 
 /* ---- for views (arrange.c). Each takes its room from `rest`, unless its layer is hidden. ---- */
 
 bool arrange_shows(const struct view *view, enum view_layer layer);
-/* At the top, and a gap below it. */
+/* Cuts a box of this height, and a gap below it, from the top of `rest`. Returns the box. */
 struct box arrange_cut_top(const struct view *view, struct box *rest, int32_t height);
-/* The world at the top: as high as it would be if that leaves `wanted` pixels, else less. */
+/* Draws the world at the top of `rest`, shrinking it if necessary to leave `wanted` pixels
+ * below. */
 void arrange_world(struct display *display, const struct view *view, struct box *rest,
                    int32_t wanted);
-/* The events at the right, if that leaves `wanted` pixels. */
+/* Draws the list of events at the right of `rest`, if that leaves a width of `wanted` pixels. */
 void arrange_events(struct display *display, const struct view *view, struct box *rest,
                     int32_t wanted);
-/* How high strips of these topics would be; 0 where there are none. */
+/* Returns the height that the strips of these topics need, or 0 if there are none. */
 int32_t arrange_strips_height(const struct view *view, const enum strip_topic *topics);
-/* They take all of `rest`. */
+/* Draws the strips of these topics in all of `rest`. */
 void arrange_strips(struct display *display, const struct view *view, struct box rest,
                     const enum strip_topic *topics);
-/* A claim for a span of time and a tenth of it on each side. It has its weight from the span's
- * start to the end of that margin, and is idle otherwise. */
+/* Returns a claim for a span of time, padded by a tenth on each side. The claim has the span's
+ * weight if `at` is between the span's start and the padded end, and is idle otherwise. */
 struct view_claim arrange_claim(const struct history *history, sim_time at, struct view_claim span);
 
 #endif

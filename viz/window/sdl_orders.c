@@ -91,7 +91,8 @@ static bool take_answer(struct sdl_orders *orders, const char *path, struct sele
     return true;
 }
 
-/* Parts have the same numbers in both runs; migrations and events do not. */
+/* Switches the window to the new recording. Parts have the same numbers in both runs, but
+ * migrations and events do not, so those are deselected. */
 static void show_coming(struct sdl_orders *orders, struct sdl_picture *picture,
                         struct selection *selection)
 {

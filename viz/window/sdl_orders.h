@@ -1,6 +1,7 @@
 /* viz/window/sdl_orders.h - hands the window's orders to `orrery viz` (words/order_lines.h).
  *
- * The run begins anew for each. The old recording is shown until the new one has come as far. */
+ * Each order restarts the run. The old recording is shown until the new recording reaches the
+ * selected instant. */
 #ifndef ORRERY_VIZ_SDL_ORDERS_H
 #define ORRERY_VIZ_SDL_ORDERS_H
 
@@ -9,21 +10,23 @@
 #include "words/order_lines.h"
 
 struct sdl_orders {
-    int socket; /* -1: the window shows a recording, and takes no orders */
+    int socket; /* -1 if the window shows a recording, and so takes no orders. */
     bool awaits_answer;
-    bool plays;                   /* the coming recording, once it is shown */
-    struct history *coming;       /* or NULL */
-    char said[ORDER_LINES_BYTES]; /* to be shown with it */
+    bool plays; /* Start playback once the new recording is shown. */
+    /* The history of the restarted run until it is shown, and otherwise NULL. */
+    struct history *coming;
+    char said[ORDER_LINES_BYTES]; /* The message to show together with the new recording. */
 };
 
 void sdl_orders_open(struct sdl_orders *orders);
 void sdl_orders_close(struct sdl_orders *orders);
-/* For WISH_ORDER, WISH_UNDO and WISH_SAVE. */
+/* Sends the request for WISH_ORDER, WISH_UNDO or WISH_SAVE. */
 void sdl_orders_send(struct sdl_orders *orders, const struct history *history,
                      struct selection *selection, enum control_wish wish);
-/* Whether sdl_orders_follow has something to wait for. */
+/* Returns whether an answer or a new recording is still awaited. */
 bool sdl_orders_are_busy(const struct sdl_orders *orders);
-/* Takes an answer, and the new recording when it is ready. True if the picture has changed. */
+/* Polls for an answer, and switches to the new recording when it is ready. Returns true if the
+ * picture has changed. */
 bool sdl_orders_follow(struct sdl_orders *orders, struct sdl_picture *picture,
                        struct selection *selection);
 
