@@ -1,7 +1,7 @@
-/* nic/net_records.h - what networks record.
+/* nic/net_records.h - the kinds of records that the network writes.
  *
- * Each lost frame is a record, so that every retransmission in a capture has its explanation. Its
- * text is the reason:
+ * Each lost frame is recorded, so that every retransmission in a capture can be explained. The
+ * record's text gives the reason:
  *
  *     link     down, loss, burst, partition, black-hole, queue, crash
  *     NIC      ring, off, stopped, mtu, crash, hang, reset, unbound
@@ -10,7 +10,8 @@
  *     stack    checksum, address, arp, mtu, port, protocol, malformed, overlap, duplicate,
  *              reassembly, reset, refused, unanswered
  *
- * `flow` is frame_flow. `sequence` is that of TCP or of an ICMP echo, else the IP identification. */
+ * `flow` is the frame's frame_flow. `sequence` is the sequence number of a TCP segment or an
+ * ICMP echo, and the IP identification for other frames. */
 #ifndef ORRERY_NIC_NET_RECORDS_H
 #define ORRERY_NIC_NET_RECORDS_H
 
@@ -87,7 +88,7 @@ extern const struct record_kind net_record_kinds[NET_RECORD_KINDS];
 /* The texts of NET_FRAME_LOST for a machine without power. */
 #define NET_LOST_IN_CRASH  "crash"
 #define NET_LOST_WHILE_OFF "off"
-/* ... and for a frame that finds no room. */
+/* The text of NET_FRAME_LOST for a frame that is dropped because a queue is full. */
 #define NET_LOST_IN_QUEUE "queue"
 
 #endif

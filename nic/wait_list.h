@@ -1,10 +1,10 @@
-/* nic/wait_list.h - an intrusive FIFO that a member can leave at any place. */
+/* nic/wait_list.h - an intrusive FIFO whose members can be removed at any position. */
 #ifndef ORRERY_NIC_WAIT_LIST_H
 #define ORRERY_NIC_WAIT_LIST_H
 
 #include <stddef.h>
 
-/* A ring of the list's head, which has no owner, and its members. */
+/* A node of a circular list: either the head, whose owner is NULL, or a member. */
 struct wait_list {
     struct wait_list *next, *previous;
     void *owner;
@@ -15,7 +15,7 @@ static inline void wait_list_init(struct wait_list *head)
     *head = (struct wait_list){head, head, NULL};
 }
 
-/* The owner of the member behind a head or another member; NULL at the end. */
+/* Returns the owner of the member that follows `at` (the head or a member), or NULL at the end. */
 static inline void *wait_list_next(const struct wait_list *at)
 {
     return at->next->owner;

@@ -1,4 +1,4 @@
-/* nic/ip/router.c - forwards packets between switches and lines, and goes round lines that are down. */
+/* nic/ip/router.c - forwards packets between switches and lines, and routes around failed lines. */
 #include "nic/ip/router.h"
 
 #include "nic/ip/ip_stack_private.h"
@@ -11,7 +11,7 @@ struct router {
     struct routers *all;
     uint32_t subnet, origin;
     struct mac mac;
-    struct machine *clock; /* always on */
+    struct machine *clock; /* The machine that runs the stack's timers. It is always on. */
     struct ip_stack *stack;
     struct switch_faults faults;
 };
@@ -30,12 +30,13 @@ struct routers {
     struct router routers[ROUTES_SUBNETS_MAX];
     struct line lines[ROUTES_LINES_MAX];
     uint32_t router_count, line_count;
-    struct routes present; /* O3 */
+    struct routes present; /* The routes in use, given the line states detected so far (O3). */
 };
 
 /* ---- forwarding ---- */
 
-/* The link on which the frame leaves the router, and the router at its end; NULL where there is none. */
+/* Returns the link on which the frame leaves the router, or NULL if there is no route. Sets
+ * `next` to the router at the other end. */
 static struct link *next_link(const struct router *router, const struct frame *frame,
                               const struct router **next)
 {
@@ -62,6 +63,7 @@ static uint32_t packet_bytes(const struct frame *frame)
     return frame_header_bytes(frame) - ETH_HEADER_BYTES + frame->payload_bytes;
 }
 
+/* Delivers a packet to the router itself, to its subnet or to the next line, or drops it (O2). */
 static void forward(void *context, struct frame *frame)
 {
     struct router *router = context;
@@ -99,7 +101,8 @@ static void forward_delayed(void *context, uint32_t machine, struct frame *frame
     forward(context, frame);
 }
 
-/* False: a fault between two machines has taken the frame. */
+/* Applies the faults between the frame's source and destination machines. Returns false if a
+ * fault has taken ownership of the frame. */
 static bool passes_faults(struct router *router, struct frame *frame)
 {
     const struct routers_options *options = &router->all->options;
@@ -155,7 +158,7 @@ bool router_trace(struct frame_sink *sink, struct frame *frame)
     return true;
 }
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 struct routers *routers_new(struct net *net, const struct routers_options *options)
 {
@@ -217,11 +220,14 @@ struct frame_sink routers_line_side(struct routers *routers, uint32_t subnet)
 
 /* ---- lines that go down ---- */
 
+/* Returns the flag that says whether the routers consider the line usable. */
 static bool *usable_of(const struct line *line)
 {
     return &line->all->present.lines[line - line->all->lines].usable;
 }
 
+/* Handles the detection of a line's state change: recomputes the routes and writes a record
+ * (O3). */
 static void detect(void *context)
 {
     struct line *line = context;

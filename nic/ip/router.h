@@ -7,12 +7,14 @@
  * It forwards a packet at the instant of its arrival, so the only queues are those of the lines. Each
  * direction of a line is an ordinary link.
  *
- *  O1. A router answers ARP and pings for the gateway's address, and asks for its neighbours as every
- *      stack does (nic/ip/ip_stack.h, I2).
- *  O2. It takes the tag off a frame, and lowers its time to live. It sends no ICMP errors and cuts no
- *      packets: the stacks know the MTU of their routes. What it cannot forward is lost ("route", "mtu").
- *  O3. All routers notice `detect_ns` later that a line has gone down or come up, and then take the
- *      best routes that are left. Where none is left, packets take their usual route and are lost on it.
+ *  O1. A router answers ARP requests and pings for the gateway's address, and resolves its
+ *      neighbours' addresses as every stack does (nic/ip/ip_stack.h, I2).
+ *  O2. A router removes a frame's VLAN tag and decrements its time to live. It sends no ICMP
+ *      errors and does not fragment packets, because the stacks know the MTU of their routes.
+ *      Packets that it cannot forward are lost ("route", "mtu").
+ *  O3. All routers detect after `detect_ns` that a line has gone down or come up, and then use
+ *      the best remaining routes. If no route remains, packets take their usual route and are
+ *      lost on it.
  *
  * Spec: RFC 1812, 5.2 (Forwarding Walk-Through) and 5.3.1 (Time to Live). */
 #ifndef ORRERY_NIC_ROUTER_H
@@ -25,33 +27,38 @@
 struct routers;
 
 struct routers_options {
-    const struct routes *routes; /* with all lines usable; borrowed, and told to all stacks */
-    /* For faults between machines: who has an address now, below `machine_count`, or SIM_NONE. */
+    /* The routes when all lines are usable. Borrowed, and shared with all stacks. */
+    const struct routes *routes;
+    /* Returns the number (below `machine_count`) of the machine that now has the address, or
+     * SIM_NONE. Faults between machines use it. */
     uint32_t (*machine_of)(void *context, struct ip4 address);
     void *context;
     uint32_t machine_count;
 };
 
 struct routers *routers_new(struct net *net, const struct routers_options *options);
-/* The links are freed by their owner. */
+/* Frees the routers, but not the links of the lines, which their owner frees. */
 void routers_free(struct routers *routers);
-/* Gives the next subnet its router, at a new port of the switch. */
+/* Creates the router of the next subnet, and connects it to a new port of the switch. */
 void routers_add(struct routers *routers, uint32_t origin, struct mac mac,
                  struct ether_switch *ether_switch);
-/* Where the links of lines end that lead to a subnet. */
+/* Returns the sink at which a subnet's router receives frames from lines. */
 struct frame_sink routers_line_side(struct routers *routers, uint32_t subnet);
-/* Gives the next line its links: `from[i]` leaves its end i. */
+/* Sets the two links of the next line. `from[i]` is the link that leaves the line's end i. */
 void routers_add_line(struct routers *routers, uint32_t origin, struct link *const from[2],
                       sim_time detect_ns);
-/* A link of the line has gone down or come up. */
+/* Notifies the routers that a link of the line has gone down or come up (O3). */
 void routers_line_changed(struct routers *routers, uint32_t line, uint64_t cause);
 
-/* For trains (nic/trains.h): if `sink` is a side of a router that would just forward the frame, replaces
- * it by the next one and gives the frame its next MACs. */
+/* Traces one hop for trains (nic/trains.h). If `sink` belongs to a router that would simply
+ * forward the frame, replaces `sink` with the next hop, rewrites the frame's MACs and returns
+ * true. */
 bool router_trace(struct frame_sink *sink, struct frame *frame);
 
-/* As at a switch, for what is routed; the ports of a pair are numbers of machines. */
+/* Begins a fault between two machines for routed traffic, as a switch does for local traffic.
+ * The ports in `pair` are machine numbers. */
 void routers_begin_pair(struct routers *routers, const struct switch_pair *pair);
+/* Ends the fault that began with `cause`. Returns the number of frames that it delayed. */
 uint64_t routers_end_pair(struct routers *routers, uint64_t cause);
 
 #endif

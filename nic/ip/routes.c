@@ -17,7 +17,7 @@ static bool is_better(struct route a, struct route b)
     return a.cost < b.cost || (a.cost == b.cost && a.line < b.line);
 }
 
-/* One round of Bellman and Ford's method. True if a route has become better. */
+/* Runs one round of the Bellman-Ford algorithm. Returns true if a route has improved. */
 static bool improve(struct routes *routes, uint32_t destination)
 {
     bool improved = false;

@@ -1,11 +1,12 @@
-/* nic/ip/routes.h - which lines lead from one subnet to another. Pure: no clock, no frames.
+/* nic/ip/routes.h - computes routes between subnets. It uses neither the clock nor frames.
  *
  * Each subnet at which a line ends has one router, whose address is the gateway of its machines.
  *
  *  U1. The best route has the least sum of costs. A line costs 100 Gbit/s divided by its rate, and at
  *      least 1. Of equal routes the one that begins with the earlier line wins.
- *  U2. A line that is not for `transit` carries only what goes from one of its ends to the other.
- *  U3. Every router on a best route agrees with the rest of it, so no packet goes round in a circle. */
+ *  U2. A line without `transit` carries only the traffic between the subnets at its two ends.
+ *  U3. Every router on a best route chooses the remainder of the same route, so packets never
+ *      loop. */
 #ifndef ORRERY_NIC_ROUTES_H
 #define ORRERY_NIC_ROUTES_H
 
@@ -22,14 +23,14 @@ struct routes_subnet {
 };
 
 struct routes_line {
-    uint32_t ends[2]; /* subnets */
+    uint32_t ends[2]; /* The indices of the two subnets. */
     uint64_t rate_bps;
     bool transit;
     bool usable;
 };
 
 struct route {
-    uint32_t line; /* the first; SIM_NONE: there is no route */
+    uint32_t line; /* The first line of the route, or SIM_NONE if there is no route. */
     uint32_t cost;
 };
 
@@ -37,14 +38,16 @@ struct routes {
     struct routes_subnet subnets[ROUTES_SUBNETS_MAX];
     struct routes_line lines[ROUTES_LINES_MAX];
     uint32_t subnet_count, line_count;
-    struct route transit[ROUTES_SUBNETS_MAX][ROUTES_SUBNETS_MAX]; /* by start and destination */
+    /* The best routes over transit lines, by start and destination. */
+    struct route transit[ROUTES_SUBNETS_MAX][ROUTES_SUBNETS_MAX];
 };
 
-/* After the last change to subnets and lines. */
+/* Computes the routing table. Call it after changing subnets or lines. */
 void routes_compute(struct routes *routes);
-/* The subnet that holds an address, or SIM_NONE. */
+/* Returns the subnet that contains the address, or SIM_NONE. */
 uint32_t routes_subnet_of(const struct routes *routes, struct ip4 address);
-/* How a packet from the subnet `source` goes on at `here` towards `destination`. The last two differ. */
+/* Returns the route from subnet `here` to `destination` for a packet that started in `source`.
+ * `here` and `destination` must differ. */
 struct route routes_find(const struct routes *routes, uint32_t source, uint32_t here,
                          uint32_t destination);
 

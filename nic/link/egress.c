@@ -11,39 +11,41 @@
 
 #include <stdlib.h>
 
-/* A turn is as large as a packet of segmentation offload, unless that takes longer than a quarter
- * of the link's patience, or than a millisecond at the queue's maximum. */
+/* A turn is as large as a segmentation offload packet, unless sending it would take longer than
+ * a quarter of the link's `patience_ns`, or longer than a millisecond at the queue's maximum
+ * rate. */
 #define TURN_BYTES_MAX   65536u
 #define FULL_FRAME_BYTES 1538u
 #define SLACK_TURNS      8
-/* How long one sender must have been alone before the scheduler stands aside. */
+/* How long one sender must have been alone on a busy link before scheduling ends. */
 #define ALONE_NS (10 * SIM_MS)
 #define BUCKETS  64u
-/* A guest can invent source addresses. Those beyond this number share one queue. */
+/* The limit on queues, since a guest can invent source addresses. Further addresses share one
+ * queue. */
 #define QUEUES_MAX 4096u
 #define NO_SOURCE  ((struct mac){UINT64_MAX})
 
 struct egress_queue {
-    struct fair_queue fair; /* first, so that a leaf is its queue */
+    struct fair_queue fair; /* Must be first, so that a leaf can be cast to its egress_queue. */
     struct egress *egress;
     struct egress_queue *chain;
     uint64_t key;
     struct frame *first, *last;
     uint64_t frame_bytes;
-    /* Of frames that go before the next sender's turn. */
+    /* The bytes of queued frames that must be sent before the next sender's turn. */
     uint64_t ahead_bytes;
     struct wait_list first_senders, senders;
     uint32_t sender_count;
-    uint64_t turns; /* of `senders` */
+    uint64_t turns; /* The number of turns given to members of `senders`. */
 };
 
-/* What follows from the rate and the patience of a link. */
+/* Cached parameters of a turn, derived from the link's rate and `patience_ns`. */
 struct turn_size {
     uint64_t rate_bps;
     sim_time patience_ns;
     uint64_t bytes;
-    sim_time room_ns;  /* up to this backlog the link gets more */
-    sim_time slack_ns; /* for fair_queue_charge */
+    sim_time room_ns;  /* The link is given more frames while its backlog is at most this long. */
+    sim_time slack_ns; /* The slack passed to fair_queue_charge. */
 };
 
 struct egress {
@@ -57,7 +59,7 @@ struct egress {
     egress_chooser *choose;
     void *team;
 
-    struct turn_size turn_size; /* read through turn_size() */
+    struct turn_size turn_size; /* A cache; read it through turn_size(). */
     /* The turn that is running. */
     struct egress_sender *sender;
     struct egress_queue *sender_queue;
@@ -69,11 +71,12 @@ struct egress {
     uint32_t frames_waiting, senders_waiting;
     uint32_t train_frames_waiting;
     uint64_t frame_bytes;
-    /* E1: the connection that found the link busy last, until when that counts, and when it was
-     * last seen not to be alone. */
+    /* Contention detection (E1): the flow that last found the link busy, the time until which it
+     * counts as waiting, and the last time that it had a competitor. */
     uint64_t last_flow;
     sim_time last_flow_until, contended_at;
-    /* A leaky bucket of the frames that passed it, as the time at which it is empty. */
+    /* A leaky bucket of the frames that overtook `last_flow`, kept as the time at which it is
+     * empty. */
     sim_time passed_until;
 
     struct fair_queue groups[QOS_GROUPS]; /* QOS_NO_GROUP is the root */
@@ -107,6 +110,8 @@ static sim_time sending_ns(const struct egress *egress, uint64_t bytes)
     return (sim_time)(bytes * 8 * (uint64_t)SIM_S / egress->bypass.link->rate_bps);
 }
 
+/* Returns the hash chain pointer to the queue with `key`. It holds NULL if there is no such
+ * queue. */
 static struct egress_queue **slot_of(struct egress *egress, uint64_t key)
 {
     struct egress_queue **slot = &egress->buckets[key % BUCKETS];
@@ -116,6 +121,7 @@ static struct egress_queue **slot_of(struct egress *egress, uint64_t key)
     return slot;
 }
 
+/* Returns the flow's queue, creating it if necessary. */
 static struct egress_queue *queue_of(struct egress *egress, const struct qos_flow *flow)
 {
     struct qos_place place = qos_place(egress->policy, egress->site, flow);
@@ -138,6 +144,8 @@ static struct egress_queue *queue_of(struct egress *egress, const struct qos_flo
     return *slot;
 }
 
+/* Returns the scheduler of the team member that carries the flow, or `egress` if there is no
+ * team. */
 static struct egress *member_for(struct egress *egress, const struct qos_flow *flow)
 {
     if (egress->choose != NULL) {
@@ -147,11 +155,14 @@ static struct egress *member_for(struct egress *egress, const struct qos_flow *f
     return egress;
 }
 
+/* Marks the queue as active or idle, according to whether frames or senders wait in it. */
 static void note_backlog(struct egress_queue *queue)
 {
     fair_queue_set_active(&queue->fair, queue->first != NULL || queue->sender_count > 0);
 }
 
+/* Schedules dispatch for `at` or for when the link is free, whichever is later, unless dispatch
+ * is running or due earlier. */
 static void arm(struct egress *egress, sim_time at)
 {
     at = at > egress->pace->busy_until ? at : egress->pace->busy_until;
@@ -170,7 +181,8 @@ static void begin_waiting(struct egress_queue *queue, enum qos_class traffic)
     arm(egress, sim_now(egress->net->sim));
 }
 
-/* The limit is blurred by two frames, for the reason that nic/link/link.h gives in L5. */
+/* Returns whether the frame would overflow the queue. The limit is raised by a random amount of
+ * up to two frames, for the reason given in nic/link/link.h, L5. */
 static bool is_full(struct egress_queue *queue, const struct frame *frame, uint64_t *cause)
 {
     struct egress *egress = queue->egress;
@@ -227,8 +239,9 @@ static void remove_sender(struct egress_sender *sender)
     egress_meter_wait(&queue->egress->meter, sender->flow.traffic, false);
 }
 
-/* ---- stepping in and standing aside (E1) ---------------------------------------------------- */
+/* ---- starting and ending scheduling (E1) ---- */
 
+/* Starts scheduling the link, so that no frame bypasses the scheduler. */
 static void step_in(struct egress *egress)
 {
     egress->pace->scheduled = true;
@@ -236,6 +249,7 @@ static void step_in(struct egress *egress)
     egress->contended_at = sim_now(egress->net->sim);
 }
 
+/* Ends scheduling if E1 allows it. Returns whether it did. */
 static bool stand_aside(struct egress *egress, sim_time now)
 {
     sim_time busy_until = egress->pace->busy_until;
@@ -263,11 +277,13 @@ bool egress_contends(struct egress *egress, const struct egress_sender *sender)
     }
     egress->last_flow = sender->flow.hash;
     egress->last_flow_until = egress->pace->busy_until;
-    egress->bypass.source = sender->source; /* so that the frames of other ports are seen */
+    /* Frames of other virtual ports now reach the scheduler. */
+    egress->bypass.source = sender->source;
     return false;
 }
 
-/* A frame passes the connection that waits. Such frames may take a quarter of the link. */
+/* Accounts for a frame that overtakes the waiting connection. Starts scheduling if such frames
+ * take more than a quarter of the link. */
 static void note_passing(struct egress *egress, uint64_t bytes, sim_time now)
 {
     if (egress->passed_until - now > ALONE_NS) {
@@ -320,7 +336,8 @@ static uint64_t turn_bytes(const struct egress_queue *queue)
     return bytes > 0 ? bytes : 1;
 }
 
-/* What the link has got can no longer be overtaken, so it gets little at a time. */
+/* Returns whether the link's backlog is short enough to add frames. The backlog is kept short
+ * because frames on the link can no longer be overtaken. */
 static inline bool link_has_room(struct egress *egress, sim_time now)
 {
     return egress->pace->busy_until - now <= turn_size(egress)->room_ns;
@@ -337,7 +354,7 @@ static void charge(struct egress_queue *queue, enum qos_class traffic, uint64_t 
     }
 }
 
-/* Returns the bytes that went to the link. */
+/* Lets the sender send in its turn. Returns the bytes that went to the link. */
 static uint64_t call_sender(struct egress_queue *queue, struct egress_sender *sender)
 {
     struct egress *egress = queue->egress;
@@ -358,6 +375,7 @@ static uint64_t call_sender(struct egress_queue *queue, struct egress_sender *se
     return egress->sender_bytes;
 }
 
+/* Gives the queue one turn: sends its frames first, and then calls its next sender. */
 static void take_turn(struct egress_queue *queue)
 {
     struct egress *egress = queue->egress;
@@ -385,6 +403,7 @@ static struct egress_queue *pick(struct egress *egress, sim_time now, sim_time *
     return (struct egress_queue *)fair_queue_pick(&egress->groups[QOS_NO_GROUP], now, retry);
 }
 
+/* Handles the scheduler's event: gives out turns while the link has room. */
 static void dispatch(void *context)
 {
     sim_event_is("frames that queue for their share of a link");
@@ -457,6 +476,7 @@ void egress_withdraw(struct egress_sender *sender)
 
 /* ---- frames --------------------------------------------------------------------------------- */
 
+/* Returns whether the frame has the source MAC of the sender whose turn is running. */
 static bool is_of_turn(const struct egress *egress, const struct frame *frame)
 {
     return egress->sender != NULL && mac_same(frame->source, egress->sender->source);
@@ -466,14 +486,16 @@ static void send_in_turn(struct egress *egress, struct frame *frame)
 {
     egress->sender->credit_bytes -= (int64_t)frame_cost(frame);
     if (SIM_UNLIKELY(egress->sender_queue->first != NULL)) {
-        push_frame(egress->sender_queue, frame, flow_of(egress, frame).traffic); /* E4 */
+        /* Keeps the order (E4). */
+        push_frame(egress->sender_queue, frame, flow_of(egress, frame).traffic);
         return;
     }
     egress->sender_bytes += frame_cost(frame);
     link_send(egress->bypass.link, frame);
 }
 
-/* Senders that heed the link's patience never make it this busy; a PC's own stack can. */
+/* Returns whether the link's backlog is far beyond `patience_ns`. Senders that respect that
+ * limit never cause this, but the network stack of a PC guest can. */
 static bool is_flooded(const struct egress *egress, sim_time now)
 {
     const uint64_t two_jumbo_frames_bytes = 18000;
@@ -481,6 +503,7 @@ static bool is_flooded(const struct egress *egress, sim_time now)
     return beyond_ns > 0 && beyond_ns > sending_ns(egress, two_jumbo_frames_bytes);
 }
 
+/* Starts or ends scheduling as needed (E1). Returns whether the frame goes straight to the link. */
 static bool bypasses(struct egress *egress, const struct frame *frame, sim_time now)
 {
     if (!egress->pace->scheduled) {
@@ -668,7 +691,7 @@ void egress_found_busy(struct egress *egress, sim_time until)
     egress->last_flow_until = until;
 }
 
-/* ---- life ----------------------------------------------------------------------------------- */
+/* ---- creation and destruction ---- */
 
 struct egress *egress_new(struct net *net, const struct egress_options *options)
 {

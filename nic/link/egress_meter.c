@@ -28,7 +28,8 @@ void egress_meter_pause(struct egress_meter *meter, sim_time since)
     meter->counts_since = SIM_NEVER;
 }
 
-/* The time in which a class had something to send, less the time in which it was sending. */
+/* Returns the time in which a class had something to send, minus the time in which it was
+ * sending. */
 static sim_time waited_ns(const struct egress_meter *meter, const struct egress_usage *usage)
 {
     __extension__ typedef unsigned __int128 wide;

@@ -1,4 +1,4 @@
-/* nic/link/egress_meter.h - measures what each class of traffic gets of a link that is scheduled.
+/* nic/link/egress_meter.h - measures each traffic class's share of a scheduled link.
  *
  * At the end of each period in which traffic had to wait, it writes a NET_EGRESS_SHARED record for
  * every class that sent or waited. It has no influence on the scheduler. */
@@ -17,7 +17,7 @@ struct egress_meter {
     sim_time counted_ns, counts_since;
     struct egress_usage {
         uint64_t bytes, maximum_bps;
-        uint32_t waiting; /* frames and connections */
+        uint32_t waiting; /* The number of frames and connections that wait. */
         sim_time backlog_ns, backlog_since;
         sim_time capped_ns, capped_until;
     } classes[QOS_CLASSES];
@@ -27,13 +27,13 @@ void egress_meter_init(struct egress_meter *meter, struct net *net, const struct
 /* Ends the running period now. */
 void egress_meter_flush(struct egress_meter *meter);
 void egress_meter_close(struct egress_meter *meter);
-/* A frame or a connection begins or ceases to wait. */
+/* Notes that a frame or a connection starts waiting (`waits`) or stops waiting. */
 void egress_meter_wait(struct egress_meter *meter, enum qos_class traffic, bool waits);
 void egress_meter_sent(struct egress_meter *meter, enum qos_class traffic, uint64_t bytes);
-/* The maximum of `cap` holds the class back from now on. */
+/* Notes that the maximum rate of `cap` holds the class back from now on. */
 void egress_meter_capped(struct egress_meter *meter, enum qos_class traffic,
                          const struct fair_queue *cap);
-/* The link has not been scheduled since `since`. */
+/* Stops counting time as of `since`, when the link ceased to be scheduled. */
 void egress_meter_pause(struct egress_meter *meter, sim_time since);
 
 #endif

@@ -40,6 +40,7 @@ static uint64_t minimum_of(const struct fair_queue *queue)
     return own > queue->children_minimum_bps ? own : queue->children_minimum_bps;
 }
 
+/* Returns whether the queue has received less than its minimum rate (Q2). */
 static bool is_behind(const struct fair_queue *queue, sim_time now)
 {
     return minimum_of(queue) > 0 && queue->minimum_due <= now;
@@ -112,7 +113,7 @@ void fair_queue_charge(struct fair_queue *leaf, uint64_t bytes, sim_time now, si
         if (minimum_of(queue) > 0) {
             sim_time cost = time_for(bytes, minimum_of(queue));
             sim_time due = later(queue->minimum_due, now - slack_ns) + cost;
-            /* A queue that had the link to itself does not lose its guarantee for that. */
+            /* Limit the debt, so that a queue that had the link to itself keeps its guarantee. */
             sim_time latest = now + 2 * cost + slack_ns;
             queue->minimum_due = due < latest ? due : latest;
         }

@@ -1,7 +1,7 @@
-/* nic/link/link_private.h - the inside of a link, for link.c and for trains (nic/trains.h).
+/* nic/link/link_private.h - the internals of a link, for link.c and for trains (nic/trains.h).
  *
- * The segments of a train take their time on the link and their place in its queue as frames do,
- * but they are not in its list of frames, and it has no event for them. */
+ * The segments of a train use link time and queue space as frames do, but they are not in the
+ * link's list of frames, and the link has no event for them. */
 #ifndef ORRERY_NIC_LINK_PRIVATE_H
 #define ORRERY_NIC_LINK_PRIVATE_H
 
@@ -12,67 +12,73 @@
 
 __extension__ typedef unsigned __int128 link_wide;
 
-/* Frames of one size that start at `since` or later, back to back up to `end` and `carry`. */
+/* A run of equal-sized frames that are sent back to back. They start at `since` or later, and
+ * finish at `end` plus the remainder `carry`. */
 struct link_run {
     sim_time since, end;
     uint64_t carry, work;
     uint64_t wire_bytes;
-    uint64_t queued_bytes; /* its part of the link's */
+    uint64_t queued_bytes; /* This run's share of the link's queued_bytes. */
 };
 
 struct link {
-    /* What every frame touches. */
+    /* The fields that are used for every frame. */
     struct net *net;
     struct frame *first, *last;
-    struct frame *unstarted; /* first frame that had not started when last looked; NULL: all had */
-    uint64_t queued_bytes;   /* of frames from `unstarted` on */
-    struct wire_pace
-        pace; /* busy until the end of the last frame, or when what came after it was cut off */
+    struct frame *unstarted; /* The first frame not yet being sent at the last check, or NULL. */
+    uint64_t queued_bytes;   /* The bytes of the frames from `unstarted` on. */
+    /* Its busy_until is the end of the last frame, or the time when later frames were cut off. */
+    struct wire_pace pace;
     sim_time delay_ns;
-    uint64_t carry; /* work that did not fill a nanosecond, < rate_bps */
+    uint64_t carry; /* Leftover work of less than a nanosecond; below rate_bps. */
     uint64_t rate_bps;
-    uint64_t cached_bytes; /* link bytes whose division stands in cached_ns and cached_carry */
+    /* The frame size whose sending time is cached in cached_ns and cached_carry. */
+    uint64_t cached_bytes;
     uint64_t cached_ns, cached_carry;
     uint64_t queue_bytes_max;
     uint64_t path_hash;
-    struct undivided *undivided; /* NULL at full size */
+    struct undivided *undivided; /* NULL unless the run is scaled. */
     struct frame_sink sink;
     uint32_t event, origin;
     bool down;
     bool ppp;
-    bool faulty; /* a fault, a frame held by one or a tap is there: the slow way at arrival */
+    /* Arrivals take the slow path, because of a fault, a frame held by a fault, or a tap. */
+    bool faulty;
     uint64_t digests_sent, digests_delivered, digests_lost; /* sums modulo 2^64 (L6) */
-    struct link_statistics
-        statistics; /* bytes_delivered is summed when somebody asks; the peak: since it was taken */
-    sim_time second_end;         /* of the second that is counted ... */
-    uint64_t second_bytes_began; /* ... and what had been delivered before it */
+    /* bytes_delivered is computed on request. The queue peak covers the time since it was last
+     * taken. */
+    struct link_statistics statistics;
+    sim_time second_end;         /* The end of the second whose throughput is being counted. */
+    uint64_t second_bytes_began; /* The bytes delivered before that second began. */
 
-    /* While trains use it, the queue is runs in place of `unstarted`: a ring of closed ones, which
-     * `queued_bytes` counts, and an open one that ends where the link is busy until. */
+    /* While trains use the link, runs describe its queue in place of `unstarted`. This ring
+     * holds the closed runs, which `queued_bytes` counts. One more run is open and ends at
+     * pace.busy_until. */
     struct link_run *runs;
     uint32_t runs_mask, runs_first, runs_end;
-    uint32_t open_bytes;    /* of its frames, before padding */
-    uint32_t largest_bytes; /* no frame in its queue is larger */
-    link_wide reciprocal;   /* of the rate, in units of 2^-128 */
-    uint64_t open_fraction; /* cached_carry as struct link_burst has it */
+    uint32_t open_bytes;    /* The frame size of the open run, before padding. */
+    uint32_t largest_bytes; /* An upper bound on the size of the queued frames. */
+    link_wide reciprocal;   /* 1 / rate_bps, in units of 2^-128. */
+    uint64_t open_fraction; /* cached_carry as a fraction, in the units of struct link_burst. */
     sim_time open_since;
-    sim_time peak_backlog_ns; /* up to this backlog the queue reaches no new peak */
+    sim_time peak_backlog_ns; /* A backlog up to this long cannot set a new queue peak. */
 
-    /* Faults and watching. */
-    sim_time rate_since; /* frames that started earlier had another rate */
+    /* Faults and taps. */
+    sim_time rate_since; /* When the rate last changed. */
     uint64_t down_cause, queue_cause;
-    uint64_t queue_peak_before; /* it was taken the last time */
-    struct chance entry;        /* how long frames take to come in (L5) */
-    uint64_t arrivals;          /* opportunities of the faults, whether or not one is there */
+    uint64_t queue_peak_before; /* The queue peak up to the time when it was last taken. */
+    struct chance entry; /* The random draw for how long frames take to enter the queue (L5). */
+    uint64_t arrivals;   /* The number of fault opportunities, counted even without a fault. */
     uint32_t held_event;
     link_tap *tap;
     void *tap_context;
     link_tap *sender_tap;
     void *sender_tap_context;
-    struct frame *last_shown; /* of the FIFO, to the sender's tap; NULL: none of it */
+    struct frame *last_shown; /* The last frame of the FIFO that sender_tap has seen, or NULL. */
     struct link_faults faults;
 };
 
+/* Computes and caches the time that sending `bytes` takes. */
 static inline void link_divide(struct link *link, uint64_t bytes)
 {
     uint64_t work = bytes * 8 * NS_PER_S;
@@ -81,11 +87,12 @@ static inline void link_divide(struct link *link, uint64_t bytes)
     link->cached_carry = work % link->rate_bps;
 }
 
-/* The link whose entrance `sink` is, or NULL. */
+/* Returns the link whose entrance is `sink`, or NULL. */
 struct link *link_behind(struct frame_sink sink);
 void link_begin_second(struct link *link, sim_time now);
-/* For nic/link/undivided.c: one of its frames is at the end of the wire; a rate that is not recorded. */
+/* Handles a frame that has reached the end of the wire. It is exported for nic/link/undivided.c. */
 void link_arrive(struct link *link, struct frame *frame);
+/* Changes the link's rate without writing a record. It is exported for nic/link/undivided.c. */
 void link_apply_rate(struct link *link, uint64_t rate_bps);
 
 /* Three fields of a segment, which are compared and hashed as one word. */
@@ -97,12 +104,13 @@ union link_shape {
     uint64_t word;
 };
 
-/* What the arrival of a bulk frame adds to the run hash, before link_hash_bulk. `end` is the
- * sequence number behind its payload. */
+/* Returns the term that the arrival of a bulk frame contributes to the run hash through
+ * link_hash_bulk. `end` is the sequence number after the frame's payload. */
 static inline uint64_t link_bulk_term(sim_time arrival, union link_shape shape, uint32_t end)
 {
     return (uint64_t)arrival * (shape.word + end);
 }
+/* Adds `count` bulk arrivals to the run hash. `terms` is the sum of their link_bulk_term values. */
 static inline uint64_t link_hash_bulk(const struct link *link, uint32_t count, uint64_t terms)
 {
     return recorder_bulk(link->net->recorder, count, terms * (link->path_hash | 1));
@@ -110,55 +118,63 @@ static inline uint64_t link_hash_bulk(const struct link *link, uint32_t count, u
 
 /* ---- a link that trains use (link_trains.c) ---- */
 
-/* Whether nothing can happen to a frame but that it waits, is sent and arrives. */
+/* Returns whether the link only queues, sends and delivers frames, with nothing else acting on
+ * them. */
 bool link_is_plain(const struct link *link);
 void link_begin_trains(struct link *link, struct train_port *port);
-/* Frees the frames that `take` turns into segments. They keep their places in the queue. */
+/* Offers the link's frames to `take`, and frees those that it turns into segments. The segments
+ * keep their places in the queue. */
 void link_hand_over(struct link *link, bool (*take)(void *context, const struct frame *frame),
                     void *context);
-/* Takes back segments as a list of frames with their times of arrival. link_end_trains follows. */
+/* Puts segments back on the link as a list of frames with arrival times. Call link_end_trains
+ * afterwards. */
 void link_take_back(struct link *link, struct frame *frames);
 void link_end_trains(struct link *link);
-/* link_send for a frame that the queue has room for. */
+/* Sends an ordinary frame between the segments of trains. The queue must have room for it. */
 void link_send_between(struct link *link, struct frame *frame);
 uint64_t link_queued_runs(struct link *link);
-/* Follows the present queue into the future. Starts as {link->runs_first}. */
+/* A cursor that predicts how the current queue drains. Initialize it as {link->runs_first}. */
 struct link_drain {
     uint32_t run;
-    uint64_t passed_bytes; /* of the runs before that one */
+    uint64_t passed_bytes; /* The bytes of the runs before `run`. */
 };
-/* What is left of it `at` a time no earlier than in the last call. */
+/* Returns how many bytes of the current queue are left at time `at`, which must not decrease
+ * between calls with the same cursor. */
 uint64_t link_queued_at(const struct link *link, struct link_drain *drain, sim_time at);
-/* For struct link_burst only. */
+/* Starts a new open run for frames of `bytes`. Only the link_burst functions call this and
+ * link_find_peak. */
 void link_open_run(struct link *link, uint32_t bytes, sim_time now);
 void link_find_peak(struct link *link, sim_time now, sim_time busy_until, uint64_t carry);
 
-/* Sizes of a frame that has `bytes` before padding: as wire_bytes, and as L2 counts it. */
+/* Returns the wire_bytes of a frame that has `bytes` before padding. */
 static inline uint32_t link_padded(uint32_t bytes)
 {
     return bytes < ETH_BYTES_MIN ? ETH_BYTES_MIN : bytes;
 }
+/* Returns the size that L2 counts for a frame that has `bytes` before padding. */
 static inline uint32_t link_framed(const struct link *link, uint32_t bytes)
 {
     return link->ppp ? bytes - ETH_HEADER_BYTES + PPP_HEADER_BYTES
                      : link_padded(bytes) + ETH_OVERHEAD_BYTES;
 }
 
-/* Sends segments of one size. It is a local variable of a loop, and holds what the loop would
- * otherwise load from the link and store to it for each of them.
+/* The state for sending many segments of one size. A loop keeps it in a local variable, to avoid
+ * loading and storing the link's fields for each segment.
  *
- * It keeps the carry as a fraction of a nanosecond in units of 2^-64, so that a segment is one
- * addition of 128 bits. Each adds at most two units too many. A true fraction is a multiple of 1 / rate,
- * which is over 2^25 units, so times and the carry stay exact for 2^24 segments: more than a window holds. */
+ * The carry is kept as a fraction of a nanosecond in units of 2^-64, so that a segment costs one
+ * 128-bit addition. Each addition errs by at most two units upwards. An exact fraction is a
+ * multiple of 1 / rate, which is over 2^25 units, so times and the carry stay exact for 2^24
+ * segments, which is more than a window holds. */
 struct link_burst {
     struct link *link;
     sim_time busy_until, idle_ns;
     uint64_t fraction;
     sim_time segment_ns, delay_ns;
     uint64_t segment_fraction;
-    sim_time calm_ns; /* a segment that waits no longer makes no new peak */
+    sim_time calm_ns; /* A segment that waits at most this long cannot set a new queue peak. */
 };
 
+/* Converts a carry to a fraction of a nanosecond in units of 2^-64, rounded upwards. */
 static inline uint64_t link_fraction(const struct link *link, uint64_t carry)
 {
     return (uint64_t)(carry * link->reciprocal >> 64) + 2;
@@ -167,6 +183,7 @@ static inline uint64_t link_burst_carry(const struct link_burst *burst)
 {
     return (uint64_t)((link_wide)burst->fraction * burst->link->rate_bps >> 64);
 }
+/* Returns the longest time that a segment can wait without setting a new queue peak. */
 static inline sim_time link_calm_ns(const struct link *link)
 {
     sim_time ns = link->peak_backlog_ns - (sim_time)link->cached_ns - 1;
@@ -189,7 +206,8 @@ static inline __attribute__((always_inline)) struct link_burst link_burst_begin(
                                .calm_ns = link_calm_ns(link)};
 }
 
-/* The segments of one instant stand between link_burst_wake and link_burst_measure. */
+/* Advances an idle link to `now`. To send several segments at one instant, call this, then
+ * link_burst_add for each, and then link_burst_measure. */
 static inline void link_burst_wake(struct link_burst *burst, sim_time now)
 {
     if (burst->busy_until < now) {
@@ -198,13 +216,14 @@ static inline void link_burst_wake(struct link_burst *burst, sim_time now)
         burst->fraction = 0;
     }
 }
-/* Returns when the segment arrives (L2). */
+/* Sends one segment and returns its arrival time (L2). */
 static inline sim_time link_burst_add(struct link_burst *burst)
 {
     bool fills = __builtin_add_overflow(burst->fraction, burst->segment_fraction, &burst->fraction);
     burst->busy_until += burst->segment_ns + fills;
     return burst->busy_until + burst->delay_ns;
 }
+/* Updates the link's queue peak if the backlog may have exceeded it. */
 static inline __attribute__((always_inline)) void link_burst_measure(struct link_burst *burst,
                                                                      sim_time now)
 {
@@ -214,7 +233,8 @@ static inline __attribute__((always_inline)) void link_burst_measure(struct link
     }
 }
 
-/* All three for a single segment. */
+/* Combines link_burst_wake, link_burst_add and link_burst_measure for a single segment. Returns
+ * its arrival time. */
 static inline __attribute__((always_inline)) sim_time link_burst_send(struct link_burst *burst,
                                                                       sim_time now)
 {
@@ -232,6 +252,7 @@ static inline __attribute__((always_inline)) sim_time link_burst_send(struct lin
     return burst->busy_until + burst->delay_ns;
 }
 
+/* Writes the burst's state and the statistics of its `count` segments back to the link. */
 static inline __attribute__((always_inline)) void link_burst_end(const struct link_burst *burst,
                                                                  uint32_t count)
 {

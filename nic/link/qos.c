@@ -42,6 +42,7 @@ static struct qos_flow flow_of(const struct frame *frame, enum qos_class traffic
     return (struct qos_flow){traffic, addresses, vm, frame_flow(frame), 0};
 }
 
+/* Classifies a machine's own frame by its port numbers. */
 static struct qos_flow flow_of_machine(const struct frame *frame)
 {
     struct qos_flow flow = flow_of(frame, QOS_MANAGEMENT, (struct mac){0});
@@ -114,7 +115,8 @@ static enum qos_group group_of(const struct qos_policy *policy, const struct qos
     return !has_share(rule) && has_share(&policy->other) ? QOS_GROUP_OTHER : QOS_NO_GROUP;
 }
 
-/* The VLAN and the priority each come from the most specific rule that has one. */
+/* Returns the flow's VLAN tag. The VLAN and the priority each come from the most specific rule
+ * that sets them. */
 static uint16_t tag_of(const struct qos_policy *policy, const struct qos_flow *flow)
 {
     const struct qos_rule *port = rule_of_port(policy, flow);

@@ -1,7 +1,7 @@
 /* nic/link/qos.h - classes of traffic, and the policy that gives each its queue and its VLAN tag.
  *
- * All that a VM sends is of the class `vms`, and each VM is a virtual port. What a machine sends
- * itself is classified by the port number of the service, and each class is a virtual port.
+ * All traffic from a VM belongs to the class `vms`, and each VM is a virtual port. A machine's
+ * own traffic is classified by the port number of the service, and each class is a virtual port.
  *
  * Spec: IEEE 802.1Q, the tag control information and strict priority selection. */
 #ifndef ORRERY_NIC_QOS_H
@@ -11,7 +11,7 @@
 #include "nic/link/fair_queue.h"
 
 enum qos_class {
-    QOS_MANAGEMENT, /* whatever is none of the others */
+    QOS_MANAGEMENT, /* Traffic that belongs to no other class. */
     QOS_MIGRATION,
     QOS_STORAGE,
     QOS_CLUSTER,
@@ -21,7 +21,8 @@ enum qos_class {
 };
 extern const char *const qos_class_names[QOS_CLASSES];
 
-/* All zero: nothing is set. The priority is strict only where there is no weight. */
+/* The bandwidth share and VLAN of a class or VM. Zero fields are unset. The priority is strict
+ * only if there is no weight. */
 struct qos_rule {
     struct fair_share share;
     uint16_t vlan;
@@ -32,36 +33,38 @@ struct qos_vm {
     struct qos_rule rule;
 };
 
-/* Of one network. */
+/* The QoS policy of one network. */
 struct qos_policy {
     struct qos_rule classes[QOS_CLASSES];
-    /* If it has a share: of all classes and VMs without one, together. */
+    /* If this rule has a share, it applies jointly to all classes and VMs that have no share of
+     * their own. */
     struct qos_rule other;
-    /* Ports without a share have one queue together, in which connections take turns. */
+    /* If set, virtual ports without a share use one common queue, in which connections take
+     * turns. */
     bool by_connection;
-    const struct qos_vm *vms; /* all of the network, by rising MAC */
+    const struct qos_vm *vms; /* All VMs of the network, sorted by ascending MAC. */
     uint32_t vm_count;
 };
 
-/* What a policy is applied at. */
+/* The kind of device that applies a policy. */
 enum qos_site {
     QOS_AT_HOST,
-    QOS_AT_STATION,         /* a client or an array: tags alone */
-    QOS_AT_PRIORITY_SWITCH, /* a queue for each priority of the tags */
-    QOS_AT_WEIGHTED_SWITCH, /* as at a host, but without maximums */
+    QOS_AT_STATION,         /* A client or an array, which only tags frames. */
+    QOS_AT_PRIORITY_SWITCH, /* A switch with one queue for each priority in the VLAN tags. */
+    QOS_AT_WEIGHTED_SWITCH, /* A switch that shares as a host does, but without maximums. */
 };
 
 struct qos_flow {
     enum qos_class traffic;
     uint32_t addresses; /* the exclusive or of both IP addresses */
     struct mac vm;      /* 0 unless the class is QOS_VMS */
-    uint64_t hash;      /* frame_flow */
-    uint32_t ports;     /* the sum of both, for a machine's own TCP */
+    uint64_t hash;      /* The result of frame_flow. */
+    uint32_t ports;     /* The sum of both port numbers; set only for a machine's own TCP. */
 };
 
 enum qos_group { QOS_NO_GROUP, QOS_GROUP_VMS, QOS_GROUP_OTHER, QOS_GROUPS };
 
-/* Where a flow waits. Flows with the same key have the same queue. */
+/* The queue in which a flow waits. Flows with the same key have the same queue. */
 struct qos_place {
     uint64_t key;
     enum qos_group group;
@@ -69,9 +72,11 @@ struct qos_place {
 };
 
 enum qos_class qos_class_of_ports(uint8_t protocol, uint16_t source, uint16_t destination);
-/* Of a frame that leaves or enters the machine `host`; `local` is its address on that side. */
+/* Classifies a frame that leaves or enters the machine `host`. `local` is the frame's MAC on
+ * that machine's side. */
 struct qos_flow qos_flow_at_host(const struct frame *frame, struct mac local, struct mac host);
-/* Of a frame anywhere: it is of the VM that sent it, or else of the VM that it is for. */
+/* Classifies a frame anywhere in the network. The frame belongs to the VM that sent it, or else
+ * to the VM that receives it, or else to the class of its service. */
 struct qos_flow qos_flow_on_wire(const struct qos_policy *policy, const struct frame *frame);
 
 struct qos_place qos_place(const struct qos_policy *policy, enum qos_site site,

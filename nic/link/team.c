@@ -23,6 +23,7 @@ struct team {
     bool spreads_migrations;
 };
 
+/* Returns the number from which member_for selects the flow's member. */
 static uint64_t number_of(const struct team *team, enum team_balance balance,
                           const struct qos_flow *flow)
 {
@@ -31,7 +32,7 @@ static uint64_t number_of(const struct team *team, enum team_balance balance,
     }
     switch (balance) {
     case TEAM_BY_PORT:
-        /* The MACs of VMs are consecutive, so the VMs are dealt out in turn. */
+        /* The MACs of VMs are consecutive, so the VMs are assigned round-robin. */
         return flow->traffic == QOS_VMS ? flow->vm.v : flow->traffic;
     case TEAM_BY_ADDRESSES:
         return flow->addresses;
@@ -43,6 +44,8 @@ static uint64_t number_of(const struct team *team, enum team_balance balance,
     return 0;
 }
 
+/* Maps a flow's number to a member. The flows of an unusable member are spread over the usable
+ * members (G3). */
 static const struct team_member *member_for(const struct team *team, uint64_t number)
 {
     const struct team_member *member = &team->members[number % team->count];
@@ -98,6 +101,7 @@ struct frame_sink team_switch_side(struct team *team)
     return (struct frame_sink){send_to_host, team};
 }
 
+/* Handles the detection of a member's state change, and records it (G2). */
 static void detect(void *context)
 {
     struct team_member *member = context;

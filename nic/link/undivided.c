@@ -7,7 +7,8 @@
 #include <stdlib.h>
 
 #define WHOLE 1000U
-/* Each change of a rate stops the link's trains, so there are few. */
+/* The interval between rate adjustments. It is long because each change of rate stops the link's
+ * trains. */
 #define REPAY_EVERY_NS (250 * SIM_MS)
 #define REPAY_NS       (2 * REPAY_EVERY_NS)
 #define TAKEN_STEP     10U
@@ -24,6 +25,8 @@ static sim_time later(sim_time a, sim_time b)
 
 /* ---- sharing the link (U2, U3) ---- */
 
+/* Periodically adjusts the rate of the divided traffic, to deduct the link time in `owed_ns`
+ * (U3). */
 static void repay(void *context)
 {
     struct undivided *lane = context;
@@ -40,7 +43,9 @@ static void repay(void *context)
     }
 }
 
-/* The divided traffic is taken to be a migration, which is what fills links. */
+/* Returns the share of the link, in thousandths, that a class gets when it competes with divided
+ * traffic. The divided traffic is assumed to be a migration, since migrations are what saturates
+ * links. */
 static uint32_t share_of(const struct undivided *lane, enum qos_class traffic)
 {
     if (lane->policy == NULL) {
@@ -58,6 +63,7 @@ static uint32_t share_of(const struct undivided *lane, enum qos_class traffic)
     return share > SHARE_MAX ? SHARE_MAX : (uint32_t)later(share, WHOLE - SHARE_MAX);
 }
 
+/* Measures the link's utilization by divided traffic, at most once per LOOK_EVERY_NS. */
 static void look_at_rivals(struct undivided *lane, sim_time now)
 {
     const struct link *link = lane->link;
@@ -73,8 +79,9 @@ static void look_at_rivals(struct undivided *lane, sim_time now)
     lane->looked_busy_ns = busy_ns;
 }
 
-/* At a sender whose link is kept busy, a frame waits for the rest of a turn of the scheduler; where that stands
- * aside, for the backlog that TCP keeps on the link (nic/link/egress.h, E1). */
+/* Estimates how long a frame waits behind divided traffic at a sender whose link is busy. On a
+ * scheduled link it waits for the rest of a turn, and otherwise for the backlog that TCP keeps
+ * on the link (nic/link/egress.h, E1). */
 static sim_time wait_behind_rivals(const struct undivided *lane, uint64_t real_bps)
 {
     const struct wire_pace *pace = &lane->link->pace;
@@ -87,7 +94,8 @@ static sim_time wait_behind_rivals(const struct undivided *lane, uint64_t real_b
     return pace->egress != NULL && lane->rivalry > WHOLE / 2 ? wait_ns * lane->rivalry / WHOLE : 0;
 }
 
-/* Returns when the frame has been sent. */
+/* Reserves link time for a frame of a weighted request (U2). Returns the time at which sending
+ * ends. */
 static sim_time book(struct undivided *lane, const struct frame *frame, struct booking booking)
 {
     struct sim *sim = lane->link->net->sim;

@@ -1,15 +1,17 @@
 /* nic/link/undivided.h - the frames that keep the real speed of a link in a scaled run.
  *
- * The scale divides the rate of each link, which suits migrations, replicas and the traffic of guests.
- * Storage requests, the cluster's messages and ARP keep their size, and so need the real rate.
+ * A scaled run divides the rate of each link by the scale, which suits migrations, replicas and
+ * guest traffic. Storage requests, cluster messages and ARP keep their size, so they need the
+ * real, undivided rate.
  *
- *  U1. Their frames pass the scheduler and the link's queue, in a FIFO of their own that has no
- *      limit. Faults act on them as on others.
- *  U2. The data of a weighted request books the link (sim/kernel/weights.h). While divided traffic
- *      keeps the link busy too, it gets only its share.
- *  U3. What it has used meanwhile is taken from the rate of the divided traffic, within a second.
- *  U4. But for ARP they enter the run hash as a sum, as bulk frames do, so no train has to be brought
- *      up to date for them. */
+ *  U1. Undivided frames bypass the scheduler and the link's queue, in a separate unbounded FIFO.
+ *      Faults affect them like other frames.
+ *  U2. The data of a weighted request reserves time on the link (sim/kernel/weights.h). While
+ *      divided traffic also keeps the link busy, the request gets only its share.
+ *  U3. The link time that weighted requests use during such contention is deducted from the rate
+ *      of the divided traffic within a second.
+ *  U4. Except for ARP, undivided frames enter the run hash as a sum, as bulk frames do, so no
+ *      train has to be brought up to date for them. */
 #ifndef ORRERY_NIC_UNDIVIDED_H
 #define ORRERY_NIC_UNDIVIDED_H
 
@@ -21,18 +23,21 @@ struct undivided {
     struct frame *first, *last;
     sim_time busy_until, booked_ns;
     uint32_t arrival_event, repay_event;
-    uint64_t rate_bps;               /* divided, before U3 */
-    const struct qos_policy *policy; /* of the link's scheduler, or NULL */
-    sim_time owed_ns;                /* U3 */
-    uint32_t share, taken;           /* in thousandths: what U3 may take, and takes now */
-    sim_time contends_until; /* it has lately sent full segments, for which a scheduler steps in */
+    uint64_t rate_bps;               /* The divided rate, before the deduction of U3. */
+    const struct qos_policy *policy; /* The policy of the link's scheduler, or NULL. */
+    sim_time owed_ns;                /* The link time that is still to be deducted (U3). */
+    /* The largest and the current deduction (U3), in thousandths of the rate. */
+    uint32_t share, taken;
+    /* Until then the link counts as scheduled, because full undivided segments were sent. */
+    sim_time contends_until;
     sim_time looked_at, looked_busy_ns;
-    uint32_t rivalry; /* in thousandths: how busy the divided traffic has lately kept the link */
+    uint32_t rivalry; /* The link's recent utilization by divided traffic, in thousandths. */
     uint64_t uncounted_bytes[FRAME_TRAFFICS];
     struct calendar wire, maximum;
 };
 
-/* In a scaled run. */
+/* Returns whether, in a scaled run, the frame can travel without bringing trains up to date
+ * (U4). */
 static inline bool frame_passes_trains(const struct frame *frame)
 {
     return frame->undivided || frame->traffic == FRAME_OF_CLUSTER;
@@ -43,13 +48,15 @@ static inline bool frame_is_undivided(const struct frame *frame)
 }
 
 struct undivided *undivided_new(struct link *link);
-/* Frees what is in flight, unrecorded. */
+/* Frees the lane and its frames in flight, without recording them as lost. */
 void undivided_free(struct undivided *lane);
-/* The link is up, and has counted the frame as sent. */
+/* Sends a frame at the real rate. The link must be up, and must already have counted the frame
+ * as sent. */
 void undivided_send(struct undivided *lane, struct frame *frame);
-/* What any frame that is delivered adds to the link's bytes, which reports multiply. */
+/* Returns how much a delivered frame, undivided or not, adds to the link's byte count. Reports
+ * multiply that count by the scale. */
 uint64_t undivided_count(struct undivided *lane, const struct frame *frame);
-/* Takes out the frames whose last bit has not left at that time, and returns them as a list. */
+/* Removes the frames whose last bit has not been sent by `sent_by`, and returns them as a list. */
 struct frame *undivided_cut(struct undivided *lane, sim_time sent_by);
 
 #endif

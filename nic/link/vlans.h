@@ -1,7 +1,8 @@
 /* nic/link/vlans.h - which stations are confined to a VLAN.
  *
- * A station that is listed hangs on an access port. All others hang on trunks, and are in every VLAN.
- * Two listed stations get each other's frames, broadcasts included, only if their VLAN is the same. */
+ * A listed station is connected to an access port. All other stations are on trunks, and belong
+ * to every VLAN. Two listed stations receive each other's frames, including broadcasts, only if
+ * they are in the same VLAN. */
 #ifndef ORRERY_NIC_VLANS_H
 #define ORRERY_NIC_VLANS_H
 
@@ -9,7 +10,7 @@
 
 struct vlan_station {
     struct mac mac;
-    uint16_t vlan; /* 0: the untagged one */
+    uint16_t vlan; /* 0 is the untagged VLAN. */
 };
 
 struct vlans {
@@ -17,8 +18,9 @@ struct vlans {
     uint32_t count;
 };
 
-/* Before the first question. */
+/* Sorts the stations by MAC. Call it before vlans_separate. */
 void vlans_sort(struct vlans *vlans);
+/* Returns whether both stations are listed and are in different VLANs. */
 bool vlans_separate(const struct vlans *vlans, struct mac a, struct mac b);
 
 #endif

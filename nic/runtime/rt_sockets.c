@@ -1,7 +1,7 @@
 /* nic/runtime/rt_sockets.c - the datagram sockets of node software (nic/runtime/rt_streams.h). */
 #include "nic/runtime/rt_streams_private.h"
 
-#define DATAGRAMS_MAX 64u /* waiting in a socket; later ones are dropped */
+#define DATAGRAMS_MAX 64u /* The most datagrams that a socket queues; further ones are dropped. */
 
 struct datagram {
     struct datagram *next;
@@ -99,13 +99,14 @@ enum rt_error rt_sockets_send(struct rt *rt, struct rt_socket *socket, struct rt
             rope_push(&rope, side->pages, (struct slice){page, slice->offset, slice->length});
         }
     }
-    /* The ring starts at its first slice: nothing was taken from it. */
+    /* Nothing was taken from the rope, so its ring of slices can be passed as a plain array. */
     enum ip_error err = udp_send(streams_of(side)->stack, socket->port, (struct ip4){to.ip4},
                                  to.port, rope.slices, rope.count);
     rope_close(&rope, side->pages);
     return err == IP_OK ? RT_OK : err == IP_TOO_LARGE ? RT_INVALID : RT_UNREACHABLE;
 }
 
+/* Frees the socket if it is closed and no task waits on it. */
 static void socket_maybe_free(struct rt_socket *socket)
 {
     if (socket->closing && socket->waiters == 0) {

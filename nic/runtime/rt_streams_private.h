@@ -4,8 +4,9 @@
 
 #include "nic/runtime/rt_streams.h"
 
-/* What the side knows of its streams: outlives incarnations. Streams and sockets hold pages outside of the ledger, so a crash has to find
- * them. */
+/* The streams, listeners and sockets of an rt_side. This struct survives restarts of the
+ * machine. Streams and sockets hold pages outside the ledger, so the cleanup after a crash finds
+ * them here. */
 struct streams {
     struct ip_stack *stack;
     uint32_t open;
@@ -24,14 +25,14 @@ static inline struct streams *streams_of(struct rt_side *side)
     return side->streams;
 }
 
-/* Entries of struct rt_stream_table. */
+/* These four functions implement the socket entries of struct rt_stream_table. */
 enum rt_error rt_sockets_bind(struct rt *rt, uint16_t port, struct rt_socket **out);
 enum rt_error rt_sockets_send(struct rt *rt, struct rt_socket *socket, struct rt_address to,
                               const struct rt_slice *slices, uint32_t count);
 enum rt_error rt_sockets_receive(struct rt *rt, struct rt_socket *socket, rt_time deadline,
                                  struct rt_address *from, struct rt_slices *out);
 void rt_sockets_close(struct rt *rt, struct rt_socket *socket);
-/* After a crash: gives back their ports and pages. */
+/* Releases the ports and pages of all sockets after a crash. */
 void rt_sockets_forget(struct streams *streams);
 
 #endif

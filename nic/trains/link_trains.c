@@ -1,13 +1,13 @@
-/* nic/trains/link_trains.c - a link while trains use it, and its way back to frames alone. */
+/* nic/trains/link_trains.c - runs a link while trains use it, and converts it back to frames. */
 #include "nic/link/link_private.h"
 
 #include <stdlib.h>
 
 #define RUNS_AT_START 16u
-/* Up to this rate every frame takes a nanosecond, so no two arrive at once. */
+/* Up to this rate every frame takes at least a nanosecond, so no two frames arrive at once. */
 #define RATE_BPS_MAX UINT64_C(400000000000)
 
-/* PPP sends no padding. */
+/* Returns the frame's wire_bytes, minus the padding on a PPP link, which sends none. */
 static uint32_t sent_bytes(const struct link *link, const struct frame *frame)
 {
     uint32_t padding =
@@ -17,8 +17,7 @@ static uint32_t sent_bytes(const struct link *link, const struct frame *frame)
 
 bool link_is_plain(const struct link *link)
 {
-    /* After a change of the delay, frames with the old one may be on their way. So may, after a change
-     * of the rate, the one that was being sent. */
+    /* Frames that were timed with an earlier delay or rate may still be in flight. */
     for (const struct frame *frame = link->first; frame != NULL; frame = frame->next) {
         if (frame->arrival != frame->end + link->delay_ns || frame->start < link->rate_since) {
             return false;
@@ -29,7 +28,8 @@ bool link_is_plain(const struct link *link)
 
 /* ---- the queue as runs ---- */
 
-/* The n-th frame from the end starts n times its work before the end, rounded down. */
+/* Returns the bytes of the run's frames that have not started by `now`. The n-th frame from the
+ * end starts n frame times before the run's end, rounded down. */
 static inline uint64_t unstarted_bytes(const struct link *link, const struct link_run *run,
                                        sim_time now)
 {
@@ -42,6 +42,7 @@ static inline uint64_t unstarted_bytes(const struct link *link, const struct lin
            run->wire_bytes;
 }
 
+/* Returns the link's open run, as if it ended at `end` and `carry`. */
 static inline struct link_run open_run(const struct link *link, sim_time end, uint64_t carry)
 {
     return (struct link_run){.since = link->open_since,
@@ -51,6 +52,7 @@ static inline struct link_run open_run(const struct link *link, sim_time end, ui
                              .wire_bytes = link_padded(link->open_bytes)};
 }
 
+/* Removes the frames that have started by `now` from the closed runs and from `queued_bytes`. */
 static inline void pass_closed(struct link *link, sim_time now)
 {
     for (; link->runs_first != link->runs_end; link->runs_first++) {
@@ -77,6 +79,7 @@ static void grow_runs(struct link *link)
     link->runs_mask = capacity - 1;
 }
 
+/* Appends a run to the ring of closed runs, unless all its frames have started. */
 static void close_run(struct link *link, struct link_run run, sim_time now)
 {
     run.queued_bytes = unstarted_bytes(link, &run, now);
@@ -111,9 +114,10 @@ void link_find_peak(struct link *link, sim_time now, sim_time busy_until, uint64
     uint64_t bytes = link->queued_bytes + unstarted_bytes(link, &run, now);
     SIM_ASSERT(link->queue_bytes_max == 0 || bytes <= link->queue_bytes_max); /* nic/trains.h, R4 */
     *peak = bytes > *peak ? bytes : *peak;
-    /* So many frames of the open run would have to wait for a higher one. */
+    /* This many frames of the open run would have to be queued to set a new peak. */
     uint64_t frames = (*peak - link->queued_bytes) / run.wire_bytes + 1;
-    /* Smaller frames hold fewer bytes for their time, so a backlog holds no more with them. */
+    /* Smaller frames carry fewer bytes per unit of link time, so they cannot make a backlog of a
+     * given duration hold more bytes. */
     if (link->queued_bytes >= 3 * run.wire_bytes && link->largest_bytes <= run.wire_bytes &&
         !link->ppp) {
         frames = *peak / run.wire_bytes - 1;
@@ -147,6 +151,8 @@ uint64_t link_queued_at(const struct link *link, struct link_drain *drain, sim_t
 
 /* ---- frames and trains ---- */
 
+/* Schedules the link's event for the arrival of its first frame, or cancels it if there is no
+ * frame. */
 static void await_first(struct link *link)
 {
     struct sim *sim = link->net->sim;
@@ -166,7 +172,7 @@ void link_begin_trains(struct link *link, struct train_port *port)
     link->open_since = link->pace.busy_until;
     link->queued_bytes = 0;
     for (; link->unstarted != NULL; link->unstarted = link->unstarted->next) {
-        /* Only its start counts, so a frame is a run of one nanosecond. */
+        /* Only a frame's start time matters here, so each frame becomes a run of one nanosecond. */
         const struct frame *frame = link->unstarted;
         struct link_run run = {.since = frame->start,
                                .end = frame->start + 1,
@@ -220,8 +226,9 @@ void link_take_back(struct link *link, struct frame *frames)
         while (*place != NULL && (*place)->arrival < frame->arrival) {
             place = &(*place)->next;
         }
-        /* It may have taken a carried nanosecond. Where it did not and had to wait, which is the
-         * only case in which its start counts, link_end_trains corrects that. */
+        /* Assume that the carry made the frame one nanosecond longer. The start time matters
+         * only if the frame had to wait, and in that case link_end_trains corrects a wrong
+         * assumption. */
         uint64_t work = 8 * NS_PER_S * link_framed(link, sent_bytes(link, frame));
         frame->end = frame->arrival - link->delay_ns;
         frame->start = frame->end - (sim_time)(work / link->rate_bps) - 1;

@@ -1,16 +1,18 @@
-/* nic/trains/train_acks.c - hands a run of acknowledgments to their receiver, and sends what they allow. */
+/* nic/trains/train_acks.c - delivers a run of acknowledgments, and sends the data that they
+ * allow. */
 #include "nic/trains/train_tcp.h"
 
 #define TIMER_SEGMENTS_MAX 4
 
-/* Whether an acknowledgment does no more than move the windows. */
+/* Returns whether an acknowledgment would have no effect other than moving the windows. */
 static inline bool only_sends(const struct tcp_connection *c)
 {
     return c->backoff == 0 && !c->took &&
            c->timer.deadline <= c->layer->now + c->profile->rto_min_ns && !c->train->drifts;
 }
 
-/* tcp_take_header, without what the end of the run does for all. Returns where the windows end. */
+/* Processes an acknowledgment like tcp_take_header, but omits the work that is done once at the
+ * end of the run. Returns the sequence number up to which the windows allow sending. */
 TRAIN_INLINE uint64_t take_ack(struct tcp_connection *c, const struct train_segment *segment,
                                sim_time clock_offset)
 {
@@ -28,18 +30,19 @@ TRAIN_INLINE uint64_t take_ack(struct tcp_connection *c, const struct train_segm
     return una + acked + least(c->cwnd, c->snd_wnd);
 }
 
-/* The last one of a transfer is left out: it stops the retransmission timer. */
+/* Returns whether the segment is an acknowledgment without data. The last acknowledgment of a
+ * transfer is excluded, because it stops the retransmission timer. */
 TRAIN_INLINE bool is_plain_ack(const struct tcp_connection *c, const struct train_segment *segment)
 {
     return segment->shape.length == 0 && segment->shape.acknowledgment != (uint32_t)c->snd_max;
 }
 
-/* Acknowledgments up to `stop` that arrive before `until`, and how far they have been taken. */
+/* A cursor over the acknowledgments from `next` to `stop` that arrive before `until`. */
 struct ack_run {
     const struct train_segment *next, *stop;
     sim_time until;
     uint64_t terms;
-    bool done; /* tcp_output has nothing left to do for the last one */
+    bool done; /* The last acknowledgment processed needs no call of tcp_output. */
 };
 
 TRAIN_INLINE bool goes_on(const struct tcp_connection *c, const struct ack_run *acks,
@@ -53,8 +56,9 @@ TRAIN_INLINE bool is_before(const struct train_segment *ack, uint32_t sequence)
     return (int32_t)(ack->shape.acknowledgment - sequence) < 0;
 }
 
-/* If all that is left is a short segment, which waits for more data or for an earlier short one
- * (Nagle): no acknowledgment before the result sends it. Otherwise SND.UNA. */
+/* Returns the lowest acknowledgment number that can release the unsent data, if that data is
+ * only a short segment that waits for more data or for an earlier short segment (Nagle).
+ * Otherwise returns SND.UNA. */
 static inline uint64_t rest_held_until(const struct tcp_connection *c)
 {
     if (c->snd_end - c->snd_nxt >= c->mss || c->cwnd_limited) {
@@ -65,7 +69,8 @@ static inline uint64_t rest_held_until(const struct tcp_connection *c)
                                                        : c->snd_una;
 }
 
-/* For a sender that has nothing to send, or waits: for its turn, or until `last` is acknowledged. */
+/* Processes acknowledgments that trigger no sending, because the sender has no data, waits for
+ * its turn, or waits until `last` is acknowledged. */
 static __attribute__((noinline)) void take_acks_waiting(struct tcp_connection *c,
                                                         struct ack_run *acks, uint32_t last)
 {
@@ -75,7 +80,8 @@ static __attribute__((noinline)) void take_acks_waiting(struct tcp_connection *c
     const uint32_t field_max = c->snd_wnd_max >> c->snd_scale, field_min = field_max / 2;
     uint64_t terms = train_term(ack);
     bool open = take_ack(c, ack++, clock_offset) >= needed;
-    /* Nothing is sent meanwhile, so windows that do not matter now will not later. */
+    /* Nothing is sent during the run, so windows that do not limit the sender now will not limit
+     * it later. */
     if (open && c->snd_una + (field_min << c->snd_scale) >= needed &&
         !tcp_cwnd_is_used(c, c->snd_max - c->snd_una)) {
         uint64_t una = c->snd_una;
@@ -103,8 +109,9 @@ static __attribute__((noinline)) void take_acks_waiting(struct tcp_connection *c
     acks->done = open && c->snd_una != c->snd_max;
 }
 
-/* The timer was armed for a deadline of the device that has been put off since (Z4). If it would do
- * no more than send a few segments, this runs it. It has found the link busy again by then. */
+/* Runs the sender's timer inline if it was armed for a device deadline that has since been
+ * postponed (Z4), and would only send a few segments before finding the link busy again. Returns
+ * whether the timer was run. */
 TRAIN_INLINE bool pass_timer(struct output *output, sim_time last_ack, uint64_t last_full)
 {
     struct train *train = output->train;
@@ -132,13 +139,14 @@ TRAIN_INLINE bool pass_timer(struct output *output, sim_time last_ack, uint64_t 
     return true;
 }
 
-/* For a sender that has the link to itself: output_new after each. */
+/* Processes acknowledgments for a sender that has the link to itself, and sends after each of
+ * them as output_new would. */
 static __attribute__((noinline)) void take_acks_sending(struct tcp_connection *c,
                                                         struct ack_run *run, sim_time beyond_timer)
 {
     struct ack_run acks = *run;
     sim_time clock_offset = c->train->clock_offset, patience = c->pace->patience_ns, found_busy = 0;
-    /* If not, finding the link busy would arm the timer or call in the scheduler. */
+    /* If this is false, finding the link busy would arm the timer or start the scheduler. */
     bool may_be_busy =
         egress_is_alone(c->pace->egress, &c->sender) &&
         c->timer.deadline <= train_later(c->pace->busy_until, acks.next->arrival + patience) +

@@ -1,9 +1,9 @@
 /* nic/trains/train_advance.c - brings a port up to date (nic/trains.h, R2).
  *
- * Each port runs its own arrivals and timers in the kernel's order. It can go as far as it knows all
- * that will reach it: whatever its peers send next has to wait for their links, and to cross them.
- * Where that is not far enough, the ports of the group take turns, as in a conservative parallel
- * simulation. */
+ * Each port runs its own arrivals and timers in the kernel's order. A port can advance up to the
+ * time for which all its incoming segments are known. It has lookahead because whatever its
+ * peers send next must wait for their links and then cross them. If that is not far enough, the
+ * ports of the group advance in turns, as in a conservative parallel simulation. */
 #include "nic/trains/trains_private.h"
 #include "sim/kernel/tally.h"
 
@@ -23,7 +23,8 @@ static inline sim_time next_at_receiver(const struct train *train)
 
 /* ---- at the switch ---- */
 
-/* Moves segments of one length that reach the switch before `until` to their second link. */
+/* Moves consecutive segments of equal length that reach the switch before `until` onto the link
+ * to the receiver. */
 static __attribute__((noinline)) void forward_run(struct train *train, sim_time until)
 {
     if (train->line_count > 0) {
@@ -98,7 +99,7 @@ void train_timer_armed(const struct train *train)
     train->port->timers_from = train_earlier(train->port->timers_from, train->timer.time);
 }
 
-/* The train whose timer is due first. Makes `timers_from` exact. */
+/* Returns the port's train whose timer is due first, and sets `timers_from` to that time. */
 static struct train *find_timer(struct train_port *port)
 {
     struct train *timed = port->first;
@@ -109,14 +110,17 @@ static struct train *find_timer(struct train_port *port)
     return timed;
 }
 
-/* Whether neither the loops nor the plan have anything to do for the train's reader. */
+/* Returns whether a train's reader can be ignored both when advancing the port and when planning
+ * its event. */
 static inline bool reader_is_idle(const struct train_port *port, const struct train_reader *reader)
 {
     return reader == NULL ||
            (reader->due.time == SIM_NEVER && !(port->crowded && reader->has_core));
 }
 
-/* The train that arrives first, when it does, and when another one does. */
+/* Returns the train with the earliest arrival at the port, or NULL. Sets `first` to that time
+ * and `second` to the earliest arrival of any other train. Also removes idle trains from the
+ * `arriving` list. */
 TRAIN_INLINE struct train *find_arrival(struct train_port *port, sim_time *first, sim_time *second)
 {
     struct train *best = NULL;
@@ -138,7 +142,7 @@ TRAIN_INLINE struct train *find_arrival(struct train_port *port, sim_time *first
     return best;
 }
 
-/* Runs arrivals, timers and the scheduler. */
+/* Runs the port's arrivals, timers and scheduler up to `limit`. */
 TRAIN_INLINE void receive(struct train_port *port, const struct sim_position *limit)
 {
     for (;;) {
@@ -170,7 +174,8 @@ TRAIN_INLINE void receive(struct train_port *port, const struct sim_position *li
     }
 }
 
-/* The same for a port with one train. False if a timer or the scheduler comes between. */
+/* Delivers the arrivals up to `limit` at a port with a single train, as a fast path of receive.
+ * Returns false if a timer or the scheduler is due by then. */
 TRAIN_INLINE bool receive_undisturbed(const struct train_port *port,
                                       const struct sim_position *limit)
 {
@@ -188,7 +193,8 @@ TRAIN_INLINE bool receive_undisturbed(const struct train_port *port,
 
 /* ---- ports and groups ---- */
 
-/* All segments for the port that leave their first link by then have been sent. */
+/* Returns the time up to which the port's input is known: every segment that leaves the
+ * preceding link by then has already been sent. */
 static inline sim_time known_through(const struct train_port *port)
 {
     sim_time known =
@@ -210,23 +216,24 @@ TRAIN_INLINE void port_run(struct train_port *port, const struct sim_position *l
     port->reached = train_later(port->reached, limit->time);
 }
 
-/* Goes as far as it can. True if that is `target`. */
+/* Advances the port towards `target` as far as its input is known. Returns true if it reached
+ * `target`. */
 static bool port_advance(struct train_port *port, const struct sim_position *target)
 {
     struct sim_position known = {.time = known_through(port) + 1};
     bool through = known.time > target->time;
     if (port->switched) {
         forward(port, through ? target : &known);
-        /* Whatever reaches the switch later arrives behind all that has been forwarded. */
+        /* Segments that reach the switch later will arrive after all those already forwarded. */
         known.time = train_later(known.time, port->in->pace.busy_until + 1) + port->in->delay_ns;
     }
     port_run(port, known.time > target->time ? target : &known);
     return through;
 }
 
-/* Advances a port for the sake of others. They wait only for what it sends, and wherever it stops a
- * run of acknowledgments is cut in two. So one that sends in turns goes from turn to turn, unless its
- * links are long enough to hold several. */
+/* Advances a port so that other ports can proceed. They depend only on what it sends, and every
+ * stop splits a run of acknowledgments. A port that sends in scheduler turns therefore advances
+ * one turn at a time, unless its links have enough delay to hold several turns. */
 static inline void port_give_way(struct train_port *port, const struct sim_position *target)
 {
     if (port->turn.time == SIM_NEVER ||
@@ -241,7 +248,8 @@ static inline void port_give_way(struct train_port *port, const struct sim_posit
     }
 }
 
-/* Nothing happens in a group before its next arrival or timer. */
+/* Advances all ports of the group to its next arrival, timer or turn, since nothing happens
+ * before that, but not beyond `until`. */
 static void skip_idle_time(struct train_group *group, sim_time until)
 {
     for (struct train_port *port = group->first; port != NULL; port = port->group_next) {
@@ -263,7 +271,7 @@ static void skip_idle_time(struct train_group *group, sim_time until)
     }
 }
 
-/* Advances the port to `target`, and the others of its group as far as that needs. */
+/* Advances the port to `target`, and the other ports of its group as far as necessary. */
 TRAIN_INLINE void port_reach(struct train_port *port, const struct sim_position *target)
 {
     struct train_group *group = port->group;
@@ -349,7 +357,8 @@ void trains_touch_layer(const struct tcp_layer *layer)
     }
 }
 
-/* It has the origin of the port's incoming link, so it runs exactly where an arrival would. */
+/* The event has the origin of the port's incoming link, so it runs at exactly the place in the
+ * event order where an arrival would. */
 void train_port_on_event(void *context)
 {
     sim_event_is("trains of frames");

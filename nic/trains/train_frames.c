@@ -1,15 +1,16 @@
-/* nic/trains/train_frames.c - the frames under way become segments when a train starts, and frames
- * again when it stops. */
+/* nic/trains/train_frames.c - converts frames in flight to segments when a train starts, and
+ * back when it stops. */
 #include "nic/trains/trains_private.h"
 
 /* ---- starting ---- */
 
-/* What the receiver will know when the frames so far have arrived. */
+/* The receiver's state once the frames examined so far have arrived. */
 struct heard {
     uint32_t sequence, acknowledgment, ts_value;
-    struct rope_cursor cursor; /* in the send buffer */
+    struct rope_cursor cursor; /* The position of `sequence` in the send buffer. */
 };
 
+/* Returns the current state of the receiver `to`. */
 static struct heard heard_now(const struct tcp_connection *from, const struct tcp_connection *to)
 {
     uint32_t arrived = (uint32_t)(to->rcv_nxt - from->snd_una);
@@ -17,13 +18,15 @@ static struct heard heard_now(const struct tcp_connection *from, const struct tc
                           rope_seek(&from->send, arrived)};
 }
 
-/* Window updates and duplicates stay frames, since header prediction does not take them. */
+/* Returns whether the frame carries data or acknowledges new data. Window updates and duplicate
+ * acknowledgments remain frames, since header prediction does not handle them. */
 static bool tells_news(const struct frame *frame, uint32_t acknowledged)
 {
     return frame->payload_bytes > 0 || (int32_t)(frame->tcp.acknowledgment - acknowledged) > 0;
 }
 
-/* False if a fault has changed the payload. Moves the cursor behind it. */
+/* Returns whether the frame's payload matches the send buffer at `cursor`; a fault may have
+ * changed it. Moves the cursor past the payload. */
 static bool has_payload(const struct frame *frame, const struct rope *send,
                         struct rope_cursor *cursor)
 {
@@ -40,7 +43,8 @@ static bool has_payload(const struct frame *frame, const struct rope *send,
     return same;
 }
 
-/* Whether the frame is the next in order, and header prediction takes it if it tells news. */
+/* Returns whether the frame is the next in sequence and would pass header prediction, provided
+ * that it carries data or a new acknowledgment. Advances `heard` past the frame. */
 static bool follows(const struct frame *frame, const struct tcp_connection *sender,
                     struct heard *heard)
 {
@@ -93,6 +97,7 @@ struct train_segment train_segment_of(const struct train *train, const struct fr
     };
 }
 
+/* Appends the frame to the train as a segment, if it qualifies. Returns whether it did. */
 static bool take_frame(void *context, const struct frame *frame)
 {
     struct train *train = context;
@@ -129,7 +134,8 @@ void train_take_frames(struct train *train)
 
 /* ---- stopping ---- */
 
-/* A list of frames for the train's segments on link `hop`, which are its first, and leave it. */
+/* Removes the segments on link `hop` from the train and returns them as a list of frames. They
+ * must be the train's first segments. */
 static struct frame *make_frames(struct train *train, uint32_t hop)
 {
     const uint32_t end = train_entered(train, hop), routers = train->line_count > 0 ? hop : 0;

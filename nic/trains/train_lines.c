@@ -1,8 +1,9 @@
 /* nic/trains/train_lines.c - trains on the lines between routers (nic/trains.h, R2 and R3).
  *
- * A line merges the trains that come to it as a switch does. It is usually the slowest link of their way,
- * so its queue stands, and how fast it may be fed says little about when it is full. The windows of the
- * senders do: they let in only as much as acknowledgments make room for. */
+ * A line merges incoming trains as a switch does. It is usually the slowest link of their path,
+ * so it has a standing queue, and its maximum input rate says little about when the queue fills.
+ * The senders' windows give a better bound, because they admit only as much data as
+ * acknowledgments make room for. */
 #include "nic/trains/trains_private.h"
 
 /* Beyond whole_until a segment may have as little as one byte in each slice. */
@@ -13,7 +14,7 @@ static const struct train_port *port_before(const struct train_passage *passage)
     return passage->train->route.links[passage->hop]->pace.port;
 }
 
-/* ---- R2 ---- */
+/* ---- advancing a line (R2) ---- */
 
 void train_cross(struct train *train, uint32_t hop, sim_time until)
 {
@@ -73,9 +74,9 @@ void train_line_run(const struct train_port *line, const struct sim_position *li
     }
 }
 
-/* ---- R3: arrivals ---- */
+/* ---- predicting arrivals (R3) ---- */
 
-/* Of the segments [from, to), with `overhead` for each. */
+/* Returns the payload bytes of the segments [from, to), plus `overhead` for each segment. */
 static uint64_t bytes_between(const struct train *train, uint32_t from, uint32_t to,
                               uint64_t overhead)
 {
@@ -103,13 +104,14 @@ sim_time train_arrival_over_lines(const struct train *train, uint32_t hop, sim_t
     return at;
 }
 
-/* ---- R3: the queue ----
+/* ---- predicting when the queue fills (R3) ----
  *
- * Each train gets a ration of the queue's room, which lasts until its sender may have sent more. By
- * then the line has drained some of what waits now, and that is rationed in turn. Other traffic can
- * only delay what enters, or else it enters itself, which disturbs the line. */
+ * Each train is allotted a ration of the queue's free space, which lasts until its sender may
+ * have sent more than that. By then the line has drained part of the current queue, and the
+ * freed space is allotted next. Other traffic either only delays the trains, or enters the line
+ * itself and thereby disturbs the line's port. */
 
-/* The least time that a segment needs from the start of link `hop` to the line. */
+/* Returns the minimum time that a segment needs from the start of link `hop` to the line. */
 static sim_time way_ns(const struct train_passage *passage, uint32_t hop, uint32_t length)
 {
     const struct train *train = passage->train;
@@ -122,14 +124,15 @@ static sim_time way_ns(const struct train_passage *passage, uint32_t hop, uint32
     return ns;
 }
 
-/* Beyond whole_until, segments with so much payload in all take no more room than a full frame. */
+/* Returns how much payload the short segments beyond whole_until can carry in total without
+ * using more queue space than one full frame. */
 static uint64_t short_bytes_per_frame(const struct train *train)
 {
     uint32_t short_frame_bytes = link_padded(train->header_bytes) + SHORT_SEGMENT_BYTES;
     return (uint64_t)(train->route.model.wire_bytes / short_frame_bytes - 1) * SHORT_SEGMENT_BYTES;
 }
 
-/* When the windows let the sender go as far as `sequence`, at the earliest. */
+/* Returns the earliest time at which the windows allow the sender to send up to `sequence`. */
 static sim_time windows_reach(const struct train *train, uint64_t sequence, uint32_t growth_every)
 {
     const struct tcp_connection *c = train->sender;
@@ -139,7 +142,8 @@ static sim_time windows_reach(const struct train *train, uint64_t sequence, uint
     return acked > 0 ? train_arrival_of_ack(train, c->snd_una + acked) : 0;
 }
 
-/* When the first segment that the ration does not cover reaches the line, at the earliest. */
+/* Returns the earliest time at which a segment that the ration does not cover can reach the
+ * line. */
 static sim_time ration_ends(const struct train_passage *passage)
 {
     const struct train_ration *ration = &passage->ration;
@@ -167,7 +171,7 @@ static sim_time ration_ends(const struct train_passage *passage)
            way_ns(passage, 0, is_whole ? mss : 0);
 }
 
-/* Adds `room` bytes of the queue at most to the ration. Returns how many. */
+/* Adds at most `room` bytes of queue space to the ration. Returns the bytes added. */
 static uint64_t ration_add(struct train_passage *passage, uint64_t room)
 {
     struct train_ration *ration = &passage->ration;
@@ -206,8 +210,9 @@ static void ration_begin(struct train_passage *passage, sim_time horizon)
     ration->until = ration_ends(passage);
 }
 
-/* What may enter the line whatever the sender's windows do: frames that its scheduler holds, and
- * acknowledgments. Those are known until new data can reach the sender, which lowers `*horizon`. */
+/* Returns the bytes that may enter the line regardless of the sender's windows: frames queued in
+ * its scheduler, and acknowledgments. The acknowledgments can be bounded only until new data can
+ * reach the sender, so `*horizon` is lowered to that time. */
 static uint64_t bytes_unrationed(const struct train *train, sim_time *horizon)
 {
     struct train *back = train->back;

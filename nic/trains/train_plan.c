@@ -1,26 +1,27 @@
-/* nic/trains/train_plan.c - how long a port may be left alone (nic/trains.h, R3).
+/* nic/trains/train_plan.c - computes when a port's event must run next (nic/trains.h, R3).
  *
- * Every time here is a lower bound that other traffic can only delay. If it proves too early, the
- * port plans again with what it knows then. */
+ * Every time computed here is a lower bound, since other traffic can only cause delay. If a
+ * bound proves too early, the port plans again from its state at that time. */
 #include "nic/trains/trains_private.h"
 
 #include "nic/ip/routes.h"
 
-/* Frames are cheaper than a group that is advanced for fewer arrivals than these. */
+/* If a group averages fewer arrivals per advance than this, plain frames are cheaper. */
 #define ARRIVALS_PER_ADVANCE 2u
 #define ADVANCES_JUDGED      128u
-/* Where so many senders wait for their turns, a plan for each turn is cheaper than a bound for each. */
+/* With this many senders waiting for turns, planning once per turn is cheaper than computing a
+ * bound for each sender. */
 #define CROWD_SENDERS 4u
 
 /* ---- arrivals ---- */
 
-/* What a link adds to a payload, but for padding. */
+/* Returns the header and framing bytes of a segment on the link, without padding. */
 static inline uint64_t overhead_bytes(const struct train *train, const struct link *link)
 {
     return link_framed(link, train_bytes(train, ETH_BYTES_MIN)) - ETH_BYTES_MIN;
 }
 
-/* When a segment of the train reaches the receiver. */
+/* Returns the earliest time at which segment `index` reaches the receiver. */
 static sim_time arrival_of(const struct train *train, uint32_t index)
 {
     const struct train_segment *segment = train_at(train, index);
@@ -46,13 +47,15 @@ static sim_time arrival_of(const struct train *train, uint32_t index)
     return train_later(alone, in_line) + link->delay_ns;
 }
 
+/* Returns the earliest time at which the train can start sending another segment. */
 static sim_time next_start(const struct train *train)
 {
     return train_later(train_port_next_start(train->port),
                        egress_lane_capped_until(&train->route.lane));
 }
 
-/* When the last of `bytes` that are not on the link yet arrives, if they are sent from `start` on. */
+/* Returns the earliest arrival of the last of `bytes` unsent bytes, if sending begins at `start`
+ * or later. */
 static sim_time arrival_of_unsent(const struct train *train, sim_time start, uint64_t bytes)
 {
     const struct link *out = train->port->out;
@@ -69,7 +72,8 @@ sim_time train_arrival_of_next(const struct train *train)
     return arrival_of_unsent(train, 0, 0);
 }
 
-/* The same for data that goes in full segments. It is exact while the train keeps its links busy. */
+/* Returns the earliest arrival of the last of `segments` unsent full segments. The result is
+ * exact while the train keeps its links busy. */
 static sim_time arrival_of_full(const struct train *train, uint64_t segments)
 {
     const struct train_port *port = train->port;
@@ -84,7 +88,8 @@ static sim_time arrival_of_full(const struct train *train, uint64_t segments)
                : at;
 }
 
-/* When the receiver has all before `sequence`; 0 if it has. */
+/* Returns the earliest time at which the receiver has all data before `sequence`, or 0 if it
+ * already has. */
 static sim_time arrival_of_data(const struct train *train, uint64_t sequence)
 {
     if (sequence > train->carried) {
@@ -123,8 +128,9 @@ sim_time train_arrival_of_ack(const struct train *train, uint64_t sequence)
                             : arrival_of_unsent(back, arrival_of_data(train, sequence), 0);
 }
 
-/* A quick bound for data that has not been sent, and 0 for other. Most of the trains that share a link
- * wait for their turn, and this shows that they cannot be the first. */
+/* Returns a cheap lower bound for the arrival of the data up to `sequence`, or 0 if that data
+ * has been sent. Most trains on a shared link are waiting for their turn, and this bound is
+ * enough to show that they cannot be first. */
 static inline sim_time arrival_at_best(const struct train *train, uint64_t sequence)
 {
     const struct train_port *port = train->port;
@@ -133,14 +139,16 @@ static inline sim_time arrival_at_best(const struct train *train, uint64_t seque
                                      : 0;
 }
 
-/* Whether many senders keep the port's link busy beyond the time that it has reached. */
+/* Returns whether at least CROWD_SENDERS senders wait at the port, and its link is busy beyond
+ * `reached`. */
 static bool sends_crowd(const struct train_port *port)
 {
     return port->passages == NULL && port->out->pace.busy_until > port->reached &&
            egress_waiting(port->egress) >= CROWD_SENDERS;
 }
 
-/* Lowers `at` to when the train brings its receiver's RCV.NXT to `wanted`, or beyond where it is. */
+/* Returns the earlier of `at` and the time at which the receiver's RCV.NXT can reach `wanted`.
+ * If RCV.NXT has already reached it, the next byte counts instead. */
 TRAIN_INLINE sim_time lower_to_wanted(sim_time at, struct train *train, uint64_t wanted)
 {
     const struct tcp_connection *from = train->sender, *to = train->route.receiver;
@@ -156,7 +164,7 @@ TRAIN_INLINE sim_time lower_to_wanted(sim_time at, struct train *train, uint64_t
     return train_earlier(at, arrival_of_data(train, sequence));
 }
 
-/* ---- the users ---- */
+/* ---- waking readers and writers ---- */
 
 TRAIN_INLINE sim_time lower_to_reader(sim_time at, struct train *train)
 {
@@ -180,8 +188,8 @@ TRAIN_INLINE sim_time lower_to_writer(sim_time at, const struct train *train, bo
     return train_earlier(at, woken);
 }
 
-/* If each of the port's feeders sends a crowd: when the first segment can arrive that none
- * has sent yet. Otherwise 0. */
+/* If sends_crowd holds for all feeders of the port, returns the earliest arrival of a segment
+ * that they have not sent yet. Otherwise returns 0. */
 static sim_time arrival_of_next_turn(const struct train_port *port)
 {
     sim_time at = SIM_NEVER;
@@ -201,7 +209,8 @@ static sim_time arrival_of_next_turn(const struct train_port *port)
     return at;
 }
 
-/* Lowers `at` to when the first reader or writer at the port is woken. */
+/* Returns the earlier of `at` and the first time at which a reader or writer at the port can be
+ * woken. */
 static sim_time lower_to_users(struct train_port *port, sim_time at, sim_time now)
 {
     sim_time next_turn = arrival_of_next_turn(port);
@@ -233,8 +242,9 @@ static sim_time lower_to_users(struct train_port *port, sim_time at, sim_time no
     return at;
 }
 
-/* ---- the review. Each part returns when it is due again, or 0 if trains have to stop. ---- */
+/* ---- the review: each check returns when it is due again, or 0 if trains must stop ---- */
 
+/* Checks that the receive window at the train's sending end is not about to close. */
 static sim_time review_window(struct train *train, sim_time at)
 {
     const struct tcp_connection *c = train->sender, *peer = train->route.receiver;
@@ -247,7 +257,8 @@ static sim_time review_window(struct train *train, sim_time at)
     return c->takes_pages ? SIM_NEVER : lower_to_wanted(at, train->back, edge - least);
 }
 
-/* A time-out that is set from now on takes rto_min, by a clock that may be fast. */
+/* Checks that no TCP timeout is about to expire. A timeout armed from now on takes at least
+ * rto_min, but the machine's clock may run fast. */
 static sim_time review_timers(const struct tcp_connection *c, sim_time now)
 {
     sim_time probe =
@@ -261,7 +272,8 @@ static sim_time review_timers(const struct tcp_connection *c, sim_time now)
     return at > now ? at : 0;
 }
 
-/* A queue holds `backlog_ns`, may get `burst_bytes` at once, and is fed at `feed_bps` at most. */
+/* Checks that the link's queue cannot overflow. The queue holds `backlog_ns` now, may receive
+ * `burst_bytes` at once, and is fed at no more than `feed_bps`. */
 static sim_time review_queue(const struct link *link, sim_time backlog_ns, uint64_t burst_bytes,
                              uint64_t feed_bps)
 {
@@ -279,7 +291,8 @@ static sim_time review_queue(const struct link *link, sim_time backlog_ns, uint6
     return growth == 0 ? SIM_NEVER : sim_now(link->net->sim) + room_ns / growth;
 }
 
-/* At least so many times its own size arrives before the end that sends the train acknowledges it. */
+/* Returns the minimum ratio of the bytes that the train's sending end receives to the bytes of
+ * the acknowledgments that it sends for them. */
 static uint64_t bytes_per_ack_byte(const struct train *train)
 {
     const struct tcp_connection *c = train->sender;
@@ -289,7 +302,8 @@ static uint64_t bytes_per_ack_byte(const struct train *train)
     return ratio > 0 ? ratio : 1;
 }
 
-/* A policy may hold back acknowledgments until their queue is full. */
+/* Checks that the scheduler's queue cannot overflow with acknowledgments that a QoS policy holds
+ * back. */
 static sim_time review_held(const struct train_port *port, uint64_t burst_bytes, sim_time now)
 {
     uint64_t limit = port->out->queue_bytes_max, ratio = UINT32_MAX;
@@ -307,7 +321,7 @@ static sim_time review_held(const struct train_port *port, uint64_t burst_bytes,
     return now + sending_ns(port->in, (limit - bytes) / 2, 0) * (sim_time)ratio + 1;
 }
 
-/* Whether the port's trains have nothing more to do at this instant. */
+/* Returns whether the port's trains have nothing more to do at this instant. */
 static bool is_through(const struct train_port *port, sim_time now)
 {
     for (const struct train *train = port->first; train != NULL; train = train->port_next) {
@@ -318,8 +332,9 @@ static bool is_through(const struct train_port *port, sim_time now)
     return port->event_ran_at == now;
 }
 
-/* A turn that may go to anybody but a train has to run on time. While maximums hold back all who
- * wait, a train may get turns before it. */
+/* Defers the scheduler's event, or puts it back in the kernel's queue. A turn that may go to
+ * traffic other than a train must run on time. While maximum rates hold back all waiting
+ * traffic, a train may still get turns before that turn. */
 static sim_time review_scheduler(struct train_port *port, uint32_t trains_waiting, sim_time now)
 {
     struct sim *sim = port->trains->net->sim;
@@ -339,6 +354,7 @@ static sim_time review_scheduler(struct train_port *port, uint32_t trains_waitin
     return at;
 }
 
+/* Marks the lines of both directions of the train for replanning. */
 static void mark_lines(const struct train *train)
 {
     for (uint32_t hop = 1; hop <= train->line_count; hop++) {
@@ -347,7 +363,8 @@ static void mark_lines(const struct train *train)
     }
 }
 
-/* Its queue cannot overflow sooner than its links can fill it, nor sooner than the windows let them. */
+/* Checks that a line's queue cannot overflow. The result is the later of two bounds: one from
+ * the rates of the feeding links, and one from the senders' windows. */
 static sim_time review_line(struct train_port *line, sim_time now)
 {
     const struct link *link = line->out;
@@ -379,11 +396,13 @@ static uint64_t largest_frame_bytes(const struct train_port *port)
     return bytes;
 }
 
+/* Runs all checks for a host's port. */
 static sim_time review(struct train_port *port, sim_time now)
 {
     const struct link *out = port->out, *in = port->in;
     sim_time at = now + TRAIN_LAG_NS_MAX;
-    /* On each link that feeds a queue a frame may be almost in, and one on the way out. */
+    /* Allow two frames for each link that feeds a queue: one that has almost arrived, and one
+     * that is leaving. */
     const uint64_t frame_bytes = largest_frame_bytes(port);
     uint64_t burst_bytes = 2 * frame_bytes, feed_burst_bytes = 2 * frame_bytes, feed_bps = 0;
     uint32_t waiting = 0;
@@ -406,7 +425,8 @@ static sim_time review(struct train_port *port, sim_time now)
         at = train_earlier(at, review_window(train, at));
         port->has_writers |= train->sender->starved || train->sender->user->drained != NULL;
         at = train_earlier(at, review_timers(train->sender, now));
-        /* Besides, each sender may add a short rest in several segments, and an acknowledgment. */
+        /* Each sender may also add a short remainder of data in several segments, and an
+         * acknowledgment. */
         burst_bytes += train->route.model.wire_bytes + FRAME_SLICES_MAX * train_bytes(train, 0);
         waiting += train->sender->sender.queue != NULL;
     }
@@ -420,7 +440,8 @@ static sim_time review(struct train_port *port, sim_time now)
         at = train_earlier(at, review_queue(in, train_later(in->pace.busy_until - now, 0),
                                             feed_burst_bytes, feed_bps));
     }
-    /* Data heeds the link's patience, and acknowledgments are no larger than what they answer. */
+    /* Data keeps the backlog within `patience_ns`, and acknowledgments are no larger than the
+     * data that they answer. */
     return train_earlier(
         at, review_queue(out, train_later(out->pace.busy_until - now, out->pace.patience_ns),
                          burst_bytes, in->rate_bps));
@@ -428,9 +449,12 @@ static sim_time review(struct train_port *port, sim_time now)
 
 /* ---- the plan ---- */
 
+/* Returns false if the group has recently had too few arrivals per advance to be cheaper than
+ * frames. */
 static bool pays(struct train_group *group)
 {
-    /* The heartbeats of one instant outnumber the frames that a divided link has meanwhile. */
+    /* A scaled run is judged over more advances, because the heartbeats of one instant outnumber
+     * the frames that a divided link carries in that time. */
     const bool is_scaled = group->first->trains->clock->weights != NULL;
     if (group->advances < (is_scaled ? 32 * ADVANCES_JUDGED : ADVANCES_JUDGED)) {
         return true;
@@ -459,7 +483,7 @@ bool train_port_plan(struct train_port *port, enum train_plan stale)
     if (port->passages == NULL) {
         at = lower_to_users(port, at, now);
     }
-    /* Only an arrival that is yet to come at this very instant is no later than now. */
+    /* The event can be due now only for an arrival that is still to come at this instant. */
     SIM_ASSERT(at > now || (at == now && port->event_ran_at < now));
     sim_event_arm_first_wave(sim, port->event, at);
     return true;

@@ -3,7 +3,7 @@
 
 #include "nic/trains/trains_private.h"
 
-/* How many of the next pages that the receiver takes were written as whole pages, up to `most`. */
+/* Returns how many of the receiver's next pages were written as whole pages, up to `most`. */
 static uint32_t whole_pages_ahead(const struct train *train, uint32_t most)
 {
     const struct rope *here = &train->route.receiver->receive, *there = &train->sender->send;
@@ -27,8 +27,8 @@ static uint32_t whole_pages_ahead(const struct train *train, uint32_t most)
     return count + 1 + rope_whole_pages(there, cursor, most - count - 1);
 }
 
-/* Whether taking the stream up to `end` does no more than open the window: it sends no window update,
- * and the witness comes to the same result if it sees the bytes later. */
+/* Returns whether reading the stream up to `end` only opens the window: no window update is
+ * sent, and the stream witness gets the same result if it sees the bytes later. */
 static bool takes_quietly(const struct train *train, uint64_t end)
 {
     const struct tcp_connection *c = train->route.receiver, *from = train->sender;
@@ -40,7 +40,8 @@ static bool takes_quietly(const struct train *train, uint64_t end)
            from->send_buffer + c->receive_buffer / 2 < WITNESS_CHECKPOINTS * WITNESS_STRIDE_BYTES;
 }
 
-/* Readers at two ports could be woken in the same nanosecond, and nobody would know their order. */
+/* Returns whether the connection's TCP layer has a stand-in at another port. Readers at two
+ * ports could be woken in the same nanosecond, and their order would be unknown. */
 static bool reads_at_other_port(const struct tcp_connection *c)
 {
     for (const struct train *one = c->layer->trains; one != NULL; one = one->layer_next) {
@@ -95,7 +96,8 @@ bool train_reader_begin(struct train_reader *reader, struct tcp_connection *c)
     reader->task = task_running();
     reader->train = train;
     reader->wanted = front + piece_bytes;
-    reader->recall_by = sim_now(sim) + reader->wait_ns_min / 2; /* Its clock may be fast. */
+    /* The machine's clock may run fast. */
+    reader->recall_by = sim_now(sim) + reader->wait_ns_min / 2;
     reader->end = end;
     reader->has_core = true;
     reader->paid_ns = 0;

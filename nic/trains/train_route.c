@@ -1,13 +1,16 @@
-/* nic/trains/train_route.c - the way of a connection's segments, and whether a train can take it. */
+/* nic/trains/train_route.c - finds the path of a connection's segments, and checks that a train
+ * can use it. */
 #include "nic/trains/trains_private.h"
 
 #include "nic/ip/router.h"
 #include "nic/link/nic.h"
 #include "nic/link/team.h"
 
-/* Routes are checked every second, and up to a moment late. */
+/* How long a route must stay valid. Routes are checked every second, and a check may be slightly
+ * late. */
 #define ROUTE_HOLDS_NS (2 * SIM_S)
 
+/* Builds the template frame: the headers of a full segment of the connection. */
 static void make_model(const struct tcp_connection *c, struct mac neighbour, struct frame *model)
 {
     *model = (struct frame){
@@ -30,7 +33,9 @@ static void make_model(const struct tcp_connection *c, struct mac neighbour, str
     frame_seal(c->layer->net->frames, model);
 }
 
-/* Follows the model to an IP stack. NULL where something on the way would do more than pass it on. */
+/* Traces the template frame from `sink` to an IP interface, and stores its links and switches in
+ * `route`. Returns the interface, or NULL if a device on the path would do more than forward the
+ * frame. */
 static const struct ip_interface *follow(struct train_route *route, struct frame_sink sink,
                                          const struct wire_pace *pace, sim_time until)
 {

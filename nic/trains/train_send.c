@@ -1,7 +1,7 @@
 /* nic/trains/train_send.c - how TCP sends into a train. */
 #include "nic/trains/train_tcp.h"
 
-/* tcp_mark for each full segment from SND.NXT to `end`. */
+/* Has the effect of calling tcp_mark for each full segment from SND.NXT to `end`. */
 static inline void mark_segments(struct tcp_connection *c, uint64_t end)
 {
     for (uint64_t at = c->snd_nxt; at < end && c->mark_next <= end && c->mark_count < TCP_MARKS;) {
@@ -11,7 +11,8 @@ static inline void mark_segments(struct tcp_connection *c, uint64_t end)
     }
 }
 
-/* output_data for a turn of the scheduler, whose number of segments is known beforehand. */
+/* Sends the full segments of one scheduler turn. It is a variant of output_data for a number of
+ * segments that is known in advance. */
 TRAIN_INLINE void output_turn(struct output *output, struct tcp_connection *c, sim_time now,
                               uint64_t last_full)
 {
@@ -33,15 +34,17 @@ TRAIN_INLINE void output_turn(struct output *output, struct tcp_connection *c, s
     link_burst_measure(&output->burst, now);
 }
 
-/* A segment is cut short only if it would hold so many slices between its first and its last. */
+/* A segment is truncated only if it would have this many slices between its first and its last
+ * slice. */
 #define INNER_SLICES (FRAME_SLICES_MAX - 1)
 
 _Static_assert(FRAME_MTU_MAX <= INNER_SLICES * PAGE_BYTES, "whole pages are never cut short");
 
 enum row { ROW_FILLS, ROW_IS_SHORT, ROW_IS_OPEN /* the send buffer ends with it */ };
 
-/* Judges the row of INNER_SLICES slices, or pages of runs, that begins with the last `pages` of the
- * slice at `at`, which have `bytes`. */
+/* Checks whether INNER_SLICES consecutive slices fill a segment, counting each page of a
+ * multi-page slice as a slice. The sequence begins with the last `pages` pages of the slice at
+ * `at`, which hold `bytes`. */
 static enum row judge_row(const struct tcp_connection *c, uint32_t at, uint32_t pages,
                           uint32_t bytes)
 {
@@ -60,8 +63,9 @@ static enum row judge_row(const struct tcp_connection *c, uint32_t at, uint32_t 
     return ROW_FILLS;
 }
 
-/* Moves whole_until to the next row of small slices, or to just before the end of the send buffer:
- * the segment that reaches it may need PSH, or bytes that are still staged. */
+/* The search stops at the next sequence of slices too small to fill a segment, or just before
+ * the end of the send buffer. The segment that reaches the end may need PSH, or bytes that are
+ * still staged. */
 void train_find_whole(struct train *train)
 {
     const struct tcp_connection *c = train->sender;
@@ -74,7 +78,8 @@ void train_find_whole(struct train *train)
     while (rope->head + rope->count - train->search_slice > 1) {
         const struct slice *slice = rope_at(rope, train->search_slice);
         const uint64_t end = train->search_sequence + slice->length;
-        /* A run ends with a page, and only its last pages can begin a short row. */
+        /* A multi-page slice ends at a page boundary, and only its last pages can begin a
+         * sequence that is too short. */
         bool fills = least(slice->length, PAGE_BYTES) >= c->mss;
         uint64_t pages = fills ? 0 : least(slice_pages(*slice), (c->mss - 1u) / PAGE_BYTES + 1);
         for (; pages > 0; pages--) {
@@ -163,6 +168,7 @@ bool train_send_frame(struct train *train, struct frame *frame)
     return true;
 }
 
+/* Appends one of the train's own frames to the train as a segment, and frees the frame. */
 static void take_own_frame(struct train *train, struct frame *frame)
 {
     struct net *net = train->port->trains->net;

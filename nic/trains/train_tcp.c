@@ -10,13 +10,14 @@ TRAIN_INLINE void move_payload(struct train *train, uint64_t length)
                    length);
 }
 
-/* Whether data up to here may arrive late (R3). */
+/* Returns whether the data received so far does not wake the reader, so that it may be delivered
+ * late (R3). */
 static inline bool reader_sleeps(const struct tcp_connection *c)
 {
     return c->rcv_nxt < c->wake_sequence || c->user->readable == NULL;
 }
 
-/* In place of the user's `readable`. */
+/* Notifies the reader's stand-in of new data, in place of the user's `readable` callback. */
 static void tell_reader(struct train_reader *reader, struct tcp_connection *c)
 {
     c->news &= (uint8_t)~TCP_NEWS_READABLE;
@@ -58,7 +59,8 @@ void train_deliver_one(struct train *train)
 
 /* ---- a run of data ---- */
 
-/* Whether a policy would let through at once the acknowledgments of segments of this length. */
+/* Returns whether the QoS policy would pass the acknowledgments for segments of this length
+ * without delay. */
 static bool acks_pass_scheduler(const struct train *acks, uint32_t length)
 {
     const struct link *in = acks->port->in;
@@ -68,7 +70,7 @@ static bool acks_pass_scheduler(const struct train *acks, uint32_t length)
                                 (sim_time)(pair_bytes * 8 * NS_PER_S / in->rate_bps));
 }
 
-/* Tells the scheduler of `count` acknowledgments, one for every second segment. */
+/* Charges the scheduler for `count` acknowledgments, one for every second segment. */
 static void charge_acks(const struct train *acks, const struct train_segment *answered,
                         uint32_t count)
 {
@@ -79,7 +81,8 @@ static void charge_acks(const struct train *acks, const struct train_segment *an
     }
 }
 
-/* Whether all that the receiver does is to acknowledge every second segment. */
+/* Returns whether the receiver's only reaction to segments like this one is to acknowledge every
+ * second segment. */
 static inline bool only_acknowledges(const struct tcp_connection *c,
                                      const struct train_segment *segment)
 {
@@ -96,7 +99,8 @@ static inline bool only_acknowledges(const struct tcp_connection *c,
             acks_pass_scheduler(c->train, c->rcv_mss));
 }
 
-/* The segments from the first on that arrive before `until` and are like it, `most` at most. */
+/* Returns the run of at most `most` segments at the head of the train that have the same shape
+ * and arrive before `until`. */
 TRAIN_INLINE struct train_arrivals find_run(const struct train *train, sim_time until,
                                             uint32_t most)
 {
@@ -135,8 +139,8 @@ TRAIN_INLINE void output_ack(struct output *output, const struct train_segment *
     ack->arrival = link_burst_send(&output->burst, answered->arrival);
 }
 
-/* Acknowledges every second segment of a run, from number `i` on. The reader takes the bytes that
- * `taken_mask` leaves of those that have arrived. */
+/* Acknowledges every second segment of a run, from index `i` on. The reader is assumed to
+ * consume the number of received bytes ANDed with `taken_mask`: whole pages, or nothing. */
 TRAIN_INLINE void acknowledge(struct output *output, const struct train_segment *run, size_t i,
                               size_t count, uint64_t taken_mask)
 {
@@ -148,7 +152,8 @@ TRAIN_INLINE void acknowledge(struct output *output, const struct train_segment 
         return;
     }
     const struct train_segment model = output->train->next;
-    /* Unless the reader takes, the edge of a window that is far from closed (R3) moves only once. */
+    /* If the reader consumes nothing, the edge of a window that is far from closed (R3) moves
+     * only once. */
     bool edge_stays = taken_mask == 0 && tcp_advertise_at(c, next, edge) < UINT16_MAX;
     if (!edge_stays) {
         for (; i < count; i += 2, next += 2 * length) {
@@ -165,7 +170,7 @@ TRAIN_INLINE void acknowledge(struct output *output, const struct train_segment 
     }
 }
 
-/* Each acknowledgment echoes the time stamp of the first of its two segments. */
+/* Makes each acknowledgment echo the timestamp of the first of its two segments. */
 static void echo_stamps(struct train_segment *ack, const struct train_segment *run, size_t i,
                         size_t count)
 {
@@ -174,7 +179,8 @@ static void echo_stamps(struct train_segment *ack, const struct train_segment *r
     }
 }
 
-/* How many of `count` segments arrive before `until`; `known` of them do. */
+/* Returns how many of `count` segments arrive before `until`. The first `known` segments are
+ * known to do so. */
 TRAIN_INLINE uint32_t count_before(const struct train_segment *run, uint32_t known, uint32_t count,
                                    sim_time until)
 {
@@ -188,7 +194,8 @@ TRAIN_INLINE uint32_t count_before(const struct train_segment *run, uint32_t kno
     return (uint32_t)(segment - run);
 }
 
-/* acknowledge, with the steps that the reader's stand-in takes between the segments. */
+/* Acknowledges a run as `acknowledge` does, and runs the steps of the reader's stand-in between
+ * the segments. */
 TRAIN_INLINE void acknowledge_and_read(struct output *output, const struct train_segment *run,
                                        uint32_t i, uint32_t count, struct train_reader *reader)
 {
@@ -223,7 +230,7 @@ static __attribute__((noinline)) void receive_data(struct train *train, sim_time
     struct output output = output_begin(train->back, 0, 0);
     struct train_arrivals arrivals = find_run(train, until, 2 * output.room - 1);
     uint32_t first_acked = c->rcv_nxt == c->rcv_acked, last = arrivals.count - 1;
-    uint32_t owed = (last ^ first_acked) & 1; /* The last one is not acknowledged. */
+    uint32_t owed = (last ^ first_acked) & 1; /* 1 if the last segment stays unacknowledged. */
     uint64_t bytes = (uint64_t)arrivals.count * arrivals.length;
     SIM_ASSERT(run->end - arrivals.length == (uint32_t)c->rcv_nxt);
     if (c->takes_pages) {

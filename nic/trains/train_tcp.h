@@ -1,19 +1,19 @@
 /* nic/trains/train_tcp.h - what the loops at the two ends of a train share.
  *
- * They do for a run of segments what train_deliver_one would do for each. They take only the common
- * case, and leave the rest to it (nic/trains.h, R5). */
+ * The loops do for a run of segments what train_deliver_one would do for each segment. They
+ * handle only the common case, and leave the rest to train_deliver_one (nic/trains.h, R5). */
 #ifndef ORRERY_NIC_TRAIN_TCP_H
 #define ORRERY_NIC_TRAIN_TCP_H
 
 #include "nic/trains/trains_private.h"
 
-/* A ring with less room grows. */
+/* A ring is enlarged when it has fewer free entries than this. */
 #define FREE_SEGMENTS_MIN 64u
 
 /* ---- sending ---- */
 
-/* Appends segments of one length, `room` of them at most. Like struct link_burst, it is a local
- * variable of a loop. */
+/* The state for appending up to `room` segments of equal length to a train. Like struct
+ * link_burst, it is kept in a local variable of a loop. */
 struct output {
     struct train *train;
     struct link_burst burst;
@@ -26,6 +26,8 @@ static inline uint64_t least(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
+/* Prepares to append segments with `length` bytes of payload, and enlarges the ring if
+ * necessary. */
 TRAIN_INLINE struct output output_open(struct train *train, uint16_t length, sim_time now)
 {
     if (SIM_UNLIKELY(train->mask - (train->end - train->first) < FREE_SEGMENTS_MIN)) {
@@ -40,7 +42,7 @@ TRAIN_INLINE struct output output_open(struct train *train, uint16_t length, sim
     };
 }
 
-/* Returns how many segments were appended. */
+/* Commits the appended segments to the train and its link. Returns their number. */
 TRAIN_INLINE uint32_t output_close(const struct output *output, uint16_t length)
 {
     struct train *train = output->train;
@@ -55,12 +57,13 @@ TRAIN_INLINE uint32_t output_close(const struct output *output, uint16_t length)
     return count;
 }
 
-/* The same two for segments that no frame stood for, with what TCP and IP do for each. */
+/* Like output_open, but for new segments that never were frames: it also prepares their TCP and
+ * IP header fields in train->next. */
 TRAIN_INLINE struct output output_begin(struct train *train, uint16_t length, uint16_t window)
 {
     const struct tcp_connection *c = train->sender;
     if (train->first == train->end) {
-        /* An empty ring starts over, for its end would cut runs in two. */
+        /* Restart an empty ring at index 0, because wrapping around would split runs. */
         train->first = train->forwarded = train->end = 0;
         for (uint32_t i = 0; i < train->line_count; i++) {
             train->passages[i].entered = 0;
@@ -77,7 +80,8 @@ TRAIN_INLINE struct output output_begin(struct train *train, uint16_t length, ui
     return output_open(train, length, c->layer->clock_global);
 }
 
-/* `last` is when the last segment was sent. */
+/* Finishes output_begin: commits the segments, updates the TCP and IP counters, and returns the
+ * number of segments. `last` is when the last segment was sent. */
 TRAIN_INLINE uint32_t output_end(const struct output *output, sim_time last)
 {
     struct train *train = output->train;
@@ -90,7 +94,7 @@ TRAIN_INLINE uint32_t output_end(const struct output *output, sim_time last)
     return count;
 }
 
-/* The last sequence number at which a full segment may begin in this output. */
+/* Returns the last sequence number at which a full segment may begin in this output. */
 TRAIN_INLINE uint64_t output_limit(const struct output *output)
 {
     const struct tcp_connection *c = output->train->sender;
@@ -121,6 +125,7 @@ TRAIN_INLINE void output_data(struct output *output, struct tcp_connection *c, s
 
 /* ---- receiving ---- */
 
+/* Sets the kernel's clock and the receiver's TCP clock to the global time `now`. */
 TRAIN_INLINE void set_clock(const struct train *train, sim_time now)
 {
     struct tcp_layer *layer = train->route.receiver->layer;
@@ -130,6 +135,7 @@ TRAIN_INLINE void set_clock(const struct train *train, sim_time now)
                                                     : now + train->back->clock_offset);
 }
 
+/* Removes delivered segments from the train and counts them. */
 TRAIN_INLINE void count_received(struct train *train, struct train_arrivals arrivals)
 {
     struct tcp_connection *c = train->route.receiver;
@@ -138,7 +144,9 @@ TRAIN_INLINE void count_received(struct train *train, struct train_arrivals arri
     c->segments_received += arrivals.count;
 }
 
-/* As for a frame, only after the segment has had its effects: they arm the timer by the one before. */
+/* Updates the keep-alive state for a received segment. As with a frame, call it only after
+ * processing the segment, because the processing arms the timer from the previous segment's
+ * time. */
 TRAIN_INLINE void note_heard(struct tcp_connection *c)
 {
     c->last_received = c->layer->now;
@@ -154,7 +162,7 @@ TRAIN_INLINE void take_window(struct tcp_connection *c, const struct train_segme
     }
 }
 
-/* When the time stamp of the connection's segments changes. */
+/* Returns the global time at which the connection's TCP timestamp next changes. */
 static inline sim_time next_tick(const struct tcp_connection *c)
 {
     uint64_t now = (uint64_t)c->layer->now;
@@ -163,7 +171,8 @@ static inline sim_time next_tick(const struct tcp_connection *c)
                                           : tick - c->train->clock_offset;
 }
 
-/* train_deliver for acknowledgments. False, and nothing done, unless the first is a common one. */
+/* Does the work of train_deliver for a run of acknowledgments. Returns false and does nothing if
+ * the first segment is not an acknowledgment of the common case. */
 bool train_receive_acks(struct train *train, sim_time until, sim_time beyond_timer);
 
 #endif

@@ -4,14 +4,16 @@
 #include <stdlib.h>
 
 #define SEGMENTS_AT_START 256u
-/* A connection asks again after so many bytes, doubled for each failure in a row. A group that
- * stops after few arrivals counts as a failure. */
+/* A connection requests a train again after this many bytes, doubled for each consecutive
+ * failure. A group that stops after fewer than WORTHWHILE_ARRIVALS arrivals counts as a failure. */
 #define RETRY_BYTES         (UINT64_C(64) << 10)
 #define FAILURES_MAX        9u
 #define WORTHWHILE_ARRIVALS 2048u
-/* A transfer with a short send buffer often has less than TRAIN_BACKLOG_BYTES in it. */
+/* The backlog that a connection needs to join trains at its port. It is minimal because a
+ * transfer with a small send buffer often holds less than TRAIN_BACKLOG_BYTES. */
 #define NEIGHBOUR_BACKLOG_BYTES 1u
 
+/* Allocates zeroed memory, and asserts success. */
 static void *take(size_t bytes)
 {
     void *memory = calloc(1, bytes);
@@ -42,7 +44,7 @@ void train_grow(struct train *train)
 
 /* ---- starting ---- */
 
-/* A port in a group of its own. */
+/* Creates a port in a new group of its own. */
 static struct train_port *port_new(struct trains *trains, struct link *out, struct link *in,
                                    bool switched)
 {
@@ -103,6 +105,8 @@ static void group_merge(struct trains *trains, struct train_group *into, struct 
     group_free(trains, from);
 }
 
+/* Registers the train at the port of each line on its route, and merges those ports into its
+ * group. */
 static void pass_lines(struct trains *trains, struct train *train)
 {
     train->feeder = train->port;
@@ -121,6 +125,7 @@ static void pass_lines(struct trains *trains, struct train *train)
     }
 }
 
+/* Adds the train to its TCP layer's list, unless the list has a train of the same port. */
 static void list_in_layer(struct train *train)
 {
     struct train **place = &train->sender->layer->trains;
@@ -130,6 +135,8 @@ static void list_in_layer(struct train *train)
     *place = *place != NULL ? *place : train;
 }
 
+/* Adds the train to the `feeders` of its receiver's port, unless a train with the same feeder is
+ * listed. */
 static void list_feeder(struct train *train)
 {
     struct train **place = &train->back->port->feeders;
@@ -175,7 +182,7 @@ static struct train *train_new(struct trains *trains, const struct train_route *
     return train;
 }
 
-/* Whether one end is fit for a train; if so, finds its route. */
+/* Returns whether this end of a connection can use a train, and if so fills in its route. */
 static bool is_steady(const struct tcp_connection *c, struct train_route *route)
 {
     return c->train == NULL && !c->undivided && c->slow == 0 && c->snd_nxt == c->snd_max &&
@@ -185,13 +192,16 @@ static bool is_steady(const struct tcp_connection *c, struct train_route *route)
            !egress_holds_frames(route->links[0]->pace.egress) && train_can_take_frames(c, route);
 }
 
-/* A team may send on one member and receive on another, but a link belongs to one port only. */
+/* Returns whether a host's outgoing and incoming links can form one port. A team may send on one
+ * member and receive on another, but a link can belong to only one port. */
 static bool fits_port(const struct train_route *out, const struct train_route *in)
 {
     return out->link_count == 1 ||
            out->links[0]->pace.port == in->links[in->link_count - 1]->pace.port;
 }
 
+/* Starts trains in both directions of the connection. Returns false if either end does not
+ * qualify. */
 static bool start(struct trains *trains, struct tcp_connection *c, uint64_t backlog_bytes_min)
 {
     struct train_route there, back;
@@ -215,7 +225,8 @@ static bool start(struct trains *trains, struct tcp_connection *c, uint64_t back
     return true;
 }
 
-/* Starts the other transfers at one of the group's ports. False if there are none. */
+/* Starts trains for the other transfers at one of the group's ports. Returns false if none could
+ * be started. */
 static bool start_neighbours(struct trains *trains, const struct train_group *group)
 {
     bool started = false;
@@ -234,7 +245,8 @@ static bool start_neighbours(struct trains *trains, const struct train_group *gr
     return started;
 }
 
-/* Transfers that share a port start together: a train does not pay among the others' frames. */
+/* Tries to start trains for the connection and for all transfers that share its ports. They
+ * start together because a train saves nothing among the frames of other transfers. */
 static void try_to_start(struct trains *trains, struct tcp_connection *c)
 {
     sim_catch_up(trains->net->sim);
@@ -385,8 +397,9 @@ void trains_stop_to(const struct ip_stack *stack, struct ip4 neighbour)
     }
 }
 
-/* ---- following the kernel ---- */
+/* ---- callbacks from the kernel ---- */
 
+/* Returns whether a sender in the group runs on the machine or on one of its guests. */
 static bool group_needs(const struct train_group *group, const struct machine *machine)
 {
     for (const struct train_port *port = group->first; port != NULL; port = port->group_next) {

@@ -11,85 +11,91 @@
 #define TRAIN_LINES_MAX 6u
 #define TRAIN_LINKS_MAX (2 + TRAIN_LINES_MAX)
 #define TRAIN_INLINE    static inline __attribute__((always_inline))
-/* The longest time between two reviews of a port. Less than the period of the scheduler's meter,
- * whose event a late turn may arm. */
+/* The longest time between two reviews of a port. It must be shorter than the period of the
+ * scheduler's meter, because a turn that runs late may arm the meter's event. */
 #define TRAIN_LAG_NS_MAX (50 * SIM_MS)
 
-/* With less room in a receive buffer, the sender might have to probe the window. */
+/* The free receive window that trains require. With less, the sender might have to probe the
+ * window. */
 #define TRAIN_WINDOW_SEGMENTS_MIN UINT64_C(4)
 
-/* What differs between the segments of a train. */
+/* One segment in flight. It stores only the fields that differ between the segments of a train. */
 struct train_segment {
-    sim_time arrival; /* at the end of the link that it is on */
+    sim_time arrival; /* When the segment reaches the end of its current link. */
     union link_shape shape;
-    uint32_t end; /* the sequence number behind its payload */
+    uint32_t end; /* The sequence number after the payload. */
     uint32_t ts_value, ts_echo;
     uint16_t flags;
-    uint16_t ip_id; /* less its index in the train, so that a run has one value */
+    /* The IP identification minus the segment's index, so that it is constant in a run. */
+    uint16_t ip_id;
 };
 
 struct train_route {
     struct frame model; /* the headers of a full segment, untagged */
     struct egress_lane lane;
-    struct ip4 neighbour; /* the receiver, or the gateway */
-    /* A cable; or the links of the two hosts, and between them any lines. */
+    struct ip4 neighbour; /* The next hop: the receiver or the gateway. */
+    /* The links of the path: either one direct cable, or the links of the two hosts with any
+     * lines between them. */
     struct link *links[TRAIN_LINKS_MAX];
     uint32_t link_count;
     struct {
         struct mac source, destination;
-    } macs[TRAIN_LINKS_MAX]; /* of its frames on each */
-    /* By the number of links in front of them; NULL where there is none. */
+    } macs[TRAIN_LINKS_MAX]; /* The MACs of the frames on each link. */
+    /* switches[i] is the switch that is passed after i links, or NULL. */
     struct ether_switch *switches[TRAIN_LINKS_MAX + 1];
     struct tcp_connection *receiver;
 };
 
-/* How much of a train a line's queue has been found to have room for (train_lines.c). */
+/* The part of a train that is known to fit into a line's queue (train_lines.c). */
 struct train_ration {
-    uint32_t next;   /* the segments of the train before this one, */
-    uint64_t frames; /* and so many full frames that are yet to be sent */
-    sim_time until;  /* no more enters the line earlier */
+    uint32_t next;   /* The train's segments before this index are covered. */
+    uint64_t frames; /* The number of unsent full frames that are also covered. */
+    sim_time until;  /* The earliest time at which an uncovered segment enters the line. */
     uint64_t frames_whole,
-        frames_all;        /* as many as take the stream to whole_until, and to its end */
-    uint32_t growth_every; /* tcp_congestion_every_min */
+        frames_all; /* The frames needed to send the stream up to whole_until, and up to its end. */
+    uint32_t growth_every; /* The result of tcp_congestion_every_min. */
 };
 
-/* A train on its way through a line. */
+/* The state of one train at one line of its route. */
 struct train_passage {
     struct train *train;
-    uint32_t hop;               /* the link in front of the line */
-    uint32_t entered;           /* segments from this one on have not reached the line */
-    struct train_passage *next; /* at the same line */
+    uint32_t hop;               /* The index of the link before the line. */
+    uint32_t entered;           /* The index of the first segment that has not reached the line. */
+    struct train_passage *next; /* The next passage through the same line. */
     struct train_ration ration;
 };
 
 struct train {
-    /* A ring. Those from `forwarded` on have not reached the receiver's switch; on a cable there are none. */
+    /* The ring of segments in flight, from `first` to `end`. Segments from `forwarded` on have
+     * not reached the receiver's switch; on a direct cable `forwarded` equals `end`. */
     struct train_segment *segments;
     uint32_t mask, first, forwarded, end;
     uint32_t header_bytes;
-    struct train_segment next; /* what the segments that are being sent have in common */
-    /* The sender's clock is that much ahead of the kernel's, unless it drifts. */
+    struct train_segment next; /* The template for the segments that are being sent. */
+    /* The sender's clock minus the kernel's clock. It is valid only if `drifts` is false. */
     sim_time clock_offset;
     bool drifts;
 
     struct tcp_connection *sender;
-    struct train_reader *reader; /* at the receiver, or NULL */
-    struct train *back;          /* the other direction */
-    struct train_port *port;     /* of the sender */
-    struct train_port
-        *feeder; /* whose `out` leads to the receiver's switch: that, or the last line */
+    struct train_reader *reader; /* The stand-in for the receiver's reading task, or NULL. */
+    struct train *back;          /* The train of the opposite direction. */
+    struct train_port *port;     /* The sender's port. */
+    /* The port whose `out` leads to the receiver's switch: `port`, or the last line. */
+    struct train_port *feeder;
     uint32_t line_count;
-    bool lines_await; /* the plan of a line rests on where the stream ends */
-    bool is_arriving; /* it is in that list of its receiver's port */
+    bool lines_await; /* A line must plan again if the sender writes more data. */
+    bool is_arriving; /* The train is in the `arriving` list of its receiver's port. */
     struct train *port_next, *arriving_next, *feeder_next;
     struct train *layer_next;  /* a TCP layer lists one train for each of its ports */
-    struct sim_position timer; /* the sender's, which is deferred */
+    struct sim_position timer; /* When the sender's deferred timer event is due. */
 
-    /* Sequence numbers: of the first byte in the train, and behind the last that reached the link. */
+    /* The sequence numbers of the train's first byte, and after the last byte that reached the
+     * link. */
     uint64_t began, carried;
-    struct rope_cursor delivered; /* in the send buffer */
-    /* No segment that ends by `whole_until` is cut short by FRAME_SLICES_MAX. The search for the
-     * next that is goes on at a slice, which begins at a sequence number. */
+    /* The position in the send buffer up to which data has been delivered. */
+    struct rope_cursor delivered;
+    /* No segment that ends by `whole_until` is truncated by FRAME_SLICES_MAX. The search for the
+     * next truncated segment resumes at `search_slice`, which begins at `search_sequence`. */
     uint64_t whole_until, search_sequence;
     uint32_t search_slice;
     uint64_t written; /* the end of the stream at the last review */
@@ -104,17 +110,19 @@ enum train_plan { TRAIN_PLAN_HOLDS, TRAIN_PLAN_USERS, TRAIN_PLAN_ALL };
 
 struct train_port {
     struct trains *trains;
-    uint64_t step;       /* of the kernel, in which it was last up to date */
-    sim_time reached;    /* it has done all that is earlier */
-    struct train *first; /* of those that leave here */
-    /* Of those that end here: all with a segment under way or a reader that is not idle, and perhaps
-     * others; and one for each feeder. Where many share a port, most have nothing to do. */
+    uint64_t step;       /* The kernel step in which the port was last brought up to date. */
+    sim_time reached;    /* Everything before this time has been processed. */
+    struct train *first; /* The list of trains that leave this port. */
+    /* Two lists of trains that end at this port. `arriving` has at least every train with a
+     * segment in flight or an active reader, and `feeders` has one train for each feeding port.
+     * They avoid scanning the many idle trains of a shared port. */
     struct train *arriving, *feeders;
-    sim_time timers_from;           /* no timer of its senders is due earlier */
-    uint64_t ns_per_mib;            /* on `out`, at least */
-    struct train_passage *passages; /* not NULL: it is a line, which is its `out` and its `in` */
+    sim_time timers_from; /* no timer of its senders is due earlier */
+    uint64_t ns_per_mib;  /* A lower bound on the time to send a MiB on `out`. */
+    /* Non-NULL only for a line, whose link is both `out` and `in`. */
+    struct train_passage *passages;
     struct link *out, *in;
-    bool switched; /* else `in` is the `out` of the other end of a cable */
+    bool switched; /* False for a direct cable, where `in` is the `out` of the other end. */
     uint32_t out_rank, in_rank;
     struct egress *egress;
     /* The scheduler's event is deferred while only trains wait for it. */
@@ -123,9 +131,9 @@ struct train_port {
 
     uint32_t event;
     sim_time event_ran_at;
-    sim_time review_at;            /* the part of R3 that is not about readers and writers */
-    bool has_readers, has_writers; /* false: none waits */
-    bool crowded;                  /* it plans one turn of its feeders at a time */
+    sim_time review_at; /* When the checks of R3 other than waking readers and writers are due. */
+    bool has_readers, has_writers; /* False only if no reader, or no writer, is waiting. */
+    bool crowded; /* The port plans only one scheduler turn of its feeders ahead. */
     enum train_plan stale;
     struct train_port *stale_next;
     struct train_group *group;
@@ -135,22 +143,24 @@ struct train_port {
 struct train_group {
     struct train_group *next;
     struct train_port *first;
-    /* No port passes a whole second before all have reached it: links count by the second. */
+    /* The end of the current second. No port passes it before all have reached it, because links
+     * keep statistics per second. */
     sim_time second_end;
     bool route_lost;
-    uint64_t arrivals; /* and steps of readers */
-    /* Whether it pays: how often a port was advanced since `arrivals` was `arrivals_judged`. */
+    uint64_t arrivals; /* The number of segment arrivals and reader steps processed. */
+    /* How often a port was advanced since `arrivals` equalled `arrivals_judged`. This decides
+     * whether trains are cheaper than frames. */
     uint64_t advances, arrivals_judged;
 };
 
 struct trains {
     struct net *net;
     struct sim_clock *clock;
-    bool late; /* the clock is set back */
+    bool late; /* A port is catching up, with the kernel's clock set back. */
     struct train_group *groups;
     struct train_port *stale;
     struct tcp_connection *applicant;
-    uint64_t arrivals; /* of groups that have stopped */
+    uint64_t arrivals; /* The total arrivals of the groups that have been freed. */
 };
 
 static inline sim_time train_earlier(sim_time a, sim_time b)
@@ -165,19 +175,21 @@ static inline struct train_segment *train_at(const struct train *train, uint32_t
 {
     return &train->segments[index & train->mask];
 }
-/* The size of a segment as links take it: padded only if it has a tag, which follows padding. */
+/* Returns the size of a segment as the link functions expect it. Padding is included only if the
+ * segment has a VLAN tag, because the tag is added after padding. */
 static inline uint32_t train_bytes(const struct train *train, uint32_t length)
 {
     uint32_t bytes = train->header_bytes + length;
     return SIM_UNLIKELY(train->route.lane.tag != 0) ? link_padded(bytes) + VLAN_TAG_BYTES : bytes;
 }
-/* The same on any link of its route: the first router takes the tag off. */
+/* Returns the size of a segment on link `hop`. It differs from train_bytes because the first
+ * router removes the VLAN tag. */
 static inline uint32_t train_bytes_at(const struct train *train, uint32_t hop, uint32_t length)
 {
     return hop > 0 && train->line_count > 0 ? train->header_bytes + length
                                             : train_bytes(train, length);
 }
-/* The segments before this one have got onto link `hop`, or beyond. */
+/* Returns the index of the first segment that has not yet entered link `hop`. */
 static inline uint32_t train_entered(const struct train *train, uint32_t hop)
 {
     return hop == 0                        ? train->end
@@ -185,19 +197,22 @@ static inline uint32_t train_entered(const struct train *train, uint32_t hop)
            : hop < train->route.link_count ? train->forwarded
                                            : train->first;
 }
-/* When the first segment on link `hop` reaches its end. */
+/* Returns when the first segment on link `hop` reaches the link's end, or SIM_NEVER if there is
+ * none. */
 static inline sim_time train_next_arrival(const struct train *train, uint32_t hop)
 {
     uint32_t index = train_entered(train, hop + 1);
     return index != train_entered(train, hop) ? train_at(train, index)->arrival : SIM_NEVER;
 }
-/* Behind the last segment, and behind the ring's memory, stands one that never arrives. So a loop
- * over segments that arrive before some time needs no other bound. */
+/* Sets the end of the ring, and puts a sentinel there that never arrives. A second sentinel
+ * follows the ring's memory, so a loop over the segments that arrive before some time needs no
+ * other bound. */
 static inline void train_set_end(struct train *train, uint32_t end)
 {
     train->end = end;
     train_at(train, end)->arrival = SIM_NEVER;
 }
+/* Adds the train to the `arriving` list of its receiver's port, unless it is already there. */
 static inline void train_note_arriving(struct train *train)
 {
     if (!train->is_arriving) {
@@ -207,25 +222,28 @@ static inline void train_note_arriving(struct train *train)
         port->arriving = train;
     }
 }
-/* Where segments [from, to) end in memory, or the ring does. */
+/* Returns a pointer past the segments [from, to), or to the end of the ring's memory if they
+ * wrap around. */
 static inline const struct train_segment *train_run_end(const struct train *train, uint32_t from,
                                                         uint32_t to)
 {
     uint32_t end = (from & train->mask) + (to - from);
     return &train->segments[end <= train->mask ? end : train->mask + 1];
 }
-/* Arrivals on a link of this rank precede `position` if they are earlier than the result. */
+/* Returns the time before which arrivals on a link of this rank precede `position` in the event
+ * order. */
 static inline sim_time train_arrivals_until(const struct sim_position *position, uint32_t rank)
 {
     return position->time + (rank < position->order);
 }
-/* No segment that the port is yet to send starts earlier. */
+/* Returns the earliest time at which the port can start sending another segment. */
 static inline sim_time train_port_next_start(const struct train_port *port)
 {
     return train_later(port->out->pace.busy_until, port->reached);
 }
 
-/* Keeps products in 64 bits; fewer bytes only make a bound earlier. */
+/* The cap that keeps the product in sending_ns within 64 bits. Capping is safe, since it only
+ * makes a lower bound earlier. */
 #define TRAIN_SENDING_BYTES_MAX (UINT64_C(1) << 30)
 
 static inline sim_time sending_ns(const struct link *link, uint64_t bytes, uint64_t carry)
@@ -234,26 +252,30 @@ static inline sim_time sending_ns(const struct link *link, uint64_t bytes, uint6
     return (sim_time)((bytes * 8 * NS_PER_S + carry) / link->rate_bps);
 }
 
-/* Segments of one length have arrived at the end of a link of their route, the last of them `at`. */
+/* A summary of `count` segments of equal length that have reached the end of a link. `at` is the
+ * last arrival, and `terms` is their sum for the run hash. */
 struct train_arrivals {
     uint32_t count, length;
     sim_time at;
     uint64_t terms;
 };
+/* Returns the segment's term for the run hash. */
 static inline uint64_t train_term(const struct train_segment *segment)
 {
     return link_bulk_term(segment->arrival, segment->shape, segment->end);
 }
 
-/* Whether the segments from `first` to `last` are full, and differ only in their times and places.
- * Acknowledgments and window edges never go back, so the two ends tell. */
+/* Returns whether the segments from `first` to `last` are full, and differ only in their times
+ * and sequence numbers. Acknowledgments and window edges never decrease, so comparing the two
+ * ends suffices. */
 static inline bool train_are_alike(const struct train *train, const struct train_segment *first,
                                    const struct train_segment *last)
 {
     return first->shape.word == last->shape.word && first->shape.length == train->sender->mss &&
            last->end == first->end + (uint64_t)(last - first) * first->shape.length;
 }
-/* The terms of such segments follow from the sum of their times, and the sum of those sums. */
+/* The sum of arrival times and the sum of its partial sums. The hash terms of segments that
+ * satisfy train_are_alike can be computed from these two. */
 struct train_sums {
     uint64_t times, of_times;
 };
@@ -270,6 +292,8 @@ static inline uint64_t train_sums_terms(struct train_sums sums, const struct tra
            (count * sums.times - sums.of_times) * length;
 }
 
+/* Adds arrivals at the end of link `hop` to the link's statistics, the event count and the run
+ * hash. */
 TRAIN_INLINE void train_count(struct train *train, uint32_t hop, struct train_arrivals arrivals)
 {
     struct link *link = train->route.links[hop];
@@ -294,7 +318,7 @@ static inline uint32_t train_reader_piece_bytes(const struct train_reader *reade
     return reader->piece_pages * PAGE_BYTES;
 }
 
-/* The task runs in the wave after that of the arrival. */
+/* Wakes the stand-in at `at`. Like the task, it runs in the event wave after the arrival. */
 static inline void train_reader_wake(struct train_reader *reader, sim_time at)
 {
     reader->state = TRAIN_READER_WOKEN;
@@ -303,6 +327,7 @@ static inline void train_reader_wake(struct train_reader *reader, sim_time at)
     reader->due.order |= UINT64_C(1) << 32;
 }
 
+/* Runs the stand-in's due step: takes the next piece if it has arrived, or else starts waiting. */
 static inline void train_reader_step(struct train_reader *reader, uint64_t received)
 {
     const struct train *train = reader->train;
@@ -325,7 +350,8 @@ static inline void train_reader_step(struct train_reader *reader, uint64_t recei
     due->time += reader->piece_ns;
 }
 
-/* Takes all steps before `limit`, up to which no segment of the train arrives. */
+/* Runs all steps of the train's reader that are due before `limit`. No segment of the train may
+ * arrive before `limit`. */
 static inline void train_reader_reach(const struct train *train, const struct sim_position *limit)
 {
     while (train->reader != NULL && sim_position_before(&train->reader->due, limit)) {
@@ -338,18 +364,21 @@ void train_grow(struct train *train);
 void train_group_stop(struct train_group *group);
 
 /* ---- train_route.c ---- */
-/* False unless segments would just pass along it, for the next two seconds. */
+/* Finds the route of the sender's segments. Returns true only if every device on it would simply
+ * forward them for the next two seconds. */
 bool train_route_find(const struct tcp_connection *sender, struct train_route *route);
+/* Returns whether the frame belongs to the route's connection and direction. */
 bool train_route_carries(const struct train_route *route, const struct frame *frame);
-/* Tells the switches when they last saw the sender. */
+/* Updates the time at which each switch on the route last saw the sender's MAC. */
 void train_refresh_switches(const struct train *train);
 
 /* ---- train_frames.c ---- */
-/* Whether the frames on the route tell the receiver exactly what it lacks, and nothing unusual. */
+/* Returns whether the frames in flight on the route can become segments: they must be ordinary,
+ * and carry exactly what the receiver has not yet received. */
 bool train_can_take_frames(const struct tcp_connection *sender, const struct train_route *route);
 void train_take_frames(struct train *train);
 void train_give_frames_back(struct train *train);
-/* For the end of the train. */
+/* Returns the frame as a segment that can be appended at train->end. */
 struct train_segment train_segment_of(const struct train *train, const struct frame *frame,
                                       sim_time arrival);
 
@@ -359,36 +388,40 @@ void train_port_on_event(void *context);
 
 /* ---- train_plan.c ---- */
 void train_port_mark(struct train_port *port, enum train_plan stale);
-/* When the sender hears that the receiver has all before `sequence`, at the earliest. */
+/* Returns the earliest time at which the sender receives an acknowledgment of all data before
+ * `sequence`. */
 sim_time train_arrival_of_ack(const struct train *train, uint64_t sequence);
-/* When the first segment arrives that the train is yet to send, at the earliest. */
+/* Returns the earliest arrival of the next segment that the train sends. */
 sim_time train_arrival_of_next(const struct train *train);
-/* Arms the port's event. False if the group has to stop. */
+/* Schedules the port's event (R3). Returns false if the group must stop. */
 bool train_port_plan(struct train_port *port, enum train_plan stale);
 
 /* ---- train_lines.c ---- */
 /* Moves segments of one length that reach the end of link `hop` before `until` to the next link. */
 void train_cross(struct train *train, uint32_t hop, sim_time until);
-/* All segments for the line that reach it by then have been sent. */
+/* Returns the time up to which the line's input is known: every segment that reaches the line by
+ * then has already been sent. */
 sim_time train_line_known_through(const struct train_port *line);
-/* Lets in all that reaches the line before `limit`. */
+/* Moves all segments that reach the line before `limit` onto it, in order of arrival. */
 void train_line_run(const struct train_port *line, const struct sim_position *limit);
-/* The earliest arrival at the receiver of a segment that reaches the end of link `hop` at `at`. It is the
- * one before `end` in the train, or follows that by `unsent_bytes`. */
+/* Returns the earliest arrival at the receiver of a segment that reaches the end of link `hop`
+ * at `at`. The segment has the index `end` - 1, or ends `unsent_bytes` after that segment. */
 sim_time train_arrival_over_lines(const struct train *train, uint32_t hop, sim_time at,
                                   uint32_t end, uint64_t unsent_bytes);
-/* Until when the windows of the senders keep the line's queue from overflowing; `horizon` at most. */
+/* Returns the time, at most `horizon`, until which the senders' windows keep the line's queue
+ * from overflowing. */
 sim_time train_line_has_room_until(struct train_port *line, sim_time now, sim_time horizon);
 
 /* ---- train_send.c ---- */
-/* Moves whole_until as far as it can go. */
+/* Advances train->whole_until as far as the send buffer allows. */
 void train_find_whole(struct train *train);
 
 /* ---- train_tcp.c ---- */
-/* Hands the first segment to TCP, at its time of arrival. On time, that may stop the group. */
+/* Delivers the first segment to TCP, with the clock at its arrival time. When the port is not
+ * catching up, this may stop the group. */
 void train_deliver_one(struct train *train);
-/* The same, late, for the first and maybe more of those that arrive before `until`. From then
- * to `beyond_timer`, only the receiver's timer comes between them. */
+/* Delivers one or more segments that arrive before `until`, while the port is catching up.
+ * Between `until` and `beyond_timer`, only the receiver's timer can interrupt the arrivals. */
 void train_deliver(struct train *train, sim_time until, sim_time beyond_timer);
 
 #endif

@@ -1,5 +1,5 @@
-/* scenarios/guests/asserter.c - counts in its pages, and asserts on the channel that none goes back.
- * It needs `board: acpi`.
+/* scenarios/guests/asserter.c - keeps a counter in each of its pages, and asserts on the channel
+ * that no counter goes back. The guest needs `board: acpi`.
  *
  *     pages=N    how many (256)        first=N    the first one's number (a free one)
  *     rounds=N   ten a second (100) */

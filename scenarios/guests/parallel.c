@@ -1,13 +1,13 @@
-/* scenarios/guests/parallel.c - several processors work side by side, and check what they rely on
- * of each other. It needs a board with ACPI.
+/* scenarios/guests/parallel.c - several processors work in parallel, and check the guarantees
+ * that hold between them. The guest needs a board with ACPI.
  *
  *     busy=N     so many processors work, and the others halt (all)
  *     pages=N    of each, a power of two (16)          rounds=N   (10)
  *
- * In each round every processor computes the digest of work.h in its own pages. One of them then
- * rewrites a function that all have run, moves a page that all have read, and interrupts the others
- * to flush their TLBs. It ends with 1 if any sees old code, an old page, another digest, or time
- * going back, or if a lock has failed. */
+ * In each round every processor computes the digest of work.h in its own pages. One processor
+ * then rewrites a function that all have run, remaps a page that all have read, and interrupts
+ * the others to flush their TLBs. The program exits with 1 if any processor sees old code, an
+ * old page, another digest, or time going back, or if a lock has failed. */
 #include "scenarios/guests/guest.h"
 
 /* NOLINTBEGIN(performance-no-int-to-ptr): a guest knows its memory by addresses. */
@@ -36,7 +36,7 @@ static uint32_t processors, busy, pages, rounds, memory;
 static uint32_t *directory, *window_table;
 static uint64_t gates[VECTORS];
 static uint32_t frames[2][PAGE_WORDS] __attribute__((aligned(GUEST_PAGE_BYTES)));
-/* MOV EAX, a number; RET. */
+/* The function that is rewritten in each round: MOV EAX, a number; RET. */
 static volatile uint8_t code[GUEST_PAGE_BYTES] __attribute__((aligned(GUEST_PAGE_BYTES)));
 static volatile uint32_t started, arrived, flushed, ticks, lock, counted, digest, wrong;
 static volatile uint64_t last_stamp;
@@ -45,7 +45,8 @@ uint8_t stacks[PROCESSORS_MAX][STACK_BYTES] __attribute__((aligned(16)));
 uint32_t next_number = 1;
 void further_main(uint32_t number);
 
-/* A further processor begins in real mode, in a copy of this at START_UP_AT. */
+/* The startup code of the secondary processors, which begin in real mode in a copy at
+ * START_UP_AT. */
 extern const char start_up[], start_up_end[];
 __asm__(".text\n.code16\n"
         "start_up: lgdtl %cs:table - start_up\n"
@@ -63,6 +64,7 @@ static void apic_write(uint32_t offset, uint32_t value)
     *(volatile uint32_t *)(uintptr_t)(APIC + offset) = value;
 }
 
+/* Increments a counter atomically. */
 static void add(volatile uint32_t *to)
 {
     __asm__ volatile("lock incl %0" : "+m"(*to) : : "memory");
@@ -112,7 +114,7 @@ static uint32_t *take_table(void)
     return table;
 }
 
-/* Returns the page's table. */
+/* Maps one page, and returns the page table that holds its entry. */
 static uint32_t *map(uint32_t linear, uint32_t physical)
 {
     uint32_t *entry = &directory[linear >> 22];
@@ -138,6 +140,7 @@ static void make_tables(void)
     set_gate(VECTOR_FLUSH, on_flush);
 }
 
+/* Loads the interrupt descriptor table, and turns paging on. */
 static void enter_tables(void)
 {
     struct {
@@ -200,7 +203,7 @@ static void work(uint32_t number)
     add(&arrived);
 }
 
-/* One that does not work leaves its APIC disabled. */
+/* The C entry point of a secondary processor. An idle processor leaves its APIC disabled. */
 void further_main(uint32_t number)
 {
     enter_tables();
@@ -239,7 +242,7 @@ void guest_main(void)
     }
     code[0] = 0xb8;
     code[5] = 0xc3;
-    guest_out8(0x21, 0xff); /* nothing from the 8259 */
+    guest_out8(0x21, 0xff); /* Mask all interrupts of the 8259. */
     guest_copy((void *)START_UP_AT, start_up, (uint32_t)(start_up_end - start_up));
     enter_tables();
     apic_write(APIC_COMMAND, TO_OTHERS | INIT);

@@ -13,7 +13,7 @@
 #define SHUTDOWN_MS 10000
 #define NOT_STARTED 126U
 
-/* What it waits for, besides the pipes of children. */
+/* The event sources that the agent polls, besides the pipes of its children. */
 enum source { SIGNALS, DOORBELL, SDK_LINES, SDK_FILES, POWER_BUTTON, SOURCES };
 
 static char buffer[CHANNEL_BYTES_MAX];
@@ -30,7 +30,8 @@ static int64_t now_ms(void)
     return clock_ns(CLOCK_MONOTONIC) / 1000000;
 }
 
-/* Says the lines that one read completes. False at the end of the file. */
+/* Reads once from `fd`, and sends each completed line on the channel. Returns false at the end
+ * of the file. */
 static bool say_lines(int fd)
 {
     static char line[CHANNEL_BYTES_MAX];
@@ -50,6 +51,7 @@ static bool say_lines(int fd)
     return count > 0;
 }
 
+/* Reports a job's exit status on the channel. */
 static void say_ended(uint32_t job, uint32_t status)
 {
     const struct agent_news news = {AGENT_ENDED, status};
@@ -65,6 +67,7 @@ static void cancel(uint32_t job)
     }
 }
 
+/* Fetches and carries out all pending orders from the channel. */
 static void take_orders(void)
 {
     static struct {
@@ -90,7 +93,8 @@ static void take_orders(void)
     }
 }
 
-/* Orphans are reaped, too. */
+/* Reaps all processes that have exited, including orphans, and reports the status of jobs and
+ * services. */
 static void reap(void)
 {
     int code = 0;
@@ -110,7 +114,7 @@ static void reap(void)
     }
 }
 
-/* Waits until something happens, or until that time, and passes on the output of children. */
+/* Waits for an event or until the time `until`, and forwards the output of children. */
 static void await(struct pollfd *waits, int64_t until)
 {
     static uint32_t owners[2 * CHILDREN_MAX];
@@ -130,6 +134,7 @@ static void await(struct pollfd *waits, int64_t until)
     }
 }
 
+/* Consumes the pending input of a polled source, and returns whether there was any. */
 static bool has_news(const struct pollfd *wait)
 {
     return wait->revents != 0 && SYSTEM(SYS_READ, wait->fd, buffer, CHANNEL_PAGE_BYTES) > 0;
@@ -141,6 +146,7 @@ static struct pollfd open_source(const char *path)
     return (struct pollfd){(int)fd, POLLIN, 0};
 }
 
+/* Runs the agent's event loop until the guest is shut down, and then powers off. */
 static void serve(void)
 {
     static struct pollfd waits[SOURCES + (2 * CHILDREN_MAX)];
@@ -181,6 +187,8 @@ static void serve(void)
     SYSTEM(SYS_REBOOT, 0xfee1dead, 0x28121969, 0x4321fedc); /* two magic numbers, and power-off */
 }
 
+/* Implements `orrery-report`: sends each argument on the channel or, without arguments, each
+ * line of the input. */
 static void report(char **arguments)
 {
     while (arguments[0] == NULL && say_lines(0)) {
@@ -190,7 +198,8 @@ static void report(char **arguments)
     }
 }
 
-/* The stack has the number of arguments, the arguments and the environment. */
+/* The C entry point. `stack` points to the number of arguments, which the arguments and the
+ * environment follow. */
 _Noreturn void agent_main(long *stack)
 {
     char **arguments = (char **)(stack + 1);

@@ -8,6 +8,7 @@
 
 #define CHANNEL_PAGE_BYTES 4096U
 
+/* Makes one hypercall on the channel, and returns its result. */
 static inline int64_t channel_call(enum channel_call call, uint32_t number, const void *buffer,
                                    size_t length)
 {
@@ -29,7 +30,8 @@ static inline int64_t channel_call(enum channel_call call, uint32_t number, cons
     return answer;
 }
 
-/* W2 */
+/* Sends a buffer to the host. If a page of the buffer is not mapped, touches all its pages and
+ * retries (W2). */
 static inline void channel_send(enum channel_call call, uint32_t number, const void *buffer,
                                 size_t length)
 {
@@ -42,7 +44,8 @@ static inline void channel_send(enum channel_call call, uint32_t number, const v
     }
 }
 
-/* Returns the length of the answer. Touches no more of the buffer than that needs. */
+/* Fetches an answer from the host into `buffer`, touching only the pages that the answer needs.
+ * Returns the answer's length, or 0 if the call is refused or the answer does not fit. */
 static inline size_t channel_ask(enum channel_call call, void *buffer, size_t capacity)
 {
     volatile char *bytes = buffer;

@@ -2,7 +2,7 @@
 
 #include "scenarios/guests/agent/sdk_files.h"
 
-#define PIPE_BYTES 65536U /* what a pipe holds */
+#define PIPE_BYTES 65536U /* The default capacity of a pipe. */
 
 struct child children[CHILDREN_MAX];
 static char sdk_file[80] = "ANTITHESIS_SDK_LOCAL_OUTPUT=" SDK_FILES_FOLDER "/";
@@ -70,7 +70,8 @@ bool child_drain(struct child *child, uint32_t pipe)
 
 void child_close(struct child *child)
 {
-    /* A pipe can be enlarged sixteen times. A process that was left behind may write for ever. */
+    /* Read at most 16 times: a pipe can be enlarged sixteenfold, and a leftover process may
+     * write forever. */
     for (uint32_t pipe = 0; pipe < 2; pipe++) {
         for (uint32_t i = 0; i < 16 && child_drain(child, pipe); i++) {
         }
@@ -81,6 +82,6 @@ void child_close(struct child *child)
 
 void child_kill(const struct child *child)
 {
-    SYSTEM(SYS_KILL, child->pid, SIGKILL); /* it may not have its session yet */
+    SYSTEM(SYS_KILL, child->pid, SIGKILL); /* The child may not have created its session yet. */
     SYSTEM(SYS_KILL, -child->pid, SIGKILL);
 }

@@ -8,18 +8,20 @@
 #define CHILDREN_MAX (AGENT_JOBS_MAX + (2 * AGENT_SERVICES_MAX))
 
 struct child {
-    int pid;                  /* 0: the slot is free */
-    int pipes[2];             /* of its standard output and error, or -1 */
+    int pid;      /* 0: the slot is free */
+    int pipes[2]; /* The pipes from the child's standard output and error, each -1 if not open. */
     enum channel_call output; /* CHANNEL_LOG, CHANNEL_PROBE, or CHANNEL_OUTPUT of a job */
-    uint32_t number;          /* of its service or job */
+    uint32_t number;          /* The number of the child's service or job. */
 };
 extern struct child children[CHILDREN_MAX];
 
-/* Runs it in a session of its own; a service in its control group. NULL if it cannot. */
+/* Starts a process in a session of its own, and a service also in its control group. Returns
+ * NULL on failure. */
 struct child *child_start(enum channel_call output, uint32_t number, const struct process *process);
-/* Passes on what one of its pipes holds now. False if that was nothing. */
+/* Forwards the current contents of one of the child's pipes to the channel. Returns false if the
+ * pipe was empty. */
 bool child_drain(struct child *child, uint32_t pipe);
-/* It has ended: passes on the rest, and frees the slot. */
+/* Forwards the remaining output of a child that has exited, and frees its slot. */
 void child_close(struct child *child);
 void child_kill(const struct child *child);
 /* Writes to a file of a service's control group, which holds all its processes. */

@@ -1,8 +1,9 @@
 #include "scenarios/guests/agent/faults.h"
 
-#define SECOND_NS   1000000000
-#define TICK_US     10000
-#define PPB_PER_US  (SECOND_NS / TICK_US) /* by which a tick is longer */
+#define SECOND_NS 1000000000
+#define TICK_US   10000
+/* The drift that results from making a tick one microsecond longer. */
+#define PPB_PER_US  (SECOND_NS / TICK_US)
 #define BLOCK_BYTES 4096
 #define REFILL_MS   20
 #define DISK        "/.orrery/disk"
@@ -26,11 +27,13 @@ struct statfs {
 };
 
 static struct agent_faults present;
-static long filler = -1; /* a file without a name, so that its room comes back after a crash too */
+/* The file that fills the disk. It has no name, so that its space is freed after a crash too. */
+static long filler = -1;
 static int64_t refill_at;
 
-/* ext4 can be told to keep all blocks for itself, which leaves nothing on the disk. A filler would stay
- * for good there if a disk error came before the next boot. False for another file system. */
+/* Makes an ext4 disk full by reserving all its blocks, or restores the usual reserve. Returns
+ * false for another file system. The reserve leaves no trace on the disk, whereas a filler file
+ * would remain permanently if a disk error came before the next boot. */
 static bool reserve_all(bool is_full)
 {
     static char usual[24];
@@ -78,7 +81,7 @@ void faults_set(const char *bytes)
     present = wanted;
 }
 
-/* Room that a program frees is taken as well. */
+/* Grows the filler periodically, so that it also takes the space that programs free. */
 int64_t faults_go_on(int64_t now)
 {
     if (filler >= 0 && now >= refill_at) {

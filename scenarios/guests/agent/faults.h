@@ -1,12 +1,14 @@
-/* scenarios/guests/agent/faults.h - the faults that act within a guest: of its clock, and a full disk. */
+/* scenarios/guests/agent/faults.h - the faults that act within a guest: a wrong clock and a full
+ * disk. */
 #ifndef ORRERY_GUESTS_AGENT_FAULTS_H
 #define ORRERY_GUESTS_AGENT_FAULTS_H
 
 #include "scenarios/guests/agent/services.h"
 
-/* From the bytes of a struct agent_faults. */
+/* Applies the faults that `bytes`, a struct agent_faults, describes. */
 void faults_set(const char *bytes);
-/* Does what is due, and returns when there is more, in milliseconds. */
+/* Fills the disk again if that is due. Returns the time of the next refill in milliseconds, or
+ * SERVICES_NEVER. */
 int64_t faults_go_on(int64_t now);
 
 #endif

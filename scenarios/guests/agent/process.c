@@ -59,7 +59,7 @@ static char *cut(char *text, char separator)
     return text;
 }
 
-/* `out` is all zero. */
+/* Reads a file into `out`, which must be zeroed, and returns `out`. */
 static char *read_file(const char *path, char out[FILE_BYTES])
 {
     long fd = SYSTEM(SYS_OPEN, path, O_RDONLY);
@@ -94,7 +94,7 @@ static bool is_container(const struct process *process)
     return setting_find(process->settings, AGENT_IS_CONTAINER) != NULL;
 }
 
-/* False if there are none. */
+/* Appends all settings of a kind to the argument list. Returns false if there are none. */
 static bool add_words(const char *settings, enum agent_setting kind)
 {
     uint32_t before = words.count;
@@ -106,7 +106,8 @@ static bool add_words(const char *settings, enum agent_setting kind)
 
 /* ---- the environment ---- */
 
-/* Where the variable with the name of this one is, or would be added. */
+/* Returns the environment's slot for the name in `variable`, or the empty slot at the end if
+ * that name is not set. */
 static const char **variable_like(const char *variable)
 {
     const char **each = variables.items;
@@ -137,7 +138,9 @@ static void set_variables(const char *settings)
     }
 }
 
-/* dash and BusyBox drop a variable such as `node.role`. So it is also passed as the value of another, for `entrypoint`. */
+/* Also passes each variable with a name such as `node.role` as the value of a wrapper variable,
+ * because dash and BusyBox drop such names. `entrypoint` unwraps them. Returns whether any
+ * variable was wrapped. */
 static bool wrap_odd_variables(void)
 {
     static char room[FILE_BYTES + (2 * AGENT_ORDER_BYTES)];
@@ -169,7 +172,7 @@ static void inherit_variables(void)
 
 /* ---- the user ---- */
 
-/* -1 unless it is a number. */
+/* Parses a numeric user or group ID. Returns -1 if the text is not a valid number. */
 static long number_of(const char *text)
 {
     long number = *text != '\0' && text_length(text) <= 10 ? 0 : -1;
@@ -179,7 +182,7 @@ static long number_of(const char *text)
     return number < UINT32_MAX ? number : -1;
 }
 
-/* Of /etc/passwd or /etc/group. Returns the next line. */
+/* Splits a line of /etc/passwd or /etc/group into fields, in place. Returns the next line. */
 static char *split_line(char *line, char *fields[FIELDS])
 {
     char *rest = cut(line, '\n');
@@ -201,7 +204,8 @@ static bool is_among(const char *user, char *members)
     return false;
 }
 
-/* A group that is given is the only one. */
+/* Sets the primary group and the user's supplementary groups. If `given` names a group, the
+ * process joins only that group. */
 static void join_groups(const char *user, long gid, const char *given)
 {
     static char file[FILE_BYTES];
@@ -222,7 +226,8 @@ static void join_groups(const char *user, long gid, const char *given)
     }
 }
 
-/* USER or USER:GROUP, by names or numbers. A number need not be in the image. */
+/* Switches to the process's user, which is USER or USER:GROUP, by names or numbers. A numeric ID
+ * need not exist in the image. */
 static void become(const struct process *process)
 {
     static char file[FILE_BYTES], user[PATH_BYTES], home[PATH_BYTES], login[PATH_BYTES];
@@ -257,7 +262,7 @@ static void become(const struct process *process)
 
 /* ---- the program ---- */
 
-/* A folder that is missing is made. */
+/* Changes to the process's working directory, creating it if it is missing. */
 static void enter_folder(const struct process *process)
 {
     char path[PATH_BYTES];
@@ -276,7 +281,8 @@ static void enter_folder(const struct process *process)
     }
 }
 
-/* As execvp(3) does, it gives a script without `#!` to sh. False if there is no such file. */
+/* Executes the program at `path`, passing a script without `#!` to sh as execvp(3) does. Returns
+ * only on failure: true if the file exists, and false otherwise. */
 static bool try_program(const char *path)
 {
     long error = SYSTEM(SYS_EXECVE, path, words.items, variables.items);
@@ -291,6 +297,7 @@ static bool try_program(const char *path)
     return error != -ENOENT && error != -ENOTDIR;
 }
 
+/* Executes the argument list, searching PATH for the program. Exits with 126 or 127 on failure. */
 static _Noreturn void run_words(void)
 {
     char folders[PATH_BYTES], path[PATH_BYTES];
@@ -319,7 +326,7 @@ static _Noreturn void run_shell(const char *command)
     give_up(CANNOT_RUN, "cannot run ", "/bin/sh");
 }
 
-/* Further children will be in the namespace of that process. */
+/* Makes future children start in the PID namespace of process `pid`. Returns false on failure. */
 static bool use_namespace_of(int pid)
 {
     long fd = SYSTEM(SYS_PIDFD_OPEN, pid);

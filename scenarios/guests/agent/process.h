@@ -1,6 +1,6 @@
 /* scenarios/guests/agent/process.h - gives a new process its user, environment and folder, and runs its program.
  *
- * Settings are those of wire.h. A service's own come before those of the image.
+ * The settings are defined in wire.h. A service's own settings take precedence over the image's.
  *
  * Spec: OCI Image Format, "Conversion to OCI Runtime Configuration". */
 #ifndef ORRERY_GUESTS_AGENT_PROCESS_H
@@ -11,21 +11,25 @@
 
 struct process {
     const char *user;
-    const char *command; /* for sh; empty: a container's program, or its health check */
+    /* The command for sh. If it is empty, the container's program or health check runs. */
+    const char *command;
     const char *settings;
-    int checks; /* the ID of the service whose `ready` it is, or 0 */
+    int checks; /* For a `ready` check, the process ID of the checked service; otherwise 0. */
 };
 
-/* Reads the image's settings. `environment` has what no setting replaces. */
+/* Reads the image's settings. `environment` supplies the variables that no setting overrides. */
 void process_init(char **environment);
-/* The text of the first setting of that kind, or NULL. */
+/* Returns the text of the first setting of the given kind, or NULL. */
 const char *setting_find(const char *settings, enum agent_setting kind);
+/* Returns whether the image has a setting of the given kind. */
 bool process_image_has(enum agent_setting kind);
-/* As fork(2). A container is the first process of a new namespace, which its check joins. */
+/* Forks as fork(2) does. A container becomes the first process of a new PID namespace, which its
+ * health check joins. */
 int process_fork(const struct process *process);
-/* In the child. `variable` is one more for its environment. */
+/* Sets up the forked child and executes its program. `variable` is an extra NAME=VALUE for the
+ * environment. */
 _Noreturn void process_run(const struct process *process, const char *variable);
-/* The command `entrypoint`: the image's program, in the caller's environment. */
+/* Implements the command `entrypoint`: executes the image's program in the caller's environment. */
 _Noreturn void process_run_entrypoint(char **arguments);
 
 #endif

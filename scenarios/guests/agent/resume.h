@@ -2,7 +2,8 @@
 #ifndef ORRERY_GUESTS_AGENT_RESUME_H
 #define ORRERY_GUESTS_AGENT_RESUME_H
 
-/* Returns in a VM. If that was resumed, Linux has been given its time, and random numbers of its own. */
+/* Blocks until the guest runs in a VM. If the VM was resumed from a saved boot, sets the clock
+ * of Linux and reseeds its random numbers. */
 void resume_await(void);
 
 #endif

@@ -35,8 +35,9 @@ static void remove_name(int fd)
     SYSTEM(SYS_UNLINK, path);
 }
 
-/* What has been said becomes a hole, which frees its memory and marks where to go on. A line that
- * is longer than the buffer is said in pieces, which the run refuses. */
+/* Sends a file's new lines on the channel, and punches a hole over them, which frees their
+ * memory and marks where to continue. A line that is longer than the buffer is sent in pieces,
+ * which the run refuses. */
 static void say_new_lines(int fd, char *buffer, size_t capacity)
 {
     for (long count = (long)capacity; count == (long)capacity;) {

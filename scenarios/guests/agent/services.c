@@ -7,18 +7,20 @@
 #define PROBE_LASTS_MS 10000
 
 struct service {
-    const char *user, *setup, *run, *ready; /* `run` NULL: there is no such service */
+    const char *user, *setup, *run, *ready; /* `run` is NULL if the slot holds no service. */
     const char *settings;
     struct child *main, *probe;
     bool is_set_up, is_ready;
     uint32_t holds;
-    int64_t probe_lasts_ms; /* doubles whenever it did not suffice */
+    int64_t probe_lasts_ms; /* The readiness probe's timeout, which doubles each time it expires. */
     int64_t started_at, start_at, restart_ms;
-    int64_t probe_at, probe_ms; /* of the next probe, or of the end of the present one */
+    /* When the next probe starts or the running probe times out, and the pause between probes. */
+    int64_t probe_at, probe_ms;
     char texts[AGENT_ORDER_BYTES];
 };
 static struct service services[AGENT_SERVICES_MAX];
 
+/* Reports a service's new state on the channel. */
 static void tell(uint32_t number, enum agent_state state, uint32_t status)
 {
     const struct agent_news news = {state, status};
@@ -68,6 +70,7 @@ void service_hold(uint32_t number, uint32_t holds)
     control_group_set(number, "cgroup.freeze", (holds & AGENT_PAUSED) != 0 ? "1" : "0");
 }
 
+/* Starts the service's setup command or, once that has succeeded, its main command. */
 static void start(uint32_t number, int64_t now)
 {
     struct service *service = &services[number];
@@ -76,12 +79,15 @@ static void start(uint32_t number, int64_t now)
     service->main = child_start(CHANNEL_LOG, number,
                                 &(struct process){service->user, command, service->settings, 0});
     service->started_at = now;
-    service->start_at = now + RESTART_MS_MAX; /* if it could not */
+    /* The time of the retry, in case the process could not be started. */
+    service->start_at = now + RESTART_MS_MAX;
     service->probe_ms = PROBE_MS_MIN;
     service->probe_at = now + PROBE_MS_MIN;
     service->holds &= ~(uint32_t)AGENT_KILLED;
 }
 
+/* Handles the exit of a service's setup or main process, and schedules the next start with
+ * exponential backoff. */
 static void hear_main(uint32_t number, uint32_t status, int64_t now)
 {
     struct service *service = &services[number];
@@ -128,6 +134,8 @@ void service_hear(enum channel_call output, uint32_t number, uint32_t status, in
     }
 }
 
+/* Starts the service's readiness probe if it is due, or kills a probe that has timed out.
+ * Returns the time at which to call again. */
 static int64_t probe(uint32_t number, int64_t now)
 {
     struct service *service = &services[number];

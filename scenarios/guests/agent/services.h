@@ -10,14 +10,15 @@
 
 #define SERVICES_NEVER INT64_MAX
 
-/* `texts` are those of AGENT_ADD, and are copied. */
+/* Adds a service. `texts` are the strings of an AGENT_ADD order, and are copied. */
 void service_add(uint32_t number, const char *texts);
 void service_hold(uint32_t number, uint32_t holds);
-/* A child with CHANNEL_LOG or CHANNEL_PROBE has ended. */
+/* Handles the exit of a service's process (CHANNEL_LOG) or of its readiness check
+ * (CHANNEL_PROBE). */
 void service_hear(enum channel_call output, uint32_t number, uint32_t status, int64_t now);
-/* Does what is due, and returns when there is more. */
+/* Starts the services and checks that are due, and returns the time at which to call again. */
 int64_t services_go_on(int64_t now);
-/* None starts any more. Returns whether any still runs. */
+/* Prevents any further starts of services. Returns whether any service is still running. */
 bool services_end(void);
 
 #endif

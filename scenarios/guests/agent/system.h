@@ -66,7 +66,7 @@ struct pollfd {
     short events, revents;
 };
 
-/* An error is returned as its number below 0. */
+/* Makes a system call. An error is returned as a negative errno value. */
 static inline long system_call(enum system_call number, long a, long b, long c, long d, long e)
 {
     long answer = 0;
@@ -91,6 +91,7 @@ static inline size_t text_length(const char *text)
     return length;
 }
 
+/* Returns the string that follows the terminating zero of `text`. */
 static inline const char *text_behind(const char *text)
 {
     return text + text_length(text) + 1;
@@ -104,7 +105,7 @@ static inline bool text_is(const char *text, const char *other)
     return *text == *other;
 }
 
-/* Returns where its final zero is. */
+/* Copies a string, and returns a pointer to the copy's terminating zero. */
 static inline char *text_copy(char *to, const char *text)
 {
     while ((*to = *text++) != '\0') {
@@ -113,7 +114,7 @@ static inline char *text_copy(char *to, const char *text)
     return to;
 }
 
-/* The same for a number. */
+/* Writes a number in decimal, and returns a pointer to the terminating zero. */
 static inline char *text_number(char *to, uint64_t number)
 {
     to = number >= 10 ? text_number(to, number / 10) : to;

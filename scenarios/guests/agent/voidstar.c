@@ -14,7 +14,8 @@ void fuzz_json_data_unfilterable(const char *message, size_t length)
     channel_send(CHANNEL_SAY, 0, message, length);
 }
 
-/* Some versions of the SDKs for Go and JavaScript refuse a library without it. */
+/* Does nothing. Some versions of the SDKs for Go and JavaScript refuse a library without this
+ * function. */
 void fuzz_set_source_name(const char *name)
 {
     (void)name;
@@ -30,7 +31,8 @@ uint64_t fuzz_get_random(void)
     return high << 32 ^ (uint64_t)channel_call(CHANNEL_RANDOM, 0, NULL, 0);
 }
 
-/* Coverage is not collected. False asks the caller not to report that edge again. */
+/* Coverage is not collected, so these functions do nothing. By returning false, notify_coverage
+ * asks the caller not to report that edge again. */
 size_t init_coverage_module(size_t edge_count, const char *symbol_file)
 {
     (void)edge_count, (void)symbol_file;
@@ -43,8 +45,8 @@ bool notify_coverage(size_t edge)
     return false;
 }
 
-/* Version 2 of the interface grants leases: 20 bits of hits that are left before the next call, 20
- * of those granted, and above them a generation. */
+/* Returns the largest lease of version 2 of the interface. A lease has 20 bits for the hits that
+ * remain before the next call, 20 bits for the hits granted, and above them a generation. */
 uint64_t notify_coverage_v2(size_t edge, uint64_t hits)
 {
     (void)edge, (void)hits;
@@ -67,7 +69,7 @@ uint64_t instrumentation_request_abi_version(uint64_t wanted)
     return wanted == 1 ? 1 : 2;
 }
 
-/* What -fsanitize-coverage calls. On x86-64 a function may ignore its arguments. */
+/* The stub for all hooks of -fsanitize-coverage. On x86-64 a function may ignore its arguments. */
 static void ignore(void)
 {
 }

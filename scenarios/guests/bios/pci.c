@@ -14,7 +14,7 @@ enum {
 };
 enum { DONE = 0, UNSUPPORTED = 0x81, NOT_FOUND = 0x86 };
 
-/* Returns the port at which the register is then. */
+/* Selects a configuration register, and returns the data port through which to access it. */
 static uint16_t select_register(uint32_t device, uint32_t offset)
 {
     out32(0xcf8, 0x80000000u | device << 8 | (offset & 0xfc));
@@ -26,7 +26,8 @@ uint32_t pci_read(uint32_t device, uint32_t offset)
     return in32(select_register(device, offset & 0xfc)) >> 8 * (offset & 3);
 }
 
-/* SI says which of the matching devices. */
+/* Finds a device whose register at `offset` equals `wanted`, and stores it in the caller's BX.
+ * SI gives the index among the matching devices. */
 static uint8_t find(uint32_t offset, uint32_t wanted)
 {
     for (uint16_t device = 0, skip = caller.si.x; device < 256; device += 8) {
@@ -38,6 +39,7 @@ static uint8_t find(uint32_t offset, uint32_t wanted)
     return NOT_FOUND;
 }
 
+/* Carries out the function in AL, and returns the status for AH. */
 static uint8_t serve(void)
 {
     switch (caller.ax.l) {

@@ -136,7 +136,8 @@ static void note_write(struct volume *volume, const struct rt_disk_request *requ
         remember(volume,
                  (struct cached_write){offset, length,
                                        has_data ? copy_of(volume, offset, length) : NULL, false});
-        volume->after_write(volume->context); /* a write with FUA is still under way */
+        /* During the callback, even a write with FUA is not durable yet. */
+        volume->after_write(volume->context);
         volume->cached[volume->cached_count - 1].durable = request->fua;
     }
 }
@@ -279,11 +280,13 @@ uint32_t file_create(struct volume *volume, const char *path, uint64_t bytes)
     return file.inode;
 }
 
-/* In bytes. Start with {0}. */
+/* One extent of a file, in bytes. Initialize it with {0} before the first next_piece. */
 struct piece {
     uint64_t in_file, on_disk, length;
 };
 
+/* Advances `piece` to the file's next extent, clipped at byte `end`. Returns false if there is
+ * none. */
 static bool next_piece(struct volume *volume, uint32_t inode, uint64_t end, struct piece *piece)
 {
     struct ext4_extent extent;

@@ -16,13 +16,14 @@
 #define TIB          (GIB << 10)
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 
-/* Criterion's assertions are slow even when they hold. */
+/* These macros call Criterion only on failure, because its assertions are slow even when they
+ * hold. */
 #define REQUIRE(condition, ...) ((condition) ? (void)0 : fail_test(__FILE__, __LINE__, __VA_ARGS__))
 #define CHECK(condition)        REQUIRE(condition, "%s", #condition)
 #define OK(call)                CHECK((call) == RT_OK)
 __attribute__((format(printf, 3, 4))) _Noreturn void fail_test(const char *file, int line,
                                                                const char *format, ...);
-/* Names the row or the step in the message of a failure. */
+/* Sets the name of the current table row or step, which failure messages include. */
 __attribute__((format(printf, 1, 2))) void name_case(const char *format, ...);
 
 extern struct offline_node test_node;
@@ -33,7 +34,7 @@ uint64_t draw_below(uint64_t bound);
 
 struct cached_write {
     uint64_t offset, length;
-    uint8_t *bytes; /* NULL: zeroes */
+    uint8_t *bytes; /* NULL for a write of zeroes. */
     bool durable;
 };
 
@@ -43,8 +44,9 @@ struct volume {
     struct ext4 *fs;
     char why[EXT4_WHY_BYTES];
     uint64_t requests, writes, written_bytes;
-    uint64_t fails_at; /* this request is carried out or not, and fails; 0: none */
-    /* After volume_watch: the state at the last flush, and the writes since then. */
+    uint64_t fails_at; /* The number of the request that fails, or 0. It may still take effect. */
+    /* These fields are used after volume_watch: its callback, the disk's state at the last
+     * flush, and the writes since then. */
     void (*after_write)(void *context);
     void *context;
     struct memory_disk flushed;
@@ -53,32 +55,40 @@ struct volume {
 };
 
 void volume_init(struct volume *volume, uint64_t bytes);
-void volume_load(struct volume *volume); /* from `img` */
+/* Initializes the volume from the file `img`. */
+void volume_load(struct volume *volume);
+/* Writes the volume's disk to the file `img`. */
 void volume_save(const struct volume *volume);
 void volume_close(struct volume *volume);
 
-/* Formats it and mounts it. */
+/* Formats the volume and mounts it. */
 void volume_format(struct volume *volume, uint32_t block_bytes);
-/* Forgets a file system that is mounted, as a crash of its node would. */
+/* Mounts the volume and returns the result. A file system that is already mounted is dropped
+ * without unmounting, as in a crash of its node. */
 enum rt_error volume_try_mount(struct volume *volume);
 void volume_mount(struct volume *volume);
-/* Checks it and unmounts it; then `e2fsck -fn` must exit with 0 and ask nothing. */
+/* Checks and unmounts the file system, and saves it to `img`. Then `e2fsck -fn` must exit with 0
+ * and ask no question. */
 void volume_judge(struct volume *volume);
 
+/* Starts to track unflushed writes, and calls `after_write` after each write. */
 void volume_watch(struct volume *volume, void (*after_write)(void *context), void *context);
-/* What a loss of power would leave now: some of the cached writes, torn into units. */
+/* Initializes `out` with what a power loss now could leave. Each cached write that is not
+ * durable is randomly kept, lost, or torn into pieces of `unit_bytes`. */
 void volume_lose_power(const struct volume *volume, uint32_t unit_bytes, struct volume *out);
 
-/* The content of a file by way of its map, as another node reaches it. Writes are durable. */
+/* file_at looks up a path, which must exist. file_read and file_write access the disk directly
+ * through the file's extent map, as another node would. Their writes are durable. */
 struct ext4_file file_at(struct volume *volume, const char *path);
 uint32_t file_create(struct volume *volume, const char *path, uint64_t bytes);
 void file_read(struct volume *volume, uint32_t inode, uint8_t *bytes, uint64_t length);
 void file_write(struct volume *volume, uint32_t inode, const uint8_t *bytes, uint64_t length);
 
-/* Runs a shell command, which must succeed. Returns its output, good until the next one. */
+/* Runs a shell command, which must succeed. Returns its output, which is valid until the next
+ * call. */
 __attribute__((format(printf, 1, 2))) const char *shell(const char *format, ...);
 void mke2fs(const char *options, const char *size);
-/* Commands are separated by newlines. */
+/* Runs newline-separated debugfs commands on `img`, and returns their output. */
 const char *debugfs(const char *commands);
 
 #endif

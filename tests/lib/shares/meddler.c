@@ -22,7 +22,8 @@ struct meddler {
     uint32_t changed;
     struct rt_address server;
     struct rt_listener *listener;
-    struct share_line lines[2]; /* by the way that spoils what is read there */
+    /* The connections to the client (SPOILS_REQUESTS) and to the server (SPOILS_ANSWERS). */
+    struct share_line lines[2];
 };
 
 static uint8_t next_byte(struct meddler *m)
@@ -34,7 +35,8 @@ static uint8_t next_byte(struct meddler *m)
     return *m->input++;
 }
 
-/* Leaves the bytes before `from` as they are. */
+/* Changes up to three bytes of the message and may truncate it, as the input directs. The bytes
+ * before `from` stay intact. */
 static void spoil(struct meddler *m, struct share_message *message, uint32_t from)
 {
     static const uint8_t edges[] = {0, 1, 2, 0x2e, 0x2f, 0x5c, 0x80, 0xff};
@@ -57,6 +59,8 @@ static uint32_t all_is_head(void *context, struct share_reader head)
     return UINT32_MAX;
 }
 
+/* Forwards the messages of one direction until the connection ends, and corrupts some of them if
+ * `way` is the chosen mode. */
 RT_BLOCKS static void pass_on(struct rt *rt, struct meddler *m, enum way way)
 {
     const struct share_framing framing = {m->protocol == RIG_NFS, all_is_head};
@@ -113,7 +117,8 @@ RT_BLOCKS static void use_relay(struct rig *rig, struct meddler *m, struct rig_c
 
 /* ---- requests of all kinds ---- */
 
-/* A body is words: BYTES:VALUE, F or D for the handle of the file or of the root, and 'NAME. */
+/* A request template. `body` is a list of words: BYTES:VALUE for an integer field, F for the
+ * file's handle, D for the root's handle, and 'NAME for a string. */
 struct shape {
     uint16_t command;
     const char *body;
@@ -181,7 +186,8 @@ static void put_body(struct share_message *out, const char *body,
     }
 }
 
-/* The header is that of a ping, which has the client's session in it. */
+/* Sends a request built from `shape`, corrupted unless `m` is NULL, and returns a reader of the
+ * answer. The header is taken from a ping, because that carries the client's session. */
 RT_BLOCKS static struct share_reader send_template(struct meddler *m, struct share_client *client,
                                                    struct share_call *call, struct shape shape,
                                                    const struct share_handle handles[2])
@@ -201,11 +207,13 @@ RT_BLOCKS static struct share_reader send_template(struct meddler *m, struct sha
     return share_message_reader(&call->answer);
 }
 
+/* Stores a handle of the share's root directory in handles[1]. */
 RT_BLOCKS static void open_root(struct share_client *client, struct share_handle handles[2])
 {
     static const struct shape opening = {SMB_CREATE, "2:57 22:0 4:1 4:0 4:7 4:1 4:1 13:0"};
     struct share_call call;
-    if (client->kind->is_big_endian) { /* the first file of the rig */
+    /* For NFS, build the handle directly: the root is the rig's first file. */
+    if (client->kind->is_big_endian) {
         handles[1] = handles[0];
         memset(handles[1].id + 8, 0, 7);
         handles[1].id[15] = 1;
@@ -217,6 +225,7 @@ RT_BLOCKS static void open_root(struct share_client *client, struct share_handle
     (void)!share_call_end(client, &call, &(struct share_reader){0}, RT_OK);
 }
 
+/* Sends up to 64 corrupted template requests that the input chooses, and frees the client. */
 RT_BLOCKS static void make_up(struct meddler *m, struct share_client *client)
 {
     struct share_handle handles[2] = {0};

@@ -19,7 +19,7 @@
 
 /* ---- files ---- */
 
-/* No server may come up with a path that could lead out of a folder. */
+/* Also asserts that the server never passes a path that could escape from a folder. */
 struct rig_file *rig_find(struct rig *rig, const char *path)
 {
     for (const char *name = path; *name != 0; name += *name == '/') {
@@ -197,6 +197,8 @@ static enum rt_error find_data(struct share_file *file, struct share_range *rang
 
 /* ---- the two nodes ---- */
 
+/* The server's task: runs the SMB and NFS servers, and restarts them on request until the test
+ * is over. */
 static void host(struct rt *rt, void *context)
 {
     struct rig *rig = context;
@@ -241,6 +243,7 @@ void rig_client_init(struct rig *rig, struct rig_client *out, enum rig_protocol 
     SIM_ASSERT(out->client != NULL);
 }
 
+/* The client node's task: runs the test's body. */
 static void visit(struct rt *rt, void *context)
 {
     struct rig *rig = context;

@@ -4,19 +4,20 @@
 
 #include "san/share/share_client.h"
 
-/* A wait of so many milliseconds from now. */
+/* A pointer to a share_wait whose deadline is `ms` milliseconds from now. */
 #define USER_WAIT(client, ms)                                                                      \
     (&(struct share_wait){.deadline = rt_now((client)->rt) + (ms)*INT64_C(1000000)})
 
-/* Connects, if need be. */
+/* Connects the client unless it is connected, retrying after a reset. */
 RT_BLOCKS enum rt_error user_connect(struct share_client *client);
 RT_BLOCKS enum rt_error user_open(struct share_client *client, struct share_handle *handle);
-/* Sector n of the request is filled with `fill` + n. A read that finds anything else is MEDIUM. A
- * `fill` of 0 stands for zeroes throughout. */
+/* Runs a disk request on the file. Sector n of a write is filled with the byte `fill` + n, and a
+ * read that finds other data returns RT_MEDIUM. A `fill` of 0 means zeroes in all sectors. */
 RT_BLOCKS enum rt_error user_run(struct share_client *client, struct share_handle *handle,
                                  struct rt_disk_request request, uint8_t fill,
                                  struct share_wait *wait);
-/* The life of a file, with every request that a client has. Returns the step that failed, or NULL. */
+/* Creates, uses and removes a file, with every kind of request that a client has. Returns the
+ * name of the step that failed, or NULL. */
 RT_BLOCKS const char *user_exercise(struct share_client *client);
 
 #endif

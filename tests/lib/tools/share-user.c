@@ -2,7 +2,8 @@
  *
  * usage: share-user smb|nfs SHARE MOUNT-PORT [PATH]
  *
- * With a path it writes a sector there and flushes it. Else it tries every kind of request. */
+ * With PATH, the tool writes one sector to that file and flushes it. Otherwise it tries every
+ * kind of request. */
 #include "rt/posix_node.h"
 #include "san/nfs/nfs_client.h"
 #include "san/nfs/nfs_wire.h"
@@ -20,6 +21,7 @@ struct job {
     const char *failed;
 };
 
+/* Writes and flushes one sector of the file. Returns the name of the step that failed, or NULL. */
 static const char *write_to(struct share_client *client, const char *path)
 {
     const struct rt_disk_request write = {.op = RT_DISK_WRITE, .sectors = 1};

@@ -51,6 +51,7 @@ static uint8_t *copy_page(const uint8_t *page)
     return memcpy(copy->bytes, bytes_of(page), PAGE);
 }
 
+/* Returns how many of the `length` bytes from `at` are in the same page as `at`. */
 static uint64_t within_page(uint64_t at, uint64_t length)
 {
     return length < PAGE - at % PAGE ? length : PAGE - at % PAGE;
@@ -220,6 +221,8 @@ static bool has_data(const uint8_t *page)
     return is_found;
 }
 
+/* Returns a copy of `after` in which random sectors revert to `before` or, with `garbles`,
+ * random changed metadata sectors are corrupted. */
 static const uint8_t *mix(const uint8_t *before, const uint8_t *after, bool garbles, uint64_t *seed)
 {
     uint8_t *page = copy_page(after);

@@ -1,4 +1,4 @@
-/* tests/lib/vhdx/mutation.c - makes a VHDX, changes bytes of it, and uses what is left. */
+/* tests/lib/vhdx/mutation.c - creates a VHDX, changes bytes of it, and exercises the result. */
 #include "tests/lib/vhdx/mutation.h"
 
 #include "san/vhdx/vhdx.h"
@@ -19,7 +19,8 @@ enum {
 
 #define ENTRY_AT (1 * TEST_MIB)
 
-/* The part of each structure that is in use, and what its checksum covers. */
+/* The structures to mutate: the offset of each, the number of bytes in use, and the number of
+ * bytes that its checksum covers. */
 static const struct {
     uint64_t at;
     uint32_t used, sealed;
@@ -35,7 +36,7 @@ static const struct {
     {2 * TEST_MIB + VHDX_DIRECTORY_BYTES, 40, 0},
     {2 * TEST_MIB + VHDX_DIRECTORY_BYTES + 40, 256, 0},
     {3 * TEST_MIB, 40, 0},
-    {3 * TEST_MIB + 32768, 8, 0}, /* the entry of a sector bitmap */
+    {3 * TEST_MIB + 32768, 8, 0}, /* The table entry of a sector bitmap. */
 };
 #define STRUCTURE_COUNT (sizeof structures / sizeof structures[0])
 
@@ -81,6 +82,7 @@ static void make_disk(struct rt *rt, struct test_file *file, uint8_t how, struct
     ((how & HAS_LOG) != 0 ? vhd_abandon : vhd_close)(rt, vhd);
 }
 
+/* Recomputes the checksum of the structure at `at`, if `length` is valid. */
 static void reseal(struct rt *rt, struct test_file *file, uint64_t at, uint32_t length)
 {
     static uint8_t bytes[VHDX_DIRECTORY_BYTES];
@@ -120,6 +122,7 @@ static void count_damage(void *context, const struct vhd_damage *damage)
     SIM_ASSERT(damage->what[0] != 0);
 }
 
+/* Checks the file, repairing it if `repairs`. Returns whether no damage remains. */
 static bool is_sound(struct rt *rt, struct test_file *file, bool repairs)
 {
     uint32_t left = 0;
@@ -127,6 +130,7 @@ static bool is_sound(struct rt *rt, struct test_file *file, bool repairs)
     return vhd_check(rt, &view, repairs, count_damage, &left, 0) == RT_OK && left == 0;
 }
 
+/* Reads, writes, resizes and compacts the disk, and closes it. */
 static void use(struct rt *rt, struct vhd *vhd)
 {
     char text[VHD_WHY_BYTES];
@@ -153,6 +157,8 @@ static void use(struct rt *rt, struct vhd *vhd)
     vhd_close(rt, vhd);
 }
 
+/* Asserts that checking, repairing and opening the file agree with each other. Returns whether
+ * the file opens. */
 static bool try_file(struct rt *rt, struct test_file *file, struct vhd *parent)
 {
     struct test_file mended;
@@ -176,7 +182,7 @@ static bool try_file(struct rt *rt, struct test_file *file, struct vhd *parent)
 
 bool vhdx_try_mutation(const uint8_t *input, size_t length)
 {
-    static struct page_pool *pool; /* kept, because it takes long to make */
+    static struct page_pool *pool; /* The pool is reused, because creating it is slow. */
     pool = pool != NULL ? pool : page_pool_new();
     struct offline_node node = offline_node_of(pool);
     struct test_file base = {0}, file;

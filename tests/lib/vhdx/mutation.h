@@ -1,10 +1,12 @@
 /* tests/lib/vhdx/mutation.h - a good VHDX with bytes changed, for the fuzzer and for a seeded test.
  *
- * The first byte of an input chooses the disk and whether checksums are put right afterwards. Each
- * further four change a byte: which structure, where in it (two bytes), and to what.
+ * The first byte of an input chooses the kind of disk, and whether checksums are recomputed
+ * afterwards. Each further group of four bytes changes one byte of the file: it gives the
+ * structure, the offset in it (two bytes), and the new value.
  *
- * Whatever the file holds: no assertion and no leak; a refusal has a reason and a place; what opens
- * can be read, written, resized and compacted; and what a repair has mended is sound. */
+ * For every input, no assertion may fail and nothing may leak. A refusal must give a reason and
+ * an offset. A file that opens can be read, written, resized and compacted, and a repaired file
+ * must pass the check. */
 #ifndef ORRERY_TESTS_VHDX_MUTATION_H
 #define ORRERY_TESTS_VHDX_MUTATION_H
 
@@ -12,7 +14,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Whether the file opened. */
+/* Runs one input. Returns whether the mutated file could be opened. */
 bool vhdx_try_mutation(const uint8_t *input, size_t length);
 
 #endif

@@ -1,4 +1,5 @@
-/* The x87 operands for which an AMD EPYC differs from Intel's processors, which ours follows. */
+/* The x87 operands for which an AMD EPYC differs from Intel's processors, which our emulation
+ * follows. */
 #include "tests/lib/x87/vendor.h"
 
 #include "cpu/float/float80.h"
@@ -18,7 +19,7 @@ enum {
     FSIN = 0xd9fe
 };
 
-/* The absolute value of ST(i). */
+/* Returns the absolute value of ST(i). */
 static struct float80 magnitude(const uint8_t *state, size_t i)
 {
     const uint8_t *bytes = state + 28 + 10 * i;

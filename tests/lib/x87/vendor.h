@@ -14,8 +14,8 @@ static inline bool host_is_intel(void)
 #endif
 }
 
-/* Whether this host may give another result than Intel's processors for the instruction, from
- * `state`, a 32-bit FSAVE image. Always false on an Intel host. */
+/* Returns whether this host's result may differ from Intel's when the instruction runs from
+ * `state`, a 32-bit FSAVE image. Always returns false on an Intel host. */
 bool unit_differs_by_vendor(uint8_t opcode, uint8_t modrm, const uint8_t *state);
 
 #endif
