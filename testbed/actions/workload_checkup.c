@@ -24,9 +24,8 @@ struct workload_checkup {
     /* For each server, the history index of its latest successful read, or HISTORY_NEVER. */
     uint32_t *answers;
     uint32_t first_answer;
-    uint32_t asked,
-        /* The server being read, or SIM_NONE; and the history index at which that read began. */
-        asked_from;
+    /* The server being read, or SIM_NONE; and the history index at which that read began. */
+    uint32_t asked, asked_from;
     struct judge_disturbances faults;
     sim_time began_at, limit, next_at;
     uint32_t round, turn;

@@ -72,9 +72,8 @@ struct fuzz_subject {
     uint64_t ended_early; /* Plans that ended before their recovery time was over. */
     /* The number of plans that ran without the scenario's expectations. */
     uint64_t without_expectations;
-    uint64_t checked,
-        /* Plans that passed with a checkup, and with a checkup that skipped nothing. */
-        fully_checked;
+    /* Plans that passed with a checkup, and with a checkup that skipped nothing. */
+    uint64_t checked, fully_checked;
     const char *unjudged_folder; /* The folder of plans not fully judged; NULL if none was kept. */
     uint64_t injected[CATALOG_ROWS_MAX];
     uint64_t judged[ORACLES]; /* The number of plans that each oracle judged. */

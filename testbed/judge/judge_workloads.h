@@ -16,10 +16,9 @@
 
 struct judge_workload {
     struct op_history history;
-    uint32_t invoked, acknowledged,
-        /* The operations invoked (except lists), the successful changes, and the successful
-         * reads. */
-        reads;
+    /* The operations invoked (except lists), the successful changes, and the successful
+     * reads. */
+    uint32_t invoked, acknowledged, reads;
     uint32_t unanswered; /* The operations that completed without success. */
     uint32_t holes;      /* The number of missing events (K2). */
     bool is_checked;

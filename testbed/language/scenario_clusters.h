@@ -31,9 +31,8 @@ struct scenario_volume {
     /* The loader derives the fields below. */
     const char *name; /* The full name, such as "office/Volume1". */
     uint32_t cluster;
-    int64_t mirror_bytes,
-        /* For a mirror: the largest size that it ever has, and the space that disks of VMs take. */
-        taken_bytes;
+    /* For a mirror: the largest size that it ever has, and the space that disks of VMs take. */
+    int64_t mirror_bytes, taken_bytes;
 };
 
 struct pool_layout; /* cluster/pool/pool_layout.h */
