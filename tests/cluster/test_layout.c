@@ -1,13 +1,17 @@
-/* The stored form of a layout: version 1 stays readable, and no other bytes lead outside of it. */
+/* Tests the stored form of a VM's layout: version 1 stays readable, and the decoder refuses
+ * values that are out of range. */
 #include "cluster/storage/layout.h"
 #include "testbed/images/offline_node.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
 
-/* An IDE disk that has moved, a SCSI disk in slot 70, and no area for saved state. */
+/* A stored layout of version 1. It has an IDE disk that has moved, a SCSI disk in slot 70, and
+ * no area for saved state. */
 static const uint8_t stored[] = {1, 2, 0, 3, 255, 254, 0, 3, 0, 70, 0, 1, 255, 254, 255, 255};
 
+/* Returns whether the bytes decode as a layout. Asserts that an accepted layout encodes to the
+ * same bytes. */
 static bool is_accepted(const uint8_t *bytes, uint32_t length)
 {
     static const struct layout_location locations[] = {
@@ -34,7 +38,8 @@ static bool is_accepted(const uint8_t *bytes, uint32_t length)
 
 Test(layout, each_byte_takes_only_its_valid_values)
 {
-    /* 2 to 4 controllers; two locations of the first disk; the 128 slots of two controllers. */
+    /* The number of valid values of each byte. There can be 2 to 4 controllers, the first disk
+     * has two locations, and two controllers have 128 slots. */
     static const uint32_t valid[sizeof stored] = {1, 3, 1, 1, 1, 1, 1, 2, 1, 128, 1, 1, 1, 1, 1, 1};
     for (uint32_t at = 0; at < sizeof stored; at++) {
         uint8_t bytes[sizeof stored];
@@ -49,7 +54,8 @@ Test(layout, each_byte_takes_only_its_valid_values)
     }
 }
 
-/* The size of the second disk, which may grow from 4 to 12 KiB; 0 if the bytes are refused. */
+/* Decodes a layout and returns the size of its second disk, which may grow from 4 to 12 KiB.
+ * Returns 0 if the bytes are refused. */
 static uint64_t size_in(const uint8_t *bytes, uint32_t length)
 {
     static const struct layout_location locations[] = {

@@ -1,6 +1,7 @@
-/* Any bytes as a kernel (cpu/boot/boot.h): Multiboot, a bzImage, a vmlinux or an image of the
- * 16-bit protocol. Nothing is read outside the file; a refusal has a reason and leaves memory as it
- * was. Each input goes to both loaders, with and without an initrd. */
+/* Fuzzes the kernel loaders (cpu/boot/boot.h), which accept Multiboot, a bzImage, a vmlinux or
+ * an image of the 16-bit protocol. Nothing may be read outside the file, and a refusal must give
+ * a reason and leave memory unchanged. Each input goes to both loaders, with and without an
+ * initrd. */
 #include "cpu/boot/boot.h"
 #include "cpu/boot/symbols.h"
 #include "cpu/x86/x86_model.h"

@@ -1,8 +1,9 @@
 /* tests/fuzz/fuzz_ext4.c - mounts a damaged ext4 image and makes every call on it.
  *
- * The input is a list of changes to a small, good image: which of its sectors that hold something,
- * where in it, and the new byte. The node's CRC is a constant, so that checksums do not hide the
- * code behind them. Whatever the image holds: no assertion, no leak, no request beyond the disk. */
+ * The input is a list of changes to a small, valid image. Each change gives a non-blank sector,
+ * an offset in that sector, and the new byte. The node's CRC is a constant, so that checksum
+ * errors do not hide the code after the checks. No image may cause a failed assertion, a leak,
+ * or a request beyond the disk. */
 #include "cluster/ext4/ext4.h"
 #include "testbed/images/memory_disk.h"
 #include "testbed/images/offline_node.h"
@@ -16,7 +17,7 @@
 #define TRY(call)   SIM_ASSERT((call) < RT_ERROR_COUNT)
 
 static struct offline_node node;
-/* With blocks of 1 and 4 KiB, each clean and with a log to replay. */
+/* The valid images: for blocks of 1 and 4 KiB, one clean image and one with a journal to replay. */
 static struct image {
     struct memory_disk disk;
     uint32_t sectors[SECTORS_MAX], sector_count;
@@ -28,6 +29,7 @@ static uint32_t constant_crc(struct rt *rt, uint32_t crc, const void *bytes, siz
     return UINT32_MAX;
 }
 
+/* Lists the byte offsets of the image's sectors that are not filled with a single value. */
 static void find_sectors(struct image *image)
 {
     for (uint32_t at = 0; at < USED_BYTES && image->sector_count < SECTORS_MAX; at += 512) {
@@ -62,7 +64,7 @@ static void make_image(struct image *image, uint32_t block_bytes, bool clean)
     MUST(ext4_create(fs, "/d/a", EXT4_FILE, &a, RT_FOREVER));
     MUST(ext4_create(fs, "/b", EXT4_FILE, &b, RT_FOREVER));
     for (uint64_t i = 1; i <= 6; i++) {
-        fs = remount(fs, &medium); /* keeps the log short */
+        fs = remount(fs, &medium); /* This keeps the journal short. */
         MUST(ext4_allocate(fs, a.inode, i * 4000, RT_FOREVER));
         MUST(ext4_allocate(fs, b.inode, i * 4000, RT_FOREVER));
     }

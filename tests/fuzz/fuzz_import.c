@@ -1,5 +1,6 @@
-/* Any bytes as the files of an inventory, with a line "%%" between two: a scenario or an error,
- * and the same again. import_scenario itself loads what it has written. */
+/* Fuzzes the import of an inventory, whose files are separated by "%%" lines in the input. The
+ * result must be either a scenario or an error, and must be repeatable. import_scenario itself
+ * checks that its scenario loads. */
 #include <stdlib.h>
 #include <string.h>
 

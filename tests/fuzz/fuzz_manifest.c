@@ -1,11 +1,12 @@
-/* Any bytes as a manifest of snapshots. One that is accepted stays valid while its deleted layers
- * are removed and merged, and keeps all its snapshots. */
+/* Fuzzes the decoder of snapshot manifests. An accepted manifest must stay valid and keep all
+ * its snapshots while its deleted layers are removed and merged. */
 #include "cluster/snapshots/manifest.h"
 #include "cluster/storage/folder.h"
 #include "sim/assert.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+/* Removes or merges one deleted layer. Returns false if no layer can be removed or merged. */
 static bool tidy_one(struct manifest *manifest)
 {
     for (uint32_t i = 0; i < manifest->count; i++) {

@@ -1,8 +1,8 @@
 /* tests/fuzz/fuzz_members.c - fuzzes what a member parses: datagrams, batches, snapshots and logs.
  *
- * The input is a series of pieces, each after a byte with its length. Every piece goes to all the
- * parsers, and what passes as a message of Raft goes to a node. A datagram that is accepted must be
- * encoded to the same bytes again, and nothing may leak. */
+ * The input is a series of pieces, each preceded by a length byte. Every piece goes to all the
+ * parsers, and valid Raft messages also go to a node. An accepted datagram must encode to the
+ * same bytes again, and nothing may leak. */
 #include "tests/lib/fake_rt.c" /* NOLINT(bugprone-suspicious-include): a fuzzer is one file */
 
 #include "cluster/members/database_state.h"
@@ -19,6 +19,8 @@ static void release(void *rt, void *memory)
     rt_free(rt, memory);
 }
 
+/* Appends a valid CRC to the piece, decodes it as a datagram, and passes a valid Raft message to
+ * the node. */
 static void as_datagram(struct rt *rt, struct raft *raft, struct decoder piece)
 {
     static uint8_t again[MEMBERS_DATAGRAM_BYTES_MAX];

@@ -1,7 +1,7 @@
 /* tests/fuzz/fuzz_replica.c - fuzzes what a replica reads: heads, chunks, digests and its state.
  *
- * Each parser gets the whole input; bodies get the right CRC, or little would get past it. What is
- * accepted must keep the promises that its users rely on. */
+ * Each parser gets the whole input. Bodies get a valid CRC, because few would pass the CRC check
+ * otherwise. Accepted input must satisfy the invariants that the parsers' callers rely on. */
 #include "cluster/replica/site_state.h"
 #include "cluster/replica/wire/replica_wire.h"
 #include "rt/wire_bytes.h"
@@ -11,7 +11,8 @@
 #include <string.h>
 #include <zlib.h>
 
-/* Whatever fields were found make a valid head again. */
+/* Parses the text as an HTTP head, and checks that the fields found can be printed as a valid
+ * head again. */
 static void try_head(const char *text, uint32_t length)
 {
     struct replica_message message, again;

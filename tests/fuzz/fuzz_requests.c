@@ -1,4 +1,5 @@
-/* Any bytes as the input of a session. Every answer is a line of JSON, and an error changes nothing. */
+/* Fuzzes the requests of a session. Every answer must be one line of JSON, and a failed request
+ * must change nothing. */
 #include "sim/assert.h"
 #include "testbed/language/scenario_load.h"
 #include "testbed/session/rpc.h"
@@ -6,7 +7,7 @@
 #include <string.h>
 
 #define PIECE_BYTES 61U
-#define SLICES_MAX  20U /* of simulated time, for one input */
+#define SLICES_MAX  20U /* The limit on slices of simulated time for one input. */
 
 static const char world[] = "networks: {lan: 1Gbit/s}\n"
                             "nodes: {node1..node2: {memory: 64MiB, nics: [lan]}}\n"
@@ -15,7 +16,7 @@ static const char world[] = "networks: {lan: 1Gbit/s}\n"
 struct state {
     struct rpc_server server;
     uint32_t slices;
-    bool is_error; /* the last answer */
+    bool is_error; /* Whether the last answer was an error. */
 };
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -36,6 +37,7 @@ static void on_line(void *context, const char *line, size_t length)
     json_decref(answer);
 }
 
+/* Serves one request, and checks that an error changes neither the time nor the timeline. */
 static void serve(struct state *state, struct rpc_client *client)
 {
     const struct session *session = state->server.session;
@@ -48,7 +50,8 @@ static void serve(struct state *state, struct rpc_client *client)
     SIM_ASSERT(!state->is_error || items == session_scenario(session)->item_count);
 }
 
-/* `save` would write where the input says, so no input may spell it, plainly or by escapes. */
+/* Returns whether the input might spell `save`, plainly or with escapes. Such inputs are
+ * skipped, because `save` would write to a path that the input chooses. */
 static bool may_save(const uint8_t *data, size_t size)
 {
     return memmem(data, size, "save", 4) != NULL || memmem(data, size, "\\u006", 5) != NULL ||

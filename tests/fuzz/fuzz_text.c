@@ -1,4 +1,4 @@
-/* Any bytes as a text file, and that text as a quantity and as a System.map. */
+/* Fuzzes the text decoder, and parses the decoded text as a quantity and as a System.map. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +9,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* D4 of text_decoder.h. */
+/* Checks that decoding one byte at a time gives the same text (text_decoder.h D4). */
 static void check_bytewise(const uint8_t *data, size_t size, enum text_mode mode, const char *text,
                            size_t length)
 {
@@ -25,7 +25,8 @@ static void check_bytewise(const uint8_t *data, size_t size, enum text_mode mode
     SIM_ASSERT(at == length);
 }
 
-/* Q4 of quantity.h. */
+/* Checks that a refused quantity has a reason, and that an accepted quantity prints as text that
+ * parses to the same value (quantity.h Q4). */
 static void check_quantity(enum quantity_kind kind, const char *text)
 {
     char why[QUANTITY_ERROR_BYTES] = "", printed[QUANTITY_TEXT_BYTES];

@@ -1,8 +1,8 @@
 /* tests/fuzz/fuzz_volumes.c - fuzzes the messages between members and the coordinator of a volume.
  *
- * The input is the head of one message. If it is accepted, it must be encoded to the same bytes
- * again, and keep the promises on which its receivers rely. tests/cluster/volumes/test_peer.c sends odd
- * messages to a running coordinator. */
+ * The input is the head of one message. An accepted head must encode to the same bytes again,
+ * and satisfy the invariants that its receivers rely on. tests/cluster/volumes/test_peer.c sends
+ * odd messages to a running coordinator. */
 #include "cluster/volumes/csv_wire.h"
 #include "sim/assert.h"
 

@@ -1,5 +1,6 @@
-/* Any bytes as a workbook: a scenario or an error. A changed archive fails its checksums, so input
- * that is none is taken as the XML of its parts, with a line "%%" between two, and is packed here. */
+/* Fuzzes the import of a workbook, which must give either a scenario or an error. A mutated ZIP
+ * archive would fail its checksums, so input that is not an archive is treated as the XML of the
+ * workbook's parts, separated by "%%" lines, and is packed here. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -33,7 +34,8 @@ static void put(FILE *out, uint64_t value, uint32_t count)
     }
 }
 
-/* What the local header of a stored file and its entry in the directory have in common. */
+/* Writes the ZIP fields that a stored file's local header and its central directory entry have
+ * in common. */
 static void put_header(FILE *out, const struct part *part)
 {
     put(out, 20, 10);
@@ -43,6 +45,7 @@ static void put_header(FILE *out, const struct part *part)
     put(out, strlen(part->name), 4);
 }
 
+/* Splits the input into parts and writes them as an uncompressed ZIP archive. */
 static void pack(FILE *out, const char *at, const char *end)
 {
     struct part parts[PARTS] = {

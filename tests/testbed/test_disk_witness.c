@@ -12,7 +12,8 @@ static void count_visit(void *visits, uint64_t page)
     ((uint8_t *)visits)[page]++;
 }
 
-/* A hole is no change where the disk began as zeroes, and is one in its initial data. */
+/* A hole counts as a change inside the disk's initial data, but not where the disk began as
+ * zeroes. */
 Test(disk_witness, finds_each_change_among_holes)
 {
     static const uint64_t strays[] = {0, 63, 64, 130, 299, 500, 501, PAGES - 1}, lost = 400;

@@ -1,5 +1,6 @@
-/* Trains (nic/trains.h) carry the transfers that they are meant for. That they change no result is
- * the subject of tests/scripts/trains.sh, which would also pass if none ever started. */
+/* Tests that trains (nic/trains.h) are used for the transfers that they are meant for.
+ * tests/scripts/trains.sh checks that trains change no result, but would also pass if no train
+ * ever started. */
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>
@@ -8,6 +9,7 @@
 #define BULK(from, to) "  - {at: 1s, tcp-bulk: {from: " from ", to: " to ", bytes: 64MiB}}\n"
 #define MOVE(vm, to)   "  - {at: 1s, live-migrate: {vm: " vm ", to: " to "}}\n"
 
+/* Runs a scenario, and returns the percentage of its events that were arrivals in trains. */
 static uint64_t percent_of_run(const char *name, const char *base, const char *timeline)
 {
     struct scenario_run run;
@@ -17,6 +19,7 @@ static uint64_t percent_of_run(const char *name, const char *base, const char *t
     return percent;
 }
 
+/* Returns percent_of_run for three nodes and two VMs on a network with the given settings. */
 static uint64_t percent_spared(const char *name, const char *network, const char *timeline)
 {
     char base[512];

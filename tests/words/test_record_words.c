@@ -1,4 +1,4 @@
-/* The rows of words against the kinds of records (record_words.h, W1). */
+/* Checks that the rows of the wording tables match the kinds of records (record_words.h, W1). */
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members_records.h"
 #include "cluster/volumes/csv_records.h"
@@ -25,6 +25,8 @@ static bool has_field(const struct record_name *kind, const char *name, size_t l
     return false;
 }
 
+/* Checks that each {placeholder} in `words` is well formed and names something that the record
+ * kind has. */
 static void check_braces(const struct record_name *kind, const char *words, bool is_sentence)
 {
     for (const char *at = words != NULL ? strchr(words, '{') : NULL; at != NULL;
@@ -104,7 +106,8 @@ Test(record_words, every_state_and_reason_has_its_word)
     }
 }
 
-/* The reference prints the lists, so a meaning that has one of its own would tell it twice. */
+/* The reference already prints what each numeric value means, so a kind's `meaning` must not
+ * list the values again. */
 Test(record_words, no_meaning_lists_numbers)
 {
     struct record_name kind;

@@ -15,6 +15,7 @@ static void encode_sample(struct encoder *out)
     encode_u64(out, UINT64_MAX - 1);
 }
 
+/* Returns whether the input holds exactly what encode_sample writes. */
 static bool decodes_sample(struct decoder *in, uint32_t name_capacity)
 {
     char name[8];

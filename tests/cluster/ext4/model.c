@@ -4,7 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define CONTENT_BYTES (128 * KIB) /* of a file that are written and compared */
+/* Only this many leading bytes of a file are written and compared. */
+#define CONTENT_BYTES (128 * KIB)
 #define TAGS          4096u
 
 static struct model_file *find(struct model *model, const char *path)
@@ -22,7 +23,8 @@ static bool is_below(const char *path, const char *directory)
     return strncmp(path, directory, strlen(directory)) == 0 && path[strlen(directory)] == '/';
 }
 
-/* Few names, so that they collide; long ones in the root, so that it takes several blocks. */
+/* Draws a random path. There are few names, so that they collide. Names in the root directory
+ * are long, so that the directory takes several blocks. */
 static void draw_name(const struct model *model, char path[MODEL_PATH_BYTES])
 {
     const struct model_file *parent = &model->files[draw_below(model->count + 1) % MODEL_FILES];
@@ -144,6 +146,7 @@ enum rt_error step_on_volume(struct volume *volume, const struct step *step)
 
 /* ---- content ---- */
 
+/* Returns the CONTENT_BYTES nonzero bytes that are written to a file with this tag. */
 static const uint8_t *pattern(uint32_t tag)
 {
     static uint8_t noise[CONTENT_BYTES + TAGS];
@@ -160,6 +163,8 @@ static uint64_t content_bytes(const struct model_file *file)
     return file->bytes < CONTENT_BYTES ? file->bytes : CONTENT_BYTES;
 }
 
+/* Returns whether the inode holds the file's pattern as far as it was written, and zeroes after
+ * that. */
 static bool has_content(struct volume *volume, uint32_t inode, const struct model_file *file)
 {
     static uint8_t bytes[CONTENT_BYTES], zeroes[CONTENT_BYTES];

@@ -1,4 +1,5 @@
-/* tests/cluster/ext4/model.h - a file system as a list of paths, and steps that change it and a real one. */
+/* tests/cluster/ext4/model.h - a model of a file system as a list of paths, and steps that apply
+ * to both the model and a real volume. */
 #ifndef ORRERY_TESTS_EXT4_MODEL_H
 #define ORRERY_TESTS_EXT4_MODEL_H
 
@@ -11,7 +12,8 @@ struct model_file {
     char path[MODEL_PATH_BYTES];
     enum ext4_type type;
     uint64_t bytes;
-    uint64_t written; /* so many bytes hold the pattern `tag`; the rest is zero */
+    /* The number of leading bytes that hold the pattern `tag`. The rest is zero. */
+    uint64_t written;
     uint32_t tag;
 };
 struct model {
@@ -19,7 +21,8 @@ struct model {
     uint32_t count, tags;
 };
 
-/* RECOVER mounts without having unmounted. */
+/* The operations that a step can perform. RECOVER mounts the volume again without unmounting it
+ * first. */
 enum step_kind { CREATE, MKDIR, ALLOCATE, TRUNCATE, RENAME, DELETE, GROW, REMOUNT, RECOVER };
 struct step {
     enum step_kind kind;
@@ -28,13 +31,17 @@ struct step {
     const char *to;
 };
 
-/* Its paths are good until the next one is drawn. */
+/* Returns a random step. The step's paths are valid until the next call. */
 struct step step_draw(const struct model *model);
+/* Applies the step to the model. Returns the result that a real file system must give. */
 enum rt_error step_in_model(struct model *model, const struct step *step);
+/* Applies the step to the real file system, and returns the result. */
 enum rt_error step_on_volume(struct volume *volume, const struct step *step);
-/* After a step that allocated: checks that the new blocks are zero, and writes the file. */
+/* After an ALLOCATE step, checks that the new blocks are zero and writes the file's pattern.
+ * Does nothing after other steps. */
 void step_write(struct model *model, struct volume *volume, const struct step *step);
-/* How names, sizes or content differ; NULL if they do not. */
+/* Compares names, sizes and content of the model and the volume. Returns a description of the
+ * first difference, or NULL if there is none. */
 const char *model_difference(const struct model *model, struct volume *volume);
 
 #endif

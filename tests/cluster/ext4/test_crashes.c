@@ -8,17 +8,19 @@
 
 TestSuite(crashes, .init = set_up, .fini = tear_down);
 
-/* Subsets of the cached writes that are tried at each point, besides the one that e2fsck judges. */
+/* The number of random subsets of the cached writes that are tried at each power failure,
+ * besides the subset that e2fsck checks. */
 #define SUBSETS 4u
 
 struct sweep {
     struct volume volume;
-    struct model before, after; /* the step that is under way */
+    struct model before, after; /* The expected files before and after the step in progress. */
     uint32_t steps;
     uint32_t e2fsck_every;
 };
 
-/* A directory block and an extent node are logged and freed, and their blocks become file data. */
+/* In these steps a directory block and an extent node are logged and freed, and their blocks are
+ * reused for file data. */
 static const struct step script[] = {
     {MKDIR, "/d", 0, NULL},        {CREATE, "/d/a", 0, NULL},     {RENAME, "/d/a", 0, "/a"},
     {DELETE, "/d", 0, NULL},       {ALLOCATE, "/a", 4096, NULL},  {CREATE, "/b", 0, NULL},
@@ -29,6 +31,7 @@ static const struct step script[] = {
     {ALLOCATE, "/a", 30000, NULL}, {GROW, "", 300 * MIB, NULL},   {REMOUNT, "", 0, NULL},
 };
 
+/* Fails the test unless the volume matches the model and passes ext4_check. */
 static void require_files(const struct model *model, struct volume *volume)
 {
     const char *difference = model_difference(model, volume);
@@ -36,7 +39,8 @@ static void require_files(const struct model *model, struct volume *volume)
     REQUIRE(ext4_check(volume->fs, RT_FOREVER) == RT_OK, "%s", ext4_why(volume->fs));
 }
 
-/* Returns the model that the volume agrees with. */
+/* Mounts the volume, which must match the model from before or after the current step. Returns
+ * the matching model. */
 static const struct model *recover(const struct sweep *sweep, struct volume *volume)
 {
     volume_mount(volume);
@@ -46,7 +50,9 @@ static const struct model *recover(const struct sweep *sweep, struct volume *vol
     return model;
 }
 
-/* e2fsck cannot replay over a torn superblock, so its crashes tear no KiB. */
+/* Simulates a power failure and checks that e2fsck and our driver recover the same files. Writes
+ * are torn only at KiB boundaries, because e2fsck cannot replay the journal over a torn
+ * superblock. */
 static void judge_with_e2fsck(const struct sweep *sweep)
 {
     struct volume ours, theirs;
@@ -64,6 +70,8 @@ static void judge_with_e2fsck(const struct sweep *sweep)
     volume_close(&ours);
 }
 
+/* Simulates power failures at the current write on copies of the volume, and checks that each
+ * copy recovers. */
 static void lose_power(void *context)
 {
     const struct sweep *sweep = context;
@@ -79,6 +87,7 @@ static void lose_power(void *context)
     }
 }
 
+/* Applies the step to the model and to the volume, and checks that the results agree. */
 static void take(struct sweep *sweep, const struct step *step)
 {
     name_case("step %u", ++sweep->steps);
@@ -88,7 +97,8 @@ static void take(struct sweep *sweep, const struct step *step)
     sweep->before = sweep->after;
 }
 
-/* Takes the steps, and then random ones until the disk has had so many writes. */
+/* Runs the given steps, and then random steps until the disk has received `writes` writes. A
+ * power failure is simulated at every write. */
 static void run_sweep(struct sweep *sweep, const struct step *steps, size_t count, uint32_t writes)
 {
     sweep->volume.writes = 0;
@@ -106,7 +116,7 @@ static void format_with_room_to_grow(struct volume *volume, uint32_t block_bytes
 {
     volume_init(volume, 300 * MIB);
     volume->medium.info.sectors = 16 * MIB / 512;
-    volume->medium.thin = false; /* freed blocks keep their content */
+    volume->medium.thin = false; /* Freed blocks keep their content. */
     volume_format(volume, block_bytes);
 }
 
@@ -128,7 +138,8 @@ Test(crashes, at_every_write_of_an_image_from_mke2fs)
     run_sweep(&sweep, script, COUNT(script), is_long_run() ? 1000 : 100);
 }
 
-/* Small groups make a file of 80 MiB too large for one transaction, and soon fill the log. */
+/* Small block groups make a file of 80 MiB too large for one transaction, and soon fill the
+ * journal. */
 Test(crashes, in_operations_of_several_transactions)
 {
     static const struct step steps[] = {
@@ -147,7 +158,8 @@ Test(crashes, in_operations_of_several_transactions)
     run_sweep(&sweep, steps, COUNT(steps), 0);
 }
 
-/* The node crashes while its commit block is under way, and the next one finds that in the cache. */
+/* The node crashes while its commit block is being written, and the next mount reads that block
+ * from the disk's volatile cache. */
 Test(crashes, after_the_replay_of_a_log_that_was_not_durable)
 {
     static struct sweep sweep = {.e2fsck_every = UINT32_MAX};
@@ -165,11 +177,14 @@ Test(crashes, after_the_replay_of_a_log_that_was_not_durable)
     volume_close(volume);
 }
 
+/* Checks that a power failure at the current write leaves either no file system or a valid,
+ * empty file system. */
 static void find_blank_or_whole(void *context)
 {
     static const struct model empty;
     const struct volume *volume = context;
-    /* The first write erases what was there before, and leaves that damaged if it is torn. */
+    /* The first write is skipped: it erases the previous file system, which a torn write leaves
+     * damaged. */
     for (uint32_t i = 0; volume->writes > 1 && i < 10 * SUBSETS; i++) {
         struct volume crashed;
         volume_lose_power(context, 512, &crashed);
@@ -189,14 +204,15 @@ Test(crashes, while_formatting_leave_a_blank_disk_or_a_file_system)
         volume_watch(&volume, find_blank_or_whole, &volume);
         volume_format(&volume, block_bytes);
         volume.writes = 0;
-        volume_format(&volume, 4096 * 1024 / block_bytes); /* over the first, in another shape */
+        volume_format(&volume, 4096 * 1024 / block_bytes); /* Reformat with the other block size. */
         volume_close(&volume);
     }
 }
 
 /* ---- failures that the node survives ---- */
 
-static uint32_t allocations_left; /* 0: none fails */
+/* A countdown to the allocation that fails, or 0 if none fails. */
+static uint32_t allocations_left;
 
 static void *allocate_or_fail(struct rt *rt, size_t bytes)
 {
@@ -204,7 +220,8 @@ static void *allocate_or_fail(struct rt *rt, size_t bytes)
     return fails ? NULL : offline_node_of(NULL).rt.node->alloc(rt, bytes);
 }
 
-/* Runs the script with one failure in one step. Returns whether the step came as far as that. */
+/* Runs the script up to step `index`, in which the `nth` request (RT_MEDIUM) or allocation
+ * (RT_NO_MEMORY) fails. Returns whether the step reached that request or allocation. */
 static bool fail_in_step(size_t index, enum rt_error failure, uint32_t nth)
 {
     static struct sweep sweep;

@@ -1,4 +1,5 @@
-/* tests/cluster/ext4/test_files.c - formatting, files and growth: against the model, at limits, and costs. */
+/* tests/cluster/ext4/test_files.c - tests formatting, files and growth against the model, at
+ * their limits, and for their I/O cost. */
 #include "tests/cluster/ext4/model.h"
 
 #include <inttypes.h>
@@ -49,7 +50,8 @@ Test(files, random_steps_agree_with_the_model_on_a_disk_that_was_used)
     }
 }
 
-/* Grows it, fills it, and has e2fsck look at it, through the first backup superblock too. */
+/* Grows the file system to `bytes`, fills most of it, and checks it with e2fsck. Also checks
+ * that the first backup superblock describes the same block groups. */
 static void grow_and_fill(struct volume *volume, uint64_t bytes)
 {
     char path[32];
@@ -155,7 +157,8 @@ Test(files, a_full_volume_refuses_and_loses_nothing)
     volume_format(&volume, 1024);
     uint32_t inode = file_create(&volume, "/a", 0);
     uint64_t free_bytes = info_of(&volume).free_bytes;
-    /* With the last size the data fits and its extent tree does not, after a commit. */
+    /* With the last size the data fits but its extent tree does not, which shows only after a
+     * commit. */
     const uint64_t sizes[] = {UINT64_MAX, free_bytes + 1, free_bytes};
     for (size_t i = 0; i < COUNT(sizes); i++) {
         CHECK(ext4_allocate(volume.fs, inode, sizes[i], RT_FOREVER) == RT_NO_SPACE);
@@ -220,7 +223,7 @@ Test(files, wrong_arguments_write_nothing)
     for (size_t i = 0; i < COUNT(rows); i++) {
         REQUIRE(step_on_volume(&volume, &rows[i].step) == rows[i].err, "row %zu", i);
     }
-    CHECK(ext4_truncate(volume.fs, 8, 0, RT_FOREVER) == RT_NOT_FOUND); /* the journal */
+    CHECK(ext4_truncate(volume.fs, 8, 0, RT_FOREVER) == RT_NOT_FOUND); /* Inode 8 is the journal. */
     volume.medium.info.sectors--;
     CHECK(ext4_format(&test_node.rt, &volume.medium, &(struct ext4_format_options){0}, volume.why,
                       RT_FOREVER) == RT_NO_SPACE);

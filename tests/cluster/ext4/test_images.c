@@ -1,4 +1,5 @@
-/* tests/cluster/ext4/test_images.c - what e2fsprogs wrote: files, journals, orphans, features and damage. */
+/* tests/cluster/ext4/test_images.c - tests with images written by e2fsprogs: files, journals,
+ * orphans, features and damage. */
 #include "tests/lib/ext4/volume.h"
 
 #include "cluster/ext4/ext4_journal.h"
@@ -107,6 +108,7 @@ Test(images, orphans_are_deleted_or_truncated)
     volume_close(&volume);
 }
 
+/* Returns the first byte of a 1 KiB block. */
 static uint8_t byte_of_block(const struct volume *volume, uint64_t block)
 {
     uint8_t byte;
@@ -135,21 +137,23 @@ Test(images, journals_of_every_format_are_replayed)
         volume.medium.info.read_only = false;
         volume_mount(&volume);
         CHECK(byte_of_block(&volume, 7000) == 'a' && byte_of_block(&volume, 7109) == 'a');
-        CHECK(byte_of_block(&volume, 7001) == 0);   /* revoked */
-        CHECK(byte_of_block(&volume, 7002) == 'b'); /* revoked, and logged again */
+        CHECK(byte_of_block(&volume, 7001) == 0);   /* The block was revoked. */
+        CHECK(byte_of_block(&volume, 7002) == 'b'); /* The block was revoked and logged again. */
         CHECK(byte_of_block(&volume, 7003) == 'b');
-        CHECK(byte_of_block(&volume, 7004) == 'a'); /* not committed */
+        CHECK(byte_of_block(&volume, 7004) == 'a'); /* The second write was not committed. */
         volume_judge(&volume);
         volume_close(&volume);
     }
 }
 
+/* Returns the byte offset in the image of a block of the journal. */
 static uint64_t offset_in_journal(uint32_t block)
 {
     return KIB * strtoull(shell("debugfs -R 'bmap <8> %u' img 2>/dev/null", block), NULL, 10);
 }
 
-/* debugfs writes a descriptor, two blocks and a commit, which are then moved over the ring's end. */
+/* debugfs logs a descriptor, two blocks and a commit. The test moves them so that they wrap
+ * around the end of the journal. */
 Test(images, a_log_that_wraps_and_has_an_escaped_block_is_replayed)
 {
     static const uint32_t places[] = {1022, 1023, 1, 2};

@@ -1,4 +1,5 @@
-/* tests/cluster/ext4/test_tasks.c - calls of several tasks take turns (E4), on a node of the simulator. */
+/* tests/cluster/ext4/test_tasks.c - tests on a simulated node that calls from several tasks are
+ * serialized (E4). */
 #include "tests/lib/ext4/volume.h"
 #include "tests/lib/scsi/rig.h"
 
@@ -13,6 +14,7 @@ struct worker {
     uint32_t time_outs;
 };
 
+/* Creates the worker's file and grows it in rounds, competing with the other workers. */
 static void work(struct rt *rt, void *context)
 {
     struct worker *worker = context;
@@ -28,6 +30,7 @@ static void work(struct rt *rt, void *context)
     CHECK(file.bytes == ROUNDS * UINT64_C(5000));
 }
 
+/* Formats a slow medium, runs the workers on it concurrently, and checks the file system. */
 static void body(struct rt *rt, void *context)
 {
     struct worker workers[TASKS] = {0};

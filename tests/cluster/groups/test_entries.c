@@ -1,4 +1,5 @@
-/* Entries of the database: whatever is accepted is valid, and encodes to the same bytes again. */
+/* Tests the encoding of database entries: every entry that the decoder accepts is valid, and
+ * encodes to the same bytes again. */
 #include <criterion/criterion.h>
 
 #include "cluster/groups/group_entry.h"
@@ -33,7 +34,8 @@ Test(entries, only_the_exact_length_is_accepted)
     cr_assert(host_read.paused && host_read.stopping == 3 && host_read.foreign_pages == 4);
 }
 
-/* As release 0.3.0 wrote it, after a migration: its ticket must not be taken for a saved state. */
+/* `old` is an entry that release 0.3.0 wrote after a migration. Its ticket must not be mistaken
+ * for a saved state. */
 Test(entries, only_a_saved_group_has_the_second_format)
 {
     static const uint8_t old[GROUP_ENTRY_BYTES] = {1, 0, 4,        1,        0,       0,
@@ -72,7 +74,8 @@ Test(entries, every_value_of_every_byte)
     }
 }
 
-/* As release 0.3.0 wrote it on member 1, with a lease, 5 s after 1970 began. */
+/* `old` is an entry that release 0.3.0 wrote on member 1, with a lease, 5 s after the Unix
+ * epoch. */
 Test(entries, a_power_entry_of_the_first_format_names_no_order)
 {
     static const uint8_t old[] = {1, 1, 1, 0, 0, 0, 0x01, 0x2a, 0x05, 0xf2, 0x00};

@@ -1,5 +1,6 @@
-/* A migration inside a cluster, broken at every blocking call of either end and of the leader, from
- * the VM's pause to the end. Whatever is hit, the VM runs once, soon, and with its data. */
+/* Injects a fault into a migration inside a cluster at every blocking call of the source, the
+ * target and the leader, from the VM's pause to the end. After every fault the VM must soon run
+ * on exactly one node, with its data intact. */
 #include <criterion/criterion.h>
 
 #include "testbed/language/scenario_load.h"
@@ -9,7 +10,7 @@
 #include <stdlib.h>
 
 enum blow { CRASH, REBOOT, FREEZE, CUT_ALL, CUT_MIGRATION, BLOWS };
-enum role { LEADER, SOURCE, TARGET, ROLES }; /* node1 to node3 */
+enum role { LEADER, SOURCE, TARGET, ROLES }; /* The roles of node1, node2 and node3. */
 
 struct trial {
     const char *method, *disk;
@@ -21,6 +22,7 @@ struct trial {
     bool struck, given, owned;
 };
 
+/* Builds the scenario for the trial's migration method and LUN. */
 static struct scenario *load(const struct trial *t)
 {
     char text[2048];
@@ -51,7 +53,8 @@ static struct scenario *load(const struct trial *t)
     return rig_load(text, NULL);
 }
 
-/* Strikes, and 20 s later mends. */
+/* Injects the trial's fault on the first call, and repairs it on the second, which comes 20 s
+ * later (1 ms for a reboot). */
 static void strike(void *context)
 {
     struct trial *t = context;
@@ -71,7 +74,8 @@ static void strike(void *context)
     } else if (t->blow == FREEZE) {
         world_set_frozen(world, node, begins, 0);
     } else {
-        oracles_blind(run_oracles(t->run), ORACLE_BYSTANDER); /* no fault tells it of this */
+        /* The oracle knows of no fault that explains this outage. */
+        oracles_blind(run_oracles(t->run), ORACLE_BYSTANDER);
         for (uint32_t nic = t->blow == CUT_ALL ? 0 : 1; nic < 2; nic++) {
             link_set_down(world->nodes[t->role].links[nic]->from, begins, 0);
             link_set_down(world->nodes[t->role].links[nic]->to, begins, 0);
@@ -79,6 +83,8 @@ static void strike(void *context)
     }
 }
 
+/* Counts the node's blocking calls from the VM's pause on, and schedules the fault at call
+ * number `nth`. */
 static void on_call(void *context, uint64_t ordinal)
 {
     struct trial *t = context;
@@ -90,13 +96,15 @@ static void on_call(void *context, uint64_t ordinal)
     }
 }
 
-/* The VM keeps its memory unless the node that is lost may hold the only valid copy. */
+/* Returns whether the VM must survive without a restart. It must, unless the failed node may
+ * hold the only valid copy of its memory. */
 static bool keeps_memory(const struct trial *t)
 {
     return t->blow == CUT_MIGRATION || t->role == LEADER ||
            (t->role == SOURCE ? t->given : !t->owned);
 }
 
+/* Runs one trial. Returns true if the fault was injected and the run passed. */
 static bool try_once(const struct scenario *scenario, struct trial t)
 {
     char why[512];
@@ -124,6 +132,8 @@ static bool try_once(const struct scenario *scenario, struct trial t)
     return t.struck && why[0] == 0;
 }
 
+/* Tries every fault kind on every role, at a sample of the blocking calls, or at all of them
+ * with ORRERY_TEST_LONG. */
 static void sweep(const char *method, const char *disk)
 {
     struct trial t = {.method = method, .disk = disk};

@@ -1,9 +1,10 @@
-/* tests/cluster/groups/test_rejoin.c - work on a VM is stuck while its node is removed and joins again.
+/* tests/cluster/groups/test_rejoin.c - an operation on a VM stalls while its node is removed and
+ * rejoins.
  *
- * node2 loses the cluster network at one step of the work, and in half of the runs its storage network
- * for longer. The VM goes to node1, which gets the same order, or it comes back to node2. What was
- * begun before then goes on in a new incarnation of the node, and must leave the VM alone.
- * A run that fails is printed as a scenario. */
+ * node2 loses the cluster network at one step of the operation. In half of the runs it also
+ * loses its storage network, for longer. The VM either fails over to node1, which gets the same
+ * order, or comes back to node2. The stalled operation continues in a new incarnation of node2,
+ * and must not affect the VM. A run that fails is printed as a scenario. */
 #include "testbed/language/scenario_load.h"
 #include "tests/lib/migration/rig.h"
 
@@ -18,9 +19,9 @@
 
 struct work {
     const char *name;
-    const char *items;      /* of the timeline */
-    sim_time begins;        /* on node2 */
-    const char *first_node; /* NULL: node2 */
+    const char *items;      /* The timeline items that cause the work. */
+    sim_time begins;        /* The time at which the work begins on node2. */
+    const char *first_node; /* The node on which the VM starts, or NULL for node2. */
     bool needs_shared_lun;
 };
 
@@ -46,14 +47,14 @@ static const struct work works[] = {
 };
 /* clang-format on */
 
-/* The last is not shared. */
+/* The places for the VM's disks. All but the last are shared. */
 static const char *const places[] = {"office/One", "array/plain", "array/own"};
 
 struct trial {
     const struct work *work;
     const char *place;
     bool comes_back, loses_storage;
-    sim_time at; /* 0: nothing fails */
+    sim_time at; /* The time of the fault, or 0 for a run without faults. */
 };
 
 static void write_scenario(const struct trial *t, char text[TEXT_BYTES])
@@ -115,6 +116,7 @@ struct steps {
     sim_time times[STEPS_MAX];
 };
 
+/* Records the time of a blocking call of node2 if the call begins a step. */
 static void on_call(void *context, uint64_t ordinal)
 {
     struct steps *steps = context;
@@ -128,6 +130,7 @@ static void on_call(void *context, uint64_t ordinal)
     }
 }
 
+/* Runs the trial's scenario and collects the times of the work's steps. */
 static void find_steps(const struct trial *t, struct steps *steps)
 {
     char text[TEXT_BYTES], why[256];
@@ -158,7 +161,8 @@ static void try_once(const struct trial *t)
     cr_expect(holds, "%s on %s: %s", t->work->name, t->place, why);
 }
 
-/* Each way of failing gets one step, in turns; with ORRERY_TEST_LONG also every third. */
+/* Tries each of the four failure variants at one step, which rotates with `turn`. With
+ * ORRERY_TEST_LONG, also tries each variant at every third step. */
 static void sweep(struct trial t, uint32_t turn)
 {
     static struct steps steps;

@@ -9,8 +9,9 @@
 
 static const struct rule {
     const char *name, *vms, *timeline, *expect;
-    const char *cluster; /* more keys */
-    const char *refusal; /* a part of how the first item ends */
+    const char *cluster; /* Additional keys of the cluster, or NULL. */
+    /* Text that the outcome of the first timeline item must contain, or NULL. */
+    const char *refusal;
 } rules[] = {
     {"the leader crashes, and the VMs of the others run on",
      .vms = "a: {cluster: c, node: n1, memory: 4MiB}, "
@@ -208,6 +209,7 @@ static const struct rule {
      .expect = "it.outcome == refused", .refusal = "add it to `possible-owners`"},
 };
 
+/* Runs the rule's scenario, and checks the oracles, the expectation and the refusal text. */
 static void check(const struct rule *rule)
 {
     char text[2048], why[512];

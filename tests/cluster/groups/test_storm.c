@@ -1,5 +1,5 @@
-/* Seeded storms on a cluster of five nodes: all oracles hold, and every VM runs at the end.
- * A storm that fails is printed as a scenario. */
+/* Runs seeded storms of random faults on a cluster of five nodes. All oracles must hold, and
+ * every VM must run at the end. A storm that fails is printed as a scenario. */
 #include <criterion/criterion.h>
 
 #include "testbed/bench/cluster_storm.h"
@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+/* Runs one storm for each seed. With ORRERY_TEST_LONG, `long_seeds` replaces `seeds` as their
+ * number. */
 static void weather(enum storm_disks disks, uint32_t seeds, uint32_t long_seeds)
 {
     uint32_t count = getenv("ORRERY_TEST_LONG") != NULL ? long_seeds : seeds / RIG_STRIDE(1, 20);

@@ -1,7 +1,9 @@
-/* Two VMs on one LUN, in each protocol: every event at each step of every other.
+/* Tests two VMs on one LUN under each ownership protocol, by triggering every event at each step
+ * of every other event.
  *
- * All oracles have to hold, and no guest may get an error: none of the events is a reason for a VM
- * to lose its disk. Without ORRERY_TEST_LONG a sample is run, which has every event on both sides. */
+ * All oracles have to hold, and no guest may get an error: none of the events is a reason for a
+ * VM to lose its disk. Without ORRERY_TEST_LONG only a sample is run, in which every event
+ * occurs both first and second. */
 #include "cluster/migration/migration_records.h"
 #include "cluster/storage/storage_records.h"
 #include "testbed/judge/readings.h"
@@ -17,7 +19,8 @@
 #define STEPS_MAX 24u
 #define FIRST_AT  (6 * SIM_S)
 
-/* `b` is off on the LUN, and `c` may move its disk there. */
+/* The scenario up to its timeline. The VMs `a` and `b` are stored on the LUN `one`, `b` is
+ * powered off, and `c` may move its disk to that LUN. */
 #define WORLD(SHARED, KEEPS, CLUSTERS, CLUSTER)                                                    \
     "networks: {lan: 1Gbit/s, san: 1Gbit/s}\n"                                                     \
     "sans:\n"                                                                                      \
@@ -46,7 +49,7 @@
 struct protocol {
     const char *name, *world;
     bool is_cluster;
-    uint32_t stride; /* of the pairs in the sample */
+    uint32_t stride; /* The sample takes one in this many pairs of events. */
 };
 
 static const struct protocol protocols[] = {
@@ -59,8 +62,9 @@ static const struct protocol protocols[] = {
 
 struct event {
     const char *text;
-    const char *before; /* or NULL */
-    bool is_lone;       /* a cluster does not take the order */
+    const char *before; /* Timeline items that prepare for the event, or NULL. */
+    /* The event is for standalone nodes only, as a cluster does not take the order. */
+    bool is_lone;
 };
 
 #define A_HAS_LEFT "  - {at: 4s, quick-migrate: {vm: a, to: h2}}\n"
@@ -92,10 +96,11 @@ static const struct event events[] = {
 struct trial {
     const struct protocol *protocol;
     const struct event *first, *second;
-    sim_time steps[STEPS_MAX]; /* at which anything happened to a VM or the LUN */
+    sim_time steps[STEPS_MAX]; /* The times at which something happened to a VM or the LUN. */
     uint32_t step_count;
 };
 
+/* Adds the record's time to the trial's steps. */
 static void take_step(void *context, const struct record *record)
 {
     struct trial *trial = context;
@@ -114,7 +119,8 @@ static const struct reading readings[] = {
     {0},
 };
 
-/* An expectation is unknown where one of its VMs never ran. */
+/* Checks that no oracle or expectation is false. Unknown is accepted, because an expectation is
+ * unknown if one of its VMs never ran. */
 static void judge_run(const struct scenario_run *run, const char *name)
 {
     const struct run_result *result = run_result_of(run->run);
@@ -130,6 +136,8 @@ static void judge_run(const struct scenario_run *run, const char *name)
     }
 }
 
+/* Runs the first event at FIRST_AT and the second, if any, at `at`. Collects the steps and
+ * checks the result. */
 static void run_trial(struct trial *trial, sim_time at)
 {
     const struct event *first = trial->first, *second = trial->second;
@@ -155,6 +163,7 @@ static void run_trial(struct trial *trial, sim_time at)
     arena_close(&arena);
 }
 
+/* Runs each event alone to find its steps, and then with a second event just after a step. */
 static void run_table(const struct protocol *protocol)
 {
     bool is_long = getenv("ORRERY_TEST_LONG") != NULL;

@@ -1,4 +1,5 @@
-/* tests/cluster/members/cluster_run.c - makes a scenario of a case, runs it, and shows both if it fails. */
+/* tests/cluster/members/cluster_run.c - builds and runs the scenario of a case, and prints
+ * scenario and report if it fails. */
 #include "tests/cluster/members/cluster_run.h"
 
 #include "testbed/report/report_private.h"
@@ -34,6 +35,7 @@ void cluster_run_make(struct scenario_run *run, const struct cluster_case *c)
     scenario_run_make(run, c->name, scenario_text(c, text), "");
 }
 
+/* Sets the expected text that `context` points to to NULL if the sentence contains that text. */
 static void tick_off(void *context, const char *sentence)
 {
     const char **missing = context;

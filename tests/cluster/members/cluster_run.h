@@ -7,7 +7,7 @@
 
 #include "tests/lib/scenario_run.h"
 
-/* Items of a timeline, and expectations. */
+/* These macros build the YAML of timeline items and expectations. */
 #define AT(time, action)      "  - {at: " time ", " action "}\n"
 #define FAULT(time, fault)    AT(time, "fault: {" fault "}")
 #define CRASH(time, machines) FAULT(time, "machine: [" machines "], crash: true")
@@ -22,15 +22,17 @@
 struct cluster_case {
     const char *name;
     uint32_t nodes;
-    const char *keys; /* of the cluster */
+    const char *keys; /* Additional YAML keys of the cluster. */
     const char *timeline, *end, *expect;
-    const char *sentence; /* a part of one that the report must have, or NULL */
+    const char *sentence; /* Text that a sentence of the report must contain, or NULL. */
 };
 
-/* Every expectation and oracle must hold. */
+/* Runs the case, and fails the test unless every expectation and oracle holds. */
 void cluster_run(const struct cluster_case *c);
-/* The same in two steps, for tests that reach into the world in between. */
+/* Creates the run for a case without starting it, so that the test can access the world before
+ * it calls cluster_run_finish. */
 void cluster_run_make(struct scenario_run *run, const struct cluster_case *c);
+/* Runs the case to its end, checks it as cluster_run does, and closes the run. */
 void cluster_run_finish(struct scenario_run *run, const struct cluster_case *c);
 
 #endif

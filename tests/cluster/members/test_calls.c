@@ -1,4 +1,5 @@
-/* tests/cluster/members/test_calls.c - what no scenario can say: bad datagrams, a full store, large databases. */
+/* tests/cluster/members/test_calls.c - cases that a scenario cannot express: bad datagrams, a
+ * full store, large databases. */
 #include "cluster/base/paths.h"
 #include "tests/cluster/members/cluster_run.h"
 
@@ -13,6 +14,8 @@
 #define OBJECTS      600u
 #define OBJECT_BYTES 10000u
 
+/* Advances the run to the given second, and returns the node with the given number, counted from
+ * 1. */
 static struct world_machine *node_at(struct scenario_run *run, uint32_t node, sim_time second)
 {
     run_go(run->run, second * SIM_S);
@@ -33,7 +36,8 @@ static void spawn(struct world_machine *node, void (*body)(struct rt *, void *))
 
 static enum refusal flaw;
 
-/* Without its flaw, this request for a vote in a high term deposes the leader n1. */
+/* Sends n1 a vote request with a high term and with the defect that `flaw` selects. Without a
+ * defect, the request deposes n1 as the leader. */
 static void send_flawed(struct rt *rt, void *context)
 {
     static uint8_t bytes[MEMBERS_DATAGRAM_BYTES_MAX];
@@ -73,6 +77,8 @@ Test(calls, a_bad_datagram_is_refused_and_changes_nothing)
     }
 }
 
+/* Checks that an oversized transaction is refused, and then commits OBJECTS objects to the
+ * cluster database. */
 static void fill(struct rt *rt, void *context)
 {
     static const uint8_t bytes[DB_TRANSACTION_BYTES_MAX];
@@ -87,6 +93,8 @@ static void fill(struct rt *rt, void *context)
     }
 }
 
+/* Runs the case while n1 fills the database, and checks that the node `reader` has every object
+ * after 59 s. */
 static void run_with_large_database(const struct cluster_case *c, uint32_t reader)
 {
     struct scenario_run run;

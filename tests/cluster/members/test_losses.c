@@ -1,8 +1,9 @@
 /* tests/cluster/members/test_losses.c - runs each cell of the table of losses in docs/cluster.md.
  *
- * A cell is the number of nodes that may fail. With so many down the last node keeps its lease
- * without a gap, and with one more the cluster stops. The nodes with the lowest numbers fail, which
- * is the worst case: they lead, and they keep their votes in a tie. */
+ * A cell gives the number of nodes that may fail. With that many nodes down the last node must
+ * keep its lease without a gap, and with one more the cluster must stop. The nodes with the
+ * lowest numbers fail. That is the worst case, because they become leaders and keep their votes
+ * in a tie. */
 #include "tests/cluster/members/cluster_run.h"
 
 #include "words/report_text.h"
@@ -23,6 +24,8 @@ static const struct column {
     {{"quorum: disk-only, witness: array/witness"}, false, false},
 };
 
+/* Crashes the first `lost` of `nodes` nodes, and checks that the cluster keeps its quorum
+ * exactly if `survives` is set. */
 static void lose(const struct column *column, const char *keys, uint32_t nodes, uint32_t lost,
                  bool survives)
 {
@@ -43,6 +46,8 @@ static void lose(const struct column *column, const char *keys, uint32_t nodes, 
     cluster_run(&(struct cluster_case){keys, nodes, keys, timeline.bytes, end, expect, NULL});
 }
 
+/* Returns the number in the next cell of a Markdown table row, and advances `*at` past the
+ * number. */
 static uint32_t next_cell(char **at)
 {
     *at = strchr(*at, '|');

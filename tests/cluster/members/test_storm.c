@@ -1,7 +1,9 @@
-/* tests/cluster/members/test_storm.c - clusters under random crashes, cuts, hangs, delays and drift.
+/* tests/cluster/members/test_storm.c - clusters under random crashes, partitions, hangs, delays
+ * and clock drift.
  *
- * The oracles judge each run, and in the end all nodes must have quorum again. Meanwhile each node
- * counts up an object of the database, which must never lose a confirmed step or take one twice. */
+ * The oracles check each run, and in the end all nodes must have quorum again. Meanwhile each
+ * node increments a counter in the cluster database, which must never lose a confirmed increment
+ * or apply an increment twice. */
 #include "tests/cluster/members/cluster_run.h"
 
 #include "cluster/members/members.h"
@@ -16,6 +18,7 @@
 #define FAULTS        8u
 #define STORM_SECONDS 40u
 
+/* Appends a random temporary fault to the timeline. */
 static void add_fault(struct report_text *timeline, uint64_t *dice, uint32_t nodes,
                       const char *witness)
 {
@@ -48,7 +51,7 @@ static void add_fault(struct report_text *timeline, uint64_t *dice, uint32_t nod
     report_add(timeline, ", for: %ums}}\n", 1 + dice_roll(dice, 15000));
 }
 
-/* A forced quorum may lose confirmed steps, so these runs do not count. */
+/* A forced quorum may lose confirmed increments, so these runs do not use the counter. */
 Test(storm, orders)
 {
     static const char *const keys[] = {
@@ -88,6 +91,8 @@ static uint32_t value_of(const struct db_object *object)
     return object == NULL ? 0 : get_be32(object->bytes);
 }
 
+/* Increments the database's counter every 250 ms, and tallies the commits that are confirmed and
+ * the commits whose outcome is unknown. */
 static void count_up(struct rt *rt, void *context)
 {
     struct counter *counter = context;
@@ -104,6 +109,8 @@ static void count_up(struct rt *rt, void *context)
     }
 }
 
+/* Starts the counting task if the node is running and has not started the task since its last
+ * boot. */
 static void keep_counting(struct counter *counter)
 {
     const struct machine *machine = counter->node->machine;
@@ -115,6 +122,8 @@ static void keep_counting(struct counter *counter)
     }
 }
 
+/* Runs one storm, and checks the counter's final value against the confirmed and undecided
+ * increments. */
 static void run_storm(uint32_t seed, uint32_t nodes, const char *keys)
 {
     struct report_text timeline = {0};

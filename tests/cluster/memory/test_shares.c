@@ -41,6 +41,7 @@ struct host {
     uint64_t budget;
 };
 
+/* Returns a host with random VMs and a random budget, which is already divided among the VMs. */
 static struct host random_host(uint32_t seed)
 {
     const struct chance chance = chance_key(seed, "shares", "host");
@@ -79,12 +80,14 @@ Test(shares, the_budget_is_spent_and_buffers_go_first)
     }
 }
 
+/* Returns the fraction of `level` that the VM would lack with `more_pages` more, weighted by its
+ * priority. */
 static double weighted_loss(const struct share *vm, enum share_level level, double more_pages)
 {
     return (1 - ((double)vm->pages + more_pages) / (double)vm->levels[level]) * (vm->priority + 1);
 }
 
-/* Up to rounding, no VM loses more than one that still has something to give. */
+/* Up to rounding, no VM has a higher weighted loss than a VM that could still give up pages. */
 Test(shares, losses_follow_priorities)
 {
     for (uint32_t seed = 0; seed < CASES; seed++) {

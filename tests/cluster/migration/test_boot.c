@@ -1,5 +1,6 @@
-/* H7: a source reboots just after its commit point, and cannot take its journal up. No fault of a
- * scenario reaches the calls with which services start, so the node's tables are replaced. */
+/* Tests H7: the source of a migration reboots just after its commit point, and cannot recover
+ * from its journal. A scenario cannot inject faults into the calls that services make at
+ * startup, so the test replaces the node's runtime tables. */
 #include <criterion/criterion.h>
 
 #include "testbed/language/scenario_load.h"
@@ -30,6 +31,8 @@ static struct world *world;
 static struct rt sound;
 static uint32_t failures;
 
+/* Returns whether to fail this call, and counts the failure. Only the migration's calls of the
+ * selected kind fail, until MENDED_NS. */
 static bool fails(enum trouble which, const char *name)
 {
     bool does = which == trouble && sim_now(world->sim) < MENDED_NS &&
@@ -58,6 +61,8 @@ static enum rt_error spawn(struct rt *rt, const char *name, void (*body)(struct 
                                      : sound.node->spawn(rt, name, body, context, out);
 }
 
+/* Runs the scenario with the selected calls failing on the source, and checks that the VM does
+ * not start there. */
 static void run_with_trouble(const struct scenario *scenario)
 {
     char why[256];

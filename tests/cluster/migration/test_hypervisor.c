@@ -34,7 +34,7 @@ static void run_body(struct rt *rt, void *context)
     t->done = true;
 }
 
-/* Runs `body` as software of the node, from 1 s on. */
+/* Runs `body` as a task on the node, starting at 1 s, and checks that no oracle is violated. */
 static void try_out(void (*body)(struct trial *), const char *timeline)
 {
     char text[1024], why[512];
@@ -45,7 +45,8 @@ static void try_out(void (*body)(struct trial *), const char *timeline)
         run_new(&(struct run_options){.scenario = scenario, .until = SIM_NEVER, .version = "test"},
                 why, sizeof why);
     struct trial t = {.world = run_world(run), .body = body};
-    oracles_blind(run_oracles(run), ORACLE_BYSTANDER); /* no order tells it of the trial */
+    /* The oracle knows of no order that explains what the test does. */
+    oracles_blind(run_oracles(run), ORACLE_BYSTANDER);
     t.rt = &t.world->nodes[0].side->rt;
     cr_assert_neq(run_go(run, SIM_S), RUN_OVER);
     cr_assert_eq(rt_spawn(t.rt, "trial", run_body, &t, &task), RT_OK);
@@ -66,7 +67,8 @@ static struct rt_vm_info info_of(struct trial *t, struct rt_vm *vm)
     return info;
 }
 
-/* With a cursor of its own, so that each call sees all events. */
+/* Waits for the first VM event of the given kind. Each call uses a new cursor, so it also sees
+ * past events. */
 static struct rt_vm_event await_event(struct trial *t, enum rt_vm_news what)
 {
     struct rt_vm_event event;
@@ -113,6 +115,7 @@ Test(hypervisor, each_reader_sees_every_event)
                            "db, do: power-off}}");
 }
 
+/* Sleeps for 2 s, and returns whether the guest made more ledger records durable in that time. */
 static bool ledger_grows(struct trial *t)
 {
     const struct guest_receipt *receipt = &t->world->vms.receipts[0];

@@ -1,8 +1,10 @@
-/* Each order that changes a VM, against each trouble of its node, at moments around its commit.
+/* Tests each order that changes a VM against each fault of the VM's node, at times around the
+ * order's commit.
  *
- * The VM is had again after every trouble here, so no order may end in doubt. After a success its
- * effect is there when the run ends, and after a failure it is not, unless the failure says so. The
- * first run of each order finds out how long it takes. Without ORRERY_TEST_LONG a sample is run. */
+ * After each of these faults some node owns the VM again, so no order may end in doubt. A
+ * successful order's effect must be present when the run ends. A failed order's effect must be
+ * absent, unless the failure message says otherwise. The first run of each order measures its
+ * duration. Without ORRERY_TEST_LONG only a sample is run. */
 #include "testbed/run/delivery.h"
 #include "tests/lib/scenario_run.h"
 
@@ -40,9 +42,12 @@ static const struct world_text {
 #define EXPORTED       "  - {at: 3s, export: a, as: copy}\n"
 
 static const struct order {
-    const char *before, *text; /* %s is the other place */
-    const char *effect;        /* NULL: the same order is refused later */
-    const char *partly;        /* in a failure that has the effect all the same */
+    /* Preparing timeline items, and the order, in which %s stands for `other_place`. */
+    const char *before, *text;
+    /* A condition that shows the effect. If NULL, a repeat of the order must be refused. */
+    const char *effect;
+    /* Text that marks a failure in which the order still took effect, or NULL. */
+    const char *partly;
 } orders[] = {
     {"", "snapshot: a", "a.snapshots.count == 1", NULL},
     {SNAPSHOT(""), "delete-snapshot: a", "a.snapshots.count == 0", "the snapshot is gone"},
@@ -84,6 +89,8 @@ struct trial {
     const struct trouble *trouble;
 };
 
+/* Writes the timeline, end and expectation of a trial whose fault comes `moment` after the
+ * order. */
 static void write_trial(struct trial trial, sim_time moment, char *out, size_t capacity)
 {
     char text[128];
@@ -105,7 +112,8 @@ static void write_trial(struct trial trial, sim_time moment, char *out, size_t c
                    trial.order->effect != NULL ? trial.order->effect : "again.outcome == refused");
 }
 
-/* Returns how long the order took. */
+/* Runs the trial with its fault `moment` after the order, and checks that the result matches the
+ * effect. Returns how long the order took. */
 static sim_time run_trial(struct trial trial, sim_time moment)
 {
     char rest[1024];
@@ -127,7 +135,9 @@ static sim_time run_trial(struct trial trial, sim_time moment)
     return end - ORDER_AT;
 }
 
-/* The commit mostly comes last, so each moment takes a share of the time that is left. */
+/* Tries the order against each fault at a series of times. The commit usually comes last, so
+ * each time advances by a third of the order's remaining duration. `*number` counts the trials
+ * for sampling. */
 static void run_trials(const struct world_text *world, const struct order *order, uint32_t *number)
 {
     bool is_long = getenv("ORRERY_TEST_LONG") != NULL;

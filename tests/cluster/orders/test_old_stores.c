@@ -1,7 +1,7 @@
 /* Nodes boot from the stores, and so from the cluster database, that an earlier release has written.
  *
- * The stores are exchanged while the cluster is quiet, and then all nodes lose their power. The oracles
- * have not seen what the old run did, so only the expectations count. */
+ * The stores are replaced while the cluster is idle, and then all nodes lose power. The oracles
+ * have not seen the run that wrote the stores, so only the expectations are checked. */
 #include "sim/runtime/rt_side.h"
 #include "testbed/world/world.h"
 #include "tests/lib/scenario_run.h"
@@ -37,8 +37,10 @@ static const char scenario[] =
     "  - a.state == running and b.state != running\n"
     "  - night.patched >= 2\n";
 
-static const char *stores; /* the file; each test is a process */
+static const char *stores; /* The path of the file of stores. Each test runs in its own process. */
 
+/* Replaces the node's store with its entries in the file `stores`. Each line has a node name, a
+ * key and a hexadecimal value. */
 static void fill_store(struct rt *rt, void *context)
 {
     const struct world_machine *node = context;

@@ -1,4 +1,5 @@
-/* What a patch does as its settings say. test_troubles.c strikes it at every step. */
+/* Tests that the `patch` order follows its settings. test_troubles.c injects faults into it at
+ * every step. */
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>

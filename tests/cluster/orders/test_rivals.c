@@ -1,4 +1,4 @@
-/* A drain that meets another move of its VM reports where the VM has ended up. */
+/* Tests that a drain which races with another move of its VM reports the VM's final location. */
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>

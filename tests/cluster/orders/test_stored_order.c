@@ -1,4 +1,5 @@
-/* A stored order is read as it was written, and one that names unknown hosts or VMs is refused. */
+/* Tests that a stored order decodes as it was encoded, and that an order naming unknown hosts or
+ * VMs is refused. */
 #include "cluster/orders/stored_order.h"
 
 #include <criterion/criterion.h>
@@ -6,6 +7,7 @@
 #define HOSTS 3U
 #define VMS   5U
 
+/* Decodes a stored order with exactly one move. Returns whether the bytes are accepted. */
 static bool decode(const uint8_t *bytes, uint32_t length, struct stored_order *order,
                    struct order_move moves[1])
 {

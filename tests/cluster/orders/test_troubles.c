@@ -1,8 +1,8 @@
-/* Every kind of order against every trouble of its nodes, at moments all through the order.
+/* Tests every kind of order against every fault of its nodes, at times throughout the order.
  *
- * The order has to end, and its result has to be true: after a success its effect is there when the
- * run ends, and after a failure that is not in doubt it is not. Without ORRERY_TEST_LONG a sample is
- * run, which has every order and every trouble. */
+ * The order must end and report a true result. After a success its effect must be present when
+ * the run ends, and after a failure that is not in doubt the effect must be absent. Without
+ * ORRERY_TEST_LONG only a sample is run, which covers every order and every fault. */
 #include "testbed/report/report.h"
 #include "testbed/run/delivery.h"
 #include "tests/lib/scenario_run.h"
@@ -49,9 +49,9 @@ static const char alone[] = HARDWARE "vms: {a: {node: n2, memory: 256KiB},\n"
 
 static const struct order {
     const char *world, *before, *text;
-    const char *effect;     /* a condition that no trouble changes, or NULL */
-    bool is_all_or_none;    /* a failure has no part of the effect */
-    bool is_never_in_doubt; /* if the cluster keeps its quorum */
+    const char *effect;  /* A condition that shows the effect and that no fault changes, or NULL. */
+    bool is_all_or_none; /* A failed order has no effect at all. */
+    bool is_never_in_doubt; /* The order never ends in doubt if the cluster keeps its quorum. */
 } orders[] = {
     {in_cluster, "", "power: {machine: a, do: power-off}", "a.state != running", true, false},
     {in_cluster, "  - {at: 5s, power: {machine: a, do: power-off}}\n",
@@ -90,7 +90,7 @@ static const struct order {
 static const struct trouble {
     const char *text;
     bool needs_cluster;
-    bool lasts; /* the cluster cannot show an effect afterwards */
+    bool lasts; /* The cluster stays down, so the effect cannot be checked. */
 } troubles[] = {
     {.text = "fault: {machine: n2, crash: true, for: 2s}"},
     {.text = "fault: {machine: n2, crash: true}"},
@@ -108,7 +108,8 @@ static const struct trouble {
     {.text = "evict: n2", .needs_cluster = true},
 };
 
-/* A commit takes a few ms here, and a migration about 100. */
+/* The times of the fault, relative to the order. A commit takes a few ms here, and a migration
+ * about 100 ms. */
 static const sim_time moments[] = {-4 * SIM_S,    -SIM_MS,      SIM_US,       1500 * SIM_US,
                                    3500 * SIM_US, 8 * SIM_MS,   50 * SIM_MS,  105 * SIM_MS,
                                    115 * SIM_MS,  170 * SIM_MS, 225 * SIM_MS, 330 * SIM_MS};
@@ -126,6 +127,8 @@ static bool has_succeeded(const char *how)
            strcmp(how, "all are back") == 0;
 }
 
+/* Injects the fault `moment` after the order, and checks the oracles and that the order ends
+ * with a true result. */
 static void run_trial(const struct order *order, const struct trouble *trouble, sim_time moment)
 {
     char rest[1024];
@@ -190,7 +193,7 @@ Test(troubles, a_restart_says_that_it_did_not_see_the_boot)
     scenario_run_close(&run);
 }
 
-/* Each ends as `how` begins, and its expectation holds. */
+/* In each case the order's result must begin with `how`, and the expectation must hold. */
 static const struct {
     const char *world, *rest, *how;
 } endings[] = {
@@ -239,7 +242,8 @@ Test(troubles, orders_of_lost_nodes_say_what_has_happened)
     }
 }
 
-/* Returns whether the crash has cut its commit short. */
+/* Crashes `node` at `moment` into a failover to the replica, and checks the order's result.
+ * Returns whether the crash interrupted the failover's commit. */
 static bool crash_in_failover(const char *kind, const char *node, sim_time moment)
 {
     char rest[512];

@@ -1,4 +1,5 @@
-/* Layouts against their rules, the choice of paths, and the stop of a whole cluster. */
+/* Tests the placement rules of pool layouts, the choice of network paths, and the shutdown of a
+ * whole cluster. */
 #include "cluster/base/paths.h"
 #include "cluster/pool/pool_layout.h"
 #include "tests/lib/scenario_run.h"
@@ -7,7 +8,8 @@
 
 enum { NODES = 6, DRIVES = 2 * NODES, SLABS = 40 };
 
-/* P12, for one slab. */
+/* Returns whether a slab's copies are on different nodes and spread evenly over the fault
+ * domains (P12). */
 static bool is_spread(const struct pool_layout *layout, const struct pool_copy *copies,
                       uint32_t domains)
 {
@@ -23,7 +25,8 @@ static bool is_spread(const struct pool_layout *layout, const struct pool_copy *
     return is;
 }
 
-/* Tries each move of the slab, and keeps those that are allowed. */
+/* Checks pool_may_move for each move of one of the slab's copies, and keeps the moves that are
+ * allowed. */
 static void try_moves(struct pool_layout *layout, uint32_t slab, uint32_t domains)
 {
     struct pool_mirror *mirror = layout->mirrors;
@@ -40,6 +43,8 @@ static void try_moves(struct pool_layout *layout, uint32_t slab, uint32_t domain
     }
 }
 
+/* Compares pool_fewest_copies and pool_covers with a direct count, for a sample of the sets of
+ * drives. */
 static void check_counts(const struct pool_layout *layout)
 {
     const struct pool_mirror *mirror = layout->mirrors;
@@ -101,7 +106,7 @@ Test(paths, equal_ones_take_turns_and_worse_ones_wait)
     cr_expect_eq(paths_best(&paths, PATH_REST_NS), 1U << 1 | 1U << 2);
 }
 
-/* P14. The VM is saved long after the coordinator's own node is ready. */
+/* Tests P14. Saving the VM ends long after the coordinator's node is ready to stop. */
 Test(pool, an_orderly_stop_needs_no_repair)
 {
     struct scenario_run run;

@@ -1,8 +1,8 @@
 /* tests/cluster/promises/test_promises.c - nothing is acknowledged or published while its data is unflushed.
  *
- * The caches here write nothing back by themselves, and the guests hardly flush. Whenever node
- * software records one of the promises of a case, the disk that has the data must hold nothing
- * volatile. So one run stands for a loss of power at each of these instants. */
+ * The disk caches here write nothing back by themselves, and the guests rarely flush. Whenever
+ * node software emits one of the records that a case lists, the disk that stores the data must
+ * have no unflushed writes. One run thus covers a power failure at each of these instants. */
 #include "testbed/world/world.h"
 #include "tests/lib/scenario_run.h"
 
@@ -11,13 +11,15 @@
 #include <string.h>
 
 #define PROMISES_MAX 10U
-#define LOOK_NS      (50 * SIM_US) /* shorter than a request to an array */
+/* The polling interval, which is shorter than a request to an array. */
+#define LOOK_NS (50 * SIM_US)
 
 struct promises {
     const char *name, *world, *rest, *disk;
     sim_time from;
-    /* "KIND" or "KIND: TEXT" of records, each of which has to come. With none, the disk never holds
-     * anything volatile: an array can lose its cache, and the next flush would not say so. */
+    /* The records at which the cache must be clean, as "KIND" or "KIND: TEXT". Each must occur.
+     * If the list is empty, the disk must never have unflushed data, because an array can lose
+     * its cache without the next flush reporting the loss. */
     const char *records[PROMISES_MAX];
 };
 
@@ -156,7 +158,7 @@ struct watch {
     const struct promises *promises;
     struct world *world;
     const struct disk *disk;
-    uint64_t writes; /* that the disk has had */
+    uint64_t writes; /* The number of writes that the disk had received at the last check. */
     uint32_t look;
     uint32_t seen[PROMISES_MAX];
     bool has_failed;
@@ -174,6 +176,7 @@ static void expect_empty_cache(struct watch *watch, const char *when)
     }
 }
 
+/* Checks that the disk has no unflushed data, and schedules the next check. */
 static void look(void *context)
 {
     struct watch *watch = context;
@@ -184,6 +187,7 @@ static void look(void *context)
     }
 }
 
+/* If the case lists this record, counts it and checks that the disk has no unflushed data. */
 static void take_record(void *context, const struct record *record)
 {
     struct watch *watch = context;
@@ -199,6 +203,7 @@ static void take_record(void *context, const struct record *record)
     }
 }
 
+/* Runs the case while watching its disk, and checks that every listed record occurred. */
 static void check(const struct promises *promises)
 {
     struct scenario_run run;

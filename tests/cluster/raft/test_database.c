@@ -1,4 +1,5 @@
-/* tests/cluster/raft/test_database.c - transactions and snapshots of the database against an array. */
+/* tests/cluster/raft/test_database.c - tests the database's transactions and snapshots against a
+ * simple model. */
 #include "cluster/members/database_state.h"
 #include "tests/lib/dice.h"
 #include "tests/lib/fake_rt.h"
@@ -16,6 +17,7 @@ struct model {
     uint32_t touched;
 };
 
+/* Adds the changed key to the bit set that `context` points to. */
 static void note(void *context, const char *key)
 {
     uint32_t *heard = context;
@@ -24,6 +26,8 @@ static void note(void *context, const char *key)
     }
 }
 
+/* Returns whether the database has the model's versions and values, and lists the keys under
+ * "b/" in order. */
 static bool agrees(const struct database *db, const struct model *model)
 {
     const struct db_object *listed = db_next(db, "b/", "");
@@ -44,7 +48,8 @@ static bool agrees(const struct database *db, const struct model *model)
     return listed == NULL;
 }
 
-/* Returns whether it succeeds in the model. */
+/* Encodes a random transaction and applies it to the model. Returns whether the transaction
+ * succeeds in the model. */
 static bool add_transaction(uint64_t *dice, struct encoder *out, struct model *model,
                             uint64_t index)
 {
@@ -72,7 +77,8 @@ static bool add_transaction(uint64_t *dice, struct encoder *out, struct model *m
     return succeeds;
 }
 
-/* Each allocation fails in turn. A failure changes nothing. */
+/* Repeats `change` with each of its allocations failing in turn, until it succeeds. Checks that
+ * a failed call changes nothing. */
 static void despite_failures(struct fake_rt *fake, struct database *db, uint64_t index,
                              struct decoder in,
                              bool (*change)(struct database *, uint64_t, struct decoder))

@@ -51,15 +51,16 @@ struct world {
     rt_time now;
     bool calm, has_disk;
     struct node nodes[NODES_MAX];
-    uint32_t deaf[RAFT_PEERS]; /* whom each does not hear */
+    uint32_t deaf[RAFT_PEERS]; /* For each peer, the set of senders whose messages are dropped. */
     struct packet packets[PACKETS_MAX];
     uint32_t packet_count;
-    struct packet old[RAFT_MESSAGE_TYPES][RAFT_PEERS]; /* an earlier one, by receiver */
+    /* Earlier packets to replay, by type and receiver. */
+    struct packet old[RAFT_MESSAGE_TYPES][RAFT_PEERS];
     struct raft_witness witness;
     rt_time defended_at;
     struct decoder copy;
     uint8_t copy_bytes[8192];
-    /* The model, by index and by term. */
+    /* The model: the committed entries by index, and the leaders by term. */
     uint64_t committed, last_term;
     struct {
         uint64_t hash, term, known_in;
@@ -107,6 +108,8 @@ static void reboot(struct world *world, uint32_t self)
     boot(world, self);
 }
 
+/* Queues the message, in place of a random packet if the queue is full. Sometimes keeps a copy
+ * to replay later. */
 static void send(struct world *world, const struct raft_message *message)
 {
     uint8_t bytes[MEMBERS_DATAGRAM_BYTES_MAX];
@@ -125,6 +128,8 @@ static void send(struct world *world, const struct raft_message *message)
 
 /* ---- the model ---- */
 
+/* Checks that the node is the only leader of its term, that it has the committed entries, and
+ * that its leadership was not confirmed after a later election. */
 static void check_leader(struct world *world, const struct node *node)
 {
     const struct raft *raft = &node->raft;
@@ -136,19 +141,21 @@ static void check_leader(struct world *world, const struct node *node)
         world->last_term = raft->term > world->last_term ? raft->term : world->last_term;
         world->coverage->elections++;
     }
-    CHECK(world, world->terms[raft->term].leader == raft->options.self); /* A1 */
+    /* One leader per term (A1). */
+    CHECK(world, world->terms[raft->term].leader == raft->options.self);
     struct raft_position last = {world->entries[world->committed].term, world->committed};
     CHECK(world,
           raft->term < world->entries[last.index].known_in || raft_log_has(&raft->log, last));
-    for (uint64_t later = raft->term + 1; later <= world->last_term && raft_leads(raft);
-         later++) { /* A3 */
+    /* This checks A3. */
+    for (uint64_t later = raft->term + 1; later <= world->last_term && raft_leads(raft); later++) {
         CHECK(world, !world->terms[later].won ||
                          world->terms[later].at >= node->booted_at + raft->confirmed_at);
     }
 }
 
-/* No node that lacks a committed entry could win an election. This finds a wrong commit at once, and
- * does not depend on the rare schedule in which that node then stands. */
+/* Checks that no node that lacks the committed entry could win an election. This detects a wrong
+ * commit at once, without depending on the rare schedule in which such a node becomes a
+ * candidate. */
 static void check_electable(struct world *world, struct raft_position committed)
 {
     for (uint32_t i = 0; i < world->count; i++) {
@@ -164,6 +171,8 @@ static void check_electable(struct world *world, struct raft_position committed)
     }
 }
 
+/* Applies the node's snapshot and committed entries to its hash, and compares the hash with the
+ * model. Adds newly committed entries to the model. */
 static void apply(struct world *world, struct node *node)
 {
     const struct raft_log *log = &node->raft.log;
@@ -231,6 +240,7 @@ static void store_send_apply(struct world *world, struct node *node)
     }
 }
 
+/* Advances the node's Raft clock to the current time, and returns the node. */
 static struct node *tick(struct world *world, uint32_t number)
 {
     struct node *node = &world->nodes[number];
@@ -238,13 +248,13 @@ static struct node *tick(struct world *world, uint32_t number)
     return node;
 }
 
-/* A message of an earlier term changes nothing. */
+/* Passes the message to raft_step, and checks that a message of an earlier term changes nothing. */
 static void step(struct world *world, struct raft *raft, const struct raft_message *message)
 {
     const struct raft before = *raft;
     struct raft_position last = raft_log_last(&raft->log);
     raft_step(raft, message);
-    /* To a pre-vote and a probe, the sender's term does not matter. */
+    /* Pre-votes and probes are handled regardless of the sender's term. */
     if (message->term >= before.term || message->type <= RAFT_PRE_VOTE_REPLY) {
         return;
     }
@@ -258,6 +268,8 @@ static void step(struct world *world, struct raft *raft, const struct raft_messa
     CHECK(world, raft->progress[message->from].acked == before.progress[message->from].acked);
 }
 
+/* Handles a request to the witness and checks the witness's invariants. A disk witness also
+ * keeps a copy of the log, which a lagging candidate adopts. */
 static void ask_witness(struct world *world, struct raft_message request)
 {
     struct raft *raft = &tick(world, request.from)->raft;
@@ -294,9 +306,11 @@ static void ask_witness(struct world *world, struct raft_message request)
     send(world, &result.reply);
 }
 
+/* Delivers, duplicates or drops a random packet. If no packet is eligible, advances the time and
+ * ticks a random node. */
 static void deliver(struct world *world)
 {
-    /* The first few packets stay for long. */
+    /* The first few packets are rarely eligible, which gives them long delays. */
     uint32_t held = world->calm || roll(world, 40) == 0 ? 0 : 4;
     if (world->packet_count <= held) {
         world->now += roll(world, HEARTBEAT / 8);
@@ -324,7 +338,7 @@ static void deliver(struct world *world)
     if (!world->calm && datagram.raft.type == RAFT_SNAPSHOT && roll(world, 8) == 0) {
         node->fake.failing_write = 1 + roll(world, 4);
     }
-    /* A new leader is where changes of the voters are most dangerous. */
+    /* Changes of the voters are most dangerous just after a leader is elected. */
     if (!world->calm && datagram.raft.type == RAFT_VOTE_REPLY && world->seed % 4 != 0) {
         raft_toggle_voter(&node->raft, roll(world, world->count));
     }
@@ -348,6 +362,8 @@ static void repartition(struct world *world)
     }
 }
 
+/* Replays an old packet, and causes one random event: a proposal, a change of voters or leader,
+ * a fault, or a jump in time. */
 static void disturb(struct world *world)
 {
     struct node *node = tick(world, roll(world, world->count));
@@ -389,6 +405,7 @@ static bool all_have_applied(const struct world *world, uint64_t index)
     return true;
 }
 
+/* Stops the faults, and checks that all nodes apply three more entries within 40 heartbeats. */
 static void recover(struct world *world)
 {
     uint64_t goal = world->committed + 3;

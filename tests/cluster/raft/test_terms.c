@@ -1,4 +1,5 @@
-/* tests/cluster/raft/test_terms.c - terms in messages that no sound node sends, and in torn stores. */
+/* tests/cluster/raft/test_terms.c - terms in messages that no correct node sends, and in partly
+ * written stores. */
 #include "cluster/members/log_store.h"
 #include "cluster/members/members_wire.h"
 #include "tests/lib/fake_rt.h"
@@ -14,8 +15,8 @@ Test(terms, an_entry_is_not_later_than_its_message)
         uint8_t entries[64];
         struct encoder out = {.bytes = entries, .capacity = sizeof entries};
         encode_u64(&out, term);
-        encode_u32(&out, 1); /* its voters */
-        encode_u32(&out, 0); /* its length */
+        encode_u32(&out, 1); /* The entry's voters. */
+        encode_u32(&out, 0); /* The entry's length. */
         struct members_datagram datagram = {
             .kind = DATAGRAM_RAFT,
             .to = 1,
@@ -49,7 +50,8 @@ static void boot(struct fake_rt *fake, struct raft *raft, struct log_store *stor
     cr_assert_eq(log_store_load(&fake->rt, store, raft), RT_OK);
 }
 
-/* The snapshot of a forced quorum is stored before its term. */
+/* A forced quorum stores its snapshot before its term, so a crash can come between the two
+ * writes. */
 Test(terms, a_vote_does_not_outlive_its_generation)
 {
     uint32_t torn = 0;

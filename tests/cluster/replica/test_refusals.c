@@ -1,5 +1,6 @@
-/* tests/cluster/replica/test_refusals.c - a task on the simulated primary sends the replica what it must
- * refuse. Afterwards a planned failover shows, by the oracles, that none of it was applied. */
+/* tests/cluster/replica/test_refusals.c - a task on the simulated primary sends the replica
+ * flawed requests. After a planned failover, the oracles check that none of the requests was
+ * applied. */
 #include "cluster/base/tasks.h"
 #include "cluster/replica/site.h"
 #include "testbed/world/node_services.h"
@@ -9,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define OFFICE 1 /* nodes are sorted by name */
+#define OFFICE 1 /* The index of the primary node. Nodes are sorted by name. */
 
 static const char scenario[] =
     "extends: tests/cluster/replica/base.yaml\n"
@@ -70,7 +71,8 @@ static struct replica_message request_with(enum flaw flaw, const struct relation
     };
 }
 
-/* Two chunks, each of which would wipe the first record of the ledger. */
+/* Sends two chunks with the given flaw. If applied, they would zero the first record of the
+ * ledger. */
 RT_BLOCKS static void send_chunks(struct replica_line *line, struct batch *batch, enum flaw flaw,
                                   uint64_t pages)
 {
@@ -85,6 +87,7 @@ RT_BLOCKS static void send_chunks(struct replica_line *line, struct batch *batch
     RT_ASSERT(line->rt, replica_line_end_chunks(line) == RT_OK);
 }
 
+/* Sends one request for each flaw, and stores the status of each answer. */
 static void send_all(struct rt *rt, void *context)
 {
     struct peer *peer = context;
@@ -159,7 +162,8 @@ Test(refusals, the_largest_state_fits_its_record)
     cr_expect_eq(read.in.points[SITE_POINTS_MAX - 1].undo.pages, 7);
 }
 
-/* Two were written without a version: by release 0.3.0, and with the field that came next. */
+/* Two of the files have no version number: one from release 0.3.0, and one with the field that
+ * was added next. */
 Test(refusals, states_of_earlier_versions_open_whole)
 {
     static const struct {
@@ -191,7 +195,8 @@ Test(refusals, states_of_earlier_versions_open_whole)
     }
 }
 
-/* Release a19df0ce wrote it: a primary in life 3 that has yielded to the third site. */
+/* Release a19df0ce wrote the file. It is the state of a primary with `life.number` 3 that the
+ * third site has superseded. */
 Test(refusals, a_state_of_version_2_keeps_its_rival)
 {
     uint8_t bytes[SPOOL_STATE_BYTES];
@@ -205,7 +210,7 @@ Test(refusals, a_state_of_version_2_keeps_its_rival)
     cr_expect(replica_life_is_later(replica_claim_unpack(state.claims[2]).life, state.life));
 }
 
-/* Release 31c8c794 wrote it. */
+/* Release 31c8c794 wrote the file. */
 Test(refusals, a_state_of_version_3_holds_a_cut_of_its_sender)
 {
     uint8_t bytes[SPOOL_STATE_BYTES];
@@ -218,7 +223,7 @@ Test(refusals, a_state_of_version_3_holds_a_cut_of_its_sender)
     cr_expect(state.in.latest.id == 37 && state.in.merged == 37 && !state.in.is_own);
 }
 
-/* Release a19df0ce printed both. */
+/* Release a19df0ce produced both HTTP heads. */
 Test(refusals, heads_of_version_1_keep_their_meaning)
 {
     static const char *const heads[] = {

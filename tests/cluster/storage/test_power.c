@@ -1,5 +1,5 @@
-/* tests/cluster/storage/test_power.c - documents, VHDs in areas and kept writes on a disk that loses
- * its cache after each write. */
+/* tests/cluster/storage/test_power.c - tests documents, VHDs in areas and the list of unflushed
+ * writes, with a power failure after each write. */
 #include "cluster/storage/folder.h"
 #include "cluster/storage/storage_vhd.h"
 #include "cluster/storage/unflushed.h"
@@ -11,7 +11,8 @@
 
 TestSuite(power, .init = set_up, .fini = tear_down);
 
-#define SUBSETS 8U /* of the cached writes, at each point */
+/* The number of random subsets of the cached writes tried at each power failure. */
+#define SUBSETS 8U
 
 static uint32_t volatile_writes(const struct volume *volume)
 {
@@ -33,10 +34,12 @@ static void ignore(void *context)
 
 struct documents {
     struct volume volume;
-    uint8_t oldest, newest; /* a document is filled with its number */
+    /* The range of versions that a read may find. A document is filled with its version. */
+    uint8_t oldest, newest;
 };
 
-/* 0: there is none. */
+/* Reads the document and checks that it is not torn. Returns its version, or 0 if there is no
+ * document. */
 static uint8_t read_document(struct volume *volume)
 {
     static struct folder_document document;
@@ -48,6 +51,7 @@ static uint8_t read_document(struct volume *volume)
     return document.length > 0 ? document.bytes[0] : 0;
 }
 
+/* Checks that a power failure at this moment leaves a version from `oldest` to `newest`. */
 static void find_old_or_new(void *context)
 {
     const struct documents *all = context;
@@ -93,7 +97,8 @@ Test(power, a_document_is_old_or_new_and_stays_once_it_was_read)
     volume_close(&all.volume);
 }
 
-/* An array can lose its cache, and the next flush would not say so. */
+/* Checks that all data writes before the latest write are durable. An array can lose its cache
+ * without the next flush reporting the loss. */
 static void find_nothing_volatile(void *context)
 {
     const struct volume *volume = context;
@@ -137,7 +142,8 @@ static void write_sector(struct storage_vhd *vhd, uint64_t sector)
     OK(storage_vhd_run(&test_node.rt, vhd, &write, RT_FOREVER));
 }
 
-/* Each block gets its room, and the data of a block that a crash has lost is in none. */
+/* Simulates power failures, and checks after each that every block can be allocated and that
+ * none exposes the data of a block lost in a crash. */
 static void find_no_old_data(void *context)
 {
     for (uint32_t i = 0; i < SUBSETS; i++) {
@@ -167,7 +173,7 @@ Test(power, the_room_of_lost_blocks_comes_back_empty)
     for (uint64_t block = 0; block < BLOCKS; block++) {
         write_sector(vhd, block * BLOCK_SECTORS + MARKED_SECTOR);
     }
-    storage_vhd_close(&test_node.rt, vhd); /* the table names none of them */
+    storage_vhd_close(&test_node.rt, vhd); /* The stored block table lists none of these blocks. */
     volume_watch(&volume, find_no_old_data, &volume);
     vhd = open_vhd(&volume);
     write_sector(vhd, 0);
@@ -186,7 +192,7 @@ Test(power, a_new_vhd_is_durable)
     volume_close(&volume);
 }
 
-/* ---- kept writes ---- */
+/* ---- the list of unflushed writes ---- */
 
 static uint64_t never_changes(void *context)
 {
@@ -194,7 +200,8 @@ static uint64_t never_changes(void *context)
     return 0;
 }
 
-/* A request that found no room is sent again as it is. */
+/* A request that failed for lack of space is sent again as it is, so its FUA flag must be
+ * preserved. */
 Test(power, kept_writes_are_settled_and_a_request_keeps_its_fua)
 {
     struct rt *rt = &test_node.rt;

@@ -1,4 +1,4 @@
-/* A lone host whose entry of a VM is damaged (cluster/vms/vm_entry.h E7). */
+/* Tests a standalone host whose stored entry for a VM is damaged (cluster/vms/vm_entry.h E7). */
 #include "testbed/world/inventory.h"
 #include "tests/lib/scenario_run.h"
 

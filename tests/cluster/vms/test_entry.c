@@ -1,4 +1,5 @@
-/* What a lone host stores of a VM (cluster/vms/vm_entry.h), as bytes. */
+/* Tests the encoding of the entry that a standalone host stores for a VM
+ * (cluster/vms/vm_entry.h). */
 #include "cluster/vms/vm_entry.h"
 
 #include <criterion/criterion.h>

@@ -1,9 +1,11 @@
-/* Every pair of orders for one VM, the second at each step of the first, with and without a cluster.
+/* Tests every pair of orders for one VM, with and without a cluster. The second order is given
+ * at each step of the first.
  *
- * All oracles have to hold, both orders have to end, and the second has to fare as the table of
- * cluster/vms says. Without ORRERY_TEST_LONG a sample is run, which has every order on both sides.
+ * All oracles must hold, both orders must end, and the second order must be handled as the table
+ * of cluster/vms says. Without ORRERY_TEST_LONG only a sample is run, in which every order
+ * occurs both first and second.
  *
- * Every order also meets a VM that is saved, in each of the three ways. */
+ * Every order is also given to a saved VM, for each of the three ways in which a VM gets saved. */
 #include "cluster/disks/disks_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/replica/replica_records.h"
@@ -21,7 +23,7 @@
 #include <string.h>
 
 #define STEPS_MAX     48u
-#define SAMPLE_STRIDE 7u /* of the pairs; each of those is run at one step */
+#define SAMPLE_STRIDE 7u /* The sample takes one in this many pairs, each at one step. */
 
 #define HARDWARE                                                                                   \
     "networks: {lan: 1Gbit/s}\n"                                                                   \
@@ -62,8 +64,9 @@ static const char *const worlds[] = {
 static const struct order {
     enum vms_kind kind;
     const char *text;
-    const char *in_cluster; /* if it is another text there */
-    const char *before;     /* what it needs, as the first */
+    const char *in_cluster; /* The order's text in a cluster, or NULL if it is the same. */
+    /* Timeline items that prepare for the order when it comes first, or NULL. */
+    const char *before;
 } orders[] = {
     {VMS_POWER_ON, "power: {machine: db, do: power-on}", .before = OFF},
     {VMS_POWER_OFF, .text = "power: {machine: db, do: power-off}"},
@@ -86,7 +89,7 @@ static const struct order {
     {VMS_FAILOVER, .text = "fail-over: {vm: db, how: planned}"},
     {VMS_UNDO_FAILOVER, "fail-over: {vm: db, how: cancel}",
      .before = OFF "  - {at: 4500ms, fail-over: {vm: db, how: unplanned}}\n"},
-    /* No operation, but it must not upset any. */
+    /* A reboot is not an operation of cluster/vms, but must not disturb the operations. */
     {VMS_KINDS, .text = "power: {machine: db, do: reboot}"},
 };
 #define ORDERS (sizeof orders / sizeof *orders)
@@ -98,14 +101,15 @@ struct trial {
     bool first_is_on;
     sim_time steps[STEPS_MAX];
     uint32_t step_count;
-    /* The node on which the first was under way when the second was given, and whether it still
-     * was when the second had taken effect. */
+    /* The node on which the first order was in progress when the second was given, and whether
+     * the first was still in progress when the second ended. */
     uint32_t met_on;
     bool overtook;
 };
 
 /* ---- watching a run ---- */
 
+/* Returns the node on which the VM has an operation of this kind, or SIM_NONE. */
 static uint32_t node_with(struct trial *trial, enum vms_kind kind)
 {
     const struct world *world = run_world(trial->run.run);
@@ -118,6 +122,7 @@ static uint32_t node_with(struct trial *trial, enum vms_kind kind)
     return SIM_NONE;
 }
 
+/* Adds the record's time to the steps while the first order is in progress. */
 static void take_step(void *context, const struct record *record)
 {
     struct trial *trial = context;
@@ -178,19 +183,22 @@ static bool has_succeeded(const char *how)
            strcmp(how, "completed") == 0;
 }
 
+/* Checks that the second order ends, and that it waited or was refused if vms_rule requires
+ * that. */
 static void judge_second(const struct trial *trial, const char *name)
 {
     const char *how = "";
     cr_expect_neq(judge_action_end(run_judge(trial->run.run), trial->first_item + 1, &how),
                   SIM_NEVER, "the second order never ends:\n%s", name);
     enum vms_kind first = trial->first->kind, second = trial->second->kind;
-    /* A VM that is on needs no start, and two migrations queue before they meet. */
+    /* Powering on a running VM does nothing, and two migrations are queued before they can
+     * conflict. */
     if (trial->met_on == SIM_NONE || second == VMS_KINDS || second == VMS_POWER_ON ||
         first == second || !has_succeeded(how)) {
         return;
     }
-    /* A failover first checks and sends, and takes its turn only then. A migration that is just
-     * ending has let the VM go on at another node. */
+    /* A failover first runs its checks and sends data, and only then competes for the VM. A
+     * migration that is just ending has already resumed the VM on another node. */
     bool may_be_late = second == VMS_FAILOVER || first == VMS_MIGRATION;
     enum vms_rule rule = vms_rule(first, second);
     cr_expect(rule != VMS_REFUSED || (may_be_late && !trial->overtook), "it was not refused:\n%s",
@@ -207,6 +215,7 @@ static void expect_oracles(const struct scenario_run *run, const char *name)
     }
 }
 
+/* Checks the oracles, the results of the orders and the VM's final state. */
 static void judge_run(const struct trial *trial, const char *name)
 {
     const struct run_result *result = run_result_of(trial->run.run);
@@ -225,6 +234,8 @@ static void judge_run(const struct trial *trial, const char *name)
     judge_second(trial, name);
 }
 
+/* Runs the first order at 6 s and the second, if any, at `at`. Collects the steps and checks the
+ * result. */
 static void run_trial(struct trial *trial, uint32_t world, sim_time at)
 {
     char rest[1024], second[256] = "", name[1200];
@@ -249,6 +260,7 @@ static void run_trial(struct trial *trial, uint32_t world, sim_time at)
     arena_close(&arena);
 }
 
+/* Runs each order alone to find its steps, and then with a second order just after a step. */
 static void run_pairs(uint32_t world)
 {
     bool is_long = getenv("ORRERY_TEST_LONG") != NULL;
@@ -281,14 +293,14 @@ Test(pairs, in_a_cluster)
 
 #define CLUSTER "clusters: {hall: {nodes: node*, volumes: {One: array/one, Two: array/two}}}\n"
 
-/* Each has the VM saved on node1 at 12 s. */
+/* The scenarios that leave the VM saved on node1 at 12 s. */
 static const struct way {
     const char *world, *before;
     uint32_t in_cluster;
 } ways[] = {
     {HARDWARE VM("stop-action: save", "array/one"),
      "  - {at: 4s, shut-down: {machine: node1, for: 1s}}\n", 0},
-    /* It waits for a VM that stays off. */
+    /* The VM waits to start after another VM, which stays off. */
     {HARDWARE CLUSTER VM_BESIDE("  gate: {cluster: hall, node: node2, memory: 256KiB}\n",
                                 "cluster: hall\n"
                                 "    failover: {offline-action: save, start-after: [gate]}",
@@ -296,7 +308,7 @@ static const struct way {
      "  - {at: 4s, power: {machine: gate, do: power-off}}\n"
      "  - {at: 4500ms, shut-down: {machine: hall, for: 1s}}\n",
      1},
-    /* The source has rebooted, and the array is away for a while. */
+    /* The source of a quick migration has rebooted, and the array is frozen for a while. */
     {HARDWARE VM("vcpus: 1", "array/one"),
      "  - {at: 4s, quick-migrate: {vm: db, to: node2}, as: hop}\n"
      "  - {when: hop.step == disks, fault: {machine: [node1, node2], crash: true, for: 1s}}\n"
@@ -307,7 +319,7 @@ static const struct way {
 struct saved_trial {
     struct scenario_run run;
     uint32_t item;
-    enum vms_state before, after; /* on node1 */
+    enum vms_state before, after; /* The VM's state on node1 when the order starts and ends. */
 };
 
 static enum vms_state state_of(const struct saved_trial *trial)
@@ -329,6 +341,8 @@ static void take_state_after(void *context, const struct record *record)
     trial->after = record->values[0] == trial->item + 1 ? state_of(trial) : trial->after;
 }
 
+/* Gives the order to a saved VM. Checks that an order which invalidates the saved state discards
+ * it, and that a refused order keeps it. */
 static void run_on_saved(const struct way *way, const struct order *order)
 {
     static const struct reading states[] = {

@@ -37,7 +37,8 @@ static uint64_t draw(struct rt *rt, struct peer *peer, uint64_t below)
     return rt_draw(rt, "peer", peer->draws++) % below;
 }
 
-/* It asks for no write: a coordinator trusts members with the LUN, as the array does. */
+/* Returns a message with random and boundary values. It is never a disk write, because a
+ * coordinator trusts members with the LUN, as the array does. */
 static struct csv_message odd_message(struct rt *rt, struct peer *peer)
 {
     static const char *const paths[] = {"",
@@ -127,7 +128,8 @@ Test(peer, odd_messages_harm_nobody)
 
 /* ---- stale attachments ---- */
 
-/* The peer speaks for node4, which is in its second incarnation, and is fenced by 20 s. */
+/* The peer sends in the name of node4, which reboots into its second incarnation, crashes, and
+ * is fenced by 20 s. */
 static const char comings_and_goings[] =
     "networks: {lan: 10Gbit/s}\n"
     "sans: {array: {portals: [lan], disks: [10GiB], luns: {vms: 2GiB}}}\n"
@@ -156,6 +158,7 @@ static const struct attachment {
     {"the one before that", 0, 1, 3, 5000, false},
 };
 
+/* Sends each ATTACH of `attachments`, and checks whether the coordinator accepts it. */
 RT_BLOCKS static void attach_in_all_ways(struct rt *rt, void *context)
 {
     struct peer *peer = context;

@@ -1,4 +1,5 @@
-/* tests/cpu/board/test_balloon.c - virtio-balloon with a careless driver and a host that says no. */
+/* tests/cpu/board/test_balloon.c - tests virtio-balloon with a driver that sends invalid pages
+ * and a host that denies memory. */
 #include "driver.h"
 
 #include "cpu/board/virtio_balloon.h"
@@ -61,7 +62,7 @@ static void offer(uint32_t queue, const uint8_t *bytes, uint32_t length)
 
 static void offer_pages(uint32_t queue, uint32_t first, uint32_t second)
 {
-    uint8_t bytes[9] = {0}; /* the last byte is no page number */
+    uint8_t bytes[9] = {0}; /* The last byte is an incomplete page number. */
     put_le32(bytes, first);
     put_le32(bytes + 4, second);
     offer(queue, bytes, sizeof bytes);
@@ -109,7 +110,7 @@ Test(balloon, a_reset_empties_it_when_the_host_has_the_pages)
 
 Test(balloon, statistics_count_from_the_second_buffer)
 {
-    /* 3 pages available, an unknown tag, 1 page free. */
+    /* The entries are: 3 pages available, an unknown tag, and 1 page free. */
     static const uint8_t entries[30] = {[0] = 6, [3] = 0x30, [10] = 99, [20] = 4, [23] = 0x10};
     offer(STATISTICS, entries, sizeof entries);
     cr_expect(host.available == 0 && !is_answered(STATISTICS));

@@ -1,4 +1,5 @@
-/* The SCSI controller, driven by hand: commands, hot-plug events, task management and saved state. */
+/* Tests the SCSI controller by acting as its driver: commands, hot-plug events, task management
+ * and saved state. */
 #include "driver.h"
 
 #include "cpu/board/virtio_scsi.h"
@@ -29,10 +30,12 @@ static void rig_open(struct rig *rig)
     driver_open(&rig->control, &rig->bench, slot, 0, 16);
     driver_open(&rig->events, &rig->bench, slot, 1, 20);
     driver_open(&rig->requests, &rig->bench, slot, 2, 24);
-    bench_out(&rig->bench, (uint16_t)(rig->control.ports + 4), 4, 2); /* accepts HOTPLUG */
+    /* Accept the HOTPLUG feature. */
+    bench_out(&rig->bench, (uint16_t)(rig->control.ports + 4), 4, 2);
 }
 
-/* The additional sense code after CHECK CONDITION, else the transport's response. */
+/* Takes the next response. Returns the additional sense code after CHECK CONDITION, otherwise
+ * the transport's response code, or NO_ANSWER if no request has completed. */
 static int answer(struct rig *rig)
 {
     uint8_t response[RESPONSE_BYTES];
@@ -44,6 +47,8 @@ static int answer(struct rig *rig)
     return response[10] == SCSI_CHECK_CONDITION ? get_be16(response + 24) : response[11];
 }
 
+/* Submits a command with `out` bytes of data-out and `in` bytes of data-in, and returns the
+ * result of answer(). */
 static int command(struct rig *rig, uint8_t lun, const uint8_t cdb[16], uint32_t out, uint32_t in)
 {
     uint8_t request[REQUEST_BYTES] = {1, 0, 0x40, lun};

@@ -1,4 +1,4 @@
-/* ACPI's tables and sleep states, and the ports that test images ask. */
+/* Tests ACPI's tables and sleep states, and the ports that test images query. */
 #include "rig.h"
 
 #include <criterion/criterion.h>
@@ -9,6 +9,8 @@ static uint8_t byte_at(struct rig *rig, uint32_t address)
     return (uint8_t)rig_load(rig, address);
 }
 
+/* Returns whether the bytes at `address` begin with the signature and have a valid ACPI
+ * checksum. */
 static bool is_sound(struct rig *rig, uint32_t address, const char *signature, uint32_t bytes)
 {
     uint8_t sum = 0;
@@ -26,7 +28,8 @@ static bool is_table(struct rig *rig, uint32_t address, const char *signature)
     return is_sound(rig, address, signature, rig_load(rig, address + 4));
 }
 
-/* As an operating system finds it: in the extended BIOS data, or in the BIOS's area. 0: none. */
+/* Finds an ACPI table as an operating system does, through the root pointer in the extended BIOS
+ * data area or the BIOS area. Returns the table's address, or 0 if it is missing. */
 static uint32_t find_table(struct rig *rig, const char *signature)
 {
     for (uint32_t at = 0x9fc00; at < 0x100000; at = at + 16 == 0xa0000 ? 0xe0000 : at + 16) {

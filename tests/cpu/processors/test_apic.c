@@ -24,11 +24,13 @@ static void tear_down(void)
 
 TestSuite(apic, .init = set_up, .fini = tear_down);
 
+/* Writes a register of the current processor's local APIC. */
 static void put(uint32_t offset, uint32_t value)
 {
     rig_store(&rig, APIC_AT + offset, value);
 }
 
+/* Sends an interprocessor interrupt from the current processor. */
 static void send(uint32_t destination, uint32_t command)
 {
     put(COMMAND_HIGH, destination << 24);
@@ -136,12 +138,12 @@ Test(apic, the_io_apic_has_an_id_of_four_bits)
 
 Test(apic, the_timer_counts_divided_cycles)
 {
-    put(DIVIDE, 0x1); /* by 4 */
+    put(DIVIDE, 0x1); /* Divide by 4. */
     put(TIMER, 0x40);
     put(INITIAL_COUNT, 10000);
     pass_cycles(20000);
     cr_expect_eq(rig_load(&rig, APIC_AT + CURRENT_COUNT), 5000);
-    put(DIVIDE, 0xb); /* by 1 */
+    put(DIVIDE, 0xb); /* Divide by 1. */
     rig_move(&rig);
     pass_cycles(4999);
     cr_expect_eq(rig_take(&rig, 0), -1);
@@ -182,6 +184,7 @@ Test(apic, a_processor_starts_once_after_each_init)
     cr_expect(board_was_reset(rig.board));
 }
 
+/* Programs the I/O APIC's redirection entry for the pin. */
 static void redirect(uint32_t pin, uint32_t destination, uint32_t entry)
 {
     rig_store(&rig, IO_APIC_AT, 0x11 + 2 * pin);
@@ -212,7 +215,7 @@ Test(apic, a_level_comes_again_until_its_line_falls_and_an_edge_does_not)
 
 Test(apic, the_power_button_shares_its_line_with_pci)
 {
-    board_set_up_as_bios(rig.board); /* the 8259 has it masked */
+    board_set_up_as_bios(rig.board); /* This masks the IRQ in the 8259. */
     redirect(9, 0, LEVEL | 0x70);
     board_press_power_button(rig.board);
     cr_expect_eq(rig_take(&rig, 0), -1, "it is not enabled");
@@ -232,6 +235,7 @@ Test(apic, the_power_button_shares_its_line_with_pci)
 enum { X2APIC = 0x400, PRESENT = 0x800, SELF = 0x3f0 };
 #define MSR(offset) (0x800u + (offset) / 16)
 
+/* Opens a board with 18 processors, all in x2APIC mode. */
 static void set_up_wide(void)
 {
     rig_open(&rig, (struct rig_options){
@@ -245,6 +249,7 @@ static void set_up_wide(void)
 
 TestSuite(x2apic, .init = set_up_wide, .fini = tear_down);
 
+/* Writes an MSR, and returns whether the write was accepted. */
 static bool takes(uint32_t number, uint64_t value)
 {
     return board_platform.write_msr(rig.board, number, value) == X86_MSR_DONE;

@@ -26,7 +26,8 @@ enum { FAST = 0x10000, ENABLED = 1, PERIODIC = 2, AUTO_ENABLE = 8, DIRECT = 0x10
 
 static struct rig rig;
 
-/* The second processor has a SynIC, whose source 2 interrupts. */
+/* Opens a board with two processors, and enables the second one's SynIC with an interrupt for
+ * source 2. */
 static void set_up(void)
 {
     rig_open(&rig, (struct rig_options){.kind = BOARD_HYPER_V, .processors = 2});
@@ -75,7 +76,7 @@ static bool may_store(uint32_t processor, uint32_t address)
     return x86_probe(rig.board->processors[processor].cpu, address, 4, GUEST_WRITE, false);
 }
 
-/* H5, in RAM, in the hole below 1 MiB, beyond RAM, and over a device. */
+/* Tests H5 with the page in RAM, in the hole below 1 MiB, beyond RAM, and over a device. */
 Test(hyperv, the_hypercall_page_covers_what_is_there_until_it_goes)
 {
     static const uint32_t places[] = {INPUT, 0xa0000, 0x20000000, APIC_AT};
@@ -96,7 +97,7 @@ Test(hyperv, the_hypercall_page_covers_what_is_there_until_it_goes)
             rig_move(&rig);
             rig_act_as(&rig, 1);
         }
-        /* It is disabled, or moved, or the guest gives up its identity. */
+        /* Disable the page, move it, or clear the guest ID. */
         rig_write_msr(&rig, i % 3 == 2 ? GUEST_ID : HYPERCALL_PAGE, i % 3 == 1 ? 0x20001 : 0);
         cr_expect_eq(rig_load(&rig, at), first, "%#x", at);
         cr_expect_eq(rig_load(&rig, at + 0x30), later, "%#x", at);
@@ -246,7 +247,8 @@ Test(hyperv, a_periodic_timer_owes_one_message_while_its_slot_is_busy)
     cr_expect_eq(rig_load(&rig, SLOT + 24), 30000, "when it expired");
 }
 
-/* A processor that comes later in a round lives earlier in time, and each of its RDTSCs shows one cycle more than the last. */
+/* A processor that runs later in a round is behind in simulated time, so each of its RDTSCs
+ * returns one cycle more than the previous one. */
 Test(hyperv, reference_time_is_never_behind_a_time_stamp_that_was_read)
 {
     uint64_t stamp = 0;

@@ -1,4 +1,5 @@
-/* What small Multiboot kernels take for granted of a board with ACPI, without asking CPUID. */
+/* Tests features that small Multiboot kernels assume on a board with ACPI, without checking
+ * CPUID. */
 #include "rig.h"
 
 #include "cpu/boot/boot.h"
@@ -10,7 +11,7 @@
 #define LOAD_AT      0x8000u
 #define HEADER_BYTES 32u
 
-/* Boots 32-bit code that is followed by the end of the run. */
+/* Loads 32-bit code as a Multiboot kernel, and appends a write to the exit port. */
 static void boot_code(struct rig *rig, const char *code, size_t bytes)
 {
     static const uint8_t end[] = {0xe6, 0xf4}; /* OUT 0F4h, AL */
@@ -76,7 +77,8 @@ Test(kernels, the_timer_wakes_a_kernel_that_has_returned_to_real_mode)
     rig_close(&rig);
 }
 
-/* On a real board the first is in its handler when the next ones come, and one of those waits. */
+/* On a real board the first NMI is being handled when the others arrive, and only one of the
+ * others stays pending. */
 Test(kernels, two_nmis_outlast_the_wait_for_a_turn)
 {
     enum { HANDLER_AT = 0x7000, NMI = 0x400 };

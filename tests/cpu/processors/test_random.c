@@ -1,5 +1,6 @@
-/* Processors run random writes to APICs, MSRs and chips, and random hypercalls. The board must keep
- * its invariants, come to the same end however it is cut, and survive any damage to its saved state. */
+/* Processors run random writes to APICs, MSRs and chips, and random hypercalls. The board must
+ * keep its invariants, reach the same state however the run is sliced, and survive any damage to
+ * its saved state. */
 #include "rig.h"
 
 #include "tests/lib/random.h"
@@ -38,7 +39,7 @@ static void emit_move(struct author *author, uint8_t opcode, uint32_t value)
     emit(author, 4, value);
 }
 
-/* Mostly of a kind that some register takes. */
+/* Returns a random value, usually in a form that some register accepts. */
 static uint32_t draw_value(struct author *author)
 {
     uint32_t any = (uint32_t)random_next(&author->random);
@@ -79,6 +80,7 @@ static uint32_t draw_address(struct author *author)
     return addresses[below(author, sizeof addresses / sizeof *addresses)];
 }
 
+/* Emits one random operation, such as a memory, MSR or port access or a hypercall. */
 static void emit_step(struct author *author)
 {
     static const uint32_t ports[] = {0xe0, 0x510, 0x600, 0x604, 0x608, 0x2000, 0x2010, 0x2016};
@@ -86,7 +88,7 @@ static void emit_step(struct author *author)
     uint32_t kind = below(author, 12);
     emit_move(author, MOV_EAX, draw_value(author));
     if (kind < 4) {
-        emit(author, 1, kind == 0 ? 0xa1 : 0xa3); /* a load, a store */
+        emit(author, 1, kind == 0 ? 0xa1 : 0xa3); /* A load or a store. */
         emit(author, 4, draw_address(author));
     } else if (kind < 8) {
         emit_move(author, MOV_ECX, draw_msr(author));
@@ -109,7 +111,8 @@ static void emit_step(struct author *author)
     }
 }
 
-/* #GP skips the instruction, and all else returns at once, with an EOI from even vectors. */
+/* Installs the interrupt handlers. The #GP handler skips the instruction. All others return at
+ * once, after an EOI if the vector is even. */
 static void write_handlers(struct rig *rig)
 {
     static const uint8_t handlers[] = {0x83, 0xc4, 4,    0x83, 4,    0x24, 2,
@@ -123,6 +126,7 @@ static void write_handlers(struct rig *rig)
     }
 }
 
+/* Opens a board on which each processor loops over its own random program. */
 static void set_up(struct rig *rig, uint64_t seed)
 {
     struct x86_registers registers;
@@ -148,7 +152,7 @@ static void set_up(struct rig *rig, uint64_t seed)
     }
 }
 
-/* Returns how it stopped. */
+/* Runs the board until RUN_NS in slices of `slice_ns`. Returns the reason for its last stop. */
 static enum board_stop run(struct rig *rig, sim_time slice_ns)
 {
     enum board_stop stop = BOARD_UNTIL;

@@ -1,5 +1,5 @@
-/* Several processors, judged by scenarios/guests/parallel.c: it checks locks, time stamps, code that
- * another processor rewrites, and pages that another moves. */
+/* Tests several processors with the guest scenarios/guests/parallel.c, which checks locks, time
+ * stamps, code that another processor rewrites, and pages that another processor moves. */
 #include "rig.h"
 
 #include "scenarios/guests/work.h"
@@ -90,7 +90,8 @@ Test(turns, saved_state_is_for_a_board_of_its_kind_alone)
     }
 }
 
-/* A copy that takes over only what the log reports has to stay equal to the memory. */
+/* Checks that the dirty log reports every page that has changed since the previous call. The
+ * first call starts the log. */
 static void copy_what_is_logged(struct rig *rig)
 {
     static uint8_t copy[RIG_RAM_PAGES][MMU_PAGE_BYTES];
@@ -126,6 +127,7 @@ Test(turns, the_dirty_log_has_the_stores_of_all)
     }
 }
 
+/* Runs the guest to its end, and returns by how much board_processor_time exceeds board_worked. */
 static sim_time processor_time(uint32_t processors, const char *arguments)
 {
     struct rig rig;

@@ -1,10 +1,11 @@
-/* tests/cpu/vmbus/drivers.c - what a guest's drivers say, and a tour of all devices. */
+/* tests/cpu/vmbus/drivers.c - the protocols of the mock guest's drivers, and a tour that
+ * exercises all devices. */
 #include "guest.h"
 
 #include <string.h>
 
 #define RECEIVE_PAGE  100u
-#define RECEIVE_PAGES 90u /* their GPADL takes four messages */
+#define RECEIVE_PAGES 90u /* The GPADL for this many pages takes four messages. */
 #define SEND_PAGE     200u
 
 void guest_share(struct guest *guest, uint32_t channel, uint32_t handle, uint32_t first_page,
@@ -49,6 +50,7 @@ void guest_open(struct guest *guest, uint32_t channel)
 
 /* ---- answers ---- */
 
+/* Answers a request of the heartbeat, shutdown, time sync or backup service. */
 static void answer_service(struct guest *guest, uint32_t channel, struct packet *packet)
 {
     uint32_t words[sizeof packet->body / 4];
@@ -72,7 +74,8 @@ static void answer_service(struct guest *guest, uint32_t channel, struct packet 
     guest_send(guest, channel, IN_BAND, 0, 0, words, packet->bytes / 4);
 }
 
-/* It gives one page, and then the others, behind a gap. */
+/* Answers a request to inflate or deflate the balloon. An inflation gives up one page in a first
+ * message, and the remaining pages, after a gap, in a second. */
 static void answer_balloon(struct guest *guest, const struct packet *packet)
 {
     uint32_t pages = get_le32(packet->body + 8), first = guest->next_balloon_page;
@@ -105,7 +108,8 @@ static void answer_network(struct guest *guest, const struct packet *packet)
     guest_send(guest, NETWORK, COMPLETION, packet->id, 0, WORDS(108, 1));
 }
 
-/* Damaged indices can make a ring endless; the rounds bound that. */
+/* Damaged indices can make a ring appear endless, so the number of packets per channel is
+ * limited. */
 void guest_answer(struct guest *guest)
 {
     struct packet packet;
@@ -210,7 +214,8 @@ static void tour_services(struct guest *guest)
     EXPECT(guest, guest->shutdowns == 1 && guest->events[SHUTDOWN][VMBUS_SHUTS_DOWN] == 1);
 }
 
-/* Two writes overlap, so their order shows. The buffers begin inside a page. */
+/* Writes, flushes and reads back a disk. The two writes overlap, so the result shows their
+ * order. The buffers are not page-aligned. */
 static void tour_disk(struct guest *guest, uint32_t channel)
 {
     uint8_t old[8192], new[1024], back[8192];
@@ -236,6 +241,7 @@ static void tour_disk(struct guest *guest, uint32_t channel)
     EXPECT(guest, memcmp(guest->disks[channel - IDE] + 4096, old, sizeof old) == 0);
 }
 
+/* Sends TEST UNIT READY to LUN 0, and returns the SRB status. */
 static uint8_t test_unit(struct guest *guest)
 {
     guest_command(guest, SCSI, 0, (uint8_t[10]){0}, 0, 0);
@@ -243,7 +249,8 @@ static uint8_t test_unit(struct guest *guest)
     return guest->completed[SCSI].body[14];
 }
 
-/* Another disk takes the place of one before the guest has noticed. */
+/* Replaces a disk before the guest has noticed its removal, and checks that the new disk is
+ * usable only after the rescans. */
 static void tour_hot_plug(struct guest *guest)
 {
     guest_plug(guest, 0, (struct board_scsi_disk){0});
@@ -262,7 +269,7 @@ static void tour_hot_plug(struct guest *guest)
     EXPECT(guest, test_unit(guest) == 1);
 }
 
-/* Two frames leave in one section of the send buffer. */
+/* Sends and receives frames. The first two frames share one section of the send buffer. */
 static void tour_network(struct guest *guest)
 {
     uint8_t frames[2][104] = {{1, [4] = 104, [8] = 36, [12] = 60, [44] = 0xaa},

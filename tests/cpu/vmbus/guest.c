@@ -1,4 +1,4 @@
-/* tests/cpu/vmbus/guest.c - the host around the bus, and the guest's end of the rings. */
+/* tests/cpu/vmbus/guest.c - the mock host of the bus, and the guest's end of the rings. */
 #include "guest.h"
 
 #include "sim/chance.h"
@@ -169,6 +169,7 @@ void guest_move(struct guest *guest)
     vmbus_catch_up(guest->bus);
 }
 
+/* Counts a step, and moves the bus to a new host at step `move_at`. */
 static void step(struct guest *guest)
 {
     if (++guest->steps == guest->move_at) {
@@ -219,7 +220,8 @@ void guest_read(struct guest *guest, uint64_t gpa, void *to, uint32_t bytes)
     EXPECT(guest, guest_mmu_dma_read(guest->memory, (struct gpa){gpa}, to, bytes));
 }
 
-/* Once in a while one field gets a value that is near its own, at an edge, or anything. */
+/* If damage is enabled, occasionally replaces one field with a nearby value, a boundary value or
+ * a random value. */
 static void damage(struct guest *guest, uint8_t *bytes, uint32_t length)
 {
     if (guest->seed == 0 || guest_draw(guest, 24) != 0) {
@@ -268,6 +270,7 @@ void guest_signal(struct guest *guest, uint32_t channel)
     step(guest);
 }
 
+/* Writes to a TO_HOST ring or reads from a TO_GUEST ring, wrapping around at the ring's end. */
 static void copy_ring(struct guest *guest, uint32_t channel, uint32_t direction, uint32_t at,
                       uint8_t *bytes, uint32_t length)
 {
@@ -335,7 +338,8 @@ bool guest_take(struct guest *guest, uint32_t channel, struct packet *out)
 
 void guest_post(struct guest *guest, const uint32_t *words, uint32_t count)
 {
-    uint8_t *message = malloc(4 * (size_t)count); /* so that a sanitizer sees its end */
+    /* The exact size lets a sanitizer detect overruns. */
+    uint8_t *message = malloc(4 * (size_t)count);
     SIM_ASSERT(message != NULL);
     for (size_t i = 0; i < count; i++) {
         put_le32(message + 4 * i, words[i]);

@@ -1,7 +1,7 @@
-/* tests/cpu/vmbus/guest.h - a guest's drivers and its host, played by the test, around one bus.
+/* tests/cpu/vmbus/guest.h - mocks of a guest's drivers and of its host, connected by one bus.
  *
- * Each thing that either side does is a step. The bus can be moved to a new host at any step, and
- * what the guest writes can be damaged. */
+ * Each action of either side counts as a step. A test can move the bus to a new host at any
+ * step, and can damage the data that the guest writes. */
 #ifndef ORRERY_TESTS_VMBUS_GUEST_H
 #define ORRERY_TESTS_VMBUS_GUEST_H
 
@@ -9,9 +9,9 @@
 #include "cpu/vmbus/vmbus.h"
 
 #define GUEST_PAGES  1024u
-#define RING_BYTES   8192u /* of data, in each direction */
+#define RING_BYTES   8192u /* The size of a ring's data area, in each direction. */
 #define DISK_SECTORS 64u
-#define DATA_PAGE    300u /* from here on the tests' own buffers lie */
+#define DATA_PAGE    300u /* The first page of the tests' own buffers. */
 #define BALLOON_PAGE 600u
 #define WALL_CLOCK   INT64_C(1262304000000000700)
 
@@ -24,7 +24,8 @@ enum { WRITE_INDEX = 0, READ_INDEX = 4, MASK = 8, AWAITED = 12 };
 struct packet {
     uint16_t type;
     uint64_t id;
-    uint32_t header_bytes, bytes; /* of `body`: the rest of the header, and with the payload */
+    /* The length of the header's remainder in `body`, and the length including the payload. */
+    uint32_t header_bytes, bytes;
     uint8_t body[2200];
 };
 
@@ -36,10 +37,10 @@ struct guest {
     struct vmbus *bus;
 
     uint32_t steps, move_at, moves;
-    uint64_t seed; /* not 0: what the guest writes is damaged, and it expects nothing */
+    uint64_t seed; /* If not 0, the guest's writes are randomly damaged and EXPECT is disabled. */
     uint64_t draws;
 
-    /* The host. */
+    /* The state of the host. */
     struct board_scsi_disk luns[2];
     uint8_t disks[3][DISK_SECTORS * 512];
     uint32_t request_count;
@@ -53,65 +54,76 @@ struct guest {
     uint64_t ballooned, available;
     uint32_t events[CHANNELS][VMBUS_EVENTS], faults[VMBUS_FAULTS];
 
-    /* What the guest has heard. */
-    uint32_t messages[18];   /* by type */
-    uint8_t message[18][20]; /* the last one's beginning */
+    /* What the guest has received. */
+    uint32_t messages[18];   /* The number of messages of each type. */
+    uint8_t message[18][20]; /* The first bytes of the last message of each type. */
     uint32_t signals[CHANNELS];
     bool is_frozen, refuses;
     uint32_t shutdowns, clock_sets, link_notices, scan_notices;
     uint64_t host_time;
     uint32_t next_balloon_page, returned_pages;
     uint32_t completions[CHANNELS], received;
-    struct packet completed[CHANNELS]; /* the last one */
-    uint8_t rndis[1700];               /* the last answer or frame */
+    struct packet completed[CHANNELS]; /* The last completion on each channel. */
+    uint8_t rndis[1700];               /* The last RNDIS answer or frame. */
 };
 
 extern const uint8_t guest_mac[6];
 
-/* Two processors, one of each device, disk 0 as the IDE disk and disk 1 on LUN 0. */
+/* Creates a guest with two processors and one of each device. Disk 0 is the IDE disk, and disk 1
+ * is on LUN 0. */
 struct guest *guest_new(void);
 void guest_free(struct guest *guest);
+/* Fails the test if `holds` is false, unless the guest's writes are being damaged. */
 void guest_expect(const struct guest *guest, bool holds, const char *what);
 #define EXPECT(guest, condition) guest_expect(guest, condition, #condition)
 uint64_t guest_draw(struct guest *guest, uint64_t below);
 
 /* ---- the host ---- */
-/* Goes on with a new bus, which has loaded these bytes. False: it refused them. */
+/* Replaces the bus with a new bus and loads the saved state into it. Returns false if the state
+ * is refused. */
 bool guest_load(struct guest *guest, const struct state_writer *state);
+/* Simulates a migration: saves the bus's state and continues with a new bus that has loaded it. */
 void guest_move(struct guest *guest);
-/* Carries out the orders that the bus was given. */
+/* Lets the bus carry out its pending orders. */
 void guest_run(struct guest *guest);
 void guest_plug(struct guest *guest, uint32_t lun, struct board_scsi_disk disk);
+/* Performs and completes all pending disk requests, in order. */
 void guest_finish_requests(struct guest *guest);
 
 /* ---- memory and rings ---- */
 void guest_write(struct guest *guest, uint64_t gpa, const void *from, uint32_t bytes);
 void guest_read(struct guest *guest, uint64_t gpa, void *to, uint32_t bytes);
+/* Returns the number of a ring's control page, which its data pages follow. */
 uint32_t guest_ring_page(uint32_t channel, uint32_t direction);
+/* Reads a field of a ring's control page. */
 uint32_t guest_control(struct guest *guest, uint32_t channel, uint32_t direction, uint32_t offset);
 void guest_set_control(struct guest *guest, uint32_t channel, uint32_t direction, uint32_t offset,
                        uint32_t value);
 void guest_signal(struct guest *guest, uint32_t channel);
-/* A packet of words; the first `header_words` belong to its header. It signals as Linux does. */
+/* Sends a packet of 32-bit words, of which the first `header_words` belong to the header. Like
+ * Linux, it signals the host only if the ring was empty. */
 void guest_send(struct guest *guest, uint32_t channel, uint16_t type, uint64_t id,
                 uint32_t header_words, const uint32_t *words, uint32_t count);
+/* Takes the next packet from the host. Returns false if the ring has no valid packet. */
 bool guest_take(struct guest *guest, uint32_t channel, struct packet *out);
 
 /* ---- drivers ---- */
 #define WORDS(...) (const uint32_t[]){__VA_ARGS__}, sizeof((const uint32_t[]){__VA_ARGS__}) / 4
 void guest_post(struct guest *guest, const uint32_t *words, uint32_t count);
+/* Shares a range of pages with the host as a GPADL. */
 void guest_share(struct guest *guest, uint32_t channel, uint32_t handle, uint32_t first_page,
                  uint32_t pages);
+/* Negotiates the bus's protocol version and requests the channel offers. */
 void guest_connect(struct guest *guest);
 void guest_open(struct guest *guest, uint32_t channel);
-/* Connects, opens all channels, and agrees on everything. */
+/* Connects, opens all channels, and negotiates the protocol of each device. */
 void guest_boot(struct guest *guest);
-/* Answers what has arrived, on all channels. */
+/* Handles and answers the pending packets on all channels. */
 void guest_answer(struct guest *guest);
-/* A SCSI command with 10 bytes, and a buffer that begins at an address. */
+/* Sends a SCSI command with a 10-byte CDB and a data buffer at `gpa`. */
 void guest_command(struct guest *guest, uint32_t channel, uint32_t lun, const uint8_t cdb[10],
                    uint32_t gpa, uint32_t bytes);
-/* Sends an RNDIS message from a listed page. */
+/* Sends an RNDIS message in a GPA_DIRECT packet, which lists the message's pages. */
 void guest_rndis(struct guest *guest, const uint32_t *words, uint32_t count);
 /* Uses every device, from boot to unloading, and expects the right results. */
 void guest_tour(struct guest *guest);

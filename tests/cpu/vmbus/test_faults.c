@@ -1,4 +1,5 @@
-/* tests/cpu/vmbus/test_faults.c - a guest writes what no driver would. */
+/* tests/cpu/vmbus/test_faults.c - tests how the bus handles invalid packets, messages and ring
+ * indices from a guest. */
 #include "guest.h"
 
 #include <criterion/criterion.h>
@@ -6,7 +7,8 @@
 
 #define READ_SRB 3, 1, 0, 52, 0, 10, 4096, 0x28, 0, 8, 0, 0, 0, 0, 0, 0
 
-/* Exactly that channel has failed, and the others work. */
+/* Checks that only `channel` has failed, with `fault`, and that another channel still works.
+ * Frees the guest. */
 static void expect_failure(struct guest *guest, const char *name, uint32_t channel,
                            enum vmbus_fault fault)
 {
@@ -109,7 +111,7 @@ Test(faults, a_wrong_index_fails_its_channel)
     }
 }
 
-/* The host finds its own answer among the requests. */
+/* With both rings on the same pages, the host reads its own answer as a request. */
 Test(faults, rings_that_are_the_same_pages_do_not_hold_the_host)
 {
     struct guest *guest = booted();
@@ -136,7 +138,8 @@ Test(faults, a_balloon_takes_only_ram_and_never_all_of_it)
     }
 }
 
-/* Each damaged tour is also moved once, and the bus then serves a guest that boots anew. */
+/* The bus also moves to a new host once in each damaged tour. Afterwards it must serve a guest
+ * that boots again. */
 Test(faults, damaged_tours_harm_only_the_guest)
 {
     uint32_t seen[VMBUS_FAULTS] = {0};

@@ -11,7 +11,7 @@
 #define CYCLES           40000u
 #define INTERRUPT_CYCLES 4000u
 
-/* Physical and linear addresses. Memory is compared below USED. */
+/* These addresses are both physical and linear. Memory below USED is compared between runs. */
 #define GDT        0x8000u
 #define TSS        0x8100u
 #define IDT        0x9000u
@@ -22,18 +22,19 @@
 #define DATA       ANY_CODE_DATA
 #define USED       0x18000u
 
-/* Bits of the first byte. */
+/* The bits of the header's first byte. */
 enum { RING_3 = 1, AMD = 2, CODE_32 = 12, TRAPS = 0x70, ALIGNS = 0x80 };
 
 struct outcome {
     const struct x86 *cpu;
-    uint32_t digest;     /* of the registers at each look */
-    uint32_t cut_digest; /* and at the end of each slice */
+    uint32_t digest;     /* A checksum of the registers at each interrupt and output. */
+    uint32_t cut_digest; /* A checksum of the registers at the end of each slice. */
     struct any_code_counts counts;
     uint8_t memory[USED];
 };
 
-/* The handler goes on at another byte of the code each time, and with what a program needs to run. */
+/* Writes the descriptor tables, page mappings and exception handler that a program needs. The
+ * handler resumes at a different byte of the code each time. */
 static void write_kernel(struct machine *m)
 {
     static const uint64_t gdt[] = {0,
@@ -47,7 +48,7 @@ static void write_kernel(struct machine *m)
                                    0};
     /* clang-format off */
     static const uint8_t handler[] = {
-        0x48, 0x83, 0xc4, 8,                            /* add $8, %rsp: with an error code */
+        0x48, 0x83, 0xc4, 8,                            /* add $8, %rsp: drops an error code */
         0x83, 0x44, 0x24, 48, 37,                       /* addl $37, 48(%rsp) */
         0xff, 0x74, 0x24, 48, 0x8f, 0x04, 0x24,         /* push 48(%rsp); pop (%rsp) */
         0x48, 0x81, 0x24, 0x24, 0xff, 0x0f, 0, 0,       /* andq $0xfff, (%rsp) */
@@ -68,7 +69,8 @@ static void write_kernel(struct machine *m)
     }
     long_machine_poke(m, LONG_TABLES + 8 * (ANY_CODE_HIGH >> 39),
                       (LONG_TABLES + MMU_PAGE_BYTES) | 7);
-    /* Data, the code once more, data that can only be read, no memory, and a reserved bit. */
+    /* The window's first pages map data, the code again, read-only data, an address without
+     * memory, and an entry with a reserved bit. */
     const uint64_t window[] = {DATA | 7, CODE | 7, DATA | 5 | UINT64_C(1) << 63, 0xfee00007,
                                DATA | 7 | UINT64_C(1) << 50};
     for (uint32_t i = 0; i < sizeof window / sizeof *window; i++) {
@@ -76,7 +78,8 @@ static void write_kernel(struct machine *m)
     }
 }
 
-/* Near a place where something changes. */
+/* Turns two header bytes into a register value near a boundary, such as the edge of a page or of
+ * the canonical addresses. */
 static uint64_t value_of(const uint8_t *bytes)
 {
     static const uint64_t places[] = {0,
@@ -133,12 +136,14 @@ static uint32_t digest_of(const struct x86 *cpu, uint32_t digest)
     return crc32c(crc32c(digest, cpu->xmm, sizeof cpu->xmm), rest, sizeof rest);
 }
 
+/* Adds the byte and the current registers to the outcome's digest. */
 static void look(void *context, uint8_t byte)
 {
     struct outcome *out = context;
     out->digest = digest_of(out->cpu, out->digest + byte);
 }
 
+/* Runs the processor for CYCLES in slices, and raises an interrupt every INTERRUPT_CYCLES. */
 static void run(struct x86 *cpu, uint64_t slice, struct outcome *out)
 {
     enum x86_stop stop = X86_LIMIT;
@@ -158,6 +163,7 @@ const char *any_code_model(const uint8_t *data)
     return (data[0] & AMD) != 0 ? "amd/zen-v3" : "intel/haswell-64";
 }
 
+/* Runs the program on a new machine with the given engine and slice length. */
 static void execute(const uint8_t *data, size_t size, enum x86_translation translation,
                     uint64_t slice, struct outcome *out)
 {

@@ -1,4 +1,5 @@
-/* A signal's return loads all registers at once, and the next signal takes them. */
+/* Runs a case on the host by means of signals. Returning from a signal handler loads all
+ * registers at once, and the signal of the case's first exception captures them. */
 #include "tests/cpu/x86/host_64.h"
 
 #ifdef __x86_64__
@@ -8,7 +9,7 @@
 #include <ucontext.h>
 
 #define USER_FLAGS  (X86_ARITHMETIC | X86_DF)
-#define UNITS_BYTES 416u /* the rest of the area is the kernel's */
+#define UNITS_BYTES 416u /* The rest of the FXSAVE area belongs to the kernel. */
 #define IN_USE_AT   512u
 
 static const int places[X86_REGISTERS] = {REG_RAX, REG_RCX, REG_RDX, REG_RBX, REG_RSP, REG_RBP,
@@ -19,6 +20,8 @@ static struct case_64 *running;
 static gregset_t own_registers;
 static uint8_t own_units[UNITS_BYTES];
 
+/* On SIGUSR1, switches to the case's registers. On any other signal, stores the case's outcome
+ * and switches back. */
 static void on_signal(int number, siginfo_t *info, void *context)
 {
     mcontext_t *machine = &((ucontext_t *)context)->uc_mcontext;

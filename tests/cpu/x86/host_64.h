@@ -1,4 +1,5 @@
-/* tests/cpu/x86/host_64.h - instructions of 64-bit mode, run on this machine's own processor until their first exception.
+/* tests/cpu/x86/host_64.h - runs 64-bit instructions on the host's processor until their first
+ * exception.
  *
  * The window has the same address here as in the guest:   nothing | code | nothing | data, data | nothing */
 #ifndef ORRERY_TESTS_X86_HOST_64_H
@@ -14,19 +15,22 @@ struct case_64 {
     uint64_t general[X86_REGISTERS], eip;
     uint32_t flags, vector;
     uint64_t cr2;
-    struct { /* as FXSAVE has it */
+    struct { /* The layout of an FXSAVE area. */
         uint16_t control, status;
         uint8_t tags, pointers[19];
         uint32_t mxcsr, mask;
         union x86_vector_value x87[8], xmm[X86_REGISTERS];
         uint8_t rest[96];
     } units;
-    union x86_vector_value upper[X86_REGISTERS]; /* of the YMM registers, if the host has any */
+    /* The upper halves of the YMM registers, if the host has AVX. */
+    union x86_vector_value upper[X86_REGISTERS];
     uint8_t code[MMU_PAGE_BYTES], data[2 * MMU_PAGE_BYTES];
 };
 
-/* False: this is no processor with x86-64-v2. */
+/* Maps the window and installs the signal handlers. Returns false if that fails or if the host
+ * lacks x86-64-v2. */
 bool host_64_open(void);
+/* Runs the case until its first exception, and stores the resulting state in `c`. */
 void host_64_run(struct case_64 *c);
 
 #endif

@@ -1,11 +1,13 @@
-/* Random bytes as programs of long mode. tests/fuzz/fuzz_x86_64.c gives the same rig to libFuzzer. */
+/* Runs random bytes as long-mode programs. tests/fuzz/fuzz_x86_64.c uses the same rig with
+ * libFuzzer. */
 #include "sim/chance.h"
 #include "tests/cpu/x86/any_code.h"
 
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
-/* Plain random bytes hardly ever have prefixes in a row, or reach the longer opcodes. */
+/* Fills `out` with random bytes, biased towards prefixes and opcode escapes. Uniform bytes would
+ * rarely form runs of prefixes or the longer opcodes. */
 static void write_bytes(uint32_t seed, uint8_t *out, size_t size)
 {
     static const uint8_t leads[] = {0x0f, 0x0f, 0x0f, 0x0f, 0x48, 0x4d, 0x41, 0x66,

@@ -1,6 +1,6 @@
-/* Fast operations and sequences against the plain functions: random loops run on two processors,
- * which must agree in registers, flags, time and counts wherever they are stopped, and in memory.
- * The second processor's CS ends below 4 GiB, so it uses no fast operation. */
+/* Compares fast operations and sequences with the plain functions. Random loops run on two
+ * processors, which must agree in registers, flags, time, counts and memory wherever they are
+ * stopped. The second processor's CS ends below 4 GiB, so it uses no fast operation. */
 #include "cpu/x86/x86_private.h"
 #include "tests/cpu/x86/program.h"
 
@@ -111,7 +111,7 @@ static const char *const others[] = {
     "B8tFFD0",
     "68tFF2424",
     "68tFF1424",
-    /* A block that ends in a string instruction does not overrun. */
+    /* These check that a block ending in a string instruction does not overrun. */
     "AC",
     "AA",
     "E300AC",
@@ -139,7 +139,7 @@ static uint32_t draw_value(struct writer *w)
     return draw(w, 3) == 0 ? draw(w, UINT32_MAX) : edges[draw(w, COUNT(edges))];
 }
 
-/* Near the end of a page, and mostly aligned. */
+/* Returns a random data address near a page boundary, usually aligned. */
 static uint32_t draw_pointer(struct writer *w)
 {
     uint32_t pointer = DATA_AT + 0x1ff0 + draw(w, 32);
@@ -206,7 +206,7 @@ static void emit_pattern(struct writer *w, const char *pattern)
     }
 }
 
-/* One loop in four lies across two pages. */
+/* Generates a random endless loop. One loop in four spans two pages. */
 static void write_loop(struct writer *w)
 {
     w->origin = PROGRAM_AT + draw(w, 8) * MMU_PAGE_BYTES;
@@ -246,7 +246,7 @@ static void start(struct machine *m, struct writer w, bool fast)
     cr_assert_eq((m->cpu->mode & X86_MODE_FLAT) != 0, fast);
 }
 
-/* NULL: there is none. */
+/* Returns the name of the first thing in which the machines differ, or NULL if they agree. */
 static const char *difference(struct machine machines[2])
 {
     static uint8_t data[2][DATA_BYTES];
@@ -285,7 +285,8 @@ Test(x86_fast, random_loops_run_as_with_plain_functions)
     uint32_t rounds = getenv("ORRERY_TEST_LONG") != NULL ? 600 : 60;
     struct writer w = {.random = 1};
     for (uint32_t round = 0; round < rounds; round++) {
-        /* New machines, because pages whose code changes often get only short blocks. */
+        /* Each round uses new machines, because pages whose code changes often get only short
+         * blocks. */
         struct machine machines[2];
         machine_open(&machines[0], 2, NULL);
         machine_open(&machines[1], 2, NULL);

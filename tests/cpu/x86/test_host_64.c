@@ -1,5 +1,6 @@
-/* Random instructions of 64-bit mode in ring 3: the plain functions against this machine's processor, and fast operations against the plain
- * functions. Opcodes are drawn from the whole maps, so one that Orrery lacks or invents shows, too. */
+/* Runs random 64-bit instructions in ring 3, to compare the plain functions with the host's
+ * processor, and the fast operations with the plain functions. Opcodes are drawn from the whole
+ * opcode maps, which also reveals opcodes that Orrery lacks or wrongly accepts. */
 #include "cpu/x86/translator/jit_instructions.h"
 #include "cpu/x86/translator/translator.h"
 #include "cpu/x86/vector/x86_vector.h"
@@ -16,7 +17,7 @@
 #define CODE_AT 0x10000u
 #define DATA_AT 0x20000u
 #define START   0x800u
-#define HLT     0xf4 /* in ring 3, a #GP of one byte */
+#define HLT     0xf4 /* In ring 3 this one-byte instruction raises #GP. */
 
 /* ---- cases ---- */
 
@@ -40,7 +41,8 @@ static uint64_t draw_integer(void)
     return kinds[draw(COUNT(kinds))];
 }
 
-/* Of any class, often at the ends of a range or halfway between two others. */
+/* Returns the bits of a random float of any class, with `places` fraction bits. The value is
+ * often at the end of a range or a rounding tie. */
 static uint64_t draw_float(uint32_t places, uint32_t bias)
 {
     const uint64_t exponents[] = {0,
@@ -59,6 +61,8 @@ static uint64_t draw_float(uint32_t places, uint32_t bias)
            (fractions[draw(COUNT(fractions))] & ((UINT64_C(1) << places) - 1));
 }
 
+/* Returns 64 random bits of a vector: by `kind` a double, two floats, bytes with few distinct
+ * values, or an integer. */
 static uint64_t draw_half(uint32_t kind)
 {
     return kind == 0   ? draw_float(52, 1023)
@@ -67,7 +71,7 @@ static uint64_t draw_half(uint32_t kind)
                        : draw_integer();
 }
 
-/* Near the ends of the data's pages. */
+/* Returns a random address near a boundary of the data pages. */
 static uint64_t draw_pointer(void)
 {
     uint64_t pointer =
@@ -75,6 +79,8 @@ static uint64_t draw_pointer(void)
     return draw(3) == 0 ? pointer : pointer & ~UINT64_C(15);
 }
 
+/* Fills the case with random registers and data. A general register holds a pointer with a
+ * chance of `pointers_in_8` in 8. */
 static void draw_state(struct case_64 *c, uint32_t pointers_in_8)
 {
     uint32_t kind = draw(4);
@@ -98,6 +104,7 @@ static void draw_state(struct case_64 *c, uint32_t pointers_in_8)
     memset(c->code, HLT, sizeof c->code);
 }
 
+/* Returns whether the opcode is in a list of hexadecimal numbers and ranges, such as "63 70-7f". */
 static bool is_in(const char *ranges, uint32_t opcode)
 {
     for (char *end; *ranges != 0; ranges = end) {
@@ -110,7 +117,8 @@ static bool is_in(const char *ranges, uint32_t opcode)
     return false;
 }
 
-/* Left out: prefixes, segments, the system, the x87 but for FISTTP, and extensions beyond x86-64-v2. */
+/* The opcodes to test. They exclude prefixes, segment and system instructions, x87 instructions
+ * other than FISTTP, and extensions beyond x86-64-v2. */
 static const char general_opcodes[] =
     "0-e 10-25 27-2d 2f-35 37-3d 3f 50-61 63 68-6b 70-8b 8d 8f-99 9c 9e-c3 c6-c9 d0-d4 d6-d7 db dd "
     "df e0-e3 e8-e9 eb f5-f9 fc-ff "
@@ -118,7 +126,8 @@ static const char general_opcodes[] =
 static const char vector_opcodes[] =
     "110-117 128-12f 150-177 17c-17f 1ae 1c2 1c4-1c6 1d0-1fe 200-241 308-322 340-342 360-363";
 
-/* What processors of different makers and ages do differently, or what leaves the test. */
+/* Returns whether to skip an encoding, because processors of different vendors or generations
+ * disagree on it, or because it would escape from the test. */
 static bool is_left_out(uint32_t opcode, uint8_t prefix, uint8_t modrm)
 {
     uint32_t digit = modrm >> 3 & 7;
@@ -137,10 +146,12 @@ static bool is_left_out(uint32_t opcode, uint8_t prefix, uint8_t modrm)
 
 struct instruction {
     uint32_t opcode, bytes;
-    uint8_t modrm; /* as it was drawn; `parsed` lacks it if the opcode is undefined */
+    uint8_t modrm; /* The ModRM byte as drawn. `parsed` lacks it if the opcode is undefined. */
     struct x86_instruction parsed;
 };
 
+/* Writes the ModRM byte, and a random SIB byte and displacement where needed. Returns their
+ * length. */
 static uint32_t write_operands(uint8_t *at, uint8_t modrm)
 {
     uint64_t displacement = modrm >> 6 == 0 && (modrm & 7) == 5
@@ -155,6 +166,8 @@ static uint32_t write_operands(uint8_t *at, uint8_t modrm)
     return length + (modrm >> 6 == 1 ? 1 : modrm >> 6 == 2 || (modrm & 0xc7) == 5 ? 4 : 0);
 }
 
+/* Writes a random instruction with one of `opcodes`, and with the prefix `segment` unless that
+ * is 0. */
 static struct instruction write_instruction(uint8_t *code, const char *opcodes, uint8_t segment)
 {
     static const uint8_t prefixes[] = {0, 0, 0x66, 0x66, 0xf2, 0xf3, 0,   0,
@@ -198,17 +211,18 @@ static void open_machine(struct machine *m, bool fast)
 {
     x86_translator_choose(X86_TRANSLATE_NOTHING);
     long_machine_open(m, MODEL, 3);
-    long_machine_poke(m, LONG_TABLES, 0); /* only the window is there */
+    long_machine_poke(m, LONG_TABLES, 0); /* Leave only the window mapped. */
     long_machine_map(m, 1, CODE_AT | 7);
     long_machine_map(m, 3, UINT64_C(1) << 63 | DATA_AT | 7);
     long_machine_map(m, 4, UINT64_C(1) << 63 | (DATA_AT + MMU_PAGE_BYTES) | 7);
-    m->cpu->dr[7] |= fast ? 0 : 1; /* a breakpoint keeps it from fast operations */
+    m->cpu->dr[7] |= fast ? 0 : 1; /* An enabled breakpoint disables fast operations. */
     m->cpu->dr[0] = LONG_WINDOW * 2 + 12345;
     m->cpu->segments[X86_FS].base = 48;
     x86_update_mode(m->cpu);
 }
 
-/* The TLB stays as it is, for fast operations need it. Returns the cycles. */
+/* Runs the case in slices, until an exception or for 600 cycles, and stores the outcome in `c`.
+ * Returns the cycles used. The TLB is not flushed, because fast operations need its entries. */
 static uint64_t run(struct machine *m, struct case_64 *c, uint32_t slice)
 {
     struct x86 *cpu = m->cpu;
@@ -240,7 +254,7 @@ static uint64_t run(struct machine *m, struct case_64 *c, uint32_t slice)
     return x86_cycles(cpu) - start;
 }
 
-/* NULL: there is none. */
+/* Returns the name of the first thing in which the outcomes differ, or NULL if they agree. */
 static const char *difference(const struct case_64 *a, const struct case_64 *b,
                               uint32_t undefined_flags)
 {
@@ -258,6 +272,7 @@ static const char *difference(const struct case_64 *a, const struct case_64 *b,
                                                            : NULL;
 }
 
+/* Reports a mismatch. `cases` holds the initial state and the two outcomes. */
 static void complain(const char *what, uint32_t bytes, const struct case_64 *const cases[3])
 {
     char code[200] = "";
@@ -304,9 +319,10 @@ static uint32_t undefined_flags(const struct instruction *i)
                : 0;
 }
 
-/* Takes over from the host what processors may choose: the last bits of estimates, which NaN a dot product gives,
- * whether an MMX store that faults has changed the x87 status already, and whether a CALL to an address that is not
- * canonical has written its return address below the stack. */
+/* Copies the implementation-dependent results from the host's outcome to ours: the last bits of
+ * estimates, which NaN a dot product gives, whether a faulting MMX store has already changed the
+ * x87 status, and whether a CALL to a non-canonical address has written its return address below
+ * the stack. */
 static void allow_for_choices(const struct instruction *i, struct case_64 *own,
                               const struct case_64 *host)
 {
@@ -317,7 +333,8 @@ static void allow_for_choices(const struct instruction *i, struct case_64 *own,
     }
     if (is_in("17e-17f 1e7", i->opcode) && own->eip == WINDOW_CODE + START &&
         own->vector != X86_UD) {
-        /* Registers are saved from the top of their stack, which is in the status. */
+        /* The x87 registers are saved relative to the top of their stack, which is a field of
+         * the status word. */
         const __typeof__(own->units) before = own->units;
         uint32_t turn =
             (((const uint8_t *)&host->units)[3] >> 3) - (((const uint8_t *)&before)[3] >> 3);
@@ -345,8 +362,9 @@ static void allow_for_choices(const struct instruction *i, struct case_64 *own,
     }
 }
 
-/* The host must not be led to memory of this process. Long instructions may fault at different points, and AMD's
- * processors do not ask that the operands of SHA be aligned. */
+/* Returns whether the case can be run and compared on the host. The case must not access this
+ * process's memory outside the window. Some faults are excluded too: long instructions may fault
+ * at different points, and AMD's processors do not require aligned operands for SHA. */
 static bool is_comparable(const struct instruction *i, const struct case_64 *own)
 {
     bool ended = own->vector == X86_GP && own->eip != WINDOW_CODE + START;
@@ -374,12 +392,13 @@ static bool is_reserved(const struct instruction *i, const uint8_t *code)
     return !is_in(code[0] == 0xf3 ? "a4-a7 aa-af 1b8 1bc-1bd" : "a6-a7 ae-af 2f0-2f1", i->opcode);
 }
 
-/* What a test has done so far. */
+/* The machine and the counters of the current test. */
 static struct {
     struct machine machine;
     uint32_t compared, failures;
 } so_far;
 
+/* Prepares the host and the simulated machine, or skips the test if the host lacks `features`. */
 static void open_comparison(uint64_t features)
 {
     if (!host_64_open() || !jit_host_has(features)) {
@@ -394,7 +413,8 @@ static uint32_t scaled(uint32_t count)
     return getenv("ORRERY_TEST_LONG") != NULL ? 20 * count : count;
 }
 
-/* True: it has been compared, and has not faulted. */
+/* Runs the case on both processors and reports any difference. Returns true if the case was
+ * compared and its instruction did not fault. */
 static bool compare_case(const struct case_64 *given, const struct instruction *i)
 {
     static struct case_64 own, host;
@@ -404,12 +424,13 @@ static bool compare_case(const struct case_64 *given, const struct instruction *
         return false;
     }
     host_64_run(&host);
-    if (host.units.mxcsr > X86_MXCSR_BITS) { /* AMD's has a further bit */
+    if (host.units.mxcsr > X86_MXCSR_BITS) { /* AMD's MXCSR has an additional bit. */
         return false;
     }
     so_far.compared += own.vector != X86_UD;
     allow_for_choices(i, &own, &host);
-    /* An address that is not canonical is one with five levels of tables. */
+    /* With five-level paging the host raises a page fault at addresses that are non-canonical
+     * for the guest. */
     host.vector =
         host.vector == X86_PAGE && !guest_is_canonical(host.cr2) ? own.vector : host.vector;
     const char *what = difference(&own, &host, undefined_flags(i));
@@ -420,6 +441,8 @@ static bool compare_case(const struct case_64 *given, const struct instruction *
     return own.eip != given->eip;
 }
 
+/* Tries `count` random instructions, of which more than `least` must be comparable with the
+ * host. */
 static void compare_with_host(uint64_t features, const char *opcodes, uint32_t count,
                               uint32_t least)
 {
@@ -461,7 +484,8 @@ Test(x86_64, counts_of_zeros_do_what_the_host_does)
 
 /* ---- with a VEX prefix ---- */
 
-/* `fields` has W, L and pp in their places. False: Orrery finds it undefined. */
+/* Writes a VEX instruction with random operands. `fields` has W, L and pp at their positions in
+ * the prefix. Returns false if Orrery parses the instruction as undefined. */
 static bool write_vex(uint8_t text[24], uint32_t opcode, uint32_t fields, struct instruction *i)
 {
     static const uint8_t prefixes[] = {0x66, 0xf2, 0xf3, 0xf0, 0x40, 0x67, 0x3e};
@@ -501,7 +525,8 @@ static bool compare_vex(const uint8_t *text, const struct instruction *i)
     return compare_case(&given, i);
 }
 
-/* Each opcode with each W, L and pp: one that Orrery has must complete often, and any other must be #UD on the host. */
+/* Tries each opcode with each W, L and pp. An encoding that Orrery implements must complete
+ * often, and any other must raise #UD on the host. */
 Test(x86_64, each_instruction_with_vex_does_what_the_host_does)
 {
     static const char later_extensions[] =
@@ -512,7 +537,7 @@ Test(x86_64, each_instruction_with_vex_does_what_the_host_does)
     for (uint32_t n = 0x1000; n < 0x4000; n++) {
         uint32_t opcode = n >> 4, fields = (n & 8) << 4 | (n & 7), defined = 0, undefined = 0,
                  completed = 0;
-        /* AMD's processors take VPERMQ also without W. */
+        /* AMD's processors also accept VPERMQ without W. */
         if (is_in(later_extensions, opcode) || (fields < 0x80 && is_in("300-301", opcode)) ||
             ((fields & 4) != 0 && is_in("2dc-2df 344", opcode))) {
             continue;
@@ -538,11 +563,12 @@ Test(x86_64, each_instruction_with_vex_does_what_the_host_does)
     machine_close(&so_far.machine);
 }
 
-/* Random operands hardly ever cancel. Here the difference is the error of a rounded product. */
+/* Random operands hardly ever cancel, so this test subtracts the rounded product from the exact
+ * product, which leaves the rounding error. */
 Test(x86_64, fused_products_round_once_as_the_host_does)
 {
     static const uint8_t codes[2][9] = {
-        /* vmulps %ymm2, %ymm1, %ymm0; vfmsub231ps %ymm2, %ymm1, %ymm0; and of doubles */
+        /* vmulps %ymm2, %ymm1, %ymm0; vfmsub231ps %ymm2, %ymm1, %ymm0; and the same for doubles */
         {0xc5, 0xf4, 0x59, 0xc2, 0xc4, 0xe2, 0x75, 0xba, 0xc2},
         {0xc5, 0xf5, 0x59, 0xc2, 0xc4, 0xe2, 0xf5, 0xba, 0xc2}};
     static struct case_64 given;
@@ -557,8 +583,10 @@ Test(x86_64, fused_products_round_once_as_the_host_does)
     machine_close(&so_far.machine);
 }
 
-/* XSAVE of some parts, instructions that change each part, and XRSTOR of others, some as not in use. Then the
- * area is cleared, since processors may leave a part unwritten, and differ in their pointers and their mask for MXCSR. */
+/* The code saves random state components with XSAVE, changes each component, marks some as
+ * unused, and restores random components with XRSTOR. It then clears the area, because
+ * processors may leave a component unwritten, and differ in their saved pointers and their MXCSR
+ * mask. */
 Test(x86_64, xsave_and_xrstor_do_what_the_host_does)
 {
     /* clang-format off */
@@ -602,7 +630,8 @@ Test(x86_64, fast_operations_do_what_plain_functions_do_however_a_run_is_cut)
     static struct case_64 given, plain, fast;
     uint32_t rounds = getenv("ORRERY_TEST_LONG") != NULL ? 4000 : 200, failures = 0;
     for (uint32_t round = 0; round < rounds && failures < 30; round++) {
-        /* New machines, because pages whose code changes often get only short blocks. */
+        /* Each round uses new machines, because pages whose code changes often get only short
+         * blocks. */
         struct machine machines[2];
         open_machine(&machines[0], false);
         open_machine(&machines[1], true);
@@ -620,7 +649,8 @@ Test(x86_64, fast_operations_do_what_plain_functions_do_however_a_run_is_cut)
                     bytes += 3;
                 }
             }
-            /* Unless PF is set it goes round again, and finds its hints. */
+            /* Unless PF is set the code loops, so that it also runs with the hints from the
+             * first pass. */
             memcpy(given.code + START + bytes, (uint8_t[]){0x7a, 2, 0xeb, (uint8_t)(0 - bytes - 4)},
                    4);
             plain = fast = given;

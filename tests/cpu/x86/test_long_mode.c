@@ -1,4 +1,5 @@
-/* What a kernel does in long mode, as small programs that end in an exception. */
+/* Tests the features that a kernel uses in long mode, with small programs that end in an
+ * exception. */
 #include "tests/cpu/x86/long_machine.h"
 #include "tests/cpu/x86/program.h"
 
@@ -11,8 +12,8 @@
 #define HANDLER      0xa000u
 #define STACK        0xb008u
 #define RING_0_STACK 0xc000u
-#define OWN_STACK    0xd000u /* of #DE */
-#define FRAME        40u     /* without an error code */
+#define OWN_STACK    0xd000u /* The IST stack for #DE. */
+#define FRAME        40u     /* The size of an exception frame without an error code. */
 
 #define LONG_PROGRAM(name, text) PROGRAM(name, ".code64\n" text "\n ud2")
 #define WRMSR(number, high, low)                                                                   \
@@ -46,7 +47,7 @@ LONG_PROGRAM(needs_avx, "vpxor %ymm0, %ymm0, %ymm0");
 LONG_PROGRAM(random_bits, "rdrand %rbx; rdrand %rcx; setc %al; cmp %rbx, %rcx; setne %ah");
 LONG_PROGRAM(stamp_with_number, WRMSR(0xc0000103, 0, 7) "rdtscp; mov %ecx, %eax");
 LONG_PROGRAM(number_too_long, WRMSR(0xc0000103, 1, 9));
-/* IRET takes the selector from a ring that may not have it, but not the base. */
+/* IRET clears a selector that the new ring may not use, but keeps the segment's base. */
 LONG_PROGRAM(base_stays,
              "mov $0x10, %eax; mov %eax, %gs; movq $4, 0x20008;" WRMSR(0xc0000101, 0, 0x20000)
                  TO_RING_3(0x2b) "mov %gs, %eax; add %gs:8, %rax");
@@ -56,13 +57,14 @@ LONG_PROGRAM(
     "pushq $0; pushq $0xb800; pushq $2; pushq $8; pushq $1f-0b+AT; iretq; 1: mov %ss, %eax");
 LONG_PROGRAM(far_jump_of_64_bits,
              "movq $1f-0b+AT, 0x20000; movw $8, 0x20008; rex64 ljmp *0x20000; hlt; 1: inc %eax");
-/* The last three bytes below the addresses that are not canonical: the fault is that of the next instruction. */
+/* An instruction fills the last three bytes below the non-canonical addresses. It completes, and
+ * the next instruction faults. */
 LONG_PROGRAM(runs_over_the_edge,
              "movq $0x30003, 0x1000 + 255 * 8; movq $0x31003, 0x30ff8; movq $0x32003, 0x31ff8; "
              "movq $0x33003, 0x32ff8;"
              "movl $0xc0ff4800, 0x33ffc; movabs $0x7ffffffffffd, %rbx; jmp *%rbx");
 LONG_PROGRAM(huge_page, "movq $0x83, 0x2008; movq $6, 0x20000; mov 0x40020000, %rax");
-/* A single step waits for the instruction behind MOV SS, but not for that behind STI. */
+/* A single-step trap is delayed by one instruction after MOV SS, but not after STI. */
 #define STEPS "mov %ss, %ebx; pushf; orl $0x100, (%rsp); popf;"
 LONG_PROGRAM(step_after_stack, STEPS "mov %ebx, %ss; inc %eax; inc %eax");
 LONG_PROGRAM(step_after_sti, STEPS "sti; inc %eax");
@@ -83,7 +85,7 @@ LONG_PROGRAM(tzcnt_is_bsf, "mov $5, %eax; xor %ebx, %ebx; tzcnt %ebx, %eax");
 LONG_PROGRAM(pause_ignores_rex, "mov $5, %eax; mov $6, %r8d; .byte 0xf3, 0x41, 0x90");
 LONG_PROGRAM(nop_with_rex_exchanges, "mov $5, %eax; mov $6, %r8d; .byte 0x41, 0x90");
 
-/* With x86-64-v3. */
+/* The following programs need x86-64-v3. */
 #define XCR0(value) "xor %ecx, %ecx; xor %edx, %edx; mov $" #value ", %eax; xsetbv;"
 #define ONES        "vpcmpeqb %ymm1, %ymm1, %ymm1;"
 LONG_PROGRAM(upper_half_stays, ONES "pxor %xmm1, %xmm1; vpmovmskb %ymm1, %eax");
@@ -98,7 +100,8 @@ LONG_PROGRAM(unknown_part, "movb $8, 0x20200; xrstor 0x20000");
 LONG_PROGRAM(avx_in_32_bits,
              TO_RING_3(0x1b) ".code32;" ONES "vpsrlq $62, %ymm1, %ymm2; vpsrlvq %ymm2, %ymm1, "
                              "%ymm1; vpmovmskb %ymm1, %eax; .code64");
-/* Memory ends at 2 MiB. The first lane of the gather is there, and the handler of its fault looks at the mask. */
+/* Mapped memory ends at 2 MiB. Only the first lane of the gather is below that, and the fault
+ * handler reads the mask. */
 LONG_PROGRAM(masked_store_faults,
              ONES "movw $1f-0b, 0x90e0; movw $AT >> 16, 0x90e6; vpmaskmovd %ymm1, %ymm1, "
                   "0x1ffff0; 1: mov 0x1ffff0, %eax; push $0xa000; ret");
@@ -110,7 +113,7 @@ LONG_PROGRAM(gather_faults, ONES "movw $1f-0b, 0x90e0; movw $AT >> 16, 0x90e6; m
 static const struct row {
     const char *name;
     struct program program;
-    int vector; /* -1: it reaches the handler without one */
+    int vector; /* The expected exception, or -1 if the handler is reached without an exception. */
     uint32_t code;
     uint64_t rax, rsp;
     const char *model;
@@ -209,7 +212,7 @@ static void start(struct machine *m, const struct program *program, const char *
     x86_set_registers(m->cpu, &r);
 }
 
-/* Its registers are lost, and then loaded. */
+/* Saves the processor's state, resets the processor, and loads the state again. */
 static void save_and_load(struct x86 *cpu)
 {
     struct state_writer writer;
@@ -248,7 +251,8 @@ Test(x86_long_mode, programs_end_as_the_manual_says_also_when_saved_after_each_i
     }
 }
 
-/* STI has a fast operation, which must leave the instruction behind it in its shadow wherever the interrupt comes. */
+/* The fast operation for STI must keep the next instruction in the interrupt shadow, whenever
+ * the interrupt arrives. */
 LONG_PROGRAM(shadowed, "1: mov $1, %eax; sti; mov $2, %eax; cli; mov $3, %eax; jmp 1b");
 
 static uint8_t first_vector(void *context)

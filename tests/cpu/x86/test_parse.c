@@ -1,9 +1,10 @@
-/* An instruction may end its page anywhere. */
+/* Tests that the parser handles an instruction that a page boundary cuts off at any byte. */
 #include "cpu/x86/x86_parse.h"
 
 #include <criterion/criterion.h>
 
-/* Whether the parser asks for more after each part of it. */
+/* Returns whether the parser asks for more bytes for each truncation of the instruction. Also
+ * returns true if the whole instruction is invalid. */
 static bool waits_for_the_rest(const uint8_t code[X86_INSTRUCTION_BYTES], uint32_t mode)
 {
     struct x86_instruction whole, part;

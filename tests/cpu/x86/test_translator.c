@@ -1,4 +1,5 @@
-/* The translator against the interpreter, on random programs whose instructions mostly succeed (tests/cpu/x86/any_code.h). */
+/* Compares the translator with the interpreter, on random programs whose instructions mostly
+ * succeed (tests/cpu/x86/any_code.h). */
 #include "cpu/x86/translator/jit_instructions.h"
 #include "cpu/x86/translator/translator.h"
 #include "tests/cpu/x86/any_code.h"
@@ -8,7 +9,7 @@
 #include <stdlib.h>
 #include <sys/prctl.h>
 
-#define PROGRAM_BYTES 0x1080u /* it reaches into a second page */
+#define PROGRAM_BYTES 0x1080u /* A program extends into a second page. */
 
 struct program {
     uint64_t drawn;
@@ -34,7 +35,8 @@ static uint64_t draw_integer(struct program *p)
     return kinds[draw(p, sizeof kinds / sizeof *kinds)];
 }
 
-/* Often at the end of a page, and sometimes in one that takes the TLB entry of the code or the stack. */
+/* Returns a random data address. It is often near a page boundary, and sometimes in a page that
+ * evicts the TLB entry of the code or the stack. */
 static uint64_t draw_pointer(struct program *p)
 {
     uint64_t offset = draw(p, 4) == 0 ? 0xff0 + draw(p, 32) : 16 * draw(p, 0x200);
@@ -48,13 +50,15 @@ static void put(struct program *p, uint64_t value, uint32_t bytes)
     p->length += bytes;
 }
 
+/* Appends a MOV of the 64-bit value to register `number`. */
 static void put_load(struct program *p, uint32_t number, uint64_t value)
 {
     put(p, 0xb848 + number / 8 + (number % 8 << 8), 2);
     put(p, value, 8);
 }
 
-/* Any that the translator has a row for, but for jumps and what sets more than a byte of RSP. */
+/* Draws a random instruction that the translator supports, except for jumps and instructions
+ * that set more than one byte of RSP. */
 static void draw_instruction(struct program *p, uint8_t text[24], struct jit_instruction *i)
 {
     static const uint8_t prefixes[] = {0x66, 0x66, 0xf2, 0xf3, 0xf0, 0x64, 0x65, 0, 0, 0, 0, 0};
@@ -72,7 +76,7 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
         length += map < 2 ? map : 2;
         text[length++] =
             map == 0 && draw(p, 4) == 0 ? groups[draw(p, sizeof groups)] : (uint8_t)bits(p);
-        if (has_vex) { /* map 0 stands for the opcodes of BMI */
+        if (has_vex) { /* Map 0 stands for the BMI opcodes. */
             uint32_t opcode =
                 map == 0 ? 0x2f0 + 0x100 * draw(p, 2) + draw(p, 8) : map << 8 | draw(p, 256);
             text[0] = 0xc4;
@@ -85,10 +89,10 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
         memcpy(text + length, &(uint64_t){bits(p)}, 8);
         memcpy(text + length + 8, &(uint64_t){bits(p)}, 8);
         text[length] |= draw(p, 2) == 0 ? 0xc0 : 0;
-        if (draw(p, 6) == 0) { /* at RSP */
+        if (draw(p, 6) == 0) { /* Use RSP as the base. */
             memcpy(text + length, (uint8_t[]){(text[length] & 0x38) | 0x44, 0x24}, 2);
         }
-        if (draw(p, 16) == 0) { /* without a base */
+        if (draw(p, 16) == 0) { /* Use no base register. */
             memcpy(text + length,
                    (uint8_t[]){(text[length] & 0x38) | 4, (text[length + 1] & 0xf8) | 5}, 2);
         }
@@ -108,6 +112,7 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
     }
 }
 
+/* Appends a random instruction, preceded by register loads that usually make its operands valid. */
 static void put_instruction(struct program *p)
 {
     uint8_t text[24];
@@ -136,6 +141,8 @@ static void put_instruction(struct program *p)
     p->length += (uint32_t)i.next_eip;
 }
 
+/* Appends one of a few fixed sequences, most of which manipulate the stack, return addresses or
+ * the code itself. */
 static void put_idiom(struct program *p)
 {
     static const char *const idioms[] = {
@@ -144,21 +151,24 @@ static void put_idiom(struct program *p)
         "\x55\x48\x89\xe5\x9c\xc9",         /* push %rbp; mov %rsp, %rbp; pushf; leave */
         "\x54\x5c",                         /* push %rsp; pop %rsp */
         "\xeb\x01\xc3\xe8\xfa\xff\xff\xff", /* a call of a ret */
-        "\xeb\x05\x48\xff\x04\x24\xc3\xe8\xf6\xff\xff\xff\xf5", /* the same comes back a byte later */
-        "\xeb\x01\xc3\x4c\x8d\x15\xf8\xff\xff\xff\x41\xff\xd2", /* the same by %r10 */
-        "\xeb\x04\x58\x50\xff\xe0\xe8\xf7\xff\xff\xff", /* a call that comes back by a jump */
-        "\xb0\x01\xfe\x05\xf9\xff\xff\xff",             /* mov $1, %al; and an inc of that 1 */
-        "\x54\x5f\x6a\x09\x59\xf3\xaa",                 /* rep stosb onto the stack */
-        "\x0f\x31",                                     /* rdtsc */
-        "\x50\x48\x83\xe4\x80\x51",                     /* between two pushes: and $-128, %rsp */
-        "\x50\x83\xc4\x08\x51",                         /* add $8, %esp */
-        "\x50\x48\x8d\x64\x24\x70\x51",                 /* lea 112(%rsp), %rsp */
-        "\x48\x8d\x44\x24\x80\x50\x48\x94\x51",         /* xchg %rax, %rsp */
-        "\x48\x0f\xba\xfc\x28", /* btc $40, %rsp: to ANY_CODE_HIGH, or back */
-        "\xeb\x07\x48\x0f\xba\x3c\x24\x28\xc3\xe8\xf4\xff\xff\xff", /* the same for the code */
+        /* the same, returning one byte later */
+        "\xeb\x05\x48\xff\x04\x24\xc3\xe8\xf6\xff\xff\xff\xf5",
+        "\xeb\x01\xc3\x4c\x8d\x15\xf8\xff\xff\xff\x41\xff\xd2", /* a call of a ret through %r10 */
+        "\xeb\x04\x58\x50\xff\xe0\xe8\xf7\xff\xff\xff",         /* a call that returns by a jump */
+        "\xb0\x01\xfe\x05\xf9\xff\xff\xff",     /* mov $1, %al; and an inc of that 1 */
+        "\x54\x5f\x6a\x09\x59\xf3\xaa",         /* rep stosb onto the stack */
+        "\x0f\x31",                             /* rdtsc */
+        "\x50\x48\x83\xe4\x80\x51",             /* between two pushes: and $-128, %rsp */
+        "\x50\x83\xc4\x08\x51",                 /* add $8, %esp */
+        "\x50\x48\x8d\x64\x24\x70\x51",         /* lea 112(%rsp), %rsp */
+        "\x48\x8d\x44\x24\x80\x50\x48\x94\x51", /* xchg %rax, %rsp */
+        "\x48\x0f\xba\xfc\x28",                 /* btc $40, %rsp: to ANY_CODE_HIGH, or back */
+        /* the same btc on a return address */
+        "\xeb\x07\x48\x0f\xba\x3c\x24\x28\xc3\xe8\xf4\xff\xff\xff",
     };
     const char *idiom = idioms[draw(p, sizeof idioms / sizeof *idioms)];
-    /* Each change of code has its page translated again. */
+    /* The self-modifying idiom is used rarely, because each change of code causes its page to be
+     * translated again. */
     for (bool is_taken = idiom != idioms[8] || draw(p, 20) == 0; is_taken && *idiom != 0; idiom++) {
         put(p, (uint8_t)*idiom, 1);
     }
@@ -166,7 +176,7 @@ static void put_idiom(struct program *p)
 
 static void write_program(struct program *p)
 {
-    put(p, bits(p) & ~UINT64_C(0xfc), 4); /* either ring and maker, in plain 64-bit mode */
+    put(p, bits(p) & ~UINT64_C(0xfc), 4); /* Any ring and vendor, in plain 64-bit mode. */
     p->length = ANY_CODE_HEADER;
     for (uint32_t n = 0; p->length < ANY_CODE_HEADER + PROGRAM_BYTES - 64; n++) {
         uint32_t kind = draw(p, 16), number = n == 0 ? X86_ESP : draw(p, X86_REGISTERS);
@@ -174,7 +184,7 @@ static void write_program(struct program *p)
             put_load(p, number,
                      number == X86_ESP ? ANY_CODE_DATA + 0xf00 + draw(p, 0x200) : draw_integer(p));
         } else if (kind < 5) {
-            put(p, 0xe9e6, 2); /* OUT has the rig look at registers and flags */
+            put(p, 0xe9e6, 2); /* OUT makes the rig compare registers and flags. */
         } else if (kind == 5) {
             put_idiom(p);
         } else if (kind == 6) { /* Jcc */
@@ -195,7 +205,7 @@ static struct any_code_counts run_program(uint64_t seed)
     struct program p = {.drawn = seed << 32};
     jit_host_hide(0);
     write_program(&p);
-    /* Some run as on an older host. */
+    /* One program in four runs with some host features hidden, as on an older host. */
     jit_host_hide(seed % 4 == 3 ? bits(&p) & (X86_HAS_AVX | X86_HAS_BMI | X86_HAS_AES | X86_HAS_SHA)
                                 : 0);
     return any_code_run(p.bytes, p.length);
@@ -216,12 +226,15 @@ Test(x86_translator, does_what_the_interpreter_does)
     cr_assert_gt(runs / count, 5, "hardly anything was translated");
 }
 
-/* A program of ring 0 that begins at ANY_CODE_AT, with a second part around the end of that page. */
+/* A corner case: a ring 0 program with the code `start` at ANY_CODE_AT and the code `end` at
+ * offset `end_at`, usually near the end of that page. */
 struct corner {
     const char *name, *start, *end;
     uint32_t end_at;
 };
 
+/* Runs the case for eight slices, and hashes the cycle count, RCX and RIP after each slice into
+ * `out`. */
 static void run_corner(const struct corner *corner, enum x86_translation engine, uint64_t slice,
                        uint64_t out[3])
 {
@@ -240,7 +253,7 @@ static void run_corner(const struct corner *corner, enum x86_translation engine,
         out[0] = 31 * out[0] + x86_cycles(m.cpu);
         out[1] = 31 * out[1] + m.cpu->r[X86_ECX];
         out[2] = 31 * out[2] + m.cpu->eip;
-        if (n == 5) { /* a device changes the first byte of the second page */
+        if (n == 5) { /* A device changes the first byte of the second page. */
             machine_write(&m, ANY_CODE_AT + MMU_PAGE_BYTES, "\xc9", 1);
         }
     }
@@ -270,7 +283,7 @@ Test(x86_translator, agrees_in_corners_wherever_a_run_ends)
 
 Test(x86_translator, leaves_all_to_the_interpreter_where_executable_memory_is_refused)
 {
-    enum { SET_MDWE = 65, REFUSE_EXEC_GAIN = 1 }; /* of Linux 6.3 */
+    enum { SET_MDWE = 65, REFUSE_EXEC_GAIN = 1 }; /* These constants exist since Linux 6.3. */
     if (prctl(SET_MDWE, REFUSE_EXEC_GAIN, 0L, 0L, 0L) != 0) {
         cr_skip_test("this kernel cannot refuse it");
     }

@@ -10,7 +10,7 @@
 #include "tests/cpu/x86_host/compare.h"
 #include "tests/lib/x87/vendor.h"
 
-#define TWO_BYTE 0x100u /* how x86_parse marks opcodes that begin with 0f */
+#define TWO_BYTE 0x100u /* The bit that x86_parse sets in opcodes that begin with 0f. */
 
 struct suspect {
     struct own_machine *machine;
@@ -18,12 +18,12 @@ struct suspect {
     const struct host_outcome *host, *own;
     uint32_t undefined;
     struct x86_instruction instruction;
-    uint32_t offset;            /* of the instruction in the case's code */
-    struct host_outcome before; /* our processor's state there */
-    bool shifted;               /* a shift by 1 came earlier; other shifts end a case */
+    uint32_t offset;            /* The instruction's offset in the case's code. */
+    struct host_outcome before; /* Our processor's state before the instruction. */
+    bool shifted;               /* A shift by 1 came earlier. Other shifts end a case. */
 };
 
-/* Our outcome of the first `bytes` of the case's code. */
+/* Runs the first `bytes` bytes of the case's code on our processor, and returns the outcome. */
 static struct host_outcome run_first(const struct suspect *s, uint32_t bytes)
 {
     struct host_case part = *s->c;
@@ -42,6 +42,8 @@ static bool host_stopped_here(const struct suspect *s)
     return s->host->registers.eip == s->c->registers.eip + s->offset;
 }
 
+/* Returns whether the host's outcome equals `with`, apart from the undefined and `ignored`
+ * flags. */
 static bool host_agrees(const struct suspect *s, const struct host_outcome *with, uint32_t ignored)
 {
     return host_case_difference(s->c, with, s->undefined | ignored) == NULL;
@@ -124,8 +126,8 @@ static bool wraps_around(const struct suspect *s)
     return again.outcome.vector == X86_PAGE && again.outcome.cr2 > 0u - longest_operand;
 }
 
-/* If both operands of CMPS are bad, Intel reports the one at EDI, and some of AMD's the one at ESI.
- * That is the fault of a LODS in its place. */
+/* If both operands of CMPS are bad, Intel reports the operand at EDI, and some AMD processors
+ * report the operand at ESI. Running a LODS in place of the CMPS reproduces AMD's fault. */
 static bool compares_source_first(const struct suspect *s)
 {
     const uint8_t cmps = 0xa6, lods = 0xac;

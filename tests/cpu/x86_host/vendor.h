@@ -4,8 +4,9 @@
 
 #include "tests/cpu/x86_host/own_machine.h"
 
-/* Whether a known difference between vendors explains why the host's outcome, in `c`, is not `own`.
- * Always false on an Intel host. Runs parts of the case on `machine` again. */
+/* Returns whether a known difference between vendors explains why the host's outcome, in `c`,
+ * differs from `own`. Always returns false on an Intel host. Runs parts of the case on `machine`
+ * again. */
 bool case_differs_by_vendor(struct own_machine *machine, const struct host_case *c,
                             const struct host_outcome *own, uint32_t undefined);
 

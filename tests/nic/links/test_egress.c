@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #define PORTS    6u /* port 0 is the host, the others are VMs */
-#define SENDERS  3u /* of each port, at most */
+#define SENDERS  3u /* The maximum number of senders on one port. */
 #define RATE_BPS UINT64_C(100000000)
 #define PHASE_NS (500 * SIM_MS)
 
@@ -48,6 +48,7 @@ static void send_frame(struct rig *rig, uint32_t port, uint32_t bytes)
                 fixture_frame(rig->fixture, ++rig->sent[port], bytes, mac_of(port), mac_of(PORTS)));
 }
 
+/* Sends frames for as long as the scheduler allows. */
 static void send_greedily(void *context)
 {
     struct source *source = context;
@@ -56,6 +57,7 @@ static void send_greedily(void *context)
     }
 }
 
+/* Counts an arriving frame for its port, and checks that the port's frames are in order. */
 static void arrive(void *context, struct frame *frame)
 {
     struct rig *rig = context;
@@ -114,7 +116,7 @@ static void close_rig(struct rig *rig)
     fixture_free(rig->fixture);
 }
 
-/* ---- the fluid model: water rises through one priority after the other ---- */
+/* ---- the fluid model: water-filling, one priority after the other ---- */
 
 struct fluid {
     double weight, least, most, rate;
@@ -136,6 +138,8 @@ static struct fluid fluid_of(struct fair_share share, bool active)
         .most = active ? (double)(share.maximum_bps > 0 ? share.maximum_bps : RATE_BPS) : 0};
 }
 
+/* Divides the capacity among the flows and sets their rates, by bisecting for the water-filling
+ * level. */
 static void divide(double capacity, struct fluid *flows, uint32_t count)
 {
     double low = -(double)(FAIR_PRIORITIES * RATE_BPS), high = RATE_BPS;
@@ -151,6 +155,7 @@ static void divide(double capacity, struct fluid *flows, uint32_t count)
     }
 }
 
+/* Computes the rate that each port should get under the rig's policy. */
 static void predict(const struct rig *rig, struct fluid flows[PORTS])
 {
     double least = 0, most = 0;
@@ -197,7 +202,8 @@ static void draw_policy(struct rig *rig)
     }
 }
 
-/* Ports come and go between the phases, so credit or debt from an earlier one would show. */
+/* Ports become active or idle between the phases, so credit or debt carried over from an earlier
+ * phase would be detected. */
 Test(egress, rates_are_those_of_the_fluid_model)
 {
     uint32_t seeds = getenv("ORRERY_TEST_LONG") != NULL ? 2000 : 60;
@@ -224,7 +230,7 @@ Test(egress, rates_are_those_of_the_fluid_model)
     }
 }
 
-/* Two guests with stacks of their own offer 3.7 times and 0.37 times the link's rate. */
+/* Two guests with their own network stacks offer 3.7 times and 0.37 times the link's rate. */
 Test(egress, a_flood_loses_only_its_own_frames)
 {
     struct rig rig = {0};

@@ -1,4 +1,5 @@
-/* tests/san/disks/test_extent_map.c - an extent map answers as arrays of handles and flags do. */
+/* tests/san/disks/test_extent_map.c - compares an extent map with plain arrays of page handles
+ * and allocation flags. */
 #include "san/disk/extent_map.h"
 #include "tests/lib/random.h"
 
@@ -23,7 +24,7 @@ static struct extent draw_extent(uint64_t *state, const struct page *literals, u
     };
     if (extent.shape == EXTENT_SAME) {
         extent.page = literals[turn % 3];
-    } else if (extent.shape != EXTENT_HOLE) { /* neighbours often continue each other */
+    } else if (extent.shape != EXTENT_HOLE) { /* Adjacent extents can often be merged. */
         extent.page =
             page_pattern(PAGE_RANDOM, (turn % 2 << 20) + (extent.shape == EXTENT_RUN ? first : 0));
     }
@@ -35,6 +36,8 @@ static struct extent draw_extent(uint64_t *state, const struct page *literals, u
     return extent;
 }
 
+/* Applies the extent to the map and the model. `how` selects the call: 0 only allocates, 1 and 2
+ * put each page, and higher values set the whole extent. */
 static void change(struct extent_map *map, struct model *model, struct extent extent, uint64_t how)
 {
     for (uint64_t i = 0; i < extent.count; i++) {
@@ -107,7 +110,8 @@ Test(extent_map, is_an_array_of_pages_and_flags)
     page_pool_close(other_pool);
 }
 
-/* Enough single pages for several branches, and holes that take whole branches away. */
+/* Uses enough single pages to fill several branches of the map, and holes that remove whole
+ * branches. */
 Test(extent_map, keeps_many_scattered_pages)
 {
     enum { MANY = 1 << 16 };
@@ -137,7 +141,8 @@ Test(extent_map, keeps_many_scattered_pages)
     page_pool_close(pool);
 }
 
-/* 64 TiB take little room, and what is copied page by page, in pieces that overtake each other, is one extent. */
+/* A run of 64 TiB needs little memory. Pages that are copied one by one, in pieces that arrive
+ * out of order, merge into one extent. */
 Test(extent_map, keeps_much_data_in_few_extents)
 {
     const uint64_t pages = UINT64_C(1) << 34;
@@ -159,7 +164,7 @@ Test(extent_map, keeps_much_data_in_few_extents)
     page_pool_close(pool);
 }
 
-/* What is left of a long extent may become short, while a write still lies on it. */
+/* A hole shortens a long extent while a single-page write still overlays the remainder. */
 Test(extent_map, keeps_writes_apart_from_what_they_hide)
 {
     const struct page first = page_pattern(PAGE_RANDOM, 0),

@@ -22,6 +22,7 @@ static const struct row {
     {"WRITE SAME of zeroes", {SCSI_WRITE_SAME_16, [13] = 9}, 1, false, true},
 };
 
+/* Runs a SCSI command and asserts that its status is GOOD. */
 static void call(struct rt *rt, const struct call *call)
 {
     static struct reply reply;
@@ -77,7 +78,7 @@ Test(scsi, fua_flushes_and_a_disabled_cache_leave_nothing_volatile)
     rig_run(&(struct rig_options){.body = write_in_all_ways});
 }
 
-/* SBC-3: a transfer length of zero is no error, and nothing is written. */
+/* Checks that a transfer length of zero succeeds and writes nothing, as SBC-3 requires. */
 static void write_nothing(struct rt *rt, void *context)
 {
     static const uint8_t operations[] = {SCSI_WRITE_10,

@@ -1,4 +1,5 @@
-/* The promises of smb_server.h, nfs_server.h and share_client.h, between our own two ends. */
+/* Tests the guarantees of smb_server.h, nfs_server.h and share_client.h by running our clients
+ * against our servers. */
 #include "tests/lib/dice.h"
 #include "tests/lib/shares/meddler.h"
 #include "tests/lib/shares/rig.h"
@@ -10,7 +11,7 @@
 
 static const struct rt_disk_request one_write = {.op = RT_DISK_WRITE, .sectors = 1};
 
-/* Two nodes that want the same file of the same VM. */
+/* One of two nodes that compete for the same file of the same VM. */
 struct party {
     struct rig_client user;
     struct share_client *client;
@@ -21,18 +22,21 @@ struct pair {
     void (*story)(struct rig *rig, struct party *old, struct party *next);
 };
 
+/* Writes the file's first sector with the byte `fill`. */
 static enum rt_error put(struct party *party, uint8_t fill, int64_t patience_ms)
 {
     return user_run(party->client, &party->file, one_write, fill,
                     USER_WAIT(party->client, patience_ms));
 }
 
+/* Waits until any slow write has finished, and checks the file's first byte on the server. */
 static void expect_content(struct rig *rig, uint8_t fill)
 {
     cr_assert_eq(rt_sleep_until(rig->rt, rt_now(rig->rt) + RIG_MS * 2 * SLOW_MS), RT_OK);
     cr_assert_eq(rig_find(rig, "disk")->content[0], fill);
 }
 
+/* Starts a write that times out on the client but is still in progress on the server. */
 static void start_slow_write(struct rig *rig, struct party *party)
 {
     rig->next_write_ns = SLOW_MS * RIG_MS;
@@ -46,6 +50,7 @@ static enum rt_error resume(struct party *party)
     return party->client->kind->resume(party->client, &party->file, USER_WAIT(party->client, 9000));
 }
 
+/* Creates two clients, opens the file on the first, and runs the pair's test function. */
 static void tell_story(struct rig *rig)
 {
     const struct pair *pair = rig->context;
@@ -80,7 +85,8 @@ static void exercise(struct rig *rig, struct party *old, struct party *next)
     cr_assert_null(failed, "%s fails", failed);
 }
 
-/* K1, K2 */
+/* Checks that a write which timed out cannot overwrite a later write, even across a reconnection
+ * (K1, K2). */
 static void write_twice(struct rig *rig, struct party *old, struct party *next)
 {
     (void)next;
@@ -94,6 +100,8 @@ static void write_twice(struct rig *rig, struct party *old, struct party *next)
     expect_content(rig, 3);
 }
 
+/* Restarts the server after an unflushed write, and checks that flushed data survives and that
+ * the client notices the loss. */
 static void lose_power(struct rig *rig, struct party *old, struct party *next)
 {
     const struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
@@ -108,6 +116,7 @@ static void lose_power(struct rig *rig, struct party *old, struct party *next)
     cr_assert_gt(old->client->losses, losses);
 }
 
+/* Checks that a path cannot escape from the share. */
 static void climb(struct rig *rig, struct party *old, struct party *next)
 {
     static const char *const paths[] = {"a/../disk", "a/./disk", "a//disk", "a/..\\disk"};
@@ -136,7 +145,8 @@ Test(protocols, keep_their_common_promises)
 
 /* ---- fences ---- */
 
-/* B1 to B3 */
+/* Checks that an open with a later version takes the file over and fences the old writer, even
+ * across a server restart (B1 to B3). */
 static void take_over(struct rig *rig, struct party *old, struct party *next)
 {
     start_slow_write(rig, old);
@@ -151,6 +161,8 @@ static void take_over(struct rig *rig, struct party *old, struct party *next)
     cr_assert_eq(resume(next), RT_OK);
 }
 
+/* Checks that a disconnected writer's handle blocks another instance until it expires after 180
+ * s. */
 static void wait_for_expiry(struct rig *rig, struct party *old, struct party *next)
 {
     next->file.instance = 8;
@@ -169,7 +181,8 @@ Test(protocols, an_smb_file_has_one_writer)
     play((struct pair){RIG_SMB, wait_for_expiry}, true);
 }
 
-/* N2 */
+/* Checks that a barred incarnation of a client cannot write, even after a server restart, and
+ * that the next incarnation can (N2). */
 static void bar(struct rig *rig, struct party *old, struct party *next)
 {
     start_slow_write(rig, old);

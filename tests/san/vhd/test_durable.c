@@ -57,7 +57,7 @@ static void expect_durable(const struct chain *chain, enum rt_error err, const c
               err);
 }
 
-/* A comparison expects zeroes. */
+/* Runs a one-sector request at `offset`. A compare-and-write expects the sector to hold zeroes. */
 static enum rt_error change(struct chain *chain, enum rt_disk_op op, uint64_t offset, bool fua)
 {
     static const uint8_t data[2][512] = {{0}, {1}};
@@ -71,6 +71,7 @@ static enum rt_error change(struct chain *chain, enum rt_disk_op op, uint64_t of
     return vhd_run(&chain->fake.rt, chain->disks[0], &request, RT_FOREVER);
 }
 
+/* Runs the test on a new disk of each format and kind. */
 static void for_all_shapes(void (*test)(struct chain *), bool is_remote)
 {
     for (enum vhd_format format = VHD_FORMAT_VHD; format <= VHD_FORMAT_VHDX; format++) {
@@ -83,7 +84,8 @@ static void for_all_shapes(void (*test)(struct chain *), bool is_remote)
     }
 }
 
-/* The first round gets new blocks, and the second finds them. */
+/* Checks that requests with FUA are durable. The first round allocates new blocks, and the
+ * second reuses them. */
 static void change_with_fua(struct chain *chain)
 {
     for (uint64_t at = 8192; at <= 16384; at += 8192) {
@@ -99,6 +101,7 @@ Test(durable, requests_with_fua)
     for_all_shapes(change_with_fua, false);
 }
 
+/* Checks that each operation on the whole disk leaves nothing unflushed. */
 static void edit(struct chain *chain)
 {
     struct rt *rt = &chain->fake.rt;
@@ -131,7 +134,8 @@ Test(durable, changes_of_the_whole_disk)
     for_all_shapes(edit, false);
 }
 
-/* Such a medium may lose its cache at any time. So only data may lie there, and none that hides the parent's. */
+/* Checks which writes to a remote file bypass its cache. A remote medium may lose its cache at
+ * any time, so only guest data may be cached, and not data that hides the parent's. */
 static void write_to_remote(struct chain *chain)
 {
     const struct file *file = &chain->files[0];

@@ -1,4 +1,4 @@
-/* An entry of the log vouches for the length of the file, so a write never makes the file shorter. */
+/* A VHDX log entry records the file's minimum length, so a write must never shorten the file. */
 #include "san/vhd/vhd_file.h"
 #include "san/vhd/vhd_format.h"
 #include "testbed/images/offline_node.h"
@@ -7,7 +7,7 @@
 #include <criterion/criterion.h>
 
 #define GIB    (UINT64_C(1) << 30)
-#define WRITES 80u /* they change more pages than an entry takes */
+#define WRITES 80u /* This many writes change more pages than fit in one log entry. */
 
 struct watched {
     struct test_file file;
@@ -38,8 +38,9 @@ static struct vhd *create(struct rt *rt, struct test_file *file, struct vhd *par
     return vhd;
 }
 
-/* A commit fails after the file has grown for a block. The next write asks for less: a bitmap.
- * `extra` writes shift the step of a write in which the commit comes. */
+/* Makes a commit fail after the file has grown for a block. The next write needs less space, for
+ * a bitmap, and must not shorten the file. The `extra` initial writes shift the step of a write
+ * at which the commit happens. */
 static void write_until_a_commit_fails(struct rt *rt, struct vhd *parent, uint64_t extra)
 {
     static const uint8_t sector[VHD_SECTOR_BYTES] = {TEST_DATA_MARK};
@@ -55,7 +56,7 @@ static void write_until_a_commit_fails(struct rt *rt, struct vhd *parent, uint64
                   RT_OK);
     }
     for (uint64_t i = 0; i < WRITES && err == RT_OK; i++) {
-        child.file.fails_in = 6; /* more requests than a write takes without a commit */
+        child.file.fails_in = 6; /* Only a write that commits makes this many requests. */
         err = vhd_file_write(rt, &disk, i * (GIB + 16 * TEST_MIB), sector, sizeof sector, 0);
     }
     cr_assert(err == RT_MEDIUM);

@@ -1,4 +1,4 @@
-/* Seeded inputs for the fuzzer's target, so that every build tries some. */
+/* Runs the VHDX fuzz target on seeded random inputs, so that every build exercises it. */
 #include "tests/lib/vhdx/file.h"
 #include "tests/lib/vhdx/mutation.h"
 
@@ -16,7 +16,7 @@ Test(mutations, are_refused_or_can_be_used)
             bool is_small = j > 0 && j % 4 == 0 && test_draw(&seed, 2) == 0;
             input[j] = (uint8_t)test_draw(&seed, is_small ? 8 : 256);
         }
-        input[0] &= i % 8 == 0 ? 0xff : 0x1f; /* few files are cut */
+        input[0] &= i % 8 == 0 ? 0xff : 0x1f; /* Only a few files are truncated. */
         opened += vhdx_try_mutation(input, 1 + 4 * (1 + i % 3));
     }
     cr_assert(opened > count / 5 && opened < count - count / 5, "%u of %u opened", opened, count);

@@ -1,7 +1,8 @@
-/* Random stories of a disk beside a model of what each sector may hold: plainly, with requests to
- * the file that fail, and with a loss of power after every single change of a file.
+/* Runs random sequences of operations on a disk, and compares the disk with a model of what each
+ * sector may hold. The sequences run without faults, with failing file requests, and with a
+ * power failure after every change to a file.
  *
- * The user writes in windows across the boundaries of blocks, pages of bitmaps, and chunks. */
+ * Writes go to small windows that straddle the boundaries of blocks, bitmap pages and chunks. */
 #include "san/scsi/scsi_device.h"
 #include "san/vhd/vhd_file.h"
 #include "testbed/images/offline_node.h"
@@ -13,13 +14,13 @@
 #include <string.h>
 
 #define SECTOR      512u
-#define WINDOW      32u /* sectors */
+#define WINDOW      32u /* The number of sectors in a window. */
 #define WINDOWS     4u
 #define TAGS_MAX    48u
 #define UNKNOWN     UINT32_MAX
 #define BLOCK       (TEST_MIB / SECTOR)
 #define FILE_BYTES  (28 * TEST_MIB)
-#define GROWN_BYTES (UINT64_C(129) << 30) /* the table outgrows its first MiB */
+#define GROWN_BYTES (UINT64_C(129) << 30) /* At this size the block table outgrows its first MiB. */
 
 struct shape {
     enum vhd_kind kind;
@@ -29,7 +30,8 @@ static const struct shape shapes[] = {
     {VHD_DYNAMIC, 512}, {VHD_DIFFERENCING, 512}, {VHD_DIFFERENCING, 4096}, {VHD_FIXED, 4096}};
 #define SHAPE_COUNT (sizeof shapes / sizeof shapes[0])
 
-/* A sector holds the tag of a write, or 0. */
+/* The model of a sector: its current content, and the contents that it may have after a crash. A
+ * content is the tag of a write, or 0 for zeroes. */
 struct sector {
     uint32_t now;
     uint32_t after_crash[TAGS_MAX], count;
@@ -40,7 +42,7 @@ struct story {
     struct rt *rt;
     struct shape shape;
     uint64_t seed, first_seed, bytes;
-    uint64_t windows[WINDOWS]; /* their first sectors */
+    uint64_t windows[WINDOWS]; /* The first sector of each window. */
     struct sector model[WINDOWS][WINDOW];
     uint32_t tag, crashes, replays, failures;
     struct test_file files[2]; /* the disk, and its parent */
@@ -53,7 +55,7 @@ static bool is_long(void)
     return getenv("ORRERY_TEST_LONG") != NULL;
 }
 
-/* ---- opening and judging ---- */
+/* ---- opening and checking ---- */
 
 static void open_chain(struct story *story, struct test_file files[2], struct vhd *out[2])
 {
@@ -83,6 +85,7 @@ static void fill(uint8_t bytes[SECTOR], uint32_t tag)
     memcpy(bytes + 100, &tag, sizeof tag);
 }
 
+/* Returns whether the model allows the sector to contain these bytes. */
 static bool may_hold(const struct sector *sector, const uint8_t *bytes, bool has_crashed)
 {
     uint8_t wanted[SECTOR];
@@ -97,6 +100,7 @@ static bool may_hold(const struct sector *sector, const uint8_t *bytes, bool has
            (has_crashed || sector->now == UNKNOWN || sector->now == tag);
 }
 
+/* Reads all windows and checks each sector against the model. */
 static void judge(struct story *story, struct vhd *disk, bool has_crashed)
 {
     static uint8_t bytes[WINDOW][SECTOR];
@@ -127,6 +131,8 @@ static void judge_rest_is_zero(struct story *story)
     }
 }
 
+/* Fails the test for damage that vhd_check reports. Repaired damage is accepted if `context` is
+ * not NULL. */
 static void reject(void *context, const struct vhd_damage *damage)
 {
     if (context == NULL || !damage->repaired) {
@@ -139,12 +145,13 @@ static void reject(void *context, const struct vhd_damage *damage)
 struct crash {
     struct story *story;
     struct test_file *files;
-    bool is_second; /* during the replay after the first */
+    bool is_second; /* This crash happens during the log replay after a first crash. */
 };
 
 static void lose_power(void *context);
 
-/* Whether the disk had a log to replay. */
+/* Opens the crashed files and checks them against the model. Returns whether the disk had a log
+ * to replay. */
 static bool judge_files(struct story *story, struct test_file files[2])
 {
     struct vhd *disks[2];
@@ -168,6 +175,7 @@ static void replay_and_lose_power(struct story *story, struct test_file files[2]
     story->replays++;
 }
 
+/* Simulates each kind of power failure on copies of the files, and checks the copies. */
 static void lose_power(void *context)
 {
     const struct crash *crash = context;
@@ -178,7 +186,7 @@ static void lose_power(void *context)
         test_file_crash(&crash->files[0], loss, &story->seed, &files[0]);
         test_file_crash(&crash->files[1], loss, &story->seed, &files[1]);
         bool has_log = judge_files(story, files);
-        /* A replay matters where the pages of the log are not in their places. */
+        /* A replay matters most when the logged pages are not intact at their final locations. */
         if (has_log && !crash->is_second && loss == TEST_GARBLES &&
             test_draw(&story->seed, 8) == 0) {
             replay_and_lose_power(story, files);
@@ -190,7 +198,7 @@ static void lose_power(void *context)
     }
 }
 
-/* ---- what the user does ---- */
+/* ---- operations on the disk ---- */
 
 static bool succeeded(struct story *story, enum rt_error err)
 {
@@ -218,6 +226,7 @@ static void flush(struct story *story)
     }
 }
 
+/* Runs a request that writes or zeroes sectors, and updates the model. */
 static void change(struct story *story, struct rt_disk_request request)
 {
     static uint8_t bytes[WINDOW][SECTOR];
@@ -262,7 +271,8 @@ static void reopen(struct story *story)
     story->is_merging = false;
 }
 
-/* Changes of the whole disk. After one has failed the disk is opened again, as a command would. */
+/* Changes the whole disk: `which` 0 compacts it, 1 merges or grows it, and 2 reconnects it or
+ * restores its size. After a failure the disk is reopened, as a command would do. */
 static void edit(struct story *story, uint64_t which)
 {
     char why[VHD_WHY_BYTES];
@@ -313,7 +323,7 @@ static void take_step(struct story *story)
     }
 }
 
-/* ---- stories ---- */
+/* ---- test runs ---- */
 
 static void create(struct story *story, uint32_t file, enum vhd_kind kind)
 {
@@ -333,6 +343,8 @@ static void create(struct story *story, uint32_t file, enum vhd_kind kind)
               why);
 }
 
+/* Creates a disk of the given shape and its model. A differencing disk gets a parent with some
+ * data. */
 static struct story *begin(struct shape shape, uint64_t seed, uint64_t file_bytes)
 {
     struct story *story = calloc(1, sizeof *story);
@@ -364,6 +376,7 @@ static struct story *begin(struct shape shape, uint64_t seed, uint64_t file_byte
     return story;
 }
 
+/* Checks the files for damage and the node for leaks, and frees everything. */
 static void end(struct story *story)
 {
     close_chain(story, story->disks);
@@ -428,7 +441,7 @@ Test(stories, power_is_lost_after_every_change)
             story->files[i].changed = lose_power;
             story->files[i].context = &crash;
         }
-        for (uint32_t i = 0; i < 4; i++) { /* entries that follow each other in one log */
+        for (uint32_t i = 0; i < 4; i++) { /* Create consecutive entries in one log. */
             change_in_window(story, RT_DISK_WRITE);
             flush(story);
         }
@@ -446,7 +459,7 @@ Test(stories, power_is_lost_after_every_change)
     cr_assert(crashes > 1000 && replays > 4, "%u crashes, %u replays", crashes, replays);
 }
 
-/* More pages of bitmaps change than an entry of the log takes. */
+/* More bitmap pages change than fit in one log entry. */
 Test(stories, many_pages_change_without_a_flush)
 {
     const uint64_t count = 280, stride = 16 * BLOCK;

@@ -6,6 +6,8 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
+/* Increments the byte at `field` in both headers, and checks that opening fails with a message
+ * that contains `words`. */
 static void expect_refused(uint32_t field, const char *words)
 {
     const struct vhd_create_options options = {

@@ -41,7 +41,7 @@ static void go_to(sim_time at)
     cr_assert_eq(sim_now(sim), at);
 }
 
-/* Of a request that begins now. */
+/* Books `service_ns` from `at` for a request that begins now. Returns the end of the service. */
 static sim_time book(struct calendar *calendar, sim_time at, sim_time service_ns)
 {
     const struct booking booking = {ticket_open(weights), at, service_ns};
@@ -50,7 +50,7 @@ static sim_time book(struct calendar *calendar, sim_time at, sim_time service_ns
     return end;
 }
 
-Test(weights, a_booking_takes_the_first_free_ticks) /* W2 */
+Test(weights, a_booking_takes_the_first_free_ticks) /* Tests rule W2. */
 {
     const struct chance chance = chance_key(1, "test", "calendar");
     uint64_t draws = 0;
@@ -85,7 +85,7 @@ Test(weights, a_full_calendar_loses_no_booked_time)
     }
 }
 
-Test(weights, only_weighted_requests_wait_and_only_an_nth) /* W1, W2 */
+Test(weights, only_weighted_requests_wait_and_only_an_nth) /* Tests rules W1 and W2. */
 {
     struct calendar calendar = {0};
     (void)book(&calendar, 0, 100);
@@ -101,7 +101,7 @@ Test(weights, only_weighted_requests_wait_and_only_an_nth) /* W1, W2 */
     cr_assert_eq(calendar.count, 1);
 }
 
-Test(weights, service_is_stretched_and_an_outage_is_not) /* W3 */
+Test(weights, service_is_stretched_and_an_outage_is_not) /* Tests rule W3. */
 {
     static const struct {
         sim_time covered_ms, outside_ms, stretched_ms;
@@ -128,7 +128,7 @@ Test(weights, a_resource_is_saturated_after_seconds_without_a_break)
     }
 }
 
-Test(weights, nothing_is_stretched_beyond_the_end_of_a_slowing_fault) /* W5 */
+Test(weights, nothing_is_stretched_beyond_the_end_of_a_slowing_fault) /* Tests rule W5. */
 {
     struct calendar calendar = {0};
     weights_expect_relief(weights, 250);

@@ -1,4 +1,5 @@
-/* A task that waits with a debt pays it without an event (core.h, Q3). Nobody can tell that from paying first. */
+/* A task that waits with unpaid CPU time pays that debt without an event (core.h, Q3). This test
+ * checks that the timing is the same as if the task had paid before waiting. */
 #include <criterion/criterion.h>
 
 #include "sim/chance.h"
@@ -42,6 +43,8 @@ static void charge_and_sleep(void *context)
     }
 }
 
+/* Runs tasks that charge CPU time and sleep, while the host is sometimes frozen or slowed.
+ * Records their wake-up times and the host's busy time. */
 static void run(uint64_t seed, bool pays_first, struct outcome *out)
 {
     struct world world;

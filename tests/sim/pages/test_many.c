@@ -1,4 +1,5 @@
-/* The calls for many pages or slices do what those for one do in a loop. */
+/* Tests that the batch calls for pages and slices give the same results as a loop over the
+ * single-item calls. */
 #include "sim/crc32c.h"
 #include "sim/pages/page_map.h"
 #include "sim/pages/page_run.h"
@@ -11,7 +12,8 @@
 
 enum { WORD = 64, MAP_PAGES = 1024, ROUNDS = 400 };
 
-/* Mostly a run of patterns; now and then with zeroes, other patterns or the literal in it. */
+/* Fills `out` with a run of pattern pages. Occasionally mixes in zero pages, other patterns and
+ * `literal`. */
 static void draw_pages(uint64_t *state, uint64_t first, struct page literal, struct page out[WORD])
 {
     bool mixed = random_below(state, 8) == 0;
@@ -74,6 +76,8 @@ Test(many, words_of_a_map_and_their_crc)
     close_pool(pool, literal);
 }
 
+/* Takes up to `length` bytes from `rope` in one batch and from `twin` page by page, and checks
+ * that the slices match. */
 static void expect_same_taken(struct page_pool *pool, struct rope *rope, struct rope *twin,
                               uint64_t length)
 {
@@ -125,7 +129,7 @@ Test(many, slices_go_from_rope_to_rope)
     close_pool(pool, literal);
 }
 
-/* Appends the same pages to both ropes: as runs, and one by one. */
+/* Appends the same pages to `rope` as runs and to `twin` one by one. */
 static void push_runs(struct page_pool *pool, const struct page pages[WORD], struct rope *rope,
                       struct rope *twin)
 {
@@ -138,7 +142,8 @@ static void push_runs(struct page_pool *pool, const struct page pages[WORD], str
     }
 }
 
-/* Moves bytes as a frame does, or as a train. */
+/* Copies bytes between ropes, either slice by slice as a frame does, or in one call as a train
+ * does. */
 static void move_bytes(struct page_pool *pool, struct rope *to, const struct rope *from,
                        struct rope_cursor *cursor, uint32_t length, bool as_frame)
 {
@@ -201,7 +206,8 @@ Test(many, runs_come_out_as_their_pages_whatever_the_cuts)
     close_pool(pool, literal);
 }
 
-/* Handles count up past the last pattern, to zero and the literals. */
+/* Incrementing the last pattern's handle wraps around to the zero page and the literals, which
+ * must not join the run. */
 Test(many, a_run_holds_patterns_only)
 {
     const struct page pages[] = {{UINT64_MAX - 1}, {UINT64_MAX}, {0}, {1}, {2}};
@@ -211,7 +217,8 @@ Test(many, a_run_holds_patterns_only)
     cr_expect_leq(page_run_length(pages, 5), 2);
 }
 
-/* The runs cross the end of a row, where more than the lowest byte of their numbers changes. */
+/* The runs cross the end of a row, where more than the lowest byte of the pattern number
+ * changes. */
 Test(many, the_crc_of_rows_with_one_page_out_of_line)
 {
     struct page_pool *pool = page_pool_new();

@@ -1,4 +1,5 @@
-/* tests/testbed/calls/test_calls.c - items at calls, faults of calls and stores, and thresholds. */
+/* tests/testbed/calls/test_calls.c - timeline items triggered by calls, faults of calls and
+ * stores, and thresholds. */
 #include "testbed/calls/call_census.h"
 #include "testbed/language/scenario_growth.h"
 #include "testbed/language/scenario_load.h"
@@ -124,7 +125,8 @@ static void count_named(void *context, struct call_site *site, uint32_t peer_ip4
     *(uint64_t *)context += site->call.function[0] != '\0';
 }
 
-/* The hash of a run that gets these items at 500 ms, or 0 if it cannot have them. */
+/* Starts a run and adds the timeline items in `rest` at 500 ms. Returns the run's hash, or 0 if
+ * the items cannot be added. */
 static uint64_t hash_of_branch(const char *rest)
 {
     char why[256];

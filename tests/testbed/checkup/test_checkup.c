@@ -1,4 +1,5 @@
-/* tests/testbed/checkup/test_checkup.c - each excuse is needed where it applies, and nowhere else. */
+/* tests/testbed/checkup/test_checkup.c - each skip reason is used where it applies, and nowhere
+ * else. */
 #include "testbed/judge/excuses.h"
 #include "testbed/judge/judge_health.h"
 #include "testbed/language/scenario_clusters.h"
@@ -124,7 +125,7 @@ static struct oracle_verdict verdict_of(const struct scenario_run *run, enum ora
 
 Test(checkup, needs_exactly_the_excuse_of_its_case)
 {
-    /* These have tests of their own, the last in tests/scripts/own-program.sh. */
+    /* These skip reasons have their own tests, the last one in tests/scripts/own-program.sh. */
     uint32_t seen = 1U << EXCUSE_OVERLOAD | 1U << EXCUSE_LONG_ROUND_TRIP |
                     1U << EXCUSE_CLOCK_DRIFT | 1U << EXCUSE_OWN_SOFTWARE;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -235,6 +236,7 @@ Test(checkup, a_full_network_excuses_only_while_it_is_full)
     scenario_run_close(&run);
 }
 
+/* Runs a scenario, checks that the oracle is not violated, and returns the oracle's verdict. */
 static struct oracle_verdict verdict_in(const char *world, const char *rest, enum oracle oracle)
 {
     struct scenario_run run;
@@ -338,7 +340,7 @@ Test(checkup, one_that_has_not_ended_is_no_pass)
     scenario_run_close(&run);
 }
 
-/* How many nodes may fail, one an hour or all at once. */
+/* Returns how many nodes may fail, `gap` apart, without the cluster losing its quorum. */
 static uint32_t spare_nodes(uint32_t nodes, const char *keys, sim_time gap)
 {
     char text[256];

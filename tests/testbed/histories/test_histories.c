@@ -1,4 +1,4 @@
-/* The checkers of histories, against trying every order. */
+/* Tests the history checkers, in part against a brute-force search of all orderings. */
 #include "sim/chance.h"
 #include "testbed/histories/register_check.h"
 #include "testbed/histories/set_check.h"
@@ -18,7 +18,8 @@ static void add(struct op_history *history, int64_t process, enum operation_type
                                                             .server = ""});
 }
 
-/* `left` has a bit for each operation that has not been placed. 0 is no value. */
+/* Returns whether the operations in the bit set `left` can be linearized, starting from a
+ * register that holds `value`. A value of 0 means that the register is empty. */
 static bool has_order(const struct op_history *history, uint32_t left, int64_t value)
 {
     uint32_t first_end = HISTORY_NEVER;
@@ -47,14 +48,15 @@ static void invoke_cas(struct op_history *history, int64_t process, int64_t old,
     add(history, process, OPERATION_INVOKE, OPERATION_CAS, value);
 }
 
-/* Three processes on a register that mostly works. The seed says whether values repeat, and whether
- * some writes compare. */
+/* Generates a history of three processes on a register that usually behaves correctly. The seed
+ * decides whether values repeat and whether some writes are compare-and-set. */
 static void draw_history(struct op_history *history, uint64_t seed)
 {
     const struct chance chance = chance_key(seed, "history", "");
     bool is_unique = seed % 2 == 0, compares = seed % 3 > 0;
     uint64_t draws = 0, written = 0;
-    int64_t value = 0, open[3] = {-1, -1, -1}; /* its operation */
+    /* `open` is each process's pending operation, or -1. */
+    int64_t value = 0, open[3] = {-1, -1, -1};
     while (history->count < 9) {
         int64_t process = (int64_t)chance_below(chance, draws++, 3);
         int64_t any = (int64_t)chance_below(chance, draws++, 2 + (is_unique ? written : seed % 5));
@@ -114,8 +116,8 @@ Test(histories, one_stale_read_among_many_operations_has_a_witness_of_three)
     for (int64_t value = 1; value <= 5000; value++) {
         add(&history, 0, OPERATION_INVOKE, OPERATION_WRITE, value);
         add(&history, 0, OPERATION_OK, OPERATION_WRITE, value);
-        add(&history, 2, OPERATION_INVOKE, OPERATION_WRITE,
-            -value); /* never answered, never read */
+        /* This write never completes and is never read. */
+        add(&history, 2, OPERATION_INVOKE, OPERATION_WRITE, -value);
         add(&history, 1, OPERATION_INVOKE, OPERATION_READ, 0);
         add(&history, 1, OPERATION_OK, OPERATION_READ, value == 3000 ? value - 1 : value);
     }
@@ -288,7 +290,8 @@ Test(histories, every_list_is_checked)
     }
 }
 
-/* All ends of one add, and all answers of two lists and of two more in a checkup. */
+/* Tries every outcome of one add with every result of four list operations, the last two of
+ * which are in a checkup. */
 Test(histories, a_value_is_lost_stale_vanished_or_invented_as_defined)
 {
     for (uint32_t i = 0; i < 3 * 32; i++) {

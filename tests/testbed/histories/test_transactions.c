@@ -1,4 +1,5 @@
-/* The checker of transactions, against trying every execution of a small database. */
+/* Tests the transaction checker against a brute-force search of all executions on a small
+ * database. */
 #include "sim/chance.h"
 #include "testbed/histories/txn_check.h"
 
@@ -6,24 +7,24 @@
 
 enum { KEYS = 2, TXNS = 5, STEPS = 3, DIGIT = 16 };
 
-/* A list is a number with a digit for each value. */
+/* Each key's list is encoded as a number with one hexadecimal digit per value. */
 struct database {
     uint64_t lists[KEYS];
 };
 
 struct txn {
-    uint32_t count, key[STEPS], value[STEPS]; /* a value of 0 reads */
+    uint32_t count, key[STEPS], value[STEPS]; /* A step with the value 0 is a read. */
     uint64_t read[STEPS];
 };
 
 struct trial {
     struct op_history history;
     struct txn txns[TXNS];
-    struct database states[TXNS + 1]; /* after each commit */
+    struct database states[TXNS + 1]; /* The initial state, and the state after each commit. */
     enum txn_isolation isolation;
 };
 
-/* With the appends of the first steps. */
+/* Returns the database after the appends among the transaction's first `steps` steps. */
 static struct database apply(struct database database, const struct txn *txn, uint32_t steps)
 {
     for (uint32_t i = 0; i < steps; i++) {
@@ -33,7 +34,8 @@ static struct database apply(struct database database, const struct txn *txn, ui
     return database;
 }
 
-/* Whether it can commit next. Each step yields the states in which it may have run. */
+/* Returns whether the isolation level allows the transaction to commit after `depth` others. It
+ * finds for each step the set of states in which that step may have run. */
 static bool may_commit(const struct trial *t, const struct txn *txn, uint32_t depth)
 {
     uint32_t common = UINT32_MAX;
@@ -51,6 +53,8 @@ static bool may_commit(const struct trial *t, const struct txn *txn, uint32_t de
     return common != 0;
 }
 
+/* Returns whether the transactions in the bit set `left` have a valid commit order, after
+ * `depth` earlier commits. */
 static bool has_execution(struct trial *t, uint32_t left, uint32_t depth)
 {
     const struct operation *all = t->history.operations;
@@ -73,6 +77,7 @@ static bool has_execution(struct trial *t, uint32_t left, uint32_t depth)
     return has;
 }
 
+/* Adds the transaction's invocation or completion to the history. */
 static void report(struct op_history *history, const struct txn *txn, uint32_t process,
                    enum operation_type type)
 {
@@ -91,7 +96,8 @@ static void report(struct op_history *history, const struct txn *txn, uint32_t p
                          &(struct operation_event){process, type, OPERATION_TXN, .server = ""});
 }
 
-/* A database that reads from any state, and now and then mixes up its lists. */
+/* Generates the history of a faulty database, which may read from any state and sometimes
+ * reorders appends. With `reads_all`, a final transaction reads both lists. */
 static void draw_trial(struct trial *t, uint64_t seed, bool reads_all)
 {
     const struct chance chance = chance_key(seed, "transactions", "");
@@ -147,7 +153,8 @@ Test(transactions, the_verdict_is_that_of_all_executions)
             struct txn_check check;
             txn_check(&t.history, t.isolation, &check);
             bool has = has_execution(&t, UINT32_MAX, 0), passes = check.verdict <= TXN_ISOLATED;
-            bool may_miss = t.isolation == TXN_SNAPSHOT_ISOLATION && !reads_all; /* X2 */
+            /* X2 allows a missed anomaly here. */
+            bool may_miss = t.isolation == TXN_SNAPSHOT_ISOLATION && !reads_all;
             cr_assert(has == passes || (passes && may_miss), "seed %u, level %d: verdict %d", seed,
                       t.isolation, check.verdict);
             cr_assert(check.verdict < TXN_LOST_UPDATE || check.witness_count >= 2, "seed %u", seed);
@@ -164,7 +171,8 @@ Test(transactions, the_verdict_is_that_of_all_executions)
               allowed[TXN_SERIALIZABLE] > allowed[TXN_STRICT_SERIALIZABLE]);
 }
 
-/* Each appends to one of two lists and reads the other. One misses the append just before it. */
+/* Each transaction appends to one of two lists and reads the other. One transaction misses the
+ * append that immediately precedes it. */
 Test(transactions, one_write_skew_among_100000_has_a_witness_of_two)
 {
     struct op_history history = {0};

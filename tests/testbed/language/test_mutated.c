@@ -1,5 +1,6 @@
-/* No scenario crashes the loader. Good ones that use `vary`, `ranges` and `extends` are changed at
- * random, as trees, so that most of them get past the parser and reach the rules. */
+/* Tests that no scenario crashes the loader. Valid scenarios that use `vary`, `ranges` and
+ * `extends` are mutated as YAML trees, so that most of them get past the parser and reach
+ * validation. */
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/yaml/yaml_print.h"
 #include "testbed/language/yaml/yaml_vary.h"
@@ -29,6 +30,7 @@ static struct yaml_node *parse(struct mutant *m, const char *text)
     return node;
 }
 
+/* Returns a random node of the tree, other than the root if possible. */
 static struct yaml_node *pick(struct mutant *m)
 {
     uint32_t seen = 0;
@@ -64,7 +66,8 @@ static void overwrite(struct yaml_node *node, struct yaml_node value)
     *node = value;
 }
 
-/* Moves a value into `vary` or `ranges`, beside another one, and leaves a variable in its place. */
+/* Moves a node's value into `vary` or `ranges`, sometimes with a second value, and leaves a
+ * variable in its place. */
 static void make_variable(struct mutant *m, struct yaml_node *node)
 {
     const char *section = dice_roll(&m->dice, 2) == 0 ? "vary" : "ranges";
@@ -111,7 +114,8 @@ static void mutate(struct mutant *m)
     }
 }
 
-/* Each cell and each value of a range either loads or has an error. Returns whether all did load. */
+/* Loads the file's cells and the last value of each range, which must either succeed or report
+ * an error. Returns whether everything loaded. */
 static bool load_all(const char *path)
 {
     struct diagnostics *diagnostics = diagnostics_new();
@@ -132,7 +136,8 @@ static bool load_all(const char *path)
     return good;
 }
 
-/* Half of the mutants are laid over their original. After a crash the last one is left in /tmp. */
+/* Mutates the scenario, writes it to `path`, and returns whether it loads. Half of the mutants
+ * extend their original. After a crash the last mutant remains in /tmp. */
 static bool try_mutant(const char *text, uint64_t seed, const char *base, const char *path)
 {
     static struct mutant m;

@@ -1,4 +1,5 @@
-/* Text as people save it: the decoder, and scenarios that pass through it. */
+/* Tests the text decoder and the scenario loader with the encodings and stray characters found
+ * in users' files. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +15,7 @@ static const struct {
     size_t length;
     const char *text;
     uint32_t line, column;
-    const char *cause; /* a part of it; NULL if the text is good */
+    const char *cause; /* Text that the error must contain, or NULL if the input is valid. */
 } cases[] = {
     {"empty", BYTES(""), .text = ""},
     {"one byte", BYTES("x"), .text = "x"},

@@ -1,4 +1,5 @@
-/* tests/testbed/plans/test_branches.c - plans that fork from a checkpoint, and the schedule of strikes. */
+/* tests/testbed/plans/test_branches.c - plans that fork from a checkpoint, and the schedule of
+ * targeted faults. */
 #include "testbed/fuzz/plans/episode.h"
 #include "testbed/fuzz/plans/schedule.h"
 #include "testbed/fuzz/trials/trial.h"
@@ -21,6 +22,7 @@ struct seen {
     struct trial_verdict verdicts[PLANS_MAX];
 };
 
+/* Stores the trial's verdict, and passes the injection points of a tracing run to the schedule. */
 static bool note(void *context, uint32_t index, const struct trial *trial)
 {
     struct seen *seen = context;
@@ -40,7 +42,8 @@ static struct scenario *load_world(const char *path)
     return world;
 }
 
-/* An order such as a VM's first snapshot changes how the world is built, and so the calls that its stem has counted. */
+/* Returns whether the draft's world is built differently from its parent's. An order such as a
+ * VM's first snapshot has that effect, and so changes the calls that the parent's run counted. */
 static bool changes_world(const struct scenario *world, const struct plan_rules *rules,
                           const struct draft *draft)
 {
@@ -60,7 +63,8 @@ static bool changes_world(const struct scenario *world, const struct plan_rules 
     return changes;
 }
 
-/* Runs each `stride`-th plan of two rounds from a checkpoint and from time 0. Returns how many forked. */
+/* Runs every `stride`-th plan of two rounds both from a checkpoint and from time 0, and compares
+ * the hashes. Returns how many plans forked. */
 static uint32_t compare_plans(const char *path, uint32_t stride)
 {
     static const struct plan_parent *const no_parents[PLANS_MAX];
@@ -126,7 +130,8 @@ Test(branches, a_forked_plan_has_the_hash_of_its_run_from_time_0)
     globfree(&files);
 }
 
-/* The text of a draft's plan. The caller closes the sketch. */
+/* Builds the draft's plan in `sketch`, and returns the plan's text. The caller closes the
+ * sketch. */
 static const char *text_of(struct sketch *sketch, const struct scenario *world,
                            const struct plan_rules *rules, const struct draft *draft)
 {
@@ -191,7 +196,8 @@ Test(branches, a_strike_is_followed_by_a_reboot_or_by_its_order_again)
     scenario_free(world);
 }
 
-/* How many of 40 such strikes during the first order of hand-over.yaml have each of the texts. */
+/* Generates 40 plans with this targeted fault during the first order of hand-over.yaml, and
+ * counts how many contain each of the texts. */
 static void count_strikes(struct point point, enum blow blow, const char *const texts[3],
                           uint32_t counts[3])
 {
@@ -234,7 +240,8 @@ Test(branches, other_blows_cut_the_caller_off_or_stop_its_order)
               counts[2]);
 }
 
-/* Software whose three writes are all that it does, but for a fourth after the second has failed. */
+/* The test models software that makes three writes, and a fourth only after the second has
+ * failed. */
 Test(branches, every_blow_is_tried_at_every_point_and_in_the_recovery)
 {
     const struct plan_rules rules = {
@@ -267,11 +274,13 @@ Test(branches, every_blow_is_tried_at_every_point_and_in_the_recovery)
     schedule_free(schedule);
 }
 
-/* Two scouts of each round have more kinds of their own than their groups have strikes. */
+/* In each round, two tracing runs report more new kinds of injection points than their groups
+ * have targeted faults. */
 Test(branches, an_epoch_ends_with_every_kind_struck)
 {
     enum { KINDS = 40 };
-    static uint64_t untried[SCHEDULE_EPOCH + 1]; /* a bit for each kind of a scout */
+    /* For each tracing run, one bit per untried kind. */
+    static uint64_t untried[SCHEDULE_EPOCH + 1];
     const struct plan_rules rules = {
         .families = FAMILIES_DEFAULT, .faults_max = 1, .window_ns = SIM_S};
     struct schedule *schedule = schedule_new(&rules, &one_world, 1);

@@ -1,4 +1,5 @@
-/* Shrinking carries the items of a plan into another world as text. */
+/* Shrinking copies a plan's items into another world as text. This test checks that special YAML
+ * characters survive the copy. */
 #include "testbed/fuzz/plans/sketch.h"
 
 #include <criterion/criterion.h>

@@ -1,4 +1,5 @@
-/* tests/testbed/plans/test_healing.c - a row that needs several steps to end does end. */
+/* tests/testbed/plans/test_healing.c - a catalog row that needs several steps to end runs all of
+ * them. */
 #include "testbed/fuzz/plans/injection.h"
 #include "testbed/language/scenario_load.h"
 #include "tests/lib/scenario_run.h"
@@ -6,7 +7,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-/* While the sizes differ, the comparison halts replication. */
+/* The resync comes while the sites' disk sizes differ, and halts replication. */
 static const char replicated[] =
     "networks: {lan: 1Gbit/s}\n"
     "nodes: {site1..site2: {memory: 8MiB, nics: [lan], disks: [1GiB]}}\n"

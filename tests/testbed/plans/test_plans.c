@@ -1,4 +1,5 @@
-/* tests/testbed/plans/test_plans.c - the plans, budget and edits of `orrery fuzz`, without running any. */
+/* tests/testbed/plans/test_plans.c - the plans, budget and edits of `orrery fuzz`, tested
+ * without running a plan. */
 #include "testbed/fuzz/plans/budget.h"
 #include "testbed/fuzz/plans/coverage.h"
 #include "testbed/fuzz/plans/edits.h"
@@ -41,6 +42,8 @@ static struct scenario *load_world(const char *name)
     return scenario;
 }
 
+/* Returns whether any of a few injections of the catalog row gives a valid scenario in this
+ * world. */
 static bool loads_in(const struct scenario *world, uint32_t row)
 {
     bool loads = false;
@@ -82,7 +85,8 @@ Test(plans, every_row_of_the_catalog_loads_in_a_shipped_world)
     }
 }
 
-/* A kept plan may meet a scenario that has changed since, so each child here has another world. */
+/* A saved plan may be applied to a scenario that has changed since, so each mutated plan here
+ * uses a different world from its parent. */
 Test(plans, bred_plans_load_and_keep_to_their_limit)
 {
     static const char *const worlds[] = {"san", "volumes", "replica", "cluster"};
@@ -191,7 +195,7 @@ Test(plans, a_sketch_of_a_shipped_scenario_is_that_scenario)
     uint32_t compared = 0;
     cr_assert_eq(glob("scenarios/{,*/}*.yaml", GLOB_BRACE, NULL, &files), 0);
     for (size_t i = 0; i < files.gl_pathc; i++) {
-        struct scenario *scenario = load(files.gl_pathv[i]); /* NULL if it varies */
+        struct scenario *scenario = load(files.gl_pathv[i]); /* NULL if the scenario varies. */
         if (scenario != NULL && scenario->sweep.source == NULL && scenario->report_count == 0) {
             expect_same_as_sketch(scenario);
             compared++;
@@ -236,7 +240,8 @@ Test(plans, the_budget_counts_nodes_and_votes)
     }
 }
 
-/* Whichever edits a failure lets through, none leads back to an earlier scenario. */
+/* Shrinking must terminate: whichever edits still reproduce a failure, no sequence of edits
+ * leads back to an earlier scenario. */
 Test(plans, edits_of_times_come_to_an_end)
 {
     struct scenario *world = load_world("cluster");

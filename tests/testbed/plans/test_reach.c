@@ -1,4 +1,5 @@
-/* tests/testbed/plans/test_reach.c - plans reach every fault of the language, and hard settings. */
+/* tests/testbed/plans/test_reach.c - plans cover every fault of the scenario language, and the
+ * stress settings. */
 #include "testbed/fuzz/plans/hard_settings.h"
 #include "testbed/fuzz/plans/plan.h"
 #include "testbed/language/action.h"
@@ -32,10 +33,10 @@ static const char world_text[] =
 
 static const char *const machines[] = {"node3", "alice", "db", "array", "array/controller1"};
 
-/* What the catalog does with one kind of fault beside one word, such as `machine`. */
+/* The catalog's coverage of one fault kind with one target keyword, such as `machine`. */
 struct reach {
     const char *example;
-    uint32_t parts; /* the kinds of machines that it hits, as bits */
+    uint32_t parts; /* A bit set of the kinds of machines that are targeted. */
 };
 
 static uint32_t kinds_of(const struct scenario_parts *parts)
@@ -47,6 +48,7 @@ static uint32_t kinds_of(const struct scenario_parts *parts)
     return kinds;
 }
 
+/* Records the fault's kinds and targets as covered, with `text` as the example. */
 static void note(struct reach reached[][8], const struct scenario_fault *fault, const char *text)
 {
     for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
@@ -62,7 +64,7 @@ static void note(struct reach reached[][8], const struct scenario_fault *fault, 
     }
 }
 
-/* Whether the loader takes the example with this machine for its target. */
+/* Returns whether the loader accepts the example fault with `machine` as its target. */
 static bool loads_with(const char *example, const char *machine)
 {
     struct sketch sketch;
@@ -140,7 +142,8 @@ static const char sites_text[] =
     "nodes: {node1: {memory: 1GiB, nics: [lan-a]}, node2: {memory: 1GiB, nics: [lan-b]}}\n"
     "end: {at: 30s}\n";
 
-/* Loads one item into that world, and adds the kinds of a fault that was written with `word`. */
+/* Loads the sketch with the item `text` added. If the item is a valid fault with the target
+ * keyword `word`, marks its fault kinds in `kinds`. */
 static void note_written(struct sketch *sketch, const char *text, int word, bool kinds[FAULT_KINDS])
 {
     sketch_inject(sketch, text);
@@ -153,7 +156,8 @@ static void note_written(struct sketch *sketch, const char *text, int word, bool
     sketch_remove_injected(sketch);
 }
 
-/* What the loader takes for a line or a site is found by aiming the other rows at them. */
+/* Checks that the catalog covers every fault kind that the loader accepts for a line or a site.
+ * The accepted kinds are found by rewriting the other rows to use `target`. */
 static void check_word(const char *target, int word)
 {
     bool reached[FAULT_KINDS] = {false}, possible[FAULT_KINDS] = {false};
@@ -172,7 +176,7 @@ static void check_word(const char *target, int word)
             effects = strncmp(effects, ", and: ", 7) == 0 ? strchr(effects + 1, ',') : effects;
             note_written(&sketch, text, word, reached);
             if (strcspn(fault + 8, "[{") < (size_t)(effects - fault - 8)) {
-                continue; /* its target has commas of its own */
+                continue; /* The row's target itself contains commas. */
             }
             note_written(&sketch,
                          arena_print(&sketch.arena, "%.*sfault: {%s%s", (int)(fault - text), text,
@@ -207,7 +211,7 @@ static const char stretched_text[] =
     "vms: {db: {cluster: metro, memory: 1MiB}}\n"
     "end: {at: 30s}\n";
 
-/* Whether an item of the pattern can begin with this word. */
+/* Returns whether the catalog pattern can produce an item with the action `word`. */
 static bool has_action(const char *pattern, const char *word)
 {
     const char *undo = strchr(pattern, ';');
@@ -223,7 +227,8 @@ static bool has_action(const char *pattern, const char *word)
     return undo != NULL && has_action(undo + strspn(undo, ";? "), word);
 }
 
-/* An action that no row has is traffic, ends the run, or needs what only an author can provide. */
+/* Every action needs a catalog row, except for actions that generate traffic, end the run, or
+ * need input that only a scenario's author can provide. */
 Test(reach, every_action)
 {
     static const char left_out[] =
@@ -264,6 +269,8 @@ Test(reach, every_kind_of_target_while_a_cluster_forms)
     cr_expect_eq(wanted & ~hit, 0, "kinds of parts %#x", wanted & ~hit);
 }
 
+/* Checks that the stress settings sometimes shrink the first volume, but always leave it larger
+ * than `mebibytes`. */
 static void expect_room(const char *text, int64_t mebibytes)
 {
     uint32_t shrunk = 0;
@@ -304,7 +311,7 @@ Test(reach, a_volume_that_hard_settings_shrink_holds_empty_vhdx_files)
         "vms: {vm1..vm8: {cluster: office, memory: 1MiB,\n"
         "                 disks: [{size: 4MiB, as: vhdx, place: office/One}]}}\n"
         "end: {at: 30s}\n";
-    expect_room(text, 60); /* the smallest volume on which this runs */
+    expect_room(text, 60); /* 60 MiB is the smallest volume on which the scenario runs. */
 }
 
 Test(reach, forming_clusters_and_hard_settings)

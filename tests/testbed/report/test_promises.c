@@ -1,4 +1,5 @@
-/* tests/testbed/report/test_promises.c - which records break the promises to bystanders and of orders. */
+/* tests/testbed/report/test_promises.c - which sequences of records violate the bystander oracle
+ * and the orders oracle. */
 #include "tests/testbed/report/report_world.h"
 
 #include <criterion/criterion.h>

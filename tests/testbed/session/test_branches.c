@@ -1,4 +1,4 @@
-/* Orders in the past. */
+/* Tests orders given at an earlier time, which branch the run, and undoing them. */
 #include "testbed/language/scenario_load.h"
 #include "testbed/language/scenario_timeline.h"
 #include "testbed/session/branches.h"
@@ -7,6 +7,7 @@
 #include <criterion/criterion.h>
 #include <unistd.h>
 
+/* Orders a restart of the VM at `now`, and returns whether the order is accepted. */
 static bool restart(struct branches *branches, sim_time now, const char *vm, bool extends)
 {
     struct report_text said = {0};
@@ -16,7 +17,8 @@ static bool restart(struct branches *branches, sim_time now, const char *vm, boo
     return is_taken;
 }
 
-/* Saves, and compares the end and the names of the items behind the file's three. */
+/* Saves the current branch and checks the file against `orders`, which lists the names of the
+ * items after the world's own three, and then the end time in seconds (0 if not fixed). */
 static void expect_saved(struct branches *branches, const char *stem, uint32_t number,
                          const char *orders)
 {

@@ -1,4 +1,5 @@
-/* The end of a session that a script has driven: the aftermath, and one verdict in all outputs. */
+/* Tests the end of a scripted session: the run settles after the last order, and all outputs
+ * give the same verdict. */
 #include "tests/testbed/session/rig.h"
 
 #include <criterion/criterion.h>
@@ -9,7 +10,7 @@
 
 static const struct {
     const char *item;
-    const char *over; /* a condition that holds behind the aftermath */
+    const char *over; /* A condition that must hold once the run has settled. */
 } last_orders[] = {
     {"'drain':'node1'", "drain1.end"},
     {"'shut-down':{'machine':'node1','for':'3min'},'at':'2min'", "shut-down1.end > 5min"},

@@ -1,4 +1,5 @@
-/* Random sessions: orders in place, orders by replay and the saved file are one and the same run. */
+/* Checks with random sessions that orders applied in place, orders applied by replay, and the
+ * saved scenario all give the same run. */
 #include "testbed/language/action.h"
 #include "testbed/language/scenario_load.h"
 #include "tests/lib/dice.h"
@@ -10,7 +11,8 @@
 
 #define COUNT(array) ((uint32_t)(sizeof(array) / sizeof *(array)))
 
-/* # is the number of a node. The loader refuses some at first, such as the return of no drain. */
+/* The orders to draw from, in which # stands for a node's number. The loader refuses some of
+ * them at first, such as a `return` before any drain. */
 static const char *const orders[] = {
     "'drain':'node#'",
     "'drain':{'node':'node#','method':'quick'}",
@@ -79,7 +81,8 @@ static const struct {
 
 static const char *const settings[] = {NULL, "ties=shuffle", "scale=2"};
 
-/* Returns how many orders took effect in place. */
+/* Gives `steps` random orders, each followed by a random wait or query. Returns how many orders
+ * took effect in place. */
 static uint32_t drive(struct rig *rig, uint64_t dice, uint32_t steps)
 {
     uint32_t in_place = 0;
@@ -103,7 +106,8 @@ static uint32_t drive(struct rig *rig, uint64_t dice, uint32_t steps)
     return in_place;
 }
 
-/* The report without its last lines, which name the file. The caller frees it. */
+/* Runs the scenario file and stores the run's hash in `hash`. Returns the report without its
+ * last lines, which name the file. The caller frees the report. */
 static char *report_of_file(const char *path, char hash[17])
 {
     char why[512] = "";
@@ -127,6 +131,8 @@ static char *report_of_file(const char *path, char hash[17])
     return report;
 }
 
+/* Saves and finishes the session, and checks that running the saved file gives the same hash and
+ * report. */
 static void expect_saved_run(struct rig *rig, uint32_t seed)
 {
     char path[] = "/tmp/orrery-session-XXXXXX";
@@ -227,13 +233,14 @@ Test(orders, a_whole_load_frees_all_that_have_no_order_under_way)
     rig_close(&rig);
 }
 
-/* The items that were loaded for so many rounds of orders, some of which name earlier ones. */
+/* Gives `rounds` rounds of three orders, one of which refers to an earlier order. Returns the
+ * total number of items that the session loaded. */
 static uint64_t cost_of(uint32_t rounds)
 {
     struct rig rig;
     rig_open(&rig, NULL, false);
     for (uint32_t round = 1; round <= rounds; round++) {
-        char stop[64]; /* the file has the first fault */
+        char stop[64]; /* The name fault1 is taken by the scenario file. */
         snprintf(stop, sizeof stop, "'item':{'stop':'fault%u'}", round + 1);
         (void)rig_result(&rig, "do", "'item':{'fault':{'link':'desk/lan','loss':'1%'}}", "name");
         (void)rig_result(&rig, "do", "'item':{'live-migrate':{'vm':'web1','to':'node1'}}", "name");

@@ -1,4 +1,5 @@
-/* The protocol: what is wrong gets an error and changes nothing, and time stops where it should. */
+/* Tests the session protocol: an invalid request gets an error and changes nothing, and a run
+ * stops at the right time. */
 #include "tests/testbed/session/rig.h"
 
 #include <criterion/criterion.h>
@@ -67,7 +68,7 @@ static void expect_error(const json_t *answer, enum rpc_error code, const char *
               rig_error(answer), message);
 }
 
-/* In pieces, as a pipe delivers it. */
+/* Sends a line of `count` equal bytes in pieces, as a pipe would deliver it. Returns the answer. */
 static json_t *feed_repeated(struct rig *rig, char byte, size_t count)
 {
     char piece[4096];
@@ -131,7 +132,8 @@ Test(requests, a_run_stops_at_the_instant_of_its_condition)
               12 * SIM_S);
     cr_expect(json_integer_value(rig_result(&rig, "run", "'until':'cable.start'", "now_ns")) ==
               12 * SIM_S);
-    /* No record is written when a pause reaches a length. */
+    /* The run must also stop when a pause reaches a given length, although no record marks that
+     * instant. */
     (void)rig_result(&rig, "do", "'item':{'at':'13s','power':{'machine':'web1','do':'pause'}}",
                      "name");
     cr_expect_str_eq(rig_text(&rig, "run", "'until':'web1.paused-for >= 1234567ns'", "stopped"),

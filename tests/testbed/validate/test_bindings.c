@@ -1,4 +1,5 @@
-/* tests/testbed/validate/test_bindings.c - each use of a NIC stops when it is unbound, and no other does. */
+/* tests/testbed/validate/test_bindings.c - unbinding one use of a NIC stops that use and no
+ * other. */
 #include "testbed/language/scenario_load.h"
 #include "testbed/run/run.h"
 

@@ -1,5 +1,5 @@
-/* tests/testbed/validate/test_checks.c - a sound cluster passes every check, and each check finds the
- * mistake that it is there for. */
+/* tests/testbed/validate/test_checks.c - a correctly built cluster passes every check, and each
+ * check finds the mistakes that it targets. */
 #include "testbed/language/load/scenario_tree.h"
 #include "testbed/validate/validation.h"
 
@@ -13,7 +13,7 @@
 #define AT_START(action)  "timeline=[{at: 0s, " action "}]"
 #define FAULT(keys)       AT_START("fault: {" keys "}")
 #define UNBIND(link, use) AT_START("unbind: {link: " link ", use: " use "}")
-/* node3 differs from the others. */
+/* Redefines the nodes so that node3 has `keys` in place of the usual NICs. */
 #define NODE3(keys)                                                                                \
     "nodes={node1..node2: {memory: 16GiB, " NICS "}, node3: {memory: 16GiB, " keys "}}"
 #define NICS "nics: [lan, cluster, san1, san2]"
@@ -195,6 +195,8 @@ static const struct mistake {
 };
 #define MISTAKES (sizeof mistakes / sizeof *mistakes)
 
+/* Validates FILE_NAME with the assignments in `sets`. Runs the check `only`, or all checks if
+ * that is NULL. */
 static struct validation *validate(const char *const *sets, const char *only)
 {
     struct validation_options options = {.file = FILE_NAME, .scenario.set = sets, .only = only};
@@ -213,7 +215,8 @@ static struct validation *validate(const char *const *sets, const char *only)
 
 Test(checks, all_pass_on_a_sound_cluster_and_each_has_a_mistake_to_find)
 {
-    /* Neither of these faults is a part of the configuration. */
+    /* Validation must ignore both faults: a later or temporary fault is not part of the
+     * configuration. */
     static const char *const sets[SETS_MAX] = {
         "timeline=[{at: 1s, fault: {machine: node1, crash: true}},"
         " {at: 0s, fault: {machine: node2, crash: true, for: 1h}}]"};
@@ -253,7 +256,7 @@ static void interrupt(void *context, const struct validation_progress *progress)
     }
 }
 
-/* V5, at ever more distant steps. */
+/* Tests V5 by interrupting the validation at increasingly late steps. */
 Test(checks, neither_pass_nor_invent_findings_when_interrupted)
 {
     struct validation_options options = {.file = FILE_NAME, .look = interrupt, .jobs = 1};
@@ -299,7 +302,8 @@ Test(checks, advise_a_replica_only_for_vms_that_have_none)
 
 Test(checks, find_their_mistakes)
 {
-    bool all = getenv("ORRERY_TEST_LONG") != NULL; /* every check meets every mistake */
+    /* A long run applies all checks to each mistake. */
+    bool all = getenv("ORRERY_TEST_LONG") != NULL;
     for (const struct mistake *mistake = mistakes; mistake < mistakes + MISTAKES; mistake++) {
         struct validation *validation = validate(mistake->sets, all ? NULL : mistake->check);
         const struct check *check = validation->checks;

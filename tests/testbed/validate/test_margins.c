@@ -1,5 +1,5 @@
-/* tests/testbed/validate/test_margins.c - a cluster that has grown by its margin passes, and one that
- * has grown by one step more does not. */
+/* tests/testbed/validate/test_margins.c - a cluster that grows by its reported headroom still
+ * passes, and fails one step beyond that. */
 #include "testbed/validate/validation.h"
 
 #include <criterion/criterion.h>
@@ -11,8 +11,8 @@
 
 struct answer {
     enum check_result result;
-    int64_t margins[MARGIN_KINDS]; /* -1: none is given */
-    char sentence[256];            /* of the last */
+    int64_t margins[MARGIN_KINDS]; /* The headroom of each kind, or -1 if none is reported. */
+    char sentence[256];            /* The sentence of the last headroom reported. */
 };
 
 __attribute__((format(printf, 2, 3))) static struct answer ask(const char *only, const char *format,
@@ -36,7 +36,8 @@ __attribute__((format(printf, 2, 3))) static struct answer ask(const char *only,
     return answer;
 }
 
-/* Hosts of two sizes, and VMs of three. The median VM has 100 MiB. */
+/* Validates the spare memory of a cluster with two host sizes and three VM sizes. It adds `more`
+ * VMs of the median size, 100 MiB, and grows each VM by `percent`. */
 static struct answer ask_memory(int64_t more, int64_t percent)
 {
     long long sizes[] = {300, 100, 50};
@@ -68,6 +69,7 @@ Test(margins, of_vms_and_memory_are_exact)
     cr_expect_eq(ask_memory(0, percent + 1).result, CHECK_FAIL);
 }
 
+/* Validates the volumes after the disk on the fullest volume has grown by `more_bytes`. */
 static struct answer ask_space(int64_t more_bytes)
 {
     return ask("storage.volumes",
@@ -91,6 +93,8 @@ Test(margins, of_space_is_that_of_the_fullest_volume)
 
 #define BPS_A_REQUEST (8 * 8192)
 
+/* Validates replication at `requests` writes per second. `fast` is the YAML of an additional
+ * line, or empty. */
 static struct answer ask_line(const char *fast, int64_t requests)
 {
     return ask("replica.line",

@@ -1,4 +1,5 @@
-/* Stories and comparisons of made-up runs, with records and an oracle that no table knows. */
+/* Tests stories and comparisons on synthetic runs, whose record kinds and oracle are in none of
+ * the product's tables. */
 #include "sim/recording/recorder.h"
 #include "sim/recording/recording_output.h"
 #include "sim/recording/recording_writer.h"
@@ -23,7 +24,8 @@ static const struct record_kind kinds[KINDS] = {
                 .detail = true},
 };
 
-/* A list of these ends with END. Each is caused by the one before. */
+/* One record of a synthetic run. A list of them ends with the kind END, and each record is
+ * caused by the previous record. */
 struct happening {
     uint32_t kind;
     sim_time at_s;
@@ -36,6 +38,8 @@ struct made_up {
     struct story *story;
 };
 
+/* Builds a recording of the listed records with a passing or failing verdict, and its history
+ * and story. */
 static struct made_up make_up(const struct happening *list, bool fails)
 {
     char why[256];

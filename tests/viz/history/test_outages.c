@@ -1,4 +1,5 @@
-/* The window finds the outages, stalls, downtimes and missing copies that the report has. */
+/* Tests that the window shows the same outages, stalls, downtimes and missing copies as the
+ * report. */
 #include "testbed/judge/judge_disks.h"
 #include "testbed/judge/judge_groups.h"
 #include "testbed/judge/judge_mirrors.h"
@@ -17,6 +18,7 @@
 #include <string.h>
 #include <unistd.h>
 
+/* Returns the VM's first non-empty outage from `outage` on, or NULL. */
 static const struct outage *next_of(const struct judge *judge, const struct outage *outage,
                                     uint32_t vm)
 {
@@ -57,7 +59,7 @@ static void compare_moves(const struct run_result *result, const struct history 
     }
 }
 
-/* The time that all mirrors together spent in each state but the healthy one. */
+/* Compares the total time that the mirrors spent in each unhealthy state. */
 static void compare_mirrors(const struct run_result *result, const struct history *history)
 {
     sim_time drawn[POOL_HEALTHS] = {0};
@@ -79,7 +81,8 @@ static void compare_mirrors(const struct run_result *result, const struct histor
     }
 }
 
-/* Returns the number of outages. */
+/* Compares one VM's outages and stalls between the report and the window. Returns the number of
+ * outages. */
 static uint32_t compare_vm(const struct run_result *result, const struct history *history,
                            uint32_t vm)
 {
@@ -103,7 +106,8 @@ static uint32_t compare_vm(const struct run_result *result, const struct history
     return count;
 }
 
-/* Returns the number of outages. A file with cells is not one run, and has none. */
+/* Runs the scenario and compares the report with the window. Returns the number of outages, or 0
+ * for a file with several cells, which does not load as a single run. */
 static uint32_t compare(const char *file)
 {
     char why[256] = "", path[] = "/tmp/orrery-outages-XXXXXX";
@@ -151,7 +155,8 @@ Test(outages, are_those_of_the_report)
     }
 }
 
-/* tests/scripts/same-figures.sh names drawn worlds in SCENARIOS. */
+/* tests/scripts/same-figures.sh passes randomly generated worlds in the environment variable
+ * SCENARIOS. */
 Test(outages, are_those_of_the_report_in_more_scenarios)
 {
     const char *pattern = getenv("SCENARIOS");

@@ -1,4 +1,4 @@
-/* tests/viz/views/test_clusters.c - pictures of clusters say what happened, and can be read. */
+/* tests/viz/views/test_clusters.c - the views of clusters show what happened, and are legible. */
 #include "tests/viz/views/seen.h"
 #include "viz/history/history_clusters.h"
 #include "viz/panels/view_scene.h"
@@ -27,7 +27,7 @@ static void open_cluster(struct seen *seen, uint32_t nodes, const char *clusters
     seen_open(seen, text);
 }
 
-/* In a text or in a hint. */
+/* Returns whether the words appear in any text or hint of the display. */
 static bool shows(const struct display *display, const char *words)
 {
     return memmem(display->text, display->text_length, words, strlen(words)) != NULL;
@@ -110,7 +110,7 @@ Test(clusters, the_downtime_of_a_failover_has_its_block)
     seen_close(&seen);
 }
 
-/* A frame meets the nodes of its cluster, and no others. */
+/* Checks that each cluster's frame overlaps the nodes of that cluster and no other machine. */
 static void check_frames(struct seen *seen, struct box box)
 {
     struct scene scene = scene_place(&seen->view, box);
@@ -132,6 +132,7 @@ static void check_frames(struct seen *seen, struct box box)
     cr_expect_eq(cluster, seen->history->cluster_count);
 }
 
+/* Checks that the cluster is drawn legibly at several window sizes and times. */
 static void check_pictures(uint32_t nodes, const char *clusters)
 {
     static const int32_t sizes[][3] = {

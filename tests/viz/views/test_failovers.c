@@ -1,4 +1,5 @@
-/* tests/viz/views/test_failovers.c - the steps of a failover are those that happened, and add up. */
+/* tests/viz/views/test_failovers.c - the steps shown for a failover match the run, and add up to
+ * its duration. */
 #include "tests/viz/views/seen.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_clusters.h"
@@ -25,13 +26,14 @@ static void open_cluster(struct seen *seen, const char *version, const char *act
     seen_open(seen, text);
 }
 
-/* Those of less than a second are left out. */
+/* Appends the failover's steps and their durations to `text`, omitting steps shorter than a
+ * second. Checks that the steps cover the whole failover. */
 static void add_steps(struct report_text *text, const struct history *history,
                       const struct failover *failover)
 {
     sim_time end = failover->from;
     for (struct failover_part part = {0}; failover_next_part(history, failover, &part);) {
-        cr_expect_eq(part.from, end); /* F1 */
+        cr_expect_eq(part.from, end); /* The steps are contiguous (F1). */
         end = part.until;
         if (part.until - part.from >= SIM_S) {
             report_add(text, "%s %lld s; ", failover_step_words[part.step],
@@ -68,6 +70,7 @@ Test(failovers, have_the_steps_that_happened)
     }
 }
 
+/* Returns whether the window uses an alarm color 3 s after the action. */
 static bool is_alarming(const char *action)
 {
     struct seen seen;

@@ -1,4 +1,5 @@
-/* Orders from the mouse, without a display: the loader takes all that the menus offer. */
+/* Tests orders given with the mouse, without a real display. The loader must accept every order
+ * that the menus offer. */
 #include "testbed/language/scenario_load.h"
 #include "testbed/session/branches.h"
 #include "tests/viz/views/seen.h"
@@ -27,6 +28,8 @@ static void open_at_5s(struct seen *seen)
     seen_draw(seen, 1400, 900, 12);
 }
 
+/* Passes an input event to the controls and redraws. Returns the action that the controls
+ * request. */
 static enum control_wish take(struct seen *seen, struct control_input input)
 {
     enum control_wish wish = control_take(&seen->selection, seen->history, &seen->display, &input);
@@ -39,7 +42,7 @@ static struct point middle_of(struct box box)
     return (struct point){box.x + (box.width / 2), box.y + (box.height / 2)};
 }
 
-/* A point where that part is on top; x is -1 if it is not drawn. */
+/* Returns a point at which the part is topmost, or (-1, -1) if the part is not drawn. */
 static struct point point_on(const struct display *display, struct display_part part)
 {
     for (uint32_t i = 0; i < display->zone_count; i++) {
@@ -52,7 +55,8 @@ static struct point point_on(const struct display *display, struct display_part 
     return (struct point){-1, -1};
 }
 
-/* Opens the menu at a point and clicks its row of that number. False behind the last. */
+/* Opens the context menu at `at` and clicks row number `row`. Returns whether that gave an
+ * order, which is false past the last row. */
 static bool click_row(struct seen *seen, struct point at, uint32_t row)
 {
     cr_assert(take(seen, (struct control_input){.kind = CONTROL_MENU, .at = at}) == WISH_NOTHING);

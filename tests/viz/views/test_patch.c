@@ -1,4 +1,5 @@
-/* tests/viz/views/test_patch.c - the view of hosts against time, and the times without reserve. */
+/* tests/viz/views/test_patch.c - the view of hosts over time, and the periods without spare
+ * capacity. */
 #include "tests/viz/views/seen.h"
 #include "viz/history/history_patches.h"
 #include "viz/history/outages.h"
@@ -9,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The VMs need 160 MiB. */
+/* Runs a patch of a cluster whose VMs need 160 MiB in total, and draws the window at 15 s. */
 static void open_night(struct seen *seen, int nodes, int node_mib)
 {
     char scenario[512];
@@ -47,7 +48,7 @@ Test(patch, shows_each_host_and_each_move)
     seen_close(&seen);
 }
 
-/* Each host is away for its 20 s, and a little more. */
+/* Each host is unavailable for slightly longer than its 20 s reboot. */
 Test(patch, finds_the_time_without_reserve)
 {
     static const struct {
@@ -69,7 +70,7 @@ Test(patch, finds_the_time_without_reserve)
     }
 }
 
-/* The cluster notices the crash only after 5 s. */
+/* The risk must begin at the crash, although the cluster notices the crash only 5 s later. */
 Test(patch, a_mirror_is_at_risk_from_the_crash_of_a_node)
 {
     struct seen seen;

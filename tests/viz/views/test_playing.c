@@ -17,7 +17,7 @@ static const char late_migration[] =
     "  - {at: 20s, live-migrate: {vm: web, to: node2}}\n"
     "end: {at: 5min}\n";
 
-/* Plays up to an instant. Returns how long somebody has watched. */
+/* Plays the run up to `until`. Returns the wall-clock time that the playback would take. */
 static sim_time watch(struct seen *seen, sim_time until)
 {
     sim_time watched = 0;
@@ -35,8 +35,8 @@ Test(playing, begins_at_the_first_action_shows_each_round_and_skips_what_is_quie
     seen.selection = control_begin(seen.history);
     control_replay(&seen.selection, seen.history);
     cr_expect_eq(seen.selection.at, 20 * SIM_S);
-    control_go(&seen.selection, seen.history,
-               2 * SIM_S); /* as far as a run in progress was known */
+    /* As if a run in progress had only come this far. */
+    control_go(&seen.selection, seen.history, 2 * SIM_S);
     control_play(&seen.selection, seen.history, 0, STOP_AT_END);
     cr_expect_geq(seen.selection.at, 20 * SIM_S);
     cr_assert_geq(move->round_count, 3);

@@ -64,7 +64,8 @@ static const char two_sites[] =
     "  - {at: 5s, fault: {line: wan, down: true}}\n"
     "end: {at: 30s}\n";
 
-/* Two networks of a site have lines, and all networks of the second site begin at the first. */
+/* A stretched cluster in which two networks of one site have WAN lines, and all networks of the
+ * second site extend from the first. */
 static const char stretched[] =
     "sites: {east: [e1, e2], west: [w1, w2], gatehouse: [share]}\n"
     "networks: {lan: 1Gbit/s, east-san: 1Gbit/s, far-san: 1Gbit/s, gate: 1Gbit/s}\n"
@@ -77,7 +78,7 @@ static const char stretched[] =
     "vms: {web1..web6: {cluster: prod, memory: 1MiB}}\n"
     "end: {at: 3s}\n";
 
-/* Three sites, of which one has two arrays and clients beside its nodes. */
+/* A world with three sites, one of which has two arrays and clients in addition to its nodes. */
 static const char town[] =
     "sites: {fire: [dr1, dr2], hall: [new*, old*, fast, archive, desk, backup], azure: [cloud]}\n"
     "networks: {lan: {rate: 10Gbit/s, switches: 2, team: 2}, iscsi-a: 10Gbit/s, iscsi-b: "
@@ -107,7 +108,7 @@ static const char long_names[] =
     "vms: {vm1..vm40: {cluster: production, memory: 1MiB}}\n"
     "end: {at: 1s}\n";
 
-/* Names that differ only in their ends. */
+/* A world with long names that differ only in their last characters. */
 static const char hospital[] =
     "networks: {lan: 1Gbit/s, san: 1Gbit/s, far: 1Gbit/s}\n"
     "lines: {fibre: {between: [lan, far], rate: 1Gbit/s}}\n"
@@ -146,7 +147,8 @@ static bool has_text_in(const struct display *display, struct box box, const cha
     return false;
 }
 
-/* How many VMs a label within a node stands for: "web17", "web ×12 down", "63 running", "1 of 9 down". */
+/* Returns how many VMs a label inside a node stands for. Examples of labels are "web17", "web
+ * ×12 down", "63 running" and "1 of 9 down". */
 static uint32_t vms_in(const struct history *history, const char *label)
 {
     const char *times = strstr(label, "×");
@@ -165,7 +167,7 @@ static uint32_t vms_in(const struct history *history, const char *label)
     return times != NULL || (*end == ' ' && end[1] >= 'a' && end[1] <= 'z') ? count : 0;
 }
 
-/* Each node has its name, and each VM is named or counted. */
+/* Checks that each node is drawn with its name, and that each VM is named or counted. */
 static void check_nodes(const struct seen *seen, const char *where)
 {
     const struct display *display = &seen->display;
@@ -196,7 +198,7 @@ static void check_nodes(const struct seen *seen, const char *where)
     cr_expect_geq(vms, seen->history->vm_count, "%s: %u VMs", where, vms);
 }
 
-/* Each client and controller has its name. */
+/* Checks that each client and controller is drawn with its full or short name. */
 static void check_others(const struct seen *seen, const char *where)
 {
     const struct display *display = &seen->display;
@@ -214,6 +216,7 @@ static void check_others(const struct seen *seen, const char *where)
     }
 }
 
+/* Checks that the name of every cluster member is shown. */
 static void check_rows(const struct seen *seen, const char *where)
 {
     for (uint32_t i = 0; i < seen->history->machine_count; i++) {
@@ -224,6 +227,8 @@ static void check_rows(const struct seen *seen, const char *where)
     }
 }
 
+/* Draws every view at time `at` on each screen size, and checks that the view is legible and
+ * names all machines. */
 static void check_views(struct seen *seen, sim_time at)
 {
     char where[128], why[512];
@@ -238,7 +243,7 @@ static void check_views(struct seen *seen, sim_time at)
             (void)snprintf(where, sizeof where, "%s at %lld ms, %d wide", view_rows[kind]->name,
                            (long long)(at / SIM_MS), screens[i].width);
             cr_expect_not(seen_illegible(&seen->display, why, sizeof why), "%s: %s", where, why);
-            if (kind == VIEW_PATCH) { /* it gives the room of the world to its rows */
+            if (kind == VIEW_PATCH) { /* This view shows rows of hosts instead of the world. */
                 check_rows(seen, where);
             } else {
                 check_nodes(seen, where);
@@ -297,7 +302,7 @@ Test(projector, no_name_is_cut_in_the_window_or_on_the_page)
     }
 }
 
-/* Whether a text is the start of both names, and then the ellipsis. */
+/* Returns whether the text is a common prefix of both names followed by an ellipsis. */
 static bool hides_difference(const char *text, size_t length, const char *one, const char *other)
 {
     const size_t dots = strlen("…");
@@ -357,7 +362,8 @@ Test(projector, long_names_of_vms_are_whole_beside_axes_and_in_events)
     seen_close(&seen);
 }
 
-/* Hosts with room for one label boot some VMs while they run others, and a file server is away. */
+/* The hosts have room for only one label, but boot some VMs while they run others. A file server
+ * is down as well. */
 Test(projector, crowded_hosts_events_faults_and_shares_lose_nothing)
 {
     struct seen seen;
@@ -400,7 +406,7 @@ Test(projector, a_key_hides_the_verdict)
     seen_close(&seen);
 }
 
-/* Each NIC has a wire, no two wires lie on each other, and a migration is drawn where it goes. */
+/* Checks that the scene has `wanted` wires for its NICs, and that no two wires overlap. */
 static void check_wires(const struct scene *scene, uint32_t wanted)
 {
     const struct history *history = scene->history;

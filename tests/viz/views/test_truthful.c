@@ -1,4 +1,5 @@
-/* The window must not mislead: about a run in progress, a verdict, an event or a network. */
+/* Tests that the window does not mislead about a run in progress, a verdict, an event or a
+ * network. */
 #include "sim/recording/recording_output.h"
 #include "tests/viz/views/seen.h"
 #include "viz/captions/caption.h"
@@ -9,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The second VM migrates over the last network, and the link to the third is cut. */
+/* The VM `web` migrates over network d, while node1's link to network c is down. */
 static const char four_networks[] =
     "networks: {a: 1Gbit/s, b: 1Gbit/s, c: 1Gbit/s, d: 1Gbit/s}\n"
     "nodes: {node1..node3: {memory: 1GiB, nics: [a, b, c, d]}}\n"
@@ -26,8 +27,9 @@ static const char four_networks[] =
     "end: {at: 2s}\n";
 enum { NETWORK_C = 2, NETWORK_D = 3, VM_WEB = 1 };
 
-/* Writes the recording anew in small pieces, up to `missing` bytes before its end, and follows it as
- * the window does. Returns in `notice` what the window says once the writer has gone. */
+/* Writes a recording again in small pieces, leaving out its last `missing` bytes, and follows it
+ * as the window does. Stores in `notice` what the window shows after the writer has closed the
+ * file. */
 static void follow(size_t missing, char notice[CAPTION_BYTES])
 {
     struct output_run run;
@@ -87,7 +89,7 @@ Test(truthful, a_drain_that_leaves_a_vm_behind_says_so)
                      "timeline: [{at: 1s, drain: a}]\n");
     caption_run(seen.history, caption);
     cr_expect_not_null(strstr(caption, "2 of 3 VMs"), "%s", caption);
-    seen.history->headline = NULL; /* as in a recording of the first release */
+    seen.history->headline = NULL; /* Recordings of the first release have no headline. */
     caption_run(seen.history, caption);
     cr_expect_not_null(strstr(caption, "1 VM could not be moved"), "%s", caption);
     seen_close(&seen);
@@ -176,7 +178,7 @@ Test(truthful, dirty_pages_are_striped_at_any_size)
     seen_close(&seen);
 }
 
-/* The first VM alone is as large as all that the store keeps. */
+/* The first VM alone is large enough to fill the store of page states. */
 Test(truthful, the_memory_map_is_there_for_the_selected_vm)
 {
     struct seen seen;

@@ -99,7 +99,7 @@ Test(volumes, a_mirror_shows_its_health)
             cr_expect_not(seen_illegible(&seen.display, why, sizeof why), "row %zu: %s", i, why);
         }
     }
-    /* That its requests go through the coordinator is no trouble. */
+    /* Requests to a mirror normally go through the coordinator, so they count as direct access. */
     const struct history_access *access =
         history_access_at(seen.history, history_worst_mount(seen.history, 1, SIM_S), SIM_S);
     history_add_access(&way, seen.history, access, true);

@@ -1,4 +1,4 @@
-/* Linux moves between hosts all through its own set-up of the VMBus. */
+/* Migrates a Linux guest between hosts repeatedly while the guest sets up its VMBus. */
 #include "linux.h"
 
 #include "tests/lib/dice.h"
@@ -6,7 +6,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-/* Since it came to this host. */
+/* Returns the number of hypercalls that the guest has made on its current host. */
 static uint64_t hypercalls(struct linux_guest *guest)
 {
     struct board_statistics statistics;
@@ -14,8 +14,9 @@ static uint64_t hypercalls(struct linux_guest *guest)
     return statistics.exits[X86_EXIT_HYPERCALL].count;
 }
 
-/* Each message and each signal of the guest is a hypercall. It also answers every move with some,
- * so a move after each would leave it no time for anything else. */
+/* Migrates the guest after every few hypercalls until its shell appears, and returns the number
+ * of moves. Each VMBus message or signal of the guest is a hypercall. The guest also responds to
+ * every move with hypercalls, so a move after each hypercall would keep it from making progress. */
 static uint32_t move_until_the_shell(struct linux_guest *guest)
 {
     struct sim *sim = guest->fixture->sim;
