@@ -135,10 +135,10 @@ static void take_step(void *context, const struct record *record)
 static void take_start(void *context, const struct record *record)
 {
     struct trial *trial = context;
-    if (record->values[0] == trial->first_item) {
+    if (record->values[0] == trial->first_item + 1) {
         trial->first_is_on = true;
         take_step(trial, record);
-    } else if (record->values[0] > trial->first_item) {
+    } else if (record->values[0] > trial->first_item + 1) {
         trial->met_on = node_with(trial, trial->first->kind);
     }
 }
@@ -146,9 +146,9 @@ static void take_start(void *context, const struct record *record)
 static void take_end(void *context, const struct record *record)
 {
     struct trial *trial = context;
-    if (record->values[0] == trial->first_item) {
+    if (record->values[0] == trial->first_item + 1) {
         trial->first_is_on = false;
-    } else if (record->values[0] > trial->first_item) {
+    } else if (record->values[0] > trial->first_item + 1) {
         trial->overtook = node_with(trial, trial->first->kind) != SIM_NONE;
     }
 }
