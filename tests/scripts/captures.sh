@@ -51,7 +51,7 @@ scenarios/live-migration.yaml|--pcap-frames 10000|*
 tests/data/golden/ping.yaml||*
 tests/data/golden/there-and-back.yaml|--pcap-frames 4000 --pcap-link node2/*|*
 tests/data/golden/small-migration.yaml|--pcap-until 500ms --pcap-link [bn]o*/lan|*
-tests/data/golden/small-migration.yaml|--pcap-from 1200ms --pcap-frames 2000|@(*-migration|alice-lan).pcap
+tests/data/golden/small-migration.yaml|--pcap-from 1100ms --pcap-frames 2000|@(*-migration|alice-lan).pcap
 tests/data/golden/lossy-link.yaml|--pcap-frames 4000|*-lan.pcap
 tests/data/golden/bulk.yaml|--pcap-frames 3000|
 tests/data/golden/target-hangs.yaml|--pcap-from 1390ms --pcap-frames 2000|alice*

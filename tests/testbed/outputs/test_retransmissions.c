@@ -149,7 +149,7 @@ static const struct {
     {"lossy-link", true, 0, 5000},
     {"bulk", false, 0, 5000},
     {"target-hangs", true, 1390 * SIM_MS, 2000},
-    {"small-migration", false, 1200 * SIM_MS, 2000},
+    {"small-migration", true, 1100 * SIM_MS, 2000},
 };
 
 Test(retransmissions, have_a_recorded_reason)
