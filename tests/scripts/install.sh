@@ -26,7 +26,7 @@ if [[ -n $orrery ]]; then
     for folder in scenarios scenarios/ scenarios// scenarios/. scenarios/few/.. scenarios/none; do
         expect_exit 2 ../destination/usr/bin/orrery test $folder
     done
-    rm -r "$scratch/destination/usr/share/orrery/scenarios/few"
+    rm -r "$scratch/destination/usr/share/orrery/scenarios/few" "$scratch/findings"
     # The guests that come with it run from anywhere too.
     cat >"$scratch/like.yaml" <<'SCENARIO'
 nodes: {node1: {memory: 1GiB}}
