@@ -35,11 +35,16 @@ search() { # NAME EXPECTATIONS
     "$orrery" fuzz "$1.yaml" --faults force,machine --runs 40 --no-shrink --json - >"$1.json"
     holds 'any(.[0].scenarios[0].findings[]; .signature | test("ledger"))' "$1.json"
 }
-# `never` is decided at the moment of the loss, so healing plays no part in it.
-search never 'never db.ledger.missing > 0'
+# `orrery run` takes no account of healing, so it tells which plans end with a loss.
+losses=0
+for plan in {1..40}; do
+    "$orrery" fuzz world.yaml --set 'expect=[db.ledger.missing == 0]' --faults force,machine --plan "$plan" >plan.yaml
+    "$orrery" run plan.yaml &>/dev/null
+    losses=$((losses + ($? == 1)))
+done
 for expectation in 'db.ledger.missing == 0' 'sum(d*.ledger.missing) == 0 and db.memory > 0B' 'db.ledger.missing == 0 or db.memory == 0B'; do
     search end "$expectation"
-    holds 'map(.scenarios[0].failed) | .[0] == .[1]' never.json end.json
+    holds ".[0].scenarios[0].failed == $losses" end.json
 done
 # An expectation that cannot be judged does not hide a loss behind it.
 search first 'db.longest-pause < 1ms, db.ledger.missing == 0'
