@@ -276,7 +276,6 @@ static void judge_unplanned(struct oracle_run *oracle, const struct order *order
     const struct state *state = oracle->state;
     const struct calm *calm = calm_of(oracle);
     if (order->ran_at != NULL && order->booted_at != NULL && order->booted_at != order->ran_at &&
-        calm->ordered_at <= order->started_at &&
         oracle->scenario->vms[order->vm].replica.site_count == 2 &&
         calm_later(calm->disturbed_at, state->link_changed_at) == CALM_LONG_AGO) {
         oracle_check(
@@ -353,6 +352,10 @@ static void take_start(void *context, const struct record *record)
     if (state->orders == NULL && order->evidence == WAS_ON &&
         instances_of(oracle, order->vm)->count == 1) {
         order->ran_at = site_of(oracle, instances_of(oracle, order->vm)->items);
+    }
+    /* This order may stop the VM of an older one, even of one that began in the same instant. */
+    for (struct order *older = state->orders; older != NULL; older = older->next) {
+        older->ran_at = NULL;
     }
     order->stirred_at = calm_of(oracle)->ordered_at;
     order->touched_at = order->vm != SIM_NONE ? touches_last(oracle, order->vm) : CALM_LONG_AGO;
