@@ -23,3 +23,11 @@ expect_said 'Get-VirtualDisk -Name is taken for -FriendlyName'
 expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Parameters.ps1" --reboot-time 10s
 expect_said 'all steps hold'
 expect_said 'Invoke-CauRun -MaxRetriesPerNode is not simulated, and has no effect'
+expect_said 'shutdown /hybrid is not simulated, and has no effect'
+expect_said 'a row by name'
+expect_said 'a piped row'
+
+echo 'Get-Counter; Get-WinEvent -FilterHashtable @{ Id = 1 }, @{ Id = 2 } -Credential ann' >unsupported.ps1
+expect_exit 4 "$orrery" script "$data/cluster.yaml" unsupported.ps1
+expect_said 'Get-Counter without -Counter is not simulated'
+expect_said 'Get-WinEvent with several filters is not simulated'

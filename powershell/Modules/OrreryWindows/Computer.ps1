@@ -144,8 +144,8 @@ Returns a credential without asking. The simulation never checks one.
 #>
 function Get-Credential {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [Alias('Credential')] [string] $UserName = 'ORRERY\Administrator', [string] $Message, [string] $Title)
-    [pscredential]::new($UserName, [securestring]::new())
+    param([Parameter(Position = 0)] [Alias('Credential')] [object] $UserName = 'ORRERY\Administrator', [string] $Message, [string] $Title)
+    $UserName -is [pscredential] ? $UserName : [pscredential]::new("$UserName", [securestring]::new())
 }
 
 <#

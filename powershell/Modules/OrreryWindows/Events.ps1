@@ -10,14 +10,15 @@ Get-WinEvent -ComputerName hv1 -FilterHashtable @{ LogName = 'Microsoft-Windows-
 #>
 function Get-WinEvent {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [string[]] $LogName, [string[]] $ProviderName, [hashtable] $FilterHashtable = @{}, [string] $FilterXPath,
+    param([Parameter(Position = 0)] [string[]] $LogName, [string[]] $ProviderName, [hashtable[]] $FilterHashtable = @{}, [string] $FilterXPath,
         [ValidateRange(1, [int]::MaxValue)] [int] $MaxEvents = [int]::MaxValue, [switch] $Oldest, [Alias('Cn')] [string] $ComputerName,
-        [pscredential] $Credential)
+        [object] $Credential)
+    if (@($FilterHashtable).Count -gt 1) { [Orrery.Session]::Lack($PSCmdlet, 'Get-WinEvent with several filters is not simulated') }
     $filter = @{ LogName = $LogName; ProviderName = $ProviderName; StartTime = [datetime]::MinValue; EndTime = [datetime]::MaxValue; Id = @() }
     if ($FilterXPath -match '^\*\[System\[\(?EventID\s*=\s*(\d+)\)?\]\]$') { $filter.Id = $Matches[1] }
     elseif ($FilterXPath -notin '', '*') { [Orrery.Session]::Lack($PSCmdlet, "Get-WinEvent -FilterXPath '$FilterXPath' is not simulated") }
     $known = $filter.Count
-    foreach ($key in $FilterHashtable.Keys) { $filter[$key] = $FilterHashtable[$key] }
+    foreach ($key in $FilterHashtable[0].Keys) { $filter[$key] = $FilterHashtable[0][$key] }
     $sources = @{ LogName = 'Microsoft-Windows-Hyper-V-VMMS-Admin'; ProviderName = 'Microsoft-Windows-Hyper-V-VMMS' }
     $fits = @(foreach ($key in $sources.Keys.Where{ $filter[$_] }) { [bool] @($filter[$key]).Where{ $sources[$key] -like $_ } })
     $isOfHyperV = $fits.Count -and $fits -notcontains $false

@@ -6,9 +6,10 @@ Gets a host's free memory or the load of its processors, which follows the `load
 #>
 function Get-Counter {
     [CmdletBinding()]
-    param([Parameter(Mandatory, Position = 0, ValueFromPipeline)] [string[]] $Counter,
+    param([Parameter(Position = 0, ValueFromPipeline)] [ValidateNotNullOrEmpty()] [string[]] $Counter,
         [Alias('Cn')] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [int] $SampleInterval = 1, [long] $MaxSamples = 1)
     process {
+        if (-not $Counter) { [Orrery.Session]::Lack($PSCmdlet, 'Get-Counter without -Counter is not simulated') }
         foreach ($sample in 1..$MaxSamples) {
             Start-Sleep $SampleInterval
             $samples = foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {

@@ -74,8 +74,16 @@ function Stop-Computer {
 Stands for shutdown.exe with /r or /s, /m and /t.
 #>
 function shutdown {
-    $line = " $args "
+    $words = @($args | ForEach-Object { $_ })
+    $line = ' '
+    for ($i = 0; $i -lt $words.Count; $i++) {
+        $line += "$($words[$i]) "
+        if ($words[$i] -in '/c', '-c') { $i++ } # The comment may contain text that looks like an option.
+    }
     if ($line -notmatch ' [-/][rs] ') { Stop-OrreryCommand ([Orrery.Needs]::Add('shutdown is only simulated with /r or /s')) }
+    foreach ($option in (-split $line) -match '^[-/](a|e|fw|h|hybrid|i|l|o|p|\?)$') {
+        [Orrery.Needs]::Assume("shutdown $option is not simulated, and has no effect")
+    }
     $computer = [Orrery.World]::Computer($line -match ' [-/]m +(\S+)' ? $Matches[1] : '.')
     $global:LASTEXITCODE = [Orrery.World]::Answers($computer) ? 0 : 53
     if ($global:LASTEXITCODE) { return Write-Error 'The computer does not answer.' }
@@ -160,6 +168,9 @@ function Get-Service {
     param([Parameter(Position = 0, ValueFromPipeline)] [Alias('ServiceName', 'DisplayName')] [string[]] $Name = '*',
         [Alias('Cn')] [ValidateNotNullOrEmpty()] [string[]] $ComputerName)
     process {
+        if ($MyInvocation.ExpectingInput -and -not $ComputerName -and $_ -and $_.PSObject.TypeNames -contains 'Orrery.Service') {
+            return Get-Service $_.Name -ComputerName $_.MachineName
+        }
         foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
             $titles = [ordered]@{}
             if ($computer.Kind -eq 'nodes' -and $computer.Cluster) { $titles.ClusSvc = 'Cluster Service' }

@@ -50,5 +50,5 @@ function Out-GridView {
     param([Parameter(ValueFromPipeline)] [psobject] $InputObject, [string] $Title, [switch] $Wait,
         [Orrery.NotSimulated()] [switch] $PassThru, [Orrery.NotSimulated()] [string] $OutputMode)
     begin { [Orrery.Session]::Refuse($PSCmdlet) }
-    end { $input | Format-Table | Out-String -Stream -Width $script:width | Out-Host }
+    end { ($MyInvocation.ExpectingInput ? @($input) : $InputObject) | Format-Table | Out-String -Stream -Width $script:width | Out-Host }
 }

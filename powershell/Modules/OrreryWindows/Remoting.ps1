@@ -70,14 +70,16 @@ It is Broken once its computer has gone down.
 #>
 function New-PSSession {
     [CmdletBinding()]
-    param([Parameter(Position = 0, ValueFromPipeline)] [Alias('Cn', 'VMName', 'HostName')] [string[]] $ComputerName, [string] $Name,
+    param([Parameter(Position = 0, ValueFromPipeline)] [Alias('Cn', 'VMName', 'HostName')] [string[]] $ComputerName, [string[]] $Name,
         [object] $Credential, [string] $Authentication, [object] $SessionOption, [switch] $UseSSL, [int] $Port, [string] $ConfigurationName,
         [switch] $EnableNetworkAccess, [int] $OperationTimeoutSec, [int] $ThrottleLimit)
+    begin { $firstId = $script:sessions.Count + 1 }
     process {
         foreach ($computer in [Orrery.Given]::Computers($PSCmdlet)) {
             $connection = @{ Computer = $computer; BootTime = $computer.BootTime; State = 'Opened'; Shell = [Orrery.Shell]::new() }
             $id = $script:sessions.Count + 1
-            $session = [Orrery.Record]::Of('Orrery.Session', $computer.Name, [ordered]@{ Id = $id; Name = $Name ? $Name : "WinRM$id"; ComputerName = $computer.Name }, $connection)
+            $label = $Name ? $Name[[Math]::Min($id - $firstId, $Name.Count - 1)] : "WinRM$id"
+            $session = [Orrery.Record]::Of('Orrery.Session', $computer.Name, [ordered]@{ Id = $id; Name = $label; ComputerName = $computer.Name }, $connection)
             $session.PSObject.Properties.Add([psscriptproperty]::new('State', { Get-SessionState $this.Source }))
             $session.PSObject.Properties.Add([psscriptproperty]::new('Availability', { $this.State -eq 'Opened' ? 'Available' : 'None' }))
             $script:sessions.Add($session)
@@ -92,8 +94,12 @@ Gets the sessions that New-PSSession and New-CimSession have made.
 #>
 function Get-PSSession {
     [CmdletBinding()]
-    param([Parameter(Position = 0)] [string[]] $ComputerName, [string] $Name = '*')
-    $script:sessions.Where{ $_.State -ne 'Closed' -and $_.Name -like $Name -and (-not $ComputerName -or $ComputerName -contains $_.ComputerName) }
+    param([Parameter(Position = 0)] [string[]] $ComputerName, [string[]] $Name = '*')
+    foreach ($session in $script:sessions.Where{ $_.State -ne 'Closed' }) {
+        # The first position takes computer names or session IDs.
+        $isSelected = -not $ComputerName -or $ComputerName.Where({ $session.ComputerName -like $_ -or $_ -eq $session.Id }).Count
+        if ($isSelected -and @($Name).Where{ $session.Name -like $_ }) { $session }
+    }
 }
 
 <#
@@ -105,7 +111,10 @@ function Remove-PSSession {
     param([Parameter(Position = 0, ValueFromPipeline)] [Alias('CimSession', 'ComputerName', 'Name', 'Id')] [object[]] $Session)
     process {
         foreach ($one in @($Session).Where{ [Orrery.Session]::Should($PSCmdlet, "$_") }) {
-            $script:sessions.Where{ $one -is [Orrery.Record] ? $one.Id -eq $_.Id : "$one" -in $_.ComputerName, $_.Name, $_.Id }.ForEach{ $_.Source.State = 'Closed' }
+            $script:sessions.Where{
+                $keys = $_.ComputerName, $_.Name, $_.Id
+                $one -is [Orrery.Record] ? $one.Id -eq $_.Id : ("$one" -in $keys -or $keys[0, 1] -like "$one")
+            }.ForEach{ $_.Source.State = 'Closed' }
         }
     }
 }
