@@ -66,11 +66,16 @@ uint32_t scenario_dependency_services(const struct scenario *scenario,
     return services;
 }
 
+bool scenario_file_is_stored(const struct scenario_image_file *file)
+{
+    return file->text == NULL && scenario_file_program(file) == NULL;
+}
+
 uint32_t scenario_image_stored_files(const struct scenario_image *image)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
-        count += image->files[i].text == NULL;
+        count += scenario_file_is_stored(&image->files[i]);
     }
     return count;
 }

@@ -34,11 +34,17 @@ struct scenario_folder_entry {
 struct scenario_image_file {
     const struct yaml_node *source;
     const char *from, *text, *to;
+    int program;              /* Read it with scenario_file_program. */
     const char *owner, *mode; /* may be NULL */
     struct scenario_folder_entry *entries;
     uint32_t entry_count;
     bool is_writable;
 };
+
+/* Returns the name of the built-in program that the file is, or NULL. */
+const char *scenario_file_program(const struct scenario_image_file *file);
+/* Returns whether the file is built into the image. Any other reaches a guest with its settings. */
+bool scenario_file_is_stored(const struct scenario_image_file *file);
 
 enum scenario_image_kind {
     SCENARIO_NO_IMAGE,

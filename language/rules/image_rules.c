@@ -91,7 +91,7 @@ static size_t check_entries(const struct scenario_image_file *file, struct diagn
     for (uint32_t i = 0; i < file->entry_count; i++) {
         const struct scenario_folder_entry *entry = &file->entries[i];
         check_permissions(entry->source, entry->owner, entry->mode, diagnostics);
-        if (file->text == NULL && stays_in_folder(entry->path)) {
+        if (scenario_file_is_stored(file) && stays_in_folder(entry->path)) {
             bytes += strlen(entry->path) + SCENARIO_ENTRY_BYTES;
         } else {
             diagnostics_error(diagnostics,
@@ -109,6 +109,11 @@ static void check_file(const struct scenario_image *image, const struct scenario
     if (image->kind == SCENARIO_PACKED && file->from != NULL) {
         diagnostics_error(diagnostics, loader_place(file->source, "from"),
                           "from: a packed image brings its files; a 'text' can hide one");
+    } else if (scenario_file_program(file) != NULL) {
+        if (file->from != NULL || file->text != NULL) {
+            diagnostics_error(diagnostics, loader_place(file->source, "program"),
+                              "program: such a file has neither 'from' nor 'text'");
+        }
     } else if (file->source == NULL ||
                (image->kind != SCENARIO_PACKED && (file->from == NULL) == (file->text == NULL))) {
         diagnostics_error(diagnostics,
@@ -147,6 +152,8 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
         check_file(image, &image->files[i], diagnostics);
         entry_bytes += check_entries(&image->files[i], diagnostics);
         text_bytes += image->files[i].text != NULL ? strlen(image->files[i].text) : 0;
+        const char *program = scenario_file_program(&image->files[i]);
+        text_bytes += program != NULL ? boot_program(program).length : 0;
     }
     if (entry_bytes > SCENARIO_ENTRIES_BYTES_MAX) {
         diagnostics_error(diagnostics, loader_place(image->source, "files"),

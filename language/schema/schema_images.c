@@ -50,6 +50,13 @@ static const struct schema_key file_keys[] = {
      AT(scenario_image_file, text),
      .type = SCHEMA_TEXT,
      .meaning = "The content of a file, instead of `from`."},
+    {.name = "program",
+     AT(scenario_image_file, program),
+     .type = SCHEMA_CHOICE,
+     .choices = schema_guest_programs,
+     .derived = "none",
+     .meaning = "A built-in test program as a Multiboot image, instead of `from`. A hypervisor in "
+                "the guest can boot it."},
     {.name = "to",
      AT(scenario_image_file, to),
      .type = SCHEMA_TEXT,
@@ -82,6 +89,14 @@ static const struct schema_map file_map = {
     KEYS(file_keys),
     .meaning = "A file or a folder of your own.",
 };
+
+const char *scenario_file_program(const struct scenario_image_file *file)
+{
+    const struct yaml_node *given = yaml_tree_get(file->source, "program");
+    return given != NULL && !yaml_tree_is_null(given)
+               ? schema_choice_word(schema_guest_programs, file->program)
+               : NULL;
+}
 
 static const struct schema_group image_groups[] = {
     {.what = "a source",

@@ -2,6 +2,7 @@
  * commands. */
 #include "testbed/agents/agents_private.h"
 
+#include "cpu/boot/boot.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_sites.h"
 #include "sim/assert.h"
@@ -287,16 +288,31 @@ static void print_copy_with_entries(const struct scenario_image_file *file, uint
     fprintf(out, "sync\nmv $kept/draft $kept/file-%u\nsync\nfi\n", number);
 }
 
+/* Prints a command whose output is the file's text or built-in program. */
+static void print_content(const struct scenario_image_file *file, FILE *out)
+{
+    if (file->text != NULL) {
+        fputs("printf %s ", out);
+        agent_print_quoted(out, file->text);
+        return;
+    }
+    const struct boot_file program = boot_program(scenario_file_program(file));
+    fputs("printf '", out);
+    for (uint64_t i = 0; i < program.length; i++) {
+        fprintf(out, "\\%o", program.bytes[i]);
+    }
+    fputc('\'', out);
+}
+
 /* Prints the commands that prepare one of the image's added files, and returns how to mount it. */
 static struct mount print_file(struct arena *arena, const struct scenario_image_file *file,
                                uint32_t number, uint32_t stored, FILE *out)
 {
     struct mount mount = {file->is_writable ? "rw" : "ro",
                           arena_print(arena, "/.orrery/files/%u", stored), file->to, 0};
-    if (file->text != NULL) {
+    if (!scenario_file_is_stored(file)) {
         mount.source = arena_print(arena, "/.orrery/text-%u", number);
-        fputs("printf %s ", out);
-        agent_print_quoted(out, file->text);
+        print_content(file, out);
         fprintf(out, " >%s\n", mount.source);
     }
     if (file->entry_count > 0) {
@@ -337,7 +353,7 @@ static void print_files(struct arena *arena, const struct scenario_guest *guest,
     }
     for (uint32_t i = 0, stored = 0; i < guest->image->file_count; i++) {
         *next++ = print_file(arena, &guest->image->files[i], i, stored, out);
-        stored += guest->image->files[i].text == NULL;
+        stored += scenario_file_is_stored(&guest->image->files[i]);
     }
     for (size_t i = 0; i < count; i++) {
         mounts[i].order = i + (has_container ? strlen(mounts[i].path) * count : 0);
