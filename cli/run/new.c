@@ -213,6 +213,50 @@ static bool path_of(const struct template *file, const struct template *template
     return question_file_path(path, file->name + strlen(template->name), out);
 }
 
+static bool needs_script(const struct template *template, const struct template *script)
+{
+    char mention[NAME_MAX + 16];
+    snprintf(mention, sizeof mention, "from: %s.py", script->name);
+    return strstr((const char *)template->bytes, mention) != NULL;
+}
+
+/* Returns whether the file at `path` has exactly the bytes of `script`. */
+static bool is_written(const struct template *script, const char *path)
+{
+    FILE *file = fopen(path, "re");
+    size_t same = 0;
+    if (file == NULL) {
+        return false;
+    }
+    while (same < script->length && fgetc(file) == script->bytes[same]) {
+        same++;
+    }
+    bool is = same == script->length && fgetc(file) == EOF;
+    fclose(file);
+    return is;
+}
+
+/* Writes the scripts that a template needs into the folder of `path`. Several scenarios can share
+ * one, so a script that is already there unchanged is no error. */
+static bool write_scripts(const struct template *template, const char *path, bool force)
+{
+    char own[PATH_MAX + NAME_MAX];
+    for (const struct template *script = template_scripts; script->name != NULL; script++) {
+        snprintf(own, sizeof own, "%.*s%s.py", (int)(basename(path) - path), path, script->name);
+        if (!needs_script(template, script) || is_written(script, own)) {
+            continue;
+        }
+        if (strcmp(path, "-") == 0) {
+            terminal_complain("this scenario needs %s, which is written only beside a file", own);
+        } else if (write_template(script, own, force)) {
+            terminal_print(stdout, "wrote %s\n", own);
+        } else {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Writes nothing if one of the files is there and may not be replaced. */
 static int write_all(const struct template *template, const char *path, bool force)
 {
@@ -225,7 +269,10 @@ static int write_all(const struct template *template, const char *path, bool for
             return COMMAND_WRONG_INPUT;
         }
     }
-    if (!write_template(template, path, force)) {
+    /* If the scenario's file is in the way, write_template refuses, and no script is written. */
+    bool is_free = force || lstat(path, &status) != 0;
+    if ((is_free && !write_scripts(template, path, force)) ||
+        !write_template(template, path, force)) {
         return COMMAND_WRONG_INPUT;
     }
     char *next = repeat_command_new(&(struct repeat_options){.file = path, .no_seed = true});
@@ -261,7 +308,9 @@ int cmd_new(int argc, char **argv)
     }
     snprintf(own, sizeof own, "%.50s.yaml", template->name);
     if (a.output != NULL && strcmp(a.output, "-") == 0) {
-        return write_template(template, "-", false) ? COMMAND_HELD : COMMAND_WRONG_INPUT;
+        return write_scripts(template, "-", false) && write_template(template, "-", false)
+                   ? COMMAND_HELD
+                   : COMMAND_WRONG_INPUT;
     }
     return write_all(template, a.output != NULL ? a.output : own, a.force);
 }

@@ -15,5 +15,7 @@ struct template
 
 /* Ends with an entry whose name is NULL. */
 extern const struct template templates[];
+/* The Python programs that templates put into their images. Their names lack ".py". */
+extern const struct template template_scripts[];
 
 #endif

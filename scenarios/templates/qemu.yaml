@@ -1,0 +1,53 @@
+# yaml-language-server: $schema=orrery.schema.json
+# A real QEMU migrates a guest that checks its memory
+#
+# Two VMs play the hosts. In each, qemu-manager.py runs Debian's QEMU and drives its monitor.
+# docs/qemu.md lists the manager's settings, and shows how to use your own QEMU or guest.
+#     orrery image qemu.yaml && orrery run qemu.yaml --cell mode=pre-copy
+#     orrery fuzz qemu.yaml
+name: QEMU migrates a guest
+vary:
+  mode:                                 # Each has a list of QEMU's migration capabilities.
+    pre-copy:  return-path
+    multifd:   return-path multifd
+    post-copy: return-path postcopy-ram
+networks:
+  lan: {rate: 20Mbit/s, delay: 500us}   # Slow, so that faults can hit a small guest's migration.
+nodes:
+  node1..node2: {memory: 4GiB, nics: [lan]}
+images:
+  host:
+    debian: [qemu-system-x86, python3]
+    files:
+      - {from: qemu-manager.py, to: /qemu-manager.py}
+      - {program: checker, to: /checker}
+resources: {guest: {}}                  # The oracle one-holder fails if it runs on both hosts.
+vms:
+  host1..host2:
+    node: node1..node2
+    memory: 256MiB
+    nics: [lan]
+    guest:
+      image: host
+      services:
+        qemu:
+          # With TCG, QEMU 7.2 loses writes if the guest's memory is a multiple of 256 KiB.
+          run: >
+            exec python3 -S /qemu-manager.py
+            qemu-system-x86_64 -accel tcg,tb-size=8 -nodefaults -display none -no-reboot
+            -m 4104k -kernel /checker -append "pages=64 pause=20" -serial stdio
+          ready: netstat -ltn | grep -q :7000
+          env:
+            CAPABILITIES: $mode
+            PARAMETERS: '{"downtime-limit": 30}'
+            ALIVE: sweep
+            NEVER_STALE: ", found => the guest's memory is intact"
+        # A job runs only once, so a host that reboots does not start a second guest.
+        boot:
+          run: echo boot host1 | nc 127.0.0.1 7000 | grep -q done
+          ready: exit 1                 # It is ready only when it has finished.
+          restart: on-failure
+          waits-for: [{vm: host1, service: qemu}, {vm: host2, service: qemu}]
+timeline:
+  - {when: each(host*.ready), exec: {vm: host1, run: echo migrate host2 | nc 127.0.0.1 7000}, as: move}
+end: {when: move.end, at-most: 5min}
