@@ -74,3 +74,8 @@ uint32_t scenario_image_stored_files(const struct scenario_image *image)
     }
     return count;
 }
+
+bool scenario_image_has_modules(const struct scenario_image *image)
+{
+    return image->module_count > 0 || image->kernel != SCENARIO_CLOUD_KERNEL;
+}

@@ -48,6 +48,7 @@ enum scenario_image_kind {
     SCENARIO_PACKED
 };
 enum scenario_file_system { SCENARIO_EXT4, SCENARIO_XFS };
+enum scenario_kernel { SCENARIO_CLOUD_KERNEL, SCENARIO_GENERIC_KERNEL };
 
 struct scenario_image {
     const struct yaml_node *source;
@@ -55,6 +56,9 @@ struct scenario_image {
     int kind;
     struct scenario_word *packages;
     uint32_t package_count;
+    enum scenario_kernel kernel;
+    struct scenario_word *modules;
+    uint32_t module_count;
     const char *oci, *tag, *folder, *packed;
     struct scenario_image_file *files;
     uint32_t file_count;
@@ -132,5 +136,7 @@ uint32_t scenario_dependency_services(const struct scenario *scenario,
 /* Returns how many of the image's `files` are not given as `text`, and are therefore stored on a
  * disk. */
 uint32_t scenario_image_stored_files(const struct scenario_image *image);
+/* Returns whether the image's guests can load modules (packaging/image/modules.sh). */
+bool scenario_image_has_modules(const struct scenario_image *image);
 
 #endif

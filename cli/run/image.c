@@ -116,9 +116,9 @@ static bool run_script(struct arena *arena, const char *const *arguments)
     while (arguments[count] != NULL) {
         count++;
     }
-    const char *first[] = {"bash", "-c",
-                           arena_print(arena, "%s%s%s", debian_sh, archive_sh, build_sh),
-                           program_name()};
+    const char *first[] = {
+        "bash", "-c", arena_print(arena, "%s%s%s%s", debian_sh, archive_sh, kernel_sh, build_sh),
+        program_name()};
     char **words = (char **)arena_alloc(arena, sizeof first + ((count + 1) * sizeof *words));
     memcpy((void *)words, (const void *)first, sizeof first);
     memcpy((char *)words + sizeof first, (const void *)arguments, count * sizeof *words);
@@ -137,7 +137,7 @@ static bool is_named(const struct scenario_image *image, const char *package)
     bool is = strncmp(package, "linux-image", strlen("linux-image")) == 0;
     for (uint32_t i = 0; i < image->package_count && !is; i++) {
         const char *name = image->packages[i].text;
-        is = strlen(package) == strcspn(name, "=") && strncmp(name, package, strlen(package)) == 0;
+        is = strlen(package) == strcspn(name, "=/") && strncmp(name, package, strlen(package)) == 0;
     }
     return is;
 }
@@ -203,6 +203,13 @@ static void list_image(struct builder *builder, const struct scenario_image *ima
     }
 }
 
+/* Returns whether a part is missing or is to be updated, at most once for each part. */
+static bool is_due(struct builder *builder, const struct image_part *part)
+{
+    return part->name != NULL && part->arguments != NULL && is_new(builder, part->name) &&
+           (access(part->link, F_OK) != 0 || (builder->updates && part->is_fetched));
+}
+
 /* Builds the parts of an image that are missing or are to be updated, and lists the image.
  * Prints a message and returns false on failure. */
 static bool build_image(struct builder *builder, const struct scenario *scenario,
@@ -215,14 +222,15 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
     bool good = image_store_parts(&builder->arena, scenario, image, parts, why, sizeof why);
     /* The reverse order lets a part that needs no download fail first. */
     for (uint32_t i = IMAGE_PARTS; good && i-- > 0;) {
-        if (parts[i].name == NULL || parts[i].arguments == NULL ||
-            !is_new(builder, parts[i].name) ||
-            (access(parts[i].link, F_OK) == 0 && !(builder->updates && parts[i].is_fetched))) {
+        if (!is_due(builder, &parts[i])) {
             continue;
         }
         fflush(stdout);
         terminal_print(stderr, "building %s of %s ...\n", part_words[i], image->name);
-        if (!run_script(&builder->arena, parts[i].arguments)) {
+        const struct image_part *first = parts[i].made_from;
+        if ((first != NULL && is_due(builder, first) &&
+             !run_script(&builder->arena, first->arguments)) ||
+            !run_script(&builder->arena, parts[i].arguments)) {
             return false;
         }
     }

@@ -2,6 +2,6 @@
 #ifndef ORRERY_LANGUAGE_IMAGE_SCRIPTS_H
 #define ORRERY_LANGUAGE_IMAGE_SCRIPTS_H
 
-extern const char debian_sh[], archive_sh[], build_sh[], init_sh[];
+extern const char debian_sh[], archive_sh[], kernel_sh[], build_sh[], modules_sh[], init_sh[];
 
 #endif

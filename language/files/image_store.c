@@ -85,15 +85,20 @@ static struct image_part new_part(struct arena *arena, const char *kind, uint32_
     return (struct image_part){.arguments = arguments};
 }
 
+static void set_name(struct arena *arena, struct image_part *part, const char *name)
+{
+    part->name = part->arguments[ARGUMENT_NAME] = name;
+    part->link = arena_print(arena, "%s/names/%s", part->arguments[ARGUMENT_CACHE], name);
+}
+
 static void name_part(struct arena *arena, struct image_part *part, uint32_t format,
                       uint64_t digest)
 {
-    part->name = arena_print(arena, "%s-%u", part->arguments[ARGUMENT_KIND], format);
+    const char *name = arena_print(arena, "%s-%u", part->arguments[ARGUMENT_KIND], format);
     if (part->arguments[ARGUMENT_SOURCES] != NULL) {
-        part->name = arena_print(arena, "%s-%016" PRIx64, part->name, digest);
+        name = arena_print(arena, "%s-%016" PRIx64, name, digest);
     }
-    part->arguments[ARGUMENT_NAME] = part->name;
-    part->link = arena_print(arena, "%s/names/%s", part->arguments[ARGUMENT_CACHE], part->name);
+    set_name(arena, part, name);
 }
 
 /* Returns the description of an image part that is fetched from packages. Its name does not depend
@@ -110,6 +115,42 @@ static struct image_part packages_part(struct arena *arena, const char *kind,
     part.is_fetched = true;
     name_part(arena, &part, FORMAT, sum);
     return part;
+}
+
+static struct image_part kernel_part(struct arena *arena, const struct scenario_image *image)
+{
+    if (!scenario_image_has_modules(image)) {
+        return packages_part(arena, "kernel", &(struct scenario_word){.text = "xfs"},
+                             image->needs_xfs);
+    }
+    const char *kernel = image->kernel == SCENARIO_GENERIC_KERNEL ? "generic" : "cloud";
+    const char *file_system = image->needs_xfs ? "xfs" : "ext4";
+    struct image_part *whole = arena_alloc(arena, sizeof *whole);
+    *whole = new_part(arena, "linux", 1);
+    whole->arguments[ARGUMENT_SOURCES] = kernel;
+    set_name(arena, whole,
+             arena_print(arena, "linux-1-%s", kernel)); /* kernel.sh knows this name. */
+
+    struct image_part part = new_part(arena, "modules", 2 + image->module_count);
+    const char **source = &part.arguments[ARGUMENT_SOURCES];
+    uint64_t sum = 0;
+    *source++ = kernel;
+    *source++ = file_system;
+    for (uint32_t i = 0; i < image->module_count; i++) {
+        *source++ = image->modules[i].text;
+        sum += mix_text(0, image->modules[i].text);
+    }
+    name_part(arena, &part, FORMAT, mix_text(mix_text(sum, kernel), file_system));
+    part.made_from = whole;
+    part.is_fetched = whole->is_fetched = true;
+    return part;
+}
+
+static bool has_modules(const char *kernel_folder)
+{
+    char path[PATH_MAX + NAME_MAX];
+    snprintf(path, sizeof path, "%s/modules", kernel_folder);
+    return access(path, F_OK) == 0;
 }
 
 /* Names a part after the current state of its source files, and replaces the sources, given as
@@ -158,6 +199,12 @@ static bool packed_parts(struct arena *arena, const struct scenario *scenario,
         parts[count++] = (struct image_part){.name = link, .link = link};
     }
     fclose(list);
+    if (count > 0 && access(parts[IMAGE_KERNEL].link, F_OK) == 0 &&
+        has_modules(parts[IMAGE_KERNEL].link) != scenario_image_has_modules(image)) {
+        snprintf(why, capacity, "%s was packed with another `kernel` or other `modules`",
+                 image->packed);
+        return false;
+    }
     snprintf(why, capacity, "%s is no packed image with these `files`", image->packed);
     return count == (scenario_image_stored_files(image) > 0 ? IMAGE_PARTS : IMAGE_FILES);
 }
@@ -173,8 +220,7 @@ bool image_store_parts(struct arena *arena, const struct scenario *scenario,
     if (image->kind == SCENARIO_PACKED) {
         return packed_parts(arena, scenario, image, parts, why, capacity);
     }
-    parts[IMAGE_KERNEL] =
-        packages_part(arena, "kernel", &(struct scenario_word){.text = "xfs"}, image->needs_xfs);
+    parts[IMAGE_KERNEL] = kernel_part(arena, image);
     parts[IMAGE_FILES] = new_part(arena, "files", image->file_count);
     uint32_t stored = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
@@ -249,7 +295,8 @@ static bool say_unbuilt(const struct scenario *scenario, const struct scenario_i
     } else {
         snprintf(why, capacity, "the image '%s' has not been built%s; build it with: %s image %s",
                  image->name,
-                 image->kind != SCENARIO_DEBIAN || image->file_count > 0
+                 scenario_image_has_modules(image) ? " with its present kernel, modules and files"
+                 : image->kind != SCENARIO_DEBIAN || image->file_count > 0
                      ? " from its files as they are now"
                  : image->needs_xfs ? " with XFS"
                                     : "",
@@ -322,7 +369,7 @@ static void add_member(FILE *out, const char *name, const void *bytes, size_t le
 
 /* Returns a copy of the initrd with the init script, the agent and its library appended. These
  * belong to this version of Orrery, so they are not cached. */
-static struct boot_file with_agent(struct boot_file initrd)
+static struct boot_file with_agent(struct boot_file initrd, bool loads_modules)
 {
     const struct boot_file agent = boot_program("agent"), library = boot_program("voidstar");
     char *bytes = NULL;
@@ -333,6 +380,9 @@ static struct boot_file with_agent(struct boot_file initrd)
     add_member(out, "init", init_sh, strlen(init_sh));
     add_member(out, ".orrery/agent", agent.bytes, agent.length);
     add_member(out, ".orrery/libvoidstar.so", library.bytes, library.length);
+    if (loads_modules) {
+        add_member(out, ".orrery/first", modules_sh, strlen(modules_sh));
+    }
     add_member(out, "TRAILER!!!", "", 0);
     int closed = fclose(out);
     SIM_ASSERT(closed == 0);
@@ -373,7 +423,7 @@ static bool map_file(const char *folder, const char *name, struct boot_file *out
         return false;
     }
     (void)utimensat(AT_FDCWD, folder, NULL, 0); /* Records the use (I1). */
-    *out = strcmp(name, "initrd") == 0 ? with_agent(*out) : *out;
+    *out = strcmp(name, "initrd") == 0 ? with_agent(*out, has_modules(folder)) : *out;
     struct mapping *mapping = malloc(sizeof *mapping + strlen(path) + 1);
     SIM_ASSERT(mapping != NULL);
     *mapping = (struct mapping){mappings, *out};

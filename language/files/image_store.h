@@ -14,6 +14,9 @@
  *      those times, the run reads the sources and finds the part by their content.
  *  I3. Only packaging/image/build.sh writes parts. A run may add a name, and downloads nothing.
  *
+ * A kernel with loadable modules lists them in its file `modules`. It is made from a further part,
+ * which holds Debian's whole kernel package and which no run needs.
+ *
  * A `packed` image is a file with a line for each of its parts. The folders of the parts are
  * next to that file. */
 #ifndef ORRERY_LANGUAGE_IMAGE_STORE_H
@@ -32,7 +35,8 @@ struct image_part {
     const char **arguments;
     /* The path of the part in an earlier format that is still usable, or NULL. */
     const char *older_link;
-    bool is_fetched; /* Building the part downloads from Debian's mirror. */
+    const struct image_part *made_from; /* A part that has to be built first, or NULL. */
+    bool is_fetched;                    /* Building the part downloads from Debian's mirror. */
 };
 
 /* Returns the CACHE folder, or NULL if the environment names none. */

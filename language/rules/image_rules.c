@@ -14,6 +14,7 @@
 #include <string.h>
 
 #define MEMORY_MIN         (96 * MIB)
+#define MODULES_MEMORY_MIN (128 * MIB)
 #define DATA_BYTES_MIN     (16 * MIB)
 #define XFS_BYTES_MIN      (300 * MIB)
 #define TEXT_BYTES_MAX     131072U /* The limit on the total `text` of an image's files. */
@@ -44,7 +45,7 @@ static void check_guest_path(const char *path, struct source_place place,
     }
 }
 
-/* Returns whether `text` is a package name with an optional version, and therefore not an option
+/* Returns whether `text` is a package name with an optional version or release, and therefore not an option
  * or pattern of apt. */
 static bool is_package(const char *text)
 {
@@ -55,7 +56,8 @@ static bool is_package(const char *text)
         rest += 1 + strspn(rest + 1, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
                                      "0123456789+-.:~");
     }
-    return length >= 2 && strchr("+-.", text[0]) == NULL && *rest == '\0';
+    return length >= 2 && strchr("+-.", text[0]) == NULL &&
+           (*rest == '\0' || strcmp(text + length, "/bookworm-backports") == 0);
 }
 
 /* Returns whether `text` is given, and is too long or does not match the glob `pattern`. */
@@ -120,6 +122,20 @@ static void check_file(const struct scenario_image *image, const struct scenario
     check_guest_path(file->to, loader_place(file->source, "to"), diagnostics);
 }
 
+static void check_modules(const struct scenario_image *image, struct diagnostics *diagnostics)
+{
+    for (uint32_t i = 0; i < image->module_count; i++) {
+        const struct scenario_word *module = &image->modules[i];
+        if (module->text == NULL || is_unlike(module->text, "[a-zA-Z0-9]*([a-zA-Z0-9_-])")) {
+            diagnostics_error(diagnostics,
+                              module->source != NULL ? module->source->place
+                                                     : loader_place(image->source, "modules"),
+                              "modules: expected the name of a kernel module, as in drbd, without "
+                              "a path, '.ko' or parameters");
+        }
+    }
+}
+
 static void check_image(const struct scenario_image *image, struct diagnostics *diagnostics)
 {
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
@@ -134,14 +150,17 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
     for (uint32_t i = 0; i < image->package_count; i++) {
         const struct scenario_word *package = &image->packages[i];
         if (package->text == NULL || !is_package(package->text)) {
-            diagnostics_error(
-                diagnostics,
-                package->source != NULL ? package->source->place
-                                        : loader_place(image->source, "debian"),
-                "%s is no name of a Debian package",
-                diagnostics_quote(package->text != NULL ? package->text : "", quoted));
+            diagnostics_error(diagnostics,
+                              package->source != NULL ? package->source->place
+                                                      : loader_place(image->source, "debian"),
+                              "%s is no name of a Debian package%s",
+                              diagnostics_quote(package->text != NULL ? package->text : "", quoted),
+                              is_unlike(package->text, "!([a-z0-9]*/*)")
+                                  ? "; a backport is written NAME/bookworm-backports"
+                                  : "");
         }
     }
+    check_modules(image, diagnostics);
     size_t text_bytes = 0, entry_bytes = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
         check_file(image, &image->files[i], diagnostics);
@@ -253,6 +272,11 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
     if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MEMORY_MIN) {
         diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
                           "a guest with an image needs at least 96MiB");
+    } else if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MODULES_MEMORY_MIN &&
+               guest->image != NULL && scenario_image_has_modules(guest->image)) {
+        diagnostics_error(
+            diagnostics, loader_place(vm->source, "memory"),
+            "a guest whose image has `modules` or the generic kernel needs at least 128MiB");
     }
 }
 
@@ -277,11 +301,12 @@ static const char *kernel_arguments(struct arena *arena, const struct scenario_i
         "tsc_early_khz=%" PRId64 " lpj=%" PRId64 " transparent_hugepage=madvise "
         "security=none norandmaps ipv6.autoconf=0 "
         "initcall_blacklist=trace_eval_init,tracer_init_tracefs,init_blk_tracer,crypto_kdf108_init,"
-        "slab_sysfs_init,blake2s_mod_init,load_system_certificate_list%s%s",
+        "slab_sysfs_init,blake2s_mod_init,load_system_certificate_list%s%s%s",
         clock_hz / 1000, clock_hz / KERNEL_HZ,
         image != NULL && image->resumes ? " psi=0 randomize_kstack_offset=off hardened_usercopy=off"
                                         : "",
-        image != NULL && scenario_image_stored_files(image) > 0 ? " has_files=1" : "");
+        image != NULL && scenario_image_stored_files(image) > 0 ? " has_files=1" : "",
+        image != NULL && scenario_image_has_modules(image) ? " rdinit=/.orrery/first" : "");
 }
 
 /* Makes a guest with an image a PC, gives it defaults for CPU, board and clock, and sets its kernel

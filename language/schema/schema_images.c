@@ -7,7 +7,7 @@ static const struct schema_key package_keys[] = {
      AT(scenario_word, text),
      .type = SCHEMA_TEXT,
      .required = true,
-     .meaning = "Its name, or `NAME=VERSION`."},
+     .meaning = "Its name, `NAME=VERSION` or `NAME/bookworm-backports`."},
 };
 static const struct schema_map package_map = {
     .name = "images.NAME.debian",
@@ -16,6 +16,26 @@ static const struct schema_map package_map = {
     .shorthand = "package",
     .meaning = "A package of Debian 12.",
 };
+
+static const struct schema_key module_keys[] = {
+    {.name = "module",
+     AT(scenario_word, text),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "Its name, as `modprobe` takes it."},
+};
+static const struct schema_map module_map = {
+    .name = "images.NAME.modules",
+    .bytes = sizeof(struct scenario_word),
+    KEYS(module_keys),
+    .shorthand = "module",
+    .meaning = "A module of the image's kernel.",
+};
+
+static const struct schema_choice kernels[] = {
+    {"cloud", SCENARIO_CLOUD_KERNEL, "`linux-image-cloud-amd64`, which boots faster"},
+    {"generic", SCENARIO_GENERIC_KERNEL, "`linux-image-amd64`, which has all of Debian's modules"},
+    {0}};
 
 static const struct schema_key entry_keys[] = {
     {.name = "path",
@@ -121,6 +141,18 @@ static const struct schema_key image_keys[] = {
      .group = 1,
      .group_value = SCENARIO_PACKED,
      .meaning = "A built image with its files, as `orrery unpack` leaves it."},
+    {.name = "kernel",
+     AT(scenario_image, kernel),
+     .type = SCHEMA_CHOICE,
+     .choices = kernels,
+     .default_text = "cloud",
+     .meaning = "Which of Debian 12's kernels the guests boot."},
+    {.name = "modules",
+     LIST_AT(scenario_image, modules, module_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &module_map,
+     .meaning =
+         "Kernel modules that `modprobe` and the kernel can load. Their dependencies are added."},
     {.name = "files",
      LIST_AT(scenario_image, files, file_count),
      .type = SCHEMA_MAP_LIST,

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
-# Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh and archive.sh.
+# Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh, archive.sh and kernel.sh.
 # language/files/image_store.h describes the cache.
 #
-# usage: CACHE NAME TAG kernel [xfs] | debian PACKAGE... | oci ARCHIVE | folder FOLDER | files PATH...
+# usage: CACHE NAME TAG kernel [xfs] | linux KERNEL | modules KERNEL FILE-SYSTEM MODULE...
+#        CACHE NAME TAG debian PACKAGE... | oci ARCHIVE | folder FOLDER | files PATH...
 set -u -o pipefail
 export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin SOURCE_DATE_EPOCH=1700000000
 export E2FSPROGS_FAKE_TIME=$SOURCE_DATE_EPOCH
@@ -12,36 +13,6 @@ shift 4
 
 need() { # PROGRAM PACKAGE
     type -P "$1" >/dev/null || fail "there is no $1; install Debian's package $2"
-}
-
-# ---- the kernel, and the tools of init.sh ----
-
-# Linux would spend longer on a module's signature and type information than on all the rest of it.
-strip_modules() { # FOLDER
-    sed -i 's/\x00\.BTF\x00/\x00.btf\x00/; s/~Module signature appended~$/~Module signature left out~/' "$1"/*.ko
-}
-
-build_kernel() { # [xfs]
-    local fetched=$work/fetch/root tools=$work/initrd/.orrery file
-    # shellcheck disable=SC2034 # debian.sh reads it
-    architecture=amd64
-    need lz4 lz4
-    fetch_packages "$work/fetch" cloud-amd64 busybox-static e2fsprogs libc6 libext2fs2 libcom-err2 libblkid1 libuuid1 \
-        ${1:+xfsprogs libinih1 liburcu8} >/dev/null || exit 1
-    unpack_kernel "$fetched"/boot/vmlinuz-* "$out/vmlinux"
-    copy_modules "$fetched" "$tools/modules" virtio virtio_ring virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci \
-        virtio_blk overlay failover net_failover virtio_net virtio_balloon button evdev \
-        scsi_common scsi_mod sd_mod virtio_scsi ${1:+libcrc32c xfs}
-    strip_modules "$tools/modules" && mkdir "$tools/e2fs" || exit 1
-    cp "$(find "$fetched" -type f -path '*bin/busybox' -print -quit)" "$tools/" || fail "no package has busybox"
-    for file in mke2fs mke2fs.conf ld-linux-x86-64.so.2 libc.so.6 libext2fs.so.2 libe2p.so.2 libcom_err.so.2 libblkid.so.1 libuuid.so.1 \
-        ${1:+mkfs.xfs libinih.so.1 liburcu.so.8}; do
-        cp -L "$(find "$fetched" -name "$file" ! -lname '/*' -print -quit)" "$tools/e2fs/" || fail "no package has $file"
-    done
-    pack_initrd "$work/initrd" "$out/initrd"
-    for file in "$work"/fetch/files/{linux-image,busybox,e2fsprogs}*.deb; do
-        dpkg-deb --show "$file"
-    done >"$out/versions"
 }
 
 # ---- trees: each function fills $tree ----
@@ -59,6 +30,8 @@ fetch_debian() { # PACKAGE...
     need mmdebstrap mmdebstrap
     line=$(debian_sources) || exit 1
     mapfile -t sources <<<"$line"
+    [[ $* != */bookworm-backports* ]] || sources+=("$(backports_source "$line")")
+    [[ -z ${preferred:-} ]] || options+=("--aptopt=APT::Default-Release \"$preferred\"")
     while read -r line; do
         options+=("--aptopt=$line")
     done < <(apt-config dump | grep -iE '^Acquire::https?::(Proxy|CaInfo)')
@@ -66,6 +39,12 @@ fetch_debian() { # PACKAGE...
         --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/'{doc,info,man,locale}'/*' \
         --dpkgopt='path-include=/usr/share/man/man[0-9]' \
         bookworm "$work/debian.tar" "${sources[@]}" >"$work/log" 2>&1 </dev/null && return
+    # apt takes a backport's dependencies from there too, but not a newer version of a package that the backport breaks.
+    if [[ $* == */bookworm-backports* && -z ${preferred:-} ]] && grep -q 'unmet dependencies' "$work/log"; then
+        echo "the backports conflict with other packages; trying again with the backport of every package that has one" >&2
+        preferred=bookworm-backports fetch_debian "$@"
+        return
+    fi
     if grep -q 'unable to pick chroot mode' "$work/log"; then
         need newuidmap uidmap
         fail "Debian's packages need root, or user namespaces and a range for $(id -un) in /etc/subuid and /etc/subgid"
@@ -188,9 +167,9 @@ work=$(mkdir -p "$cache"/{names,parts} && mktemp -d "$cache/building.XXXXXX") ||
 trap remove_work EXIT
 out=$work/out began=$(($(date +%s) - 1)) content=$name
 mkdir "$out" || exit 1
-if [[ $source == kernel || $source == debian ]]; then
+if [[ $source == @(kernel|linux|debian) ]]; then
     [[ ${ORRERY_OFFLINE:-0} != 1 ]] || fail "ORRERY_OFFLINE=1 forbids to fetch Debian's packages"
-else
+elif [[ $source != modules ]]; then
     chmod 700 "$out" # the user's files may be private
     content=${name%-*}-$(content_of "$@") || fail "cannot read $*"
     if [[ -d $cache/names/$content ]]; then
@@ -199,8 +178,8 @@ else
     fi
 fi
 
-if [[ $source == kernel ]]; then
-    build_kernel "$@"
+if [[ $source == @(kernel|linux|modules) ]]; then
+    "build_$source" "$@"
 else
     need mke2fs e2fsprogs
     [[ $source != debian ]] || fetch_debian "$@"

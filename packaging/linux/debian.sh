@@ -50,6 +50,17 @@ debian_sources() {
         <<<"${found:-http://deb.debian.org/debian-security -security}"$'\nhttp://deb.debian.org/debian'
 }
 
+# Prints the line of a sources.list for Debian 12's backports: this system's own, or else one for Debian's mirror among SOURCES.
+backports_source() { # SOURCES
+    local own
+    own=$(apt_sources --no-release-info | awk '$2 == "bookworm-backports" && $3 == "main" { print "deb", $1, $2, $3 }')
+    awk 'NF > 3 && $NF == "main" {
+            suite = $(NF - 1)
+            rank = suite ~ /-backports$/ ? 4 : suite ~ /-updates$/ ? 3 : suite == "bookworm" ? 1 + ($(NF - 2) ~ /debian\.org/) : 0
+            if (rank > best) { best = rank; $(NF - 1) = "bookworm-backports"; line = $0 }
+        } END { print line }' <<<"$own"$'\n'"$1"
+}
+
 check_keys() { # LOG-OF-APT
     ! grep -qE 'NO_PUBKEY|Missing key' "$1" || echo "apt lacks a key; those of Debian 12 are in the package debian-archive-keyring, from version 2023.3 on" >&2
 }

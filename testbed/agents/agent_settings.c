@@ -325,6 +325,11 @@ static void print_files(struct arena *arena, const struct scenario_guest *guest,
     struct mount *mounts = arena_alloc(arena, count * sizeof *mounts), *next = mounts;
     bool has_container = scenario_guest_has_container(guest);
     fprintf(out, "has_container=%s\nadd_own_files() {\n:\n", has_container ? "yes" : "");
+    if (scenario_image_has_modules(guest->image)) {
+        fputs("place rw /.orrery/lib/modules /lib/modules\n"
+              "[ /sbin/modprobe -ef /bin/kmod ] || place ro /.orrery/first /sbin/modprobe\n",
+              out);
+    }
     for (uint32_t i = 0; i < guest->writable_count; i++) {
         fprintf(out, "keep %u ", i);
         agent_print_quoted(out, guest->writable[i].text);
@@ -362,6 +367,9 @@ void agent_print_settings(const struct agent *agent, const struct vm_spec *spec,
             : spec->disks[0].is_scsi ? "sda"
                                      : "vda");
     print_disks(spec, out);
+    if (scenario_image_has_modules(vm->guest.image)) {
+        fputs("load() { [ $# = 0 ] || /.orrery/bin/modprobe -a \"$@\"; }\n", out);
+    }
     print_hosts(agent, spec, out);
     print_network(agent->all->scenario, spec, out);
     print_files(&agent->all->arena, &vm->guest, out);

@@ -141,7 +141,7 @@ static bool add_image(struct packer *packer, const struct scenario *scenario,
         return false;
     }
     for (uint32_t i = 0; i < IMAGE_PARTS && folders[i] != NULL; i++) {
-        add_folder(packer, folders[i], "@(vmlinux|initrd|disk|versions)",
+        add_folder(packer, folders[i], "@(vmlinux|initrd|disk|modules|versions)",
                    arena_print(arena, "images/%s", basename(folders[i])));
         list = arena_print(arena, "%s%s\n", list, basename(folders[i]));
     }
