@@ -406,6 +406,12 @@ const struct catalog_row catalog[] = {
     {"dead-host", FAMILY_FORCE, SCENARIO_VM, CATALOG_TAKES_DOWN | CATALOG_MOVES_VM, 3,
      "fault: {machine: $H, crash: true, for: $D};& force-luns: {vm: $T, to: $N}; "
      "power: {machine: $T, do: power-on}"},
+    {"server-isolated", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+     "fault: {between: $T, and: $E, partition: true, for: $D}"},
+    {"server-deaf", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+     "fault: {between: $E, and: $T, partition: true, one-way: true, for: $D}"},
+    {"servers-minority", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+     "fault: {between: [$T, $N], and: $E, partition: true, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

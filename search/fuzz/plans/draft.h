@@ -77,6 +77,7 @@ struct draft {
     enum call_fault_kind fault_kind;
     enum guest_fault_kind guest_fault_kind; /* Used instead in a world with servers. */
     bool only_preempts; /* The step preempts threads instead of adding random faults. */
+    bool parts_servers; /* The random faults begin with a partition between servers. */
     /* A YAML map with `timeline` and `end` that replaces the random faults, or NULL. */
     const char *text;
 };

@@ -220,14 +220,17 @@ static const char *node_list(struct writer *w, const struct scenario_parts *part
 }
 
 /* Returns $W (all VMs with an image) if `kind` is SCENARIO_VM. Otherwise returns $E (all nodes
- * except the target and the nodes of clients). */
+ * except the target, $N if the pattern has it, and the nodes of clients). */
 static const char *guest_list(struct writer *w, enum scenario_part_kind kind, uint32_t target)
 {
+    bool has_other = catalog_uses(&catalog[w->injection->row], 'N');
+    uint32_t other = has_other ? other_node(w->injection, w->scenario).index : SIM_NONE;
     const char *list = "";
     for (uint32_t i = 0; i < scenario_part_count(w->scenario, kind); i++) {
         const struct scenario_part part = {kind, i};
-        bool is_listed = kind == SCENARIO_VM ? w->scenario->vms[i].guest.image != NULL
-                                             : i != target && !servers_is_exempt(w->scenario, part);
+        bool is_listed = kind == SCENARIO_VM
+                             ? w->scenario->vms[i].guest.image != NULL
+                             : i != target && i != other && !servers_is_exempt(w->scenario, part);
         if (is_listed) {
             list = arena_print(&w->sketch->arena, "%s%s, ", list, yaml_name(w, part));
         }

@@ -120,6 +120,10 @@ void planner_add_faults(struct planner *p, uint32_t count);
 bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_t turn,
                         struct injection_start start, const char *machine);
 
+/* ---- server_partitions.c ---- */
+/* Adds a partition between servers, and often a follow-up fault. Returns whether it added anything. */
+bool planner_add_partition(struct planner *p);
+
 /* ---- overlaps.c ---- */
 /* Adds a sequence of overlapping faults (P15) to up to a third of the plans. Returns whether it
  * added anything. */

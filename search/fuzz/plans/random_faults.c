@@ -253,7 +253,8 @@ void planner_add_random_faults(struct planner *p, const struct draft *draft)
         inherit_faults(p, &p->parent->plan);
     }
     p->correlates_faults = one_in(p, 2);
-    if (!maybe_add_pattern(p, count_max)) {
+    bool has_partition = draft->parts_servers && planner_add_partition(p);
+    if (!has_partition && !maybe_add_pattern(p, count_max)) {
         planner_add_faults(p, 1 + draw(p, p->is_dense ? howmany(count_max, 2) : count_max));
     }
     if (p->is_dense && p->plan.count < count_max) {

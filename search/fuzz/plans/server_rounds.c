@@ -179,6 +179,12 @@ static void add_draft(struct server_rounds *r, struct draft draft)
     r->drafts[slot] = draft;
 }
 
+static uint64_t fork_slots(const struct servers_window *window)
+{
+    return window->ack_count > 0 ? window->ack_count
+                                 : (uint64_t)((window->end - window->begin) / SIM_MS);
+}
+
 /* Returns the time just after the acknowledged change with index `slot`. If the window has no
  * such changes, `slot` counts its milliseconds. */
 static sim_time fork_time(const struct servers_window *window, uint64_t slot)
@@ -195,8 +201,7 @@ static void add_random_plans(struct server_rounds *r, uint64_t first, uint64_t c
                              bool may_trace)
 {
     const struct servers_window *window = &r->rules->servers;
-    uint64_t span = window->ack_count > 0 ? window->ack_count
-                                          : (uint64_t)((window->end - window->begin) / SIM_MS);
+    uint64_t span = fork_slots(window);
     struct draft *world = arena_alloc(r->arena, sizeof *world);
     *world = (struct draft){.step = DRAFT_WORLD, .number = first};
     for (uint64_t i = 0; i < count; i++) {
@@ -206,6 +211,21 @@ static void add_random_plans(struct server_rounds *r, uint64_t first, uint64_t c
                                     .from = fork_time(window, slot),
                                     .only_preempts = i % PREEMPT_EVERY == 1,
                                     .traces_calls = may_trace && i == TRACED_RANDOM_PLAN});
+    }
+}
+
+/* Adds `count` plans that part the servers. They fork in the first half of the window, so that the
+ * workload goes on during the partition. */
+static void add_partitions(struct server_rounds *r, uint64_t first, uint64_t count)
+{
+    const struct servers_window *window = &r->rules->servers;
+    struct draft *world = arena_alloc(r->arena, sizeof *world);
+    *world = (struct draft){.step = DRAFT_WORLD, .number = first};
+    for (uint64_t i = 0; i < count; i++) {
+        add_draft(r, (struct draft){.parent = world,
+                                    .step = DRAFT_FAULTS,
+                                    .from = fork_time(window, draw(r, fork_slots(window) / 2)),
+                                    .parts_servers = true});
     }
 }
 
@@ -233,13 +253,16 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
                                        uint32_t *count)
 {
     struct server_rounds *r = rounds;
-    uint64_t size = MIN(RANDOM_PLANS_MIN + (first / ROUND_GROWS_EVERY), SERVER_ROUND_MAX / 2);
+    uint64_t size = MIN(RANDOM_PLANS_MIN + (first / ROUND_GROWS_EVERY), SERVER_ROUND_MAX / 3);
     bool may_trace = (r->rules->families >> FAMILY_CALLS & 1U) != 0 && r->round < TRACING_ROUNDS;
     bool traces_recoveries = may_trace && r->round > 0 && r->rules->faults_max > 1;
     r->chance = (struct chance){chance_at(chance_key(r->rules->seed, "fuzz.fork", ""), first)};
     r->draws = r->count = 0;
     add_random_plans(r, first, size, traces_recoveries);
     add_targeted_faults(r, size, traces_recoveries ? TRACED_FAULTS : 0);
+    if (r->rules->servers.is_replicated && plan_rules_allow(r->rules, FAMILY_NETWORK)) {
+        add_partitions(r, first, MIN((r->count / 2) + 1, SERVER_ROUND_MAX - 1 - r->count));
+    }
     if (may_trace && (r->round == 0 || r->has_ranges)) {
         r->drafts[r->count++] = (struct draft){
             .step = DRAFT_WORLD, .from = r->rules->servers.begin, .traces_calls = true};

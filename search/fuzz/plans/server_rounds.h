@@ -8,14 +8,15 @@
  *      the same call and object count too.
  *  R3. The first tracing run has no faults. A few plans of the next rounds are traced too, and
  *      one targeted fault in four goes to a kind of point that only these plans have seen, which
- *      belongs to a recovery. */
+ *      belongs to a recovery.
+ *  R4. If the servers run on several nodes, a third of each round parts their network. */
 #ifndef ORRERY_SEARCH_SERVER_ROUNDS_H
 #define ORRERY_SEARCH_SERVER_ROUNDS_H
 
 #include "search/fuzz/plans/plan.h"
 
-/* The most plans in a round: 128 random plans, 128 targeted faults and one tracing run. */
-#define SERVER_ROUND_MAX 257U
+/* The most plans in a round: 128 random plans, 128 targeted faults, 129 partitions and one tracing run. */
+#define SERVER_ROUND_MAX 386U
 
 struct server_rounds;
 

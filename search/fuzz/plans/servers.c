@@ -249,6 +249,25 @@ bool servers_is_server(const struct scenario *scenario, uint32_t vm)
     return scenario->vms[vm].guest.image != NULL && !is_client(scenario, vm);
 }
 
+bool servers_run_on(const struct scenario *scenario, uint32_t node)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (scenario->vms[vm].node == node && servers_is_server(scenario, vm)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint32_t servers_count_nodes(const struct scenario *scenario)
+{
+    uint32_t count = 0;
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        count += servers_run_on(scenario, node);
+    }
+    return count;
+}
+
 bool servers_may_embed_store(const struct scenario *scenario, uint32_t vm)
 {
     return scenario->vms[vm].guest.program_count == 0 || runs_workload(scenario, vm);

@@ -24,6 +24,8 @@
 
 #define SERVERS_ACKS_MAX       64U /* The size of the sample of acknowledged changes. */
 #define SERVERS_OBSTACLE_BYTES 160U
+/* With fewer nodes, a minority of the servers is a single one. */
+#define SERVERS_MINORITY_NODES_MIN 5U
 
 /* The fault window and related facts, measured in the run without faults. The struct has no
  * pointers, so it can be sent through a pipe. */
@@ -34,6 +36,7 @@ struct servers_window {
      * the most likely to lose data. */
     sim_time ack_times[SERVERS_ACKS_MAX];
     uint32_t ack_count;
+    bool is_replicated;                    /* The servers run on several nodes. */
     char obstacle[SERVERS_OBSTACLE_BYTES]; /* What did not work even without faults, or "". */
 };
 
@@ -56,6 +59,9 @@ bool servers_is_exempt(const struct scenario *scenario, struct scenario_part par
 
 /* Returns whether the VM is a server: it boots an image and is not a mere client. */
 bool servers_is_server(const struct scenario *scenario, uint32_t vm);
+/* Returns whether a server starts on the node. */
+bool servers_run_on(const struct scenario *scenario, uint32_t node);
+uint32_t servers_count_nodes(const struct scenario *scenario);
 /* Returns whether the VM's data store may be embedded in commands, rather than only in its
  * services. */
 bool servers_may_embed_store(const struct scenario *scenario, uint32_t vm);

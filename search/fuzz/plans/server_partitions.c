@@ -1,0 +1,90 @@
+/* search/fuzz/plans/server_partitions.c - plans that part the network between servers. Replicated
+ * software makes its hardest decisions when members run on without hearing each other. */
+#include "search/fuzz/plans/planner.h"
+
+/* A long partition lasts from 2 s to about a minute, with equal shares for each doubling. That
+ * covers the timeouts of elections and of failure detectors. */
+#define LONG_NS_MIN     (2 * SIM_S)
+#define LONG_DOUBLINGS  5U
+#define REPETITIONS_MAX 2U
+
+static sim_time draw_outage(struct planner *p)
+{
+    if (one_in(p, 3)) {
+        return planner_draw_duration(p);
+    }
+    sim_time least = LONG_NS_MIN << draw(p, LONG_DOUBLINGS);
+    return least + draw_time(p, least);
+}
+
+/* Returns a random node that hosts a server, other than `except`. */
+static uint32_t draw_server_node(struct planner *p, uint32_t except)
+{
+    uint32_t chosen = 0;
+    for (uint32_t node = 0, seen = 0; node < p->scenario->node_count; node++) {
+        if (node != except && servers_run_on(p->scenario, node) && one_in(p, ++seen)) {
+            chosen = node;
+        }
+    }
+    return chosen;
+}
+
+/* Draws a partition. The row `partition` parts two members, between which the others are a bridge. */
+static struct injection draw_partition(struct planner *p)
+{
+    static const char *const shapes[] = {"server-isolated", "server-isolated", "server-cut-off",
+                                         "server-deaf",     "partition",       "servers-minority"};
+    uint32_t nodes = servers_count_nodes(p->scenario), count = sizeof shapes / sizeof *shapes;
+    if (nodes < SERVERS_MINORITY_NODES_MIN) {
+        count--;
+    }
+    struct injection next = {.row = catalog_named(shapes[draw(p, count)]), .start.at = p->from};
+    next.duration = draw_outage(p);
+    next.target = draw_server_node(p, SIM_NONE);
+    next.details = draw_details(p);
+    /* Make $N another server's node. */
+    next.details += draw_server_node(p, next.target) - (next.details % p->scenario->node_count);
+    return next;
+}
+
+/* Cuts the power of the parted member late in the partition, until after that has healed. The
+ * others then have to go on without what only this member knows. */
+static void add_power_cut(struct planner *p, const struct injection *partition)
+{
+    sim_time overlap = draw_time(p, partition->duration / 2);
+    planner_try_injection(
+        p, (struct injection){.row = catalog_named("node-crash"),
+                              .target = partition->target,
+                              .start.at = partition->start.at + partition->duration - overlap,
+                              .duration = overlap + draw_outage(p)});
+}
+
+static void add_repetitions(struct planner *p, struct injection partition)
+{
+    for (uint32_t left = 1 + draw(p, REPETITIONS_MAX); left > 0; left--) {
+        partition.start.at += partition.duration + planner_draw_duration(p);
+        partition.duration = planner_draw_duration(p);
+        planner_try_injection(p, partition);
+    }
+}
+
+bool planner_add_partition(struct planner *p)
+{
+    enum { ALONE, POWER_CUT, REPEATED, OTHER_FAULT, FOLLOW_UPS };
+    uint32_t before = p->plan.count;
+    for (uint32_t i = 0; i < ATTEMPTS_PER_FAULT && p->plan.count == before; i++) {
+        planner_try_injection(p, draw_partition(p));
+    }
+    if (p->plan.count == before) {
+        return false;
+    }
+    uint32_t follow_up = draw(p, FOLLOW_UPS);
+    if (follow_up == POWER_CUT) {
+        add_power_cut(p, &p->plan.injections[before]);
+    } else if (follow_up == REPEATED) {
+        add_repetitions(p, p->plan.injections[before]);
+    } else if (follow_up == OTHER_FAULT) {
+        planner_add_faults(p, 1);
+    }
+    return true;
+}
