@@ -34,6 +34,7 @@ struct property_row {
     bool grows;                     /* with time alone, from one record to the next */
     int id;                         /* for the `value` of its set to switch on */
     const struct property_set *set; /* filled in by property_at; NULL: judge_value.c answers */
+    bool names_vm;                  /* A PROPERTY_NODE whose value is the name of a VM instead. */
     bool yields; /* a glob that reads it leaves the part out, unless no other part is left */
 };
 

@@ -10,6 +10,7 @@
 #include "language/scenario_networks.h"
 #include "language/scenario_replay.h"
 #include "language/scenario_replica.h"
+#include "language/scenario_resources.h"
 #include "language/scenario_shares.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_storage.h"
@@ -69,6 +70,7 @@ uint32_t scenario_part_count(const struct scenario *scenario, enum scenario_part
         [SCENARIO_LINE] = scenario->line_count,
         [SCENARIO_ONE_SWITCH] = scenario->switch_count,
         [SCENARIO_SHARE] = scenario->share_count,
+        [SCENARIO_RESOURCE] = scenario->resource_count,
     };
     return counts[kind];
 }
@@ -112,6 +114,9 @@ const char *scenario_part_name(const struct scenario *scenario, struct scenario_
     case SCENARIO_SHARE:
         SIM_ASSERT(part.index < scenario->share_count);
         return scenario->shares[part.index]->name;
+    case SCENARIO_RESOURCE:
+        SIM_ASSERT(part.index < scenario->resource_count);
+        return scenario->resources[part.index].name;
     case SCENARIO_SITE:
         SIM_ASSERT(part.index < scenario->site_count);
         return scenario->sites[part.index].name;
@@ -152,7 +157,8 @@ const char *scenario_part_kind_name(enum scenario_part_kind kind)
                                                            "site",
                                                            "line",
                                                            "switch",
-                                                           "share"};
+                                                           "share",
+                                                           "resource"};
     SIM_ASSERT(kind < SCENARIO_PART_KINDS);
     return names[kind];
 }

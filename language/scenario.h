@@ -103,6 +103,8 @@ struct scenario {
     uint32_t software_count;
     struct scenario_image *images;
     uint32_t image_count;
+    struct scenario_resource *resources; /* scenario_resources.h */
+    uint32_t resource_count;
     struct scenario_vm *vms;
     uint32_t vm_count;
     struct scenario_vm *standbys; /* replicated VMs at their further sites: scenario_replica.h */

@@ -5,6 +5,7 @@
 #define ORRERY_LANGUAGE_SCENARIO_FAULTS_H
 
 #include "language/fault_table.h"
+#include "language/output_pattern.h"
 #include "language/scenario_parts.h"
 
 enum scenario_direction { SCENARIO_BOTH, SCENARIO_TO, SCENARIO_FROM };
@@ -104,6 +105,7 @@ enum scenario_sweep_at {
     SCENARIO_SWEEP_FRAMES,  /* each frame that matches `filter` on `link` */
     SCENARIO_SWEEP_STEPS,   /* each step of the migration `action` */
     SCENARIO_SWEEP_RECORDS, /* each record of the kind `record` */
+    SCENARIO_SWEEP_LINES,   /* each line that matches `output` */
 };
 
 /* `sweep`: one fault that is injected at each of many injection points, in one run per point
@@ -118,6 +120,7 @@ struct scenario_sweep {
     enum scenario_sweep_at kind;
     const char *filter; /* NULL: every frame */
     const char *record;
+    struct output_pattern output;
     uint32_t action;
     uint32_t item; /* The timeline item, named "sweep", that injects the fault. */
 };

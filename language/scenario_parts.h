@@ -25,6 +25,7 @@ enum scenario_part_kind {
     SCENARIO_LINE,
     SCENARIO_ONE_SWITCH, /* `lan/2`, by index into scenario.switches */
     SCENARIO_SHARE,      /* `filer/vms`, by index into scenario.shares */
+    SCENARIO_RESOURCE,
     SCENARIO_PART_KINDS
 };
 

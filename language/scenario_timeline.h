@@ -168,7 +168,13 @@ struct scenario_console {
     const char *wait_for, *send; /* Either may be NULL. */
 };
 
-enum scenario_trigger { SCENARIO_TRIGGER_UNSET, SCENARIO_AT, SCENARIO_WHEN, SCENARIO_CALL };
+enum scenario_trigger {
+    SCENARIO_TRIGGER_UNSET,
+    SCENARIO_AT,
+    SCENARIO_WHEN,
+    SCENARIO_CALL,
+    SCENARIO_OUTPUT
+};
 
 /* A pattern for the calls of rt/rt.h that a machine's software makes, or for the calls of a
  * guest. A NULL text matches anything. */
@@ -199,6 +205,7 @@ struct scenario_item {
     int64_t at_ns;
     struct expression *when;
     struct scenario_call call;
+    struct output_pattern output;
     int64_t delay_ns;
     int64_t nth;
     enum scenario_action_kind kind;

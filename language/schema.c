@@ -44,9 +44,11 @@ uint32_t schema_member_count(const struct schema_key *key, const void *object)
 }
 
 const struct schema_key *schema_other_companion(const struct schema_map *map,
-                                                const struct schema_key *key)
+                                                const struct schema_key *key,
+                                                const struct schema_key *previous)
 {
-    for (uint32_t i = 0; i < map->key_count && key->after != NULL; i++) {
+    uint32_t first = previous != NULL ? (uint32_t)(previous - map->keys) + 1 : 0;
+    for (uint32_t i = first; i < map->key_count && key->after != NULL; i++) {
         if (map->keys[i].stands_for != NULL && strcmp(map->keys[i].stands_for, key->after) == 0) {
             return &map->keys[i];
         }

@@ -121,9 +121,11 @@ const struct schema_key *schema_key_find(const struct schema_map *map, const cha
 const void *schema_member(const struct schema_key *key, const void *object);
 /* Returns the number of elements of a key of type SCHEMA_MAP_LIST or SCHEMA_PARTS. */
 uint32_t schema_member_count(const struct schema_key *key, const void *object);
-/* The key that `stands_for` the one after which `key` comes; NULL if there is none. */
+/* Returns the next key after `previous` that `stands_for` the one after which `key` comes, or NULL.
+ * The first call passes NULL. */
 const struct schema_key *schema_other_companion(const struct schema_map *map,
-                                                const struct schema_key *key);
+                                                const struct schema_key *key,
+                                                const struct schema_key *previous);
 const char *schema_choice_word(const struct schema_choice *choices, int value);
 /* "a size (B, KiB, ...)", "one of switch, cable": what a key takes, for messages and the reference. Returns `out`. */
 const char *schema_expected(const struct schema_key *key, char *out, size_t capacity);

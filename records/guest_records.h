@@ -59,7 +59,16 @@
          .text = "line", .detail = true)                                                           \
     KIND(GUEST_PREEMPTED, guest_preempted, "guest.preempted",                                      \
          FIELD(thread, NUMBER) FIELD(duration, NS),                                                \
-         "A fault preempts a thread before an instruction.", .text = "place")
+         "A fault preempts a thread before an instruction.", .text = "place")                      \
+    KIND(GUEST_RESOURCE, guest_resource, "guest.resource",                                         \
+         FIELD(resource, NUMBER) FIELD(holds, FLAG) FIELD(service, NUMBER),                        \
+         "A program holds or releases a resource. The hold ends with the service, unless that "    \
+         "is -1.", .text = "name")                                                                 \
+    KIND(GUEST_RESOURCE_REFUSED, guest_resource_refused, "guest.resource-refused", ,               \
+         "A report about a resource cannot be read.", .text = "what")                              \
+    KIND(GUEST_BUSIEST, guest_busiest, "guest.busiest",                                            \
+         FIELD(worker, NUMBER) FIELD(service, NUMBER) FIELD(busy, NS),                             \
+         "The program that used a guest's processors most.", .text = "program", .detail = true)
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };
@@ -67,6 +76,9 @@ RECORD_STRUCTS(GUEST_RECORD_LIST)
 extern const struct record_kind guest_record_kinds[GUEST_RECORDS];
 
 enum guest_assertion { GUEST_ALWAYS, GUEST_SOMETIMES, GUEST_REACHABLE, GUEST_UNREACHABLE };
+
+/* What a busy program belongs to: a service, the `ready` of one, or anything else. */
+enum guest_worker { GUEST_WORKER_SERVICE, GUEST_WORKER_PROBE, GUEST_WORKER_OTHER };
 
 enum guest_checkup {
     GUEST_CHECKUP_HELD,

@@ -253,14 +253,17 @@ static void add_workload(struct contradiction *out, const struct judge_workload 
     }
 }
 
-/* Returns when the oracle `services` or `assertions` first failed, or SIM_NEVER if neither did. */
+/* Returns when an oracle of the software in guests first failed, or SIM_NEVER if none did. */
 static sim_time failure_of_oracles(const struct run_result *result)
 {
-    struct oracle_verdict services, assertions;
-    oracles_verdict(result->oracles, ORACLE_SERVICES, &services);
-    oracles_verdict(result->oracles, ORACLE_ASSERTIONS, &assertions);
-    return MIN(services.held == TRUTH_FALSE ? services.at : SIM_NEVER,
-               assertions.held == TRUTH_FALSE ? assertions.at : SIM_NEVER);
+    static const enum oracle oracles[] = {ORACLE_SERVICES, ORACLE_ASSERTIONS, ORACLE_ONE_HOLDER};
+    sim_time first = SIM_NEVER;
+    for (size_t i = 0; i < sizeof oracles / sizeof *oracles; i++) {
+        struct oracle_verdict verdict;
+        oracles_verdict(result->oracles, oracles[i], &verdict);
+        first = MIN(first, verdict.held == TRUTH_FALSE ? verdict.at : SIM_NEVER);
+    }
+    return first;
 }
 
 void contradiction_of(const struct run_result *result, uint32_t item, struct contradiction *out)

@@ -332,7 +332,8 @@ static void print_metrics(FILE *out)
                 fprintf(out, "%s`%s`", word == 0 ? "" : " ", row->words[word]);
             }
         } else {
-            fputs(row->type == PROPERTY_NODE   ? "the name of a node"
+            fputs(row->names_vm                ? "the name of a VM"
+                  : row->type == PROPERTY_NODE ? "the name of a node"
                   : row->type == PROPERTY_FLAG ? "0 or 1"
                                                : "integer",
                   out);

@@ -566,6 +566,14 @@ static void tell_item(const struct teller *teller, uint32_t item)
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
         return;
     }
+    if (!began && i->trigger == SCENARIO_OUTPUT) {
+        struct report_text text = {0};
+        report_add(&text, "%s did not begin: there %s '%s'", i->name,
+                   i->nth > 1 ? "were too few lines with" : "was no line with",
+                   i->output.has != NULL ? i->output.has : "");
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
+        return;
+    }
     if (!began && i->kind != SCENARIO_FAULT) {
         struct report_text text = {0};
         report_add(&text, "%s (%s) did not begin", i->name, scenario_action_word(i->kind));

@@ -11,6 +11,10 @@
 
 /* A boot that has taken longer than this counts as stuck. */
 #define BOOT_NS (5 * SIM_S)
+/* Without --verbose, a program is named if it was busy for this long and for this share of the
+ * run. It then costs CPU seconds that a user would notice. */
+#define BUSY_NS      (SIM_S / 4)
+#define BUSY_PERCENT 10
 
 void report_add_last_lines(struct report_text *text, const struct judge_lines *lines)
 {
@@ -150,6 +154,33 @@ static void tell_refusals(const struct teller *teller, uint32_t vm)
     }
 }
 
+/* Names the program that used the guest's processors most, since one that spins makes a run slow. */
+static void tell_busiest(const struct teller *teller, uint32_t index)
+{
+    const struct scenario_vm *vm = &teller->scenario->vms[index];
+    const struct judge_inside *inside = judge_inside(teller->judge, index);
+    const struct guest_busiest_fields *busiest = &inside->busiest;
+    if (busiest->busy == 0) {
+        return;
+    }
+    uint64_t percent =
+        report_percent((uint64_t)busiest->busy, (uint64_t)teller->result->simulated_ns);
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(&text, "%s was busiest with the program %s", vm->label.shown,
+               inside->busiest_program);
+    if (busiest->worker != GUEST_WORKER_OTHER) {
+        report_add(&text, " in %sthe service %s",
+                   busiest->worker == GUEST_WORKER_PROBE ? "`ready` of " : "",
+                   vm->guest.programs[busiest->service].name);
+    }
+    report_add(&text, ", which used a processor for about %s, %" PRIu64 "%% of the run",
+               report_time(busiest->busy, figure), percent);
+    bool is_notable = busiest->busy >= BUSY_NS && percent >= BUSY_PERCENT;
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){.harm = is_notable ? HARM_NONE : HARM_ROUTINE});
+}
+
 static void tell(const struct teller *teller)
 {
     for (uint32_t i = 0; i < teller->scenario->image_count; i++) {
@@ -161,6 +192,7 @@ static void tell(const struct teller *teller)
             tell_service(teller, i, k);
         }
         tell_refusals(teller, i);
+        tell_busiest(teller, i);
     }
 }
 

@@ -262,6 +262,10 @@ static void tell_course(const struct teller *teller, uint32_t index,
     report_add(&text, ", of which %s succeeded",
                report_count(workload->acknowledged + workload->reads, figure));
     bool is_stuck = add_verdicts(&text, scenario_workload_of(item), workload);
+    if (workload->unanswered > 0 && workload->gap_ns > 0) {
+        report_add(&text, "; it waited longest for an acknowledgement from %s on, for %s",
+                   report_moment(workload->gap_at, at), report_time(workload->gap_ns, figure));
+    }
     if (!has_ended || judge_result(teller->judge, index).outcome != OUTCOME_SUCCEEDED) {
         is_stuck = true;
         report_add(&text, "; it %s", has_ended ? how : "had not ended when the run did");

@@ -2,16 +2,25 @@
 #include "checks/judge/judge_item.h"
 #include "language/action.h"
 #include "language/scenario_timeline.h"
+#include "report/item_words.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
 
 #include <string.h>
 
+/* Returns whether the item is a fault that waits for a line. If the line never comes, perhaps
+ * because of a typing mistake, the run has not tested what it was written for. */
+static bool is_fault_at_line(const struct scenario_item *item)
+{
+    return item->trigger == SCENARIO_OUTPUT && item_role_of(item) == ITEM_BREAKS;
+}
+
 uint32_t run_result_missed_call(const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;
     for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
-        if (scenario->timeline[i].trigger == SCENARIO_CALL &&
+        if ((scenario->timeline[i].trigger == SCENARIO_CALL ||
+             is_fault_at_line(&scenario->timeline[i])) &&
             scenario->timeline[i].repetition == 1 &&
             judge_action_start(result->judge, i) == SIM_NEVER) {
             return i;

@@ -253,6 +253,24 @@ static void take_refused(void *context, const struct record *record)
     }
 }
 
+static void take_busiest(void *context, const struct record *record)
+{
+    const struct guest_busiest_fields *said = record_fields(record);
+    struct judge_inside *inside = context;
+    inside->busiest = *said;
+    snprintf(inside->busiest_program, sizeof inside->busiest_program, "%s", record->text);
+}
+
+static void take_resource(void *context, const struct record *record)
+{
+    const struct guest_resource_fields *said = record_fields(record);
+    struct report_text text = {0};
+    if (find_vm(context, record) != NULL) {
+        report_add(&text, "%s %s", said->holds ? "holds" : "releases", record->text);
+        keep(context, record, (struct judge_happening){.service = SIM_NONE, .text = text.bytes});
+    }
+}
+
 /* Returns the assertion with this kind and message, and creates it if it is new. */
 static struct judge_assertion *assertion_of(struct state *state, enum guest_assertion kind,
                                             const char *message)
@@ -328,6 +346,8 @@ static const struct reading readings[] = {
     READS_INTO(guest_record_kinds[GUEST_PROBE], find_vm, take_probe),
     READS_INTO(guest_record_kinds[GUEST_EXIT], find_command, take_exit),
     READS_INTO(guest_record_kinds[GUEST_REFUSED], find_vm, take_refused),
+    READS_INTO(guest_record_kinds[GUEST_BUSIEST], find_vm, take_busiest),
+    READS(guest_record_kinds[GUEST_RESOURCE], take_resource),
     READS(guest_record_kinds[GUEST_ASSERTION], take_assertion),
     READS(guest_record_kinds[GUEST_EVENT], take_event),
     {0},

@@ -42,7 +42,9 @@ struct judge_inside {
     struct judge_service *services;
     bool has_disk_disruption;
     bool has_clock;
-    sim_time first_clock; /* The wall clock's offset after the first boot. */
+    sim_time first_clock;                /* The wall clock's offset after the first boot. */
+    struct guest_busiest_fields busiest; /* Known at the end of the run, unless `busy` is 0. */
+    char busiest_program[RECORD_TEXT_MAX + 1];
     uint32_t refusals;
     char refused[RECORD_TEXT_MAX + 1]; /* The text of the first refusal. */
 };

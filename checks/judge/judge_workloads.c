@@ -47,6 +47,29 @@ struct operation_step judge_operation_step(const struct record *record)
                                    .value = said->value};
 }
 
+static void note_gap(struct judge_workload *workload, sim_time now)
+{
+    if (now - workload->served_at > workload->gap_ns) {
+        workload->gap_at = workload->served_at;
+        workload->gap_ns = now - workload->served_at;
+    }
+}
+
+/* Measures the gaps between acknowledged changes, when one begins or ends. The checkup's changes
+ * only end a gap that the workload's own have left open. */
+static void follow_gaps(struct judge_workload *workload, const struct operation_event *event)
+{
+    if (workload->history.is_in_checkup && !workload->awaits_change) {
+        return;
+    }
+    workload->served_at = workload->served_at == 0 ? event->at : workload->served_at;
+    workload->awaits_change = event->type != OPERATION_OK;
+    note_gap(workload, event->at);
+    if (event->type == OPERATION_OK) {
+        workload->served_at = event->at;
+    }
+}
+
 /* Runs all checkers on the item's history, unless that has been done already (K1). */
 static void check(struct state *state, uint32_t item)
 {
@@ -55,6 +78,9 @@ static void check(struct state *state, uint32_t item)
         return;
     }
     workload->is_checked = true;
+    if (workload->awaits_change) {
+        note_gap(workload, judge_now(state->judge));
+    }
     workload->holes += workload->history.strays;
     workload->set.list = HISTORY_NEVER;
     const struct scenario_workload *as = scenario_workload_of(&state->scenario->timeline[item]);
@@ -111,7 +137,13 @@ static void take_operation(void *context, const struct record *record)
     struct judge_workload *workload = context;
     struct operation_event event = judge_operation_event(record);
     event.server = event.server[0] != '\0' ? event.server : workload->checkup.server;
+    uint32_t known = workload->history.count;
     const struct operation *completed = op_history_add(&workload->history, &event);
+    const struct operation *own =
+        workload->history.count > known ? &workload->history.operations[known] : completed;
+    if (own != NULL && own->changes) {
+        follow_gaps(workload, &event);
+    }
     if (event.f == OPERATION_LIST || workload->history.is_in_checkup) {
         return;
     }
@@ -219,6 +251,7 @@ enum {
     ACKNOWLEDGED,
     READS,
     UNANSWERED,
+    LONGEST_GAP,
     LOST,
     STALE,
     INVENTED,
@@ -242,6 +275,11 @@ static const struct property_row rows[] = {
      IN_UNIT(QUANTITY_COUNT),
      .id = UNANSWERED,
      .meaning = "Operations that failed or timed out."},
+    {.name = "longest-gap",
+     IN_UNIT(QUANTITY_TIME),
+     .id = LONGEST_GAP,
+     .meaning = "The longest time between two acknowledged changes. If the last changes failed, "
+                "the time until the workload ends counts too."},
     {.name = "lost",
      IN_UNIT(QUANTITY_COUNT),
      .id = LOST,
@@ -292,6 +330,7 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
         [ACKNOWLEDGED] = {.known = true, .number = workload->acknowledged},
         [READS] = {.known = true, .number = workload->reads},
         [UNANSWERED] = {.known = true, .number = workload->unanswered},
+        [LONGEST_GAP] = {.known = workload->served_at > 0, .number = workload->gap_ns},
         [LOST] = {.known =
                       is_listed && set->owed > 0 && (set->lost.count > 0 || !workload->is_unread),
                   .number = set->lost.count},

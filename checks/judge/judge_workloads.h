@@ -21,6 +21,10 @@ struct judge_workload {
     uint32_t invoked, acknowledged, reads;
     uint32_t unanswered; /* The operations that completed without success. */
     uint32_t holes;      /* The number of missing events (K2). */
+    /* When the last change was acknowledged, or else the first one began; 0 before that. */
+    sim_time served_at;
+    bool awaits_change;      /* A change has begun or failed since then. */
+    sim_time gap_at, gap_ns; /* The longest time without an acknowledged change. */
     bool is_checked;
     struct set_check set;
     struct register_check registers;

@@ -51,6 +51,7 @@
     ROW(ORDERS, orders) \
     ROW(ASSERTIONS, assertions) \
     ROW(SERVICES, services) \
+    ROW(ONE_HOLDER, one_holder) \
     /* end of the table */
 
 /* Trackers keep state that several oracles need, and have no verdict of their own. ROW(name)

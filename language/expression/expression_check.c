@@ -195,18 +195,20 @@ static const struct property_row *row_at(const struct checker *checker,
     return index < count ? reference->rows[index] : NULL;
 }
 
-static bool check_node_name(const struct checker *checker, const struct expression_node *name)
+static bool check_node_name(const struct checker *checker, const struct expression_node *name,
+                            enum scenario_part_kind kind)
 {
     char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES];
     const struct scenario_name *entry = part_names_find(checker->scenario, name->word);
-    if (entry != NULL && entry->part.kind == SCENARIO_NODE) {
+    if (entry != NULL && entry->part.kind == kind) {
         return true;
     }
     struct nearest_word nearest;
     nearest_word_init(&nearest, name->word);
-    part_names_offer(checker->scenario, UINT32_C(1) << SCENARIO_NODE, NULL, &nearest);
-    CHECK_ERROR(checker, name, "%s is not the name of a node%s",
-                diagnostics_quote(name->word, quoted), nearest_word_hint(&nearest, hint));
+    part_names_offer(checker->scenario, UINT32_C(1) << kind, NULL, &nearest);
+    CHECK_ERROR(checker, name, "%s is not the name of a %s%s",
+                diagnostics_quote(name->word, quoted), scenario_part_kind_name(kind),
+                nearest_word_hint(&nearest, hint));
     return false;
 }
 
@@ -222,7 +224,8 @@ static bool check_word(const struct checker *checker, const struct expression_no
     nearest_word_init(&nearest, name->word);
     diagnostics_quote(name->word, quoted);
     if (reference->property->type == PROPERTY_NODE) {
-        return check_node_name(checker, name);
+        return check_node_name(checker, name,
+                               reference->property->names_vm ? SCENARIO_VM : SCENARIO_NODE);
     }
     for (uint32_t at = 0; (row = row_at(checker, reference, at)) != NULL; before = row, at++) {
         for (uint32_t i = 0; row != before && row->words[i] != NULL; i++) {

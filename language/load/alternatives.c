@@ -2,6 +2,8 @@
 
 #include "language/schema.h"
 
+#include <string.h>
+
 /* Removes a key from `base`, unless `over` has it too, in which case the merge replaces or
  * removes it. */
 static void remove_unless_named(struct yaml_node *base, const struct yaml_node *over,
@@ -21,7 +23,8 @@ static void remove_rivals(const struct schema_map *map, const struct schema_key 
         const struct schema_key *leader =
             key->after != NULL ? schema_key_find(map, key->after) : key;
         if (leader != NULL && leader != chosen && leader->group == chosen->group &&
-            (leader == key || schema_other_companion(map, key) != chosen)) {
+            (leader == key || chosen->stands_for == NULL ||
+             strcmp(chosen->stands_for, key->after) != 0)) {
             remove_unless_named(base, over, key->name);
         }
     }

@@ -203,11 +203,16 @@ static void check_companions(struct loader *loader, const struct schema_map *map
         if (key == NULL || key->after == NULL || yaml_tree_get(node, key->after) != NULL) {
             continue;
         }
-        const struct schema_key *other = schema_other_companion(map, key);
-        if (other == NULL || yaml_tree_get(node, other->name) == NULL) {
-            LOADER_ERROR(loader, child->key_place, "'%s' makes sense only beside '%s%s%s'",
-                         key->name, key->after, other != NULL ? "' or '" : "",
-                         other != NULL ? other->name : "");
+        const char *names = key->after;
+        bool has_other = false;
+        for (const struct schema_key *other = NULL;
+             (other = schema_other_companion(map, key, other)) != NULL;) {
+            has_other |= yaml_tree_get(node, other->name) != NULL;
+            names = arena_print(&loader->scenario->arena, "%s' or '%s", names, other->name);
+        }
+        if (!has_other) {
+            LOADER_ERROR(loader, child->key_place, "'%s' makes sense only beside '%s'", key->name,
+                         names);
         }
     }
 }

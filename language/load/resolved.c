@@ -85,10 +85,12 @@ bool resolved_has(const struct schema_map *map, const struct schema_key *key, co
 {
     const struct schema_key *companion =
         key->after == NULL ? NULL : schema_key_find(map, key->after);
-    const struct schema_key *other = schema_other_companion(map, key);
-    /* The two groups of a fault at a site are decided, and are no part of the file. */
-    bool beside_other =
-        other != NULL && is_chosen(map, other, object) && key->type != SCHEMA_PART_LIST;
+    bool beside_other = false;
+    for (const struct schema_key *other = NULL;
+         (other = schema_other_companion(map, key, other)) != NULL;) {
+        /* The two groups of a fault at a site are decided, and are no part of the file. */
+        beside_other |= is_chosen(map, other, object) && key->type != SCHEMA_PART_LIST;
+    }
     return is_chosen(map, key, object) &&
            (companion == NULL || is_chosen(map, companion, object) || beside_other);
 }

@@ -72,7 +72,7 @@ static bool watches_same_parts(const struct scenario_expect *a, const struct sce
  * transfer is refused, because its port may displace the ports of earlier transfers. */
 static bool can_be_added(const struct scenario_item *item, enum scenario_growth growth)
 {
-    bool waits = item->trigger == SCENARIO_WHEN || item->trigger == SCENARIO_CALL;
+    bool waits = item->trigger != SCENARIO_AT && item->trigger != SCENARIO_TRIGGER_UNSET;
     /* A snapshot, for example, creates only a folder. is_same_vm checks that the VM already had
      * the folder. */
     bool wants_only_folder = growth == GROWTH_LAST && action_of(item)->declare == NULL;

@@ -117,14 +117,22 @@ void sweep_point_check(struct scenario *scenario, struct diagnostics *diagnostic
         check_frames(scenario, sweep, NULL, diagnostics);
     } else if (after(rest, "frame of ") != NULL) {
         check_frames(scenario, sweep, after(rest, "frame of "), diagnostics);
+    } else if (strcmp(rest, "line") == 0) {
+        sweep->kind = SCENARIO_SWEEP_LINES;
+        output_pattern_check(scenario, &sweep->output, diagnostics);
     } else if (after(rest, "record of ") != NULL) {
         check_record(sweep, after(rest, "record of "), diagnostics);
     } else if (dot != NULL && strcmp(dot, ".step") == 0 && strchr(rest, ' ') == NULL) {
         check_steps(scenario, sweep, rest, (size_t)(dot - rest), diagnostics);
     } else {
+        diagnostics_error(
+            diagnostics, loader_place(sweep->source, "at"),
+            "expected 'each frame of FILTER', 'each frame', 'each line', 'each NAME.step' or "
+            "'each record of KIND'");
+    }
+    if ((sweep->kind == SCENARIO_SWEEP_LINES) != (sweep->output.source != NULL)) {
         diagnostics_error(diagnostics, loader_place(sweep->source, "at"),
-                          "expected 'each frame of FILTER', 'each frame', 'each NAME.step' or "
-                          "'each record of KIND'");
+                          "'each line' and 'output' need each other");
     }
     if (sweep->kind != SCENARIO_SWEEP_FRAMES && sweep->link.kind != SCENARIO_NO_PART) {
         diagnostics_error(diagnostics, loader_place(sweep->source, "link"),

@@ -296,6 +296,7 @@ void timeline_rules_apply(struct scenario *scenario, struct diagnostics *diagnos
             if (item->trigger == SCENARIO_CALL) {
                 trigger_check_call(scenario, &item->call, diagnostics);
             }
+            output_pattern_check(scenario, &item->output, diagnostics);
             check_waits_for_itself(scenario, item, diagnostics);
         }
     }

@@ -201,9 +201,12 @@ static void print_keys(const struct page *page, const struct schema_map *map)
         fputs(" | ", out);
         print_text(page, key->meaning);
         if (key->after != NULL) {
-            const struct schema_key *other = schema_other_companion(map, key);
-            fprintf(out, " Requires `%s%s%s`.", key->after, other != NULL ? "` or `" : "",
-                    other != NULL ? other->name : "");
+            fprintf(out, " Requires `%s`", key->after);
+            for (const struct schema_key *other = NULL;
+                 (other = schema_other_companion(map, key, other)) != NULL;) {
+                fprintf(out, " or `%s`", other->name);
+            }
+            fputc('.', out);
         }
         fputs(" |\n", out);
     }
@@ -289,7 +292,7 @@ static void print_properties(FILE *out)
             static const char *const types[] = {[PROPERTY_INSTANT] = "an instant",
                                                 [PROPERTY_NODE] = "the name of a node",
                                                 [PROPERTY_FLAG] = "true or false"};
-            fputs(types[row->type], out);
+            fputs(row->names_vm ? "the name of a VM" : types[row->type], out);
         }
         fprintf(out, " | %s |\n", row->meaning);
     }

@@ -263,6 +263,20 @@ static json_t *group_schema(const struct schema_map *map, uint32_t group_number)
     return schema;
 }
 
+/* Returns the dependency of a key that makes sense only beside certain others. */
+static json_t *companions_schema(const struct schema_map *map, const struct schema_key *key)
+{
+    if (schema_other_companion(map, key, NULL) == NULL) {
+        return json_pack("[s]", key->after);
+    }
+    json_t *choices = json_pack("[{s:[s]}]", "required", key->after);
+    for (const struct schema_key *other = NULL;
+         (other = schema_other_companion(map, key, other)) != NULL;) {
+        append(choices, json_pack("{s:[s]}", "required", other->name));
+    }
+    return json_pack("{s:o}", "anyOf", choices);
+}
+
 static json_t *map_schema(const struct schema_map *map)
 {
     json_t *schema = typed("object");
@@ -280,11 +294,7 @@ static json_t *map_schema(const struct schema_map *map)
             append(required, json_string(key->name));
         }
         if (key->after != NULL) {
-            const struct schema_key *other = schema_other_companion(map, key);
-            put(dependencies, key->name,
-                other == NULL ? json_pack("[s]", key->after)
-                              : json_pack("{s:[{s:[s]},{s:[s]}]}", "anyOf", "required", key->after,
-                                          "required", other->name));
+            put(dependencies, key->name, companions_schema(map, key));
         }
     }
     for (uint32_t i = 1; i <= map->group_count; i++) {

@@ -1,5 +1,6 @@
 /* language/schema/schema_table.c - rows of the schema: ends, expectations, the whole file. */
 #include "language/scale/scale.h"
+#include "language/scenario_resources.h"
 #include "language/schema_maps.h"
 
 /* ---- end and expectations ------------------------------------------------------------------------------------------ */
@@ -234,14 +235,19 @@ static const struct schema_key sweep_keys[] = {
      .type = SCHEMA_TEXT,
      .required = true,
      .meaning = "The injection points: `each frame`, `each frame of FILTER`, `each NAME.step` of a "
-                "migration, or `each record of KIND`. A per-frame fault hits the frame itself; any "
-                "other starts just after the point."},
+                "migration, `each record of KIND`, or `each line` of guests. A per-frame fault "
+                "hits the frame itself; any other starts just after the point."},
     {.name = "link",
      AT(scenario_sweep, link),
      .type = SCHEMA_PART,
      .parts = PART(SCENARIO_LINK) | PART(SCENARIO_LINE),
      .derived = "the link of the fault",
      .meaning = "With `each frame`: the link whose frames, in both directions, are the points."},
+    {.name = "output",
+     AT(scenario_sweep, output),
+     .type = SCHEMA_MAP,
+     .map = &schema_output_pattern,
+     .meaning = "With `each line`: the lines that are the points."},
     {.name = "point",
      AT(scenario_sweep, point),
      .type = SCHEMA_QUANTITY,
@@ -447,6 +453,12 @@ static const struct schema_key scenario_keys[] = {
      .map = &schema_vm,
      .parts = PART(SCENARIO_VM),
      .meaning = "Virtual machines, by name."},
+    {.name = "resources",
+     LIST_AT(scenario, resources, resource_count),
+     .type = SCHEMA_PARTS,
+     .map = &schema_resource,
+     .parts = PART(SCENARIO_RESOURCE),
+     .meaning = "What programs in guests hold and release, by name."},
     {.name = "software",
      LIST_AT(scenario, software, software_count),
      .type = SCHEMA_MAP_LIST,

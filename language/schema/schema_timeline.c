@@ -39,6 +39,14 @@ static const struct schema_key item_keys[] = {
      .group_value = SCENARIO_CALL,
      .stands_for = "when",
      .meaning = "Starts when node software or a guest makes this call."},
+    {.name = "output",
+     AT(scenario_item, output),
+     .type = SCHEMA_MAP,
+     .map = &schema_output_pattern,
+     .group = 1,
+     .group_value = SCENARIO_OUTPUT,
+     .stands_for = "when",
+     .meaning = "Starts when a guest writes such a line."},
     {.name = "delay",
      AT(scenario_item, delay_ns),
      .type = SCHEMA_QUANTITY,
@@ -46,7 +54,7 @@ static const struct schema_key item_keys[] = {
      .max = YEAR,
      .default_text = "0s",
      .after = "when",
-     .meaning = "Delay after the condition becomes true, or after the call."},
+     .meaning = "Delay after the condition becomes true, or after the call or line."},
     {.name = "nth",
      AT(scenario_item, nth),
      .type = SCHEMA_QUANTITY,
@@ -55,7 +63,8 @@ static const struct schema_key item_keys[] = {
      .max = INT64_C(1000000000),
      .default_text = "1",
      .after = "when",
-     .meaning = "Starts the n-th time that the condition becomes true, or at the n-th call."},
+     .meaning =
+         "Starts the n-th time that the condition becomes true, or at the n-th call or line."},
     {.name = "every",
      AT(scenario_item, every_ns),
      .type = SCHEMA_QUANTITY,
@@ -120,7 +129,8 @@ const struct schema_map schema_item = {
     .more_key = more_key,
     .more_count = more_count,
     GROUPS(item_groups),
-    .meaning = "A list of actions and faults. Each item has a trigger (`at`, `when` or `call`) and "
+    .meaning = "A list of actions and faults. Each item has a trigger (`at`, `when`, `call` or "
+               "`output`) and "
                "exactly one action.",
     .example =
         "networks:\n"

@@ -76,7 +76,10 @@ static void say_what_failed(const struct run_result *result, char out[RUN_SUMMAR
     } else if (result->verdict == RUN_UNKNOWN && !add_expectation(result, TRUTH_UNKNOWN, out)) {
         uint32_t missed = run_result_missed_call(result);
         snprintf(out, RUN_SUMMARY_TEXT_BYTES, "%s%s",
-                 missed != SIM_NONE ? "the call never came that starts " : "nothing was judged",
+                 missed == SIM_NONE ? "nothing was judged"
+                 : result->scenario->timeline[missed].trigger == SCENARIO_OUTPUT
+                     ? "the line never came that starts "
+                     : "the call never came that starts ",
                  missed != SIM_NONE ? result->scenario->timeline[missed].name : "");
     }
 }

@@ -138,10 +138,13 @@ static bool is_assertion(const char *bytes, size_t length)
 
 void agent_drop_message(struct agent *agent, const char *bytes, size_t length, const char *what)
 {
-
+    char text[RECORD_TEXT_MAX + 1];
+    agent_clean(bytes, length, text);
     if (is_assertion(bytes, length)) {
-        char text[RECORD_TEXT_MAX + 1];
-        refuse_assertion(agent, agent_clean(bytes, length, text));
+        refuse_assertion(agent, text);
+    } else if (agent->all->scenario->resource_count > 0 &&
+               (strstr(text, "holds") != NULL || strstr(text, "releases") != NULL)) {
+        agent_refuse_resource(agent, what, text);
     }
     agent_refuse_operation(agent, what);
 }
@@ -239,7 +242,8 @@ void agent_hear_message(struct agent *agent, const char *bytes, size_t length)
     } else if (json_object_get(message, "process") != NULL ||
                json_object_get(message, "f") != NULL) {
         agent_hear_operation(agent, message);
-    } else if (json_object_get(message, "antithesis_guidance") == NULL) {
+    } else if (json_object_get(message, "antithesis_guidance") == NULL &&
+               !agent_hear_resource(agent, message)) {
         agents_say(agent->all, GUEST_EVENT, agent->origin, NULL, agent_clean(bytes, length, text));
     }
     json_decref(message);

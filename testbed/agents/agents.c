@@ -329,6 +329,7 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
         agents_say(agent->all, GUEST_PROBE, agent->origin, (const int64_t[]){number, news->status},
                    service->probed);
     }
+    service->is_probed = news->state == AGENT_STARTED || news->state == AGENT_NOT_READY;
     service->probed_before = news->state == AGENT_NOT_READY ? digest : 0;
     service->probed[0] = '\0';
 }
@@ -524,6 +525,11 @@ static void on_disk_asked(void *context, enum disk_op op)
     agent_disk_asked(((struct link_end *)context)->agent, op);
 }
 
+static void on_work(void *context, struct guest_mmu *memory, uint32_t processors, sim_time ns)
+{
+    agent_worked(((struct link_end *)context)->agent, memory, processors, ns);
+}
+
 static void on_disk_error(void *context)
 {
     agent_disk_failed(((struct link_end *)context)->agent, 0);
@@ -582,6 +588,7 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
     if (agent->vm->guest.image != NULL) {
         end->channel.disk_refuses = on_disk_request;
         end->channel.disk_failed = on_disk_error;
+        end->channel.worked = on_work;
         end->channel.disk_asked = on_disk_asked;
         end->channel.tap = &agent->tap;
     }

@@ -39,6 +39,8 @@ struct agents *agents_new(const struct scenario *scenario, struct recorder *reco
 const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
                                         const struct vm_spec *spec);
 void agents_free(struct agents *agents);
+/* Records the busiest program of each guest. Call it at the end of the run. */
+void agents_say_busiest(struct agents *agents);
 
 /* Sets how faults affect a service from now on. `holds` is a bit set of enum agent_hold. */
 void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t holds);

@@ -16,8 +16,9 @@
 
 struct agent_service {
     uint32_t holds;
-    bool is_told; /* The guest has received the current `holds`. */
-    bool waits;   /* The service waits for other services before its first start. */
+    bool is_told;   /* The guest has received the current `holds`. */
+    bool waits;     /* The service waits for other services before its first start. */
+    bool is_probed; /* The service has started, and its `ready` has not yet succeeded. */
     struct agent_line log, probe;
     char probed[RECORD_TEXT_MAX + 1]; /* The last output line of the current readiness probe. */
     uint64_t probed_before;           /* A digest of the last probe line that was recorded. */
@@ -53,6 +54,8 @@ struct agent {
     struct agent_tap *inside; /* The state for observing calls and threads, or NULL. */
     /* The processor's hook; NULL until a listener or a preemption needs it. */
     const struct x86_tap *tap;
+    struct profile_entry *profile; /* The samples of agent_profile.c, or NULL. */
+    sim_time unsampled_ns;
     /* The counters for the limits of A2. */
     uint64_t lines, messages, bytes, refusals;
     bool is_closed;
@@ -87,6 +90,12 @@ void agent_disk_failed(struct agent *agent, uint64_t cause);
  * boots, which clears it for all services. */
 void agent_heal_disk(struct agent *agent, uint32_t service);
 
+struct guest_mmu;
+/* Returns the layout of the guest's kernel, which is read on first use, or NULL if it cannot be. */
+const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_mmu *memory);
+/* Implements `worked` of struct pc_channel. */
+void agent_worked(struct agent *agent, struct guest_mmu *memory, uint32_t processors, sim_time ns);
+
 /* Returns the string member `key` of a JSON object, or "" if there is none. */
 const char *agent_text_of(const struct json_t *object, const char *key);
 /* Returns the index of `word` in `words`, or `count` if it is not there. */
@@ -95,6 +104,10 @@ uint32_t agent_word_among(const char *word, const char *const *words, uint32_t c
 void agent_hear_operation(struct agent *agent, const struct json_t *message);
 /* Rejects an operation (A1), and records that the history for which it was meant is incomplete. */
 void agent_refuse_operation(struct agent *agent, const char *what);
+/* Records a message about a resource. Returns false if the message is of another kind. */
+bool agent_hear_resource(struct agent *agent, const struct json_t *message);
+/* Records that a report about a resource cannot be read. `what` is the mistake in `text`. */
+void agent_refuse_resource(struct agent *agent, const char *what, const char *text);
 /* Parses a JSON message, and records it as an assertion, an operation or an event. */
 void agent_hear_message(struct agent *agent, const char *bytes, size_t length);
 /* Rejects a message that begins with these bytes (A1). It counts as a lost operation, and also

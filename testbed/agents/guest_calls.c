@@ -15,6 +15,8 @@
 /* The interval at which a held thread checks whether the agent is done. */
 #define HOLD_NS  (200 * SIM_US)
 #define HELD_MAX 16U
+/* How often agent_kernel tries. Between two slices, a processor may not have the kernel mapped. */
+#define READ_ATTEMPTS 8U
 
 #define SITES 1024U
 /* The log2 of the most instructions between a site and the preemption. */
@@ -25,6 +27,7 @@ struct agent_tap {
     struct x86_tap tap;
     struct linux_kernel kernel;
     enum { KERNEL_UNREAD, KERNEL_READ, KERNEL_UNKNOWN } knowledge;
+    uint32_t failed_reads;
     struct guest_listener *listeners;
     struct held_thread {
         uint32_t id;
@@ -261,6 +264,19 @@ static struct agent_tap *inside_of(struct agent *agent)
     return agent->inside;
 }
 
+const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_mmu *memory)
+{
+    struct agent_tap *tap = inside_of(agent);
+    if (tap->knowledge == KERNEL_UNREAD && tap->failed_reads < READ_ATTEMPTS) {
+        if (linux_kernel_read(memory, &tap->kernel) == NULL) {
+            tap->knowledge = KERNEL_READ;
+        } else {
+            tap->failed_reads++;
+        }
+    }
+    return tap->knowledge == KERNEL_READ ? &tap->kernel : NULL;
+}
+
 void guest_calls_listen(struct agents *agents, uint32_t vm, struct guest_listener *listener)
 {
     struct agent_tap *tap = inside_of(agents->of_vm[vm]);
@@ -271,12 +287,9 @@ void guest_calls_listen(struct agents *agents, uint32_t vm, struct guest_listene
 
 void guest_calls_prepare(struct agents *agents, uint32_t vm)
 {
-    struct agent_tap *tap = inside_of(agents->of_vm[vm]);
     struct vm_instance *instance = vm_world_current(agents->vms, &agents->vms->specs[vm]);
-    if (tap->knowledge == KERNEL_UNREAD && instance != NULL &&
-        vm_instance_state(instance) == VM_RUNNING &&
-        linux_kernel_read(board_memory(pc_board(vm_instance_pc(instance))), &tap->kernel) == NULL) {
-        tap->knowledge = KERNEL_READ;
+    if (instance != NULL && vm_instance_state(instance) == VM_RUNNING) {
+        (void)agent_kernel(agents->of_vm[vm], board_memory(pc_board(vm_instance_pc(instance))));
     }
 }
 

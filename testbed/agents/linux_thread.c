@@ -41,6 +41,13 @@ const char *linux_thread_name(const struct running_thread *thread, char out[LINU
     return text_at(thread, thread->task + thread->kernel->fields[TASK_NAME], out, LINUX_NAME_BYTES);
 }
 
+bool linux_thread_program(const struct running_thread *thread, char out[LINUX_NAME_BYTES])
+{
+    uint64_t leader = field_of(thread, thread->task, TASK_LEADER);
+    text_at(thread, leader + thread->kernel->fields[TASK_NAME], out, LINUX_NAME_BYTES);
+    return field_of(thread, thread->task, TASK_MEMORY) != 0;
+}
+
 /* The names of the control groups are set in guests/agent/children.c. */
 uint32_t linux_thread_service(const struct running_thread *thread)
 {

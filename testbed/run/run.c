@@ -610,6 +610,9 @@ bool run_finish(struct run *run, char *why, size_t why_capacity)
         run_samples_take(run->samples);
     }
     check_services(run);
+    if (world->agents != NULL) {
+        agents_say_busiest(world->agents);
+    }
     timeline_finish(run->timeline);
     SIM_CHECK(world_check(world));
     const char *real = NULL;

@@ -5,6 +5,7 @@
 #include "nic/capture/pcap_filter.h"
 #include "sim/assert.h"
 #include "testbed/run/fault_trigger.h"
+#include "testbed/run/output_watch.h"
 #include "testbed/world/world.h"
 
 #include <stdio.h>
@@ -158,6 +159,8 @@ struct sweep_point *sweep_point_new(struct world *world, const struct sweep_watc
     recorder_listen(world->recorder, step_kind, on_step, point);
     if (sweep->kind == SCENARIO_SWEEP_STEPS) {
         recorder_listen(world->recorder, step_kind, on_record, point);
+    } else if (sweep->kind == SCENARIO_SWEEP_LINES) {
+        output_watch(world, &sweep->output, on_record, point);
     } else if (sweep->kind == SCENARIO_SWEEP_RECORDS) {
         uint32_t kind = recorder_kind_find(world->recorder, sweep->record);
         SIM_ASSERT(kind != SIM_NONE);

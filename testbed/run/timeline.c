@@ -10,6 +10,7 @@
 #include "sim/assert.h"
 #include "sim/planted.h"
 #include "testbed/run/given_orders.h"
+#include "testbed/run/output_watch.h"
 #include "testbed/run/timeline_branch.h"
 #include "testbed/run/timeline_calls.h"
 #include "testbed/world/inventory.h"
@@ -287,17 +288,30 @@ void timeline_fire(struct timeline_item *item)
     timeline_look_soon(item->timeline);
 }
 
+/* Counts an occurrence of the item's trigger, and has the item start after the nth. */
+static void count_trigger(struct timeline_item *item, uint64_t cause)
+{
+    const struct scenario_item *s = timeline_scenario_item(item);
+    if (++item->risings == s->nth && !item->fired && !item->called_off && !item->ended) {
+        struct sim *sim = item->timeline->world->sim;
+        item->trigger = cause;
+        sim_event_arm(sim, item->event, sim_now(sim) + s->delay_ns);
+    }
+}
+
+static void on_line(void *context, const struct record *record)
+{
+    count_trigger(context, record->id);
+}
+
 /* A condition's rising edge; being true at the start counts as one. */
 static void on_condition(void *context, enum truth truth)
 {
     struct timeline_item *item = context;
-    const struct scenario_item *s = timeline_scenario_item(item);
     bool rises = truth == TRUTH_TRUE && item->was != TRUTH_TRUE;
     item->was = truth;
-    if (rises && ++item->risings == s->nth && !item->fired && !item->called_off) {
-        struct sim *sim = item->timeline->world->sim;
-        item->trigger = judge_cause(item->timeline->judge);
-        sim_event_arm(sim, item->event, sim_now(sim) + s->delay_ns);
+    if (rises) {
+        count_trigger(item, judge_cause(item->timeline->judge));
     }
 }
 
@@ -393,6 +407,9 @@ static void arm_items(struct timeline *timeline, uint32_t first)
         readings_add(timeline->readings, timeline_row(item)->readings, item, is_listening);
         item->event = sim_event_new(world->sim, world->action_origins[i], on_item, item);
         timeline_calls_add(item);
+        if (scenario->timeline[i].trigger == SCENARIO_OUTPUT) {
+            output_watch(world, &scenario->timeline[i].output, on_line, item);
+        }
         if (scenario->timeline[i].trigger == SCENARIO_AT && !is_swept(timeline, i) &&
             !timeline->is_disarmed) {
             sim_event_arm(world->sim, item->event, scenario->timeline[i].at_ns);
@@ -466,6 +483,9 @@ bool timeline_can_add(const struct timeline *timeline, const struct scenario_ite
     SIM_ASSERT(timeline->has_begun);
     if (item->trigger == SCENARIO_CALL) {
         return timeline_calls_is_ahead(timeline, item);
+    }
+    if (item->trigger == SCENARIO_OUTPUT) {
+        return false; /* The earlier lines were not counted. */
     }
     return item->trigger == SCENARIO_WHEN
                ? is_ahead(timeline, item->when)

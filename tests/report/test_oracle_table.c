@@ -34,9 +34,9 @@ Test(oracle_table, each_oracle_has_a_planted_bug)
         }
     }
     cr_assert_eq(fclose(file), 0);
-    /* This oracle checks guest software, whose planted bugs are in
-     * tests/scripts/software-checkup.sh. */
-    planted[ORACLE_SERVICES] = true;
+    /* These oracles check guest software, whose planted bugs are in
+     * tests/scripts/software-checkup.sh and software-resources.sh. */
+    planted[ORACLE_SERVICES] = planted[ORACLE_ONE_HOLDER] = true;
     for (uint32_t i = 0; i < ORACLES; i++) {
         cr_expect(planted[i], "no planted bug for '%s'", oracle_name((enum oracle)i));
     }

@@ -63,10 +63,7 @@ expect:
   - early.status == 0 and late.status == 1 and error.hits == 1
   - racy.status == 0 and preemption.hits > 20 and racy.value > calm.value
 END
-if ! "$orrery" image it.yaml >built 2>&1; then
-    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)' built)
-    [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
-fi
+build_images it.yaml
 compare() { # OPTION...
     for translator in on off; do
         ORRERY_TRANSLATOR=$translator expect_exit 0 "$orrery" run it.yaml --record $translator.orr "$@"

@@ -55,10 +55,7 @@ expect:
   - fails.status == 1 and errors.hits > 0
   - db.ready
 END
-if ! "$orrery" image it.yaml >built 2>&1; then
-    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)' built)
-    [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
-fi
+build_images it.yaml
 expect_exit 0 "$orrery" run it.yaml --verbose
 expect_said 'flipped a bit'
 [[ $(grep -cE 'sometimes +met +(first|second|third)' out) == 3 ]] || fail "assertions are missing: $(<out)"

@@ -128,6 +128,19 @@ static void set_taps(struct pc *pc)
     }
 }
 
+/* Runs the board for one slice, and tells the channel how long it has worked. */
+static enum board_stop run_board(struct pc *pc)
+{
+    const struct pc_channel *channel = pc->with.spec->channel;
+    sim_time worked = board_worked(pc->board);
+    enum board_stop why = board_run(pc->board, board_now(pc->board) + PC_SLICE_NS);
+    if (channel != NULL && channel->worked != NULL) {
+        channel->worked(channel->context, board_memory(pc->board), processors_of(pc),
+                        board_worked(pc->board) - worked);
+    }
+    return why;
+}
+
 static void run_slice(struct pc *pc)
 {
     sim_time next = board_now(pc->board);
@@ -141,7 +154,7 @@ static void run_slice(struct pc *pc)
     if (pc->stutter_ns > 0) {
         board_shorten_turns(pc->board, 1 + (uint32_t)stutter_draw(pc, 2, 256));
     }
-    enum board_stop why = board_run(pc->board, board_now(pc->board) + PC_SLICE_NS);
+    enum board_stop why = run_board(pc);
     switch (why) {
     case BOARD_UNTIL:
     case BOARD_OUTPUT:

@@ -33,6 +33,8 @@ struct pc_channel {
     /* Called within a slice when the guest makes a request, which goes to the disk after the
      * events of this instant. May be NULL. */
     void (*disk_asked)(void *context, enum disk_op op);
+    /* Called after each slice with the time for which the PC worked in it. May be NULL. */
+    void (*worked)(void *context, struct guest_mmu *memory, uint32_t processors, sim_time ns);
     /* Once `*tap` is set, all processors get that tap. May be NULL. */
     const struct x86_tap *const *tap;
 };

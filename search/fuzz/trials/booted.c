@@ -1,5 +1,6 @@
 #include "search/fuzz/trials/booted.h"
 
+#include "checks/judge/judge_resources.h"
 #include "checks/judge/judge_services.h"
 #include "checks/judge/judge_workloads.h"
 #include "language/scenario_images.h"
@@ -44,8 +45,8 @@ static void add_history(struct servers_window *window, const struct op_history *
     }
 }
 
-/* Describes in `out` the first service that never became ready, or else the first workload
- * without a successful operation. Leaves `out` unchanged if there is neither. */
+/* Describes in `out` the first service that never became ready, resource that was never held, or
+ * workload without a successful operation. Leaves `out` unchanged if there is none. */
 static void find_obstacle(const struct run_result *result, char *out, size_t capacity)
 {
     const struct scenario *scenario = result->scenario;
@@ -58,6 +59,13 @@ static void find_obstacle(const struct run_result *result, char *out, size_t cap
                          guest->programs[i].name, scenario->vms[vm].name);
                 return;
             }
+        }
+    }
+    for (uint32_t i = 0; i < scenario->resource_count; i++) {
+        if (judge_resource(result->judge, i)->first_vm == SIM_NONE) {
+            snprintf(out, capacity, "no guest ever held %s",
+                     scenario_part_name(scenario, (struct scenario_part){SCENARIO_RESOURCE, i}));
+            return;
         }
     }
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -81,7 +89,25 @@ static sim_time longest_checkup(const struct scenario *scenario)
     return longest > 0 ? longest : SCENARIO_CHECKUP_NS;
 }
 
-/* Without operations, the window begins when the last guest has become ready. */
+/* Returns when the first item started, if it had waited for a condition or a line, such as the
+ * forming of a cluster. Returns 0 otherwise. */
+static sim_time start_of_waiting_timeline(const struct run_result *result)
+{
+    sim_time first = SIM_NEVER;
+    bool has_waited = false;
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        const struct scenario_item *item = &result->scenario->timeline[i];
+        sim_time start = judge_action_start(result->judge, i);
+        if (start != SIM_NEVER && start - item->delay_ns < first) {
+            first = start - item->delay_ns;
+            has_waited = item->trigger != SCENARIO_AT;
+        }
+    }
+    return has_waited ? first : 0;
+}
+
+/* Without operations, the window begins when the guests are ready, the resources are held, and the
+ * first item has stopped waiting. */
 struct servers_window booted_window(const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;
@@ -102,6 +128,10 @@ struct servers_window booted_window(const struct run_result *result)
         for (uint32_t i = 0; i < scenario->vm_count; i++) {
             window.begin = MAX(window.begin, judge_inside(result->judge, i)->first_ready_at);
         }
+        for (uint32_t i = 0; i < scenario->resource_count; i++) {
+            window.begin = MAX(window.begin, judge_resource(result->judge, i)->first_held_at);
+        }
+        window.begin = MAX(window.begin, start_of_waiting_timeline(result));
         /* booted_boot stops at this time. */
         window.begin = roundup(window.begin + 1, SLICE_NS) - 1;
     }
@@ -112,6 +142,7 @@ struct servers_window booted_window(const struct run_result *result)
         window.ack_count--;
     }
     window.begin = MIN(window.begin + 1, window.end);
+    window.is_replicated = servers_count_nodes(scenario) > 1;
     window.run_end = result->simulated_ns;
     window.checkup_ns = longest_checkup(scenario) + RESTART_NS;
     find_obstacle(result, window.obstacle, sizeof window.obstacle);

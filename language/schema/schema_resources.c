@@ -1,0 +1,23 @@
+/* language/schema/schema_resources.c - the keys of `resources`. */
+#include "language/scenario_resources.h"
+#include "language/schema_maps.h"
+
+static const struct schema_key resource_keys[] = {
+    {.name = "holders",
+     AT(scenario_resource, holders_max),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = 1000,
+     .default_text = "1",
+     .meaning = "How many VMs may hold it at once. With more, the oracle `one-holder` fails."},
+};
+
+const struct schema_map schema_resource = {
+    .name = "resources.NAME",
+    .bytes = sizeof(struct scenario_resource),
+    .name_offset = offsetof(struct scenario_resource, name),
+    KEYS(resource_keys),
+    .meaning = "A role, a lock or anything else that programs in guests report to hold and to "
+               "release (docs/cluster-software.md).",
+};

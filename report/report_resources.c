@@ -1,0 +1,47 @@
+/* report/report_resources.c - who held the resources of guests, and when nobody did. */
+#include "checks/judge/judge_resources.h"
+#include "language/scenario_resources.h"
+#include "language/scenario_vms.h"
+#include "report/sections.h"
+
+static void tell_resource(const struct teller *teller, uint32_t index)
+{
+    const struct judge_resource *own = judge_resource(teller->judge, index);
+    const struct scenario_vm *vms = teller->scenario->vms;
+    const char *name = teller->scenario->resources[index].name;
+    struct sentence_traits traits = {.harm = HARM_NONE};
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES], at[REPORT_FIGURE_BYTES];
+    if (own->first_vm == SIM_NONE) {
+        report_add(&text, "no guest ever reported that it holds %s, so that was not judged", name);
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
+        return;
+    }
+    report_add(&text, "%s was first held by %s at %s", name, vms[own->first_vm].label.shown,
+               report_moment(own->first_held_at, at));
+    if (own->moves == 1) {
+        report_add(&text, ", and moved to %s", vms[own->vm].label.shown);
+    } else if (own->moves > 1) {
+        report_add(&text, ", and moved %u times, last to %s", own->moves, vms[own->vm].label.shown);
+    }
+    if (own->gap_ns > 0) {
+        report_add(&text, "; its longest wait for a new holder took %s from %s on",
+                   report_time(own->gap_ns, figure), report_moment(own->gap_at, at));
+        traits = (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = own->gap_ns};
+    }
+    if (own->holders == 0) {
+        report_add(&text, "; it had no holder from %s until the end",
+                   report_moment(own->changed_at, at));
+        traits = (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = 1};
+    }
+    teller_say_as(teller, &text, traits);
+}
+
+static void tell(const struct teller *teller)
+{
+    for (uint32_t i = 0; i < teller->scenario->resource_count; i++) {
+        tell_resource(teller, i);
+    }
+}
+
+const struct report_section report_section_resources = {.title = "Resources", .tell = tell};
