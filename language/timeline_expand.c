@@ -195,6 +195,7 @@ void timeline_expand_actions(struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->written_count; i++) {
         uint32_t repetitions = scenario->timeline[at].repetitions;
         for (uint32_t j = 0; j < repetitions; j++, at = scenario_next_listed(scenario, at)) {
+            scenario->timeline[at].output = scenario->written[i].output;
             scenario->timeline[at].action = scenario->written[i].action;
             scenario->timeline[at].call = scenario->written[i].call;
         }

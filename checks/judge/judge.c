@@ -4,6 +4,7 @@
 #include "language/part_names.h"
 #include "language/scenario_places.h"
 #include "language/yaml/name_range.h"
+#include "records/guest_records.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
 #include "sim/assert.h"
@@ -316,6 +317,12 @@ void judge_rest(struct judge *judge)
     judge->finished = true;
 }
 
+/* Reads a record of detail that every run writes, and that only the report uses. */
+static void take_detail(void *readings, const struct record *record)
+{
+    readings_take(readings, record);
+}
+
 void judge_take(struct judge *judge, const struct record *record)
 {
     if (judge->finished) { /* the world is being taken down: that is not what the run did */
@@ -424,6 +431,10 @@ struct judge *judge_new(const struct scenario *scenario, struct recorder *record
     judge_number_parts(judge);
     subscribe(judge);
     recorder_listen(recorder, SIM_NONE, listen, judge);
+    uint32_t busiest = recorder_kind_find(recorder, guest_record_kinds[GUEST_BUSIEST].name);
+    if (busiest != SIM_NONE) {
+        recorder_listen(recorder, busiest, take_detail, judge->readings);
+    }
     return judge;
 }
 

@@ -67,6 +67,7 @@ static void finish(void *context, sim_time now)
     const struct state *state = context;
     (void)now;
     for (uint32_t i = 0; i < judge_scenario(state->judge)->resource_count; i++) {
+        judge_changed(state->judge, (struct scenario_part){SCENARIO_RESOURCE, i});
         judge_evaluate_part(state->judge, (struct scenario_part){SCENARIO_RESOURCE, i});
     }
 }

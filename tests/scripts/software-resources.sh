@@ -69,7 +69,7 @@ timeline:
   - {when: move.end, fault: {machine: a1, kill: true, for: 1ms}}
   - {when: move.end, delay: 100ms, exec: {vm: a2, run: say holds lock; say releases lock}}
 END
-expect_exit 1 "$orrery" run both.yaml
+expect_exit 5 "$orrery" run both.yaml
 expect_said 'lock has 2 holders'
 expect_exit 0 "$orrery" run both.yaml --set resources.lock.holders=2
 
@@ -78,10 +78,10 @@ while IFS='|' read -r status keys words; do
     expect_exit "$status" "$orrery" run it.yaml --verbose
     tr -s ' \n' ' ' <out | grep -qF "$words" || fail "$keys: $(<out)"
 done <<'END'
-1|timeline: [{at: 1s, exec: {vm: a1, run: say holds lokc}}]|not among the `resources`: 'lokc'
-1|timeline: [{at: 1s, exec: {vm: a1, run: "orrery-report {holds: lock}"}}]|one-holder
+5|timeline: [{at: 1s, exec: {vm: a1, run: say holds lokc}}]|not among the `resources`: 'lokc'
+5|timeline: [{at: 1s, exec: {vm: a1, run: "orrery-report {holds: lock}"}}]|one-holder
 1|timeline: [{at: 1s, exec: {vm: a1, run: say holds lock; say releases lock}}], expect: [{always: not lock.longest-gap > 1s}]|until the end
-3|timeline: [{output: {vm: a1, has: stpe}, fault: {machine: a1, kill: true}}]|there was no line with 'stpe'
+4|timeline: [{output: {vm: a1, has: stpe}, fault: {machine: a1, kill: true}}]|there was no line with 'stpe'
 0|sweep: {at: each line, output: {vm: a1, has: step}, fault: {machine: a1, kill: true, for: 1ms}}|3 points
 0|vms: {a3: {node: node1, memory: 96MiB, guest: {image: small, services: {s: {run: sleep 9, ready: "awk 'BEGIN { while (i < 50000) i++ }'"}}}}}|awk in `ready` of the service s
 END
