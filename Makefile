@@ -423,10 +423,12 @@ validation: all                             ## run what others measured, and rew
 validation-qemu: $(ORRERY) $B/qemu-guest    ## measure a real QEMU beside the model (CASES='idle ...', RUNS=3; KEEP=1 stores the figures)
 	@scripts/deps.sh test qemu
 	@bench/qemu/validate.py --orrery $B/orrery --guest $B/qemu-guest $(if $(RUNS),--runs $(RUNS)) $(if $(KEEP),--keep) $(CASES)
+validation-qemu-inside: $(ORRERY) $B/qemu-guest ## run its small cases with QEMU inside Orrery (CASES='100Mbit ...')
+	@bench/qemu/inside.py --orrery $B/orrery --guest $B/qemu-guest $(CASES)
 $B/qemu-guest: bench/qemu/guest.c $(GUEST_PARTS) guests/guest.h
 	$(call say,GUEST)
 	$Q$(GUEST_CC) $(GUEST_FLAGS) -o $@ $(filter %.c %.s,$^)
-.PHONY: validation-qemu suites list-suites unit check-includes check-paths check-tidy check-walls matrix test-matrix plants mutants golden docs screenshots validation
+.PHONY: validation-qemu validation-qemu-inside suites list-suites unit check-includes check-paths check-tidy check-walls matrix test-matrix plants mutants golden docs screenshots validation
 
 # A fuzzer is a tests/fuzz/fuzz_NAME.c with LLVMFuzzerTestOneInput; tests/fuzz/corpus/NAME holds what it starts from.
 $B/fuzz/%: $B/tests/fuzz/fuzz_%.o $B/liborrery.a $B/names.stamp

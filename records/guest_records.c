@@ -1,5 +1,7 @@
 #include "records/guest_records.h"
 
+#include "guests/agent/wire.h"
+
 __extension__ const struct record_kind guest_record_kinds[GUEST_RECORDS] = {
     RECORD_ROWS(GUEST_RECORD_LIST)};
 
@@ -33,4 +35,9 @@ const char *guest_state_words(int64_t state)
         "is being set up", "could not be set up", "starts",     "",
         "is ready",        "has ended",           "was killed", "has finished"};
     return words[state];
+}
+
+bool guest_state_is_end(int64_t state)
+{
+    return state == AGENT_ENDED || state == AGENT_WAS_KILLED || state == AGENT_DONE;
 }

@@ -68,7 +68,11 @@
          "A report about a resource cannot be read.", .text = "what")                              \
     KIND(GUEST_BUSIEST, guest_busiest, "guest.busiest",                                            \
          FIELD(worker, NUMBER) FIELD(service, NUMBER) FIELD(busy, NS),                             \
-         "The program that used a guest's processors most.", .text = "program", .detail = true)
+         "The program that used a guest's processors most.", .text = "program", .detail = true)  \
+    KIND(GUEST_MIGRATION, guest_migration, "guest.migration",                                      \
+         FIELD(request, NUMBER) FIELD(resource, ORIGIN) FIELD(to, ORIGIN) FIELD(memory, BYTES),    \
+         "A program begins to migrate a resource to another VM. Its steps, rounds and end have "   \
+         "this negative request number, and -1 for a figure that is not known.", .text = "name")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };
@@ -92,6 +96,8 @@ enum guest_checkup {
 const char *guest_signal_name(int64_t status);
 /* Returns the words for an enum agent_state, such as "is ready". */
 const char *guest_state_words(int64_t state);
+/* Returns whether a service in this state has exited or was killed. */
+bool guest_state_is_end(int64_t state);
 
 /* Returns whether the record shows a bug: an `unreachable` assertion was reached, or an `always`
  * assertion was false. */

@@ -541,6 +541,20 @@ static void print_pictured(const struct html_page *page, const char *heading,
     free(picture);
 }
 
+/* Draws the rounds of the last migration of each nested guest. */
+static bool draw_nested_rounds(FILE *out, struct report_pictures *pictures)
+{
+    const struct history *history = report_pictures_history(pictures);
+    bool shows = false;
+    for (uint32_t vm = 0; vm < history->vm_count; vm++) {
+        if (history->vms[vm].is_nested) {
+            shows |=
+                report_picture_rounds(out, pictures, history_move_of(history, vm, history->end));
+        }
+    }
+    return shows;
+}
+
 bool report_html(FILE *out, const struct run_result *result, struct recording *recording)
 {
     struct html_page page = {.out = out,
@@ -555,6 +569,7 @@ bool report_html(FILE *out, const struct run_result *result, struct recording *r
     print_sections(&page, true);
     print_pictured(&page, "The longest interruption", report_picture_hurt);
     print_migrations(&page);
+    print_pictured(&page, "Rounds that guests reported", draw_nested_rounds);
     print_sections(&page, false);
     print_pcs(&page);
     print_expectations(&page);

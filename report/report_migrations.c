@@ -4,6 +4,7 @@
 #include "language/scenario_machines.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "records/reported_migration.h"
 #include "report/contention.h"
 #include "report/report_private.h"
 #include "report/sections.h"
@@ -31,8 +32,19 @@ static void add_round(struct report_table *table, const struct judge_round *roun
     report_cell(table, "%s", report_size(round->bytes, figure));
     report_cell(table, "%s", report_time(round->took, figure));
     report_cell(table, "%llu", (unsigned long long)round->dirtied);
-    report_cell(table, "%s", report_time(downtime, figure));
+    report_cell(table, "%s", downtime != REPORTED_UNKNOWN ? report_time(downtime, figure) : "-");
     report_row(table, NULL);
+}
+
+void report_add_late_round(struct report_table *table, const char *name,
+                           const struct judge_round *round, const char *note)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    report_cell(table, "%s", name);
+    report_cell(table, "%llu", (unsigned long long)round->pages);
+    report_cell(table, "%s", report_size(round->bytes, figure));
+    report_cell(table, "%s", report_time(round->took, figure));
+    report_row(table, note);
 }
 
 /* Adds the row for what was sent while the VM was paused. A note gives the rest of the pause,
@@ -41,41 +53,47 @@ static void add_final(struct report_table *table, const struct judge_migration *
 {
     const struct judge_round *final = &m->rounds[m->round_count - 1];
     char figure[REPORT_FIGURE_BYTES], note[REPORT_FIGURE_BYTES + 64] = "";
-    report_cell(table, "final");
-    report_cell(table, "%llu", (unsigned long long) final->pages);
-    report_cell(table, "%s", report_size(final->bytes, figure));
-    report_cell(table, "%s", report_time(final->took, figure));
     sim_time pause = m->running_known ? m->resumed_at - m->paused_at : 0;
     sim_time rest = pause - final->took;
     if (rest > 0) {
         snprintf(note, sizeof note, "(+%s %s)", report_time(rest, figure),
                  m->completed && rest < SIM_S ? "disks, resume" : "until it ran again");
     }
-    report_row(table, note[0] != 0 ? note : NULL);
+    report_add_late_round(table, "final", final, note[0] != 0 ? note : NULL);
 }
 
-struct report_table *report_rounds(const struct run_result *result, uint32_t item, bool all)
+struct report_table *report_pre_copy_rounds(const struct run_result *result, uint32_t item,
+                                            const struct judge_round *rounds, uint32_t count,
+                                            bool all)
 {
     static const char *const headings[] = {"round", "pages",       "sent",
                                            "time",  "dirty pages", "predicted downtime"};
-    const struct judge_migration *m = judge_migration(result->judge, item);
-    uint32_t rounds = m->round_count - (m->has_final ? 1 : 0);
-    if (m->round_count == 0) {
-        return NULL;
-    }
     struct report_table *table = report_table_new("rrrrrr");
     for (uint32_t i = 0; i < sizeof headings / sizeof *headings; i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);
-    for (uint32_t i = 0; i < rounds; i++) {
-        if (!all && rounds > ROUNDS_SHOWN && i == ROUNDS_SHOWN_FIRST) {
+    for (uint32_t i = 0; i < count; i++) {
+        if (!all && count > ROUNDS_SHOWN && i == ROUNDS_SHOWN_FIRST) {
             report_cell(table, "...");
             report_row(table, NULL);
-            i = rounds - ROUNDS_SHOWN_LAST;
+            i = count - ROUNDS_SHOWN_LAST;
         }
-        add_round(table, &m->rounds[i], contention_downtime(result, item, i));
+        add_round(table, &rounds[i],
+                  item != SIM_NONE ? contention_downtime(result, item, i)
+                                   : rounds[i].pause_if_stopped);
     }
+    return table;
+}
+
+struct report_table *report_rounds(const struct run_result *result, uint32_t item, bool all)
+{
+    const struct judge_migration *m = judge_migration(result->judge, item);
+    if (m->round_count == 0) {
+        return NULL;
+    }
+    struct report_table *table = report_pre_copy_rounds(
+        result, item, m->rounds, m->round_count - (m->has_final ? 1 : 0), all);
     if (m->has_final) {
         add_final(table, m);
     }

@@ -67,6 +67,14 @@ const char *report_moved_vm(const struct run_result *result, uint32_t item);
 uint32_t report_longest_away(const struct run_result *result, sim_time *away);
 /* The rounds of a migration; of many the first and the last, unless `all` are wanted. NULL where there is none. */
 struct report_table *report_rounds(const struct run_result *result, uint32_t item, bool all);
+/* Returns that table with only the rounds of pre-copy. `item` is SIM_NONE for a migration that a
+ * guest has reported. */
+struct report_table *report_pre_copy_rounds(const struct run_result *result, uint32_t item,
+                                            const struct judge_round *rounds, uint32_t count,
+                                            bool all);
+/* Adds the row of what was sent after pre-copy. `note` may be NULL. */
+void report_add_late_round(struct report_table *table, const char *name,
+                           const struct judge_round *round, const char *note);
 /* A line for each migration that began; of more than `most`, only the worst. */
 struct report_table *report_migrations(const struct run_result *result, uint32_t most);
 /* "no-page-lost at 5.200 s: ... (rule: ...)", of an oracle that failed. */

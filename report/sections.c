@@ -5,6 +5,7 @@
 /* clang-format off */
 #define SECTIONS(ROW) \
     ROW(down) \
+    ROW(guest_migrations) \
     ROW(resources) \
     ROW(workloads) \
     ROW(services) \

@@ -98,6 +98,7 @@ def cases_of(orrery: Path, file: Path, wanted: list[str]) -> list[Case]:
             name=name,
             simulated={
                 "time": metrics["move.total-time_ns"] / 1e9,
+                "rounds": metrics["move.rounds"],
                 "sent": metrics["move.bytes-sent"] / MIB,
                 "downtime": metrics["move.downtime_ns"] / 1e6,
             },

@@ -25,6 +25,7 @@
     ROW(patch) \
     ROW(health) \
     ROW(resources) \
+    ROW(reported) \
     ROW(services) \
     ROW(workloads) \
     /* end of the table */

@@ -1,7 +1,5 @@
 #include "checks/judge/holders.h"
 
-#include "guests/agent/wire.h"
-
 struct hold {
     enum hold_state { RELEASED, HELD, SAVED } state;
     int64_t service; /* The service with which the hold ends, or -1. */
@@ -103,8 +101,7 @@ void holders_take_service(void *context, const struct record *record)
 {
     const struct guest_service_fields *said = record_fields(record);
     struct holder *holder = context;
-    if (said->state != AGENT_ENDED && said->state != AGENT_WAS_KILLED &&
-        said->state != AGENT_DONE) {
+    if (!guest_state_is_end(said->state)) {
         return;
     }
     for (uint32_t i = 0; i < holder->all->scenario->resource_count; i++) {

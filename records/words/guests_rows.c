@@ -18,6 +18,7 @@ const struct record_words guests_rows[] = {
     {"guest.event", NULL, STEP(STEP_MINOR, "{part} reports {text}")},
     {"guest.exit", NULL, STEP(STEP_ORDINARY, "The command of {part} ends with status {status}")},
     {"guest.listed", NULL, ROUTINE},
+    {"guest.migration", NULL, STEP(STEP_MINOR, "{part} begins to migrate {text}")},
     {"guest.operation", NULL,
      STEPS({"type=3", STEP_SYMPTOM, "An operation of {part} on {text} gets no answer"},
            {NULL, STEP_ROUTINE, NULL})},

@@ -350,7 +350,7 @@ class Migration:
 
     def run(self) -> str:
         memory = self.qemu.ask("query-memory-size-summary", seconds=LIMIT_S) or {}
-        report({"migration": GUEST, "to": self.destination, "memory": memory.get("base-memory", 0)})
+        report({"migration": GUEST, "to": self.destination, "memory": memory.get("base-memory", 0), "service": SERVICE})
         try:
             if (state := self.call("prepare", 2 * LOCAL_S)) != "listening":
                 raise Failed(f"the destination is {state}")

@@ -243,7 +243,7 @@ void agent_hear_message(struct agent *agent, const char *bytes, size_t length)
                json_object_get(message, "f") != NULL) {
         agent_hear_operation(agent, message);
     } else if (json_object_get(message, "antithesis_guidance") == NULL &&
-               !agent_hear_resource(agent, message)) {
+               !agent_hear_resource(agent, message) && !agent_hear_migration(agent, message)) {
         agents_say(agent->all, GUEST_EVENT, agent->origin, NULL, agent_clean(bytes, length, text));
     }
     json_decref(message);

@@ -329,6 +329,9 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
         agents_say(agent->all, GUEST_PROBE, agent->origin, (const int64_t[]){number, news->status},
                    service->probed);
     }
+    if (guest_state_is_end(news->state)) {
+        agent_end_migrations(agent, number);
+    }
     service->is_probed = news->state == AGENT_STARTED || news->state == AGENT_NOT_READY;
     service->probed_before = news->state == AGENT_NOT_READY ? digest : 0;
     service->probed[0] = '\0';
@@ -499,6 +502,7 @@ static void on_boot(void *context)
     agent->has_new_faults = agent->faults.clock_offset_ns != 0 ||
                             agent->faults.clock_drift_ppb != 0 || agent->faults.is_full;
     agent_heal_disk(agent, SIM_NONE);
+    agent_end_migrations(agent, SIM_NONE);
     for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
         uint32_t holds = agent->services[i].holds & ~(uint32_t)AGENT_KILLED;
         agent_log(agent, agent->origin, i, &agent->services[i].log, NULL, 0);

@@ -71,6 +71,8 @@ struct agents {
     uint32_t record_base;
     struct agent *first;
     struct agent **of_vm;
+    struct agent_migration *migrations; /* By resource; NULL until one is reported. */
+    int64_t migration_count;
     char *buffer; /* Scratch space for one call: CHANNEL_BYTES_MAX bytes and a NUL. */
 };
 
@@ -108,6 +110,10 @@ void agent_refuse_operation(struct agent *agent, const char *what);
 bool agent_hear_resource(struct agent *agent, const struct json_t *message);
 /* Records that a report about a resource cannot be read. `what` is the mistake in `text`. */
 void agent_refuse_resource(struct agent *agent, const char *what, const char *text);
+/* Records a message about a migration. Returns false if the message is of another kind. */
+bool agent_hear_migration(struct agent *agent, const struct json_t *message);
+/* Ends the migrations that a service was leading, in doubt. SIM_NONE means that the guest boots. */
+void agent_end_migrations(struct agent *agent, uint32_t service);
 /* Parses a JSON message, and records it as an assertion, an operation or an event. */
 void agent_hear_message(struct agent *agent, const char *bytes, size_t length);
 /* Rejects a message that begins with these bytes (A1). It counts as a lost operation, and also

@@ -3,6 +3,7 @@
 #include "language/cpu_table.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_networks.h"
+#include "language/scenario_resources.h"
 #include "language/scenario_shares.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_storage.h"
@@ -80,10 +81,18 @@ static void add_origins_of_sites(struct world *world)
     }
 }
 
+static void add_origins_of_resources(struct world *world)
+{
+    for (uint32_t i = 0; i < world->scenario->resource_count; i++) {
+        add_origin(world, world->scenario->resources[i].name, "");
+    }
+}
+
 static void add_origins(struct world *world)
 {
     const struct scenario *scenario = world->scenario;
     sim_origin_add(world->sim, "(timeline)");
+    add_origins_of_resources(world);
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         add_origin(world, scenario->networks[i].name, "");
     }

@@ -181,6 +181,7 @@ static const struct {
     {"net.icmp_reply", draw_nothing},
     {"net.link_state", draw_link_state},
     {"migration.ordered", draw_ordered},
+    {"guest.migration", draw_ordered},
     {"migration.step", draw_step},
     {"migration.round", draw_round},
     {"migration.rule", draw_rule},

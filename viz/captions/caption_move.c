@@ -2,6 +2,7 @@
 #include "viz/captions/caption_private.h"
 
 #include "cluster/migration/migration_records.h"
+#include "records/reported_migration.h"
 
 #include <string.h>
 
@@ -110,6 +111,12 @@ void caption_add_phase(struct report_text *text, const struct history *history,
     struct progress progress = progress_of(move, at);
     if (move->from > at) {
         add_waiting(text, history, move, at);
+    } else if (reported_step_of(progress.step) == REPORTED_POST_COPY) {
+        report_add(text, "Post-copy: %s takes over %s, and fetches its missing pages from %s",
+                   target, vm, source);
+    } else if (reported_step_of(progress.step) == REPORTED_RECOVER) {
+        report_add(text, "Post-copy of %s is interrupted: %s connects to %s again", vm, source,
+                   target);
     } else if (move->resumed <= at) {
         report_add(text, "%s runs again, ", vm);
         report_add_absence(text, "and ", move->resumed - move->paused);

@@ -178,7 +178,8 @@ struct history_vm {
     uint64_t io_done, io_failed;       /* requests, of the whole run */
     uint64_t lost_bytes, lost_records; /* in its last failover to a replica, */
     sim_time lost_at;                  /* which was then; 0: it had none */
-    struct history_group *group;       /* viz/history/history_clusters.h; NULL: in no cluster */
+    bool is_nested;              /* It runs inside other VMs (viz/history/history_nested.c). */
+    struct history_group *group; /* viz/history/history_clusters.h; NULL: in no cluster */
 };
 /* What came back from disks in one millisecond. */
 struct history_io {
@@ -268,6 +269,7 @@ struct history_stream {
 /* A migration. */
 struct history_move {
     uint32_t vm, source, target; /* target: SIM_NONE until it is known */
+    uint32_t source_host;        /* Of a nested guest: the origin of the VM that it leaves. */
     uint32_t action;             /* that asked for it, or SIM_NONE */
     sim_time ordered;            /* always known */
     sim_time waits;              /* for its turn, from then on; SIM_NEVER: it did not */

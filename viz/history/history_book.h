@@ -83,6 +83,8 @@ struct history_book {
     uint32_t next_link_count, next_move_count;
     uint32_t *settled; /* by probe: so many tries have ended, with all before them */
     uint32_t settled_count;
+    struct history_hold *holds; /* history_nested.c */
+    uint32_t hold_count;
     struct history_map names;    /* hash of a path: origin */
     struct history_map texts;    /* hash of a text: its place in `text` */
     struct history_map actions;  /* number */
@@ -155,6 +157,7 @@ extern const struct history_reading history_part_readings[];    /* history_parts
 extern const struct history_reading history_site_readings[];    /* history_sites.c */
 extern const struct history_reading history_vm_readings[];      /* history_vms.c */
 extern const struct history_reading history_move_readings[];    /* history_moves.c */
+extern const struct history_reading history_nested_readings[];  /* history_nested.c */
 extern const struct history_reading history_action_readings[];  /* history_actions.c */
 extern const struct history_reading history_disk_readings[];    /* history_disks.c */
 extern const struct history_reading history_volume_readings[];  /* history_volumes.c */
@@ -173,6 +176,15 @@ void history_outages_runs(struct history_book *book, const struct record *record
 void history_outages_stops(struct history_book *book, const struct record *record,
                            int64_t instance);
 void history_outages_power(struct history_book *book, const struct record *record);
+/* Adds the migration whose request is the record's first field. `source` is a machine. */
+struct history_move *history_move_add(struct history_book *book, const struct record *record,
+                                      uint32_t vm, uint32_t source);
+void history_move_end(struct history_book *book, struct history_move *move, sim_time at,
+                      const char *how);
+/* Ends the nested guests of the record's VM. */
+void history_nested_host_stops(struct history_book *book, const struct record *record);
+/* Removes the instance that a nested guest's migration has no more use for. */
+void history_nested_move_ends(struct history_book *book, const struct history_move *move);
 /* What a migration hears from its VM and its source. */
 void history_move_reaches(struct history_book *book, uint32_t move, uint32_t machine);
 void history_move_paused(struct history_book *book, uint32_t move, sim_time at);

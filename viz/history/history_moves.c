@@ -39,12 +39,13 @@ void history_move_resumed(struct history_book *book, uint32_t index, sim_time at
 }
 
 /* The action that asked for it ends with it: it has no end of its own in a recording. */
-static void end_move(struct history_book *book, struct history_move *move, sim_time at,
-                     const char *how)
+void history_move_end(struct history_book *book, struct history_move *move, sim_time at,
+                      const char *how)
 {
     move->until = at;
     downtime_move_ends(&move->downtime);
     move->how = history_text(book, how);
+    history_nested_move_ends(book, move);
     if (move->action != SIM_NONE && book->history.actions[move->action].until == SIM_NEVER) {
         book->history.actions[move->action].until = at;
         book->history.actions[move->action].how = move->how;
@@ -55,7 +56,7 @@ void history_moves_lost(struct history_book *book, struct history_place *machine
 {
     for (uint32_t i = machine->move; i != SIM_NONE; i = book->next_moves[i]) {
         if (book->history.moves[i].until == SIM_NEVER) {
-            end_move(book, &book->history.moves[i], at, "the source lost power");
+            history_move_end(book, &book->history.moves[i], at, "the source lost power");
         }
     }
     machine->move = SIM_NONE;
@@ -69,19 +70,15 @@ static struct history_move *move_of(struct history_book *book, const struct reco
     return move_at(book, history_map_find(&book->moves, (uint64_t)said->request));
 }
 
-static void take_ordered(struct history_book *book, const struct record *record)
+struct history_move *history_move_add(struct history_book *book, const struct record *record,
+                                      uint32_t vm, uint32_t source)
 {
     const struct migration_ordered_fields *said = record_fields(record);
     struct history *history = &book->history;
     uint32_t index = history->move_count;
-    uint32_t origin = history_origin(book, record->text, strlen(record->text));
-    uint32_t vm = history_vm(book, origin);
-    if (vm == SIM_NONE) { /* names got lost: there is nothing to show it with */
-        return;
-    }
     uint32_t action = history_map_find(&book->actions, (uint64_t)said->request);
     struct history_move move = {.vm = vm,
-                                .source = history_machine(book, record->origin, true),
+                                .source = source,
                                 .target = SIM_NONE,
                                 .action = action,
                                 .ordered = record->time,
@@ -97,8 +94,8 @@ static void take_ordered(struct history_book *book, const struct record *record)
     uint64_t assigned = history_memory_at(&history->vms[vm].memory, record->time).assigned;
     move.pages_all = assigned > 0 ? assigned / 4096 : history->vms[vm].pages;
     if (move.source != SIM_NONE) {
-        next = book->places[record->origin].move;
-        book->places[record->origin].move = index;
+        next = book->places[history->machines[source].origin].move;
+        book->places[history->machines[source].origin].move = index;
     }
     if (action != SIM_NONE) {
         uint32_t target = book->places[history->actions[action].origin].target;
@@ -107,6 +104,15 @@ static void take_ordered(struct history_book *book, const struct record *record)
     history_map_set(book, &book->moves, (uint64_t)said->request, index);
     HISTORY_ADD(book, book->next_moves, book->next_move_count) = next;
     HISTORY_ADD(book, history->moves, history->move_count) = move;
+    return &history->moves[index];
+}
+
+static void take_ordered(struct history_book *book, const struct record *record)
+{
+    uint32_t vm = history_vm(book, history_origin(book, record->text, strlen(record->text)));
+    if (vm != SIM_NONE) { /* else names got lost: there is nothing to show it with */
+        (void)history_move_add(book, record, vm, history_machine(book, record->origin, true));
+    }
 }
 
 static void take_waits(struct history_book *book, const struct record *record)
@@ -157,6 +163,9 @@ static void take_round(struct history_book *book, const struct record *record)
                                   .pause_if_stopped_ns = said->pause_if_stopped};
     if (move->round_count > 0 && round.from < move->rounds[move->round_count - 1].until) {
         round.from = move->rounds[move->round_count - 1].until;
+    }
+    if (book->history.vms[move->vm].is_nested && move->step_count > 0) {
+        round.last = strcmp(move->steps[move->step_count - 1].name, MIGRATION_STEP_STOP_COPY) == 0;
     }
     HISTORY_ADD(book, move->rounds, move->round_count) = round;
 }
@@ -225,9 +234,9 @@ static void take_ended(struct history_book *book, const struct record *record)
 {
     const struct migration_ended_fields *said = record_fields(record);
     struct history_move *move = move_of(book, record);
-    if (move != NULL) {
+    if (move != NULL && (move->until == SIM_NEVER || !book->history.vms[move->vm].is_nested)) {
         move->completed = said->completed != 0;
-        end_move(book, move, record->time, record->text);
+        history_move_end(book, move, record->time, record->text);
     }
 }
 

@@ -138,6 +138,9 @@ static void take_gone(struct history_book *book, const struct record *record)
     uint32_t index = history_vm(book, record->origin);
     uint32_t stay = history_map_find(&book->stays, (uint64_t)said->instance);
     history_outages_stops(book, record, said->instance);
+    if (said->was_running) {
+        history_nested_host_stops(book, record);
+    }
     if (book->over || index == SIM_NONE || stay >= book->history.vms[index].stay_count) {
         return;
     }

@@ -1,0 +1,184 @@
+/* viz/history/history_nested.c - nested guests: resources whose migrations a program in a VM
+ * reports (records/reported_migration.h).
+ *
+ * With its first migration, such a resource joins the list of VMs. Each VM that holds it stands for
+ * one instance, which is shown on that VM's node. So the views draw it like any other VM. */
+#include "viz/history/history_book.h"
+
+#include "records/guest_records.h"
+
+#include <string.h>
+
+#define HOLDS_MAX      256U /* Further pairs of a resource and a VM are not shown (B2). */
+#define FIRST_INSTANCE (INT64_C(1) << 62) /* It is above the instances of all real VMs. */
+#define PAGE_BYTES     4096U
+
+struct history_hold {
+    uint32_t resource, host; /* Origins. */
+    int64_t service;
+    sim_time since; /* SIM_NEVER while the host does not hold the resource. */
+};
+
+static struct history_vm *vm_of(struct history_book *book, int64_t origin)
+{
+    const struct history_place *place = history_place(book, origin);
+    return place != NULL && place->sort == HISTORY_IS_VM ? &book->history.vms[place->index] : NULL;
+}
+
+/* Returns the machine on which a VM runs or ran last, or SIM_NONE. */
+static uint32_t machine_of(struct history_book *book, uint32_t host)
+{
+    uint32_t stay = book->places[host].stay;
+    return stay != SIM_NONE ? vm_of(book, host)->stays[stay].machine : vm_of(book, host)->home;
+}
+
+/* Returns the index of a pair, which is added if it is new, or SIM_NONE if it cannot be shown. */
+static uint32_t hold_of(struct history_book *book, int64_t resource, int64_t host)
+{
+    const struct history_vm *guest = vm_of(book, resource), *outer = vm_of(book, host);
+    if (history_place(book, resource) == NULL || (guest != NULL && !guest->is_nested) ||
+        outer == NULL || outer->is_nested) {
+        return SIM_NONE;
+    }
+    for (uint32_t i = 0; i < book->hold_count; i++) {
+        if (book->holds[i].resource == resource && book->holds[i].host == host) {
+            return i;
+        }
+    }
+    if (book->hold_count == HOLDS_MAX) {
+        return SIM_NONE;
+    }
+    HISTORY_ADD(book, book->holds, book->hold_count) =
+        (struct history_hold){(uint32_t)resource, (uint32_t)host, -1, SIM_NEVER};
+    return book->hold_count - 1;
+}
+
+/* Passes a record of `kind` about the pair's instance to history_vms.c. All kinds used here begin
+ * with the instance and its node. */
+static void show(struct history_book *book, uint32_t index, const char *kind, sim_time at)
+{
+    const struct history_hold *hold = &book->holds[index];
+    const struct history_vm *guest = vm_of(book, hold->resource);
+    const struct history_reading *reading = history_vm_readings;
+    uint32_t machine = machine_of(book, hold->host);
+    if (guest == NULL || !guest->is_nested || machine == SIM_NONE) {
+        return;
+    }
+    while (strcmp(reading->kind, kind) != 0) {
+        reading++;
+    }
+    reading->take(book, &(struct record){.time = at,
+                                         .origin = hold->resource,
+                                         .values = {FIRST_INSTANCE + index,
+                                                    book->history.machines[machine].origin,
+                                                    (int64_t)guest->pages},
+                                         .text = ""});
+}
+
+/* Returns the last migration of the pair's resource, or NULL. */
+static struct history_move *last_move(struct history_book *book, const struct history_hold *hold)
+{
+    uint32_t move = book->places[hold->resource].move;
+    return vm_of(book, hold->resource) != NULL && move != SIM_NONE ? &book->history.moves[move]
+                                                                   : NULL;
+}
+
+static bool is_source(const struct history_move *move, const struct history_hold *hold)
+{
+    return move != NULL && move->until == SIM_NEVER && move->source_host == hold->host;
+}
+
+static void take_migration(struct history_book *book, const struct record *record)
+{
+    const struct guest_migration_fields *said = record_fields(record);
+    uint32_t from = hold_of(book, said->resource, record->origin);
+    uint32_t to = hold_of(book, said->resource, said->to);
+    if (from == SIM_NONE || to == SIM_NONE || history_vm(book, said->resource) == SIM_NONE) {
+        return;
+    }
+    struct history_vm *guest = vm_of(book, said->resource);
+    guest->is_nested = true;
+    guest->pages = history_count(said->memory) / PAGE_BYTES;
+    if (guest->stay_count == 0 && book->holds[from].since != SIM_NEVER) {
+        show(book, from, "vm.runs", book->holds[from].since);
+    }
+    if (book->holds[to].since == SIM_NEVER) {
+        show(book, to, "vm.created", record->time);
+    }
+    struct history_move *move = history_move_add(book, record, history_vm(book, said->resource),
+                                                 machine_of(book, record->origin));
+    move->target = machine_of(book, (uint32_t)said->to);
+    move->source_host = record->origin;
+}
+
+static void take_hold(struct history_book *book, const struct record *record)
+{
+    const struct guest_resource_fields *said = record_fields(record);
+    uint32_t resource = history_origin(book, record->text, strlen(record->text));
+    uint32_t index = hold_of(book, resource, record->origin);
+    if (index == SIM_NONE || (book->holds[index].since != SIM_NEVER) == (said->holds != 0)) {
+        return;
+    }
+    struct history_hold *hold = &book->holds[index];
+    struct history_move *move = last_move(book, hold);
+    hold->since = said->holds ? record->time : SIM_NEVER;
+    hold->service = said->holds ? said->service : hold->service;
+    if (!said->holds && is_source(move, hold) && move->paused == SIM_NEVER) {
+        downtime_move_stops(&move->downtime, record->time); /* M4 */
+    }
+    show(book, index,
+         said->holds             ? "vm.runs"
+         : is_source(move, hold) ? "vm.paused"
+                                 : "vm.gone",
+         record->time);
+}
+
+/* Ends the instances in the record's VM: those of one service, or all for -1. */
+static void lose(struct history_book *book, const struct record *record, int64_t service)
+{
+    for (uint32_t i = 0; i < book->hold_count && !book->over; i++) {
+        struct history_hold *hold = &book->holds[i];
+        if (hold->host != record->origin || (service >= 0 && hold->service != service)) {
+            continue;
+        }
+        hold->since = SIM_NEVER;
+        show(book, i, "vm.gone", record->time);
+        if (service < 0 && is_source(last_move(book, hold), hold)) {
+            history_move_end(book, last_move(book, hold), record->time, "the source went off");
+        }
+    }
+}
+
+static void take_service(struct history_book *book, const struct record *record)
+{
+    const struct guest_service_fields *said = record_fields(record);
+    if (guest_state_is_end(said->state)) {
+        lose(book, record, said->service);
+    }
+}
+
+void history_nested_host_stops(struct history_book *book, const struct record *record)
+{
+    const struct history_vm *host = vm_of(book, record->origin);
+    if (host != NULL && !host->is_nested) {
+        lose(book, record, -1);
+    }
+}
+
+void history_nested_move_ends(struct history_book *book, const struct history_move *move)
+{
+    for (uint32_t i = 0; i < book->hold_count; i++) {
+        const struct history_hold *hold = &book->holds[i];
+        if (hold->resource == book->history.vms[move->vm].origin && hold->since == SIM_NEVER &&
+            (hold->host == move->source_host) == move->completed) {
+            show(book, i, "vm.gone", move->until);
+        }
+    }
+}
+
+const struct history_reading history_nested_readings[] = {
+    {"guest.migration", take_migration},
+    {"guest.resource", take_hold},
+    {"guest.service", take_service},
+    {"guest.boots", history_nested_host_stops},
+    {0}};
