@@ -318,9 +318,9 @@ void judge_rest(struct judge *judge)
 }
 
 /* Reads a record of detail that every run writes, and that only the report uses. */
-static void take_detail(void *readings, const struct record *record)
+static void take_detail(void *context, const struct record *record)
 {
-    readings_take(readings, record);
+    readings_take(context, record);
 }
 
 void judge_take(struct judge *judge, const struct record *record)
