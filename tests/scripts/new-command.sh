@@ -20,10 +20,18 @@ for template in "${templates[@]}"; do
     expect_said "wrote $file; next: orrery run $file"
     cmp -s "$template" "$file" || fail "$name is not written as it is"
     expect_exit 0 "$orrery" check "$file"
+    ! grep -q '^images:' "$file" || continue # The scripts software-*.sh build images, and run these.
     expect_exit 0 "$orrery" run "$file" --quiet --json "$scratch/result.json"
     grep -q '"verdict": *"pass"' "$scratch/result.json" || fail "$name does not pass"
 done
 [[ $(grep -c '^  ' "$scratch/list") -eq ${#templates[@]} ]] || fail "orrery new lists others than scenarios/templates has"
+
+# A script is written beside its template. One that was edited is kept.
+expect_exit 0 cmp qemu-manager.py "$root/scenarios/templates/qemu-manager.py"
+expect_exit 0 "$orrery" new qemu -o second-qemu.yaml
+echo '# mine' >>qemu-manager.py
+expect_exit 2 "$orrery" new qemu -o third-qemu.yaml
+[[ ! -e third-qemu.yaml && $(tail -n 1 qemu-manager.py) == '# mine' ]] || fail "an edited script is not respected"
 
 # Questions are written beside their template, under whatever name it gets, or not at all.
 for question in patch-night host-dies switch-dies site-lost; do

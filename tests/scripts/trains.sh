@@ -20,7 +20,7 @@ shipped=(scenarios/bench/tcp-1g-ppp.yaml scenarios/replica/branch-office.yaml sc
     scenarios/regress/only-current-copy-is-down.yaml)
 if is_long 'all shipped scenarios'; then
     randoms=2000 plans=100
-    mapfile -t shipped < <(find scenarios -name '*.yaml' | grep -vE '/(bench|profiles|guests|software)/' | sort)
+    mapfile -t shipped < <(find scenarios -name '*.yaml' | grep -vE '/(bench|profiles|guests|software)/' | xargs grep -L '^images:' | sort)
 fi
 
 "$PYTHON" tests/lib/tools/random_transfers.py "$scratch" 1 $randoms || fail "no random scenarios"

@@ -1,0 +1,70 @@
+#!/usr/bin/env bash
+# Migrations that a program in a guest reports, and built-in programs among an image's files, under Debian's Linux.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" && mkdir root || exit 1
+cat >root/say <<'END'
+say() { orrery-report "{\"migration\": \"inner\", $1}"; }
+begin() { say '"to": "a2", "memory": 4096000, "service": "idle"'; }
+round() { sleep 0.1 && say "\"round\": {\"pages\": $1, \"bytes\": $(($1 * 4096)), \"dirty-pages\": $2$3}"; }
+step() { say "\"step\": \"$1\""; }
+hold() { orrery-report "{\"$1\": \"inner\"}"; }
+move() {
+    hold holds && begin && step pre-copy && round 1000 200 ', "predicted-downtime-ns": 7000000' && round 200 30
+    hold releases && step stop-copy && round 10 20 && step post-copy && step recover && round 20 0
+    say '"outcome": "succeeded"'
+}
+mistakes() {
+    step pre-copy
+    say '"to": "node2", "memory": 1' && say '"to": "a2"' && orrery-report '{"migration": "iner"}'
+    begin && step precopy && round -1 0 && round 1 0 ', "zero": 1' && say '"outcome": "done"'
+}
+END
+# The cluster brings the oracles that count the migrations of nodes.
+cat >world.yaml <<'END'
+networks: {lan: 10Gbit/s}
+nodes: {node1..node3: {memory: 1GiB, nics: [lan], disks: [2GiB]}}
+clusters: {all: {nodes: [node1..node3]}}
+images: {small: {folder: root, files: [{program: checker, to: /checker}]}}
+resources: {inner: {}}
+vms:
+  a1..a2: {node: node1..node2, memory: 96MiB, nics: [lan], guest: {image: small, services: {idle: {run: exec sleep 1000}}}}
+end: {after-last: 1s}
+END
+expect_exit 2 "$orrery" check world.yaml --set 'images.small.files=[{program: cheker, to: /c}]'
+expect_said checker
+expect_exit 2 "$orrery" check world.yaml --set 'images.small.files=[{program: checker, text: x, to: /c}]'
+expect_said "neither 'from' nor 'text'"
+build_images world.yaml
+
+cat >move.yaml <<END
+extends: world.yaml
+timeline:
+  - {when: each(a*.ready), exec: {vm: a1, run: . /say; move}}
+  - {when: a2.ready, exec: {vm: a2, run: md5sum /checker | grep $(md5sum <"$root/guests/images/checker" | cut -c 1-32)}, as: same}
+  - {when: inner.migration.step == post-copy, exec: {vm: a2, run: . /say; hold holds}}
+expect:
+  - same.status == 0
+  - inner.migration.outcome == succeeded and inner.migration.rounds == 2 and inner.migration.recoveries == 1
+  - inner.migration.pages-sent == 1230 and inner.migration.bytes-sent == 4920KiB
+  - inner.migration.downtime == 100ms +- 10% and inner.migration.total-time == 400ms +- 10%
+END
+expect_exit 0 "$orrery" run move.yaml --html move.html
+for row in '1 +1000 .* 200 +7.00 ms' '2 +200 .* 30 +-' 'final +10 .*' 'post-copy +20 .*'; do
+    grep -qE "^ *$row$" out || fail "no row '$row': $(<out)"
+done
+grep -q 'Rounds of inner' move.html || fail 'the rounds are not drawn'
+
+cat >wrong.yaml <<'END'
+extends: world.yaml
+timeline:
+  - {when: a1.ready, exec: {vm: a1, run: . /say; mistakes}, as: wrong}
+  - {when: wrong.end, fault: {machine: a1, kill: true, for: 1ms}}
+expect: [inner.migration.outcome == in-doubt, inner.migration.rounds == 0]
+END
+expect_exit 0 "$orrery" run wrong.yaml --record wrong.orr
+expect_exit 0 "$orrery" export wrong.orr --what guest.refused --jsonl -
+[[ $(grep -c migration out) == 8 ]] || fail "not all 8 mistakes are refused: $(<out)"

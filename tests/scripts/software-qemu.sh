@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# The template `qemu` migrates in each mode, and one set of faults tells each of QEMU's known bugs from its control.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+is_long 'two images with QEMU' || exit 0
+
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" || exit 1
+expect_exit 0 "$orrery" new qemu
+build_images qemu.yaml "$root/scenarios/software/qemu-order.yaml"
+expect_exit 0 "$orrery" run qemu.yaml --jobs 1 --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded]'
+
+# Reads a timeline. The bug must fail with the words, and the control must pass with the guest on the host.
+compare() { # NAME BUG CONTROL WORDS HOST
+    { echo "extends: $root/scenarios/software/qemu-$1.yaml" && echo timeline: && cat; } >"$1.yaml"
+    expect_exit 1 "$orrery" run "$1.yaml" --cell "$2"
+    tr -s ' \n' ' ' <out | grep -qF "$4" || fail "$1: $(<out)"
+    expect_exit 0 "$orrery" run "$1.yaml" --cell "$3" --set "expect=[guest.holder == $5]"
+}
+
+compare order qemu=bookworm qemu=backports "for a multifd channel' was false" host2 <<'END'
+  - {when: move.start, fault: {link: node2/lan, loss: 100%, frames: "tcp dst port 4444 and tcp[tcpflags] == tcp-ack", nth: 1}}
+END
+compare postcopy qemu=bookworm qemu=backports 'the source hangs in postcopy-recover' host2 <<'END'
+  - {when: guest.moves == 1, fault: {link: node2/lan, loss: 100%, frames: tcp port 4444}}
+  - {when: guest.moves == 1, fault: {link: node2/lan, loss: 100%, frames: "tcp src port 4445 and tcp[tcpflags] & tcp-push != 0"}}
+END
+compare neither completion=unconfirmed completion=confirmed "says 'completed'' was false" host1 <<'END'
+  - {when: guest.migration.step == stop-copy, delay: 70ms, power: {machine: host2, do: crash}, as: cut}
+  - {when: cut.end, delay: 1s, power: {machine: host2, do: power-on}}
+END
+compare both autostart=true autostart=false 'guest has 2 holders' host1 <<'END'
+  - {when: guest.migration.step == stop-copy, fault: {link: node2/lan, loss: 100%, frames: "tcp src port 4444 and tcp[tcpflags] & (tcp-push|tcp-fin) != 0"}}
+END
