@@ -27,7 +27,7 @@ END
 cat >world.yaml <<'END'
 networks: {lan: 10Gbit/s}
 nodes: {node1..node3: {memory: 1GiB, nics: [lan], disks: [2GiB]}}
-clusters: {all: {nodes: [node1..node3]}}
+clusters: {all: {nodes: [node1, node2, node3]}}
 images: {small: {folder: root, files: [{program: checker, to: /checker}]}}
 resources: {inner: {}}
 vms:

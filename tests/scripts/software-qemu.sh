@@ -14,7 +14,7 @@ expect_exit 0 "$orrery" run qemu.yaml --jobs 1 --set 'expect=[guest.holder == ho
 # Reads a timeline. The bug must fail with the words, and the control must pass with the guest on the host.
 compare() { # NAME BUG CONTROL WORDS HOST
     { echo "extends: $root/scenarios/software/qemu-$1.yaml" && echo timeline: && cat; } >"$1.yaml"
-    expect_exit 1 "$orrery" run "$1.yaml" --cell "$2"
+    expect_exit 5 "$orrery" run "$1.yaml" --cell "$2"
     tr -s ' \n' ' ' <out | grep -qF "$4" || fail "$1: $(<out)"
     expect_exit 0 "$orrery" run "$1.yaml" --cell "$3" --set "expect=[guest.holder == $5]"
 }
