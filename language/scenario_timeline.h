@@ -8,6 +8,7 @@
 #include "language/scenario_faults.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_policy.h"
+#include "language/scenario_segments.h"
 
 struct expression;
 
@@ -173,7 +174,8 @@ enum scenario_trigger {
     SCENARIO_AT,
     SCENARIO_WHEN,
     SCENARIO_CALL,
-    SCENARIO_OUTPUT
+    SCENARIO_OUTPUT,
+    SCENARIO_SEGMENT
 };
 
 /* A pattern for the calls of rt/rt.h that a machine's software makes, or for the calls of a
@@ -206,6 +208,7 @@ struct scenario_item {
     struct expression *when;
     struct scenario_call call;
     struct output_pattern output;
+    struct scenario_segment segment;
     int64_t delay_ns;
     int64_t nth;
     enum scenario_action_kind kind;

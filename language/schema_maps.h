@@ -71,6 +71,8 @@ extern const struct schema_choice schema_machines[], schema_pc_cpus[], schema_pc
 extern const struct schema_map schema_site, schema_line;       /* schema_sites.c */
 extern const struct schema_map schema_cluster;                 /* schema_clusters.c */
 extern const struct schema_map schema_replica;                 /* schema_replica.c */
+extern const struct schema_map schema_segment;                 /* schema_segments.c */
+extern const struct schema_choice scenario_phase_choices[];    /* language/scenario_segments.c */
 extern const struct schema_map schema_call, schema_thresholds; /* schema_calls.c */
 extern const struct schema_map schema_software;                /* schema_software.c */
 extern const struct schema_map schema_san;                     /* schema_sans.c */

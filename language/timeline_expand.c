@@ -198,6 +198,7 @@ void timeline_expand_actions(struct scenario *scenario)
             scenario->timeline[at].output = scenario->written[i].output;
             scenario->timeline[at].action = scenario->written[i].action;
             scenario->timeline[at].call = scenario->written[i].call;
+            scenario->timeline[at].segment = scenario->written[i].segment;
         }
     }
 }

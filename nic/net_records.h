@@ -5,6 +5,7 @@
  *
  *     link     down, loss, burst, partition, black-hole, queue, crash
  *     NIC      ring, off, stopped, mtu, crash, hang, reset, unbound
+ *     PC       loss, refused, unanswered, stopped
  *     switch   off, partition, loss, announcement
  *     router   route, mtu
  *     stack    checksum, address, arp, mtu, port, protocol, malformed, overlap, duplicate,

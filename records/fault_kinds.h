@@ -92,6 +92,9 @@ enum fault_kind {
     FAULT_DISK_FULL, /* VM: /data has no room */
     FAULT_DAMAGE,    /* VM: a byte of a file changes, at once */
     FAULT_PREEMPT,   /* VM: its threads are preempted for random times up to this, ns */
+    /* Faults of the TCP connections of PC guests. */
+    FAULT_TCP_DROP,  /* the segment at which the item starts is lost */
+    FAULT_TCP_STALL, /* all segments are lost */
     FAULT_KINDS
 };
 

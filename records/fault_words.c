@@ -93,6 +93,10 @@ static const struct words {
                          "have new connections unanswered"},
                         NO_VALUE,
                         ""},
+    [FAULT_TCP_DROP] = {{"lost a segment", "loses a segment", "lose a segment"}, NO_VALUE, ""},
+    [FAULT_TCP_STALL] = {{"stalled", "has connections stalled", "have connections stalled"},
+                         NO_VALUE,
+                         ""},
     [FAULT_DISK_LATENCY] = {{"took ", "takes ", "take "},
                             QUANTITY_TIME,
                             " longer for each request"},
@@ -194,7 +198,7 @@ bool fault_strikes_once(int64_t kind)
     static const enum fault_kind instants[] = {
         FAULT_REBOOT,    FAULT_RESET,        FAULT_FORGET,          FAULT_CLOCK_STEP,
         FAULT_DAMAGE,    FAULT_TCP_RESET,    FAULT_TCP_BLIND_RESET, FAULT_TCP_HALF_OPEN,
-        FAULT_FAIL_OVER, FAULT_TARGET_RESET, FAULT_MEMORY_ERROR};
+        FAULT_FAIL_OVER, FAULT_TARGET_RESET, FAULT_MEMORY_ERROR,    FAULT_TCP_DROP};
     for (size_t i = 0; i < sizeof instants / sizeof *instants; i++) {
         if (kind == (int64_t)instants[i]) {
             return true;

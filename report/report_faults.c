@@ -147,10 +147,32 @@ static void add_trigger(struct report_text *text, const struct scenario_fault *f
 
 /* ---- sentences ------------------------------------------------------------------------------------------------------------------------ */
 
+/* Adds "a connection from a to port 80 of b was reset". */
+static void add_fault_of_one_connection(struct report_text *text, const struct scenario *scenario,
+                                        const struct scenario_fault *fault)
+{
+    static const char plural[] = "were ";
+    char words[FAULT_WORDS_BYTES];
+    enum fault_kind kind = FAULT_TCP_RESET;
+    while (fault->value[kind] == QUANTITY_ABSENT) {
+        kind++;
+    }
+    fault_words(kind, fault->value[kind], FAULT_DID, "its", words);
+    bool is_plural = strncmp(words, plural, strlen(plural)) == 0;
+    report_add(text, "a connection from %s to port %lld of %s %s%s",
+               part_shown(scenario, fault->connection.from), (long long)fault->connection.port,
+               part_shown(scenario, fault->connection.to), is_plural ? "was " : "",
+               words + (is_plural ? strlen(plural) : 0));
+}
+
 void report_add_fault(struct report_text *text, const struct scenario *scenario, uint32_t item)
 {
     const struct scenario_fault *fault = &scenario->timeline[item].action.fault;
     bool first = true;
+    if (scenario_targets_own_connection(&scenario->timeline[item])) {
+        add_fault_of_one_connection(text, scenario, fault);
+        return;
+    }
     add_target(text, scenario, fault);
     if (fault->nth != QUANTITY_ABSENT) {
         bool lost = fault->value[FAULT_LOSS] != QUANTITY_ABSENT;
@@ -176,8 +198,30 @@ void report_add_fault(struct report_text *text, const struct scenario *scenario,
     }
 }
 
+/* Adds "data segment 3 from a to b on connection 1 of port 80 since 1 s". */
+static void add_segment(struct report_text *text, const struct scenario *scenario,
+                        const struct scenario_item *item)
+{
+    const struct scenario_segment *segment = &item->segment;
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(text, "%s segment %lld from %s to %s on ",
+               scenario_phase_choice(segment->phases)->word, (long long)item->nth,
+               part_shown(scenario, segment->from), part_shown(scenario, segment->to));
+    if (segment->connection != QUANTITY_ABSENT) {
+        report_add(text, "connection %lld of ", (long long)segment->connection);
+    }
+    report_add(text, "port %lld", (long long)segment->port);
+    if (segment->since_ns > 0) {
+        report_add(text, " since %s", report_moment(segment->since_ns, figure));
+    }
+}
+
 void report_add_call(struct report_text *text, const struct scenario *scenario, uint32_t item)
 {
+    if (scenario->timeline[item].trigger == SCENARIO_SEGMENT) {
+        add_segment(text, scenario, &scenario->timeline[item]);
+        return;
+    }
     const struct scenario_call *call = &scenario->timeline[item].call;
     const char *const details[][2] = {{" in ", call->function},
                                       {" for ", call->object},
@@ -209,6 +253,23 @@ bool report_fault_lasts(const struct scenario *scenario, const struct scenario_f
            fault->nth == QUANTITY_ABSENT;
 }
 
+static void add_connection_hits(struct report_text *text, const struct scenario_fault *fault,
+                                uint64_t hits)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    if (fault->value[FAULT_TCP_STALL] != QUANTITY_ABSENT) {
+        report_add(text, ": %s lost",
+                   hits > 0 ? report_plural(hits, "segment was", "segments were", figure)
+                            : "no segment was");
+    } else if (hits == 0) {
+        report_add(text, ", but the fault hit no connection");
+    } else if (fault_is(fault, FAULT_REFUSES)) {
+        report_add(text, ": %s", report_plural(hits, "attempt", "attempts", figure));
+    } else if (fault->value[FAULT_TCP_DROP] == QUANTITY_ABSENT) {
+        report_add(text, ": %s", report_plural(hits, "end", "ends", figure));
+    }
+}
+
 void report_add_hits(struct report_text *text, const struct run_result *result, uint32_t item,
                      uint64_t hits)
 {
@@ -223,11 +284,7 @@ void report_add_hits(struct report_text *text, const struct run_result *result, 
         return;
     }
     if (fault->target == SCENARIO_FAULT_CONNECTION) {
-        if (fault_is(fault, FAULT_REFUSES)) {
-            report_add(text, ": %s", report_plural(hits, "attempt", "attempts", figure));
-        } else {
-            report_add(text, ": %s", report_plural(hits, "end", "ends", figure));
-        }
+        add_connection_hits(text, fault, hits);
         return;
     }
     if (fault->target == SCENARIO_FAULT_DISK || fault->target == SCENARIO_FAULT_LUN ||

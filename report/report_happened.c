@@ -559,7 +559,7 @@ static void tell_item(const struct teller *teller, uint32_t item)
     if (!began && (i->of_drain || i->of_checkup)) {
         return; /* a VM that it did not move, and said why */
     }
-    if (!began && i->trigger == SCENARIO_CALL) {
+    if (!began && (i->trigger == SCENARIO_CALL || i->trigger == SCENARIO_SEGMENT)) {
         struct report_text text = {0};
         report_add(&text, "%s did not begin: the run never reached ", i->name);
         report_add_call(&text, teller->scenario, item);

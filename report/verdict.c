@@ -20,6 +20,7 @@ uint32_t run_result_missed_call(const struct run_result *result)
     const struct scenario *scenario = result->scenario;
     for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
         if ((scenario->timeline[i].trigger == SCENARIO_CALL ||
+             scenario->timeline[i].trigger == SCENARIO_SEGMENT ||
              is_fault_at_line(&scenario->timeline[i])) &&
             scenario->timeline[i].repetition == 1 &&
             judge_action_start(result->judge, i) == SIM_NEVER) {

@@ -235,7 +235,10 @@ static void check_connection(const struct scenario *scenario, const struct scena
 {
     const struct scenario_connection *connection = &fault->connection;
     const char *first = NULL;
-    for (uint32_t kind = FAULT_TCP_RESET; kind <= FAULT_TCP_HANG; kind++) {
+    for (uint32_t kind = FAULT_TCP_RESET; kind < FAULT_KINDS; kind++) {
+        if (fault_table[kind].targets != FAULT_ON_CONNECTION) {
+            continue;
+        }
         if (fault->value[kind] != QUANTITY_ABSENT && first != NULL) {
             diagnostics_error(diagnostics, loader_place(fault->source, fault_table[kind].key->name),
                               "'%s' and '%s' exclude each other", first,

@@ -9,6 +9,7 @@
 #include "language/rules/cluster_networks.h"
 #include "language/rules/expect_rules.h"
 #include "language/rules/policy_rules.h"
+#include "language/rules/segment_rules.h"
 #include "language/rules/sweep_rules.h"
 #include "language/rules/trigger_rules.h"
 #include "language/scenario_vms.h"
@@ -297,6 +298,7 @@ void timeline_rules_apply(struct scenario *scenario, struct diagnostics *diagnos
                 trigger_check_call(scenario, &item->call, diagnostics);
             }
             output_pattern_check(scenario, &item->output, diagnostics);
+            segment_rules_check(scenario, item, diagnostics);
             check_waits_for_itself(scenario, item, diagnostics);
         }
     }

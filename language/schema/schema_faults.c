@@ -45,15 +45,15 @@ static const struct schema_key connection_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = end_choices,
      .default_text = "auto",
-     .meaning = "Which end is reset or loses its state."},
+     .meaning = "Which end is reset, loses its state, or receives nothing in a stall."},
     {.name = "nth",
      AT(scenario_connection, nth),
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_COUNT,
      .min = 1,
      .max = 64,
-     .derived = "all",
-     .meaning = "Which of the open connections on each network is reset or loses its state, from "
+     .derived = "all, or that of the item's `segment`",
+     .meaning = "Which of the open connections on each network is affected, from "
                 "the oldest: one stream of a migration."},
 };
 static const struct schema_map connection_map = {

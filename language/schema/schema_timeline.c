@@ -47,6 +47,14 @@ static const struct schema_key item_keys[] = {
      .group_value = SCENARIO_OUTPUT,
      .stands_for = "when",
      .meaning = "Starts when a guest writes such a line."},
+    {.name = "segment",
+     AT(scenario_item, segment),
+     .type = SCHEMA_MAP,
+     .map = &schema_segment,
+     .group = 1,
+     .group_value = SCENARIO_SEGMENT,
+     .stands_for = "when",
+     .meaning = "Starts at such a TCP segment of a guest."},
     {.name = "delay",
      AT(scenario_item, delay_ns),
      .type = SCHEMA_QUANTITY,
@@ -54,7 +62,7 @@ static const struct schema_key item_keys[] = {
      .max = YEAR,
      .default_text = "0s",
      .after = "when",
-     .meaning = "Delay after the condition becomes true, or after the call or line."},
+     .meaning = "Delay after the condition becomes true, or after the call, line or segment."},
     {.name = "nth",
      AT(scenario_item, nth),
      .type = SCHEMA_QUANTITY,
@@ -63,8 +71,8 @@ static const struct schema_key item_keys[] = {
      .max = INT64_C(1000000000),
      .default_text = "1",
      .after = "when",
-     .meaning =
-         "Starts the n-th time that the condition becomes true, or at the n-th call or line."},
+     .meaning = "Starts the n-th time that the condition becomes true, or at the n-th call, line "
+                "or segment."},
     {.name = "every",
      AT(scenario_item, every_ns),
      .type = SCHEMA_QUANTITY,
@@ -129,9 +137,8 @@ const struct schema_map schema_item = {
     .more_key = more_key,
     .more_count = more_count,
     GROUPS(item_groups),
-    .meaning = "A list of actions and faults. Each item has a trigger (`at`, `when`, `call` or "
-               "`output`) and "
-               "exactly one action.",
+    .meaning = "A list of actions and faults. Each item has a trigger (`at`, `when`, `call`, "
+               "`output` or `segment`) and exactly one action.",
     .example =
         "networks:\n"
         "  lan:       {rate: 1Gbit/s}\n"

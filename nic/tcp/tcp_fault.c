@@ -35,6 +35,7 @@ static uint32_t find_all(const struct tcp_layer *layer, const struct tcp_fault_m
         uint16_t local = (uint16_t)c->ports, peer = (uint16_t)(c->ports >> 16);
         if (c->in_table && (uint32_t)(c->addresses >> 32) == match->peer.v &&
             (match->server ? local : peer) == match->port &&
+            (match->client_port == 0 || (match->server ? peer : local) == match->client_port) &&
             (match->nth > 0 ? c->state == TCP_ESTABLISHED : c->state != TCP_TIME_WAIT)) {
             found[count++] = (struct found){c->addresses, c->ports};
         }

@@ -20,6 +20,7 @@ struct tcp_fault_match {
     uint16_t port;
     bool server;  /* the end is the one that has the port; else its peer is */
     uint32_t nth; /* only this of the established ones, from 1 and by the client's port; 0: all */
+    uint16_t client_port; /* only the connection from this port; 0: all */
 };
 
 enum tcp_fault_reset { TCP_FAULT_EXACT, TCP_FAULT_BLIND };

@@ -75,12 +75,15 @@ static void say_what_failed(const struct run_result *result, char out[RUN_SUMMAR
         (void)add_expectation(result, TRUTH_FALSE, out);
     } else if (result->verdict == RUN_UNKNOWN && !add_expectation(result, TRUTH_UNKNOWN, out)) {
         uint32_t missed = run_result_missed_call(result);
-        snprintf(out, RUN_SUMMARY_TEXT_BYTES, "%s%s",
-                 missed == SIM_NONE ? "nothing was judged"
-                 : result->scenario->timeline[missed].trigger == SCENARIO_OUTPUT
-                     ? "the line never came that starts "
-                     : "the call never came that starts ",
-                 missed != SIM_NONE ? result->scenario->timeline[missed].name : "");
+        if (missed == SIM_NONE) {
+            snprintf(out, RUN_SUMMARY_TEXT_BYTES, "nothing was judged");
+            return;
+        }
+        static const char *const awaited[] = {
+            [SCENARIO_CALL] = "call", [SCENARIO_OUTPUT] = "line", [SCENARIO_SEGMENT] = "segment"};
+        const struct scenario_item *item = &result->scenario->timeline[missed];
+        snprintf(out, RUN_SUMMARY_TEXT_BYTES, "the %s never came that starts %s",
+                 awaited[item->trigger], item->name);
     }
 }
 

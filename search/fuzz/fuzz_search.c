@@ -187,8 +187,8 @@ static struct feature *point_feature(struct fuzz_subject *subject,
                                      const struct injection_point *point)
 {
     char name[FEATURE_NAME_BYTES];
-    snprintf(name, sizeof name, "%s:%s",
-             call_word(subject->rules.has_servers ? point->guest_call : (int)point->name),
+    int call = subject->rules.has_servers ? point->guest_call : (int)point->name;
+    snprintf(name, sizeof name, "%s:%s", point_is_segment(point) ? "segment" : call_word(call),
              point->kind[0] == ',' ? point->kind + 1 : point->kind);
     return coverage_feature(&subject->coverage, FEATURE_INJECTION_POINT, name);
 }

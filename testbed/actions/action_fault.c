@@ -130,7 +130,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
                report_fault_lasts(teller->scenario, &i->action.fault)) {
         report_add(&text, " until the end");
     }
-    if (i->trigger == SCENARIO_CALL) {
+    if (i->trigger == SCENARIO_CALL || i->trigger == SCENARIO_SEGMENT) {
         report_add(&text, i->delay_ns > 0 ? ", after " : ", at ");
         report_add_call(&text, teller->scenario, item);
     }

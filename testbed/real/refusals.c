@@ -151,6 +151,8 @@ static void check_item(struct refusal *refusal, const struct scenario_item *item
 {
     refuse_if(refusal, action_of(item)->is_only_simulated, item->source, "the action `%s` of '%s'",
               action_of(item)->word, item->given);
+    refuse_if(refusal, item->trigger == SCENARIO_SEGMENT, item->source, "the `segment` of '%s'",
+              item->given);
     refuse_if(refusal, item->trigger == SCENARIO_CALL, item->source, "the `call` of '%s'",
               item->given);
     if (item->kind == SCENARIO_FAULT) {

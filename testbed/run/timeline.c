@@ -13,6 +13,7 @@
 #include "testbed/run/output_watch.h"
 #include "testbed/run/timeline_branch.h"
 #include "testbed/run/timeline_calls.h"
+#include "testbed/run/timeline_segments.h"
 #include "testbed/world/inventory.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_opening.h"
@@ -407,6 +408,7 @@ static void arm_items(struct timeline *timeline, uint32_t first)
         readings_add(timeline->readings, timeline_row(item)->readings, item, is_listening);
         item->event = sim_event_new(world->sim, world->action_origins[i], on_item, item);
         timeline_calls_add(item);
+        timeline_segments_add(item);
         if (scenario->timeline[i].trigger == SCENARIO_OUTPUT) {
             output_watch(world, &scenario->timeline[i].output, on_line, item);
         }
@@ -481,6 +483,9 @@ bool timeline_can_end_as(const struct timeline *timeline, const struct scenario_
 bool timeline_can_add(const struct timeline *timeline, const struct scenario_item *item)
 {
     SIM_ASSERT(timeline->has_begun);
+    if (item->trigger == SCENARIO_SEGMENT) {
+        return item->segment.since_ns > sim_now(timeline->world->sim);
+    }
     if (item->trigger == SCENARIO_CALL) {
         return timeline_calls_is_ahead(timeline, item);
     }

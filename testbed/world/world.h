@@ -139,6 +139,7 @@ struct world {
     const struct boot_options *boots; /* by VM; of machines */
     struct world_pc *pcs;             /* by VM */
     struct agents *agents;            /* testbed/agents/agents.h; NULL if no guest has a channel */
+    struct guest_tcp *guest_tcp;      /* guest_tcp.h; NULL if no VM is a PC */
     struct tcp_profile *profiles;     /* nodes, clients, VMs */
     uint32_t *action_origins;         /* by item of the timeline */
     struct sweep_point *sweep_point;  /* of the timeline, where the scenario sweeps */

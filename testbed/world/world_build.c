@@ -11,6 +11,7 @@
 #include "san/disk/disk_records.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
+#include "testbed/world/guest_tcp.h"
 #include "testbed/world/inventory.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_memory.h"
@@ -697,6 +698,7 @@ void world_take_down(struct world *world)
     free_machines(world, SCENARIO_SAN, world->scenario->san_count);
     world_free_snapshots(world);
     vm_world_close(&world->vms);
+    guest_tcp_close(world);
     disk_alarm_free(world->alarm);
     world_free_egress(world);
     if (world->routers != NULL) {

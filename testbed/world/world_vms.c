@@ -8,6 +8,7 @@
 #include "language/scenario_replay.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
+#include "testbed/world/guest_tcp.h"
 #include "testbed/world/service_memory.h"
 #include "testbed/world/world_replicas.h"
 
@@ -140,6 +141,7 @@ const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const s
                                     : 30 * SIM_S,
         .date_ns = date_of(guest),
         .boot = world->boots[index],
+        .frame_tap = guest_tcp_tap(world, index, spec),
     };
     pc->spec.boot.command_line = pc->command_line;
     if (pc->spec.board != BOARD_LEGACY) {

@@ -5,6 +5,7 @@
 #include "sim/assert.h"
 #include "sim/kernel/tally.h"
 #include "vm/pc/pc_channel.h"
+#include "vm/pc/pc_frame_tap.h"
 #include "vm/pc/pc_records.h"
 #include "vm/pc/pc_watch.h"
 #include "vm/pc/saved_boot.h"
@@ -317,6 +318,9 @@ void pc_boot(struct pc *pc)
     bool loaded = saved_boot_resume(pc->board, &options, &pc->with.spec->boot) ||
                   boot_load(pc->board, &pc->with.spec->boot, why);
     SIM_ASSERT(loaded);
+    if (pc->with.spec->frame_tap != NULL) {
+        pc->with.spec->frame_tap->boots(pc->with.spec->frame_tap->context);
+    }
     if (pc->with.spec->channel != NULL) {
         pc->with.spec->channel->boots(pc->with.spec->channel->context);
     }

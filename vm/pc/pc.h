@@ -34,7 +34,8 @@ struct pc_spec {
     sim_time heartbeat_timeout_ns; /* 0: it is never taken to hang */
     sim_time date_ns;              /* how far its clocks are ahead of those of the hosts */
     struct boot_options boot;
-    const struct pc_channel *channel; /* vm/pc/pc_channel.h; NULL: nobody listens */
+    const struct pc_channel *channel;     /* vm/pc/pc_channel.h; NULL: nobody listens */
+    const struct pc_frame_tap *frame_tap; /* vm/pc/pc_frame_tap.h; may be NULL */
 };
 
 enum pc_news { PC_SWITCHED_OFF, PC_DIED, PC_HANGS, PC_BACKUP_ANSWERED };

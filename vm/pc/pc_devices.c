@@ -4,17 +4,15 @@
 #include "sim/assert.h"
 #include "vm/guest/virtual_disk.h"
 #include "vm/pc/pc_channel.h"
+#include "vm/pc/pc_frame_tap.h"
 #include "vm/pc/pc_records.h"
 
 #include <stdlib.h>
 
 /* ---- frames ---------------------------------------------------------------------------------------------------------------------- */
 
-/* For the guest. The NIC in front of this lets nothing through while the machine stands still. */
-static void receive(void *context, struct frame *frame)
+static void give_to_guest(struct pc *pc, uint32_t nic, struct frame *frame)
 {
-    struct pc_sink *sink = context;
-    struct pc *pc = sink->pc;
     struct net *net = pc->with.net;
     uint8_t bytes[FRAME_BYTES_MAX];
     if (!pc->started || pc->stopped) {
@@ -25,8 +23,35 @@ static void receive(void *context, struct frame *frame)
     (void)sim_because(net->sim, frame->cause);
     net_free_frame(net, frame);
     pc_bring_to_now(pc);
-    (void)board_receive(pc->board, sink->nic, bytes, length); /* without a buffer it is lost */
+    (void)board_receive(pc->board, nic, bytes, length); /* without a buffer it is lost */
     pc_wake(pc);
+}
+
+void pc_pass_frame(struct pc *pc, struct pc_frame frame)
+{
+    if (frame.is_for_guest) {
+        give_to_guest(pc, frame.nic, frame.frame);
+    } else {
+        const struct frame_sink *out = &pc->with.nics[frame.nic].out;
+        out->receive(out->context, frame.frame);
+    }
+}
+
+static void pass_through_tap(struct pc *pc, struct pc_frame frame)
+{
+    const struct pc_frame_tap *tap = pc->with.spec->frame_tap;
+    if (tap != NULL && pc->started && !pc->stopped) {
+        tap->take(tap->context, pc, frame);
+    } else {
+        pc_pass_frame(pc, frame);
+    }
+}
+
+/* For the guest. The NIC in front of this lets nothing through while the machine stands still. */
+static void receive(void *context, struct frame *frame)
+{
+    const struct pc_sink *sink = context;
+    pass_through_tap(sink->pc, (struct pc_frame){frame, sink->nic, true});
 }
 
 struct frame_sink pc_sink(struct pc *pc, uint32_t nic)
@@ -54,8 +79,7 @@ static void send_frames(struct pc *pc)
         struct frame *frame = frame_new(net->frames);
         if (frame_parse(net, at + 3, bytes, frame) == FRAME_OK) {
             frame->cause = sim_cause(net->sim);
-            const struct frame_sink *out = &pc->with.nics[at[0]].out;
-            out->receive(out->context, frame);
+            pass_through_tap(pc, (struct pc_frame){frame, at[0], false});
         } else {
             pc->frames_unknown++;
             net_free_frame(net, frame);

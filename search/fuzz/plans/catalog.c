@@ -412,6 +412,14 @@ const struct catalog_row catalog[] = {
      "fault: {between: $E, and: $T, partition: true, one-way: true, for: $D}"},
     {"servers-minority", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {between: [$T, $N], and: $E, partition: true, for: $D}"},
+    {"drop-at-segment", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "fault: {connection: $J, tcp-drop: true, for: 1ms}"},
+    {"reset-at-segment", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "fault: {connection: $J, tcp-reset: true, for: 1ms}"},
+    {"stall-at-segment", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "fault: {connection: $J, tcp-stall: true, for: $D}"},
+    {"power-cut-at-segment", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+     "fault: {machine: $H, crash: true, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

@@ -11,14 +11,28 @@
 #define ORRERY_SEARCH_FUZZ_DRAFT_H
 
 #include "language/guest_call_table.h"
+#include "language/scenario_parts.h"
+#include "nic/tcp/tcp_phase.h"
 #include "sim/types.h"
 
 #define POINT_KIND_BYTES 200U
 /* A call that a machine makes this often counts as routine. */
 #define POINT_ROUTINE_CALLS 16U
 
-/* An injection point: one call in one run. The struct has no pointers, so it can be sent through
- * a pipe. */
+/* A TCP segment of a guest, as an injection point. */
+struct segment_point {
+    struct scenario_part sender, receiver;
+    uint16_t port;   /* The listening port. */
+    uint32_t number; /* The connection's number among the parallel ones. */
+    enum tcp_phase phase;
+    bool is_for_server;        /* The receiver is the end that listened. */
+    bool is_last_data;         /* No more data followed in this direction. */
+    bool is_of_client;         /* The end that connected is none of the servers under test. */
+    bool is_of_new_connection; /* The connection was opened while the run was traced. */
+};
+
+/* An injection point: one call or segment in one run. The struct has no pointers, so it can be sent
+ * through a pipe. */
 struct injection_point {
     enum call_name name;
     /* The keys of a `call` trigger other than machine and name, as YAML. */
@@ -33,7 +47,14 @@ struct injection_point {
      * is a hash of the preceding calls, and `nth` counts from the time `at`. */
     int guest_call;
     enum guest_effect effect;
+    /* A segment has only this, `at`, `nth`, and a `kind` that is a name for people. */
+    struct segment_point segment;
 };
+
+static inline bool point_is_segment(const struct injection_point *point)
+{
+    return point->segment.phase != TCP_PHASE_NONE;
+}
 
 /* The kinds of fault that can be injected at an injection point. */
 enum call_fault_kind {
@@ -53,6 +74,16 @@ enum guest_fault_kind {
     GUEST_FAULT_POWER_CUT,
     GUEST_FAULT_ERROR,
     GUEST_FAULT_KINDS
+};
+
+/* The kinds of fault that can be injected at a segment. */
+enum segment_fault_kind {
+    SEGMENT_FAULT_DROP,
+    SEGMENT_FAULT_RESET,
+    SEGMENT_FAULT_STALL,
+    SEGMENT_FAULT_RECEIVER_POWER_CUT,
+    SEGMENT_FAULT_SENDER_POWER_CUT,
+    SEGMENT_FAULT_KINDS
 };
 
 enum draft_step {
@@ -75,7 +106,8 @@ struct draft {
     bool omits_follow_up;
     struct injection_point point;
     enum call_fault_kind fault_kind;
-    enum guest_fault_kind guest_fault_kind; /* Used instead in a world with servers. */
+    enum segment_fault_kind segment_fault_kind; /* Used instead at a segment. */
+    enum guest_fault_kind guest_fault_kind;     /* Used instead in a world with servers. */
     bool only_preempts; /* The step preempts threads instead of adding random faults. */
     bool parts_servers; /* The random faults begin with a partition between servers. */
     /* A YAML map with `timeline` and `end` that replaces the random faults, or NULL. */

@@ -309,6 +309,9 @@ sim_time edits_first_start(const struct sketch *sketch)
             continue;
         }
         const struct yaml_node *from = yaml_tree_get(yaml_tree_get(item, "call"), "from");
+        if (from == NULL) {
+            from = yaml_tree_get(yaml_tree_get(item, "segment"), "since");
+        }
         first = min_i64(first, parse_time(from != NULL ? from : yaml_tree_get(item, "at")));
     }
     return first != SIM_NEVER ? first : 0;

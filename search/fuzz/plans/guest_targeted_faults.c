@@ -1,8 +1,9 @@
-/* search/fuzz/plans/guest_targeted_faults.c - draws a targeted fault at a call inside a
+/* search/fuzz/plans/guest_targeted_faults.c - draws a targeted fault at a call or a segment of a
  * server, or a preemption schedule for its threads. */
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
+#include "language/schema.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
@@ -60,7 +61,53 @@ static void try_fault_kind(struct planner *p, const struct injection_point *poin
     planner_try_injection(p, next);
 }
 
-/* If the budget or the loader rejects the fault kind, the next kind is tried. */
+/* Returns the start of an item at the point, which is a segment. */
+static struct injection_start start_at_segment(struct planner *p,
+                                               const struct injection_point *point)
+{
+    const struct segment_point *segment = &point->segment;
+    struct arena *arena = &p->sketch->arena;
+    const char *sender = scenario_part_name(p->scenario, segment->sender);
+    const char *receiver = scenario_part_name(p->scenario, segment->receiver);
+    struct injection_start start = {.at = point->at};
+    start.call = arena_print(
+        arena,
+        "segment: {from: \"%s\", to: \"%s\", port: %u, connection: %u, phase: %s, since: %s}%s",
+        sender, receiver, segment->port, segment->number,
+        scenario_phase_choice(1 << segment->phase)->word, sketch_time(p->sketch, point->at),
+        point->nth > 1 ? arena_print(arena, ", nth: %" PRIu64, point->nth) : "");
+    start.connection = arena_print(arena, "{from: \"%s\", to: \"%s\", port: %u}",
+                                   segment->is_for_server ? sender : receiver,
+                                   segment->is_for_server ? receiver : sender, segment->port);
+    return start;
+}
+
+/* Tries to add a fault of this kind at the point, which is a segment. */
+static void try_segment_fault(struct planner *p, const struct injection_point *point,
+                              enum segment_fault_kind kind)
+{
+    static const char *const rows[SEGMENT_FAULT_KINDS] = {
+        [SEGMENT_FAULT_DROP] = "drop-at-segment",
+        [SEGMENT_FAULT_RESET] = "reset-at-segment",
+        [SEGMENT_FAULT_STALL] = "stall-at-segment",
+        [SEGMENT_FAULT_RECEIVER_POWER_CUT] = "power-cut-at-segment",
+        [SEGMENT_FAULT_SENDER_POWER_CUT] = "power-cut-at-segment"};
+    const struct scenario_part target =
+        kind == SEGMENT_FAULT_SENDER_POWER_CUT ? point->segment.sender : point->segment.receiver;
+    struct injection next = {.row = catalog_named(rows[kind]),
+                             .target = target.index,
+                             .start = start_at_segment(p, point)};
+    next.details = draw_details(p);
+    next.duration = planner_draw_duration(p);
+    if (kind == SEGMENT_FAULT_STALL) { /* A stall reveals most when it outlasts a timeout. */
+        sim_time other = planner_draw_duration(p);
+        next.duration = max_i64(next.duration, other);
+    }
+    planner_try_injection(p, next);
+}
+
+/* If the budget or the loader rejects the fault kind, the next kind is tried, or at a segment a
+ * stall, which takes nothing down. */
 void planner_add_guest_call_fault(struct planner *p, const struct draft *draft)
 {
     uint32_t before = p->plan.count;
@@ -69,9 +116,17 @@ void planner_add_guest_call_fault(struct planner *p, const struct draft *draft)
     if (end->kind == SCENARIO_END_AFTER_LAST) {
         end->at_most_ns = min_i64(end->at_most_ns, roundup(2 * p->rules->servers.run_end, SIM_S));
     }
-    for (uint32_t i = 0; i < GUEST_FAULT_KINDS && p->plan.count == before; i++) {
-        try_fault_kind(p, &draft->point,
-                       (enum guest_fault_kind)((draft->guest_fault_kind + i) % GUEST_FAULT_KINDS));
+    if (point_is_segment(&draft->point)) {
+        try_segment_fault(p, &draft->point, draft->segment_fault_kind);
+        if (p->plan.count == before) {
+            try_segment_fault(p, &draft->point, SEGMENT_FAULT_STALL);
+        }
+    } else {
+        for (uint32_t i = 0; i < GUEST_FAULT_KINDS && p->plan.count == before; i++) {
+            try_fault_kind(
+                p, &draft->point,
+                (enum guest_fault_kind)((draft->guest_fault_kind + i) % GUEST_FAULT_KINDS));
+        }
     }
     p->plan.has_targeted_fault = p->plan.count > before;
 }

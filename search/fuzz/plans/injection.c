@@ -370,6 +370,8 @@ static const char *expand_variable(struct writer *w, char letter)
         return latencies[draw(w, sizeof latencies / sizeof latencies[0])];
     case 'I':
         return w->name;
+    case 'J':
+        return w->injection->start.connection;
     case 'N':
         return yaml_name(w, other_node(w->injection, scenario));
     case 'R':
@@ -519,6 +521,7 @@ const char *injection_text(const struct injection *injection, const struct scena
                        .chance = chance_key(injection->details, "fuzz.details", "")};
     const char *action = catalog[injection->row].pattern;
     if ((catalog_uses(&catalog[injection->row], 'A') && expand_variable(&w, 'A') == NULL) ||
+        (catalog_uses(&catalog[injection->row], 'J') && expand_variable(&w, 'J') == NULL) ||
         needs_missing_disk(injection, scenario)) {
         return NULL;
     }

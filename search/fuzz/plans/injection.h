@@ -22,9 +22,11 @@ struct injection_start {
     uint32_t move;
     uint32_t step; /* The migration step to wait for, below INJECTION_STEPS. */
     sim_time delay;
-    /* The YAML keys of the trigger if the fault waits for a call, which is expected at `at`;
-     * otherwise NULL. The string is borrowed. */
+    /* The YAML keys of the trigger if the fault waits for a call or a segment, which is expected at
+     * `at`; otherwise NULL. The string is borrowed. */
     const char *call;
+    const char
+        *connection; /* The YAML map of that segment's connection, or NULL. It is borrowed. */
 };
 
 struct injection {

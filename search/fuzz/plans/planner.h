@@ -138,7 +138,7 @@ void planner_add_actions(struct planner *p);
 void planner_maybe_add_follow_up(struct planner *p, const struct draft *draft);
 
 /* ---- guest_targeted_faults.c ---- */
-/* Adds the draft's targeted fault at a call inside a server. */
+/* Adds the draft's targeted fault at a call or a segment of a server. */
 void planner_add_guest_call_fault(struct planner *p, const struct draft *draft);
 /* Adds a fault that preempts the threads of all servers at random. */
 void planner_add_preemption(struct planner *p);

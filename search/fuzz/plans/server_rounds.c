@@ -1,5 +1,6 @@
 #include "search/fuzz/plans/server_rounds.h"
 
+#include "search/fuzz/plans/segment_targets.h"
 #include "sim/chance.h"
 
 #include <string.h>
@@ -45,6 +46,7 @@ struct server_rounds {
     struct chance chance;
     uint64_t draws;
     struct point_kind *kinds;
+    struct segment_targets *segments;
     uint32_t kind_count, round, count;
     struct draft drafts[SERVER_ROUND_MAX];
 };
@@ -94,6 +96,10 @@ static struct point_kind *find_or_add_kind(struct server_rounds *r,
 void server_rounds_add_point(struct server_rounds *rounds, const struct draft *tracing_run,
                              const struct injection_point *point)
 {
+    segment_targets_add_point(rounds->segments, tracing_run, point);
+    if (point_is_segment(point)) {
+        return;
+    }
     struct point_kind *kind = find_or_add_kind(rounds, point);
     if (kind == NULL || (tracing_run->parent != NULL && !kind->is_recovery)) {
         return;
@@ -233,8 +239,12 @@ static void add_partitions(struct server_rounds *r, uint64_t first, uint64_t cou
 static void add_targeted_faults(struct server_rounds *r, uint64_t count, uint32_t traced_max)
 {
     uint32_t traced = 0;
+    struct draft draft;
+    segment_targets_begin_round(r->segments, count, traced_max > 0);
+    for (; segment_targets_next(r->segments, &draft); count--) {
+        add_draft(r, draft);
+    }
     for (uint64_t i = 0; i < count; i++) {
-        struct draft draft;
         bool prefers_recovery = (i + 1) % RECOVERY_EVERY == 0;
         if (!choose_targeted_fault(r, prefers_recovery, &draft) &&
             !choose_targeted_fault(r, !prefers_recovery, &draft)) {
@@ -278,6 +288,7 @@ struct server_rounds *server_rounds_new(struct arena *arena, const struct plan_r
     struct server_rounds *rounds = arena_alloc(arena, sizeof *rounds);
     rounds->arena = arena;
     rounds->rules = rules;
+    rounds->segments = segment_targets_new(arena, rules->seed);
     rounds->has_ranges = worlds->range_count > 0;
     return rounds;
 }

@@ -2,6 +2,8 @@
 
 #include "language/scenario_timeline.h"
 #include "search/fuzz/plans/servers.h"
+#include "search/fuzz/trials/point_samples.h"
+#include "search/fuzz/trials/segment_tracer.h"
 #include "testbed/agents/guest_calls.h"
 #include "testbed/world/world.h"
 
@@ -10,19 +12,10 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define SAMPLES       16U  /* The injection points kept of each kind. */
-#define KINDS_MAX     512U /* The most kinds of injection point per guest. */
 #define RECENT_MAX    256U /* The most calls traced per guest and millisecond. */
 #define PROCESS_SLOTS 64U  /* Processes whose ids are equal modulo this share their context. */
 #define REQUESTS_MAX  5U   /* How many disk requests after a sync count as different kinds. */
 #define PATTERN_BYTES 100U /* Leaves room for the service in POINT_KIND_BYTES. */
-
-/* A uniform sample of the `count` calls of one kind. */
-struct reservoir {
-    struct reservoir *next;
-    uint64_t key, count;
-    struct injection_point points[SAMPLES];
-};
 
 struct traced_guest {
     struct traced_guest *next;
@@ -30,8 +23,7 @@ struct traced_guest {
     struct guest_listener listener;
     uint32_t vm;
     bool may_embed_store; /* The data store may run inside a workload's commands. */
-    struct reservoir *reservoirs;
-    uint32_t reservoir_count;
+    struct point_samples samples;
     uint32_t last_calls[PROCESS_SLOTS]; /* The hash of each process's latest injection point. */
     uint32_t last_sync;                 /* The hash of the guest's latest sync. */
     uint32_t requests_since_sync;
@@ -46,6 +38,7 @@ struct guest_tracer {
     struct arena arena;
     struct sim *sim;
     struct traced_guest *guests;
+    struct segment_tracer *segments;
 };
 
 /* Returns the number of letters and digits at the start of the text. */
@@ -127,27 +120,6 @@ static uint32_t update_context(struct traced_guest *guest, const struct guest_ca
     return before;
 }
 
-/* Counts a call of the kind `key`, and returns the slot to store it in (reservoir sampling), or
- * NULL if the call is not kept. */
-static struct injection_point *sample_slot(struct traced_guest *guest, uint64_t key)
-{
-    struct reservoir **link = &guest->reservoirs;
-    while (*link != NULL && (*link)->key != key) {
-        link = &(*link)->next;
-    }
-    if (*link == NULL) {
-        if (guest->reservoir_count == KINDS_MAX) {
-            return NULL;
-        }
-        guest->reservoir_count++;
-        *link = arena_alloc(&guest->tracer->arena, sizeof **link);
-        (*link)->key = key;
-    }
-    uint64_t seen = (*link)->count++;
-    uint64_t slot = seen < SAMPLES ? seen : chance_below((struct chance){key}, seen, seen + 1);
-    return slot < SAMPLES ? &(*link)->points[slot] : NULL;
-}
-
 /* Appends `key: "text"` to the kind and returns `text`. Returns NULL, and appends nothing, if
  * the text is empty. */
 static const char *append_key(char kind[POINT_KIND_BYTES], const char *key, const char *text)
@@ -189,7 +161,8 @@ static bool on_call(void *context, const struct guest_call *call)
     uint32_t hash = (uint32_t)chance_at((struct chance){recorder_name_hash(point.kind)},
                                         (uint64_t)call->name - CALL_NAMES);
     point.context = update_context(guest, call, hash);
-    struct injection_point *kept = sample_slot(guest, (uint64_t)hash << 32 | point.context);
+    struct injection_point *kept = point_samples_slot(&guest->samples, &guest->tracer->arena,
+                                                      (uint64_t)hash << 32 | point.context);
     if (kept != NULL) {
         for (uint32_t i = 0; i < guest->recent_count; i++) {
             if (guest_call_matches(&pattern, &guest->recent[i])) {
@@ -218,6 +191,8 @@ struct guest_tracer *guest_tracer_new(struct run *run, sim_time from, sim_time u
     SIM_ASSERT(tracer != NULL);
     arena_init(&tracer->arena);
     tracer->sim = world->sim;
+    tracer->segments =
+        segment_tracer_new(&tracer->arena, run_world(run), roundup(from + 1, SIM_MS), until);
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         if (servers_is_server(world->scenario, vm)) {
             struct traced_guest *guest = arena_alloc(&tracer->arena, sizeof *guest);
@@ -242,16 +217,16 @@ void guest_tracer_stop(struct guest_tracer *tracer)
     for (struct traced_guest *guest = tracer->guests; guest != NULL; guest = guest->next) {
         guest->listener.until = 0;
     }
+    segment_tracer_stop(tracer->segments);
 }
 
 size_t guest_tracer_finish(struct guest_tracer *tracer, FILE *out)
 {
     size_t count = 0;
     for (const struct traced_guest *guest = tracer->guests; guest != NULL; guest = guest->next) {
-        for (const struct reservoir *each = guest->reservoirs; each != NULL; each = each->next) {
-            count += fwrite(each->points, sizeof *each->points, MIN(each->count, SAMPLES), out);
-        }
+        count += point_samples_write(&guest->samples, out);
     }
+    count += segment_tracer_finish(tracer->segments, out);
     arena_close(&tracer->arena);
     free(tracer);
     return count;

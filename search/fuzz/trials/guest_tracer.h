@@ -4,7 +4,8 @@
  * Only calls with an effect are injection points. A point's kind consists of the call, its
  * service, its object without numbers, and its context. The context is the process's previous
  * such call or, for a disk request, the guest's last sync and the number of requests since. The
- * tracer keeps a few random points of each kind in each guest. */
+ * tracer keeps a few random points of each kind in each guest, and adds those of
+ * segment_tracer.h. */
 #ifndef ORRERY_SEARCH_GUEST_TRACER_H
 #define ORRERY_SEARCH_GUEST_TRACER_H
 

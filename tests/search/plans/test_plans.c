@@ -55,6 +55,13 @@ static bool loads_in(const struct scenario *world, uint32_t row)
         }
         struct sketch sketch;
         sketch_from_scenario(&sketch, world);
+        if (catalog_uses(&catalog[row], 'J')) {
+            injection.start.connection =
+                arena_print(&sketch.arena, "{from: node1, to: %s, port: 80}",
+                            scenario_part_name(world, injection_target(&injection, world)));
+            injection.start.call =
+                arena_print(&sketch.arena, "segment: %s", injection.start.connection);
+        }
         const char *text = injection_text(&injection, world, &sketch);
         struct scenario *plan = text != NULL && sketch_inject(&sketch, text) != NULL
                                     ? sketch_load(&sketch, NULL)

@@ -28,7 +28,7 @@ static const char world_text[] =
     "       guest: {ledgers: [{records: 64}]}}\n"
     "  web: {cluster: office, memory: 1MiB, disks: [{size: 4MiB, place: office/One}],\n"
     "        guest: {io: [{rate: 9/s}]}}\n"
-    "  etcd: {node: node1, memory: 96MiB, disks: [64MiB],\n"
+    "  etcd: {node: node1, memory: 96MiB, nics: [lan], disks: [64MiB],\n"
     "         guest: {image: own, services: {etcd: {run: etcd}}}}\n"
     "images: {own: {debian: [etcd-server]}}\n"
     "end: {at: 30s}\n"
@@ -124,7 +124,12 @@ Test(reach, every_fault_on_every_kind_of_target)
         for (uint32_t i = 0; i < tries && injection_fits(world, &catalog[row]); i++) {
             struct injection injection = {
                 .row = row, .target = i % targets, .details = i, .duration = SIM_S};
-            if (catalog[row].weight == 0) {
+            if (catalog_uses(&catalog[row], 'J')) { /* A server's peer can be any machine. */
+                injection.start.connection = arena_print(
+                    &sketch.arena, "{from: %s, to: etcd, port: 80}", machines[i % COUNT(machines)]);
+                injection.start.call =
+                    arena_print(&sketch.arena, "segment: %s", injection.start.connection);
+            } else if (catalog[row].weight == 0) {
                 injection.start.call =
                     arena_print(&sketch.arena, "call: {machine: %s, name: rt_write}",
                                 scenario_part_name(world, injection_target(&injection, world)));

@@ -1,0 +1,23 @@
+/* search/fuzz/trials/segment_tracer.h - a tracer that lists the TCP segments of the servers of one
+ * run as injection points. It changes nothing in the run.
+ *
+ * A point's kind consists of the listening port, the number of its connection among the parallel
+ * ones, the direction and the phase. The tracer keeps a few random points of each kind. */
+#ifndef ORRERY_SEARCH_SEGMENT_TRACER_H
+#define ORRERY_SEARCH_SEGMENT_TRACER_H
+
+#include "testbed/world/world.h"
+
+#include <stdio.h>
+
+struct segment_tracer;
+
+/* Starts tracing between `from`, which is a whole millisecond, and `until`. The tracer lives in
+ * `arena`. */
+struct segment_tracer *segment_tracer_new(struct arena *arena, struct world *world, sim_time from,
+                                          sim_time until);
+void segment_tracer_stop(struct segment_tracer *tracer);
+/* After the run, writes each sampled struct injection_point to `out`, and returns their number. */
+size_t segment_tracer_finish(struct segment_tracer *tracer, FILE *out);
+
+#endif
