@@ -333,6 +333,18 @@ const struct fault_row fault_table[FAULT_KINDS] = {
         .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .min = 100 * SIM_US, .max = SIM_S,
         .meaning = "In a VM with an image, one thread after another stops at a random instruction "
                    "for up to this long."),
+    ROW(FAULT_WATCHDOG_FAILS, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST,
+        .name = "watchdog-fails", .type = SCHEMA_MARK,
+        .meaning = "A VM's `watchdog` does not reset it until the fault ends."),
+    ROW(FAULT_FENCE_DELAY, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST | FAULT_OF_FENCING,
+        .name = "fence-delay", .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .max = 1000 * SIM_S,
+        .meaning = "Each request of a fence agent about this VM takes this much longer."),
+    ROW(FAULT_FENCE_FAILS, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST | FAULT_OF_FENCING,
+        .name = "fence-fails", .type = SCHEMA_MARK,
+        .meaning = "Each request of a fence agent about this VM fails."),
+    ROW(FAULT_FENCE_LIES, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST | FAULT_OF_FENCING,
+        .name = "fence-lies", .type = SCHEMA_MARK,
+        .meaning = "Fence agents report success without switching this VM."),
 };
 
 const struct schema_key *fault_table_key(uint32_t index)

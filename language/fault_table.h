@@ -45,6 +45,7 @@ enum fault_way {
     FAULT_OF_STORE = 1 << 14,   /* of the durable state of a machine's software */
     FAULT_OF_GUEST = 1 << 20,   /* of what runs within a PC */
     FAULT_OF_IMAGE = 1 << 21,   /* beside `machine`: of the disk of a guest with an image */
+    FAULT_OF_FENCING = 1 << 24, /* of the device by which fence agents switch a VM */
 };
 
 struct fault_row {

@@ -129,6 +129,15 @@ struct scenario_boot {
     const char *cmdline; /* `{address}` and `{prefix}` stand for those of the VM's first NIC */
 };
 
+enum scenario_reset { SCENARIO_RESET_UNSPECIFIED, SCENARIO_RESET_STOPS, SCENARIO_RESET_REBOOTS };
+enum scenario_watchdog { SCENARIO_NO_WATCHDOG, SCENARIO_I6300ESB };
+
+struct scenario_fence_agent {
+    const struct yaml_node *source; /* NULL if the guest has no fence agent. */
+    int64_t delay_ns;
+    struct scenario_parts targets;
+};
+
 struct scenario_guest {
     const struct yaml_node *source;
     enum scenario_machine machine;
@@ -141,6 +150,11 @@ struct scenario_guest {
     enum scenario_pc_nic nic;
     enum scenario_pc_bus disk_controller, balloon_device;
     int64_t heartbeat_timeout_ns; /* May be QUANTITY_ABSENT. */
+    /* scenario_fencing.h applies the defaults of these four. */
+    enum scenario_reset reset;
+    int64_t reboot_ns;
+    enum scenario_watchdog watchdog;
+    struct scenario_fence_agent fence_agent;
     struct scenario_boot boot;
     /* The file that receives the console output. Like other outputs, it is relative to the
      * current directory. */

@@ -68,6 +68,8 @@ extern const struct schema_choice schema_orders[], schema_page_classes[]; /* sch
 extern const struct schema_map schema_boot;                               /* schema_pcs.c */
 extern const struct schema_choice schema_machines[], schema_pc_cpus[], schema_pc_boards[],
     schema_pc_nics[], schema_file_systems[], schema_pc_buses[], schema_guest_programs[];
+extern const struct schema_choice schema_pc_resets[], schema_pc_watchdogs[];
+extern const struct schema_map schema_fence_agent;
 extern const struct schema_map schema_site, schema_line;       /* schema_sites.c */
 extern const struct schema_map schema_cluster;                 /* schema_clusters.c */
 extern const struct schema_map schema_replica;                 /* schema_replica.c */

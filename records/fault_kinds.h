@@ -92,6 +92,11 @@ enum fault_kind {
     FAULT_DISK_FULL, /* VM: /data has no room */
     FAULT_DAMAGE,    /* VM: a byte of a file changes, at once */
     FAULT_PREEMPT,   /* VM: its threads are preempted for random times up to this, ns */
+    /* Faults of fencing (testbed/run/fencing.h). */
+    FAULT_WATCHDOG_FAILS, /* VM: its watchdog does not reset it */
+    FAULT_FENCE_DELAY,    /* VM: the requests of fence agents about it take this much longer, ns */
+    FAULT_FENCE_FAILS,    /* VM: those requests fail */
+    FAULT_FENCE_LIES,     /* VM: those requests succeed without effect */
     FAULT_KINDS
 };
 

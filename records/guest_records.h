@@ -59,7 +59,14 @@
          .text = "line", .detail = true)                                                           \
     KIND(GUEST_PREEMPTED, guest_preempted, "guest.preempted",                                      \
          FIELD(thread, NUMBER) FIELD(duration, NS),                                                \
-         "A fault preempts a thread before an instruction.", .text = "place")
+         "A fault preempts a thread before an instruction.", .text = "place")                   \
+    KIND(GUEST_FENCE_REQUEST, guest_fence_request, "guest.fence-request",                          \
+         FIELD(action, NUMBER) FIELD(target, NUMBER),                                              \
+         "A fence agent sends a request about the VM with this index, or about none (-1).",        \
+         .text = "id")                                                                             \
+    KIND(GUEST_FENCES, guest_fences, "guest.fences",                                               \
+         FIELD(action, NUMBER) FIELD(result, NUMBER) FIELD(took, NS),                              \
+         "A fence agent's request to switch a VM has ended.", .text = "target")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };
@@ -74,6 +81,15 @@ enum guest_checkup {
     GUEST_CHECKUP_PARTIAL,
     GUEST_CHECKUP_NOT_JUDGED
 };
+
+enum fence_action { FENCE_OFF, FENCE_REBOOT, FENCE_ON, FENCE_STATUS, FENCE_MONITOR, FENCE_ACTIONS };
+/* packaging/image/fence.sh knows the numbers of all but the last. */
+enum fence_result { FENCE_DONE, FENCE_FAILED, FENCE_IS_OFF, FENCE_NO_TARGET, FENCE_PRETENDED };
+
+static inline bool fence_action_switches(enum fence_action action)
+{
+    return action <= FENCE_ON;
+}
 
 /* Returns the signal that an exit status from a shell or the agent stands for, such as "SIGSEGV"
  * for 139. Returns NULL if the status stands for no signal. */

@@ -1,4 +1,5 @@
 /* What guests that are machines did, and what kept them from it: sentences and two tables, for the report and for the page. */
+#include "checks/judge/judge_fencing.h"
 #include "checks/judge/judge_pcs.h"
 #include "cpu/x86/x86_model.h"
 #include "language/cpu_table.h"
@@ -17,7 +18,12 @@ static void tell_death(const struct teller *teller, uint32_t vm)
     const struct judge_pc *pc = judge_pc(teller->judge, vm);
     struct report_text text = {0};
     char at[REPORT_FIGURE_BYTES];
-    if (pc->stopped_at != SIM_NEVER && pc->state_count > 0) {
+    const struct fencing_events *events = judge_fencing(teller->judge, vm)->events;
+    /* report_fencing.c tells of a stop that a reset or a fence agent has followed. */
+    bool is_told =
+        (events[FENCING_RESET].count > 0 && events[FENCING_RESET].last_at >= pc->stopped_at) ||
+        events[FENCING_FENCED].last_at > pc->stopped_at;
+    if (pc->stopped_at != SIM_NEVER && pc->state_count > 0 && !is_told) {
         report_add(&text, "the guest of %s stopped for good at %s: %s",
                    teller->scenario->vms[vm].name, report_moment(pc->stopped_at, at), pc->why);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = 1});

@@ -8,6 +8,7 @@
     ROW(workloads) \
     ROW(services) \
     ROW(sharing) \
+    ROW(fencing) \
     ROW(networks) \
     ROW(range) \
     ROW(patch) \

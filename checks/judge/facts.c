@@ -24,6 +24,7 @@
     ROW(owners) \
     ROW(patch) \
     ROW(health) \
+    ROW(fencing) \
     ROW(services) \
     ROW(workloads) \
     /* end of the table */

@@ -1,6 +1,7 @@
 #include "checks/judge/judge_servers.h"
 
 #include "checks/judge/facts.h"
+#include "checks/judge/judge_fencing.h"
 #include "checks/judge/judge_services.h"
 #include "language/action.h"
 #include "language/rules/fault_rules.h"
@@ -31,6 +32,12 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
             all.last = end > all.last ? end : all.last;
         }
     }
+    /* Servers get time to recover from the fencing that a fault causes. Later fencing does not
+     * count, so that a cluster which never stops fencing gains no time by it. */
+    if (all.first != SIM_NEVER) {
+        sim_time fenced_at = judge_last_fencing(judge, all.last + SCENARIO_CHECKUP_NS);
+        all.last = fenced_at > all.last ? fenced_at : all.last;
+    }
     return all;
 }
 
@@ -55,7 +62,11 @@ bool judge_servers_are_hindered(const struct judge *judge, struct report_text *w
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
-        if (has_stopped(judge, i) &&
+        if (judge_fencing(judge, i)->is_fenced_off) {
+            report_add(why, "a fence agent has switched %s off", vm->name);
+            return true;
+        }
+        if (has_stopped(judge, i) && !judge_fencing(judge, i)->is_rebooting &&
             (judge_vm(judge, i)->asked_off || (!vm->starts_with_node && vm->cluster == SIM_NONE))) {
             report_add(why, "nothing starts %s again", vm->name);
             return true;

@@ -325,6 +325,9 @@ static void add_devices(struct board *board, const struct board_options *options
     } else if (options->balloon != NULL) {
         board->balloon = virtio_balloon_new(board, options->balloon);
     }
+    if (options->has_watchdog) {
+        watchdog_add(board);
+    }
     pci_assign(&board->pci);
     /* PCI's lines 5, 9, 10 and 11 hold their level until the device is content. */
     pic_write(&board->pics, 0x4d0, 1 << 5);

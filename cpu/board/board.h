@@ -51,6 +51,7 @@ struct board_options {
     } disks[BOARD_DISKS_MAX];
     const struct board_balloon_host *balloon; /* NULL: it has none */
     bool vmbus_disks, vmbus_balloon;          /* instead of virtio; they need a Hyper-V board */
+    bool has_watchdog;                        /* cpu/board/watchdog.h */
     int64_t wall_clock_s;  /* what the RTC shows at cycle 0: seconds since 1970 */
     struct chance entropy; /* of RDRAND and board_random */
     const struct board_ports *ports;

@@ -12,6 +12,7 @@
 #include "cpu/board/pit.h"
 #include "cpu/board/rtc.h"
 #include "cpu/board/uart.h"
+#include "cpu/board/watchdog.h"
 #include "cpu/chipset/apic.h"
 #include "cpu/hyperv/hyperv.h"
 #include "cpu/vmbus/vmbus.h"
@@ -69,6 +70,8 @@ struct board {
     struct rtc rtc;
     struct uart uarts[BOARD_UARTS];
     struct pci_bus pci;
+    bool has_watchdog;
+    struct watchdog watchdog;
     struct virtio_balloon *balloon; /* or NULL */
     uint32_t nic_count, disk_count;
     struct board_card nics[BOARD_NICS_MAX];

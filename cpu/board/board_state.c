@@ -25,6 +25,7 @@ enum part {
     PART_UARTS,
     PART_PCI,
     PART_REST,
+    PART_WATCHDOG,
     PART_BALLOON,
     PART_NICS,
     PART_DISKS,
@@ -113,6 +114,9 @@ static void save_part(const struct board *board, enum part part, struct state_wr
         break;
     case PART_REST:
         save_rest(board, writer);
+        break;
+    case PART_WATCHDOG:
+        watchdog_save(board, writer);
         break;
     case PART_BALLOON:
         if (board->balloon != NULL) {
@@ -205,6 +209,7 @@ const char *board_differs(const struct board *a, const struct board *b)
                                              [PART_UARTS] = "serial ports",
                                              [PART_PCI] = "PCI bus",
                                              [PART_REST] = "board",
+                                             [PART_WATCHDOG] = "watchdog",
                                              [PART_BALLOON] = "balloon",
                                              [PART_NICS] = "network cards",
                                              [PART_DISKS] = "disk controllers",
@@ -239,6 +244,9 @@ bool board_load(struct board *board, struct state_reader *reader)
         return false;
     }
     load_chips(board, &section);
+    if (!watchdog_load(board, &section)) {
+        return false;
+    }
     if (board->balloon != NULL) {
         virtio_balloon_load(board->balloon, &section);
     }

@@ -99,7 +99,9 @@ static uint32_t config_register(const struct pci_device *device, uint32_t number
     case 15:
         return (device->read != NULL ? UINT32_C(0x100) : 0) | device->line;
     default:
-        return 0;
+        return device->read_configuration != NULL
+                   ? device->read_configuration(device->context, 4 * number)
+                   : 0;
     }
 }
 
@@ -116,6 +118,8 @@ static void set_config_register(struct pci_device *device, uint32_t number, uint
         device->latency = (uint8_t)(value >> 8);
     } else if (number == 15) {
         device->line = (uint8_t)value;
+    } else if (device->write_configuration != NULL) {
+        device->write_configuration(device->context, 4 * number, value);
     }
 }
 

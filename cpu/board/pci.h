@@ -23,6 +23,9 @@ struct pci_device {
     } bars[PCI_BARS];
     uint32_t (*read)(void *context, uint32_t bar, uint32_t offset, uint32_t bytes);
     void (*write)(void *context, uint32_t bar, uint32_t offset, uint32_t bytes, uint32_t value);
+    /* The device's own configuration registers, four bytes at a time. Both may be NULL. */
+    uint32_t (*read_configuration)(void *context, uint32_t offset);
+    void (*write_configuration)(void *context, uint32_t offset, uint32_t value);
     void *context;
     /* State. */
     uint16_t command;

@@ -3,5 +3,6 @@
 #define ORRERY_LANGUAGE_IMAGE_SCRIPTS_H
 
 extern const char debian_sh[], archive_sh[], build_sh[], init_sh[];
+extern const char fence_sh[];
 
 #endif

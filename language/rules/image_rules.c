@@ -4,6 +4,7 @@
 #include "cpu/x86/x86_model.h"
 #include "language/cpu_table.h"
 #include "language/loader.h"
+#include "language/rules/fencing_rules.h"
 #include "language/rules/program_rules.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_vms.h"
@@ -400,6 +401,7 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
         fault->value[FAULT_KILL] != QUANTITY_ABSENT || fault->value[FAULT_PAUSE] != QUANTITY_ABSENT;
     bool of_threads = fault->value[FAULT_PREEMPT] != QUANTITY_ABSENT;
     check_clock_and_disk(scenario, fault, diagnostics);
+    fencing_rules_check_fault(scenario, fault, diagnostics);
     if (fault->service != NULL && !of_services && !of_threads) {
         diagnostics_error(diagnostics, loader_place(fault->source, "service"),
                           "'service' makes sense only beside 'kill', 'pause' or 'preempt'");

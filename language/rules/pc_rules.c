@@ -5,6 +5,7 @@
 #include "language/cpu_table.h"
 #include "language/files/boot_files.h"
 #include "language/loader.h"
+#include "language/rules/fencing_rules.h"
 #include "language/scenario_vms.h"
 
 #include <limits.h>
@@ -199,6 +200,7 @@ void pc_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
             name_console_file(&scenario->arena, &scenario->vms[i]);
             check_vm(&scenario->vms[i], diagnostics);
             check_node(scenario, &scenario->vms[i], diagnostics);
+            fencing_rules_check_vm(scenario, &scenario->vms[i], diagnostics);
         }
     }
     for (uint32_t i = 0; i < scenario->item_count; i++) {

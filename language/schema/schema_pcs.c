@@ -48,6 +48,39 @@ const struct schema_choice schema_pc_buses[] = {
     {"vmbus", SCENARIO_ON_VMBUS, "Hyper-V's synthetic device; needs `board: hyper-v`"},
     {0}};
 
+const struct schema_choice schema_pc_resets[] = {
+    {"stop", SCENARIO_RESET_STOPS, "the guest stays stopped"},
+    {"reboot", SCENARIO_RESET_REBOOTS, "the VM is off for its `reboot-time`, and boots again"},
+    {0}};
+
+const struct schema_choice schema_pc_watchdogs[] = {
+    {"i6300esb", SCENARIO_I6300ESB, "the watchdog of Intel's 6300ESB, on the PCI bus"}, {0}};
+
+static const struct schema_key fence_agent_keys[] = {
+    {.name = "delay",
+     AT(scenario_fence_agent, delay_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = 1000 * SIM_S,
+     .default_text = "1s",
+     .meaning = "How long the fence device takes to switch a VM. It does so even if the sender has "
+                "lost power by then."},
+    {.name = "targets",
+     AT(scenario_fence_agent, targets),
+     .type = SCHEMA_PART_LIST,
+     .parts = 1U << SCENARIO_VM,
+     .derived = "all VMs with an image",
+     .meaning = "The VMs that the agent can switch."},
+};
+
+const struct schema_map schema_fence_agent = {
+    .name = "guest.fence-agent",
+    .bytes = sizeof(struct scenario_fence_agent),
+    .source_marks = true,
+    KEYS(fence_agent_keys),
+    .meaning = "A fence agent for Pacemaker and other cluster software.",
+};
+
 /* Words are names of cpu/boot/guest_programs.h. */
 const struct schema_choice schema_guest_programs[] = {
     {"asserter", 6, "asserts on the channel that its pages keep their content; needs ACPI"},

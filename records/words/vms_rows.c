@@ -19,6 +19,7 @@ const struct record_words vms_rows[] = {
     {"pc.line", NULL, STEP(STEP_MINOR, "{part} prints \"{text}\"")},
     {"pc.missed", NULL, STEP(STEP_MAJOR, "In {part}, {text}")},
     {"pc.post", NULL, ROUTINE},
+    {"pc.reset", NULL, STEP(STEP_MAJOR, "{part} is reset by its {by_watchdog?watchdog|guest}")},
     {"pc.state", NULL, ROUTINE},
     {"pc.stopped", NULL, STEP(STEP_MAJOR, "The guest of {part} stops: {text}")},
     {"pc.totals", NULL, ROUTINE},

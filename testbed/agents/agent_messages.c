@@ -236,6 +236,9 @@ void agent_hear_message(struct agent *agent, const char *bytes, size_t length)
         agent_drop_message(agent, bytes, length, "a message that is no JSON object");
     } else if (json_object_get(message, "antithesis_assert") != NULL) {
         hear_assertion(agent, json_object_get(message, "antithesis_assert"), details);
+    } else if (agent->vm->guest.fence_agent.source != NULL &&
+               json_object_get(message, "orrery_fence") != NULL) {
+        agent_hear_fence(agent, message);
     } else if (json_object_get(message, "process") != NULL ||
                json_object_get(message, "f") != NULL) {
         agent_hear_operation(agent, message);

@@ -319,12 +319,17 @@ static int compare_mounts(const void *a, const void *b)
 
 /* Prints the shell function that mounts the guest's own files and folders. Everything is copied
  * before a mount can hide it. For a container, a folder is mounted before the paths inside it. */
-static void print_files(struct arena *arena, const struct scenario_guest *guest, FILE *out)
+static void print_files(const struct agent *agent, FILE *out)
 {
+    struct arena *arena = &agent->all->arena;
+    const struct scenario_guest *guest = &agent->vm->guest;
     size_t count = (size_t)guest->writable_count + guest->tmpfs_count + guest->image->file_count;
     struct mount *mounts = arena_alloc(arena, count * sizeof *mounts), *next = mounts;
     bool has_container = scenario_guest_has_container(guest);
     fprintf(out, "has_container=%s\nadd_own_files() {\n:\n", has_container ? "yes" : "");
+    if (guest->fence_agent.source != NULL) {
+        agent_print_fence_agent(agent, out);
+    }
     for (uint32_t i = 0; i < guest->writable_count; i++) {
         fprintf(out, "keep %u ", i);
         agent_print_quoted(out, guest->writable[i].text);
@@ -364,5 +369,5 @@ void agent_print_settings(const struct agent *agent, const struct vm_spec *spec,
     print_disks(spec, out);
     print_hosts(agent, spec, out);
     print_network(agent->all->scenario, spec, out);
-    print_files(&agent->all->arena, &vm->guest, out);
+    print_files(agent, out);
 }

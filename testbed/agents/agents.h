@@ -63,6 +63,10 @@ void agents_set_disk_faults(struct agents *agents, uint32_t vm, struct agents_di
  * output of `origin`. */
 void agents_damage(struct agents *agents, uint32_t vm, uint32_t origin, const char *pattern);
 
+/* Delivers the result of a request to the VM's fence agent. `id` is from the request's record. */
+void agents_answer_fence(struct agents *agents, uint32_t vm, const char *id,
+                         enum fence_result result);
+
 /* ---- jobs ---- */
 
 struct agent_line {

@@ -113,6 +113,11 @@ bool agent_next_line(struct agent_line *line, const char **bytes, const char *en
 void agent_log(struct agent *agent, uint32_t origin, int64_t service, struct agent_line *line,
                const char *bytes, size_t length);
 
+/* Validates and records a request of the guest's fence agent. */
+void agent_hear_fence(struct agent *agent, const struct json_t *message);
+/* Prints the shell commands that install the fence agent. */
+void agent_print_fence_agent(const struct agent *agent, FILE *out);
+
 /* Prints `text` quoted as a single shell word. */
 void agent_print_quoted(FILE *out, const char *text);
 /* Prints the guest's settings as shell code for packaging/image/init.sh. */

@@ -8,6 +8,7 @@
 #include "language/scenario_vms.h"
 #include "records/fault_target_text.h"
 #include "sim/assert.h"
+#include "testbed/run/fencing.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/run/vm_orders.h"
 #include "testbed/world/service_groups.h"
@@ -24,6 +25,7 @@ struct fault_driver *fault_driver_new(struct world *world)
     SIM_ASSERT(driver != NULL);
     driver->world = world;
     driver->machines = fault_machines_new(world);
+    driver->fencing = fencing_new(driver);
     driver->connections = fault_connections_new(world);
     driver->passive = calloc(scenario_wire_count(world->scenario) + 1, sizeof *driver->passive);
     driver->switches = calloc(world->scenario->network_count + 1, sizeof *driver->switches);
@@ -59,6 +61,7 @@ void fault_driver_free(struct fault_driver *driver)
         free(driver->taken);
         driver->taken = next;
     }
+    fencing_close(driver->fencing);
     fault_machines_free(driver->machines);
     fault_connections_free(driver->connections);
     free(driver->passive);
@@ -176,6 +179,11 @@ static bool holds_machine(const struct fault_driver *driver, struct scenario_par
         }
     }
     return false;
+}
+
+bool fault_driver_keeps_off(const struct fault_driver *driver, uint32_t vm)
+{
+    return holds_machine(driver, (struct scenario_part){SCENARIO_VM, vm}, true);
 }
 
 /* Forgets that faults have taken it (D3). Returns whether they had. */
@@ -560,6 +568,10 @@ struct vm_order *fault_driver_power(struct fault_driver *driver, const struct sc
         (void)give_back(driver, power->machine, false);
         set_frozen(driver, power->machine, power->verb == SCENARIO_FREEZE, order.cause);
         return NULL;
+    }
+    if (power->machine.kind == SCENARIO_VM && power->verb != SCENARIO_PAUSE &&
+        power->verb != SCENARIO_RESUME) {
+        fencing_release(driver->fencing, power->machine.index);
     }
     if (is_certain) {
         (void)give_back(driver, power->machine, true);

@@ -208,6 +208,22 @@ static void apply_stutter(struct fault_machines *machines, uint32_t vm)
     }
 }
 
+int64_t fault_machines_value(const struct fault_machines *machines, uint32_t vm,
+                             enum fault_kind kind)
+{
+    return value_or_zero(machines, (struct scenario_part){SCENARIO_VM, vm}, kind, &(uint64_t){0});
+}
+
+static void apply_watchdog(struct fault_machines *machines, uint32_t vm)
+{
+    struct vm_instance *instance;
+    bool fails = fault_machines_value(machines, vm, FAULT_WATCHDOG_FAILS) != 0;
+    for (uint32_t node = 0;
+         (instance = next_reached(machines->world, vm, !fails, &node)) != NULL;) {
+        pc_set_watchdog_fails(vm_instance_pc(instance), fails);
+    }
+}
+
 /* What all faults that act now make of each service of a VM. `begun` has just begun, or is NULL. */
 static void apply_holds(struct fault_machines *machines, uint32_t vm, const struct acting *begun)
 {
@@ -364,6 +380,9 @@ static void on_follow(void *context)
         if (effective(machines, part, FAULT_STUTTER, &cause) != QUANTITY_ABSENT) {
             apply_stutter(machines, vm);
         }
+        if (fault_machines_value(machines, vm, FAULT_WATCHDOG_FAILS) != 0) {
+            apply_watchdog(machines, vm);
+        }
     }
 }
 
@@ -423,6 +442,9 @@ static void apply(struct fault_machines *machines, const struct acting *acting)
         }
         if (has(fault, FAULT_STUTTER)) {
             apply_stutter(machines, part.index);
+        }
+        if (has(fault, FAULT_WATCHDOG_FAILS)) {
+            apply_watchdog(machines, part.index);
         }
         if (has(fault, FAULT_PREEMPT)) {
             apply_preemption(machines, part);

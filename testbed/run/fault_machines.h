@@ -12,6 +12,7 @@
 #ifndef ORRERY_TESTBED_FAULT_MACHINES_H
 #define ORRERY_TESTBED_FAULT_MACHINES_H
 
+#include "records/fault_kinds.h"
 #include "testbed/world/world.h"
 
 struct fault_machines;
@@ -22,6 +23,9 @@ void fault_machines_free(struct fault_machines *machines);
 /* The fault of an item of the timeline begins, as the record `cause` says; or ends. */
 void fault_machines_begin(struct fault_machines *machines, uint32_t item, uint64_t cause);
 void fault_machines_end(struct fault_machines *machines, uint32_t item);
+/* Returns the value of the latest fault of this kind that acts on the VM, or 0. */
+int64_t fault_machines_value(const struct fault_machines *machines, uint32_t vm,
+                             enum fault_kind kind);
 /* Freezes or thaws a VM, wherever it runs (M4), and records it. */
 void fault_machines_set_frozen(struct fault_machines *machines, uint32_t vm, bool frozen,
                                uint64_t cause);

@@ -54,6 +54,7 @@ struct taken {
 struct fault_driver {
     struct world *world;
     struct fault_machines *machines;
+    struct fencing *fencing; /* May be NULL. */
     struct fault_connections *connections;
     struct active *first, *last;
     struct release *releases; /* the latest first */
@@ -68,6 +69,9 @@ static inline bool fault_has(const struct scenario_fault *fault, enum fault_kind
 {
     return fault->value[kind] != QUANTITY_ABSENT;
 }
+
+/* Returns whether a fault keeps the VM without power now. */
+bool fault_driver_keeps_off(const struct fault_driver *driver, uint32_t vm);
 
 /* ---- fault_links.c ---- */
 /* The active fault has just begun, or is about to go (it is in the list no more). */

@@ -4,6 +4,7 @@
 #include "cpu/x86/x86_model.h"
 #include "language/files/boot_files.h"
 #include "language/rules/pc_rules.h"
+#include "language/scenario_fencing.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_replay.h"
 #include "sim/assert.h"
@@ -135,6 +136,8 @@ const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const s
         .nic = nics[guest->nic],
         .vmbus_disks = guest->disk_controller == SCENARIO_ON_VMBUS,
         .vmbus_balloon = guest->balloon_device == SCENARIO_ON_VMBUS,
+        .has_watchdog = guest->watchdog != SCENARIO_NO_WATCHDOG,
+        .records_resets = scenario_counts_resets(guest),
         .heartbeat_timeout_ns = guest->heartbeat_timeout_ns != QUANTITY_ABSENT
                                     ? guest->heartbeat_timeout_ns
                                     : 30 * SIM_S,

@@ -1,6 +1,7 @@
 #include "vm/pc/pc_private.h"
 
 #include "cpu/board/board_processors.h"
+#include "cpu/board/watchdog.h"
 #include "cpu/boot/post_mortem.h"
 #include "sim/assert.h"
 #include "sim/kernel/tally.h"
@@ -92,9 +93,10 @@ static void say_state(void *context, const char *line)
     (void)pc_say(pc, PC_STATE, values, line);
 }
 
-/* It goes on no more. Whoever died says what of. */
-static void stop(struct pc *pc, bool dead)
+/* It goes on no more. `death` is what it died of, or NULL if it switched itself off. */
+static void stop(struct pc *pc, const char *death)
 {
+    bool dead = death != NULL;
     struct x86_registers registers;
     char place[POST_MORTEM_LINE_BYTES], why[2 * POST_MORTEM_LINE_BYTES];
     if (pc->stopped) {
@@ -104,8 +106,7 @@ static void stop(struct pc *pc, bool dead)
     pc_end_lines(pc);
     x86_get_registers(board_processor(pc->board), &registers);
     post_mortem_place(pc->board, &pc->with.spec->boot, place);
-    snprintf(why, sizeof why, "%s at %s%s",
-             dead ? post_mortem_cause(pc->board) : "it switched itself off", place,
+    snprintf(why, sizeof why, "%s at %s%s", dead ? death : "it switched itself off", place,
              dead ? post_mortem_hint(pc->board) : "");
     const int64_t values[] = {pc->with.instance, pc->exit_value, (int64_t)registers.eip,
                               (int64_t)registers.general[X86_ESP]};
@@ -116,6 +117,26 @@ static void stop(struct pc *pc, bool dead)
     if (pc->with.heard != NULL) {
         pc->with.heard(pc->with.context, dead ? PC_DIED : PC_SWITCHED_OFF);
     }
+}
+
+static void stop_watchdog(struct pc *pc)
+{
+    watchdog_reset(pc->board);
+    pc_arm_watchdog(pc);
+}
+
+static void note_reset(struct pc *pc, bool by_watchdog)
+{
+    stop_watchdog(pc);
+    if (pc->with.spec->records_resets) {
+        (void)pc_say(pc, PC_RESET, (const int64_t[]){pc->with.instance, by_watchdog}, "");
+    }
+}
+
+void pc_stop_by_watchdog(struct pc *pc)
+{
+    stop(pc, "its watchdog expired");
+    note_reset(pc, true);
 }
 
 /* Before each slice, so that what a tap is shown does not depend on since when it is there. */
@@ -142,6 +163,9 @@ static void run_slice(struct pc *pc)
         board_shorten_turns(pc->board, 1 + (uint32_t)stutter_draw(pc, 2, 256));
     }
     enum board_stop why = board_run(pc->board, board_now(pc->board) + PC_SLICE_NS);
+    if (pc->with.spec->has_watchdog && watchdog_deadline(pc->board) != pc->watchdog_at) {
+        pc_arm_watchdog(pc);
+    }
     switch (why) {
     case BOARD_UNTIL:
     case BOARD_OUTPUT:
@@ -154,8 +178,15 @@ static void run_slice(struct pc *pc)
         next = pc->idle ? board_next(pc->board) : board_now(pc->board);
         break;
     case BOARD_OFF:
+        stop(pc, NULL);
+        stop_watchdog(pc);
+        return;
     case BOARD_DEAD:
-        stop(pc, why == BOARD_DEAD);
+        stop(pc, post_mortem_cause(pc->board));
+        /* A triple fault resets a PC too. A halted one waits for its watchdog. */
+        if (board_was_reset(pc->board) || x86_is_shut_down(board_processor(pc->board))) {
+            note_reset(pc, false);
+        }
         return;
     }
     machine_timer_arm(&pc->timer, after_stutter(pc, next));
@@ -180,6 +211,9 @@ static void on_due(void *context)
     sim_event_is("processors of PC guests");
     struct pc *pc = context;
     pc->idle = false;
+    if (pc->stopped && pc->with.spec->records_resets) {
+        return;
+    }
     if (guest_cpu_stands(&pc->cpu)) {
         guest_cpu_open(&pc->cpu);
     }
@@ -209,6 +243,7 @@ static void on_machine(void *context, enum machine_news news)
         guest_cpu_resume(&pc->cpu);
         pc_services_resume(pc);
         pc_notice_ring(pc);
+        pc_arm_watchdog(pc);
     }
 }
 
@@ -244,6 +279,7 @@ static struct board_options board_options_of(struct pc *pc)
         .balloon = options->balloon,
         .vmbus_disks = spec->vmbus_disks,
         .vmbus_balloon = spec->vmbus_balloon,
+        .has_watchdog = spec->has_watchdog,
         .nic_count = options->nic_count,
         .disk_count = options->disk_count,
         .wall_clock_s = (SIM_WALL_CLOCK_START + spec->date_ns + born_at + (SIM_S / 2)) / SIM_S,
@@ -332,6 +368,7 @@ void pc_start(struct pc *pc)
     guest_cpu_begin(&pc->cpu, board_worked(pc->board));
     machine_timer_arm(&pc->timer, machine_now(pc->with.machine));
     pc_services_resume(pc);
+    pc_arm_watchdog(pc);
 }
 
 void pc_set_share(struct pc *pc, enum guest_cpu_taker taker, int64_t share_ppb)

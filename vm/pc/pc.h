@@ -31,6 +31,7 @@ struct pc_spec {
     uint32_t processors; /* 0: one */
     enum board_nic nic;
     bool vmbus_disks, vmbus_balloon;
+    bool has_watchdog, records_resets;
     sim_time heartbeat_timeout_ns; /* 0: it is never taken to hang */
     sim_time date_ns;              /* how far its clocks are ahead of those of the hosts */
     struct boot_options boot;
@@ -81,6 +82,8 @@ SIM_CHECKED bool pc_load(struct pc *pc, struct state_reader *reader);
 void pc_set_share(struct pc *pc, enum guest_cpu_taker taker, int64_t share_ppb);
 /* From now on its processors stall for random times up to this, and take turns of random lengths. 0 ends that. */
 void pc_set_stutter(struct pc *pc, sim_time most_ns);
+/* While `fails` is set, an expired watchdog does not reset the PC. */
+void pc_set_watchdog_fails(struct pc *pc, bool fails);
 /* As board_plug, after it has started. */
 void pc_plug(struct pc *pc, uint32_t slot, struct board_scsi_disk disk);
 /* Nothing happens on a board without ACPI. */

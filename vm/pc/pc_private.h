@@ -64,6 +64,8 @@ struct pc {
     uint64_t frames_unknown;
     sim_time stutter_ns; /* 0: it does not */
     struct chance stutter;
+    sim_time watchdog_at; /* The deadline of the watchdog when its timer was last armed. */
+    bool watchdog_fails;
     struct pc_sink {
         struct pc *pc;
         uint32_t nic;
@@ -75,6 +77,12 @@ uint64_t pc_say(const struct pc *pc, enum pc_record kind, const int64_t *values,
 /* Something arrives: the board has the machine's time, and goes on with its processor when that is over. */
 void pc_bring_to_now(struct pc *pc);
 void pc_wake(struct pc *pc);
+
+/* ---- watchdog ---- */
+/* Sets the machine's timer to the deadline of the board's watchdog, if the PC has one. */
+void pc_arm_watchdog(struct pc *pc);
+/* Stops the guest, unless it has halted already, and records the reset. */
+void pc_stop_by_watchdog(struct pc *pc);
 
 /* ---- devices ---- */
 extern const struct board_ports pc_ports;

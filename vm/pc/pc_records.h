@@ -43,7 +43,9 @@
          "The guest has not answered its heartbeat for too long, or answers again.")               \
     KIND(PC_MISSED, pc_missed, "pc.missed", FIELD(instance, NUMBER) FIELD(count, COUNT),           \
          "The guest tried instructions of an extension that its processor does not have, such "    \
-         "as AVX.", .text = "why")
+         "as AVX.", .text = "why")                                                                 \
+    KIND(PC_RESET, pc_reset, "pc.reset", FIELD(instance, NUMBER) FIELD(by_watchdog, FLAG),         \
+         "A guest with `reset`, `reboot-time`, `watchdog` or `fence-agent` has been reset.")
 /* clang-format on */
 
 enum pc_record { RECORD_CONSTANTS(PC_RECORD_LIST) PC_RECORD_KINDS };

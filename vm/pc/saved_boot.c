@@ -206,6 +206,9 @@ static uint64_t key_of(const struct board_options *o, const struct boot_options 
         state_put_u64(&all, o->disks[i].sectors);
         state_put_u32(&all, o->disks[i].number);
     }
+    if (o->has_watchdog) {
+        state_put_u8(&all, 1);
+    }
     uint64_t key = page_digest(all.bytes, all.length);
     state_writer_close(&all);
     return key;

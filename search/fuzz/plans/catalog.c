@@ -406,6 +406,13 @@ const struct catalog_row catalog[] = {
     {"dead-host", FAMILY_FORCE, SCENARIO_VM, CATALOG_TAKES_DOWN | CATALOG_MOVES_VM, 3,
      "fault: {machine: $H, crash: true, for: $D};& force-luns: {vm: $T, to: $N}; "
      "power: {machine: $T, do: power-on}"},
+    /* Only fencing_faults.c draws the next three rows. */
+    {"watchdog-fails", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, watchdog-fails: true, for: $D}"},
+    {"fence-delay", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, fence-delay: <500ms|2s|8s>, for: $D}"},
+    {"fence-fails", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, fence-fails: true, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

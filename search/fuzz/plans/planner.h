@@ -125,6 +125,11 @@ bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_
  * added anything. */
 bool planner_add_overlap(struct planner *p);
 
+/* ---- fencing_faults.c ---- */
+/* In a third of the calls for a world with fence agents or watchdogs, adds an outage of a server
+ * and a fault of its fencing. Returns whether it added anything. */
+bool planner_maybe_add_fencing_faults(struct planner *p);
+
 /* ---- targeted_faults.c ---- */
 /* Adds the draft's targeted fault at a call of the node software. */
 void planner_add_call_fault(struct planner *p, const struct draft *draft);

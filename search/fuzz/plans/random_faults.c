@@ -174,6 +174,9 @@ static bool maybe_add_pattern(struct planner *p, uint32_t count_max)
     if (may_overlap && planner_add_overlap(p)) {
         return true;
     }
+    if (count_max > 1 && planner_maybe_add_fencing_faults(p)) {
+        return true;
+    }
     if (one_in(p, 4)) {
         return add_stall_and_interruption(p);
     }

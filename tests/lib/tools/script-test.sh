@@ -72,3 +72,12 @@ expect_said() { # FIXED TEXT
 expect_silent() {
     [[ ! -s $scratch/out ]] || fail "was to say nothing, but: $(head -n 5 "$scratch/out" | tr '\n' '|')"
 }
+
+# Builds the images of a scenario, and skips the script on a machine that cannot build any.
+build_images() { # SCENARIO...
+    local lacks
+    "$orrery" image "$@" >built 2>&1 && return
+    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)' built)
+    [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
+    fail "$(<built)"
+}

@@ -29,7 +29,8 @@ static const char world_text[] =
     "  web: {cluster: office, memory: 1MiB, disks: [{size: 4MiB, place: office/One}],\n"
     "        guest: {io: [{rate: 9/s}]}}\n"
     "  etcd: {node: node1, memory: 96MiB, disks: [64MiB],\n"
-    "         guest: {image: own, services: {etcd: {run: etcd}}}}\n"
+    "         guest: {image: own, watchdog: i6300esb, fence-agent: {},\n"
+    "                 services: {etcd: {run: etcd}}}}\n"
     "images: {own: {debian: [etcd-server]}}\n"
     "end: {at: 30s}\n"
     "expect: [office.quorum]\n";
@@ -141,6 +142,9 @@ Test(reach, every_fault_on_every_kind_of_target)
     }
     for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
         const char *name = fault_table[kind].key->name;
+        if (kind == FAULT_FENCE_LIES) {
+            continue; /* No cluster can survive it, so it is only written by hand. */
+        }
         for (uint32_t word = 0; fault_table[kind].targets >> word != 0; word++) {
             const struct fault_coverage *coverage = &reached[kind][word];
             cr_expect((fault_table[kind].targets >> word & 1U) == 0 || coverage->example != NULL,
