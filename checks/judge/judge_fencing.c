@@ -22,6 +22,9 @@ struct stop {
 struct vm_facts {
     struct judge_fencing shown;
     struct stop *stop; /* The stop after which the VM has not run yet, or NULL. */
+    /* `stop` and `shown` as they were before the latest boot. */
+    struct stop *ended_stop;
+    struct judge_fencing while_stopped;
     bool has_panicked;
 };
 
@@ -142,6 +145,8 @@ static void take_runs(void *context, const struct record *record)
     if (vm->stop == NULL) {
         return;
     }
+    vm->ended_stop = vm->stop;
+    vm->while_stopped = vm->shown;
     vm->stop->boots_at = record->time;
     for (uint32_t kind = 0; kind < FENCING_EVENT_KINDS; kind++) {
         struct fencing_events *events = &vm->shown.events[kind];
@@ -151,6 +156,17 @@ static void take_runs(void *context, const struct record *record)
     }
     vm->stop = NULL;
     vm->shown.is_rebooting = vm->shown.is_fenced_off = false;
+}
+
+/* Takes back a boot that ended in the same instant, as when a node starts a VM that is fenced. */
+static void take_gone(void *context, const struct record *record)
+{
+    struct vm_facts *vm = context;
+    if (vm->stop == NULL && vm->ended_stop != NULL && vm->ended_stop->boots_at == record->time) {
+        vm->stop = vm->ended_stop;
+        vm->stop->boots_at = 0;
+        vm->shown = vm->while_stopped;
+    }
 }
 
 /* Keeps a line of output until the first reset. The lines after a panic are only its backtrace. */
@@ -181,6 +197,7 @@ static const struct reading readings[] = {
     READS(pc_record_kinds[PC_RESET], take_reset),
     READS(guest_record_kinds[GUEST_FENCES], take_fences),
     READS_INTO(vm_record_kinds[VM_RUNS], find_vm, take_runs),
+    READS_INTO(vm_record_kinds[VM_GONE], find_vm, take_gone),
     READS_INTO(pc_record_kinds[PC_LINE], find_vm, take_line),
     READS_INTO(guest_record_kinds[GUEST_OUTPUT], find_vm, take_line),
     READS_INTO(guest_record_kinds[GUEST_BOOTS], find_vm, take_boots),

@@ -36,7 +36,6 @@ done <<'END'
 {watchdog: i6300esb}}}|machine
 {image: small}}}, timeline: [{at: 1s, fault: {machine: b, watchdog-fails: true}}]|has no watchdog
 {machine: pc, boot: {program: work}}}}, timeline: [{at: 1s, fault: {machine: b, fence-fails: true}}]|not a target
-{image: small}}}, expect: [b.resets == 0]|resets
 END
 build_images world.yaml
 
@@ -50,12 +49,12 @@ passes() { # TEXT...
 }
 
 # A power cut of the node during the reboot time only delays the boot.
-passes 'a1 reset itself at 1.0' 'Kernel panic' <<'END'
+passes 'a1 reset itself at 1.0' 'Kernel panic' 'boot at 2.0' 'boot at 4.0' <<'END'
 timeline:
   - {at: 1s, exec: {vm: a1, run: echo c >/proc/sysrq-trigger}}
   - {at: 1s, exec: {vm: a2, run: reboot -f}}
   - {at: 1.5s, fault: {machine: node2, crash: true, for: 2s}}
-expect: [each(a*.resets == 1), each(a*.ready), a1.away == 1s, a2.away > 2s, a1.watchdog-resets == 0]
+expect: [each(a*.resets == 1), each(a*.ready), a1.watchdog-resets == 0]
 END
 
 # The watchdog moves with its VM, and fires in a frozen guest and in a halted one.
@@ -80,7 +79,7 @@ expect: [a1.stopped == 5s, a2.stopped > 5s, a2.stopped < 5.1s]
 END
 
 # A VM that is fenced while its node is off stays off when the node returns.
-passes 'a2 was fenced by a1' 'failed to switch a2' 'without switching a2' 'none of its targets' <<'END'
+passes 'a2 was fenced by a1' 'boot at 4.1' 'failed to switch a2' 'without switching a2' 'none of its targets' <<'END'
 timeline:
   - {at: 1s, fault: {machine: node2, crash: true, for: 1s}}
   - at: 1s
@@ -99,7 +98,7 @@ timeline:
   - {at: 7s, fault: {machine: a2, fence-lies: true, fence-delay: 300ms}}
   - {at: 7s, exec: {vm: a1, run: fence_orrery -n a2}, as: lies}
 expect:
-  - actions.status == 0 and a2.fenced == 1 and a1.fenced == 0 and a2.ready and a2.away > 2s
+  - actions.status == 0 and a2.fenced == 1 and a1.fenced == 0 and a2.ready
   - fails.status == 1 and a2.fence-failures == 1
   - lies.status == 0 and lies.end - lies.start == 500ms +- 10%
 END
@@ -123,6 +122,6 @@ timeline:
   - {at: 1.2s, exec: {vm: a1, run: fence_orrery -o $action -n a2}}
 END
 done <<'END'
-reboot|servers worked again
+reboot|orders, services
 off|a fence agent has switched a2 off
 END
