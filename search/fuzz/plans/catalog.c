@@ -412,6 +412,13 @@ const struct catalog_row catalog[] = {
      "fault: {between: $E, and: $T, partition: true, one-way: true, for: $D}"},
     {"servers-minority", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {between: [$T, $N], and: $E, partition: true, for: $D}"},
+    /* Only fencing_faults.c draws the next three rows. */
+    {"watchdog-fails", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, watchdog-fails: true, for: $D}"},
+    {"fence-delay", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, fence-delay: <500ms|2s|8s>, for: $D}"},
+    {"fence-fails", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, fence-fails: true, for: $D}"},
     {"drop-at-segment", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
      "fault: {connection: $J, tcp-drop: true, for: 1ms}"},
     {"reset-at-segment", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
