@@ -48,6 +48,13 @@ vms:
               token: $$TOKEN
               consensus: $$CONSENSUS
             }
+            system {
+              # With real-time priority and one processor, corosync is busy for seconds at each start.
+              sched_rr: no
+            }
+            logging {
+              to_syslog: no
+            }
             quorum {
               provider: corosync_votequorum
               two_node: 1
@@ -74,6 +81,7 @@ vms:
                 <primitive id="web" class="ocf" provider="orrery" type="Holder"/>
               </resources>
               <constraints/>
+              <rsc_defaults><meta_attributes id="all"><nvpair id="stay" name="resource-stickiness" value="1"/></meta_attributes></rsc_defaults>
             </configuration><status/></cib>
             END
             chown hacluster:haclient /var/lib/pacemaker/cib/cib.xml
