@@ -26,6 +26,7 @@
     ROW(health) \
     ROW(resources) \
     ROW(reported) \
+    ROW(fencing) \
     ROW(services) \
     ROW(workloads) \
     /* end of the table */

@@ -129,6 +129,11 @@ bool planner_add_partition(struct planner *p);
  * added anything. */
 bool planner_add_overlap(struct planner *p);
 
+/* ---- fencing_faults.c ---- */
+/* In a third of the calls for a world with fence agents or watchdogs, adds an outage of a server
+ * and a fault of its fencing. Returns whether it added anything. */
+bool planner_maybe_add_fencing_faults(struct planner *p);
+
 /* ---- targeted_faults.c ---- */
 /* Adds the draft's targeted fault at a call of the node software. */
 void planner_add_call_fault(struct planner *p, const struct draft *draft);
@@ -138,7 +143,7 @@ void planner_add_actions(struct planner *p);
 void planner_maybe_add_follow_up(struct planner *p, const struct draft *draft);
 
 /* ---- guest_targeted_faults.c ---- */
-/* Adds the draft's targeted fault at a call inside a server. */
+/* Adds the draft's targeted fault at a call or a segment of a server. */
 void planner_add_guest_call_fault(struct planner *p, const struct draft *draft);
 /* Adds a fault that preempts the threads of all servers at random. */
 void planner_add_preemption(struct planner *p);

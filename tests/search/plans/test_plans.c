@@ -55,6 +55,13 @@ static bool loads_in(const struct scenario *world, uint32_t row)
         }
         struct sketch sketch;
         sketch_from_scenario(&sketch, world);
+        if (catalog_uses(&catalog[row], 'J')) {
+            injection.start.connection =
+                arena_print(&sketch.arena, "{from: node1, to: %s, port: 80}",
+                            scenario_part_name(world, injection_target(&injection, world)));
+            injection.start.call =
+                arena_print(&sketch.arena, "segment: %s", injection.start.connection);
+        }
         const char *text = injection_text(&injection, world, &sketch);
         struct scenario *plan = text != NULL && sketch_inject(&sketch, text) != NULL
                                     ? sketch_load(&sketch, NULL)
@@ -72,6 +79,8 @@ Test(plans, every_row_of_the_catalog_loads_in_a_shipped_world)
     glob_t files;
     cr_assert_eq(glob("scenarios/fuzz/*.yaml", 0, NULL, &files), 0);
     cr_assert_eq(glob("scenarios/software/redis-sentinel.yaml", GLOB_APPEND, NULL, &files), 0);
+    cr_assert_eq(glob("scenarios/templates/pacemaker.yaml", GLOB_APPEND, NULL, &files), 0);
+    cr_assert_eq(glob("scenarios/software/sbd-watchdog.yaml", GLOB_APPEND, NULL, &files), 0);
     for (size_t i = 0; i < files.gl_pathc; i++) {
         struct scenario *world = load_first_cell(files.gl_pathv[i]);
         for (uint32_t row = 0; row < catalog_count && world != NULL; row++) {
