@@ -51,7 +51,7 @@ def measure(orrery: Path, case: Case, image: Path) -> tuple[int, float]:
         file.write_text(json.dumps(scenario_of(case, image)))
         ask(orrery, "image", file)
         metrics = json.loads(ask(orrery, "run", file, "--json=-"))["metrics"]
-    return metrics["guest.migration.rounds"], metrics["guest.migration.bytes-sent"] / MIB
+    return metrics["guest.migration.rounds"], metrics["guest.migration.bytes-sent_bytes"] / MIB
 
 
 def main() -> None:

@@ -101,6 +101,7 @@ class Qemu:
     def __init__(self, *options: str) -> None:
         self.status = "none"  # The state of its migration.
         self.events: list[str] = []  # The states that Migration has yet to handle, and "pass" for a new round.
+        self.complaint = ""  # Its last error or line of output.
         self.answers: dict[int, dict] = {}
         self.commands = self.signs_of_life = 0
         self.runs = self.has_run = self.has_ended = self.is_killed = False
@@ -138,7 +139,7 @@ class Qemu:
 
     def require(self, command: str, arguments: dict) -> None:
         if self.ask(command, arguments, LIMIT_S) is None:
-            sys.exit(f"QEMU did not accept {command}")
+            raise RuntimeError(f"QEMU did not accept {command}: {self.complaint}")
 
     def wait(self, is_done: Callable[[], object], seconds: float) -> bool:
         wait(lambda: is_done() or self.has_ended, seconds)
@@ -179,10 +180,12 @@ class Qemu:
         elif "id" in message:
             self.answers[message["id"]] = message
         if "error" in message:
-            print(f"QMP: {message['error']['desc']}")
+            self.complaint = message["error"]["desc"]
+            print(f"QMP: {self.complaint}")
 
     def on_output(self, line: str) -> None:
         print(line)
+        self.complaint = line
         self.signs_of_life += ALIVE in line
         for rule in FORBIDDEN:
             if rule[0] in line:
@@ -305,7 +308,7 @@ class Migration:
         state = self.call("await", RETRY_S)
         missing = unacknowledged_bytes() if state == "silent" else 0
         deadline = time.monotonic() + LIMIT_S
-        while state in ("silent", "receiving") and time.monotonic() < deadline:
+        while state in ("silent", "receiving", "running") and time.monotonic() < deadline:
             state = self.call("await")
         if state != "arrived" and not TRUST_COMPLETED and (state == "failed" or not AUTOSTART):
             raise self.roll_back(f"the destination did not confirm the arrival ({state})")
@@ -325,27 +328,38 @@ class Migration:
             if event == "postcopy-active":
                 self.begin_step("post-copy")
             elif event == "stalled" and self.qemu.status != "postcopy-paused":
-                stalled = self.qemu.status
-                self.qemu.disconnect()
-                has_left = self.qemu.wait(lambda: self.qemu.events, LOCAL_S)
-                check(has_left, f"the source leaves {stalled} when its connection breaks")
-                if not has_left:
-                    raise Failed(f"the source hangs in {stalled}")
+                if self.interrupt() == "arrived":
+                    break
             elif self.qemu.status == "postcopy-paused" and not self.qemu.events and self.recover() == "arrived":
                 break
         self.end_round()
+
+    def interrupt(self) -> str:
+        """Shuts down the stalled connection of post-copy if that can help. Returns the state of the destination."""
+        stalled, state = self.qemu.status, self.call("state")
+        if state in ("absent", "silent"):
+            raise Failed(f"post-copy cannot go on (destination: {state})")
+        # A destination that is still loading the devices cannot pause, and would lose the guest.
+        is_loading = (stalled, state) == ("postcopy-active", "receiving") and time.monotonic() < self.deadline
+        if state != "arrived" and not is_loading and not self.qemu.events:
+            self.qemu.disconnect()
+            has_left = self.qemu.wait(lambda: self.qemu.events, LOCAL_S)
+            check(has_left, f"the source leaves {stalled} when its connection breaks")
+            if not has_left:
+                raise Failed(f"the source hangs in {stalled}")
+        return state
 
     def recover(self) -> str:
         """Tries once to resume post-copy, and returns the state of the destination."""
         self.begin_step("recover")
         self.port += 1  # QEMU keeps the last port open.
         state = self.call("recover")
-        check(state != "failed", "the destination's QEMU survives a broken connection in post-copy")
+        check(state not in ("failed", "receiving", "running"), "the destination can resume post-copy after a broken connection", state)
         if state == "listening":
             self.qemu.ask("migrate", {"uri": f"tcp:{self.destination}:{self.port}", "resume": True})
             self.qemu.wait(lambda: {"postcopy-recover", "postcopy-paused"} & set(self.qemu.events), LOCAL_S)
         elif state != "arrived":
-            raise Failed(f"post-copy cannot be resumed: the destination is {state}")
+            raise Failed(f"post-copy cannot be resumed (destination: {state})")
         return state
 
     def run(self) -> str:
@@ -398,7 +412,10 @@ class Host:
         return "listening"
 
     def serve(self, verb: str, port: str) -> str:
-        """Carries out a request of the source's manager, and returns the state of this side."""
+        """Carries out a request of the source's manager, and returns the state of this side.
+
+        It is "absent" after a restart, "failed" if QEMU has ended, and "running" if the guest runs before all of it has "arrived".
+        """
         qemu = self.qemu
         if verb == "prepare":
             return self.prepare()
@@ -419,7 +436,9 @@ class Host:
                 qemu.wait(lambda: qemu.status in ("postcopy-paused", "completed"), LOCAL_S)
             if qemu.ask("migrate-recover", {"uri": f"tcp:0.0.0.0:{port}"}, LOCAL_S) is not None:
                 return "listening"
-        return "failed" if qemu.has_ended else "arrived" if qemu.status == "completed" else "receiving"
+        if qemu.has_ended:
+            return "failed"
+        return "arrived" if qemu.status == "completed" else "running" if qemu.has_run else "receiving"
 
     def obey(self, words: list[str]) -> str:
         match words:
@@ -431,7 +450,9 @@ class Host:
                         self.qemu.kill()
                     self.qemu = Qemu("-S")
                     self.qemu.require("cont", {})
-                return "done" if self.qemu.shows_life(1) else f"failed: the guest does not print '{ALIVE}'"
+                if not self.qemu.shows_life(1):
+                    raise RuntimeError(f"the guest does not print '{ALIVE}'")
+                return "done"
             case ["migrate", host]:
                 if self.qemu is None or not self.qemu.runs:
                     return "failed: the guest does not run here"
@@ -462,7 +483,11 @@ def main() -> None:
     with open("/proc/sys/net/ipv4/tcp_syn_retries", "w", encoding="ascii") as setting:
         setting.write("1")
     Host()
-    wait(lambda: False, float("inf"))
+    try:
+        wait(lambda: False, float("inf"))
+    except Exception as error:
+        check(False, "the manager can run QEMU", str(error))
+        raise
 
 
 if __name__ == "__main__":
