@@ -18,7 +18,7 @@ static uint64_t memory_of_vms(const struct history *history, uint32_t machine, s
     for (uint32_t i = 0; i < history->vm_count; i++) {
         const struct history_vm *vm = &history->vms[i];
         for (uint32_t j = 0; j < vm->stay_count && vm->stays[j].from <= at; j++) {
-            if (vm->stays[j].machine == machine && at < vm->stays[j].until)
+            if (vm->stays[j].machine == machine && at < vm->stays[j].until && !vm->is_nested)
                 pages += vm->pages;
         }
     }
