@@ -458,6 +458,14 @@ enum rt_error migration_streams_start(struct migration_source *m)
     return all->running > 0 ? RT_OK : migration_source_lacks_memory(m);
 }
 
+void migration_streams_connections(const struct migration_streams *all,
+                                   const struct rt_stream *out[MIGRATION_STREAMS_MAX])
+{
+    for (uint32_t i = 0; i < all->count; i++) {
+        out[i] = all->each[i].has_joined ? all->each[i].connection : NULL;
+    }
+}
+
 uint32_t migration_streams_count(const struct migration_streams *all)
 {
     return all->count;

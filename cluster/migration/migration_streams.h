@@ -27,6 +27,9 @@
  * follows, whatever the result. */
 RT_CHECKED enum rt_error migration_streams_start(struct migration_source *m);
 uint32_t migration_streams_count(const struct migration_streams *all);
+/* Writes each stream's connection to `out`, or NULL for a stream that has not joined. */
+void migration_streams_connections(const struct migration_streams *all,
+                                   const struct rt_stream *out[MIGRATION_STREAMS_MAX]);
 /* Moves a batch in, and waits while the queue is full. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_streams_put(struct migration_streams *all,
                                                          struct migration_batch *batch);

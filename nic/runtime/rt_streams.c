@@ -961,6 +961,11 @@ void rt_streams_describe(const struct rt_stream *stream, uint16_t *port, uint32_
     *peer_ip4 = there.v;
 }
 
+const struct tcp_connection *rt_streams_connection(const struct rt_stream *stream)
+{
+    return stream->connection;
+}
+
 void rt_streams_reset(struct rt_stream *stream)
 {
     recall_reader(stream);

@@ -20,6 +20,8 @@ uint32_t rt_streams_open_on(const struct rt_side *side, uint16_t port);
 
 /* The port of the stream's service, and the address of its other end; 0 once it has ended. */
 void rt_streams_describe(const struct rt_stream *stream, uint16_t *port, uint32_t *peer_ip4);
+/* Returns its TCP connection, or NULL once that has ended. */
+const struct tcp_connection *rt_streams_connection(const struct rt_stream *stream);
 /* Resets its connection at both ends. What has arrived and was not read is lost. */
 void rt_streams_reset(struct rt_stream *stream);
 

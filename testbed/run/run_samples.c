@@ -1,5 +1,8 @@
 #include "testbed/run/run_samples.h"
 
+#include "cluster/migration/migration_status.h"
+#include "nic/runtime/rt_streams.h"
+#include "records/transfer_records.h"
 #include "san/disk/disk.h"
 #include "san/disk/disk_load.h"
 #include "sim/assert.h"
@@ -24,6 +27,7 @@ struct run_samples {
     struct vm_seen *vms;
     struct node_seen *nodes;
     struct disk_statistics *disks;
+    uint32_t transfer_base; /* the number of the first kind of transfer_records.h */
     sim_time last, next, interval_ns;
     uint32_t instants, records; /* since the interval was doubled */
 };
@@ -49,6 +53,11 @@ struct run_samples *run_samples_new(struct world *world)
     samples->next = RUN_SAMPLES_FIRST_NS;
     for (uint32_t kind = RUN_SAMPLE_LINK; kind <= RUN_SAMPLE_DISK; kind++) {
         recorder_want(world->recorder, world->record_base + kind);
+    }
+    __extension__ static const struct record_kind kinds[] = {RECORD_ROWS(TRANSFER_RECORD_LIST)};
+    samples->transfer_base = recorder_add_kinds(world->recorder, kinds, TRANSFER_RECORDS);
+    for (uint32_t kind = 0; kind < TRANSFER_RECORDS; kind++) {
+        recorder_want(world->recorder, samples->transfer_base + kind);
     }
     return samples;
 }
@@ -122,6 +131,41 @@ static void take_vm(struct run_samples *samples, uint32_t vm, sim_time interval_
     *seen = (struct vm_seen){guest.work_ns, guest.stores};
 }
 
+struct sender {
+    struct run_samples *samples;
+    uint32_t origin;
+    sim_time interval_ns;
+};
+
+/* Records the progress of a migration's round and streams, at full size in a scaled run. */
+static void take_transfer(void *context, const struct migration_status *status)
+{
+    const struct sender *sender = context;
+    struct run_samples *samples = sender->samples;
+    struct recorder *recorder = samples->world->recorder;
+    const int64_t scale = samples->world->scenario->divisor;
+    RECORD(recorder, samples->transfer_base + TRANSFER_ROUND, sender->origin, 0, "",
+           (int64_t)status->request, status->round, (int64_t)status->sent_pages * scale,
+           status->threshold_ns);
+    samples->records++;
+    for (uint32_t i = 0; i < MIGRATION_STREAMS_MAX; i++) {
+        const struct tcp_connection *connection =
+            status->streams[i] != NULL ? rt_streams_connection(status->streams[i]) : NULL;
+        if (connection == NULL) {
+            continue;
+        }
+        struct tcp_statistics statistics;
+        uint16_t port;
+        uint32_t address;
+        tcp_statistics(connection, &statistics);
+        rt_streams_describe(status->streams[i], &port, &address);
+        RECORD(recorder, samples->transfer_base + TRANSFER_STREAM, sender->origin, 0, "",
+               (int64_t)status->request, i + 1, sender->interval_ns, (int64_t)tcp_flow(connection),
+               address, (int64_t)statistics.acknowledged_bytes * scale);
+        samples->records++;
+    }
+}
+
 static void take_node(struct run_samples *samples, uint32_t node, sim_time interval_ns)
 {
     const struct world_machine *m = &samples->world->nodes[node];
@@ -134,6 +178,10 @@ static void take_node(struct run_samples *samples, uint32_t node, sim_time inter
         say(samples, RUN_SAMPLE_NODE, m->origin,
             (const int64_t[]){interval_ns, now.busy_ns - seen->busy_ns,
                               (int64_t)now.memory_used_bytes});
+    }
+    if (m->migration != NULL) {
+        migration_status_each(m->migration, take_transfer,
+                              &(struct sender){samples, m->origin, interval_ns});
     }
     *seen = now;
 }

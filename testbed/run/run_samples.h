@@ -7,7 +7,8 @@
  *
  *  A1. Reading changes nothing: no event, no draw, no hash. A run with samples is the run without.
  *  A2. Samples are bounded, however long the run: the interval doubles after every RUN_SAMPLES_INSTANTS, and after RUN_SAMPLES_RECORDS.
- *  A3. What did not move has no sample. Sums over all samples are the totals of the run. */
+ *  A3. What did not move has no sample. Sums over all samples are the totals of the run. A migration is the exception: it has
+ *      samples for as long as it sends pages, and they hold running totals (records/transfer_records.h). */
 #ifndef ORRERY_TESTBED_RUN_SAMPLES_H
 #define ORRERY_TESTBED_RUN_SAMPLES_H
 
