@@ -24,7 +24,7 @@ LTO    ?= $(if $(filter-out 2-0000,$O-$(SAN)$(DEBUG)$(FUZZ)$(PLANTS))$(CCACHE_DI
 PGO    ?= $(if $(filter deb,$(MAKECMDGOALS)),1,0)
 # The window is built where its libraries are. Unless VIZ=0, the targets that need it install them.
 WANTS_VIZ := $(or $(VIZ),1)
-VIZ    ?= $(if $(and $(wildcard /usr/include/SDL2/SDL_ttf.h /usr/local/include/SDL2/SDL_ttf.h),$(wildcard /usr/include/png.h /usr/local/include/png.h)),1,0)
+VIZ    ?= $(if $(and $(wildcard /usr/include/SDL2/SDL_ttf.h /usr/local/include/SDL2/SDL_ttf.h),$(wildcard /usr/include/png.h /usr/local/include/png.h),$(wildcard /usr/include/webp/mux.h /usr/local/include/webp/mux.h)),1,0)
 V      ?= 0
 PREFIX ?= /usr/local
 DESTDIR ?=
@@ -273,7 +273,7 @@ $B/orrery: $(CLI_OBJECTS) $(PROGRAM_LIBRARY) $B/names.stamp $B/hot.stamp
 # The window is a program of its own, so that `orrery` starts without SDL; it takes from the library only what reads and draws recordings.
 $B/orrery-viz: $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $B/names.stamp
 	$(call say,LINK)
-	$Q$(CC) $(CFLAGS) -o $@ $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $(LDFLAGS) -lSDL2_ttf -lSDL2 -lpng -lz
+	$Q$(CC) $(CFLAGS) -o $@ $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $(LDFLAGS) -lSDL2_ttf -lSDL2 -lpng -lwebpmux -lwebp -lyaml -lz
 
 ## first steps
 DEPS ?= run test more strict

@@ -74,7 +74,7 @@ _orrery() {
     pack) options='--output --force --cell --seed --set --scale --help' ;;
     unpack) options='--output --help' ;;
     viz)
-        options='--at --bench --contact-sheet --every --frames --pause-at --png --size --speed --text --theme --until
+        options='--animation --at --bench --contact-sheet --every --frames --pause-at --png --size --speed --text --theme --until
             --view --vm --zoom
             --cell --keep-running --point --record --scale --seed --set --help'
         ;;
@@ -114,7 +114,7 @@ _orrery() {
     esac
     if [[ $word == -* ]]; then
         mapfile -t COMPREPLY < <(compgen -W "$options" -- "$word")
-    elif [[ $previous =~ ^--(json|html|record|csv|junit|baseline|write-baseline|resume)$ && $command =~ ^(run|test|fuzz|validate|viz|walk)$ || $command == merge || $previous =~ ^--(png|contact-sheet)$ ]]; then
+    elif [[ $previous =~ ^--(json|html|record|csv|junit|baseline|write-baseline|resume)$ && $command =~ ^(run|test|fuzz|validate|viz|walk)$ || $command == merge || $previous =~ ^--(png|animation|contact-sheet)$ ]]; then
         compopt -o filenames 2>/dev/null
         mapfile -t COMPREPLY < <(compgen -f -- "$word")
     elif [[ $command == export && $previous == --@(perfetto|jsonl|csv|elle|porcupine) || $command == new && $previous == @(-o|--output|--from) ]]; then

@@ -8,6 +8,7 @@
 #        scripts/screenshots.sh check    say which are not; ends with "N passed, N failed"
 #
 # Pictures say from which display list they were painted (the PNG's "Source"), and that is compared: fonts and libraries do not matter.
+# With --animation the image is an animated WebP. Only its last frame is compared, which spares a check the encoding.
 set -u
 cd "${BASH_SOURCE[0]%/*}/.." || exit 2
 . tests/lib/tools/window.sh
@@ -26,14 +27,17 @@ source_of() { # PNG
     grep -aoE 'display [0-9a-f]{16} [a-z]+' "$1" 2>/dev/null
 }
 
-# Paints $scratch/new.png. 1: it cannot; 2: there is no display for it.
+# Paints $scratch/new. 1: it cannot; 2: there is no display for it.
 paint() { # SCENARIO OPTION...
-    local scenario=$root/$1 recording mouse='' options=(--size 1280x800 --text 13)
+    local scenario=$root/$1 recording mouse='' output=--png options=(--size 1280x800 --text 13)
     recording=$scratch/$(basename "$1" .yaml).orr
     shift
     while [[ $# -gt 0 ]]; do
         if [[ $1 == --mouse ]]; then
             mouse=$2
+            shift
+        elif [[ $1 == --animation ]]; then
+            output=$1
             shift
         else
             options+=("$1")
@@ -43,14 +47,14 @@ paint() { # SCENARIO OPTION...
     [[ -e $recording ]] || "$orrery" run "$scenario" --quiet --record "$recording" --record-pages all >/dev/null ||
         [[ $? -eq 1 && $scenario == */explain/* ]] || return 1
     if [[ -z $mouse ]]; then
-        "$viz" "$recording" "${options[@]}" --png "$scratch/new.png"
+        "$viz" "$recording" "${options[@]}" "$output" "$scratch/new"
         return
     fi
     cd "$scratch" || return 1
     [[ -n $server ]] || start_display 1920x1200 || return 2
     open_window "$viz" "$recording" "${options[@]}" || return 1
     xdotool mousemove --window "$id" "${mouse%,*}" "${mouse#*,}"
-    mv "$(picture_after)" new.png
+    mv "$(picture_after)" new
     xdotool key q
     wait "$window"
     window=
@@ -68,8 +72,9 @@ while IFS= read -r line; do
         continue
     fi
     picture=docs/${BASH_REMATCH[1]}
-    code=0
-    paint "${arguments[@]}" </dev/null || code=$?
+    code=0 last_frame=()
+    [[ $picture != *.webp ]] || last_frame=(--at end)
+    paint "${arguments[@]}" "${last_frame[@]}" </dev/null || code=$?
     cd "$root" || exit 2
     if [[ $code -eq 2 ]]; then
         echo "SKIP $picture: Xvfb and xdotool are needed"
@@ -77,11 +82,12 @@ while IFS= read -r line; do
     elif [[ $code -ne 0 ]]; then
         echo "FAIL $picture: cannot be painted"
         failed=$((failed + 1))
-    elif [[ $(source_of "$scratch/new.png") == "$(source_of "$picture")" ]]; then
+    elif [[ $(source_of "$scratch/new") == "$(source_of "$picture")" ]]; then
         passed=$((passed + 1))
     elif [[ ${1:-} == write ]]; then
         mkdir -p "${picture%/*}"
-        cp "$scratch/new.png" "$picture"
+        [[ $picture != *.webp ]] || paint "${arguments[@]}" </dev/null || exit 1
+        cp "$scratch/new" "$picture"
         echo "$picture"
     else
         echo "FAIL $picture: shows what is no longer drawn; make screenshots paints it anew"

@@ -144,7 +144,7 @@ static char *value_of(char **argv, int *at, const char *name)
 static bool is_of_whole_run(const char *argument)
 {
     static const char *const names[] = {
-        "--at", "--vm", "--zoom", "--png", "--frames", "--contact-sheet", "--bench"};
+        "--at", "--vm", "--zoom", "--png", "--frames", "--contact-sheet", "--bench", "--animation"};
     size_t length = strcspn(argument, "=");
     bool found = false;
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {

@@ -3,13 +3,17 @@
 
 const struct record_words run_rows[] = {
     {"action.ends", "ends: {text}",
-     STEPS({"over", STEP_ROUTINE, NULL}, {"", STEP_ROUTINE, NULL}, {"done", STEP_ROUTINE, NULL},
+     STEPS({"over", STEP_ROUTINE, "Action '{part}' ends"},
+           {"", STEP_ROUTINE, "Action '{part}' ends"},
+           {"done", STEP_ROUTINE, "Action '{part}' ends"},
+           {"empty", STEP_ORDINARY, "Action '{part}' ends: its host is empty"},
            {NULL, STEP_ORDINARY, "Action '{part}' ends: {reason}"})},
     {"action.starts", "begins: {text}",
      STEPS({"fault", STEP_ROUTINE, NULL}, {NULL, STEP_ORDINARY, "Action '{part}' starts: {text}"})},
     {"clock.changed", NULL, ROUTINE},
     {"connection.struck", NULL, ROUTINE},
-    {"drain.moves", "will migrate {text}", ROUTINE},
+    {"drain.moves", "will migrate {text}",
+     STEP(STEP_ROUTINE, "The migration of {text} is planned")},
     {"checkup.result", "{failed?|its demands held}{text}", ROUTINE},
     {"drain.stays", "{text}", STEP(STEP_MAJOR, "{text}")},
     {"fault.hits", NULL, ROUTINE},
@@ -23,7 +27,7 @@ const struct record_words run_rows[] = {
     {"node.guests", NULL, ROUTINE},
     {"node.totals", NULL, ROUTINE},
     {"processor.changed", NULL, ROUTINE},
-    {"run.ends", "{text}", ROUTINE},
+    {"run.ends", "{text}", STEP(STEP_ROUTINE, "The run ends: {text}")},
     {"run.leaks", NULL, ROUTINE},
     {0},
 };

@@ -8,7 +8,8 @@ const struct record_words snapshots_rows[] = {
     {"snapshot.layer", "{active?active|frozen} layer {number} {text}", ORDINARY},
     {"snapshot.merged", "merged {bytes} in {took}", ORDINARY},
     {"snapshot.problem", "snapshots: {text}", ORDINARY},
-    {"snapshot.step", "snapshots: {text}", ROUTINE},
+    {"snapshot.step", "snapshots: {text}",
+     STEP(STEP_ROUTINE, "The work on snapshots on {part} reaches its step '{text}'")},
     {"snapshot.tree", "the snapshots of {text} take {bytes}", ORDINARY},
     {0},
 };

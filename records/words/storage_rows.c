@@ -5,7 +5,7 @@ const struct record_words storage_rows[] = {
     {"disk.failed", "{text}", STEP(STEP_SYMPTOM, "{part} reports an error: {text}")},
     {"disk.lied", "{text}", STEP(STEP_SYMPTOM, "{part} silently damages data: {text}")},
     {"disk.lost-power", "lost power, and {unflushed} that were not flushed; {kept} were kept",
-     STEPS({"unflushed=0", STEP_ROUTINE, NULL},
+     STEPS({"unflushed=0", STEP_ROUTINE, "{part} loses power with all writes flushed"},
            {NULL, STEP_MAJOR, "{part} loses power with {unflushed} not flushed"})},
     {"disk.totals", NULL, ROUTINE},
     /* viz/history/history_disks.c adds details to several of the `io` records. */
@@ -21,7 +21,7 @@ const struct record_words storage_rows[] = {
     {"io.wrong", "read from its disk {text}", ROUTINE},
     {"ledger.durable", "{records} records are durable", ROUTINE},
     {"ledger.read", "ledger read: {missing?records are missing|nothing is missing}",
-     STEPS({"missing=0", STEP_ROUTINE, NULL},
+     STEPS({"missing=0", STEP_ROUTINE, "{part} reads its ledger, and nothing is missing"},
            {NULL, STEP_SYMPTOM, "{part} misses {missing} of its durable ledger records"})},
     {"lun.given", "released {text}", STEP(STEP_ORDINARY, "{part} releases {text}")},
     {"lun.key-ended", "a reservation key was removed",

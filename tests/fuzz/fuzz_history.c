@@ -63,7 +63,9 @@ static void tell(struct history *history)
     for (uint32_t i = 0; i < comparison->row_count; i++) {
         SIM_ASSERT(!comparison->rows[i].is_difference);
     }
-    story_view_draw_both(&display, &view, comparison, 1280, 720);
+    struct side_by_side both = {.comparison = comparison};
+    input_titles_find(history->recording, history->recording, both.titles);
+    story_view_draw_both(&display, &view, &both, 1280, 720);
     display_free(&display);
     free(comparison);
     story_free(story);

@@ -24,6 +24,22 @@ expect_exit 0 "$viz" run.orr --contact-sheet sheet.png
 expect_exit 0 "$viz" run.orr --frames film --at 1s --until 1080ms --size 640x400
 [[ $(cd film && echo *) == 'frame-00000.png frame-00001.png frame-00002.png' ]] || fail "frames: $(ls film)"
 
+# An animation has ten frames a second, and at the window's pace it slows down for a short migration.
+frames_of() { # WEBP
+    grep -aoF ANMF "$1" | wc -l
+}
+expect_exit 0 "$viz" run.orr --animation real.webp --at 1s --until 1250ms --speed 1 --size 400x300
+[[ $(frames_of real.webp) -eq 4 ]] || fail "250 ms at real time have $(frames_of real.webp) frames"
+expect_exit 0 "$viz" run.orr --animation paced.webp --at 1s --until 1250ms --size 400x300
+[[ $(frames_of paced.webp) -gt 10 ]] || fail "a paced migration has $(frames_of paced.webp) frames"
+expect_exit 2 "$viz" run.orr --animation no.gif
+expect_said 'must end with .webp'
+expect_exit 2 "$viz" run.orr --animation no.webp --at 1s --until 0s
+expect_said '--until lies before'
+expect_exit 2 "$viz" run.orr --animation no.webp --speed 1/65536
+expect_said 'more than 10 minutes'
+[[ ! -e no.webp ]] || fail 'a refused animation was written'
+
 # A recording that was cut, or damaged, is shown as far as it goes.
 head -c $(($(stat -c %s run.orr) * 2 / 3)) run.orr >cut.orr
 expect_exit 0 "$viz" cut.orr --png cut.png --at start

@@ -51,7 +51,7 @@ for key in o l f s r; do
 done
 # From here on nothing follows the run: axes show all of it, and the mouse points at nothing.
 xdotool key l Tab shift+Tab plus minus
-xdotool mousemove --window "$id" 700 770 click --repeat 12 --delay 5 5 mousemove --window "$id" 2 2
+xdotool mousemove --window "$id" 700 745 click --repeat 12 --delay 5 5 mousemove --window "$id" 2 2
 start=$(seen_after Home)
 [[ $start == run-0.000000s.png* ]] || fail "Home leads to $start"
 
@@ -110,14 +110,14 @@ at() { # X Y
 }
 # shellcheck disable=SC2046 # several arguments
 {
-    mouse 'a click on the axis of time' $(at 700 770) click 1
+    mouse 'a click on the axis of time' $(at 700 745) click 1
     first=$(seen_after)
-    mouse 'a drag along it' $(at 700 770) mousedown 1 $(at 800 770) $(at 900 400) mouseup 1
+    mouse 'a drag along it' $(at 700 745) mousedown 1 $(at 800 745) $(at 900 400) mouseup 1
     [[ $(seen_after) != "$first" ]] || fail 'a drag along the axis leads nowhere'
     expect_back 'Home' "$(seen_after Home)"
-    mouse 'the wheel on the axis' $(at 700 770) click 4 click 4
-    mouse 'more of it' $(at 700 770) click 5
-    expect_back 'the wheel the other way' "$(xdotool $(at 700 770) click 5 click 5 click 5 $(at 2 2); seen_after Home)"
+    mouse 'the wheel on the axis' $(at 700 745) click 4 click 4
+    mouse 'more of it' $(at 700 745) click 5
+    expect_back 'the wheel the other way' "$(xdotool $(at 700 745) click 5 click 5 click 5 $(at 2 2); seen_after Home)"
     mouse 'the wheel on the memory' $(at 60 420) click 4
     expect_back 'the wheel the other way' "$(xdotool $(at 60 420) click 5 click 5 $(at 2 2); seen_after)"
     mouse 'a click on an event' $(at 1080 450) click 1

@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_volumes.h"
+#include "viz/history/host_conditions.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -26,7 +27,7 @@ const char *caption_vm(const struct history *history, uint32_t vm)
 /* With a full stop; what is too long is cut between characters. Names keep their first letter, our words get a capital. */
 static void finish(struct report_text *text, char out[CAPTION_BYTES])
 {
-    static const char *const ours[] = {"the path between ", "no VM "};
+    static const char *const ours[] = {"the path between ", "the site ", "no VM "};
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++) {
         if (strncmp(text->bytes, ours[i], strlen(ours[i])) == 0) {
             text->bytes[0] = (char)(text->bytes[0] - 'a' + 'A');
@@ -253,18 +254,6 @@ static void add_machines_off(struct report_text *text, const struct history *his
     }
 }
 
-static bool runs_a_vm(const struct history *history, uint32_t machine, sim_time at)
-{
-    for (uint32_t i = 0; i < history->vm_count; i++) {
-        const struct history_vm *vm = &history->vms[i];
-        uint32_t stay = history_stay_at(vm, at);
-        if (stay != SIM_NONE && vm->stays[stay].machine == machine) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void add_quiet(struct report_text *text, const struct history *history, sim_time at)
 {
     char vms[REPORT_FIGURE_BYTES], nodes[REPORT_FIGURE_BYTES];
@@ -274,7 +263,7 @@ static void add_quiet(struct report_text *text, const struct history *history, s
         running += stay != SIM_NONE && history->vms[i].stays[stay].kind == HISTORY_RUNS;
     }
     for (uint32_t i = 0; i < history->machine_count; i++) {
-        node_count += runs_a_vm(history, i, at);
+        node_count += host_has_vm(history, i, at);
     }
     if (history->running && history->machine_count == 0) {
         report_add(text, "The run is starting");
@@ -369,6 +358,7 @@ void caption_at(const struct history *history, uint32_t vm, uint32_t move, sim_t
     } else {
         add_all(&text, history, at);
     }
+    caption_add_hosts(&text, history, at);
     caption_add_clusters(&text, history, vm, at);
     finish(&text, out);
 }

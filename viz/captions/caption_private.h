@@ -12,6 +12,8 @@ const char *caption_machine(const struct history *history, uint32_t machine);
 const char *caption_target(const struct history *history, const struct history_move *move);
 const char *caption_vm(const struct history *history, uint32_t vm);
 
+/* Appends a clause for each site without power, dead drive and drained host, and for the worst mirror. */
+void caption_add_hosts(struct report_text *text, const struct history *history, sim_time at);
 /* "; office has no quorum": about the VM's cluster, or for SIM_NONE about all. */
 void caption_add_clusters(struct report_text *text, const struct history *history, uint32_t vm,
                           sim_time at);

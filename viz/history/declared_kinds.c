@@ -16,6 +16,7 @@
 #include "records/guest_records.h"
 #include "records/replica_truth.h"
 #include "records/run_records.h"
+#include "records/transfer_records.h"
 #include "san/disk/disk_records.h"
 #include "vm/guest/io_records.h"
 #include "vm/hypervisor/memory_records.h"
@@ -47,6 +48,7 @@ __extension__ static const struct declared_kind kinds[] = {
     REPLICA_TRUTH_RECORD_LIST(KIND, FIELD)
     GUEST_RECORD_LIST(KIND, FIELD)
     RUN_RECORD_LIST(KIND, FIELD)
+    TRANSFER_RECORD_LIST(KIND, FIELD)
     IO_RECORD_LIST(KIND, FIELD)
     MEMORY_RECORD_LIST(KIND, FIELD)
     PC_RECORD_LIST(KIND, FIELD)

@@ -3,12 +3,14 @@
 #include "records/run_records.h"
 #include "sim/assert.h"
 #include "viz/history/declared_kinds.h"
+#include "viz/history/event_sentences.h"
 #include "viz/history/event_words.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_mirrors.h"
 #include "viz/history/history_replicas.h"
 #include "viz/history/history_sites.h"
 #include "viz/history/history_volumes.h"
+#include "viz/history/step_words.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,6 +45,8 @@ static void read_kind(const struct record_kind *kind, struct history_kind *out)
     out->is_page = strncmp(kind->name, "page.", 5) == 0;
     out->is_sum = strcmp(kind->name, "link.totals") == 0 || strcmp(kind->name, "node.totals") == 0;
     out->phrase = event_phrase(kind);
+    out->is_routine = event_kind_is_routine(kind->name);
+    out->rules = step_rule_of_kind(kind);
     out->vm_field = history_field(kind, "vm");
     if (out->vm_field < RECORD_VALUES_MAX && kind->fields[out->vm_field].unit != RECORD_NUMBER) {
         out->vm_field = RECORD_VALUES_MAX;
@@ -149,6 +153,7 @@ static void take_record(struct history_book *book, struct record *record)
     struct history *history = &book->history;
     const struct history_kind *kind = &book->kinds[record->kind];
     book->has_pages |= kind->is_page;
+    const uint32_t events_before = history->event_count;
     /* No run writes a recording that goes back in time, or beyond its end. */
     record->time = record->time < history->end       ? history->end
                    : record->time < HISTORY_TIME_MAX ? record->time
@@ -164,11 +169,15 @@ static void take_record(struct history_book *book, struct record *record)
                                    .cause = record->cause,
                                    .words = words_of(book, record),
                                    .kind = record->kind,
-                                   .origin = record->origin};
+                                   .origin = record->origin,
+                                   .is_routine = kind->is_routine};
     }
     if (kind->take != NULL) {
         const struct record declared = history_as_declared(book, record);
         kind->take(book, &declared);
+    }
+    if (history->event_count > events_before && !kind->is_routine) {
+        event_describe(book, record);
     }
 }
 
@@ -269,6 +278,11 @@ static void free_parts(struct history *history)
         free(history->moves[i].stages);
         free(history->moves[i].rounds);
         free(history->moves[i].streams);
+        for (uint32_t j = 0; j < history->moves[i].flow_count; j++) {
+            free(history->moves[i].flows[j].samples);
+        }
+        free(history->moves[i].flows);
+        free(history->moves[i].progress);
     }
     for (uint32_t i = 0; i < history->disk_count; i++) {
         free(history->disks[i].use);
@@ -296,6 +310,7 @@ void history_close(struct history *history)
 {
     struct history_book *book = (struct history_book *)(void *)history;
     history_clusters_free(history);
+    run_inputs_close(&book->inputs);
     free((void *)history->labels);
     free_parts(history);
     void *const lists[] = {

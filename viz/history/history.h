@@ -253,16 +253,31 @@ struct history_round {
     sim_time from, until;
     uint64_t pages, zero_pages, bytes, dirtied_pages;
     sim_time pause_if_stopped_ns;
+    sim_time threshold_ns; /* the policy's, at the round's end; 0: none, or not known */
+    bool unfinished;       /* see viz/history/move_rounds.h */
 };
 
 /* One connection of a stream of a migration. */
 struct history_stream {
     uint32_t number, address;
+    uint32_t network; /* of the address, or SIM_NONE */
     sim_time from, until;
     uint64_t bytes;
     uint32_t limit, percent; /* enum migration_limit, and how much it was used */
     bool at_target;          /* the limit was there */
     bool broke;
+};
+
+/* What one stream of a migration has delivered over time, on all its connections. */
+struct history_flow {
+    struct history_delivery {
+        sim_time at, interval_ns;
+        uint64_t bytes;   /* since the migration began */
+        uint32_t network; /* or SIM_NONE */
+    } * samples;
+    uint32_t sample_count;
+    int64_t connection;        /* the latest, ... */
+    uint64_t connection_bytes; /* ... and what that has delivered */
 };
 
 /* A migration. */
@@ -288,6 +303,15 @@ struct history_move {
     uint64_t pages_all;             /* that the VM has */
     struct history_stream *streams; /* that ended */
     uint32_t stream_count;
+    struct history_flow *flows; /* by stream; none in older recordings */
+    uint32_t flow_count;
+    sim_time threshold_ns; /* the latest; 0: none, or not known */
+    struct history_progress {
+        sim_time at;
+        uint32_t round;
+        uint64_t sent_pages; /* in that round so far */
+    } * progress;            /* none in older recordings */
+    uint32_t progress_count;
 };
 
 /* Something that a client tries again and again: pings, requests. */
@@ -337,8 +361,9 @@ struct history_event {
     uint64_t cause; /* or 0 */
     const char *
         words; /* what its phrase says (viz/history/event_words.h), else the record's text; "" for none */
+    const char *sentence; /* viz/history/event_sentences.h; NULL for a routine kind */
     uint32_t kind, origin;
-    bool is_routine; /* though its kind is not: a check that found nothing */
+    bool is_routine; /* it is listed only on request */
 };
 
 struct history {

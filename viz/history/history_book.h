@@ -8,6 +8,7 @@
 #define ORRERY_VIZ_HISTORY_BOOK_H
 
 #include "viz/history/history.h"
+#include "viz/history/run_inputs.h"
 
 /* ---- numbers by keys -------------------------------------------------------------------------------------------------------------- */
 
@@ -65,11 +66,13 @@ struct history_reading {
 
 struct history_kind {
     bool is_page;
-    bool is_gauge;      /* drawn as a curve, and left out of the list of events */
-    bool is_sum;        /* of the whole run, written when it is over */
-    uint8_t vm_field;   /* that has the number of a VM, or RECORD_VALUES_MAX */
-    const char *phrase; /* of its events (viz/history/event_words.h), or NULL */
-    history_take *take; /* or NULL */
+    bool is_routine;               /* its events are listed only on request */
+    const struct step_rule *rules; /* for its sentences */
+    bool is_gauge;                 /* drawn as a curve, and left out of the list of events */
+    bool is_sum;                   /* of the whole run, written when it is over */
+    uint8_t vm_field;              /* that has the number of a VM, or RECORD_VALUES_MAX */
+    const char *phrase;            /* of its events (viz/history/event_words.h), or NULL */
+    history_take *take;            /* or NULL */
     /* Where the recording has each declared field; RECORD_VALUES_MAX if it lacks it. */
     uint8_t fields[RECORD_VALUES_MAX];
 };
@@ -103,9 +106,10 @@ struct history_book {
     uint64_t bytes; /* taken so far */
     uint64_t turn;  /* changes with each seek */
     struct history_reader reader;
-    uint32_t shutdowns; /* actions that shut machines down, and have not ended */
-    bool has_pages;     /* a record of a page's state was there */
-    bool is_over;       /* the run: its sums have begun */
+    struct run_inputs inputs; /* read at the first migration */
+    uint32_t shutdowns;       /* actions that shut machines down, and have not ended */
+    bool has_pages;           /* a record of a page's state was there */
+    bool is_over;             /* the run: its sums have begun */
     bool
         over; /* sums were written: what goes from now on is taken down, and nothing happened to it; */
     sim_time over_at;
@@ -182,6 +186,17 @@ void history_moves_lost(struct history_book *book, struct history_place *machine
 void history_event_says(struct history_book *book, const struct record *record, const char *words);
 /* Adds up what probes lost, as far as it is known by now. */
 void history_count_lost(struct history_book *book);
+
+static inline const struct history_book *history_book_of(const struct history *history)
+{
+    return (const struct history_book *)(const void *)history;
+}
+
+static inline enum history_sort history_sort_of(const struct history *history, uint32_t origin)
+{
+    const struct history_book *book = history_book_of(history);
+    return origin < book->place_count ? book->places[origin].sort : HISTORY_NOTHING;
+}
 
 static inline uint64_t history_count(int64_t value)
 {

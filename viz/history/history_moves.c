@@ -1,8 +1,11 @@
 /* Migrations: from the order to the end, or to the loss of their source. */
+#include "base/quantity.h"
 #include "cluster/migration/migration_records.h"
+#include "records/transfer_records.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_memory.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* ---- what others tell a migration --------------------------------------------------------------------------------------------------- */
@@ -69,6 +72,39 @@ static struct history_move *move_of(struct history_book *book, const struct reco
     return move_at(book, history_map_find(&book->moves, (uint64_t)said->request));
 }
 
+/* Returns the threshold that the timeline gives a migration, or 0. It serves where there is no
+ * sample: in older recordings, and for a migration that ends between two samples. */
+static sim_time ordered_threshold(struct history_book *book, int64_t request)
+{
+    char error[QUANTITY_ERROR_BYTES];
+    sim_time threshold;
+    run_inputs_read(&book->inputs, book->history.recording);
+    const char *text = run_inputs_find(&book->inputs, "timeline.%u.live-migrate.threshold",
+                                       history_u32(request) - 1);
+    return text != NULL && quantity_parse(QUANTITY_TIME, text, &threshold, error)
+               ? history_lasted(threshold, HISTORY_TIME_MAX)
+               : 0;
+}
+
+/* Returns the network whose subnet has the address, or SIM_NONE. */
+static uint32_t network_with(struct history_book *book, uint32_t address)
+{
+    const struct history *history = &book->history;
+    run_inputs_read(&book->inputs, history->recording);
+    for (uint32_t i = 0; i < history->network_count; i++) {
+        const char *subnet =
+            run_inputs_find(&book->inputs, "networks.%s.subnet",
+                            recording_origin(history->recording, history->networks[i].origin));
+        unsigned a, b, c, d, bits;
+        if (subnet != NULL && sscanf(subnet, "%3u.%3u.%3u.%3u/%2u", &a, &b, &c, &d, &bits) == 5 &&
+            bits >= 1 && bits <= 32 &&
+            ((a << 24 | b << 16 | c << 8 | d) ^ address) >> (32 - bits) == 0) {
+            return i;
+        }
+    }
+    return SIM_NONE;
+}
+
 static void take_ordered(struct history_book *book, const struct record *record)
 {
     const struct migration_ordered_fields *said = record_fields(record);
@@ -96,6 +132,7 @@ static void take_ordered(struct history_book *book, const struct record *record)
     uint32_t next = SIM_NONE;
     uint64_t assigned = history_memory_at(&history->vms[vm].memory, record->time).assigned;
     move.pages_all = assigned > 0 ? assigned / 4096 : history->vms[vm].pages;
+    move.threshold_ns = ordered_threshold(book, said->request);
     if (move.source != SIM_NONE) {
         next = book->places[record->origin].move;
         book->places[record->origin].move = index;
@@ -154,7 +191,8 @@ static void take_round(struct history_book *book, const struct record *record)
                                   .zero_pages = history_count(said->zero_pages),
                                   .bytes = history_count(said->bytes),
                                   .dirtied_pages = history_count(said->dirtied),
-                                  .pause_if_stopped_ns = said->pause_if_stopped};
+                                  .pause_if_stopped_ns = said->pause_if_stopped,
+                                  .threshold_ns = move->threshold_ns};
     if (move->round_count > 0 && round.from < move->rounds[move->round_count - 1].until) {
         round.from = move->rounds[move->round_count - 1].until;
     }
@@ -172,6 +210,7 @@ static void take_stream(struct history_book *book, const struct record *record)
     }
     const struct history_stream stream = {.number = history_u32(said->number),
                                           .address = history_u32(said->address),
+                                          .network = network_with(book, history_u32(said->address)),
                                           .from = record->time -
                                                   history_lasted(said->took, record->time),
                                           .until = record->time,
@@ -193,6 +232,53 @@ static void take_stream(struct history_book *book, const struct record *record)
             sent->at_target = true;
         }
     }
+}
+
+static void take_threshold(struct history_book *book, const struct record *record)
+{
+    const struct migration_threshold_fields *said = record_fields(record);
+    struct history_move *move = move_of(book, record);
+    if (move != NULL) {
+        move->threshold_ns = history_lasted(said->threshold, HISTORY_TIME_MAX);
+    }
+}
+
+static void take_round_sample(struct history_book *book, const struct record *record)
+{
+    const struct sample_round_fields *said = record_fields(record);
+    struct history_move *move = move_of(book, record);
+    if (move != NULL) {
+        move->threshold_ns = history_lasted(said->threshold, HISTORY_TIME_MAX);
+        HISTORY_ADD(book, move->progress, move->progress_count) = (struct history_progress){
+            record->time, history_u32(said->round), history_count(said->sent)};
+    }
+}
+
+static void take_stream_sample(struct history_book *book, const struct record *record)
+{
+    const struct sample_stream_fields *said = record_fields(record);
+    struct history_move *move = move_of(book, record);
+    if (move == NULL || said->number < 1 || said->number > UINT8_MAX) {
+        return;
+    }
+    while (move->flow_count < said->number) {
+        HISTORY_ADD(book, move->flows, move->flow_count) = (struct history_flow){0};
+    }
+    struct history_flow *flow = &move->flows[said->number - 1];
+    struct history_delivery next = flow->sample_count > 0 ? flow->samples[flow->sample_count - 1]
+                                                          : (struct history_delivery){0};
+    const uint64_t bytes = history_count(said->acknowledged);
+    if (flow->sample_count == 0 || flow->connection != said->flow ||
+        bytes < flow->connection_bytes) {
+        flow->connection = said->flow;
+        flow->connection_bytes = 0;
+        next.network = network_with(book, history_u32(said->address));
+    }
+    next.at = record->time;
+    next.interval_ns = history_lasted(said->interval, record->time);
+    next.bytes += bytes - flow->connection_bytes;
+    flow->connection_bytes = bytes;
+    HISTORY_ADD(book, flow->samples, flow->sample_count) = next;
 }
 
 static void take_rule(struct history_book *book, const struct record *record)
@@ -231,12 +317,10 @@ static void take_ended(struct history_book *book, const struct record *record)
     }
 }
 
-const struct history_reading history_move_readings[] = {{"migration.ordered", take_ordered},
-                                                        {"migration.waits", take_waits},
-                                                        {"migration.step", take_step},
-                                                        {"migration.round", take_round},
-                                                        {"migration.rule", take_rule},
-                                                        {"migration.handover", take_handover},
-                                                        {"migration.ended", take_ended},
-                                                        {"migration.stream", take_stream},
-                                                        {0}};
+const struct history_reading history_move_readings[] = {
+    {"migration.ordered", take_ordered},   {"migration.waits", take_waits},
+    {"migration.step", take_step},         {"migration.round", take_round},
+    {"migration.rule", take_rule},         {"migration.threshold", take_threshold},
+    {"sample.round", take_round_sample},   {"sample.stream", take_stream_sample},
+    {"migration.handover", take_handover}, {"migration.ended", take_ended},
+    {"migration.stream", take_stream},     {0}};

@@ -145,6 +145,9 @@ static uint32_t share_of(uint64_t part, uint64_t whole)
     return (uint32_t)facts_scale(part, 1000, whole);
 }
 
+/* Samples count what lies in the send buffer, usually 4 MiB, as sent. So they serve only for rounds of 16 times that. */
+#define SAMPLED_PAGES_LEAST 16384u
+
 uint32_t facts_share(const struct history_move *move, sim_time at)
 {
     enum facts_phase phase = facts_phase(move, at);
@@ -162,8 +165,13 @@ uint32_t facts_share(const struct history_move *move, sim_time at)
         const struct history_round *round = &move->rounds[i];
         uint64_t passed =
             share_of((uint64_t)(at - round->from), (uint64_t)(round->until - round->from));
-        missing =
-            round->pages - round->pages * passed / 1000 + round->dirtied_pages * passed / 1000;
+        uint32_t sample =
+            facts_last(move->progress, move->progress_count, sizeof *move->progress, at);
+        uint64_t sent = sample != SIM_NONE && move->progress[sample].round == round->number &&
+                                round->pages >= SAMPLED_PAGES_LEAST
+                            ? share_of(move->progress[sample].sent_pages, round->pages)
+                            : passed;
+        missing = round->pages - round->pages * sent / 1000 + round->dirtied_pages * passed / 1000;
     }
     return 1000 - share_of(missing, move->pages_all);
 }

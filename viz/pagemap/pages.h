@@ -15,7 +15,7 @@
 #define PAGES_STORE_BYTES (256u << 20)
 #define PAGES_KNOWN_MAX   (1u << 23) /* 32 GiB */
 
-/* From harmless to worst: of several pages in a cell the highest shows. */
+/* From harmless to worst. */
 enum page_state {
     PAGE_NONE,  /* no page, or nothing known of it */
     PAGE_ZERO,  /* sent, and all zero */

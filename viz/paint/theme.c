@@ -33,7 +33,7 @@ static const struct {
     [INK_CLIENTS] = {"clients", {0x47D7D3, 0x007483, 0x007483}},
     [INK_REPLICA] = {"replica", {0xF37ABE, 0xB90F6D, 0xB90F6D}},
     [INK_PAGE_NONE] = {"page-none", {0x1D222D, 0xF6F7F9, 0xFFFFFF}},
-    [INK_PAGE_UNSENT] = {"page-unsent", {0x3B4252, 0xC9CED8, 0xD4D4D4}},
+    [INK_PAGE_UNSENT] = {"page-unsent", {0x6C7484, 0x9DA1A9, 0xCFCFCF}},
     [INK_PAGE_ZERO] = {"page-zero", {0x2A303D, 0xE4E7EC, 0xEBEBEB}},
     [INK_PAGE_WIRE] = {"page-wire", {0xF4F7FF, 0x111827, 0x000000}},
     [INK_PAGE_DIRTY] = {"page-dirty", {0xFF4F2B, 0xD83A12, 0x8F1D00}},
@@ -57,6 +57,18 @@ static const struct {
     [INK_RAMP + 13] = {"ramp-14", {0xB6DE2B, 0x73CF55, 0x6BCC5A}},
     [INK_RAMP + 14] = {"ramp-15", {0xD2E226, 0x8BD546, 0x7BD150}},
     [INK_RAMP + 15] = {"ramp-16", {0xEDE525, 0xA3DA37, 0x90D643}},
+    [INK_SHADE] = {"shade-0", {0x24446F, 0xB4D2F5, 0x9CC0EA}},
+    [INK_SHADE + 1] = {"shade-1", {0x3F456A, 0xB7C5E2, 0x9BB2D6}},
+    [INK_SHADE + 2] = {"shade-2", {0x574665, 0xBAB9CF, 0x9AA5C3}},
+    [INK_SHADE + 3] = {"shade-3", {0x6B4760, 0xBDACBC, 0x9997B0}},
+    [INK_SHADE + 4] = {"shade-4", {0x7F485B, 0xC09FA9, 0x988A9C}},
+    [INK_SHADE + 5] = {"shade-5", {0x914955, 0xC39396, 0x977C88}},
+    [INK_SHADE + 6] = {"shade-6", {0xA34A50, 0xC68684, 0x966E75}},
+    [INK_SHADE + 7] = {"shade-7", {0xB34A4A, 0xC97971, 0x946161}},
+    [INK_SHADE + 8] = {"shade-8", {0xC34B45, 0xCC6D5E, 0x93534E}},
+    [INK_SHADE + 9] = {"shade-9", {0xD34C3F, 0xCF604B, 0x92463A}},
+    [INK_SHADE + 10] = {"shade-10", {0xE24D38, 0xD25338, 0x913827}},
+    [INK_SHADE + 11] = {"shade-11", {0xF14E32, 0xD54725, 0x902B14}},
 };
 
 static const char *const theme_names[THEMES] = {"dark", "light", "print"};

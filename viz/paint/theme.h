@@ -14,7 +14,8 @@
 
 #include <stdint.h>
 
-#define INK_RAMP_STEPS 16
+#define INK_RAMP_STEPS  16
+#define INK_SHADE_STEPS 12
 
 enum ink {
     INK_NONE, /* not painted */
@@ -52,7 +53,10 @@ enum ink {
     INK_ON_RAMP_MIDDLE,
     INK_ON_RAMP_HIGH,
     INK_RAMP, /* sent in round 1, 2, ... : INK_RAMP + step */
-    INKS = INK_RAMP + INK_RAMP_STEPS
+    /* Cells of several pages, by their share of dirty ones: INK_SHADE + step. Step 0 has none, and
+     * the lightness changes evenly from there towards INK_PAGE_DIRTY. */
+    INK_SHADE = INK_RAMP + INK_RAMP_STEPS,
+    INKS = INK_SHADE + INK_SHADE_STEPS
 };
 
 enum theme { THEME_DARK, THEME_LIGHT, THEME_PRINT, THEMES };

@@ -10,7 +10,7 @@
 
 enum view_layer { LAYER_WORLD, LAYER_PAGES, LAYER_ROUNDS, LAYER_STRIPS, LAYER_EVENTS, LAYERS };
 
-/* A button in a panel (ZONE_KEY) stands for one of these keys. */
+/* A button in a panel (ZONE_KEY) stands for one of these keys, with Shift if its `from` is 1. */
 enum control_key {
     KEY_SPACE,
     KEY_LEFT,
@@ -125,6 +125,14 @@ struct selection {
 #define VIEW_SPEED_REAL 16u
 #define VIEW_SPEED_MOST 32u /* as fast as a run goes that is followed */
 
+struct view;
+/* A panel that stands above the list of events: the story of a failure. */
+struct view_aside {
+    int32_t (*height)(const struct view *view, int32_t width);
+    void (*draw)(struct display *display, const struct view *view, struct box box);
+    const void *content;
+};
+
 struct view {
     struct history
         *history;        /* an open event moves its reader (history_record); nothing else changes */
@@ -133,8 +141,16 @@ struct view {
     int32_t text;       /* em of plain text in pixels; everything else follows from it */
     const char *notice; /* a bar at the top: "cut short at 5.2 s"; NULL for none */
     const enum strip_topic *topics; /* of strips, the most important first; NULL: all */
-    int32_t margin; /* at the right of axes of time, so that those of two panels agree */
+    int32_t margin;      /* at the right of axes of time, so that those of two panels agree */
+    bool above_timeline; /* whose labels of the axis then serve the strips too */
+    bool takes_orders;   /* the mouse can give faults and migrations */
+    const struct view_aside *aside; /* or NULL */
+    const struct history_move
+        *compared; /* of another run, whose rounds have the same scales; or NULL */
 };
+
+/* Returns the migration that was clicked, else that of the selected VM, or NULL. */
+const struct history_move *view_move(const struct view *view);
 
 void view_world(struct display *display, const struct view *view, struct box box);
 void view_pages(struct display *display, const struct view *view, struct box box);
@@ -163,9 +179,10 @@ int32_t view_replicas_height(const struct view *view);
 int32_t view_strips_height(const struct view *view); /* 0: all would be empty */
 int32_t view_timeline_height(const struct view *view);
 /* The memory at the source alone, in squares so small that a row of such maps shows how it changes; and what the colours mean. Returns how many
- * pages a square stands for, which shows the worst of them; 0 where nothing is known. */
+ * pages a square stands for; 0 where nothing is known. */
 uint64_t view_pages_small(struct display *display, const struct view *view, struct box box);
-void view_pages_legend(struct display *display, const struct view *view, struct box box);
+void view_pages_legend(struct display *display, const struct view *view, struct box box,
+                       struct box map);
 
 /* The first page of the cell at a point of a ZONE_PAGES. Its `value` is columns << 16 | all << 8 | zoom: a cell is 2^zoom pages, and
  * 2^all where all pages show. */

@@ -32,8 +32,8 @@ struct parts_axis parts_axis_place(const struct view *view, struct box *rest, st
 {
     const struct selection *selection = view->selection;
     int32_t wide = labels_width(view);
-    *labels = parts_cut_left(rest, wide < rest->width / 3 ? wide : rest->width / 3);
     parts_cut_right(rest, view->margin);
+    *labels = parts_cut_left(rest, wide < rest->width / 3 ? wide : rest->width / 3);
     sim_time until = selection->until > selection->from ? selection->until : selection->from + 1;
     return (struct parts_axis){rest->x, rest->width > 0 ? rest->width : 1, selection->from, until};
 }
@@ -141,21 +141,44 @@ void parts_axis_labels(struct display *display, const struct view *view,
     }
 }
 
+/* Returns the box of the highest text that the column of pixels meets, or an empty box at the column's bottom. */
+static struct box first_text_in(const struct display *display, struct box column)
+{
+    struct box first = {.y = column.y + column.height};
+    for (uint32_t i = 0; i < display->item_count; i++) {
+        const struct display_item *item = &display->items[i];
+        if (item->kind != DISPLAY_TEXT)
+            continue;
+        const int32_t wide = item->box.width;
+        const int32_t before = item->align == DISPLAY_END      ? wide
+                               : item->align == DISPLAY_MIDDLE ? wide / 2
+                                                               : 0;
+        const struct box text = {item->box.x - before, item->box.y - item->size, wide,
+                                 item->size * 13 / 10};
+        first = parts_meet(text, column) && text.y < first.y ? text : first;
+    }
+    return first;
+}
+
+static void draw_cursor(struct display *display, const struct view *view,
+                        const struct parts_axis *axis, sim_time at, int32_t top, int32_t bottom,
+                        int32_t dash)
+{
+    const int32_t x = parts_axis_x(axis, at);
+    while (x >= axis->x && x <= axis->x + axis->width && top < bottom) {
+        const struct box text = first_text_in(display, (struct box){x, top, 1, bottom - top});
+        if (text.y > top)
+            display_line(display, (struct point[]){{x, top}, {x, text.y}}, 2, parts_em(view, 1),
+                         dash, INK_ACCENT);
+        top = text.y + text.height;
+    }
+}
+
 void parts_axis_now(struct display *display, const struct view *view, const struct parts_axis *axis,
                     int32_t top, int32_t bottom)
 {
-    const struct selection *selection = view->selection;
-    int32_t now = parts_axis_x(axis, selection->at);
-    bool now_shows = now >= axis->x && now <= axis->x + axis->width;
-    if (selection->mark != SIM_NEVER) {
-        int32_t mark = parts_axis_x(axis, selection->mark);
-        if (mark >= axis->x && mark <= axis->x + axis->width)
-            display_line(display, (struct point[]){{mark, top}, {mark, bottom}}, 2,
-                         parts_em(view, 1), parts_em(view, 3), INK_ACCENT);
-    }
-    if (now_shows)
-        display_line(display, (struct point[]){{now, top}, {now, bottom}}, 2, parts_em(view, 1), 0,
-                     INK_ACCENT);
+    draw_cursor(display, view, axis, view->selection->mark, top, bottom, parts_em(view, 3));
+    draw_cursor(display, view, axis, view->selection->at, top, bottom, 0);
 }
 
 void parts_axis_zone(struct display *display, const struct parts_axis *axis, int32_t top,

@@ -10,55 +10,22 @@
 #include <string.h>
 #include <strings.h>
 
-#define ROWS_MAX    256
-#define WORDS_MAX   8u
-#define LOOKS_MAX   200000u /* records that are looked at on each side for rows that match */
-#define KINDS_KNOWN 1024u
+#define ROWS_MAX  256
+#define WORDS_MAX 8u
+#define LOOKS_MAX 200000u /* records that are looked at on each side for rows that match */
+#define LINES_MAX 4       /* of a row */
 
 /* In tenths of an em. */
-enum { ONE_LINE = 15, TWO_LINES = 26, WORDS_LEAST = 160 };
+enum { ONE_LINE = 15, PADDING = 3 };
 
 /* ---- the filter -------------------------------------------------------------------------------------------------- */
 
 struct filter {
     char words[WORDS_MAX][VIEW_FILTER_BYTES];
     uint32_t count;
-    uint8_t
-        routine[KINDS_KNOWN / 8]; /* kinds that only a filter brings: every ping, every request */
 };
 
-/* What there are thousands of while all is well. */
-static bool is_routine(const char *name)
-{
-    static const char *const names[] = {
-        "net.icmp_sent",    "net.icmp_reply",  "ping.sent",       "ping.reply",
-        "request.sent",     "request.done",    "bulk.progress",   "video.shown",
-        "link.totals",      "vm.harvested",    "vm.totals",       "io.done",
-        "ledger.durable",   "pc.totals",       "pc.exits",        "pc.clocks",
-        "io.stalled",       "cluster.applied", "group.defined",   "storage.progress",
-        "volume.changed",   "volume.mapped",   "volume.unmapped", "volume.carried",
-        "replica.sent",     "cluster.network", "mirror.repair",   "net.egress_shared",
-        "replica.step",     "group.moves",     "pool.drive",      "mirror.state",
-        "order.commits",    "order.settled",   "io.witnessed",    "lun.witnessed",
-        "disk.totals",      "node.totals",     "node.guests",     "vm.work",
-        "fault.hits",       "share.writer",    "backup.compared", "clock.changed",
-        "processor.changed"};
-    for (uint32_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (strcmp(name, names[i]) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* ARP and TCP at work. */
-static bool is_of_protocols(const char *name)
-{
-    return strncmp(name, "net.tcp_", 8) == 0 || strcmp(name, "net.arp_announce") == 0 ||
-           strcmp(name, "net.switch_learned") == 0 || strcmp(name, "net.stream_checked") == 0 ||
-           strcmp(name, "vm.announced") == 0;
-}
-
-static void filter_begin(struct filter *filter, const struct history *history, const char *text)
+static void filter_begin(struct filter *filter, const char *text)
 {
     memset(filter, 0, sizeof *filter);
     while (filter->count < WORDS_MAX) {
@@ -69,28 +36,6 @@ static void filter_begin(struct filter *filter, const struct history *history, c
         snprintf(filter->words[filter->count++], VIEW_FILTER_BYTES, "%.*s", (int)length, text);
         text += length;
     }
-    uint32_t kinds = recording_kind_count(history->recording);
-    for (uint32_t i = 0; i < kinds && i < KINDS_KNOWN; i++) {
-        const char *name = recording_kind(history->recording, i)->name;
-        /* Heartbeats to a node that is down would push all else out of the list. */
-        if (is_routine(name) || is_of_protocols(name) ||
-            (history->cluster_count + history->replica_count > 0 &&
-             strcmp(name, "net.frame_lost") == 0))
-            filter->routine[i / 8] |= (uint8_t)(1u << i % 8);
-    }
-}
-
-/* The event says of the way back of a cable ("node1/lan<") what the one before says of the way out. */
-static bool is_way_back(const struct history *history, uint32_t event)
-{
-    if (event == 0 || event >= history->event_count)
-        return false;
-    const struct history_event *out = &history->events[event - 1], *back = out + 1;
-    const char *one = history_label(history, out->origin);
-    const char *other = history_label(history, back->origin);
-    size_t length = strcspn(one, ">");
-    return out->at == back->at && one[length] == '>' && strncmp(one, other, length) == 0 &&
-           strcmp(other + length, "<") == 0 && strcmp(out->words, back->words) == 0;
 }
 
 /* Each word is in the name of the kind, in that of the part, or in what the row says. */
@@ -98,16 +43,15 @@ static bool filter_passes(const struct filter *filter, const struct history *his
                           const struct history_event *event)
 {
     if (filter->count == 0)
-        return !event->is_routine && !is_way_back(history, (uint32_t)(event - history->events)) &&
-               (event->kind >= KINDS_KNOWN ||
-                !(filter->routine[event->kind / 8] >> event->kind % 8 & 1));
+        return !event->is_routine;
     const char *kind = recording_kind(history->recording, event->kind)->name;
     const char *part = recording_origin(history->recording, event->origin);
     for (uint32_t i = 0; i < filter->count; i++) {
         const char *word = filter->words[i];
         if (strcasestr(kind, word) == NULL && strcasestr(part, word) == NULL &&
             strcasestr(history_label(history, event->origin), word) == NULL &&
-            strcasestr(event->words, word) == NULL)
+            strcasestr(event->words, word) == NULL &&
+            (event->sentence == NULL || strcasestr(event->sentence, word) == NULL))
             return false;
     }
     return true;
@@ -117,7 +61,7 @@ uint32_t view_event_step(const struct history *history, const char *text, uint32
                          bool forward)
 {
     struct filter filter;
-    filter_begin(&filter, history, text);
+    filter_begin(&filter, text);
     uint32_t looks = 0;
     /* Steps wrap to SIM_NONE, which is one before 0. */
     for (event += forward ? 1u : UINT32_MAX; event < history->event_count && looks < LOOKS_MAX;
@@ -162,50 +106,70 @@ uint32_t view_event_rows(const struct history *history, const char *text, uint32
                          struct view_event_row *rows, uint32_t room)
 {
     struct filter filter;
-    filter_begin(&filter, history, text);
+    filter_begin(&filter, text);
     return collect(history, &filter, from, 1, room, rows);
 }
 
-/* What rows show: some up to the present event, then those that follow. */
-static uint32_t choose_rows(const struct history *history, const struct filter *filter,
-                            uint32_t now, uint32_t room, struct view_event_row *rows)
+/* Appends the event's sentence or, for a routine kind, its part and its phrase or kind. */
+static void add_event(struct report_text *text, const struct history *history,
+                      const struct history_event *event)
 {
-    struct view_event_row before[ROWS_MAX], after[ROWS_MAX];
-    uint32_t past = now == SIM_NONE ? 0 : collect(history, filter, now, -1, room, before);
-    uint32_t future = collect(history, filter, now == SIM_NONE ? 0 : now + 1, 1, room, after);
-    /* Two thirds for what was, unless there is less of one of them. */
-    uint32_t wanted = room == 1 ? 1 : room * 2 / 3;
-    uint32_t shown = past < wanted ? past : wanted, count = 0;
-    if (future < room - shown)
-        shown = room - future < past ? room - future : past;
-    for (uint32_t i = shown; i-- > 0;)
-        rows[count++] = before[i];
-    for (uint32_t i = 0; i < future && count < room; i++)
-        rows[count++] = after[i];
-    return count;
-}
-
-/* "round 3 · 7,757 pages"; of a kind that has no phrase its name, and the text. */
-static void row_words(const struct history *history, const struct history_event *event, char *out,
-                      size_t capacity)
-{
+    if (event->sentence != NULL) {
+        report_add(text, "%s", event->sentence);
+        return;
+    }
     const struct record_kind *kind = recording_kind(history->recording, event->kind);
     bool named = event->words[0] == '\0' || event_phrase(kind) == NULL;
-    snprintf(out, capacity, "%s%s%s", named ? kind->name : "",
-             named && event->words[0] != '\0' ? ": " : "", event->words);
+    report_add(text, "%s %s%s%s", history_label(history, event->origin), named ? kind->name : "",
+               named && event->words[0] != '\0' ? ": " : "", event->words);
 }
 
-/* Where the instant and the name of a node leave the words too little room, these get a line of their own. */
-static int32_t row_height(const struct view *view, int32_t width)
+static void add_row(struct report_text *text, const struct history *history,
+                    const struct view_event_row *row)
 {
-    const struct history *history = view->history;
-    int32_t for_name = width - parts_moment_width(view) - parts_em(view, WORDS_LEAST);
-    for (uint32_t i = 0; i < history->machine_count; i++) {
-        if (!history->machines[i].is_client &&
-            parts_width(view, PARTS_SMALL, history->machines[i].name) > for_name)
-            return parts_em(view, TWO_LINES);
+    char count[REPORT_FIGURE_BYTES];
+    add_event(text, history, &history->events[row->event]);
+    if (row->more > 0)
+        report_add(text, " (×%s)", report_count(row->more + 1, count));
+}
+
+/* Returns the part of a row that its sentence may take. */
+static struct box words_box(const struct view *view, struct box row)
+{
+    parts_cut_left(&row, parts_moment_width(view) + parts_em(view, 2 * PADDING));
+    parts_cut_top(&row, parts_em(view, 1));
+    return row;
+}
+
+static int32_t row_height(const struct view *view, const struct view_event_row *row,
+                          struct box list)
+{
+    struct text_style style = parts_style(view, PARTS_SMALL, INK_TEXT);
+    struct report_text text = {0};
+    parts_cut_bottom(&list, parts_em(view, PADDING));
+    add_row(&text, view->history, row);
+    struct box most = words_box(view, parts_cut_top(&list, parts_em(view, LINES_MAX * ONE_LINE)));
+    return parts_wrap(NULL, most, &style, text.bytes) + parts_em(view, PADDING);
+}
+
+/* The rows on one side of the present instant, the nearest first. */
+struct side {
+    struct view_event_row rows[ROWS_MAX];
+    int32_t heights[ROWS_MAX];
+    uint32_t count, shown;
+    int32_t height;
+};
+
+/* Shows further rows of a side, as long as they are no higher than `most` together. */
+static void extend(struct side *side, const struct view *view, struct box list, int32_t most)
+{
+    for (; side->shown < side->count; side->shown++) {
+        int32_t height = row_height(view, &side->rows[side->shown], list);
+        if (side->height + height > most)
+            return;
+        side->heights[side->shown] = height;
+        side->height += height;
     }
-    return parts_em(view, ONE_LINE);
 }
 
 static void draw_row(struct display *display, const struct view *view, struct box row,
@@ -213,7 +177,6 @@ static void draw_row(struct display *display, const struct view *view, struct bo
 {
     const struct history *history = view->history;
     const struct history_event *event = &history->events[shown->event];
-    const struct box whole = row;
     bool later = event->at > view->selection->at, chosen = event->id == view->selection->event;
     if (chosen || is_now)
         display_fill(display, row, parts_em(view, 2), INK_RAISED);
@@ -222,46 +185,20 @@ static void draw_row(struct display *display, const struct view *view, struct bo
     if (is_now)
         display_fill(display, (struct box){row.x, row.y, parts_em(view, 2), row.height}, 0,
                      INK_ACCENT);
-    struct text_style time = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+    struct text_style time = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
     struct text_style words = parts_style(view, PARTS_SMALL, later ? INK_TEXT_DIM : INK_TEXT);
-    struct text_style part = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+    struct report_text text = {0};
     char at[REPORT_FIGURE_BYTES];
-    bool has_two = row.height > parts_em(view, ONE_LINE);
-    row = parts_inset(row, parts_em(view, has_two ? 5 : 3), has_two ? parts_em(view, 2) : 0);
-    const struct box below = parts_cut_bottom(&row, has_two ? row.height / 2 : 0);
-    time.align = has_two ? DISPLAY_START : DISPLAY_END;
-    parts_write(display, parts_cut_left(&row, parts_moment_width(view)), &time,
-                report_moment(event->at, at));
-    parts_cut_left(&row, parts_em(view, 6));
-    char line[512], more[REPORT_FIGURE_BYTES] = "";
-    row_words(history, event, line, sizeof line);
-    if (shown->more > 0 && strncmp(event->words, "frame ", strlen("frame ")) == 0) {
-        snprintf(line, sizeof line, "%u frames %s", shown->more + 1,
-                 event->words + strlen("frame "));
-    } else if (shown->more > 0) {
-        struct text_style count = parts_aligned(view, PARTS_SMALL_BOLD, words.ink, DISPLAY_END);
-        snprintf(more, sizeof more, "× %u", shown->more + 1);
-        parts_write(display, parts_cut_right(&row, parts_width(view, PARTS_SMALL_BOLD, more)),
-                    &count, more);
-        parts_cut_right(&row, parts_em(view, 4));
-    }
-    char origin[EVENT_WORDS_BYTES];
-    snprintf(origin, sizeof origin, "%s", history_label(history, event->origin));
-    if (view->selection->filter[0] == '\0' && is_way_back(history, shown->event + 1))
-        origin[strcspn(origin, ">")] = '\0';
-    int32_t named = parts_width(view, PARTS_SMALL, origin);
-    int32_t most = has_two ? row.width : row.width * 3 / 4;
-    struct box place = parts_cut_left(&row, named < most ? named : most);
-    parts_write(display, place, &part, origin);
-    parts_cut_left(&row, parts_em(view, 6));
-    parts_write(display, has_two ? below : row, &words, line);
-    struct report_text hint = {0}; /* has what the row has no room for */
-    report_add(&hint, "%s %s", origin, line);
+    const struct box place = words_box(view, row);
+    parts_wrap(display, (struct box){row.x, place.y, parts_moment_width(view), place.height}, &time,
+               report_moment(event->at, at));
+    add_row(&text, history, shown);
+    parts_wrap(display, place, &words, text.bytes);
     display_zone(
         display,
         &(struct display_zone){
-            .kind = ZONE_EVENT, .box = whole, .value = (int64_t)event->id, .from = event->at},
-        hint.bytes);
+            .kind = ZONE_EVENT, .box = row, .value = (int64_t)event->id, .from = event->at},
+        text.bytes);
 }
 
 /* ---- an open event ----------------------------------------------------------------------------------------------- */
@@ -313,10 +250,10 @@ static void draw_cause(struct values *values, const struct history_event *event)
     struct text_style style = parts_style(view, PARTS_SMALL_BOLD, INK_ACCENT);
     if (cause != SIM_NONE && history->events[cause].id == event->cause) {
         const struct history_event *from = &history->events[cause];
-        char at[REPORT_FIGURE_BYTES], words[512], hint[128];
-        row_words(history, from, words, sizeof words);
-        parts_print(values->display, row, &style, "← because %s %s",
-                    recording_origin(history->recording, from->origin), words);
+        char at[REPORT_FIGURE_BYTES], hint[128];
+        struct report_text words = {0};
+        add_event(&words, history, from);
+        parts_print(values->display, row, &style, "← because: %s", words.bytes);
         snprintf(hint, sizeof hint, "Go there, to %s", report_moment(from->at, at));
         display_zone(
             values->display,
@@ -397,20 +334,24 @@ void view_events(struct display *display, const struct view *view, struct box bo
         draw_open(display, view, below, open);
     }
     struct filter filter;
-    filter_begin(&filter, history, selection->filter);
+    filter_begin(&filter, selection->filter);
     uint32_t now = history_event_at(history, selection->at);
-    struct view_event_row rows[ROWS_MAX];
-    int32_t line = row_height(view, inner.width), room = inner.height / line;
+    uint32_t room = (uint32_t)(inner.height / parts_em(view, ONE_LINE));
     room = room < ROWS_MAX ? room : ROWS_MAX;
-    uint32_t count = choose_rows(history, &filter, now, (uint32_t)room, rows);
-    if (count == 0 && room > 0) {
+    struct side past = {.count = 0}, future = {.count = 0};
+    past.count = collect(history, &filter, now, -1, room, past.rows);
+    future.count = collect(history, &filter, now + 1, 1, room, future.rows);
+    if (past.count + future.count == 0 && room > 0) {
         parts_nothing(display, view, inner,
                       filter.count > 0 ? "No event has all these words." : "No events.");
         return;
     }
-    for (uint32_t i = 0; i < count; i++) {
-        bool is_now = history->events[rows[i].event].at <= selection->at &&
-                      (i + 1 == count || history->events[rows[i + 1].event].at > selection->at);
-        draw_row(display, view, parts_cut_top(&inner, line), &rows[i], is_now);
-    }
+    /* Two thirds for what was, unless there is less of one of them. */
+    extend(&future, view, inner, inner.height / 3);
+    extend(&past, view, inner, inner.height - future.height);
+    extend(&future, view, inner, inner.height - past.height);
+    for (uint32_t i = past.shown; i-- > 0;)
+        draw_row(display, view, parts_cut_top(&inner, past.heights[i]), &past.rows[i], i == 0);
+    for (uint32_t i = 0; i < future.shown; i++)
+        draw_row(display, view, parts_cut_top(&inner, future.heights[i]), &future.rows[i], false);
 }

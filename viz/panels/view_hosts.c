@@ -2,6 +2,7 @@
 #include "base/report_text.h"
 #include "sim/assert.h"
 #include "viz/history/history_memory.h"
+#include "viz/history/host_conditions.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_scene.h"
 
@@ -113,6 +114,51 @@ static void draw_case(struct display *display, const struct view *view, struct b
                                  : INK_EDGE);
 }
 
+/* Marks a running node that has a dead drive or an outdated copy of a mirror, or is drained. It gets
+ * a coloured edge, and a label at the bottom of `rest` or, in a low box, beside its name. */
+static void draw_condition(struct display *display, const struct view *view, uint32_t number,
+                           struct box box, struct box *head, struct box *rest)
+{
+    const sim_time at = view->selection->at;
+    const char *drive = "";
+    uint32_t mirrors, dead = host_dead_drives(view->history, number, at, &drive);
+    const struct history_mirror *mirror = host_worst_mirror(view->history, number, at, &mirrors);
+    const enum host_drain drain = host_drain_at(view->history, number, at);
+    if (dead == 0 && mirror == NULL && drain == HOST_IN_SERVICE)
+        return;
+    struct report_text whole = {0}, brief = {0};
+    if (dead > 1)
+        report_add(&brief, "%u drives dead", dead);
+    else if (dead == 1)
+        report_add(&brief, "%s dead", drive);
+    report_add(&whole, "%s%s%s", brief.bytes, dead > 0 && drain != HOST_IN_SERVICE ? " · " : "",
+               host_drain_words[drain]);
+    if (dead == 0)
+        report_add(&brief, "%s", drain == HOST_DRAINING ? "draining" : host_drain_words[drain]);
+    if (mirror != NULL) {
+        report_add(&whole, "%s%s ", whole.length > 0 ? " · " : "", mirror->volume);
+        history_add_health(&whole, history_health_at(mirror, at), true);
+        if (brief.length == 0)
+            history_add_health(&brief, history_health_at(mirror, at), true);
+    }
+    const enum ink ink = dead > 0 ? INK_ALARM : INK_WARNING;
+    const bool has_row = rest->height >= parts_em(view, drain == HOST_DRAINED ? 13 : 32);
+    const int32_t margin = parts_em(view, 6);
+    const char *words =
+        parts_fitting(view, PARTS_SMALL_BOLD, (has_row ? rest : head)->width - margin,
+                      PARTS_WORDINGS(whole.bytes, brief.bytes, "!"));
+    const struct box label =
+        has_row ? parts_cut_bottom(rest, parts_em(view, 13))
+                : parts_cut_right(head, parts_width(view, PARTS_SMALL_BOLD, words) + margin);
+    const struct text_style style =
+        parts_aligned(view, PARTS_SMALL_BOLD, INK_TEXT_ON_ACCENT, DISPLAY_MIDDLE);
+    parts_cut_bottom(rest, has_row ? parts_em(view, 3) : 0);
+    display_outline(display, box, parts_em(view, 4), parts_em(view, 2), INK_WARNING);
+    display_fill(display, label, parts_em(view, 2), ink);
+    parts_write(display, label, &style, words);
+    display_zone(display, &(struct display_zone){.kind = ZONE_HINT, .box = label}, whole.bytes);
+}
+
 void scene_draw_host(struct display *display, const struct view *view, uint32_t number,
                      struct box box)
 {
@@ -133,8 +179,9 @@ void scene_draw_host(struct display *display, const struct view *view, uint32_t 
         scene_draw_member(display, view, number, parts_cut_top(&inner, parts_em(view, 13)));
     if (is_on) {
         scene_draw_volumes(display, view, number, &inner);
-        scene_draw_owner_mark(display, view, number, head);
         draw_load(display, view, number, box, &inner);
+        draw_condition(display, view, number, box, &head, &inner);
+        scene_draw_owner_mark(display, view, number, head);
     } else {
         struct text_style state = parts_aligned(view, PARTS_SMALL_BOLD, INK_TEXT, DISPLAY_END);
         const char *brief = history_power_at(machine, at) == HISTORY_OFF ? "off" : "";

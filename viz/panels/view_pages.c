@@ -1,7 +1,9 @@
 /* The page map: the memory of a VM as squares, at the source and at the target. */
 #include "base/report_text.h"
 #include "sim/assert.h"
+#include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
+#include "viz/pagemap/page_census.h"
 #include "viz/panels/view_parts.h"
 
 #include <stdio.h>
@@ -10,7 +12,7 @@
 #define PAGE_BYTES  UINT64_C(4096)
 #define CELLS_MAX   65536u
 #define ZOOM_MAX    40u
-#define COLUMNS     4u /* in steps of so many, so that rows begin at round addresses */
+#define COLUMNS     2u /* in steps of so many, so that rows begin at round addresses */
 #define COLUMNS_MAX 1024u
 
 /* A map's squares, row after row. */
@@ -96,40 +98,15 @@ uint64_t view_page_at(const struct display_zone *zone, struct point at)
 
 /* ---- cells ------------------------------------------------------------------------------------------------------- */
 
-/* Eight pages at once: a map of many GiB is looked at whole for each picture. Both compilers turn these into vector instructions. */
-#define LANES 8u
-/* Signed, for which processors have a comparison: keys stay far below the sign. */
-typedef int16_t lanes __attribute__((vector_size(LANES * 2)));
-
-static uint16_t key_of(struct page_cell cell)
+/* Returns the most frequent state of some pages, with the mean round of those that were sent. */
+static struct page_cell typical_of(const struct page_census *census)
 {
-    return (uint16_t)(cell.state << 8 | cell.round);
+    const uint64_t sent = census->in[PAGE_SENT];
+    struct page_cell cell = {.round = (uint8_t)(sent > 0 ? (census->rounds + sent / 2) / sent : 0)};
+    for (uint8_t state = 0; state < PAGE_STATES; state++)
+        cell.state = census->in[state] >= census->in[cell.state] ? state : cell.state;
+    return cell;
 }
-
-/* The worst of some pages, and the last round that one of those was sent in. */
-static struct page_cell worst_of(const struct page_cell *cells, uint64_t count)
-{
-    static const struct page_cell order = {.state = 1};
-    uint16_t first;
-    memcpy(&first, &order, sizeof first);
-    bool swapped = first == 1; /* in memory the state comes first: the lower half on this machine */
-    lanes most = {0};
-    uint64_t i = 0;
-    for (; i + LANES <= count; i += LANES) {
-        lanes next;
-        memcpy(&next, cells + i, sizeof next);
-        next = swapped ? next << 8 | (next >> 8 & 0xFF) : next;
-        lanes greater = next > most;
-        most = (next & greater) | (most & ~greater);
-    }
-    uint16_t worst = 0;
-    for (uint32_t lane = 0; lane < LANES; lane++)
-        worst = (uint16_t)most[lane] > worst ? (uint16_t)most[lane] : worst;
-    for (; i < count; i++)
-        worst = key_of(cells[i]) > worst ? key_of(cells[i]) : worst;
-    return (struct page_cell){.state = (uint8_t)(worst >> 8), .round = (uint8_t)worst};
-}
-_Static_assert(sizeof(struct page_cell) == 2, "a state and a round, as lanes have them");
 
 static enum ink cell_ink(struct page_cell cell)
 {
@@ -140,19 +117,24 @@ static enum ink cell_ink(struct page_cell cell)
         [PAGE_DIRTY] = INK_PAGE_DIRTY,
     };
     SIM_ASSERT(cell.state < PAGE_STATES);
-    if (cell.state != PAGE_SENT || cell.round == 0)
-        return inks[cell.state];
-    uint32_t step = (cell.round <= INK_RAMP_STEPS ? cell.round : INK_RAMP_STEPS) - 1u;
-    return (enum ink)(INK_RAMP + step);
+    return cell.state == PAGE_SENT ? parts_round_ink(cell.round) : inks[cell.state];
 }
 
-/* The target has something else there than the source. */
-static bool differs(struct page_cell source)
+/* Returns the ink for several pages at the source: a shade for their dirty share, unless most of them
+ * have not arrived. A single dirty page is enough for the first shade. */
+static enum ink shade_of(const struct page_census *census, uint64_t pages)
 {
-    return source.state >= PAGE_UNSENT;
+    const struct page_cell typical = typical_of(census);
+    const uint64_t dirty = census->in[PAGE_DIRTY];
+    if (typical.state == PAGE_UNSENT || typical.state == PAGE_WIRE)
+        return cell_ink(typical);
+    if (dirty == 0)
+        return typical.state == PAGE_SENT ? INK_SHADE : cell_ink(typical);
+    const uint64_t step = (dirty * (INK_SHADE_STEPS - 1) + pages / 2) / pages;
+    return (enum ink)(INK_SHADE + (step > 0 ? step : 1));
 }
 
-/* Dirty cells are striped at any size, so that they can be told without colour. The stripes are one
+/* Single dirty pages are striped at any size, so that they can be told without colour. The stripes are one
  * hatch, which the other cells then cover: a hatch for each cell would make an SVG ten times as large. */
 static void draw_cells(struct display *display, struct point corner, const struct grid *grid,
                        int32_t gap, int32_t stripe, const uint8_t *inks)
@@ -186,9 +168,7 @@ static void draw_cell_mark(struct display *display, struct box box, struct page_
         style.ink = INK_TEXT_DIM;
         snprintf(number, sizeof number, "0");
     } else if (cell.state == PAGE_SENT && cell.round > 0) {
-        style.ink = cell.round <= 4   ? INK_ON_RAMP_LOW
-                    : cell.round == 5 ? INK_ON_RAMP_MIDDLE
-                                      : INK_ON_RAMP_HIGH;
+        style.ink = parts_round_text_ink(cell.round);
         snprintf(number, sizeof number, "%u", cell.round);
     }
     parts_write(display, box, &style, number);
@@ -232,30 +212,46 @@ static void draw_edges(struct display *display, const struct view *view, struct 
     }
 }
 
+/* What the cells of a map show. */
+struct look {
+    uint8_t inks[CELLS_MAX];
+    uint8_t differs[CELLS_MAX]; /* the target lacks the present content of all the cell's pages */
+    uint64_t dirty_pages, wire_pages;
+};
+
+/* Fills in the inks. The source's map also gives the other fields, which the target's map keeps. */
+static void look_at(struct look *look, const struct grid *grid, const struct page_cell *cells,
+                    bool is_target)
+{
+    SIM_ASSERT(grid->columns * grid->rows <= CELLS_MAX);
+    for (uint32_t i = 0; i < grid->columns * grid->rows; i++) {
+        uint64_t from, pages = cell_pages(grid, i, &from);
+        const struct page_census census = page_census_of(pages > 0 ? cells + from : cells, pages);
+        look->inks[i] = (uint8_t)(pages == 0                     ? INK_NONE
+                                  : is_target || grid->zoom == 0 ? cell_ink(typical_of(&census))
+                                                                 : shade_of(&census, pages));
+        if (!is_target) {
+            look->differs[i] =
+                pages > 0 &&
+                census.in[PAGE_UNSENT] + census.in[PAGE_WIRE] + census.in[PAGE_DIRTY] == pages;
+            look->dirty_pages += census.in[PAGE_DIRTY];
+            look->wire_pages += census.in[PAGE_WIRE];
+        }
+    }
+}
+
 static void draw_grid(struct display *display, const struct view *view, struct point corner,
                       const struct grid *grid, const struct page_cell *cells,
-                      const struct page_cell *source)
+                      const struct look *look)
 {
-    uint8_t inks[CELLS_MAX] = {0}, other[CELLS_MAX] = {0};
-    uint32_t count = grid->columns * grid->rows;
-    SIM_ASSERT(count <= CELLS_MAX);
     int32_t gap = grid->side >= parts_em(view, 8) ? parts_em(view, 1) : 1;
-    bool marks = grid->side >= 14 && count <= 1024;
-    for (uint32_t i = 0; i < count; i++) {
-        uint64_t from, pages = cell_pages(grid, i, &from);
-        inks[i] = pages == 0 ? INK_NONE : (uint8_t)cell_ink(worst_of(cells + from, pages));
-        other[i] = pages > 0 && source != cells && differs(worst_of(source + from, pages));
-    }
-    draw_cells(display, corner, grid, gap, grid->side / 12 + 1, inks);
-    if (source != cells)
-        draw_edges(display, view, corner, grid, other);
-    for (uint32_t i = 0; marks && i < count; i++) {
-        uint64_t from, pages = cell_pages(grid, i, &from);
+    bool marks = grid->zoom == 0 && grid->side >= 14 && grid->columns * grid->rows <= 1024;
+    draw_cells(display, corner, grid, gap, grid->side / 12 + 1, look->inks);
+    for (uint32_t i = 0; marks && grid->first + i < grid->until; i++) {
         struct box box = {corner.x + (int32_t)(i % grid->columns) * grid->side,
                           corner.y + (int32_t)(i / grid->columns) * grid->side, grid->side - gap,
                           grid->side - gap};
-        if (pages > 0)
-            draw_cell_mark(display, box, worst_of(cells + from, pages));
+        draw_cell_mark(display, box, cells[grid->first + i]);
     }
 }
 
@@ -339,13 +335,11 @@ static void grid_hint(struct report_text *text, const struct view *view,
         add_story(text, view, from, cells[from], is_target);
         return;
     }
-    uint64_t counts[PAGE_STATES] = {0};
-    for (uint64_t i = from; i < until; i++)
-        counts[cells[i].state]++;
+    const struct page_census census = page_census_of(cells + from, until - from);
     report_add(text, "Pages %s to %s", report_count(from, number), report_count(until - 1, last));
     for (uint32_t i = PAGE_STATES; i-- > 0;) {
-        if (counts[i] > 0) {
-            report_add(text, "\n%s ", report_count(counts[i], number));
+        if (census.in[i] > 0) {
+            report_add(text, "\n%s ", report_count(census.in[i], number));
             add_state(text, (struct page_cell){.state = (uint8_t)i});
         }
     }
@@ -353,41 +347,76 @@ static void grid_hint(struct report_text *text, const struct view *view,
 
 /* ---- the view ---------------------------------------------------------------------------------------------------- */
 
-/* Lines of the legend that there is room for; returns what is left above. */
-static void draw_legend(struct display *display, const struct view *view, struct box box,
-                        bool with_target)
+/* Draws a row of the legend: words, a run of inks, and more words. */
+static void draw_ramp(struct display *display, const struct view *view, struct box row,
+                      const char *before, enum ink first, uint32_t steps, const char *after)
 {
-    static const struct {
+    struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+    int32_t gap = parts_em(view, 3), high = parts_em(view, 8);
+    int32_t wide = (row.width - parts_width(view, PARTS_SMALL, before) -
+                    parts_width(view, PARTS_SMALL, after) - 2 * gap) /
+                   (int32_t)steps;
+    if (wide < 1 || row.height < dim.size)
+        return;
+    parts_cut_left(&row, parts_write(display, row, &dim, before) + gap);
+    for (uint32_t i = 0; i < steps; i++)
+        display_fill(display,
+                     parts_inset(parts_cut_left(&row, wide < high ? wide : high), 0,
+                                 (row.height - high) / 2),
+                     0, (enum ink)(first + i));
+    parts_cut_left(&row, gap);
+    parts_write(display, row, &dim, after);
+}
+
+static void draw_round_ramp(struct display *display, const struct view *view, struct box row,
+                            const char *before)
+{
+    const struct history_move *move = view_move(view);
+    uint32_t rounds = move != NULL ? move_round_count(move) : 0;
+    char last[32] = "";
+    rounds = rounds > 1 ? rounds - move_round(move, rounds - 1).last : 1;
+    uint32_t steps = rounds < INK_RAMP_STEPS ? rounds : INK_RAMP_STEPS;
+    if (rounds > 1)
+        snprintf(last, sizeof last, "%u%s", steps, rounds > steps ? "+" : "");
+    draw_ramp(display, view, row, before, INK_RAMP, steps, last);
+}
+
+/* Draws as many lines of the legend as there is room for. */
+static void draw_legend(struct display *display, const struct view *view, struct box box,
+                        uint32_t zoom, bool with_target)
+{
+    const struct {
         struct parts_sample sample;
         const char *word;
+        bool shows;
     } entries[] = {
-        {{.ink = INK_PAGE_DIRTY, .hatched = true, .over = INK_PANEL}, "dirty"},
-        {{.ink = INK_PAGE_UNSENT}, "not sent yet"},
-        {{.ink = INK_PAGE_WIRE}, "on the wire"},
-        {{.ink = INK_PAGE_ZERO}, "all zero"},
-        {{.ink = INK_PAGE_FINAL}, "copied in the pause"},
-        {{.ink = INK_NONE, .outlined = true, .over = INK_TEXT}, "differs"},
+        {{.ink = INK_PAGE_DIRTY, .hatched = true, .over = INK_PANEL}, "dirty", zoom == 0},
+        {{.ink = INK_PAGE_UNSENT}, "not sent yet", true},
+        {{.ink = INK_PAGE_WIRE}, "on the wire", true},
+        {{.ink = INK_PAGE_ZERO}, "all zero", true},
+        {{.ink = INK_PAGE_FINAL}, "final round", true},
+        {{.ink = INK_NONE, .outlined = true, .over = INK_TEXT},
+         "differs",
+         with_target && zoom == 0},
     };
     int32_t line = parts_em(view, 13);
-    struct box row = parts_cut_top(&box, line);
-    /* The ramp: sent in round 1, 2, ... */
     struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
-    uint8_t ramp[INK_RAMP_STEPS];
-    for (uint32_t i = 0; i < INK_RAMP_STEPS; i++)
-        ramp[i] = (uint8_t)(INK_RAMP + i);
-    int32_t side = parts_em(view, 5);
-    int32_t before = parts_write(display, row, &dim, "sent in round 1");
-    parts_cut_left(&row, before + parts_em(view, 3));
-    if (row.width > side * INK_RAMP_STEPS + parts_em(view, 30)) {
-        display_cells(display, (struct point){row.x, row.y + (line - side) / 2}, INK_RAMP_STEPS, 1,
-                      side, 0, ramp);
-        parts_cut_left(&row, side * INK_RAMP_STEPS + parts_em(view, 3));
-        parts_write(display, row, &dim, "16 or later");
-    }
-    row = parts_cut_top(&box, line);
-    const size_t count = sizeof entries / sizeof entries[0] - (with_target ? 0 : 1);
-    for (size_t i = 0; i < count; i++) {
-        if (parts_legend(display, view, &row, &entries[i].sample, entries[i].word))
+    char count[REPORT_FIGURE_BYTES], size[REPORT_FIGURE_BYTES], brief[64], whole[128];
+    uint64_t pages = (uint64_t)view->history->scale << zoom;
+    if (zoom > 0)
+        draw_ramp(display, view, parts_cut_top(&box, line), "clean", INK_SHADE, INK_SHADE_STEPS,
+                  "all dirty");
+    if (zoom == 0 || with_target)
+        draw_round_ramp(display, view, parts_cut_top(&box, line),
+                        zoom == 0 ? "sent in round 1" : "arrived in round 1");
+    snprintf(brief, sizeof brief, "A square is %s", report_plural(pages, "page", "pages", count));
+    snprintf(whole, sizeof whole, "%s (%s).", brief, report_size(pages * PAGE_BYTES, size));
+    parts_write(display, parts_cut_top(&box, line), &dim,
+                parts_fitting(view, PARTS_SMALL, box.width, PARTS_WORDINGS(whole, brief)));
+    struct box row = {0};
+    for (size_t i = 0; i < sizeof entries / sizeof entries[0]; i++) {
+        if (!entries[i].shows ||
+            parts_legend(display, view, &row, &entries[i].sample, entries[i].word))
             continue;
         row = parts_cut_top(&box, line);
         if (row.height < line ||
@@ -396,18 +425,28 @@ static void draw_legend(struct display *display, const struct view *view, struct
     }
 }
 
-static void draw_map(struct display *display, const struct view *view, struct box box,
-                     const char *title, const struct pages_view *pages, bool is_target)
+/* Draws one end's map, and returns its grid, which is empty if there is no room. */
+static struct grid draw_map(struct display *display, const struct view *view, struct box box,
+                            const struct pages_view *pages, struct look *look, bool is_target)
 {
+    const struct history_move *move = view_move(view);
+    uint32_t machine = move == NULL ? SIM_NONE : is_target ? move->target : move->source;
     struct text_style style = parts_style(view, PARTS_SMALL, INK_TEXT);
-    parts_write(display, parts_cut_top(&box, parts_em(view, 15)), &style, title);
-    if (box.width < parts_em(view, 20) || box.height < parts_em(view, 20))
-        return;
+    parts_print(display, parts_cut_top(&box, parts_em(view, 15)), &style, "%s%s%s",
+                is_target ? "target" : "source", machine != SIM_NONE ? ": " : "",
+                machine != SIM_NONE ? view->history->machines[machine].name : "");
     const struct page_cell *cells = is_target ? pages->target : pages->source;
+    if (cells == NULL || box.width < parts_em(view, 20) || box.height < parts_em(view, 20)) {
+        parts_nothing(display, view, box, cells == NULL ? "No copy." : "");
+        return (struct grid){0};
+    }
     struct grid grid = place_grid(view, box, pages->count);
     if (grid.side == 0)
-        return;
-    draw_grid(display, view, (struct point){box.x, box.y}, &grid, cells, pages->source);
+        return (struct grid){0};
+    look_at(look, &grid, cells, is_target);
+    draw_grid(display, view, (struct point){box.x, box.y}, &grid, cells, look);
+    if (is_target && grid.zoom == 0)
+        draw_edges(display, view, (struct point){box.x, box.y}, &grid, look->differs);
     struct grid all = fit_in(view, box, pages->count);
     struct display_zone zone = {
         .kind = ZONE_PAGES,
@@ -419,6 +458,7 @@ static void draw_map(struct display *display, const struct view *view, struct bo
     if (parts_holds(zone.box, view->selection->mouse))
         grid_hint(&hint, view, &zone, &grid, cells, is_target);
     display_zone(display, &zone, hint.length == 0 ? NULL : hint.bytes);
+    return grid;
 }
 
 /* What a box is worth for a map: larger squares where all pages fit, else more of them. */
@@ -450,31 +490,48 @@ static struct box cut_half(const struct view *view, struct box *rest, uint64_t p
     return half;
 }
 
-static void map_title(const struct history *history, const char *where, uint32_t machine,
-                      char out[128])
+/* Writes "20,122 dirty pages (15.4%)" and, if there is room, how many pages are on the wire. */
+static void draw_dirty_count(struct display *display, const struct view *view, struct box row,
+                             const struct look *look, uint64_t all)
 {
-    if (machine == SIM_NONE)
-        snprintf(out, 128, "at the %s", where);
-    else
-        snprintf(out, 128, "at the %s, %s", where, history->machines[machine].name);
+    const uint64_t dirty = look->dirty_pages;
+    struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+    struct text_style style = parts_style(view, PARTS_BOLD, dirty > 0 ? INK_ALARM : INK_TEXT);
+    char brief[REPORT_FIGURE_BYTES], whole[2 * REPORT_FIGURE_BYTES];
+    unsigned permille = (unsigned)((facts_scale(dirty, 2000, all) + 1) / 2);
+    report_plural(dirty * view->history->scale, "dirty page", "dirty pages", brief);
+    snprintf(whole, sizeof whole, "%s (%u.%u%%)", brief, permille / 10, permille % 10);
+    parts_write(display, parts_cut_top(&row, parts_em(view, 14)), &style,
+                parts_fitting(view, PARTS_BOLD, row.width, PARTS_WORDINGS(whole, brief)));
+    if (look->wire_pages > 0)
+        parts_print(display, row, &dim, "and %s on the wire",
+                    report_count(look->wire_pages * view->history->scale, brief));
 }
 
+/* Draws the count of dirty pages, the maps and their legend. A small panel has only the source's map. */
 static void draw_maps(struct display *display, const struct view *view, struct box box,
                       const struct pages_view *pages)
 {
-    const struct history *history = view->history;
-    const struct selection *selection = view->selection;
-    uint32_t number = history_move_of(history, selection->vm, selection->at);
-    const struct history_move *move = number == SIM_NONE ? NULL : &history->moves[number];
-    char title[128];
-    struct box first = box;
-    if (pages->target != NULL) {
-        first = cut_half(view, &box, pages->count);
-        map_title(history, "target", move == NULL ? SIM_NONE : move->target, title);
-        draw_map(display, view, box, title, pages, true);
+    bool with_target = box.width >= parts_em(view, 200);
+    int32_t line = parts_em(view, 13), lines = with_target ? 5 : 4;
+    lines = lines < box.height / 3 / line ? lines : box.height / 3 / line;
+    struct box count =
+                   parts_cut_top(&box, parts_em(view, box.height > parts_em(view, 200) ? 26 : 14)),
+               legend = parts_cut_bottom(&box, lines * line);
+    struct look look = {.dirty_pages = 0};
+    parts_cut_bottom(&box, parts_em(view, 4));
+    struct box first = with_target ? cut_half(view, &box, pages->count) : box;
+    struct grid grid = draw_map(display, view, first, pages, &look, false);
+    if (with_target)
+        draw_map(display, view, box, pages, &look, true);
+    if (grid.until - grid.first < pages->count) {
+        const struct page_census census = page_census_of(pages->source, pages->count);
+        look.dirty_pages = census.in[PAGE_DIRTY];
+        look.wire_pages = census.in[PAGE_WIRE];
     }
-    map_title(history, "source", move == NULL ? SIM_NONE : move->source, title);
-    draw_map(display, view, first, title, pages, false);
+    draw_dirty_count(display, view, count, &look, pages->count);
+    if (grid.side > 0)
+        draw_legend(display, view, legend, grid.zoom, with_target);
 }
 
 void view_pages(struct display *display, const struct view *view, struct box box)
@@ -518,14 +575,19 @@ void view_pages(struct display *display, const struct view *view, struct box box
         parts_nothing(display, view, inner, words);
         return;
     }
-    draw_legend(display, view, parts_cut_bottom(&inner, parts_em(view, 42)), true);
-    parts_cut_bottom(&inner, parts_em(view, 4));
     draw_maps(display, view, inner, &pages);
 }
 
-void view_pages_legend(struct display *display, const struct view *view, struct box box)
+static struct grid fit_small(const struct view *view, struct box box)
 {
-    draw_legend(display, view, box, false);
+    return fit_grid(box, pages_of(view->history, view->selection->vm), parts_em(view, 3),
+                    parts_em(view, 26));
+}
+
+void view_pages_legend(struct display *display, const struct view *view, struct box box,
+                       struct box map)
+{
+    draw_legend(display, view, box, fit_small(view, map).zoom, false);
 }
 
 uint64_t view_pages_small(struct display *display, const struct view *view, struct box box)
@@ -534,13 +596,10 @@ uint64_t view_pages_small(struct display *display, const struct view *view, stru
     if (view->pages == NULL || vm == SIM_NONE || !pages_known(view->pages, vm))
         return 0;
     struct pages_view pages = pages_at(view->pages, vm, view->selection->at);
-    struct grid grid = fit_grid(box, pages.count, parts_em(view, 3), parts_em(view, 26));
-    uint8_t inks[CELLS_MAX];
-    for (uint32_t i = 0; i < grid.columns * grid.rows; i++) {
-        uint64_t from, count = cell_pages(&grid, i, &from);
-        inks[i] = count == 0 ? INK_NONE : (uint8_t)cell_ink(worst_of(pages.source + from, count));
-    }
+    struct grid grid = fit_small(view, box);
+    struct look look = {.dirty_pages = 0};
+    look_at(&look, &grid, pages.source, false);
     if (grid.side > 0)
-        draw_cells(display, (struct point){box.x, box.y}, &grid, 0, 2, inks);
+        draw_cells(display, (struct point){box.x, box.y}, &grid, 0, 2, look.inks);
     return UINT64_C(1) << grid.zoom;
 }

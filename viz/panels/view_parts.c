@@ -8,6 +8,15 @@
 
 #define WORDS_BYTES 1024u
 
+const struct history_move *view_move(const struct view *view)
+{
+    const struct selection *selection = view->selection;
+    const uint32_t number = selection->move == SIM_NONE && selection->vm != SIM_NONE
+                                ? history_move_of(view->history, selection->vm, selection->at)
+                                : selection->move;
+    return number != SIM_NONE ? &view->history->moves[number] : NULL;
+}
+
 /* ---- lengths and boxes ------------------------------------------------------------------------------------------- */
 
 int32_t parts_em(const struct view *view, int32_t tenths)
@@ -112,7 +121,7 @@ int32_t parts_moment_width(const struct view *view)
 {
     sim_time end = view->history->end;
     return parts_width(view, PARTS_SMALL,
-                       end < 120 * SIM_S    ? "0000.000 s"
+                       end < 120 * SIM_S    ? "000.000 s"
                        : end < 3600 * SIM_S ? "00 min 00.000 s"
                                             : "000 h 00 min 00.000 s");
 }
@@ -166,6 +175,8 @@ static size_t line_length(const struct text_style *style, int32_t width, const c
 {
     char line[WORDS_BYTES];
     size_t fits = 0;
+    if (display_text_width(words, style->size, style->face) <= width)
+        return strlen(words);
     for (size_t end = 1;; end++) {
         if (words[end] != ' ' && words[end] != '\0')
             continue;
@@ -192,8 +203,9 @@ int32_t parts_wrap(struct display *display, struct box box, const struct text_st
         if (used + 2 * line_height > box.height)
             length = strlen(words);
         snprintf(line, sizeof line, "%.*s", (int)length, words);
-        parts_write(display, (struct box){box.x, box.y + used, box.width, line_height}, style,
-                    line);
+        if (display != NULL)
+            parts_write(display, (struct box){box.x, box.y + used, box.width, line_height}, style,
+                        line);
         used += line_height;
         words += length;
         while (*words == ' ')
@@ -289,6 +301,16 @@ const char *parts_class_word(const struct history *history, enum history_class c
     if (class < HISTORY_CLIENTS || tells_replication(history))
         return words[class];
     return history->replica_count > 0 ? "clients, replication, other" : words[HISTORY_CLIENTS];
+}
+
+enum ink parts_round_ink(uint32_t round)
+{
+    return (enum ink)(INK_RAMP + (round < INK_RAMP_STEPS ? round : INK_RAMP_STEPS) - (round > 0));
+}
+
+enum ink parts_round_text_ink(uint32_t round)
+{
+    return round <= 4 ? INK_ON_RAMP_LOW : round == 5 ? INK_ON_RAMP_MIDDLE : INK_ON_RAMP_HIGH;
 }
 
 void parts_sign(struct display *display, struct box box, enum parts_sign sign, enum ink ink)

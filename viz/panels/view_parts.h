@@ -48,7 +48,7 @@ int32_t parts_write(struct display *display, struct box box, const struct text_s
 __attribute__((format(printf, 4, 5))) int32_t parts_print(struct display *display, struct box box,
                                                           const struct text_style *style,
                                                           const char *format, ...);
-/* Wrapped at spaces, from the top; what does not fit ends with "…". Returns the height used. */
+/* Wrapped at spaces, from the top; what does not fit ends with "…". Returns the height used; without a display it only measures. */
 int32_t parts_wrap(struct display *display, struct box box, const struct text_style *style,
                    const char *words);
 
@@ -77,6 +77,10 @@ void parts_meter(struct display *display, struct box box, uint32_t permille, enu
 /* The colour of a class of traffic, and its word in legends. */
 enum ink parts_class_ink(const struct history *history, enum history_class class);
 const char *parts_class_word(const struct history *history, enum history_class class);
+
+/* The colour of a round, counted from 1, and that of letters on it. */
+enum ink parts_round_ink(uint32_t round);
+enum ink parts_round_text_ink(uint32_t round);
 
 /* Signs that can be told apart without colours. */
 enum parts_sign { PARTS_CHECK, PARTS_CROSS, PARTS_QUESTION, PARTS_FLAG, PARTS_PLAY, PARTS_STOP };
@@ -120,7 +124,7 @@ void parts_axis_labels(struct display *display, const struct view *view,
 /* Where a click goes to an instant: listed before what stands there, which then answers first. */
 void parts_axis_zone(struct display *display, const struct parts_axis *axis, int32_t top,
                      int32_t bottom);
-/* Lines at the present instant and at the mark. */
+/* Lines at the present instant and at the mark. They leave out the texts that they would cross. */
 void parts_axis_now(struct display *display, const struct view *view, const struct parts_axis *axis,
                     int32_t top, int32_t bottom);
 

@@ -102,8 +102,8 @@ int32_t view_pool_height(const struct view *view, int32_t width)
 void view_pool(struct display *display, const struct view *view, struct box box)
 {
     const struct history *history = view->history;
-    struct box rest = parts_panel(display, view, box, "Pool"),
-               legend = parts_beside_title(view, box, "Pool");
+    struct box rest = parts_panel(display, view, box, "Pool: drives and mirrors"),
+               legend = parts_beside_title(view, box, "Pool: drives and mirrors");
     const struct grid nodes = grid_of(view, rest.width, count_nodes(history), NODE_EM),
                       mirrors = grid_of(view, rest.width, history->mirror_count, MIRROR_EM);
     uint32_t states = 0;

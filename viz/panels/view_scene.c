@@ -324,11 +324,19 @@ int32_t scene_height(const struct view *view, int32_t width, bool least)
     const struct scene scene = survey(view, width);
     int32_t levels = (int32_t)scene.levels;
     if (scene.beside) {
-        return parts_em(view, levels > 1 ? (least ? 36 : 45) * levels + 54 : least ? 100 : 130);
+        const bool is_tight = least || view->history->vm_count <= 2;
+        const int32_t lanes =
+                          (is_tight ? 36 : 45) * levels + (scene.machines > scene.nodes ? 44 : 9),
+                      node = is_tight ? 100 : 130;
+        return parts_em(view, lanes > node ? lanes : node);
     }
     int32_t vms = scene.nodes > 0 ? (int32_t)(view->history->vm_count / scene.nodes) : 0;
     int32_t node = least ? NODE_HEIGHT_LEAST + (scene.rows == 1 ? 18 : 0)
-                         : 110 + (scene.heading > 0 ? 30 : 0) + within(6 * vms, 0, 90);
+                         : 110 +
+                               (scene.heading == 0 ? 0
+                                : vms < 2          ? 12
+                                                   : 30) +
+                               within(6 * vms, 0, 90);
     node = scene.nodes > 0 ? node * (int32_t)scene.rows : 0;
     return fixed_height(&scene) + parts_em(view, node) +
            levels * parts_em(view, least ? LANE_LEAST : LANE_MOST);

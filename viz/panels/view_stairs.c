@@ -65,6 +65,12 @@ static void draw_stairs(const struct strip *strip, const int16_t *low, const int
     display_area(strip->display, stairs.points, stairs.count, ink);
 }
 
+void strip_fill(const struct strip *strip, const int16_t *high, enum ink ink)
+{
+    static const int16_t none[STRIP_WIDTH_MAX];
+    draw_stairs(strip, none, high, ink);
+}
+
 /* ---- storage moves ---- */
 
 void strip_draw_copy(const struct strip *strip, uint32_t number)

@@ -1,5 +1,5 @@
-/* viz/panels/view_streams.h - the streams of the selected migration. Each stream has a row, and
- * each of its connections a bar that names the bottleneck. */
+/* viz/panels/view_streams.h - the streams of the selected migration. Each stream has a row with
+ * its network, its present rate, and its rate over time. */
 #ifndef ORRERY_VIZ_VIEW_STREAMS_H
 #define ORRERY_VIZ_VIEW_STREAMS_H
 

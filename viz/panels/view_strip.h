@@ -28,6 +28,9 @@ bool strip_shows(const struct strip *strip, int32_t x, sim_time at, sim_time int
 /* Distance between those of so many samples that are looked at. */
 uint32_t strip_stride(uint32_t samples);
 
+/* Fills the strip up to a height for each pixel, in thousandths. */
+void strip_fill(const struct strip *strip, const int16_t *high, enum ink ink);
+
 /* The kinds of strips; `number` is that of the VM, the probe, the link, the disk or the video. */
 void strip_draw_away(const struct strip *strip, uint32_t number);
 void strip_draw_probe(const struct strip *strip, uint32_t number);

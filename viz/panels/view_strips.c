@@ -436,6 +436,23 @@ int32_t view_strips_height(const struct view *view)
     return choices.count > 0 ? height : 0;
 }
 
+/* Ends the axis with the run, which may be the shorter of two, and says so in the rest of `area`. */
+static void end_with_run(struct strip *strip, struct box area)
+{
+    struct parts_axis *axis = &strip->axis;
+    const sim_time end = strip->history->end;
+    const int32_t wide = parts_axis_x(axis, end) - axis->x;
+    struct text_style dim = parts_aligned(strip->view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_MIDDLE);
+    if (end >= axis->until || wide < 1)
+        return;
+    *axis = (struct parts_axis){axis->x, wide, axis->from, end};
+    parts_cut_left(&area, wide);
+    display_fill(strip->display, area, 0, INK_BACKGROUND);
+    parts_write(strip->display, area, &dim,
+                parts_fitting(strip->view, PARTS_SMALL, area.width,
+                              PARTS_WORDINGS("This run has ended.", "ended")));
+}
+
 void view_strips(struct display *display, const struct view *view, struct box box)
 {
     static const char title[] = "Activity";
@@ -446,11 +463,21 @@ void view_strips(struct display *display, const struct view *view, struct box bo
     strip.axis = parts_axis_place(view, &inner, &labels);
     if (strip.axis.width > STRIP_WIDTH_MAX)
         strip.axis.width = STRIP_WIDTH_MAX;
-    struct box below = parts_cut_bottom(&inner, parts_em(view, 14));
+    struct box below = parts_cut_bottom(&inner, view->above_timeline ? 0 : parts_em(view, 14));
     parts_axis_labels(display, view, &strip.axis, below);
     parts_axis_grid(display, view, &strip.axis, inner.y, inner.y + inner.height);
     parts_axis_zone(display, &strip.axis, labels.y, below.y);
+    end_with_run(&strip, inner);
+    inner.width = strip.axis.width;
     int32_t gap = parts_em(view, 4), extra;
+    /* In a low panel, strips give up the second line of their labels, unless it names a NIC. */
+    bool is_low = fit(view, &choices, inner.height, gap, &extra) < 3;
+    for (struct choice *each = choices.items; is_low && each < choices.items + choices.count;
+         each++) {
+        if (each->draw == strip_draw_away || each->draw == strip_draw_probe ||
+            (each->draw == strip_draw_link && view->history->links[each->number].member == 0))
+            each->tenths = 14;
+    }
     uint32_t count = fit(view, &choices, inner.height, gap, &extra);
     uint32_t classes = 0;
     for (uint32_t i = 0; i < count; i++)

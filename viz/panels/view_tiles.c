@@ -79,7 +79,7 @@ static void tile_words(const struct history *history, const struct tile *tile, s
         if (move != NULL && !facts_share_is_known(move, at)) {
             words = "arrives";
         } else if (move != NULL && facts_phase(move, at) != FACTS_GIVEN_UP) {
-            snprintf(out, WORDS_BYTES, brief ? "%u%%" : "%u%% has arrived",
+            snprintf(out, WORDS_BYTES, brief ? "%u%%" : "%u%% is up to date",
                      facts_share(move, at) / 10);
             return;
         }
@@ -198,7 +198,8 @@ void tile_draw(struct display *display, const struct view *view, const struct ti
 static bool draw_grid(struct display *display, const struct view *view, const struct tile *tiles,
                       uint32_t count, struct box area)
 {
-    int32_t gap = parts_em(view, 3), high = parts_em(view, 32), wide = parts_em(view, 190);
+    int32_t gap = parts_em(view, 3), high = parts_em(view, count == 1 ? 52 : 32),
+            wide = parts_em(view, count == 1 ? 360 : 190);
     uint32_t lines = (uint32_t)((area.height + gap) / (parts_em(view, 13) + gap));
     if (lines == 0)
         return false;

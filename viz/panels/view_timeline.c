@@ -1,6 +1,8 @@
 /* The timeline: what was broken, the steps of migrations, what was judged; and the whole run with the part of it that the axes show. */
 #include "base/report_text.h"
+#include "cluster/migration/migration_records.h"
 #include "sim/assert.h"
+#include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
 
@@ -93,6 +95,29 @@ static void draw_faults(const struct lane *lane)
 
 /* ---- migrations -------------------------------------------------------------------------------------------------- */
 
+/* Draws the rounds of pre-copy where they lie in time, in the colours of their bars. */
+static void draw_rounds(const struct lane *lane, const struct history_move *move, sim_time end)
+{
+    for (uint32_t i = 0; i < move_round_count(move); i++) {
+        const struct history_round round = move_round(move, i);
+        int32_t left = parts_axis_x(&lane->axis, round.from),
+                right = parts_axis_x(&lane->axis, round.until < end ? round.until : end);
+        struct box box = {left, lane->box.y, right - left, lane->box.height};
+        if (round.last || box.width < 1)
+            continue;
+        struct text_style style = parts_aligned(lane->view, PARTS_SMALL,
+                                                parts_round_text_ink(round.number), DISPLAY_MIDDLE);
+        char words[32];
+        snprintf(words, sizeof words, "round %u", round.number);
+        display_fill(lane->display, box, 0, parts_round_ink(round.number));
+        if (box.width > 3)
+            display_fill(lane->display, parts_cut_right(&box, 1), 0, INK_PANEL);
+        parts_write(lane->display, box, &style,
+                    parts_fitting(lane->view, PARTS_SMALL, box.width - 2,
+                                  PARTS_WORDINGS(words, words + strlen("round "))));
+    }
+}
+
 /* One migration as a bar of its steps; what the VM spent paused is hatched. */
 static void draw_move(const struct lane *lane, uint32_t number, bool with_words)
 {
@@ -121,7 +146,9 @@ static void draw_move(const struct lane *lane, uint32_t number, bool with_words)
         if (seen.x + seen.width > lane->axis.x + lane->axis.width)
             seen.width = lane->axis.x + lane->axis.width - seen.x;
         int32_t wide = parts_width(view, PARTS_SMALL, move->steps[i].name);
-        if (with_words && wide + parts_em(view, 6) <= seen.width)
+        bool has_rounds =
+            move_round_count(move) > 0 && strcmp(move->steps[i].name, MIGRATION_STEP_PRE_COPY) == 0;
+        if (with_words && !has_rounds && wide + parts_em(view, 6) <= seen.width)
             parts_write(lane->display, seen, &style, move->steps[i].name);
         else if (away)
             display_hatch(lane->display, box, parts_em(view, 1), INK_PANEL);
@@ -134,6 +161,8 @@ static void draw_move(const struct lane *lane, uint32_t number, bool with_words)
                 .kind = ZONE_MOVE, .box = box, .value = number, .from = from, .until = until},
             hint);
     }
+    if (with_words)
+        draw_rounds(lane, move, end);
 }
 
 /* All migrations but those of the selected VM, in as many thin lines as there is room for. */
@@ -284,10 +313,12 @@ static void draw_whole(struct display *display, const struct view *view, struct 
         display_fill(display, (struct box){x, box.y, parts_em(view, 2), box.height}, 0, INK_ALARM);
     }
     int32_t now = parts_axis_x(&axis, selection->at);
-    display_fill(display,
-                 (struct box){now - parts_em(view, 1), box.y - parts_em(view, 1), parts_em(view, 3),
-                              box.height + parts_em(view, 2)},
-                 0, INK_ACCENT);
+    /* An instant has one cursor, so this bar has it only while the axis does not. */
+    if (selection->at < selection->from || selection->at > selection->until)
+        display_fill(display,
+                     (struct box){now - parts_em(view, 1), box.y - parts_em(view, 1),
+                                  parts_em(view, 3), box.height + parts_em(view, 2)},
+                     0, INK_ACCENT);
     /* Easier to hit than to see. */
     struct box zone = parts_inset(box, 0, -parts_em(view, 3));
     display_zone(display,
@@ -330,6 +361,8 @@ void view_timeline(struct display *display, const struct view *view, struct box 
     struct box inner = parts_panel(display, view, box, NULL), labels;
     struct lane lane = {.display = display, .view = view};
     lane.axis = parts_axis_place(view, &inner, &labels);
+    struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+    parts_write(display, parts_cut_bottom(&labels, parts_em(view, 9)), &dim, "Whole run");
     draw_whole(display, view, parts_cut_bottom(&inner, parts_em(view, 6)));
     parts_cut_bottom(&inner, parts_em(view, 4));
     struct box below = parts_cut_bottom(&inner, parts_em(view, 14));

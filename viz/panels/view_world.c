@@ -1,5 +1,6 @@
 /* The world: hosts with their VMs, networks, and what moves between them. Places are those of viz/panels/view_scene.h. */
 #include "viz/history/history_sites.h"
+#include "viz/history/host_conditions.h"
 #include "viz/panels/view_scene.h"
 
 /* One node in the whole panel, with room for the names of all its VMs. */
@@ -15,6 +16,7 @@ static void draw_sites(struct display *display, const struct scene *scene)
 {
     const struct view *view = scene->view;
     struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+    struct text_style alarm = parts_style(view, PARTS_SMALL_BOLD, INK_ALARM);
     struct text_style bold = parts_style(view, PARTS_BOLD, INK_TEXT);
     for (const struct scene_site *site = scene->sites; site < scene->sites + scene->site_count;
          site++) {
@@ -24,11 +26,14 @@ static void draw_sites(struct display *display, const struct scene *scene)
         parts_cut_top(&words, scene->heading); /* that of a cluster may span sites */
         words.width = site->labels < words.width ? site->labels : words.width;
         words.height = scene->top - scene->pitch / 2 - words.y;
-        display_outline(display, site->box, parts_em(view, 6), parts_em(view, 1), INK_EDGE);
+        bool is_off = host_site_lacks_power(view->history, site->number, view->selection->at);
+        display_outline(display, site->box, parts_em(view, 6), parts_em(view, is_off ? 2 : 1),
+                        is_off ? INK_ALARM : INK_EDGE);
         if (words.height >= parts_em(view, 28)) {
             parts_write(display, parts_cut_top(&words, parts_em(view, 13)), &dim, "site");
             parts_write(display, parts_cut_top(&words, parts_em(view, 15)), &bold,
                         view->history->sites[site->number].name);
+            parts_wrap(display, words, &alarm, is_off ? "no power" : "");
         }
     }
 }

@@ -6,6 +6,7 @@
 #include "viz/history/failovers.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_patches.h"
+#include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
 #include "viz/paint/svg.h"
 #include "viz/paint/xml_text.h"
@@ -371,16 +372,14 @@ bool report_picture_patch(FILE *out, struct report_pictures *pictures)
 bool report_picture_rounds(FILE *out, struct report_pictures *pictures, uint32_t move)
 {
     const struct history *history = pictures->history;
-    if (move == SIM_NONE || history->moves[move].round_count == 0) {
+    if (move == SIM_NONE || move_round_count(&history->moves[move]) == 0) {
         return false;
     }
-    const struct history_move *moved = &history->moves[move];
-    const struct history_round *rounds = moved->rounds;
     struct selection selection = select_run(pictures, move);
-    selection.at = SIM_NEVER; /* no line at an instant: the rounds are all there is */
-    show_span(&selection, history, rounds[0].from, rounds[moved->round_count - 1].until, 2);
-    print_picture(out, pictures, &selection, view_rounds, 17 * TEXT,
-                  "Bytes sent and dirty pages in each round; the table below has the figures");
+    selection.at = SIM_NEVER; /* no round is the present one */
+    print_picture(
+        out, pictures, &selection, view_rounds, 25 * TEXT,
+        "Pages sent in each round, and the predicted downtime; the table below has the figures");
     return true;
 }
 
@@ -411,6 +410,11 @@ static uint64_t print_map(FILE *out, struct report_pictures *pictures, struct se
     return pages;
 }
 
+static void draw_map_legend(struct display *display, const struct view *view, struct box box)
+{
+    view_pages_legend(display, view, box, (struct box){0, 0, MAP_SIDE, MAP_SIDE});
+}
+
 static void print_map_words(FILE *out, const struct history *history,
                             const struct history_move *move, uint64_t pages)
 {
@@ -429,7 +433,7 @@ static void print_map_words(FILE *out, const struct history *history,
                 move->round_count - (MAPS_SHOWN - MAPS_FIRST));
     }
     if (pages > 1) {
-        fprintf(out, " A square is %s; it is dirty if any of them is.",
+        fprintf(out, " A square is %s, shaded by the share of them that is dirty.",
                 report_plural(pages, "page", "pages", figure));
     }
     fputs("</p>\n", out);
@@ -456,8 +460,8 @@ bool report_picture_memory(FILE *out, struct report_pictures *pictures, uint32_t
         pages = print_map(out, pictures, &selection, &moved->rounds[i]);
     }
     fputs("</div>\n", out);
-    print_picture(out, pictures, &selection, view_pages_legend, 4 * TEXT,
-                  "Legend of the memory maps: dirty pages are striped");
+    print_picture(out, pictures, &selection, draw_map_legend, 6 * TEXT,
+                  "Legend of the memory maps");
     print_map_words(out, history, moved, pages * history->scale);
     return true;
 }

@@ -2,6 +2,7 @@
 #include "viz/story/steps.h"
 
 #include "base/report_text.h"
+#include "cluster/migration/migration_records.h"
 #include "sim/assert.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_clusters.h"
@@ -12,17 +13,6 @@
 #include <string.h>
 
 /* ---- parts ----------------------------------------------------------------------------------- */
-
-static const struct history_book *book_of(const struct history *history)
-{
-    return (const struct history_book *)(const void *)history;
-}
-
-static enum history_sort sort_of(const struct history *history, uint32_t origin)
-{
-    const struct history_book *book = book_of(history);
-    return origin < book->place_count ? book->places[origin].sort : HISTORY_NOTHING;
-}
 
 /* Adds `origin` to the parts that a step concerns, unless it is SIM_NONE, is already there or the
  * list is full. */
@@ -55,8 +45,9 @@ static void add_named(struct step_parts *parts, const struct history *history, c
 {
     while (*text != '\0') {
         size_t length = name_length(text);
-        uint32_t origin = length > 0 ? history_origin(book_of(history), text, length) : SIM_NONE;
-        enum history_sort sort = sort_of(history, origin);
+        uint32_t origin =
+            length > 0 ? history_origin(history_book_of(history), text, length) : SIM_NONE;
+        enum history_sort sort = history_sort_of(history, origin);
         if (sort == HISTORY_IS_MACHINE || sort == HISTORY_IS_VM || sort == HISTORY_IS_ARRAY ||
             (sort == HISTORY_IS_ACTION && is_expression)) {
             add_part(parts, origin);
@@ -85,45 +76,6 @@ void step_reword(struct step *step, const struct history *history, const char *s
     }
     step->sentence = sentence;
     add_part(&step->parts, step->vm);
-}
-
-static uint32_t vm_origin(const struct history *history, uint64_t vm)
-{
-    return vm < history->vm_count ? history->vms[vm].origin : SIM_NONE;
-}
-
-static uint32_t vm_of_request(const struct history *history, uint64_t request)
-{
-    uint32_t move = history_map_find(&book_of(history)->moves, request);
-    return move < history->move_count ? vm_origin(history, history->moves[move].vm) : SIM_NONE;
-}
-
-uint32_t step_vm_of(const struct history *history, uint32_t origin)
-{
-    if (sort_of(history, origin) != HISTORY_IS_ACTION) {
-        return sort_of(history, origin) == HISTORY_IS_VM ? origin : SIM_NONE;
-    }
-    const struct history_place *place = &book_of(history)->places[origin];
-    return place->vm != SIM_NONE ? vm_origin(history, place->vm)
-                                 : vm_of_request(history, history->actions[place->index].number);
-}
-
-/* Returns the origin of the VM that a record concerns, or SIM_NONE. A record names its VM by its
- * origin, by a field `vm`, or by the number of a migration. */
-static uint32_t vm_of_record(const struct history *history, const struct record *record)
-{
-    const struct record_kind *kind = recording_kind(history->recording, record->kind);
-    uint8_t vm = history_field(kind, "vm"), request = history_field(kind, "request");
-    uint32_t found = step_vm_of(history, record->origin);
-    if (found == SIM_NONE && vm < RECORD_VALUES_MAX) {
-        found = kind->fields[vm].unit == RECORD_ORIGIN
-                    ? step_vm_of(history, (uint32_t)record->values[vm])
-                    : vm_origin(history, (uint64_t)record->values[vm]);
-    }
-    if (found == SIM_NONE && request < RECORD_VALUES_MAX) {
-        found = vm_of_request(history, (uint64_t)record->values[request]);
-    }
-    return found;
 }
 
 /* ---- one step -------------------------------------------------------------------------------- */
@@ -185,6 +137,21 @@ static bool tell_fault(struct reader *reader, const struct record *record, struc
     return true;
 }
 
+/* Returns whether the record ends the round that is sent while its VM is paused. */
+static bool is_final_round(const struct history_book *book, const struct record *record,
+                           const struct step *step)
+{
+    if (!is_kind(step, "migration.round")) {
+        return false;
+    }
+    const struct record declared = history_as_declared(book, record);
+    const struct migration_round_fields *said = record_fields(&declared);
+    const uint32_t index = history_map_find(&book->moves, (uint64_t)said->request);
+    const struct history_move *move = index != SIM_NONE ? &book->history.moves[index] : NULL;
+    return move != NULL && move->round_count > 0 && move->rounds[move->round_count - 1].last &&
+           move->rounds[move->round_count - 1].number == said->round;
+}
+
 /* Fills in a step from its record: its duration, VM, sentence, shape and the parts concerned, and
  * its role if it is an order or a fault. */
 static void describe(struct reader *reader, const struct record *record, struct step *step)
@@ -193,16 +160,19 @@ static void describe(struct reader *reader, const struct record *record, struct 
     const struct recording *recording = history->recording;
     uint8_t lasted = history_field(recording_kind(recording, record->kind), "lasted");
     step->lasted_ns = lasted < RECORD_VALUES_MAX ? record->values[lasted] : 0;
-    step->vm = vm_of_record(history, record);
+    step->vm = step_vm_of_record(history, record);
     if (!tell_fault(reader, record, step)) {
         char sentence[EVENT_WORDS_BYTES];
-        step_sentence(recording, record, step->rule, history->events[step->event].words,
-                      step->vm != SIM_NONE ? recording_origin(recording, step->vm) : NULL,
-                      sentence);
+        static const struct step_rule final = {
+            .sentence = "The final round sends {pages} of {guest} in {took}"};
+        step_sentence(
+            recording, record, is_final_round(reader->book, record, step) ? &final : step->rule,
+            history->events[step->event].words,
+            step->vm != SIM_NONE ? recording_origin(recording, step->vm) : NULL, sentence);
         step->sentence = history_text(reader->book, sentence);
         step->shape = shape_of(sentence);
     }
-    if (sort_of(history, record->origin) == HISTORY_IS_ACTION) {
+    if (history_sort_of(history, record->origin) == HISTORY_IS_ACTION) {
         add_part(&step->parts, record->origin);
         if (is_kind(step, "action.starts")) {
             step->role = STEP_ORDER;
@@ -248,8 +218,8 @@ static bool is_of_standby(const struct reader *reader, const struct record *reco
 {
     const struct history *history = reader->steps->history;
     if ((!is_kind(step, "group.owned") && !is_kind(step, "group.offline")) ||
-        sort_of(history, step->vm) != HISTORY_IS_VM ||
-        sort_of(history, record->origin) != HISTORY_IS_MACHINE) {
+        history_sort_of(history, step->vm) != HISTORY_IS_VM ||
+        history_sort_of(history, record->origin) != HISTORY_IS_MACHINE) {
         return false;
     }
     const struct history_place *places = reader->book->places;

@@ -7,7 +7,7 @@
 #ifndef ORRERY_VIZ_STORY_STEPS_H
 #define ORRERY_VIZ_STORY_STEPS_H
 
-#include "viz/story/step_words.h"
+#include "viz/history/step_words.h"
 
 #define STEP_PARTS_MAX 6u
 
@@ -65,8 +65,5 @@ void step_reword(struct step *step, const struct history *history, const char *s
 /* Returns the parts that a failure names, or no parts if `failure` is NULL. */
 struct step_parts step_parts_of_failure(const struct history *history,
                                         const struct history_mark *failure);
-/* Returns `origin` if it is a VM, or the origin of the VM that the action `origin` moves or
- * probes. Returns SIM_NONE otherwise. */
-uint32_t step_vm_of(const struct history *history, uint32_t origin);
 
 #endif

@@ -12,10 +12,16 @@ enum {
     GAP = 5,
     ROW = 15,
     LABEL_WIDTH = 48,
-    STORY_WIDTH = 320,
-    /* The minimum window width for a story, which leaves room for the list of events. */
-    WINDOW_LEAST = 1190
+    FRAME = 28, /* The edges and the title of a panel. */
+    ROUNDS_HEIGHT = 240,
+    ACTIVITY_HEIGHT = 92,
 };
+
+static struct text_style style_of(const struct view *view, const struct story_line *line)
+{
+    return parts_style(view, line->step == SIM_NONE ? PARTS_SMALL_BOLD : PARTS_SMALL,
+                       line->at > view->selection->at ? INK_TEXT_DIM : INK_TEXT);
+}
 
 /* Draws a line's time and label, cutting their room from the left of `row`. Returns the style
  * for the sentence, which is dim if the line is later than the selected instant. */
@@ -34,8 +40,7 @@ static struct text_style draw_margin(struct display *display, const struct view 
                 report_moment(line->at, at));
     parts_write(display, parts_cut_left(row, parts_em(view, LABEL_WIDTH)), &tag,
                 strcmp(label, "->") == 0 ? "→" : label);
-    return parts_style(view, is_wrong ? PARTS_BOLD : PARTS_PLAIN,
-                       line->at > view->selection->at ? INK_TEXT_DIM : INK_TEXT);
+    return style_of(view, line);
 }
 
 static void add_zone(struct display *display, const struct story_line *line, struct box box,
@@ -47,43 +52,73 @@ static void add_zone(struct display *display, const struct story_line *line, str
 
 /* ---- one run --------------------------------------------------------------------------------- */
 
-static void draw_story(struct display *display, const struct view *view, const struct story *story,
-                       struct box box)
+/* Writes the expectation that failed, and returns its height. Without a display it only measures. */
+static int32_t draw_expectation(struct display *display, const struct view *view,
+                                const struct story *story, struct box box)
 {
-    struct box rest = parts_panel(display, view, box, "How it went wrong");
-    if (story->failure != NULL && !story->failure->is_oracle) {
-        struct text_style style = parts_style(view, PARTS_MONO, INK_TEXT);
-        int32_t high = parts_wrap(display, rest, &style, story->failure->text);
-        parts_cut_top(&rest, high + parts_em(view, GAP));
+    const struct text_style style = parts_style(view, PARTS_MONO, INK_TEXT);
+    return story->failure != NULL && !story->failure->is_oracle
+               ? parts_wrap(display, box, &style, story->failure->text) + parts_em(view, GAP)
+               : 0;
+}
+
+/* Returns the height of a line in a panel whose inside has this width. */
+static int32_t line_height(const struct view *view, const struct story_line *line, int32_t width)
+{
+    const struct text_style style = style_of(view, line);
+    struct box box = {0, 0, width, INT16_MAX};
+    parts_cut_left(&box, parts_moment_width(view) + parts_em(view, LABEL_WIDTH));
+    return parts_wrap(NULL, box, &style, line->text) + parts_em(view, 3);
+}
+
+static int32_t story_height(const struct view *view, int32_t width)
+{
+    const struct story *story = view->aside->content;
+    const struct box inner =
+        parts_inset((struct box){0, 0, width, INT16_MAX}, parts_em(view, 8), 0);
+    int32_t height = parts_em(view, FRAME + 2) + draw_expectation(NULL, view, story, inner);
+    for (uint32_t i = 0; i < story->line_count; i++) {
+        height += line_height(view, &story->lines[i], inner.width);
     }
+    return height;
+}
+
+/* Draws the story. In a low panel, lines are shortened or left out so that the failure stays whole. */
+static void draw_story(struct display *display, const struct view *view, struct box box)
+{
+    const struct story *story = view->aside->content;
+    const int32_t least = parts_em(view, ROW);
+    struct box rest = parts_panel(display, view, box, "How it went wrong");
+    uint32_t wrong = 0;
+    parts_cut_top(&rest, draw_expectation(display, view, story, rest));
+    while (wrong + 1 < story->line_count && story->lines[wrong].step != SIM_NONE) {
+        wrong++;
+    }
+    const int32_t failure = line_height(view, &story->lines[wrong], rest.width);
     for (uint32_t i = 0; i < story->line_count; i++) {
         const struct story_line *line = &story->lines[i];
-        struct box row = {rest.x, rest.y, rest.width, parts_em(view, ROW)};
-        if (rest.height < row.height) {
-            return;
+        const int32_t room =
+            rest.height - (i < wrong ? failure + (int32_t)(wrong - 1 - i) * least : 0);
+        const int32_t wanted = line_height(view, line, rest.width);
+        if (room < least) {
+            continue;
         }
-        struct text_style style = draw_margin(display, view, story, line, &row);
-        /* Each later line keeps room for one row. */
-        int32_t room =
-            rest.height - (int32_t)(story->line_count - 1 - i) * parts_em(view, ROW + GAP);
-        row.height = room > row.height ? room : row.height;
-        int32_t high = parts_wrap(display, row, &style, line->text);
-        add_zone(display, line, parts_cut_top(&rest, high + parts_em(view, GAP)), NULL);
+        const struct box whole = parts_cut_top(&rest, wanted < room ? wanted : room);
+        struct box row = {whole.x, whole.y, whole.width, parts_em(view, 12)};
+        const struct text_style style = draw_margin(display, view, story, line, &row);
+        row.height = whole.height;
+        parts_wrap(display, row, &style, line->text);
+        add_zone(display, line, whole, wanted > room ? line->text : NULL);
     }
 }
 
 void story_view_draw(struct display *display, const struct view *view, const struct story *story,
                      int32_t width, int32_t height)
 {
-    struct box rest = view_begin(display, width, height);
-    if (width >= parts_em(view, WINDOW_LEAST) &&
-        (view->selection->layers >> LAYER_EVENTS & 1) != 0) {
-        struct box side = parts_cut_right(&rest, parts_em(view, STORY_WIDTH));
-        parts_cut_right(&side, parts_em(view, GAP));
-        draw_story(display, view, story, parts_inset(side, 0, parts_em(view, GAP)));
-    }
-    view_panels(display, view, rest);
-    view_overlays(display, view);
+    const struct view_aside aside = {story_height, draw_story, story};
+    struct view with_story = *view;
+    with_story.aside = &aside;
+    view_draw(display, &with_story, width, height);
 }
 
 /* ---- two runs -------------------------------------------------------------------------------- */
@@ -95,11 +130,24 @@ static struct box half_of(const struct view *view, struct box box, uint32_t side
     return side == 0 ? parts_cut_left(&box, width) : parts_cut_right(&box, width);
 }
 
+/* Returns whether the row has the difference or the failure, and so stays in a low panel. */
+static bool is_essential(const struct comparison_row *row)
+{
+    return row->is_difference || (row->lines[0].text[0] != '\0' && row->lines[0].step == SIM_NONE);
+}
+
 static void draw_rows(struct display *display, const struct view *view,
                       const struct comparison *comparison, struct box box)
 {
     struct box rest = parts_panel(display, view, box, comparison->summary);
+    int32_t spare = rest.height / parts_em(view, ROW);
+    for (uint32_t i = 0; i < comparison->row_count; i++) {
+        spare -= is_essential(&comparison->rows[i]);
+    }
     for (uint32_t i = 0; i < comparison->row_count && rest.height > 0; i++) {
+        if (!is_essential(&comparison->rows[i]) && spare-- <= 0) {
+            continue;
+        }
         struct box row = parts_cut_top(&rest, parts_em(view, ROW));
         if (comparison->rows[i].is_difference) {
             display_outline(display, row, parts_em(view, 3), parts_em(view, 1), INK_WARNING);
@@ -117,35 +165,103 @@ static void draw_rows(struct display *display, const struct view *view,
     }
 }
 
-/* Draws one run of a comparison: a heading with its letter, verdict and the selected time, then its
- * world, its charts if there is room, and its timeline. */
-static void draw_run(struct display *display, const struct view *view, const struct story *story,
-                     const char *letter, struct box box, struct box timeline)
+/* Draws a run's heading: the inputs that set it apart, its verdict, and what happens at the instant. */
+static void draw_heading(struct display *display, const struct view *view,
+                         const struct side_by_side *both, uint32_t side, struct box box)
 {
-    char now[CAPTION_BYTES], notice[CAPTION_BYTES], at[REPORT_FIGURE_BYTES];
-    struct text_style title =
-        parts_style(view, PARTS_LARGE, story->failure != NULL ? INK_ALARM : INK_TEXT);
-    struct text_style clock = parts_aligned(view, PARTS_LARGE, INK_ACCENT, DISPLAY_END);
-    struct text_style plain = parts_style(view, PARTS_PLAIN, INK_TEXT);
-    struct box head = parts_inset(parts_cut_top(&box, parts_em(view, 42)), parts_em(view, 8), 0);
-    struct box top = parts_cut_top(&head, parts_em(view, 22));
-    parts_cut_right(&top,
-                    parts_write(display, top, &clock, report_moment(view->selection->at, at)) +
-                        parts_em(view, 10));
-    caption_notice(view->history, notice);
-    parts_print(display, top, &title, "%s: %s  %s", letter, story_verdict(story),
-                story->failure != NULL ? story->failure->text : notice);
-    view_sentence(view, now, sizeof now);
-    parts_write(display, head, &plain, now);
-    if (box.width <= 0 || box.height <= 0 || timeline.height <= 0) {
+    const struct story *story = both->comparison->stories[side];
+    struct text_style large = parts_style(view, PARTS_LARGE, INK_TEXT);
+    const struct text_style verdict =
+        parts_style(view, PARTS_SMALL, story->failure != NULL ? INK_ALARM : INK_TEXT_DIM);
+    const struct text_style plain = parts_style(view, PARTS_PLAIN, INK_TEXT);
+    const struct box top = parts_cut_top(&box, parts_em(view, 22)),
+                     middle = parts_cut_top(&box, parts_em(view, 13));
+    struct report_text title = {0};
+    char words[CAPTION_BYTES];
+    report_add(&title, "%s · %s", side == 0 ? "A" : "B", both->titles[side].brief.bytes);
+    while (large.size > view->text &&
+           display_text_width(title.bytes, large.size, large.face) > top.width) {
+        large.size--;
+    }
+    parts_write(display, top, &large, title.bytes);
+    display_zone(display, &(struct display_zone){.kind = ZONE_HINT, .box = top},
+                 both->titles[side].whole.bytes);
+    caption_notice(view->history, words);
+    if (story->failure != NULL || words[0] != '\0') {
+        parts_print(display, middle, &verdict, "%s: %s", story_verdict(story),
+                    story->failure != NULL ? story->failure->text : words);
+    } else {
+        caption_run(view->history, words);
+        parts_write(display, middle, &verdict, words);
+    }
+    view_sentence(view, words, sizeof words);
+    parts_write(display, box, &plain, words);
+}
+
+/* Returns whether the comparison is about migrations at the selected instant. */
+static bool shows_rounds(const struct view *view)
+{
+    const struct selection *selection = view->selection;
+    return (view_move(view) != NULL || view->compared != NULL) &&
+           (selection->view == VIEW_MIGRATION ||
+            ((selection->follows & FOLLOW_VIEW) != 0 && selection->view != VIEW_FAILOVER));
+}
+
+/* Draws a run's memory and rounds and, as far as there is room, its activity and its world. */
+static void draw_migration(struct display *display, const struct view *view, struct box box,
+                           int32_t world)
+{
+    const int32_t rounds = parts_em(view, ROUNDS_HEIGHT),
+                  activity = parts_em(view, ACTIVITY_HEIGHT);
+    if (box.height >= world + rounds + activity) {
+        view_world(display, view, arrange_cut_top(view, &box, world));
+    }
+    const int32_t spare = box.height - rounds - activity;
+    struct box row = arrange_cut_top(
+        view, &box, spare < -activity / 3 ? box.height : rounds + (spare > 0 ? spare / 2 : 0));
+    if (view->pages != NULL && pages_recorded(view->pages) && row.width >= parts_em(view, 320)) {
+        const int32_t wide = row.width * 30 / 100, least = parts_em(view, 135);
+        view_pages(display, view, parts_cut_left(&row, wide > least ? wide : least));
+        parts_cut_left(&row, parts_em(view, GAP));
+    }
+    view_rounds(display, view, row);
+    view_migration_activity(display, view, box);
+}
+
+static void draw_world(struct display *display, const struct view *view, struct box box)
+{
+    const int32_t high = view_world_height(view, box.width, false);
+    const bool has_strips =
+        box.height - high >= parts_em(view, 100) && view_strips_height(view) > 0;
+    view_world(display, view, arrange_cut_top(view, &box, has_strips ? high : box.height));
+    arrange_strips(display, view, box, NULL);
+}
+
+/* Draws one run in its half of `box`. Both runs get the same layout. */
+static void draw_run(struct display *display, const struct view views[COMPARISON_SIDES],
+                     const struct side_by_side *both, uint32_t side, struct box box)
+{
+    const struct view *view = &views[side];
+    int32_t lanes = 0, world = 0;
+    box = half_of(view, box, side);
+    draw_heading(display, view, both, side,
+                 parts_inset(parts_cut_top(&box, parts_em(view, 54)), parts_em(view, 8), 0));
+    for (uint32_t i = 0; i < COMPARISON_SIDES && box.width > 0; i++) {
+        const int32_t own_lanes = view_timeline_height(&views[i]),
+                      own_world = view_world_height(&views[i], box.width, true);
+        lanes = own_lanes > lanes ? own_lanes : lanes;
+        world = own_world > world ? own_world : world;
+    }
+    const struct box timeline = parts_cut_bottom(&box, lanes);
+    parts_cut_bottom(&box, parts_em(view, GAP));
+    if (box.width <= 0 || box.height <= 0) {
         return;
     }
-    int32_t spare = box.height - view_world_height(view, box.width, false);
-    if (spare >= parts_em(view, 100) && view_strips_height(view) > 0) {
-        view_strips(display, view, parts_cut_bottom(&box, spare - parts_em(view, GAP)));
-        parts_cut_bottom(&box, parts_em(view, GAP));
+    if (shows_rounds(view)) {
+        draw_migration(display, view, box, world);
+    } else {
+        draw_world(display, view, box);
     }
-    view_world(display, view, box);
     view_timeline(display, view, timeline);
 }
 
@@ -163,29 +279,73 @@ static struct selection selection_in(const struct history *other, const struct v
     return selection;
 }
 
-void story_view_draw_both(struct display *display, const struct view *view,
-                          const struct comparison *comparison, int32_t width, int32_t height)
+/* Widens the axes, unless the user has chosen them, so that they show the migrations of both runs. */
+static void share_axes(struct selection *own, struct selection *other,
+                       const struct view *other_view)
 {
-    struct history *history = comparison->stories[1]->steps.history;
-    const struct selection selection = selection_in(history, view);
-    const struct view other = {.history = history, .selection = &selection, .text = view->text};
-    int32_t gap = parts_em(view, GAP);
-    struct box rest = parts_inset(view_begin(display, width, height), gap, gap);
-    struct box timelines = parts_cut_bottom(&rest, parts_em(view, 91));
-    parts_cut_bottom(&rest, gap);
-    struct box rows = parts_cut_bottom(&rest, parts_em(view, 34) + (int32_t)comparison->row_count *
-                                                                       parts_em(view, ROW));
-    parts_cut_bottom(&rest, gap);
-    draw_run(display, &other, comparison->stories[1], "B", half_of(view, rest, 1),
-             half_of(view, timelines, 1));
-    /* Disable clicks on the second run's parts. Clicks act on the first run, where the numbers
-     * of these VMs and events mean nothing. */
-    for (uint32_t i = 0; i < display->zone_count; i++) {
-        display->zones[i].kind = display->zones[i].kind == ZONE_TIME ? ZONE_TIME : ZONE_HINT;
-        display->zones[i].part.kind = PART_NONE;
+    const struct history_move *move = view_move(other_view);
+    if ((own->follows & FOLLOW_AXES) != 0 && move != NULL && shows_rounds(other_view)) {
+        const sim_time end =
+            move->until < other_view->history->end ? move->until : other_view->history->end;
+        other->from = own->from = move->ordered < own->from ? move->ordered : own->from;
+        other->until = own->until = end > own->until ? end : own->until;
     }
-    draw_run(display, view, comparison->stories[0], "A", half_of(view, rest, 0),
-             half_of(view, timelines, 0));
+}
+
+static void draw_controls(struct display *display, const struct view *view, struct box row)
+{
+    const struct text_style clock = parts_aligned(view, PARTS_LARGE, INK_ACCENT, DISPLAY_END);
+    char at[REPORT_FIGURE_BYTES];
+    parts_write(display, parts_cut_right(&row, 2 * parts_moment_width(view)), &clock,
+                report_moment(view->selection->at, at));
+    view_buttons(display, view, &row);
+    const struct text_style dim = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_MIDDLE);
+    char speed[64];
+    view_speed_words(view->selection->speed, speed);
+    parts_write(display, parts_cut_right(&row, parts_em(view, 100)), &dim, speed);
+    view_mouse_hint(display, view, row);
+}
+
+void story_view_draw_both(struct display *display, const struct view *view,
+                          const struct side_by_side *both, int32_t width, int32_t height)
+{
+    const struct comparison *comparison = both->comparison;
+    const uint32_t own = comparison->stories[0]->steps.history == view->history ? 0 : 1,
+                   other = 1 - own;
+    struct history *history = comparison->stories[other]->steps.history;
+    struct selection own_selection = *view->selection,
+                     other_selection = selection_in(history, view);
+    struct view views[COMPARISON_SIDES] = {*view, *view};
+    views[own].selection = &own_selection;
+    views[other] = (struct view){.history = history,
+                                 .pages = both->other_pages,
+                                 .selection = &other_selection,
+                                 .text = view->text,
+                                 .compared = view_move(view)};
+    views[own].compared = view_move(&views[other]);
+    share_axes(&own_selection, &other_selection, &views[other]);
+    const int32_t gap = parts_em(view, GAP);
+    struct box rest = parts_inset(view_begin(display, width, height), gap, gap);
+    const struct box controls =
+        parts_inset(arrange_cut_top(view, &rest, parts_em(view, 17)), parts_em(view, 8), 0);
+    const int32_t wanted =
+        parts_em(view, FRAME + 2) + (int32_t)comparison->row_count * parts_em(view, ROW);
+    const int32_t most = !shows_rounds(&views[own])
+                             ? wanted
+                             : rest.height / (comparison->stories[0]->failure != NULL ? 3 : 6);
+    const struct box rows = parts_cut_bottom(&rest, wanted < most ? wanted : most);
+    parts_cut_bottom(&rest, gap);
+    draw_run(display, views, both, other, rest);
+    /* Clicks act on the view's run, in which the other run's numbers of VMs and events mean nothing. */
+    for (uint32_t i = 0; i < display->zone_count; i++) {
+        struct display_zone *zone = &display->zones[i];
+        zone->kind = zone->kind == ZONE_TIME    ? ZONE_TIME
+                     : zone->kind == ZONE_ROUND ? ZONE_INSTANT
+                                                : ZONE_HINT;
+        zone->part.kind = PART_NONE;
+    }
+    draw_run(display, views, both, own, rest);
+    draw_controls(display, view, controls);
     if (rows.width > 0 && rows.height > 0) {
         draw_rows(display, view, comparison, rows);
     }

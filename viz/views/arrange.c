@@ -3,8 +3,16 @@
 
 #include "viz/panels/view_parts.h"
 
+#define SMALL_WORLD_MACHINES 8u
+
 /* In tenths of an em. */
-enum { GAP = 5, EVENTS_LEAST = 260, STRIPS_LEAST = 70 };
+enum {
+    GAP = 5,
+    EVENTS_LEAST = 250,
+    STRIPS_LEAST = 56,
+    NODE_WIDTH = 140,
+    STORY_WINDOW_LEAST = 1190
+};
 
 bool arrange_shows(const struct view *view, enum view_layer layer)
 {
@@ -32,15 +40,80 @@ void arrange_world(struct display *display, const struct view *view, struct box 
     view_world(display, view, arrange_cut_top(view, rest, alone ? rest->height : high));
 }
 
-void arrange_events(struct display *display, const struct view *view, struct box *rest,
+struct box arrange_cut_side(const struct view *view, struct room *room, int32_t width,
+                            bool at_right)
+{
+    struct box (*const cut)(struct box *, int32_t) = at_right ? parts_cut_right : parts_cut_left;
+    struct box side = cut(&room->rest, width);
+    cut(&room->rest, parts_em(view, GAP));
+    if (room->rest.width > 0) {
+        side.height = room->timeline.y + room->timeline.height - side.y;
+        room->timeline.x = room->rest.x;
+        room->timeline.width = room->rest.width;
+    }
+    return side;
+}
+
+static int32_t events_width(const struct view *view, const struct room *room)
+{
+    const int32_t wide = room->rest.width * 25 / 100, least = parts_em(view, EVENTS_LEAST);
+    return wide > least ? wide : least;
+}
+
+void arrange_events(struct display *display, const struct view *view, struct room *room,
                     int32_t wanted)
 {
-    int32_t wide = rest->width * 26 / 100, least = parts_em(view, EVENTS_LEAST);
-    wide = wanted == 0 ? rest->width : wide > least ? wide : least;
-    if (arrange_shows(view, LAYER_EVENTS) && rest->width - wide >= wanted &&
-        rest->height >= parts_em(view, STRIPS_LEAST)) {
-        view_events(display, view, parts_cut_right(rest, wide));
-        parts_cut_right(rest, parts_em(view, GAP));
+    const int32_t wide = wanted == 0 ? room->rest.width : events_width(view, room),
+                  least = parts_em(view, STRIPS_LEAST);
+    const bool must_tell =
+        view->aside != NULL && display->whole.width >= parts_em(view, STORY_WINDOW_LEAST);
+    if (room->has_events || !arrange_shows(view, LAYER_EVENTS) ||
+        (!must_tell && (room->rest.width - wide < wanted || room->rest.height < least))) {
+        return;
+    }
+    struct box side = arrange_cut_side(view, room, wide, true);
+    room->has_events = true;
+    if (view->aside != NULL) {
+        const bool is_searching =
+            view->selection->filter_typed || view->selection->filter[0] != '\0';
+        int32_t high = view->aside->height(view, wide);
+        high = is_searching && high > side.height / 2 ? side.height / 2
+               : high + 2 * least > side.height       ? side.height
+                                                      : high;
+        view->aside->draw(display, view, arrange_cut_top(view, &side, high));
+    }
+    if (side.height >= least) {
+        view_events(display, view, side);
+    }
+}
+
+int32_t arrange_world_width(const struct view *view)
+{
+    int32_t nodes = 0;
+    for (uint32_t i = 0; i < view->history->machine_count; i++) {
+        nodes += !view->history->machines[i].is_client;
+    }
+    nodes = nodes > 8 ? (nodes + 1) / 2 : nodes < 3 ? 3 : nodes;
+    const int32_t wanted = (nodes + 1) * parts_em(view, NODE_WIDTH), least = view_world_width(view);
+    return wanted > least ? wanted : least;
+}
+
+void arrange_world_and_events(struct display *display, const struct view *view, struct room *room,
+                              int32_t width, int32_t height)
+{
+    if (width > 0 && view->history->machine_count <= SMALL_WORLD_MACHINES &&
+        room->rest.width - events_width(view, room) >= arrange_world_width(view)) {
+        arrange_events(display, view, room, width);
+    }
+    arrange_world(display, view, &room->rest, height);
+    arrange_events(display, view, room, width);
+}
+
+void arrange_pool(struct display *display, const struct view *view, struct box *rest)
+{
+    const int32_t high = view_pool_height(view, rest->width);
+    if (high > 0 && rest->width > 0 && rest->height >= parts_em(view, 45)) {
+        view_pool(display, view, arrange_cut_top(view, rest, high));
     }
 }
 
@@ -56,6 +129,7 @@ void arrange_strips(struct display *display, const struct view *view, struct box
 {
     struct view own = *view;
     own.topics = topics;
+    own.above_timeline = true;
     if (rest.width > 0 && rest.height >= parts_em(view, STRIPS_LEAST) &&
         arrange_strips_height(view, topics) > 0) {
         view_strips(display, &own, rest);

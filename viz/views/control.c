@@ -1,6 +1,7 @@
 #include "viz/views/control.h"
 
 #include "sim/assert.h"
+#include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
 #include "viz/views/view_orders.h"
@@ -74,8 +75,8 @@ static void step_round(struct selection *selection, const struct history *histor
     }
     const struct history_move *move = &history->moves[number];
     struct nearest nearest = {selection->at, SIM_NEVER, forward};
-    for (uint32_t i = 0; i < move->round_count; i++) {
-        offer(&nearest, move->rounds[i].from);
+    for (uint32_t i = 0; i < move_round_count(move); i++) {
+        offer(&nearest, move_round(move, i).from);
     }
     offer(&nearest, move->from);
     offer(&nearest, move->paused);
@@ -422,7 +423,8 @@ static enum control_wish press(struct selection *selection, const struct history
         break;
     case ZONE_KEY:
         return take_key(selection, history,
-                        &(struct control_input){.key = (enum control_key)zone->value});
+                        &(struct control_input){.key = (enum control_key)zone->value,
+                                                .shift = zone->from != 0});
     case ZONE_PAGES:
         open_walk(selection, view_page_at(zone, input->at), UINT64_C(1) << (zone->value & 0xFF));
         break;
@@ -439,6 +441,8 @@ static void zoom_time(struct selection *selection, const struct history *history
                       const struct display_zone *zone, const struct control_input *input)
 {
     sim_time at = time_at(zone, input->at.x), span = selection->until - selection->from;
+    at =
+        at > selection->from ? at : selection->from; /* the zone may show more than the selection */
     sim_time wanted = input->wheel > 0 ? span - span / 5 : span + span / 4 + 1;
     wanted = wanted > SPAN_LEAST ? wanted : SPAN_LEAST;
     selection->follows &= ~(uint32_t)FOLLOW_AXES;

@@ -4,6 +4,7 @@
 #include "base/quantity.h"
 #include "sim/assert.h"
 #include "viz/history/failovers.h"
+#include "viz/history/move_rounds.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -139,16 +140,16 @@ static bool go_to_round(struct selection *selection, const struct history *histo
         return false;
     }
     const struct history_move *move = &history->moves[index];
-    for (uint32_t i = 0; i < move->round_count; i++) {
-        if (move->rounds[i].number == number) {
+    for (uint32_t i = 0; i < move_round_count(move); i++) {
+        if (move_round(move, i).number == number) {
             selection->vm = move->vm;
             selection->move = index;
-            control_go(selection, history, move->rounds[i].from);
+            control_go(selection, history, move_round(move, i).from);
             return true;
         }
     }
     snprintf(why, why_capacity, "the longest migration has %u rounds, and none with number %s",
-             move->round_count, digits);
+             move_round_count(move), digits);
     return false;
 }
 
@@ -194,9 +195,9 @@ static sim_time next_stop(const struct history *history, sim_time at, enum contr
     sim_time next = SIM_NEVER;
     for (uint32_t i = 0; i < history->move_count && stop != STOP_AT_END; i++) {
         const struct history_move *move = &history->moves[i];
-        uint32_t count = stop == STOP_AT_ROUNDS ? move->round_count : move->step_count;
+        uint32_t count = stop == STOP_AT_ROUNDS ? move_round_count(move) : move->step_count;
         for (uint32_t j = 0; j < count; j++) {
-            sim_time begins = stop == STOP_AT_ROUNDS ? move->rounds[j].from : move->steps[j].at;
+            sim_time begins = stop == STOP_AT_ROUNDS ? move_round(move, j).from : move->steps[j].at;
             if (begins > at && begins < next) {
                 next = begins;
             }

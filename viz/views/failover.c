@@ -14,26 +14,34 @@ static struct view_claim claim(const struct history *history, const struct selec
     if (episode.until == 0) {
         return (struct view_claim){.weight = WEIGHT_EMPTY, .vm = SIM_NONE};
     }
-    return arrange_claim(history, selection->at,
-                         (struct view_claim){episode.planned ? WEIGHT_NOTABLE : WEIGHT_OUTAGE,
-                                             episode.vm, episode.from, episode.until});
+    struct view_claim made =
+        arrange_claim(history, selection->at,
+                      (struct view_claim){episode.planned ? WEIGHT_NOTABLE : WEIGHT_OUTAGE,
+                                          episode.vm, episode.from, episode.until});
+    /* The bars stay after a failover, until something else happens. */
+    if (made.weight == WEIGHT_IDLE && !episode.planned && episode.from <= selection->at &&
+        history->cluster_count > 0) {
+        made.weight = WEIGHT_SUBJECT;
+    }
+    return made;
 }
 
-static void draw(struct display *display, const struct view *view, struct box rest)
+static void draw(struct display *display, const struct view *view, struct room *room)
 {
+    struct box *rest = &room->rest;
     int32_t strips = arrange_strips_height(view, topics);
-    int32_t bars = view_failovers_height(view, rest.width * 7 / 10);
-    arrange_world(display, view, &rest, bars + strips);
-    if (rest.height < parts_em(view, 60)) {
+    int32_t bars = view_failovers_height(view, rest->width * 7 / 10);
+    arrange_world_and_events(display, view, room, parts_em(view, 650), bars + strips);
+    if (rest->height < parts_em(view, 60)) {
         return;
     }
-    arrange_events(display, view, &rest, parts_em(view, 650));
-    bars = view_failovers_height(view, rest.width);
-    bool shares = strips > 0 && rest.height >= bars + parts_em(view, 75);
-    view_failovers(display, view, arrange_cut_top(view, &rest, shares ? bars : rest.height));
+    bars = view_failovers_height(view, rest->width);
+    bool shares = strips > 0 && rest->height >= bars + parts_em(view, 75);
+    view_failovers(display, view, arrange_cut_top(view, rest, shares ? bars : rest->height));
     struct view below = *view;
     below.margin = parts_em(view, VIEW_FAILOVERS_MARGIN);
-    arrange_strips(display, &below, rest, topics);
+    arrange_strips(display, &below, *rest, topics);
 }
 
-const struct view_row failover_row = {"failover", "Failover", 'F', KEY_F, claim, draw};
+const struct view_row failover_row = {"failover", "Failover",           'F', KEY_F, claim,
+                                      draw,       VIEW_FAILOVERS_MARGIN};

@@ -5,6 +5,9 @@
 #include "viz/panels/view_parts.h"
 #include "viz/panels/view_streams.h"
 
+/* Heights, in tenths of an em. */
+enum { ROUNDS_LEAST = 190, ROUNDS_USUAL = 230, ACTIVITY_LEAST = 56, LOW_WINDOW = 550 };
+
 static const enum strip_topic topics[] = {STRIPS_GUEST,  STRIPS_LINKS, STRIPS_LINES,
                                           STRIPS_MEMORY, STRIPS_DISKS, STRIPS_END};
 
@@ -59,45 +62,70 @@ static struct view_claim claim(const struct history *history, const struct selec
     return made;
 }
 
-static void draw(struct display *display, const struct view *view, struct box rest)
+void view_migration_activity(struct display *display, const struct view *view, struct box rest)
 {
-    bool walks = view->selection->walk;
-    int32_t width = rest.width;
-    arrange_world(display, view, &rest, rest.height * 2 / 3);
-    if (rest.height < parts_em(view, 60)) {
-        return;
-    }
-    bool rounds = arrange_shows(view, LAYER_ROUNDS),
-         strips = arrange_strips_height(view, topics) > 0;
-    bool middle = walks || rounds || strips;
-    bool pages =
-        arrange_shows(view, LAYER_PAGES) && view->pages != NULL && pages_recorded(view->pages);
-    if (!walks) {
-        arrange_events(display, view, &rest, middle || pages ? parts_em(view, 590) : 0);
-    }
-    if (pages && (width >= parts_em(view, 500) || !middle)) {
-        int32_t wide = width * 29 / 100, least = parts_em(view, 240);
-        view_pages(display, view,
-                   parts_cut_left(&rest, !middle        ? rest.width
-                                         : wide > least ? wide
-                                                        : least));
-        parts_cut_left(&rest, parts_em(view, 5));
-    }
-    if (walks) {
-        view_walk(display, view, rest);
-        return;
-    }
-    if (rounds && rest.width > 0) {
-        int32_t streams = view_streams_height(view), most = rest.height * 55 / 100;
-        if (streams > 0 && rest.height >= parts_em(view, 140)) {
-            view_streams(display, view,
-                         arrange_cut_top(view, &rest, streams < most ? streams : most));
-        }
-        bool shares = strips && rest.height >= parts_em(view, 200);
-        view_rounds(display, view,
-                    arrange_cut_top(view, &rest, shares ? rest.height * 46 / 100 : rest.height));
+    const int32_t streams = arrange_shows(view, LAYER_STRIPS) ? view_streams_height(view) : 0;
+    if (streams > 0 && rest.width > 0 && rest.height >= parts_em(view, ACTIVITY_LEAST)) {
+        const bool shares = rest.height - streams >= parts_em(view, ACTIVITY_LEAST + 5);
+        view_streams(display, view, arrange_cut_top(view, &rest, shares ? streams : rest.height));
     }
     arrange_strips(display, view, rest, topics);
 }
 
-const struct view_row migration_row = {"migration", "Live migration", 'L', KEY_L, claim, draw};
+/* Returns how much of `height` the rounds take. The rest is for the streams and the strips. */
+static int32_t rounds_height(const struct view *view, int32_t height)
+{
+    const int32_t streams = view_streams_height(view),
+                  least = parts_em(view, streams > 0 ? ROUNDS_LEAST : ROUNDS_USUAL);
+    int32_t high = height * (streams > 0 ? 48 : 58) / 100;
+    high = high < height - streams ? high : height - streams;
+    high = high > least ? high : least;
+    return arrange_strips_height(view, topics) > 0 &&
+                   height - high >= parts_em(view, ACTIVITY_LEAST + 5)
+               ? high
+               : height;
+}
+
+static void draw(struct display *display, const struct view *view, struct room *room)
+{
+    struct box *rest = &room->rest;
+    const bool walks = view->selection->walk, rounds = arrange_shows(view, LAYER_ROUNDS);
+    const bool middle = walks || rounds || arrange_strips_height(view, topics) > 0;
+    const struct history_move *move = view_move(view);
+    const bool pages = arrange_shows(view, LAYER_PAGES) && view->pages != NULL &&
+                       pages_recorded(view->pages) && (move == NULL || move->vm != SIM_NONE);
+    const int32_t width = rest->width,
+                  kept = middle || pages ? parts_em(view, pages ? 660 : 500) : 0;
+    if (walks) {
+        arrange_world(display, view, rest, rest->height * 2 / 3);
+    } else if (rounds && display->whole.height < parts_em(view, LOW_WINDOW) &&
+               rest->height - view_world_height(view, width, true) < parts_em(view, ROUNDS_LEAST)) {
+        arrange_events(display, view, room,
+                       kept); /* A low window leaves the hosts to the overview. */
+    } else {
+        arrange_world_and_events(display, view, room, kept, rest->height * 3 / 4);
+    }
+    if (rest->height < parts_em(view, 60)) {
+        return;
+    }
+    if (pages && (width >= parts_em(view, 500) || !middle)) {
+        const int32_t wide = width * 24 / 100,
+                      least = parts_em(view, width >= parts_em(view, 620) ? 220 : 170);
+        view_pages(display, view,
+                   arrange_cut_side(view, room,
+                                    !middle        ? rest->width
+                                    : wide > least ? wide
+                                                   : least,
+                                    false));
+    }
+    if (walks) {
+        view_walk(display, view, *rest);
+        return;
+    }
+    if (rounds && rest->width > 0) {
+        view_rounds(display, view, arrange_cut_top(view, rest, rounds_height(view, rest->height)));
+    }
+    view_migration_activity(display, view, *rest);
+}
+
+const struct view_row migration_row = {"migration", "Live migration", 'L', KEY_L, claim, draw, 0};

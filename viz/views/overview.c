@@ -3,9 +3,6 @@
 
 #include "viz/panels/view_parts.h"
 
-/* The width, in tenths of an em, that the list of events must leave for each node. */
-#define NODE_WIDTH 140
-
 /* Returns the overview's relevance, which is always WEIGHT_DEFAULT, and the VM that it would
  * select, if any. */
 static struct view_claim claim(const struct history *history, const struct selection *selection)
@@ -17,29 +14,21 @@ static struct view_claim claim(const struct history *history, const struct selec
                                .vm = has_better ? history->moves[0].vm : SIM_NONE};
 }
 
-static void draw(struct display *display, const struct view *view, struct box rest)
+static void draw(struct display *display, const struct view *view, struct room *room)
 {
-    int32_t nodes = 0;
-    for (uint32_t i = 0; i < view->history->machine_count; i++) {
-        nodes += !view->history->machines[i].is_client;
-    }
+    struct box *rest = &room->rest;
     if (view->selection->zoomed) {
-        view_world(display, view, rest);
+        view_world(display, view, *rest);
         return;
     }
-    nodes = nodes > 8 ? (nodes + 1) / 2 : nodes < 3 ? 3 : nodes;
-    int32_t wanted = (nodes + 1) * parts_em(view, NODE_WIDTH), least = view_world_width(view);
-    arrange_events(display, view, &rest, wanted > least ? wanted : least);
-    int32_t pool = view_pool_height(view, rest.width);
-    if (pool > 0) {
-        view_pool(display, view,
-                  parts_cut_bottom(&rest, pool < rest.height / 3 ? pool : rest.height / 3));
-        parts_cut_bottom(&rest, parts_em(view, 5));
-    }
-    int32_t spare = rest.height - view_world_height(view, rest.width, false);
-    bool has_strips = spare >= parts_em(view, 100) && arrange_strips_height(view, NULL) > 0;
-    arrange_world(display, view, &rest, has_strips ? 1 : 0);
-    arrange_strips(display, view, rest, NULL);
+    arrange_events(display, view, room, arrange_world_width(view));
+    int32_t pool = view_pool_height(view, rest->width);
+    pool = pool < rest->height / 3 ? pool : rest->height / 3;
+    const int32_t spare = rest->height - pool - view_world_height(view, rest->width, false);
+    const bool has_strips = spare >= parts_em(view, 100) && arrange_strips_height(view, NULL) > 0;
+    arrange_world(display, view, rest, pool + has_strips);
+    arrange_pool(display, view, rest);
+    arrange_strips(display, view, *rest, NULL);
 }
 
-const struct view_row overview_row = {"overview", "Overview", 'O', KEY_O, claim, draw};
+const struct view_row overview_row = {"overview", "Overview", 'O', KEY_O, claim, draw, 0};

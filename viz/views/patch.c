@@ -18,15 +18,18 @@ static struct view_claim claim(const struct history *history, const struct selec
                                              SIM_NONE, night.from, night.until});
 }
 
-static void draw(struct display *display, const struct view *view, struct box rest)
+static void draw(struct display *display, const struct view *view, struct room *room)
 {
-    int32_t wanted = view_patch_height(view, rest.width);
-    if (rest.height - wanted > view_world_height(view, rest.width, true)) {
-        arrange_world(display, view, &rest, wanted);
+    struct box *rest = &room->rest;
+    arrange_events(display, view, room, rest->width); /* Only a story gets room here. */
+    int32_t wanted = view_patch_height(view, rest->width);
+    if (rest->height - wanted > view_world_height(view, rest->width, true)) {
+        arrange_world(display, view, rest, wanted);
     }
-    if (rest.height > 0) {
-        view_patch(display, view, rest);
+    if (rest->height > 0) {
+        view_patch(display, view, *rest);
     }
 }
 
-const struct view_row patch_row = {"patch", "Hosts", 'H', KEY_H, claim, draw};
+const struct view_row patch_row = {
+    "patch", "Hosts", 'H', KEY_H, claim, draw, VIEW_FAILOVERS_MARGIN};

@@ -45,17 +45,18 @@ static struct view_claim claim(const struct history *history, const struct selec
     return made;
 }
 
-static void draw(struct display *display, const struct view *view, struct box rest)
+static void draw(struct display *display, const struct view *view, struct room *room)
 {
+    struct box *rest = &room->rest;
     int32_t replicas = view_replicas_height(view), strips = arrange_strips_height(view, topics);
-    arrange_world(display, view, &rest, replicas + strips + parts_em(view, 100));
-    if (rest.height < parts_em(view, 60)) {
+    arrange_world_and_events(display, view, room, parts_em(view, 720),
+                             replicas + strips + parts_em(view, 100));
+    if (rest->height < parts_em(view, 60)) {
         return;
     }
-    arrange_events(display, view, &rest, parts_em(view, 720));
-    bool shares = strips > 0 && rest.height >= replicas + parts_em(view, 75);
-    view_replicas(display, view, arrange_cut_top(view, &rest, shares ? replicas : rest.height));
-    arrange_strips(display, view, rest, topics);
+    bool shares = strips > 0 && rest->height >= replicas + parts_em(view, 75);
+    view_replicas(display, view, arrange_cut_top(view, rest, shares ? replicas : rest->height));
+    arrange_strips(display, view, *rest, topics);
 }
 
-const struct view_row replica_row = {"replica", "Replica", 'R', KEY_R, claim, draw};
+const struct view_row replica_row = {"replica", "Replica", 'R', KEY_R, claim, draw, 0};

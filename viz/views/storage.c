@@ -66,24 +66,28 @@ static struct view_claim claim(const struct history *history, const struct selec
     return made;
 }
 
-static void draw(struct display *display, const struct view *view, struct box rest)
+static void draw(struct display *display, const struct view *view, struct room *room)
 {
-    int32_t volumes = view_volumes_height(view), strips = arrange_strips_height(view, topics);
-    arrange_world(display, view, &rest, volumes + strips + parts_em(view, 100));
-    int32_t most = rest.height - (strips > 0 ? parts_em(view, 105) : 0);
-    bool has_table = volumes > 0 && rest.height >= parts_em(view, 60);
-    if (has_table && volumes > most && view_volumes_width(view) <= rest.width / 2) {
-        view_volumes(display, view, parts_cut_left(&rest, rest.width / 2));
-        parts_cut_left(&rest, parts_em(view, 5));
+    struct box *rest = &room->rest;
+    const int32_t volumes = view_volumes_height(view), strips = arrange_strips_height(view, topics);
+    const int32_t table = volumes > 0 ? view_volumes_width(view) : 0, least = parts_em(view, 590);
+    arrange_world_and_events(display, view, room, table > least ? table : least,
+                             volumes + strips + view_pool_height(view, rest->width) +
+                                 parts_em(view, 100));
+    arrange_pool(display, view, rest);
+    const int32_t most = rest->height - (strips > 0 ? parts_em(view, 105) : 0);
+    const bool has_table = volumes > 0 && rest->height >= parts_em(view, 60);
+    if (has_table && volumes > most && table <= rest->width / 2) {
+        view_volumes(display, view, arrange_cut_side(view, room, rest->width / 2, false));
     } else if (has_table) {
         view_volumes(display, view,
-                     arrange_cut_top(view, &rest,
+                     arrange_cut_top(view, rest,
                                      volumes < most              ? volumes
-                                     : most < parts_em(view, 75) ? rest.height
+                                     : most < parts_em(view, 75) ? rest->height
                                                                  : most));
     }
-    arrange_events(display, view, &rest, strips > 0 ? parts_em(view, 590) : 0);
-    arrange_strips(display, view, rest, topics);
+    arrange_events(display, view, room, strips > 0 ? least : 0);
+    arrange_strips(display, view, *rest, topics);
 }
 
-const struct view_row storage_row = {"storage", "Storage", 'S', KEY_S, claim, draw};
+const struct view_row storage_row = {"storage", "Storage", 'S', KEY_S, claim, draw, 0};

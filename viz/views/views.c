@@ -24,8 +24,7 @@ static enum view_kind shown(const struct selection *selection)
 
 /* ---- the caption ------------------------------------------------------------------------------------------------- */
 
-/* "real time", "1/8 of real time", "4 × real time" */
-static void speed_words(uint32_t speed, char out[64])
+void view_speed_words(uint32_t speed, char out[64])
 {
     if (speed == VIEW_SPEED_MOST)
         snprintf(out, 64, "full speed");
@@ -37,7 +36,7 @@ static void speed_words(uint32_t speed, char out[64])
         snprintf(out, 64, "%u × real time", 1u << (speed - VIEW_SPEED_REAL));
 }
 
-/* The instant, and whether time goes; or how far it is from the mark. */
+/* The instant, and how fast time goes; or how far it is from the mark. */
 static void draw_clock(struct display *display, const struct view *view, struct box box)
 {
     const struct selection *selection = view->selection;
@@ -45,25 +44,13 @@ static void draw_clock(struct display *display, const struct view *view, struct 
     struct text_style large = parts_aligned(view, PARTS_LARGE, INK_ACCENT, DISPLAY_END);
     struct text_style small = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
     struct box top = parts_cut_top(&box, parts_em(view, 22));
-    int32_t side = parts_em(view, 11);
-    int32_t wide =
-        parts_write(display, top, &large, report_moment(selection->at, figure)) + parts_em(view, 8);
-    if (top.width > wide + side) {
-        struct box button = {top.x + top.width - wide - side, top.y + (top.height - side) / 2, side,
-                             side};
-        parts_sign(display, button, selection->playing ? PARTS_STOP : PARTS_PLAY, INK_ACCENT);
-        display_zone(display,
-                     &(struct display_zone){.kind = ZONE_KEY,
-                                            .box = parts_inset(button, -side / 2, -side / 2),
-                                            .value = KEY_SPACE},
-                     selection->playing ? "Stop (Space)" : "Play (Space)");
-    }
+    parts_write(display, top, &large, report_moment(selection->at, figure));
     if (selection->mark != SIM_NEVER) {
         sim_time span = selection->at - selection->mark;
         snprintf(words, sizeof words, "%s %s the mark",
                  report_time(span < 0 ? -span : span, figure), span < 0 ? "before" : "after");
     } else {
-        speed_words(selection->speed, words);
+        view_speed_words(selection->speed, words);
     }
     struct text_style help = parts_aligned(view, PARTS_SMALL_BOLD, INK_ACCENT, DISPLAY_END);
     struct box row = parts_cut_top(&box, parts_em(view, 14));
@@ -74,6 +61,9 @@ static void draw_clock(struct display *display, const struct view *view, struct 
                                         .value = KEY_F1},
                  NULL);
     parts_cut_right(&row, key + parts_em(view, 8));
+    if (parts_width(view, PARTS_SMALL, words) > row.width && selection->mark == SIM_NEVER &&
+        strstr(words, " real") != NULL)
+        words[strcspn(words, " ")] = '\0';
     parts_write(display, row, &small, words);
 }
 
@@ -125,7 +115,12 @@ static void draw_caption(struct display *display, const struct view *view, struc
     view_sentence(view, now, sizeof now);
     caption_run(view->history, run);
     struct box inner = parts_inset(box, parts_em(view, 8), 0);
-    draw_clock(display, view, parts_cut_right(&inner, parts_em(view, 200)));
+    draw_clock(display, view,
+               parts_cut_right(&inner, parts_em(view, view->history->end >= 120 * SIM_S ||
+                                                              view->selection->mark != SIM_NEVER
+                                                          ? 200
+                                                      : inner.width < parts_em(view, 600) ? 90
+                                                                                          : 140)));
     parts_cut_right(&inner, parts_em(view, 10));
     /* As large as it fits. */
     struct text_style style = parts_style(view, PARTS_LARGE, INK_TEXT);
@@ -141,12 +136,13 @@ static void draw_caption(struct display *display, const struct view *view, struc
 
 /* "F Failover"; the letter is its key. */
 static void draw_tab(struct display *display, const struct view *view, struct box *row,
-                     const struct view_row *tab, bool is_on)
+                     const struct view_row *tab, bool is_on, bool is_brief)
 {
+    const char *title = is_brief && !is_on ? "" : tab->title;
     const char letter[] = {tab->letter, '\0'};
-    int32_t pad = parts_em(view, 7),
-            key = parts_width(view, PARTS_SMALL_BOLD, letter) + parts_em(view, 5);
-    int32_t wide = key + parts_width(view, PARTS_SMALL, tab->title) + 2 * pad;
+    int32_t pad = parts_em(view, 7), key = parts_width(view, PARTS_SMALL_BOLD, letter) +
+                                           (title[0] != '\0' ? parts_em(view, 5) : 0);
+    int32_t wide = key + parts_width(view, PARTS_SMALL, title) + 2 * pad;
     struct text_style bold =
         parts_style(view, PARTS_SMALL_BOLD, is_on ? INK_TEXT_ON_ACCENT : INK_ACCENT);
     struct text_style plain = parts_style(view, PARTS_SMALL, is_on ? INK_TEXT_ON_ACCENT : INK_TEXT);
@@ -156,13 +152,13 @@ static void draw_tab(struct display *display, const struct view *view, struct bo
     parts_cut_left(row, parts_em(view, 4));
     display_fill(display, box, parts_em(view, 3), is_on ? INK_ACCENT : INK_PANEL);
     parts_write(display, parts_cut_left(&inner, key), &bold, letter);
-    parts_write(display, inner, &plain, tab->title);
+    parts_write(display, inner, &plain, title);
     display_zone(display, &(struct display_zone){.kind = ZONE_KEY, .box = box, .value = tab->key},
-                 NULL);
+                 is_brief ? tab->title : NULL);
 }
 
 /* What the colours of the wires mean, for the traffic that this run can have. */
-static void draw_traffic_legend(struct display *display, const struct view *view, struct box row)
+static void draw_traffic_legend(struct display *display, const struct view *view, struct box *line)
 {
     const struct history *history = view->history;
     const bool occurs[HISTORY_CLASSES] = {history->move_count > 0, history->disk_count > 0,
@@ -173,7 +169,7 @@ static void draw_traffic_legend(struct display *display, const struct view *view
         wide += occurs[class] ? parts_width(view, PARTS_SMALL, parts_class_word(history, class)) +
                                     parts_em(view, 26)
                               : 0;
-    row = parts_cut_right(&row, wide);
+    struct box row = parts_cut_right(line, wide <= line->width / 2 ? wide : 0);
     for (enum history_class class = 0; class < HISTORY_CLASSES; class ++) {
         if (occurs[class])
             parts_legend(display, view, &row,
@@ -185,15 +181,21 @@ static void draw_traffic_legend(struct display *display, const struct view *view
 static void draw_tabs(struct display *display, const struct view *view, struct box row)
 {
     static const struct view_row automatic = {.title = "Automatic", .letter = 'A', .key = KEY_A};
+    const struct view_row *tabs[VIEW_KINDS + 1], *present = view_rows[shown(view->selection)];
+    uint32_t count = 0;
+    int32_t wide = 0;
+    view_buttons(display, view, &row);
     for (enum view_kind kind = 0; kind < VIEW_KINDS; kind++) {
-        bool is_on = kind == shown(view->selection);
-        if (is_on || view_rows[kind]->claim(view->history, view->selection).weight != WEIGHT_EMPTY)
-            draw_tab(display, view, &row, view_rows[kind], is_on);
+        if (view_rows[kind] == present ||
+            view_rows[kind]->claim(view->history, view->selection).weight != WEIGHT_EMPTY)
+            tabs[count++] = view_rows[kind];
     }
-    parts_cut_left(&row, parts_em(view, 10));
     if ((view->selection->follows | FOLLOW_SPEED) != FOLLOW_ALL)
-        draw_tab(display, view, &row, &automatic, false);
-    draw_traffic_legend(display, view, row);
+        tabs[count++] = &automatic;
+    for (uint32_t i = 0; i < count; i++)
+        wide += parts_width(view, PARTS_SMALL, tabs[i]->title) + parts_em(view, 31);
+    for (uint32_t i = 0; i < count; i++)
+        draw_tab(display, view, &row, tabs[i], tabs[i] == present, wide > row.width);
 }
 
 static void draw_notice(struct display *display, const struct view *view, struct box box)
@@ -220,16 +222,27 @@ void view_panels(struct display *display, const struct view *view, struct box bo
         draw_notice(display, view, arrange_cut_top(view, &rest, parts_em(view, 20)));
     draw_caption(display, view, parts_cut_top(&rest, parts_em(view, 39)));
     draw_tabs(display, view, arrange_cut_top(view, &rest, parts_em(view, 16)));
+    if (rest.height >= parts_em(view, 300)) {
+        struct box line =
+            parts_inset(parts_cut_bottom(&rest, parts_em(view, 10)), parts_em(view, 8), 0);
+        parts_cut_bottom(&rest, parts_em(view, 4));
+        draw_traffic_legend(display, view, &line);
+        view_mouse_hint(display, view, line);
+    }
     /* A small window has fewer lanes. */
     int32_t high = view_timeline_height(view);
-    while (high > parts_em(view, 54) && high > rest.height / 6)
+    while (high > parts_em(view, 54) && high > rest.height / 5)
         high -= parts_em(view, 18);
-    struct box timeline = parts_cut_bottom(&rest, high);
+    const struct view_row *row = view_rows[shown(view->selection)];
+    struct room room = {.timeline = parts_cut_bottom(&rest, high)};
+    struct view below = *view;
     parts_cut_bottom(&rest, gap);
+    room.rest = rest;
+    below.margin = row->margin > 0 ? parts_em(view, row->margin) : 0;
     if (rest.width > 0 && rest.height > 0)
-        view_rows[shown(view->selection)]->draw(display, view, rest);
-    if (timeline.width > 0 && timeline.height > 0)
-        view_timeline(display, view, timeline);
+        row->draw(display, view, &room);
+    if (room.timeline.width > 0 && room.timeline.height > 0)
+        view_timeline(display, &below, room.timeline);
 }
 
 void view_overlays(struct display *display, const struct view *view)

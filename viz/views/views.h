@@ -2,11 +2,13 @@
  *
  *     +---------------------------------------------------------------+
  *     | caption: one sentence on what happens now               clock |
- *     | Overview   Migration   Failover   Storage   Replica           |
- *     +---------------------------------------------------------------+
- *     | the selected view, which arranges panels (viz/panels/view.h)  |
- *     +---------------------------------------------------------------+
- *     | timeline: faults, steps, marks; the present instant           |
+ *     | Overview   Migration   Failover   Storage             buttons |
+ *     +--------------------------------------------------+------------+
+ *     | the selected view, which arranges panels         | story      |
+ *     +--------------------------------------------------+ events     |
+ *     | timeline, on the same axis as the charts above   |            |
+ *     +--------------------------------------------------+------------+
+ *     | what the mouse can do                      colours of traffic |
  *     +---------------------------------------------------------------+
  *
  * A view is a file here, a name in enum view_kind, and a row of the table in views.c. */
@@ -34,12 +36,20 @@ struct view_claim {
     sim_time from, until;
 };
 
+/* The room that a view has left. A column at its side narrows the timeline too, so that all charts of
+ * time share one axis. */
+struct room {
+    struct box rest, timeline;
+    bool has_events;
+};
+
 struct view_row {
     const char *name, *title; /* The name for --view, and the title on the view's tab. */
     char letter;
     enum control_key key;
     struct view_claim (*claim)(const struct history *history, const struct selection *selection);
-    void (*draw)(struct display *display, const struct view *view, struct box box);
+    void (*draw)(struct display *display, const struct view *view, struct room *room);
+    int32_t margin; /* The tenths of an em that its charts keep free at the right of their axis. */
 };
 extern const struct view_row *const view_rows[VIEW_KINDS];
 extern const struct view_row overview_row, migration_row, failover_row, storage_row, replica_row,
@@ -55,20 +65,39 @@ void view_panels(struct display *display, const struct view *view, struct box bo
 void view_overlays(struct display *display, const struct view *view);
 /* Writes the caption's sentence to `out`. */
 void view_sentence(const struct view *view, char *out, size_t capacity);
+/* Draws the charts of a migration that have the axis of time: its streams, and then the strips. */
+void view_migration_activity(struct display *display, const struct view *view, struct box rest);
 void view_help(struct display *display, const struct view *view, struct box box);
+/* Draws the buttons for steps, playing and speed, and takes their room from the right of `row`. */
+void view_buttons(struct display *display, const struct view *view, struct box *row);
+/* Writes "real time", "1/8 of real time" or "4 × real time". */
+void view_speed_words(uint32_t speed, char out[64]);
+/* Says in one line what the mouse can do. */
+void view_mouse_hint(struct display *display, const struct view *view, struct box row);
 
 /* ---- for views (arrange.c). Each takes its room from `rest`, unless its layer is hidden. ---- */
 
 bool arrange_shows(const struct view *view, enum view_layer layer);
 /* Cuts a box of this height, and a gap below it, from the top of `rest`. Returns the box. */
 struct box arrange_cut_top(const struct view *view, struct box *rest, int32_t height);
-/* Draws the world at the top of `rest`, shrinking it if necessary to leave `wanted` pixels
- * below. */
+/* Cuts a column of this width, which reaches down beside the timeline, and returns it. */
+struct box arrange_cut_side(const struct view *view, struct room *room, int32_t width,
+                            bool at_right);
+/* Draws the world at the top, shrinking it if necessary to leave `wanted` pixels below. */
 void arrange_world(struct display *display, const struct view *view, struct box *rest,
                    int32_t wanted);
-/* Draws the list of events at the right of `rest`, if that leaves a width of `wanted` pixels. */
-void arrange_events(struct display *display, const struct view *view, struct box *rest,
+/* Draws the story and the list of events at the right, if that leaves a width of `wanted` pixels and
+ * they have no place yet. In a wide window, a story is drawn whatever is wanted. */
+void arrange_events(struct display *display, const struct view *view, struct room *room,
                     int32_t wanted);
+/* Draws the world and the events, and tries to leave this width and height. The events stand beside a
+ * small world, and below a large one. */
+void arrange_world_and_events(struct display *display, const struct view *view, struct room *room,
+                              int32_t width, int32_t height);
+/* Returns the width in which the world is easy to read. */
+int32_t arrange_world_width(const struct view *view);
+/* Draws the drives and mirrors of pools at the top, if there are any. */
+void arrange_pool(struct display *display, const struct view *view, struct box *rest);
 /* Returns the height that the strips of these topics need, or 0 if there are none. */
 int32_t arrange_strips_height(const struct view *view, const enum strip_topic *topics);
 /* Draws the strips of these topics in all of `rest`. */

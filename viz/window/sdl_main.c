@@ -1,5 +1,6 @@
-/* viz/window/sdl_main.c - the program orrery-viz: a recording in a window, or as PNG. */
+/* viz/window/sdl_main.c - the program orrery-viz: a recording in a window, or as pictures. */
 #include "viz/views/control.h"
+#include "viz/window/sdl_animation.h"
 #include "viz/window/sdl_bench.h"
 #include "viz/window/sdl_pictures.h"
 #include "viz/window/sdl_window.h"
@@ -37,6 +38,7 @@ enum option_key {
     OPTION_VIEW,
     OPTION_VM,
     OPTION_ZOOM,
+    OPTION_ANIMATION,
 };
 
 static const struct argp_option options[] = {
@@ -52,9 +54,12 @@ static const struct argp_option options[] = {
     {"pause-at", OPTION_PAUSE_AT, "WHAT", 0, "pause at each round, or step", 1},
     {"theme", OPTION_THEME, "NAME", 0, "dark (default), light or print", 1},
     {"size", OPTION_SIZE, "WxH", 0, "size of the window or picture (1600x1000)", 1},
-    {"text", OPTION_TEXT, "PIXELS", 0, "size of text (12, and more with a large --size)", 1},
+    {"text", OPTION_TEXT, "PIXELS", 0,
+     "size of text (12, and more with a large --size or on a dense screen)", 1},
     {0, 0, 0, 0, "Without a window:", 2},
     {"png", OPTION_PNG, "OUT", 0, "write the picture of --at as PNG (- is standard output)", 2},
+    {"animation", OPTION_ANIMATION, "OUT", 0,
+     "write an animated WebP from --at to --until, paced as the window plays or at --speed", 2},
     {"frames", OPTION_FRAMES, "DIR", 0, "write a picture for every --every from --at on", 2},
     {"every", OPTION_EVERY, "T", 0, "simulated time between frames (40ms)", 2},
     {"until", OPTION_UNTIL, "T", 0, "the last frame's instant (the end)", 2},
@@ -75,7 +80,7 @@ static const char documentation[] =
     "written, 3 a defect of Orrery, 130 or 143 stopped by a signal.";
 
 struct arguments {
-    const char *recording, *neighbour, *png, *frames, *sheet, *at, *until;
+    const char *recording, *neighbour, *png, *frames, *animation, *sheet, *at, *until;
     struct control_names names;
     sim_time every;
     int32_t width, height, text;
@@ -142,6 +147,17 @@ static enum control_stop read_stop(struct argp_state *state, const char *text)
     return strcmp(text, "step") == 0 ? STOP_AT_STEPS : STOP_AT_ROUNDS;
 }
 
+/* Returns the path, unless its extension promises another format. */
+static const char *read_animation(struct argp_state *state, const char *path)
+{
+    const char *dot = strrchr(path, '.');
+    if (dot != NULL && strchr(dot, '/') == NULL && strcasecmp(dot, ".webp") != 0) {
+        argp_error(state, "--animation %s: the format is WebP, so the name must end with .webp",
+                   path);
+    }
+    return path;
+}
+
 /* Where the text of an option is kept as it is; NULL for other options. */
 static const char **text_of(struct arguments *arguments, int key)
 {
@@ -175,6 +191,9 @@ static error_t take_option(int key, char *text, struct argp_state *state)
         return 0;
     }
     switch (key) {
+    case OPTION_ANIMATION:
+        arguments->animation = read_animation(state, text);
+        return 0;
     case OPTION_BENCH:
         arguments->benches = true;
         return 0;
@@ -253,6 +272,27 @@ static bool write_frames(struct sdl_picture *picture, struct selection *selectio
     return sdl_pictures_frames(picture, selection, &frames, why, why_capacity);
 }
 
+static bool write_animation(struct sdl_picture *picture, struct selection selection,
+                            const struct arguments *arguments, char *why, size_t why_capacity)
+{
+    struct selection last = selection;
+    if (!control_go_by_name(&last, picture->history,
+                            arguments->until != NULL ? arguments->until : "end", why,
+                            why_capacity)) {
+        return false;
+    }
+    const struct sdl_animation animation = {
+        .path = arguments->animation,
+        .until = last.at,
+        .width = arguments->width > 0 ? arguments->width : PICTURE_WIDTH,
+        .height = arguments->height > 0 ? arguments->height : PICTURE_HEIGHT,
+        .stopped = &stopped};
+    selection.follows |= selection.speed == VIEW_SPEED_MOST ? FOLLOW_SPEED : 0;
+    control_go(&selection, picture->history,
+               arguments->at != NULL ? selection.at : control_first_action(picture->history));
+    return sdl_animation_write(picture, &selection, &animation, why, why_capacity);
+}
+
 static bool do_wanted(struct sdl_picture *picture, struct selection *selection,
                       const struct arguments *arguments, char *why, size_t why_capacity)
 {
@@ -261,13 +301,19 @@ static bool do_wanted(struct sdl_picture *picture, struct selection *selection,
     if (arguments->benches) {
         return sdl_bench_run(picture, selection, why, why_capacity);
     }
-    if (arguments->png == NULL && arguments->frames == NULL && arguments->sheet == NULL) {
+    if (arguments->png == NULL && arguments->frames == NULL && arguments->sheet == NULL &&
+        arguments->animation == NULL) {
         const struct sdl_window_options window = {arguments->width, arguments->height,
-                                                  arguments->stop, &stopped};
+                                                  arguments->stop, &stopped,
+                                                  arguments->text > 0 || arguments->width > 0};
         return sdl_window_run(picture, selection, &window, why, why_capacity);
     }
     if (arguments->png != NULL &&
         !sdl_picture_write(picture, selection, width, height, arguments->png, why, why_capacity)) {
+        return false;
+    }
+    if (arguments->animation != NULL &&
+        !write_animation(picture, *selection, arguments, why, why_capacity)) {
         return false;
     }
     if (arguments->frames != NULL &&

@@ -68,6 +68,20 @@ bool sdl_picture_add_neighbour(struct sdl_picture *picture, const char *path, ch
     picture->story = picture->story != NULL ? picture->story : story_new(picture->history);
     picture->neighbour = story_new(history_open(recording));
     picture->comparison = comparison_new(picture->story, picture->neighbour);
+    struct history *second = picture->neighbour->steps.history;
+    picture->both =
+        (struct side_by_side){.comparison = picture->comparison, .other_pages = pages_open(second)};
+    input_titles_find(picture->recording, recording, picture->both.titles);
+    if (picture->story->failure == NULL && second->end > picture->history->end) {
+        struct story *story = picture->story;
+        struct pages *pages = picture->pages;
+        picture->recording = recording;
+        picture->history = second;
+        picture->story = picture->neighbour;
+        picture->neighbour = story;
+        picture->pages = picture->both.other_pages;
+        picture->both.other_pages = pages;
+    }
     return true;
 }
 
@@ -77,6 +91,7 @@ void sdl_picture_close(struct sdl_picture *picture)
         struct history *history = picture->neighbour->steps.history;
         struct recording *recording = history->recording;
         free(picture->comparison);
+        pages_close(picture->both.other_pages);
         story_free(picture->neighbour);
         history_close(history);
         recording_close(recording);
@@ -114,6 +129,7 @@ static struct view view_of(const struct sdl_picture *picture, const struct selec
         .pages = picture->pages,
         .selection = selection,
         .text = picture->text,
+        .takes_orders = picture->takes_orders,
         .notice = picture->notice[0] != '\0' ? picture->notice : NULL,
     };
 }
@@ -123,7 +139,7 @@ static void draw(struct sdl_picture *picture, const struct selection *selection,
 {
     const struct view view = view_of(picture, selection);
     if (picture->comparison != NULL) {
-        story_view_draw_both(&picture->display, &view, picture->comparison, width, height);
+        story_view_draw_both(&picture->display, &view, &picture->both, width, height);
     } else if (picture->story != NULL) {
         story_view_draw(&picture->display, &view, picture->story, width, height);
     } else {
@@ -138,8 +154,7 @@ void sdl_picture_paint(struct sdl_picture *picture, const struct selection *sele
     raster_paint(picture->raster, &picture->display, picture->theme, pixels, pitch);
 }
 
-/* A digest of what is drawn, in which colours: the same for the same picture whatever fonts and libraries painted it. */
-static void say_source(const struct sdl_picture *picture, char *out, size_t capacity)
+void sdl_picture_source(const struct sdl_picture *picture, char *out, size_t capacity)
 {
     char *text;
     size_t length;
@@ -163,7 +178,7 @@ bool sdl_picture_write_display(struct sdl_picture *picture, const char *sentence
     SIM_ASSERT(pixels != NULL);
     raster_paint(picture->raster, &picture->display, picture->theme, pixels, width);
     char source[96];
-    say_source(picture, source, sizeof source);
+    sdl_picture_source(picture, source, sizeof source);
     const struct png_words words = {picture->history->scenario_name, sentence, source};
     bool is_written = png_write(path, pixels, width, height, width, &words, why, why_capacity);
     free(pixels);

@@ -18,6 +18,8 @@ struct sdl_picture {
     struct story *story;     /* NULL unless the run failed, or has a neighbour */
     struct story *neighbour; /* NULL, or the run beside it */
     struct comparison *comparison;
+    struct side_by_side both; /* with a neighbour */
+    bool takes_orders;
     struct sdl_font *font;
     struct raster *raster;
     struct display display; /* what was painted last: what a click is about */
@@ -34,7 +36,8 @@ bool sdl_picture_open(struct sdl_picture *picture, const char *path, char *why,
                       size_t why_capacity);
 /* Shows this history instead, and owns it and its recording. */
 void sdl_picture_show(struct sdl_picture *picture, struct history *history);
-/* Shows a second recording beside the first from now on. Neither is followed if it grows. */
+/* Shows a second recording beside the first from now on. Neither is followed if it grows. Unless the first has
+ * failed, the longer one becomes `history`, so that time reaches the end of both. */
 bool sdl_picture_add_neighbour(struct sdl_picture *picture, const char *path, char *why,
                                size_t why_capacity);
 void sdl_picture_close(struct sdl_picture *picture);
@@ -44,6 +47,8 @@ bool sdl_picture_follow(struct sdl_picture *picture, struct selection *selection
 /* Paints the window's picture, `pitch` pixels from a row to the next. */
 void sdl_picture_paint(struct sdl_picture *picture, const struct selection *selection,
                        int32_t width, int32_t height, uint32_t *pixels, size_t pitch);
+/* Writes a digest of what was drawn last, which does not depend on fonts or libraries. */
+void sdl_picture_source(const struct sdl_picture *picture, char *out, size_t capacity);
 /* Paints what is in `display` already, and writes it as a PNG file, which says of itself what is to be seen (`sentence`). */
 bool sdl_picture_write_display(struct sdl_picture *picture, const char *sentence, const char *path,
                                char *why, size_t why_capacity);

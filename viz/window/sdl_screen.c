@@ -6,12 +6,29 @@
 
 #define WIDTH_FIRST  1600
 #define HEIGHT_FIRST 1000
+#define USUAL_DPI    96
+#define HEIGHT_LEAST 720 /* that a screen keeps after scaling */
 
 /* Without a display SDL may take a driver that shows nothing to anybody. */
 static bool is_seen(void)
 {
     const char *driver = SDL_GetCurrentVideoDriver();
     return driver != NULL && strcmp(driver, "offscreen") != 0 && strcmp(driver, "dummy") != 0;
+}
+
+/* Returns the scale for an X11 screen in percent, in steps of 25. A screen that reports no density
+ * is judged by its height. Other display systems scale by themselves. */
+static int32_t density_percent(SDL_Rect screen)
+{
+    float dpi = 0;
+    if (strcmp(SDL_GetCurrentVideoDriver(), "x11") != 0) {
+        return 100;
+    }
+    const bool is_known = SDL_GetDisplayDPI(0, NULL, &dpi, NULL) == 0 && dpi >= 1 && dpi < 1000;
+    const int32_t height = SDL_min(screen.w, screen.h);
+    const int32_t quarters =
+        is_known ? ((int32_t)dpi * 4 + USUAL_DPI / 4) / USUAL_DPI : height / HEIGHT_FIRST * 4;
+    return 25 * SDL_max(4, SDL_min(quarters, height * 4 / HEIGHT_LEAST));
 }
 
 bool sdl_screen_open(struct sdl_screen *screen, int32_t width, int32_t height, const char *driver,
@@ -31,8 +48,11 @@ bool sdl_screen_open(struct sdl_screen *screen, int32_t width, int32_t height, c
     }
     SDL_Rect usable = {0, 0, WIDTH_FIRST, HEIGHT_FIRST};
     SDL_GetDisplayUsableBounds(0, &usable);
-    width = width > 0 ? width : SDL_min(usable.w * 9 / 10, WIDTH_FIRST);
-    height = height > 0 ? height : SDL_min(usable.h * 9 / 10, HEIGHT_FIRST);
+    screen->density_percent = density_percent(usable);
+    width =
+        width > 0 ? width : SDL_min(usable.w * 9 / 10, WIDTH_FIRST * screen->density_percent / 100);
+    height = height > 0 ? height
+                        : SDL_min(usable.h * 9 / 10, HEIGHT_FIRST * screen->density_percent / 100);
     screen->window =
         SDL_CreateWindow("Orrery", SDL_WINDOWPOS_CENTERED, SDL_WINDOWPOS_CENTERED, width, height,
                          SDL_WINDOW_RESIZABLE | SDL_WINDOW_ALLOW_HIGHDPI);

@@ -9,8 +9,9 @@
 
 struct sdl_screen {
     SDL_Window *window;
-    SDL_Surface *surface; /* the window's, until its size changes */
-    SDL_Surface *own;     /* painted on instead where the window's pixels are of another kind */
+    SDL_Surface *surface;    /* the window's, until its size changes */
+    SDL_Surface *own;        /* painted on instead where the window's pixels are of another kind */
+    int32_t density_percent; /* by which the program has to enlarge what it shows */
 };
 
 /* `width` and `height` in points, 0 for what suits the display. `driver`: one of SDL's, or NULL for the display there is. False: `why`. */

@@ -294,12 +294,16 @@ bool sdl_window_run(struct sdl_picture *picture, struct selection *selection,
                             .text = picture->text,
                             .changed = true};
     sdl_orders_open(&window.orders);
+    picture->takes_orders = window.orders.socket >= 0;
     bool is_open =
         sdl_screen_open(&window.screen, options->width, options->height, NULL, why, why_capacity);
     if (is_open) {
         char title[512];
         snprintf(title, sizeof title, "%s - Orrery", picture->history->scenario_name);
         SDL_SetWindowTitle(window.screen.window, title);
+        if (!options->keeps_text) {
+            window.text = window.text * window.screen.density_percent / 100;
+        }
         SDL_StartTextInput();
         loop(&window);
     }

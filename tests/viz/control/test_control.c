@@ -18,6 +18,7 @@ static struct history_event events[] = {
     {.at = 200 * MS,
      .id = 2,
      .kind = 1,
+     .is_routine = true,
      .words = ""}, /* a ping: the list shows it where a filter asks for it */
     {.at = 300 * MS, .id = 3, .kind = 0, .words = "three"},
     {.at = 300 * MS, .id = 4, .kind = 0, .words = "four"},

@@ -218,5 +218,5 @@ Test(raster, the_same_pixels_everywhere)
     free(pixels);
     display_free(&display);
     /* Changes when a theme or a shape does; never with the compiler, its options or the machine. */
-    cr_assert_eq(digest, UINT64_C(0xA5597E050A96DE50), "0x%016llX", (unsigned long long)digest);
+    cr_assert_eq(digest, UINT64_C(0x7381CEF74C594F44), "0x%016llX", (unsigned long long)digest);
 }

@@ -149,6 +149,16 @@ Test(theme, the_ramp_rises_evenly)
     }
 }
 
+Test(theme, shades_are_ordered_by_lightness)
+{
+    for (enum theme theme = 0; theme < THEMES; theme++) {
+        for (uint32_t i = 1; i < INK_SHADE_STEPS; i++) {
+            double step = lightness(theme, INK_SHADE + i) - lightness(theme, INK_SHADE + i - 1);
+            cr_expect((theme == THEME_DARK ? step : -step) > 0.01, "%s: %u", theme_name(theme), i);
+        }
+    }
+}
+
 Test(theme, states_stay_apart_for_all_eyes)
 {
     static const struct {

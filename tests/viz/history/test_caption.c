@@ -77,7 +77,7 @@ static const struct row {
     {"drain", NULL, 1700000,
      "Round 1: sending all 16,384 pages of web2 while it runs; node1 is being drained, and 1 VM "
      "has left it."},
-    {"drain", "db", 1100000, "db runs on node1."},
+    {"drain", "db", 1100000, "db runs on node1; node1 is being drained."},
     {"target-hangs", NULL, 2000000, "node2 hangs; the migration of web waits."},
     {"target-hangs", NULL, 10000000, "node2 hangs."},
     {"broken-connections", NULL, 350000, "web runs on node1, and no fault affects it."},

@@ -388,7 +388,9 @@ Test(projector, crowded_hosts_events_faults_and_shares_lose_nothing)
     cr_expect(seen_says(&seen.display, "clinical-hv-02 has no power (+1)"));
     (void)snprintf(seen.selection.filter, sizeof seen.selection.filter, "longer hears");
     view_events(&seen.display, &seen.view, view_begin(&seen.display, 330, 300));
-    cr_expect(seen_says(&seen.display, "no longer hears clinical-hv-02 on lan"));
+    cr_expect(seen_says(&seen.display, "no longer hears"));
+    cr_expect(seen_says(&seen.display, "on lan."));
+    cr_expect_not(seen_says(&seen.display, "…"));
     seen_close(&seen);
 }
 

@@ -1,5 +1,5 @@
-/* viz/story/step_words.c - finds the rule for a record, and makes sentences for rules without one. */
-#include "viz/story/step_words.h"
+/* viz/history/step_words.c - finds the rule for a record, and makes sentences for rules without one. */
+#include "viz/history/step_words.h"
 
 #include "base/report_text.h"
 #include "rt/record_list.h"
@@ -58,6 +58,43 @@ const struct step_rule *step_rule_of_record(const struct step_rule *first,
         rule++;
     }
     return rule;
+}
+
+static uint32_t vm_origin(const struct history *history, uint64_t vm)
+{
+    return vm < history->vm_count ? history->vms[vm].origin : SIM_NONE;
+}
+
+static uint32_t vm_of_request(const struct history *history, uint64_t request)
+{
+    uint32_t move = history_map_find(&history_book_of(history)->moves, request);
+    return move < history->move_count ? vm_origin(history, history->moves[move].vm) : SIM_NONE;
+}
+
+uint32_t step_vm_of(const struct history *history, uint32_t origin)
+{
+    if (history_sort_of(history, origin) != HISTORY_IS_ACTION) {
+        return history_sort_of(history, origin) == HISTORY_IS_VM ? origin : SIM_NONE;
+    }
+    const struct history_place *place = &history_book_of(history)->places[origin];
+    return place->vm != SIM_NONE ? vm_origin(history, place->vm)
+                                 : vm_of_request(history, history->actions[place->index].number);
+}
+
+uint32_t step_vm_of_record(const struct history *history, const struct record *record)
+{
+    const struct record_kind *kind = recording_kind(history->recording, record->kind);
+    uint8_t vm = history_field(kind, "vm"), request = history_field(kind, "request");
+    uint32_t found = step_vm_of(history, record->origin);
+    if (found == SIM_NONE && vm < RECORD_VALUES_MAX) {
+        found = kind->fields[vm].unit == RECORD_ORIGIN
+                    ? step_vm_of(history, (uint32_t)record->values[vm])
+                    : vm_origin(history, (uint64_t)record->values[vm]);
+    }
+    if (found == SIM_NONE && request < RECORD_VALUES_MAX) {
+        found = vm_of_request(history, (uint64_t)record->values[request]);
+    }
+    return found;
 }
 
 /* Returns whether a phrase can follow its subject, as "boots web" can and "the lease has

@@ -1,0 +1,164 @@
+/* viz/history/event_sentences.c - words events, and decides which are listed. */
+#include "viz/history/event_sentences.h"
+
+#include "base/report_text.h"
+#include "cluster/migration/migration_records.h"
+#include "viz/history/step_words.h"
+
+#include <ctype.h>
+
+/* The two directions of a link change their state within so many events. */
+#define TWIN_DISTANCE 64u
+
+/* Returns whether a healthy run has thousands of records of this kind. */
+static bool is_frequent(const char *name)
+{
+    static const char *const names[] = {
+        "net.icmp_sent",     "net.icmp_reply",  "ping.sent",       "ping.reply",
+        "request.sent",      "request.done",    "bulk.progress",   "video.shown",
+        "link.totals",       "vm.harvested",    "vm.totals",       "io.done",
+        "ledger.durable",    "pc.totals",       "pc.exits",        "pc.clocks",
+        "io.stalled",        "cluster.applied", "group.defined",   "storage.progress",
+        "volume.changed",    "volume.mapped",   "volume.unmapped", "volume.carried",
+        "replica.sent",      "cluster.network", "mirror.repair",   "net.egress_shared",
+        "replica.step",      "group.moves",     "pool.drive",      "mirror.state",
+        "order.commits",     "order.settled",   "io.witnessed",    "lun.witnessed",
+        "disk.totals",       "node.totals",     "node.guests",     "vm.work",
+        "fault.hits",        "share.writer",    "backup.compared", "clock.changed",
+        "processor.changed", "migration.pace",  "vm.throttled"};
+    for (uint32_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (strcmp(name, names[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether the kind tells of the normal work of ARP or TCP. */
+static bool is_of_protocols(const char *name)
+{
+    return strncmp(name, "net.tcp_", 8) == 0 || strcmp(name, "net.arp_announce") == 0 ||
+           strcmp(name, "net.switch_learned") == 0 || strcmp(name, "net.stream_checked") == 0 ||
+           strcmp(name, "vm.announced") == 0;
+}
+
+bool event_kind_is_routine(const char *name)
+{
+    return is_frequent(name) || is_of_protocols(name);
+}
+
+/* Appends the story's sentence, with the part's label in place of its path, and without the sign
+ * for a link's direction. */
+static void add_story_sentence(struct report_text *text, const struct history_book *book,
+                               const struct record *record, const char *words)
+{
+    const struct history *history = &book->history;
+    const struct step_rule *rule = step_rule_of_record(
+        book->kinds[record->kind].rules, recording_kind(history->recording, record->kind), record);
+    const uint32_t vm = step_vm_of_record(history, record);
+    const char *path = recording_origin(history->recording, record->origin);
+    const char *label = history_label(history, record->origin);
+    char sentence[EVENT_WORDS_BYTES];
+    step_sentence(history->recording, record, rule, words,
+                  vm != SIM_NONE ? history_label(history, vm) : NULL, sentence);
+    for (const char *at = sentence; path[0] != '\0' && (at = strstr(at, path)) != NULL; at++) {
+        const char *after = at + strlen(path);
+        if ((at == sentence || at[-1] == ' ') && !isalnum((unsigned char)*after)) {
+            const bool is_link = history_sort_of(history, record->origin) == HISTORY_IS_LINK;
+            report_add(text, "%.*s%.*s%s", (int)(at - sentence), sentence,
+                       (int)strlen(label) - is_link, label, after);
+            return;
+        }
+    }
+    report_add(text, "%s", sentence);
+}
+
+/* Appends the sentence for the end of a round, or nothing if its migration is not known. */
+static void add_round(struct report_text *text, const struct history_book *book,
+                      const struct record *record)
+{
+    const struct record declared = history_as_declared(book, record);
+    const struct migration_round_fields *said = record_fields(&declared);
+    const uint32_t number = history_map_find(&book->moves, (uint64_t)said->request);
+    const uint32_t vm = step_vm_of_record(&book->history, record);
+    char figure[REPORT_FIGURE_BYTES];
+    if (number == SIM_NONE || book->history.moves[number].round_count == 0) {
+        return;
+    }
+    const struct history_move *move = &book->history.moves[number];
+    const struct history_round *round = &move->rounds[move->round_count - 1];
+    if (round->last) {
+        report_add(text, "The final round");
+    } else {
+        report_add(text, "Round %u", round->number);
+    }
+    if (vm != SIM_NONE) {
+        report_add(text, " of %s", history_label(&book->history, vm));
+    }
+    report_add(text, " ends: it sent %s", report_plural(round->pages, "page", "pages", figure));
+}
+
+/* Appends a sentence such as "A frame to node2/lan is dropped: link down". */
+static void add_lost_frame(struct report_text *text, const struct history *history,
+                           const struct history_event *event)
+{
+    const char *part = history_label(history, event->origin), *reason = strchr(event->words, ':');
+    const int length = (int)strcspn(part, "<>");
+    const bool is_link = history_sort_of(history, event->origin) == HISTORY_IS_LINK;
+    if (reason == NULL) {
+        report_add(text, "A frame for %.*s is dropped at its old host", (int)strcspn(part, "/"),
+                   part);
+    } else if (is_link) {
+        report_add(text, "A frame %s %.*s is dropped%s", part[length] == '<' ? "to" : "from",
+                   length, part, reason);
+    } else {
+        report_add(text, "A frame is dropped at %s%s", part, reason);
+    }
+}
+
+/* Returns whether an event of the same instant has just said the same. */
+static bool has_twin(const struct history *history, const struct history_event *event)
+{
+    for (const struct history_event *other = event;
+         other > history->events && event - other < TWIN_DISTANCE && other[-1].at == event->at;
+         other--) {
+        if (other[-1].kind == event->kind && other[-1].sentence != NULL) {
+            return strcmp(other[-1].sentence, event->sentence) == 0;
+        }
+    }
+    return false;
+}
+
+static bool is_of_fault(const struct history_book *book, uint32_t origin)
+{
+    return history_sort_of(&book->history, origin) == HISTORY_IS_ACTION &&
+           strcmp(book->history.actions[book->places[origin].index].what, "fault") == 0;
+}
+
+void event_describe(struct history_book *book, const struct record *record)
+{
+    struct history *history = &book->history;
+    struct history_event *event = &history->events[history->event_count - 1];
+    const char *kind = recording_kind(history->recording, record->kind)->name;
+    struct report_text text = {0};
+    if (strcmp(kind, "net.frame_lost") == 0) {
+        add_lost_frame(&text, history, event);
+        /* Heartbeats to a node that is down would push all else out of the list. */
+        event->is_routine |= history->cluster_count + history->replica_count > 0;
+    } else if (strcmp(kind, "migration.round") == 0) {
+        add_round(&text, book, record);
+    } else if (strcmp(kind, "fault.starts") == 0) {
+        report_add(&text, "A fault begins: %s", event->words);
+    }
+    if (text.length == 0) {
+        add_story_sentence(&text, book, record, event->words);
+    }
+    if (text.length > 0 && text.bytes[text.length - 1] != '.') {
+        report_add(&text, ".");
+    }
+    event->sentence = history_text(book, text.bytes);
+    event->is_routine |=
+        (strcmp(kind, "net.link_state") == 0 && has_twin(history, event)) ||
+        (strcmp(kind, "migration.stream") == 0 && record_says(record, PACKED_AT_TARGET)) ||
+        (strncmp(kind, "action.", strlen("action.")) == 0 && is_of_fault(book, record->origin));
+}

@@ -1,0 +1,62 @@
+/* viz/history/move_rounds.c - infers the round that has no record. */
+#include "viz/history/move_rounds.h"
+
+#include "cluster/migration/migration_records.h"
+
+uint32_t move_round_count(const struct history_move *move)
+{
+    if (move->step_count == 0 || move->completed) {
+        return move->round_count;
+    }
+    const char *step = move->steps[move->step_count - 1].name;
+    const bool has_final = move->round_count > 0 && move->rounds[move->round_count - 1].last;
+    return move->round_count +
+           ((strcmp(step, MIGRATION_STEP_PRE_COPY) == 0 && move->ruled == SIM_NEVER) ||
+            (strcmp(step, MIGRATION_STEP_STOP_COPY) == 0 && !has_final));
+}
+
+struct history_round move_round(const struct history_move *move, uint32_t index)
+{
+    if (index < move->round_count) {
+        return move->rounds[index];
+    }
+    const struct history_step *step = &move->steps[move->step_count - 1];
+    struct history_round round = {.number = 1,
+                                  .last = strcmp(step->name, MIGRATION_STEP_STOP_COPY) == 0,
+                                  .from = step->at,
+                                  .until = move->until,
+                                  .pages = move->pages_all,
+                                  .threshold_ns = move->threshold_ns,
+                                  .unfinished = true};
+    if (index > 0 && (round.last || move->rounds[index - 1].until > step->at)) {
+        const struct history_round *before = &move->rounds[index - 1];
+        round.number = before->number + 1;
+        round.from = round.last ? step->at : before->until;
+        round.pages = before->dirtied_pages;
+    }
+    const uint64_t sent = move_round_sent(move, &round);
+    round.pages = sent > round.pages ? sent : round.pages;
+    return round;
+}
+
+sim_time move_round_downtime(const struct history_move *move, const struct history_round *round)
+{
+    if (round->last) {
+        return move->resumed != SIM_NEVER && move->paused <= move->resumed
+                   ? move->resumed - move->paused
+                   : -1;
+    }
+    const sim_time predicted = round->pause_if_stopped_ns;
+    const bool was_clean =
+        !round->unfinished && round->dirtied_pages == 0 && round->threshold_ns > 0;
+    return (predicted > 0 && predicted <= HISTORY_TIME_MAX) || (predicted == 0 && was_clean)
+               ? predicted
+               : -1;
+}
+
+uint64_t move_round_sent(const struct history_move *move, const struct history_round *round)
+{
+    const struct history_progress *last =
+        move->progress_count > 0 ? &move->progress[move->progress_count - 1] : NULL;
+    return last != NULL && last->round == round->number ? last->sent_pages : 0;
+}

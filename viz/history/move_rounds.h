@@ -1,0 +1,20 @@
+/* viz/history/move_rounds.h - all rounds of a migration, including one that has not ended.
+ *
+ * A round is recorded when it ends. One that a fault cut short, or that is still being sent, is
+ * inferred from the migration's steps. It is `unfinished`, its `pages` are those that it had to
+ * send, and it lasts until the end of the migration, which may be SIM_NEVER. */
+#ifndef ORRERY_VIZ_HISTORY_MOVE_ROUNDS_H
+#define ORRERY_VIZ_HISTORY_MOVE_ROUNDS_H
+
+#include "viz/history/history.h"
+
+uint32_t move_round_count(const struct history_move *move);
+/* Returns the round at `index`, which must be below move_round_count. */
+struct history_round move_round(const struct history_move *move, uint32_t index);
+/* Returns the downtime that was predicted after a round or, for the final round, the migration's real
+ * downtime. Returns -1 if there is none. */
+sim_time move_round_downtime(const struct history_move *move, const struct history_round *round);
+/* Returns how many pages an unfinished round had sent at its last sample, or 0 if that is not known. */
+uint64_t move_round_sent(const struct history_move *move, const struct history_round *round);
+
+#endif
