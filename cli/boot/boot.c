@@ -34,6 +34,7 @@
 #define MEMORY_MAX (65536 * MIB)
 #define SLICE_NS   SIM_MS /* how often the terminal is looked at, in the guest's time */
 #define PANIC      "Kernel panic - not syncing"
+#define PANIC_END  "---[ end " PANIC
 #define NO_INSTANT INT64_C(-1)
 
 enum {
@@ -366,6 +367,8 @@ struct boot_run {
     struct guest_disk disks[BOARD_DISKS_MAX];
     bool has_printed;
     size_t panic_matched; /* characters of PANIC */
+    size_t end_matched;   /* characters of PANIC_END */
+    bool has_panic_ended; /* Linux has printed its last line, and would spin forever. */
     uint32_t result;
 };
 
@@ -374,6 +377,15 @@ static volatile sig_atomic_t signal_number;
 static void on_signal(int number)
 {
     signal_number = number;
+}
+
+/* Returns how many characters of `text` the output ends with after `byte`. A full match stays. */
+static size_t match_further(const char *text, size_t matched, uint8_t byte)
+{
+    if (text[matched] == '\0') {
+        return matched;
+    }
+    return byte == (uint8_t)text[matched] ? matched + 1 : byte == (uint8_t)text[0];
 }
 
 /* COM1, and port E9 of test images. */
@@ -385,10 +397,9 @@ static void on_console(void *context, uint32_t port, uint8_t byte)
     }
     guest_terminal_show(byte);
     run->has_printed = true;
-    if (run->panic_matched < strlen(PANIC)) {
-        run->panic_matched =
-            byte == PANIC[run->panic_matched] ? run->panic_matched + 1 : byte == PANIC[0];
-    }
+    run->panic_matched = match_further(PANIC, run->panic_matched, byte);
+    run->end_matched = match_further(PANIC_END, run->end_matched, byte);
+    run->has_panic_ended |= run->end_matched == strlen(PANIC_END) && byte == '\n';
 }
 
 static void on_exit_port(void *context, uint32_t value)
@@ -459,7 +470,8 @@ static int run_board(struct boot_run *run, const struct boot_arguments *a)
     struct board *board = run->board;
     double begin_s = wall_clock_seconds();
     enum board_stop stop = BOARD_UNTIL;
-    while (signal_number == 0 && !guest_terminal_left() && !ferror(stdout)) {
+    while (signal_number == 0 && !guest_terminal_left() && !ferror(stdout) &&
+           !run->has_panic_ended) {
         sim_time now_ns = board_now(board);
         if (a->until_ns != NO_INSTANT && now_ns >= a->until_ns) {
             return COMMAND_HELD;

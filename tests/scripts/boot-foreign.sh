@@ -68,6 +68,7 @@ done <<'ROWS'
 1|reset the machine|mov $6,%al; mov $0xcf9,%dx; out %al,%dx
 1|nothing to boot|int $0x18
 1|kernel panicked|mov $1f,%si; mov $26,%cx; mov $0x3f8,%dx; rep outsb; cli; hlt; 1: .ascii "Kernel panic - not syncing"
+1|kernel panicked|mov $1f,%si; mov $36,%cx; mov $0x3f8,%dx; rep outsb; mov $5000000,%ecx; 2: dec %ecx; jnz 2b; mov $1,%al; out %al,$0x92; 1: .ascii "---[ end Kernel panic - not syncing"; .byte 10
 0||mov $0x2000,%ax; mov $0x604,%dx; out %ax,%dx
 0||mov $0x5307,%ax; mov $1,%bx; mov $3,%cx; int $0x15
 0|Hi|push $0xb800; pop %ds; movl $0x07690748,0; cli; hlt
