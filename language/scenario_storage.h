@@ -47,6 +47,8 @@ struct scenario_lun {
     int64_t size_bytes;
     /* The nodes that may see the LUN; by default, all that reach the array. */
     struct scenario_parts nodes;
+    struct scenario_parts
+        vms; /* The VMs whose guests may see it instead (scenario_initiators.h). */
     bool shared;
     int64_t mount_ns, unmount_ns;
     /* The loader derives the fields below. */

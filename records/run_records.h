@@ -195,7 +195,16 @@
          .text = "volume")                                                                         \
     KIND(RUN_POOL_DRIVE, pool_drive, "pool.drive",                                                 \
          FIELD(state, NUMBER) FIELD(bytes, BYTES) FIELD(allocated, BYTES),                         \
-         "The `pool-state` of a drive, its room for slabs, and what they take.", .text = "drive")
+         "The `pool-state` of a drive, its room for slabs, and what they take.", .text = "drive")  \
+    KIND(RUN_LUN_GUEST_RESERVES, lun_guest_reserves, "lun.guest-reserves",                         \
+         FIELD(action, NUMBER) FIELD(key, NUMBER) FIELD(action_key, NUMBER),                       \
+         "A guest's PERSISTENT RESERVE OUT took effect.", .text = "VM")                            \
+    KIND(RUN_LUN_GUEST_REFUSED, lun_guest_refused, "lun.guest-refused", /* no fields */,           \
+         "A guest had its first reservation conflict since it last wrote.", .text = "VM")          \
+    KIND(RUN_LUN_GUEST_TOTALS, lun_guest_totals, "lun.guest-totals",                               \
+         FIELD(paths, COUNT) FIELD(reads, COUNT) FIELD(writes, COUNT) FIELD(conflicts, COUNT)      \
+         FIELD(longest_gap, NS),                                                                   \
+         "The totals of a guest that a LUN is presented to.", .text = "VM")
 /* clang-format on */
 
 enum run_record { RECORD_CONSTANTS(RUN_RECORD_LIST) RUN_RECORDS };

@@ -21,6 +21,7 @@
     ROW(volumes) \
     ROW(mirrors) \
     ROW(shares) \
+    ROW(initiators) \
     ROW(replica) \
     ROW(snapshots) \
     ROW(scale) \

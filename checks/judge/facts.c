@@ -15,6 +15,7 @@
     ROW(volumes) \
     ROW(mirrors) \
     ROW(shares) \
+    ROW(initiators) \
     ROW(cluster) \
     ROW(replica) \
     ROW(user) \

@@ -261,7 +261,10 @@ struct lun_use {
 static void claim_lun(const struct scenario_lun *lun, struct lun_use *first, struct lun_use use,
                       struct source_place place, struct diagnostics *diagnostics)
 {
-    if (first->words == NULL) {
+    if (lun->vms.count > 0) {
+        diagnostics_error(diagnostics, place, "'%s' is presented to 'vms', so it cannot hold %s",
+                          lun->name, use.words);
+    } else if (first->words == NULL) {
         *first = use;
     } else if (!first->holds_disks || first->cluster != use.cluster) {
         diagnostics_error(diagnostics, place, "'%s' holds %s, so it cannot hold %s too; %s",

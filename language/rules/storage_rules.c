@@ -95,7 +95,7 @@ static void decide_nodes(struct scenario *scenario, struct scenario_lun *lun,
                               scenario->nodes[lun->nodes.items[i].index].name, san->name);
         }
     }
-    if (named) {
+    if (named || lun->vms.count > 0) {
         return;
     }
     lun->nodes.items =
@@ -103,6 +103,29 @@ static void decide_nodes(struct scenario *scenario, struct scenario_lun *lun,
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         if (reaches(scenario, i, san)) {
             lun->nodes.items[lun->nodes.count++] = (struct scenario_part){SCENARIO_NODE, i};
+        }
+    }
+}
+
+static void check_initiators(const struct scenario *scenario, const struct scenario_lun *lun,
+                             struct diagnostics *diagnostics)
+{
+    const struct scenario_san *san = &scenario->sans[lun->san];
+    if (lun->vms.count > 0 && lun->nodes.count > 0) {
+        diagnostics_error(diagnostics, loader_place(lun->source, "nodes"),
+                          "a LUN is presented either to 'nodes' or to 'vms'");
+    }
+    for (uint32_t i = 0; i < lun->vms.count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[lun->vms.items[i].index];
+        if (vm->guest.machine != SCENARIO_PC) {
+            diagnostics_error(
+                diagnostics, loader_place(lun->source, "vms"),
+                "'%s' has a model guest, which has no iSCSI initiator; give it an 'image'",
+                vm->name);
+        } else if (scenario_meeting(scenario, &vm->nics, &san->portals) == SIM_NONE) {
+            diagnostics_error(diagnostics, loader_place(lun->source, "vms"),
+                              "'%s' has no NIC on a network that '%s' has portals on", vm->name,
+                              san->name);
         }
     }
 }
@@ -143,6 +166,7 @@ static void place_portions(struct scenario *scenario, struct diagnostics *diagno
         struct scenario_lun *lun = scenario->luns[i];
         const struct portion portion = {lun->source, lun->name, lun->san, lun->size_bytes};
         decide_nodes(scenario, lun, diagnostics);
+        check_initiators(scenario, lun, diagnostics);
         lun->disk = cut_portion(scenario, portion, &lun->start_bytes, diagnostics);
     }
     for (uint32_t i = 0; i < scenario->share_count; i++) {

@@ -18,6 +18,13 @@ static const struct schema_key lun_keys[] = {
      .parts = PART(SCENARIO_NODE),
      .derived = "all that have a NIC on one of the array's networks",
      .meaning = "LUN masking: the nodes that can see it. `*` is a wildcard."},
+    {.name = "vms",
+     AT(scenario_lun, vms),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_VM),
+     .derived = "none",
+     .meaning = "The VMs whose guests can see it, in place of `nodes`. They log in with their own "
+                "iSCSI initiators (docs/guest-storage.md). `*` is a wildcard."},
     {.name = "shared",
      AT(scenario_lun, shared),
      .type = SCHEMA_FLAG,

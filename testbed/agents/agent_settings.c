@@ -2,6 +2,7 @@
  * commands. */
 #include "testbed/agents/agents_private.h"
 
+#include "language/scenario_initiators.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_sites.h"
 #include "sim/assert.h"
@@ -186,6 +187,48 @@ static void print_host(FILE *out, uint32_t address, const struct scenario_vm *vm
     }
 }
 
+struct agent_portal {
+    struct agent_portal *next;
+    uint32_t controller, network, address;
+};
+
+void agents_add_portal(struct agents *agents, uint32_t controller, uint32_t network,
+                       uint32_t address)
+{
+    struct agent_portal **end = &agents->portals;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = arena_alloc(&agents->arena, sizeof **end);
+    **end = (struct agent_portal){NULL, controller, network, address};
+}
+
+/* Prints entries of the hosts file for the portals that a guest on these networks can reach. */
+static void print_portals(const struct agents *agents, const struct scenario_indices *own,
+                          FILE *out)
+{
+    const struct scenario *scenario = agents->scenario;
+    for (const struct agent_portal *portal = agents->portals; portal != NULL;
+         portal = portal->next) {
+        const struct scenario_san *san =
+            &scenario->sans[scenario->controllers[portal->controller].san];
+        const char *network = scenario->networks[portal->network].name;
+        uint32_t number = portal->controller - san->first_controller + 1;
+        char text[INET_ADDRSTRLEN];
+        if (scenario_nic_towards(scenario, own, portal->network) == SIM_NONE) {
+            continue;
+        }
+        fprintf(out, "\n%s %s-controller%u-%s", dotted(portal->address, text), san->name, number,
+                network);
+        if (number == 1) {
+            fprintf(out, " %s-%s", san->name, network);
+        }
+        if (number == 1 && portal->network == scenario_meeting(scenario, own, &san->portals)) {
+            fprintf(out, " %s", san->name);
+        }
+    }
+}
+
 /* Prints the shell variable `hosts`, a hosts file with localhost, this VM and the other VMs that it
  * can reach. */
 static void print_hosts(const struct agent *agent, const struct vm_spec *spec, FILE *out)
@@ -202,6 +245,9 @@ static void print_hosts(const struct agent *agent, const struct vm_spec *spec, F
         if (nic != NULL && &scenario->vms[i] != agent->vm) {
             print_host(out, nic->address.v, &scenario->vms[i]);
         }
+    }
+    if (scenario_has_initiators(scenario)) {
+        print_portals(agent->all, &own, out);
     }
     fputs("'\n", out);
 }
@@ -319,8 +365,10 @@ static int compare_mounts(const void *a, const void *b)
 
 /* Prints the shell function that mounts the guest's own files and folders. Everything is copied
  * before a mount can hide it. For a container, a folder is mounted before the paths inside it. */
-static void print_files(struct arena *arena, const struct scenario_guest *guest, FILE *out)
+static void print_files(const struct agent *agent, FILE *out)
 {
+    struct arena *arena = &agent->all->arena;
+    const struct scenario_guest *guest = &agent->vm->guest;
     size_t count = (size_t)guest->writable_count + guest->tmpfs_count + guest->image->file_count;
     struct mount *mounts = arena_alloc(arena, count * sizeof *mounts), *next = mounts;
     bool has_container = scenario_guest_has_container(guest);
@@ -347,6 +395,12 @@ static void print_files(struct arena *arena, const struct scenario_guest *guest,
     for (size_t i = 0; i < count; i++) {
         mounts[i].order = i + (has_container ? strlen(mounts[i].path) * count : 0);
     }
+    if (scenario_has_initiators(agent->all->scenario)) {
+        fprintf(out,
+                "echo InitiatorName=" SCENARIO_IQN_PREFIX "%s >/.orrery/initiator\n"
+                "place rw /.orrery/initiator /etc/iscsi/initiatorname.iscsi\n",
+                agent->vm->name);
+    }
     qsort(mounts, count, sizeof *mounts, compare_mounts);
     for (size_t i = 0; i < count; i++) {
         fprintf(out, "place %s %s ", mounts[i].how, mounts[i].source);
@@ -372,5 +426,5 @@ void agent_print_settings(const struct agent *agent, const struct vm_spec *spec,
     }
     print_hosts(agent, spec, out);
     print_network(agent->all->scenario, spec, out);
-    print_files(&agent->all->arena, &vm->guest, out);
+    print_files(agent, out);
 }

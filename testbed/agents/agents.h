@@ -38,6 +38,9 @@ struct agents *agents_new(const struct scenario *scenario, struct recorder *reco
 /* Creates the channel for a VM as `spec` describes it: at one of its sites, or as a test copy. */
 const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
                                         const struct vm_spec *spec);
+/* Tells the guests the address of a controller's portal on a network. */
+void agents_add_portal(struct agents *agents, uint32_t controller, uint32_t network,
+                       uint32_t address);
 void agents_free(struct agents *agents);
 /* Records the busiest program of each guest. Call it at the end of the run. */
 void agents_say_busiest(struct agents *agents);

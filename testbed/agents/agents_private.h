@@ -69,6 +69,7 @@ struct agents {
     struct vm_world *vms;
     struct arena arena;
     uint32_t record_base;
+    struct agent_portal *portals;
     struct agent *first;
     struct agent **of_vm;
     char *buffer; /* Scratch space for one call: CHANNEL_BYTES_MAX bytes and a NUL. */

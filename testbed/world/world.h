@@ -91,7 +91,8 @@ struct world_network {
 #define WORLD_TROUBLES 3u
 struct world_lun {
     struct lun_witness *witness;
-    uint64_t commands; /* so far, trouble or none */
+    struct world_initiator *initiators; /* one for each of the LUN's `vms` */
+    uint64_t commands;                  /* so far, trouble or none */
     struct {
         struct chance chance;
         uint64_t share_ppb; /* of the commands; 0: of none */

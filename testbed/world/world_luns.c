@@ -1,5 +1,6 @@
 #include "language/scenario_places.h"
 #include "language/scenario_storage.h"
+#include "testbed/world/world_initiators.h"
 #include "testbed/world/world_private.h"
 
 #include "rt/wire_bytes.h"
@@ -38,10 +39,19 @@ static void say_wrong(struct world *world, uint32_t lun, bool fenced, const char
               values, what);
 }
 
+/* Returns whether the witness knows the LUN's reservations. A node repeats a change that was
+ * interrupted (lun_witness.h U4). A guest need not, so the witness may never learn the outcome. */
+static bool knows_reservations(const struct world *world, uint32_t lun)
+{
+    return world->scenario->luns[lun]->vms.count == 0 ||
+           !lun_witness_is_in_doubt(world->luns[lun].witness);
+}
+
 static void see_written(struct world *world, uint32_t lun, const struct scsi_command *command)
 {
     struct lun_user user = user_of(command);
-    if (lun_witness_written(world->luns[lun].witness, &user) == LUN_WRONG) {
+    if (knows_reservations(world, lun) &&
+        lun_witness_written(world->luns[lun].witness, &user) == LUN_WRONG) {
         char what[RECORD_TEXT_MAX];
         snprintf(what, sizeof what, "it is reserved for others, and a write of %s landed",
                  user.port);
@@ -127,6 +137,7 @@ static void see(void *context, enum scsi_sight sight, struct scsi_command *comma
         }
         break;
     case SCSI_ANSWERED:
+        world_count_guest_command(world, lun, command);
         if (lun_witness_answered(witness, command->sight) == LUN_WRONG) {
             say_wrong(world, lun, false, "a command was answered that had its answer");
         }
@@ -158,7 +169,9 @@ static void see_reserves(void *context, const struct scsi_command *command, cons
     const struct scenario_lun *of = m->world->scenario->luns[lun];
     struct lun_witness *witness = m->world->luns[lun].witness;
     uint8_t action = command->cdb[1] & 0x1f;
-    bool must_stay = lun_witness_is_reserved(witness) && !lun_witness_is_in_doubt(witness) &&
+    /* Guests may end a reservation in any way. */
+    bool must_stay = of->vms.count == 0 && lun_witness_is_reserved(witness) &&
+                     !lun_witness_is_in_doubt(witness) &&
                      (action != SCSI_PR_RELEASE || of->shared || of->cluster != SIM_NONE);
     uint64_t key = action == SCSI_PR_PREEMPT_AND_ABORT ? get_be64(list + 8)
                                                        : lun_witness_key_of(witness, &user);
@@ -169,7 +182,10 @@ static void see_reserves(void *context, const struct scsi_command *command, cons
         }
         return;
     }
-    lun_witness_reserves(witness, &user, action, command->cdb[2], list);
+    world_record_guest_reservation(m->world, lun, command, list);
+    if (knows_reservations(m->world, lun)) {
+        lun_witness_reserves(witness, &user, action, command->cdb[2], list);
+    }
     if (must_stay && !lun_witness_is_reserved(witness)) {
         world_say(m->world, RUN_LUN_UNRESERVED, world_origin_of(m->world, of->name), 0, NULL,
                   user.port);
@@ -231,6 +247,7 @@ void world_add_witnesses(struct world *world)
 {
     for (uint32_t i = 0; i < world->scenario->lun_count; i++) {
         world->luns[i].witness = lun_witness_new();
+        world_add_initiators(world, i);
     }
     for (uint32_t i = 0; i < world->scenario->controller_count; i++) {
         struct world_machine *m = &world->controllers[i];
@@ -271,6 +288,7 @@ void world_record_luns(struct world *world)
             disk_busy_for(disk) < LUN_PATIENCE_NS) {
             say_wrong(world, i, false, "a command has no end, and later ones have");
         }
+        world_record_initiators(world, i);
         struct lun_totals totals = lun_witness_totals(world->luns[i].witness);
         const int64_t values[] = {(int64_t)totals.commands, (int64_t)totals.aborted,
                                   (int64_t)totals.writes};

@@ -1,6 +1,7 @@
 #include "testbed/world/world_private.h"
 
 #include "language/rules/storage_rules.h"
+#include "language/scenario_initiators.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_places.h"
 #include "language/scenario_shares.h"
@@ -8,17 +9,16 @@
 #include "language/scenario_storage.h"
 #include "san/iscsi/iscsi_wire.h"
 #include "sim/assert.h"
-
-#define AUTHORITY "iqn.2010-01.example.orrery:" /* every run begins in 2010 */
+#include "testbed/agents/agents.h"
 
 static const char *initiator_of(struct world *world, uint32_t node)
 {
-    return arena_print(&world->arena, AUTHORITY "%s", world->scenario->nodes[node].name);
+    return arena_print(&world->arena, SCENARIO_IQN_PREFIX "%s", world->scenario->nodes[node].name);
 }
 
 static const char *target_of(struct world *world, uint32_t san)
 {
-    return arena_print(&world->arena, AUTHORITY "%s", world->scenario->sans[san].name);
+    return arena_print(&world->arena, SCENARIO_IQN_PREFIX "%s", world->scenario->sans[san].name);
 }
 
 /* ---- arrays ------------------------------------------------------------------------------------------------------------- */
@@ -26,14 +26,16 @@ static const char *target_of(struct world *world, uint32_t san)
 static void fill_unit(struct world *world, const struct scenario_lun *lun,
                       struct iscsi_array_unit *out)
 {
-    const char **names = arena_alloc(&world->arena, lun->nodes.count * sizeof *names);
-    for (uint32_t i = 0; i < lun->nodes.count; i++) {
-        names[i] = initiator_of(world, lun->nodes.items[i].index);
+    const struct scenario_parts *users = lun->vms.count > 0 ? &lun->vms : &lun->nodes;
+    const char **names = arena_alloc(&world->arena, users->count * sizeof *names);
+    for (uint32_t i = 0; i < users->count; i++) {
+        names[i] = arena_print(&world->arena, SCENARIO_IQN_PREFIX "%s",
+                               scenario_part_name(world->scenario, users->items[i]));
     }
     *out = (struct iscsi_array_unit){.disk = lun->name,
                                      .lun = lun->number,
                                      .initiators = names,
-                                     .initiator_count = lun->nodes.count};
+                                     .initiator_count = users->count};
 }
 
 /* A target asks what is to be done to a command. The kinds are drawn one after the other, and the first that hits acts. */
@@ -119,6 +121,9 @@ static void fill_controller(struct world *world, uint32_t index)
     uint32_t own = fill_portals(world, index, portals), others = 0;
     if (san->controllers > 1) {
         others = fill_portals(world, san->first_controller + 1 - number, portals + own);
+    }
+    for (uint32_t i = 0; i < own && world->agents != NULL && san->lun_count > 0; i++) {
+        agents_add_portal(world->agents, index, controller->nics.items[i], m->addresses[i].v);
     }
     rt_disks_attach(m->side);
     for (uint32_t i = 0; i < san->lun_count; i++) {

@@ -412,6 +412,11 @@ const struct catalog_row catalog[] = {
      "fault: {between: $E, and: $T, partition: true, one-way: true, for: $D}"},
     {"servers-minority", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {between: [$T, $N], and: $E, partition: true, for: $D}"},
+    /* Only initiator_faults.c draws the next two rows. */
+    {"path-lost", FAMILY_ARRAY, SCENARIO_LINK, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+     "fault: {link: $T, loss: 100%, frames: tcp port 3260<||, direction: to>, for: $D}"},
+    {"portal-down", FAMILY_ARRAY, SCENARIO_LINK, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+     "fault: {link: $T, down: true, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

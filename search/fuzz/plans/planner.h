@@ -143,4 +143,10 @@ void planner_add_guest_call_fault(struct planner *p, const struct draft *draft);
 /* Adds a fault that preempts the threads of all servers at random. */
 void planner_add_preemption(struct planner *p);
 
+/* ---- initiator_faults.c ---- */
+
+/* Often adds an outage between a guest and its LUN, and returns whether it did. It draws nothing
+ * unless a LUN is presented to guests. */
+bool planner_maybe_add_initiator_fault(struct planner *p);
+
 #endif

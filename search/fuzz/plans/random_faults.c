@@ -170,6 +170,9 @@ static bool maybe_add_pattern(struct planner *p, uint32_t count_max)
     if (p->parent != NULL) {
         return add_fault_at_parent_moment(p);
     }
+    if (planner_maybe_add_initiator_fault(p)) {
+        return true;
+    }
     bool may_overlap = count_max >= FEW_FAULTS && !p->is_dense && !p->rules->has_servers;
     if (may_overlap && planner_add_overlap(p)) {
         return true;

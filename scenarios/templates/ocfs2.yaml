@@ -1,0 +1,99 @@
+# yaml-language-server: $schema=orrery.schema.json
+# Does OCFS2 on iSCSI with multipath keep what was synced?
+#
+#   orrery image ocfs2.yaml && orrery run ocfs2.yaml && orrery fuzz ocfs2.yaml
+#
+# Two Linux guests mount one LUN over two paths each, and append to the same file.
+# In commands, $$ is the shell's $.
+networks: {lan: 1Gbit/s, san1: 1Gbit/s, san2: 1Gbit/s}
+nodes:
+  node1..node3: {memory: 4GiB, nics: [lan, san1, san2], disks: [20GiB]}
+sans:
+  array:
+    portals: [san1, san2]          # The guests know them as array-san1 and array-san2.
+    disks: [100GiB]
+    luns: {data: {size: 256MiB, vms: fs*}}
+images:
+  ocfs2:
+    debian: [ocfs2-tools, open-iscsi, multipath-tools, sg3-utils]
+    kernel: generic
+    modules: [ocfs2, ocfs2_stack_o2cb, ocfs2_dlmfs, iscsi_tcp, dm_multipath, dm_service_time, scsi_dh_alua]
+    files:
+      - to: /serve                 # Answers one request of the workload.
+        text: |
+          read -r request value
+          case $$request in
+          add) echo "$$value" >>/mnt/set && sync /mnt/set && echo ok ;;
+          list) cat /mnt/set && echo ok ;;
+          esac
+vms:
+  fs1..fs2:
+    node: node1..node2
+    memory: 256MiB
+    nics: [lan, san1, san2]
+    disks: [1GiB]
+    guest:
+      image: ocfs2
+      reset: reboot                # OCFS2 fences a node by resetting it.
+      tmpfs: [/etc/iscsi/nodes, /etc/multipath, /etc/ocfs2]
+      services:
+        udev: {run: /lib/systemd/systemd-udevd}
+        multipath:
+          env: {FAST_IO_FAIL_TMO: 5}     # The seconds for which a lost path holds its requests.
+          run: |
+            cat >/etc/multipath.conf <<END
+            defaults {
+              fast_io_fail_tmo $$FAST_IO_FAIL_TMO
+              no_path_retry queue
+              path_grouping_policy group_by_prio
+              find_multipaths greedy
+              user_friendly_names yes
+            }
+            END
+            modprobe -a dm_multipath scsi_dh_alua sd_mod
+            exec multipathd -d -s
+        iscsi:
+          run: |
+            modprobe iscsi_tcp && mkdir -p /run/lock/iscsi && rm -f /run/lock/iscsi/*
+            for portal in array-san1 array-san2; do
+              node="iscsiadm -m node -T iqn.2010-01.example.orrery:array -p $$portal:3260"
+              $$node >/dev/null 2>&1 || $$node -o new
+              # Status 15 says that the session exists already.
+              until sleep 1; $$node --login || [ $$? = 15 ]; do :; done &
+            done
+            exec iscsid -f
+        ocfs2:
+          run: |
+            set -e
+            disk=/dev/mapper/mpatha
+            if ! mountpoint -q /mnt; then
+              modprobe -a ocfs2_stack_o2cb ocfs2_dlmfs
+              mountpoint -q /sys/kernel/config || mount -t configfs none /sys/kernel/config
+              mountpoint -q /dlm || mount --mkdir -t ocfs2_dlmfs none /dlm
+              rm -f /etc/ocfs2/cluster.conf
+              o2cb add-cluster demo
+              grep ' fs' /etc/hosts | sort | while read -r address name; do o2cb add-node --ip $$address demo $$name; done
+              o2cb register-cluster demo
+              until [ -e $$disk ]; do sleep 2; done
+              if [ {name} = fs1 ] && [ ! -e /data/formatted ]; then
+                mkfs.ocfs2 -q -b 4K -N 4 -J size=4M $$disk
+                touch /data/formatted && sync
+              fi
+              until mount -t ocfs2 $$disk /mnt; do sleep 2; done
+            fi
+            touch /mnt/set && sync /mnt/set /mnt
+            exec nc -ll -p 7000 -e sh /serve
+          ready: nc localhost 7000 </dev/null
+  client: {node: node3, memory: 128MiB, nics: [lan], guest: {image: ocfs2}}
+timeline:
+  - when: each(fs*.ready) and client.ready
+    as: writes
+    workload:
+      vm: client
+      servers: fs*
+      for: 10s
+      add: echo add {value} | nc {server} 7000 | grep -qx ok
+      list: echo list | nc {server} 7000 | awk '/^ok/ { ok = 1; next } { print } END { exit !ok }'
+      checkup-timeout: 5min        # OCFS2 takes a minute to declare a node dead.
+end: {when: writes.end, at-most: 15min}
+expect: [writes.lost == 0]

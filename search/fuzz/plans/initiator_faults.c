@@ -1,0 +1,101 @@
+/* search/fuzz/plans/initiator_faults.c - adds an outage between a guest and a LUN that is presented
+ * to it: of one path, a portal, a controller or the array. */
+#include "search/fuzz/plans/planner.h"
+
+#include "language/scenario_initiators.h"
+#include "language/scenario_networks.h"
+#include "language/scenario_sites.h"
+#include "language/scenario_vms.h"
+
+/* An outage lasts from 8 s to about four minutes, with equal shares for each doubling. That covers
+ * the timeouts of iSCSI's pings (10 s), of SCSI commands (30 s) and of a session's recovery (120 s). */
+#define OUTAGE_NS_MIN    (8 * SIM_S)
+#define OUTAGE_DOUBLINGS 5U
+
+struct path {
+    uint32_t lun, vm, controller;
+    uint32_t guest_network, portal_network;
+};
+
+/* Returns a random LUN that is presented to guests. */
+static uint32_t draw_lun(struct planner *p)
+{
+    uint32_t lun = 0;
+    for (uint32_t i = 0, seen = 0; i < p->scenario->lun_count; i++) {
+        if (p->scenario->luns[i]->vms.count > 0 && one_in(p, ++seen)) {
+            lun = i;
+        }
+    }
+    return lun;
+}
+
+/* Returns a random path of a guest. The loader has checked that each guest has one. */
+static struct path draw_path(struct planner *p)
+{
+    const struct scenario *scenario = p->scenario;
+    struct path path = {.lun = draw_lun(p)};
+    const struct scenario_lun *lun = scenario->luns[path.lun];
+    const struct scenario_san *san = &scenario->sans[lun->san];
+    path.vm = lun->vms.items[draw(p, lun->vms.count)].index;
+    path.controller = san->first_controller + draw(p, (uint32_t)san->controllers);
+    for (uint32_t i = 0, seen = 0; i < san->portals.count; i++) {
+        uint32_t network =
+            scenario_nic_towards(scenario, &scenario->vms[path.vm].nics, san->portals.items[i]);
+        if (network != SIM_NONE && one_in(p, ++seen)) {
+            path.guest_network = network;
+            path.portal_network = san->portals.items[i];
+        }
+    }
+    return path;
+}
+
+/* Returns the part of the path that a row hits, or SIM_NONE. */
+static uint32_t target_on(const struct scenario *scenario, const struct path *path, uint32_t row)
+{
+    const struct scenario_part node = {SCENARIO_NODE, scenario->vms[path->vm].node};
+    const struct scenario_part controller = {SCENARIO_CONTROLLER, path->controller};
+    switch (catalog[row].target) {
+    case SCENARIO_LUN:
+        return path->lun;
+    case SCENARIO_SAN:
+        return scenario->luns[path->lun]->san;
+    case SCENARIO_CONTROLLER:
+        return path->controller;
+    default:
+        if (row == catalog_named("portal-down")) {
+            return scenario_link_find(scenario, controller, path->portal_network);
+        }
+        return node.index != SIM_NONE ? scenario_link_find(scenario, node, path->guest_network)
+                                      : SIM_NONE;
+    }
+}
+
+bool planner_maybe_add_initiator_fault(struct planner *p)
+{
+    /* Half of the draws fail a single path or portal, which multipathing is meant to hide. */
+    static const char *const rows[] = {"path-lost",    "path-lost",       "path-lost",
+                                       "path-lost",    "portal-down",     "portal-down",
+                                       "array-route",  "controller-down", "array-crash",
+                                       "target-reset", "lun-busy",        "lost-replies"};
+    if (!scenario_has_initiators(p->scenario) || one_in(p, 3)) {
+        return false;
+    }
+    const struct path path = draw_path(p);
+    uint32_t before = p->plan.count;
+    struct injection next = {.row = catalog_named(rows[draw(p, sizeof rows / sizeof *rows)])};
+    next.target = target_on(p->scenario, &path, next.row);
+    if (next.target == SIM_NONE || !planner_allows_row(p, &catalog[next.row])) {
+        return false;
+    }
+    /* $N is the guest's node. */
+    next.details = draw_details(p);
+    next.details += p->scenario->vms[path.vm].node - (next.details % p->scenario->node_count);
+    next.start.at = planner_draw_start(p);
+    next.duration = OUTAGE_NS_MIN << draw(p, OUTAGE_DOUBLINGS);
+    next.duration += draw_time(p, next.duration);
+    planner_try_injection(p, next);
+    if (p->plan.count > before && one_in(p, 4)) {
+        planner_add_faults(p, 1);
+    }
+    return p->plan.count > before;
+}

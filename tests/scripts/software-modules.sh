@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# Images with `modules`, the generic kernel and backports.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" && mkdir root || exit 1
+
+expect_refusal() { # IMAGE WORDS
+    echo "images: {it: {$1}}" >bad.yaml
+    expect_exit 2 env ORRERY_OFFLINE=1 "$orrery" image bad.yaml
+    expect_said "$2"
+}
+expect_refusal 'folder: root, modules: [drbd.ko]' 'expected the name of a kernel module'
+expect_refusal 'folder: root, modules: [--all]' 'expected the name of a kernel module'
+expect_refusal 'folder: root, kernel: generik' "did you mean 'generic'"
+expect_refusal 'debian: [curl/backports]' NAME/bookworm-backports
+
+# shellcheck disable=SC2016
+expect_exit 0 bash -c '. "$0"; apt_sources() { :; }; backports_source "$1"' "$root/packaging/linux/debian.sh" \
+    "$(printf 'deb http://%s main\n' 'a-vendor.test/ bookworm' 'mirror.test/ bookworm'{,-updates} 'safe.test/ bookworm-security')"
+expect_said 'deb http://mirror.test/ bookworm-backports main'
+
+is_long 'guests that load modules, which needs the whole generic kernel' || exit 0
+cat >it.yaml <<'END'
+nodes: {node1: {memory: 1GiB, disks: [20GiB]}}
+images: {it: {folder: root, kernel: generic, modules: [drbd, softdog, dummy, vfio]}}
+vms: {db: {node: node1, memory: 128MiB, disks: [1GiB], guest: {image: it}}}
+timeline:
+  - {when: db.ready, as: cut, fault: {machine: db, reboot: true, for: 1ms}}
+  - {at: 3s, as: needs, exec: {vm: db, run: modprobe drbd && modprobe -r drbd && test ! -e /proc/drbd}}
+  - {at: 3s, as: soft, exec: {vm: db, run: modprobe vfio && test -e /sys/module/vfio_iommu_type1}}
+  - {at: 3s, as: options, exec: {vm: db, run: /sbin/modprobe softdog soft_margin=7 && dmesg | grep margin=7}}
+  - {at: 3s, as: request, exec: {vm: db, run: ip link add one type dummy && touch file && sync file}}
+  - {at: 3s, as: unlisted, exec: {vm: db, run: modprobe loop}}
+  - {call: {machine: db, name: fsync, object: "*file"}, as: seen, exec: {vm: db, run: "true"}}
+end: {at: 4s}
+expect: [needs.status == 0, soft.status == 0, options.status == 0, request.status == 0, unlisted.status == 1, seen.status == 0]
+END
+if ! "$orrery" image it.yaml >built 2>&1; then
+    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)' built)
+    [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
+fi
+expect_exit 0 "$orrery" run it.yaml
+hash=$(grep -o 'hash [0-9a-f]*' out)
+expect_exit 0 "$orrery" pack it.yaml -o sent.zip
+expect_exit 0 "$orrery" unpack sent.zip
+expect_exit 0 env ORRERY_IMAGES=empty "$orrery" run sent/it.yaml
+expect_said "$hash"
+expect_exit 2 "$orrery" run sent/it.yaml --set images.it.kernel=cloud --set 'images.it.modules=[]'
+expect_said 'was packed with another'
+
+# Further kernels are made from the cached package.
+expect_refusal 'folder: root, kernel: generic, modules: [ocfs]' "has no module 'ocfs' (similar names: ocfs2 "
+other=(it.yaml --set vms.db.guest.file-system=xfs --set vms.db.memory=192MiB --set 'vms.db.disks=[{size: 300MiB, bus: scsi}]')
+expect_exit 0 env ORRERY_OFFLINE=1 "$orrery" image "${other[@]}"
+expect_exit 0 "$orrery" run "${other[@]}"
