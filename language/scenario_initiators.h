@@ -2,6 +2,7 @@
 #ifndef ORRERY_LANGUAGE_SCENARIO_INITIATORS_H
 #define ORRERY_LANGUAGE_SCENARIO_INITIATORS_H
 
+#include "language/scenario.h"
 #include "language/scenario_storage.h"
 
 /* The iSCSI name of a node, VM or array is this prefix and its name. Every run begins in 2010. */
