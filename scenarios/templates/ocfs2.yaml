@@ -57,9 +57,8 @@ vms:
             modprobe iscsi_tcp && mkdir -p /run/lock/iscsi && rm -f /run/lock/iscsi/*
             for portal in array-san1 array-san2; do
               node="iscsiadm -m node -T iqn.2010-01.example.orrery:array -p $$portal:3260"
-              $$node >/dev/null 2>&1 || $$node -o new
               # Status 15 says that the session exists already.
-              until sleep 1; $$node --login || [ $$? = 15 ]; do :; done &
+              until sleep 1; $$node >/dev/null 2>&1 || $$node -o new; $$node --login || [ $$? = 15 ]; do :; done &
             done
             exec iscsid -f
         ocfs2:
@@ -67,19 +66,22 @@ vms:
             set -e
             disk=/dev/mapper/mpatha
             if ! mountpoint -q /mnt; then
-              modprobe -a ocfs2_stack_o2cb ocfs2_dlmfs
+              modprobe -a ocfs2_stack_o2cb ocfs2_dlmfs && mkdir -p /dlm
               mountpoint -q /sys/kernel/config || mount -t configfs none /sys/kernel/config
-              mountpoint -q /dlm || mount --mkdir -t ocfs2_dlmfs none /dlm
+              mountpoint -q /dlm || mount -t ocfs2_dlmfs none /dlm
               rm -f /etc/ocfs2/cluster.conf
               o2cb add-cluster demo
               grep ' fs' /etc/hosts | sort | while read -r address name; do o2cb add-node --ip $$address demo $$name; done
               o2cb register-cluster demo
               until [ -e $$disk ]; do sleep 2; done
-              if [ {name} = fs1 ] && [ ! -e /data/formatted ]; then
-                mkfs.ocfs2 -q -b 4K -N 4 -J size=4M $$disk
+              if [ ! -e /data/formatted ]; then
+                case {name} in
+                fs1) yes | mkfs.ocfs2 -qF -b 4K -N 4 -J size=4M $$disk ;;
+                *) until nc fs1 7000 </dev/null 2>&-; do sleep 2; done ;;
+                esac
                 touch /data/formatted && sync
               fi
-              until mount -t ocfs2 $$disk /mnt; do sleep 2; done
+              until mount.ocfs2 $$disk /mnt; do sleep 2; done
             fi
             touch /mnt/set && sync /mnt/set /mnt
             exec nc -ll -p 7000 -e sh /serve
