@@ -378,6 +378,9 @@ static void print_files(const struct agent *agent, FILE *out)
               "[ /sbin/modprobe -ef /bin/kmod ] || place ro /.orrery/first /sbin/modprobe\n",
               out);
     }
+    if (guest->fence_agent.source != NULL) {
+        agent_print_fence_agent(agent, out);
+    }
     for (uint32_t i = 0; i < guest->writable_count; i++) {
         fprintf(out, "keep %u ", i);
         agent_print_quoted(out, guest->writable[i].text);

@@ -417,6 +417,13 @@ const struct catalog_row catalog[] = {
      "fault: {link: $T, loss: 100%, frames: tcp port 3260<||, direction: to>, for: $D}"},
     {"portal-down", FAMILY_ARRAY, SCENARIO_LINK, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {link: $T, down: true, for: $D}"},
+    /* Only fencing_faults.c draws the next three rows. */
+    {"watchdog-fails", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, watchdog-fails: true, for: $D}"},
+    {"fence-delay", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, fence-delay: <500ms|2s|8s>, for: $D}"},
+    {"fence-fails", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
+     "fault: {machine: $T, fence-fails: true, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];
