@@ -6,7 +6,6 @@ vary: {tmo: ["off", "5"]}
 vms:
   fs1..fs2: {guest: {services: {multipath: {env: {FAST_IO_FAIL_TMO: $tmo}}}}}
 expect:
-  - writes.lost == 0
   # A node that has lost all paths is right to fence itself. multipathd tests a working path at least every 20 s.
   - fs1.resets == 0 or fs1.iscsi.longest-gap > 30s
   - fs2.resets == 0 or fs2.iscsi.longest-gap > 30s

@@ -17,7 +17,7 @@ images:
   ocfs2:
     debian: [ocfs2-tools, open-iscsi, multipath-tools, sg3-utils]
     kernel: generic
-    modules: [ocfs2, ocfs2_stack_o2cb, ocfs2_dlmfs, iscsi_tcp, dm_multipath, dm_service_time, scsi_dh_alua]
+    modules: [ocfs2, ocfs2_stack_o2cb, ocfs2_dlmfs, iscsi_tcp, dm_multipath, dm_round_robin, dm_service_time, scsi_dh_alua]
     files:
       - to: /serve                 # Answers one request of the workload.
         text: |
@@ -46,6 +46,7 @@ vms:
               fast_io_fail_tmo $$FAST_IO_FAIL_TMO
               no_path_retry queue
               path_grouping_policy group_by_prio
+              path_selector "round-robin 0"
               find_multipaths greedy
               user_friendly_names yes
             }

@@ -256,6 +256,16 @@ void world_add_witnesses(struct world *world)
     }
 }
 
+/* Tells the witness that an array's only controller has lost the reservations without APTPL, which
+ * guests often make. */
+static void lose_unmirrored(struct world *world, uint32_t lun)
+{
+    const struct scenario_lun *of = world->scenario->luns[lun];
+    if (of->vms.count > 0 && world->scenario->sans[of->san].controllers == 1) {
+        lun_witness_lose_power(world->luns[lun].witness, true);
+    }
+}
+
 void world_tell_witnesses(struct world *world, struct scenario_part part)
 {
     for (uint32_t i = 0; i < world->scenario->lun_count; i++) {
@@ -263,6 +273,7 @@ void world_tell_witnesses(struct world *world, struct scenario_part part)
             lun_witness_lose_controller(world->luns[i].witness, part.index);
             if (world->scenario->luns[i]->san == world->scenario->controllers[part.index].san) {
                 say_key_ended(world, world->scenario->luns[i], 0); /* lun_witness.h U4 */
+                lose_unmirrored(world, i);
             }
         } else if (part.kind == SCENARIO_SAN && world->scenario->luns[i]->san == part.index) {
             struct lun_witness *witness = world->luns[i].witness;

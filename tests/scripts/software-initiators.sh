@@ -43,7 +43,7 @@ timeline:
   - {when: takes.end, as: fenced, exec: {vm: g1, run: dd if=/dev/zero of=/dev/sda count=1 oflag=direct}}
   - {when: fenced.end, as: blip, fault: {machine: array/controller1, crash: true, for: 1s}}
   - {when: blip.end, delay: 15s, as: asks, exec: {vm: g2, run: sg_turs /dev/sda; sg_persist -r /dev/sda}}
-  - {when: asks.end, as: clears, exec: {vm: g2, run: sg_persist -oI -S 2 /dev/sda && sg_persist -oC -K 2 /dev/sda}}
+  - {when: asks.end, as: clears, exec: {vm: g2, run: sg_persist -oI -S 2 /dev/sda && sg_persist -oR -K 2 -T 5 /dev/sda && sg_persist -oC -K 2 /dev/sda}}
   - {when: clears.end, as: free, exec: {vm: g1, run: dd if=/dev/zero of=/dev/sda count=1 oflag=direct}}
 end: {when: free.end, at-most: 1min}
 expect:
@@ -57,7 +57,7 @@ expect_said 'array/data refused g1'
 # With fast_io_fail_tmo a node survives the loss of a path, and without it the node fences itself.
 cat >path.yaml <<END
 extends: $root/scenarios/software/ocfs2-fence.yaml
-$(sed -n '/^timeline:/,/^end:/{/^end:/!p}' "$template")
+timeline:
   - {when: writes.start, delay: 2s, fault: {link: node2/san1, down: true, for: 90s}}
 END
 expect_exit 0 "$orrery" run path.yaml --cell tmo=5

@@ -413,9 +413,9 @@ const struct catalog_row catalog[] = {
     {"servers-minority", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {between: [$T, $N], and: $E, partition: true, for: $D}"},
     /* Only initiator_faults.c draws the next two rows. */
-    {"path-lost", FAMILY_ARRAY, SCENARIO_LINK, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+    {"path-lost", FAMILY_ARRAY, SCENARIO_LINK, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 1,
      "fault: {link: $T, loss: 100%, frames: tcp port 3260<||, direction: to>, for: $D}"},
-    {"portal-down", FAMILY_ARRAY, SCENARIO_LINK, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+    {"portal-down", FAMILY_ARRAY, SCENARIO_LINK, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 1,
      "fault: {link: $T, down: true, for: $D}"},
     /* Only fencing_faults.c draws the next three rows. */
     {"watchdog-fails", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
