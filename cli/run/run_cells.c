@@ -8,6 +8,7 @@
 #include "cli/base/command.h"
 #include "cli/base/output_check.h"
 #include "language/scenario_load.h"
+#include "language/scenario_vms.h"
 #include "report/report_docs.h"
 #include "report/scale_note.h"
 #include "search/campaign/cell_columns.h"
@@ -127,6 +128,25 @@ static bool captures_path(const struct table *table, uint32_t row, char out[PATH
     return length >= 0 && length < PATH_MAX;
 }
 
+/* Puts the cell into the names of the guests' console files. Returns false after a message if one
+ * cannot be written. */
+static bool name_consoles(const struct table *table, uint32_t row, struct scenario *scenario)
+{
+    const char **files =
+        (const char **)arena_alloc(&scenario->arena, scenario->vm_count * sizeof *files);
+    char path[PATH_MAX];
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const char **console = &scenario->vms[i].guest.console;
+        /* All cells would write to a device, such as /dev/stdout, at once. */
+        if (*console != NULL && strncmp(*console, "/dev/", strlen("/dev/")) != 0 &&
+            cell_path(table, row, *console, path)) {
+            files[i] = arena_print(&scenario->arena, "%s", path);
+        }
+        *console = files[i];
+    }
+    return output_check_all(files, scenario->vm_count, table->options->file, scenario);
+}
+
 static bool outputs_are_good(const struct table *table)
 {
     const struct run_cells_options *options = table->options;
@@ -206,7 +226,9 @@ static int make(const struct table *table, uint32_t row, uint32_t share,
     if (options->run.pcap.directory != NULL && captures_path(table, row, captures)) {
         wanted.run.pcap.directory = captures;
     }
-    return run_summary_make(&wanted, out);
+    wanted.run.consoles = true;
+    return name_consoles(table, row, scenario) ? run_summary_make(&wanted, out)
+                                               : COMMAND_WRONG_INPUT;
 }
 
 static int work(void *context, uint32_t index, FILE *out)

@@ -334,7 +334,8 @@ static const struct schema_key guest_keys[] = {
      .meaning =
          "A file for the output of its serial ports and port E9, relative to the working "
          "directory. `{name}` is the VM's name, which gives each VM of a range its own file. "
-         "Not written in sweeps, tables of cells or `orrery test`."},
+         "In a table of cells, `a.log` becomes `a-CELL.log`. Sweeps and `orrery test` do not write "
+         "it."},
     {.name = "like",
      AT(scenario_guest, like),
      .type = SCHEMA_CHOICE,

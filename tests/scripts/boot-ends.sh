@@ -59,3 +59,9 @@ end: {at: 10ms}
 END
 expect_exit 0 "$orrery" run range.yaml
 expect_exit 0 ls pc1-pc1.log pc2-pc2.log
+cat >>range.yaml <<'END'
+vary: {draw: [1, 2]}
+seed: $draw
+END
+expect_exit 0 "$orrery" run range.yaml
+expect_exit 0 ls pc1-pc1-draw={1,2}.log pc2-pc2-draw={1,2}.log
