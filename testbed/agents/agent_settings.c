@@ -329,7 +329,7 @@ static void print_files(const struct agent *agent, FILE *out)
     fprintf(out, "has_container=%s\nadd_own_files() {\n:\n", has_container ? "yes" : "");
     if (scenario_image_has_modules(guest->image)) {
         fputs("place rw /.orrery/lib/modules /lib/modules\n"
-              "[ /sbin/modprobe -ef /bin/kmod ] || place ro /.orrery/first /sbin/modprobe\n",
+              "[ /sbin/modprobe -ef /bin/kmod ] || place rw /.orrery/first /sbin/modprobe\n",
               out);
     }
     if (guest->fence_agent.source != NULL) {
