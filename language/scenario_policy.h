@@ -16,6 +16,7 @@ enum scenario_policy_like {
     SCENARIO_POLICY_XEN_2005,
     SCENARIO_POLICY_XEN_LATER,
     SCENARIO_POLICY_KUBEVIRT,
+    SCENARIO_POLICY_PROXMOX,
 };
 enum scenario_remedy {
     SCENARIO_REMEDY_DERIVED, /* only while loading */
@@ -42,6 +43,7 @@ struct scenario_policy {
     int64_t trigger_ppb, throttle_first_ppb, throttle_step_ppb, throttle_max_ppb;
     int64_t limit_ns_per_gib, progress_limit_ns;
     int64_t threshold_max_ns, threshold_steps, threshold_after, threshold_every_ns;
+    int64_t doubles_after;
     int64_t sync_every_ns, page_cost_ns, zero_page_cost_ns;
     int64_t silence_timeout_ns, disk_wait_ns;
     uint32_t batch_pages; /* Set by scale.c, and otherwise 0. It has no key. */

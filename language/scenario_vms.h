@@ -284,6 +284,7 @@ struct scenario_vm {
     int stop_action; /* enum vms_stop_action */
     enum { SCENARIO_FULL_FAILS, SCENARIO_FULL_PAUSES } when_full;
     bool has_backup_service;
+    enum { SCENARIO_MIGRATES_LIVE, SCENARIO_MIGRATES_QUICK, SCENARIO_MIGRATES_NEVER } migration;
     enum { SCENARIO_STATE_NONE, SCENARIO_STATE_IF_SAVED, SCENARIO_STATE_ALWAYS } state_file;
     struct scenario_snapshots snapshots;
     struct scenario_failover failover;

@@ -122,6 +122,27 @@ static sim_time round_ns(const struct fluid *fluid, uint64_t bps)
     return cut < all ? cut : all;
 }
 
+/* Makes the polls that fall into the round that begins now, if the policy has any. */
+static void poll_round(struct fluid *fluid, uint64_t bps)
+{
+    const struct migration_policy *policy = &fluid->given->policy;
+    struct migration_progress *progress = &fluid->progress;
+    /* Only the first poll of a round can find more left than before. Of a long round it is
+     * therefore enough to make that one and those near its end. */
+    const sim_time end = fluid->now + progress->took_ns;
+    while (policy->doubles_after > 0 && progress->poll_at < end) {
+        uint64_t sent = bytes_in(bps, progress->poll_at - fluid->now);
+        uint64_t left_pages = 1 + ((sent < fluid->left ? fluid->left - sent : 0) / RT_PAGE_BYTES);
+        (void)migration_policy_poll(policy, progress,
+                                    (struct migration_poll){progress->poll_at, left_pages, sent});
+        int64_t skipped = ((end - progress->poll_at) / progress->poll_every_ns) - 1;
+        if (skipped > 0) {
+            progress->polls += (uint64_t)skipped;
+            progress->poll_at += skipped * progress->poll_every_ns;
+        }
+    }
+}
+
 /* Models one round of pre-copy, advances the time, and returns what the policy does next. */
 static enum migration_act run_round(struct fluid *fluid)
 {
@@ -131,6 +152,7 @@ static enum migration_act run_round(struct fluid *fluid)
     progress->round++;
     (void)migration_policy_raise(policy, progress, fluid->now);
     progress->took_ns = round_ns(fluid, bps);
+    poll_round(fluid, bps);
     progress->sent_bytes = limited(fluid->left, bytes_in(bps, progress->took_ns));
     progress->sent_pages = progress->sent_bytes / RT_PAGE_BYTES;
     send(fluid, progress->sent_bytes);

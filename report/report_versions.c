@@ -267,7 +267,8 @@ static void explain_migration(struct decisions *all, uint32_t index)
         item->of_drain ? &scenario->timeline[item->drain].action.drain : NULL;
     char figure[REPORT_FIGURE_BYTES];
     if (item->kind == SCENARIO_QUICK_MIGRATE) {
-        if (drain != NULL && drain->method == SCENARIO_BY_PRIORITY) {
+        if (drain != NULL && drain->method == SCENARIO_BY_PRIORITY &&
+            vm->migration == SCENARIO_MIGRATES_LIVE) {
             decided(all, "failover.live-from", vm->cluster, "%s went by quick migration because of",
                     vm->label.shown);
         }

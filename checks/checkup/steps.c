@@ -119,13 +119,14 @@ static void add_migrations(struct scenario *scenario, struct scenario_item *step
 }
 
 /* Returns an array that marks each VM that is unsuited to a test migration, because it is
- * initially off or cannot move without other VMs. */
+ * initially off, cannot migrate live, or cannot move without other VMs. */
 static bool *list_unsuited(struct scenario *scenario)
 {
     bool *unsuited = arena_alloc(&scenario->arena, scenario->vm_count * sizeof *unsuited);
     uint32_t *lun_groups = storage_companies(scenario);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        unsuited[i] = !scenario->vms[i].running || scenario->vms[i].awaits_import;
+        unsuited[i] = !scenario->vms[i].running || scenario->vms[i].awaits_import ||
+                      scenario->vms[i].migration != SCENARIO_MIGRATES_LIVE;
         for (uint32_t k = 0; k < scenario->vm_count && !unsuited[i]; k++) {
             unsuited[i] = k != i && lun_groups[k] == lun_groups[i];
         }

@@ -62,6 +62,7 @@
     ROW(postconditions_hosts) \
     ROW(postconditions_snapshots) \
     ROW(postconditions_refusals) \
+    ROW(postconditions_migrations) \
     ROW(restrictions) \
     ROW(idle_memory) \
     ROW(impact) \

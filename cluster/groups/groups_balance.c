@@ -106,6 +106,9 @@ RT_BLOCKS static bool measure(struct balance *balance)
 static bool may_move(const struct group *group)
 {
     const struct groups *groups = group->groups;
+    if (group->settings->migrates_only_quick) {
+        return false; /* A better balance is not worth an outage. */
+    }
     return group_vm_is_current(group) && bundle_next(group, group) == NULL &&
            !bundle_is_busy(group) && group->busy_ns != RT_FOREVER &&
            rt_wall_clock(groups->rt) - group->entry.balanced_at >=

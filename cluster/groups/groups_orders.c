@@ -143,7 +143,7 @@ static void order_migration(const struct group *group, uint32_t to, enum group_r
         .policy = groups->settings->policy,
         .compresses_as_node = true,
         .priority = group->settings->priority,
-        .quick = quick,
+        .quick = quick || group->settings->migrates_only_quick,
         .queue_when_busy = true,
         .announcement = group->settings->announcement,
     };

@@ -27,6 +27,7 @@ enum obstacle {
     OBSTACLE_PAUSED,
     OBSTACLE_QUARANTINED,
     OBSTACLE_ANTI_AFFINITY,
+    OBSTACLE_NO_MIGRATION,
     OBSTACLE_MEMORY,
 };
 
@@ -75,6 +76,7 @@ struct group_settings {
     rt_time retry_ns; /* the delay before a VM in GROUP_FAILED is tried again; 0: never */
     rt_time heartbeat_timeout_ns; /* a guest that is silent for so long has failed; 0: never */
     bool can_be_saved;            /* it has a place for the saved state of a quick migration */
+    bool migrates_only_quick, never_migrates;
     /* the VM is saved when the cluster stops it for a while (groups_saved.c) */
     bool is_saved_offline;
     bool is_turned_off_offline; /* such a stop turns the VM off instead of shutting it down */

@@ -126,10 +126,28 @@ static struct classmates classmates_on(const struct placement *placement, uint32
     return mates;
 }
 
+/* Returns a VM of the bundle that the request would migrate although it cannot, or NULL. */
+static const struct group_settings *find_unmovable(const struct placement *placement,
+                                                   const struct placement_request *request)
+{
+    uint32_t group = request->group;
+    do {
+        const struct group_settings *own = settings_of(placement, group);
+        if (request->migrates && own->never_migrates && placement->groups[group].online) {
+            return own;
+        }
+        group = own->next_in_bundle;
+    } while (group != request->group);
+    return NULL;
+}
+
 enum obstacle placement_obstacle(const struct placement *placement,
                                  const struct placement_request *request, uint32_t member)
 {
     uint32_t group = request->group;
+    if (find_unmovable(placement, request) != NULL) {
+        return OBSTACLE_NO_MIGRATION;
+    }
     do {
         const struct group_settings *own = settings_of(placement, group);
         uint32_t booted_on = placement->groups[group].booted_on;
@@ -298,6 +316,13 @@ void placement_explain(const struct placement *placement, const struct placement
 {
     static const char more[] = ", and so on";
     size_t length = 0;
+    const struct group_settings *unmovable = find_unmovable(placement, request);
+    if (unmovable != NULL) {
+        format_text(why, PLACEMENT_WHY_BYTES,
+                    "%s has `migration: none`; switch it off or fail it over first",
+                    unmovable->name);
+        return;
+    }
     format_text(why, PLACEMENT_WHY_BYTES, "there is no other node");
     for (uint32_t member = 0; member < placement->member_count; member++) {
         enum obstacle obstacle = placement_obstacle(placement, request, member);

@@ -310,7 +310,8 @@ enum rt_error migration_source_pause(struct migration_source *m)
 {
     RT_ASSERT(m->service->rt, m->logging || m->order.quick); /* M1 */
     /* The target would run a VM that has to stand still for another reason. */
-    const uint32_t lasting = VMS_FOR_ADMINISTRATOR | VMS_FOR_VOLUME;
+    const uint32_t lasting =
+        (migration_keeps_pause(m) ? 0 : VMS_FOR_ADMINISTRATOR) | VMS_FOR_VOLUME;
     enum rt_error err = (vms_pauses(m->record) & lasting) != 0
                             ? RT_WRONG_STATE
                             : vms_pause(m->record, m->vm, VMS_FOR_MIGRATION);
@@ -595,7 +596,8 @@ RT_BLOCKS static enum rt_error prepare(struct migration_source *m)
         return RT_NOT_FOUND;
     }
     rt_vm_info(rt, m->vm, &info);
-    if (info.state != RT_VM_RUNNING) {
+    if (info.state != RT_VM_RUNNING &&
+        !(migration_keeps_pause(m) && vms_pauses(m->record) == VMS_FOR_ADMINISTRATOR)) {
         migration_source_why(m, REASON(WRONG_STATE, "the VM does not run"), "");
         return RT_WRONG_STATE;
     }
@@ -700,7 +702,8 @@ RT_BLOCKS static enum rt_error attempt_in_turn(struct migration_source *m)
     }
     m->operation = (struct vms_operation){
         .kind = VMS_MIGRATION, .doing = MIGRATION_DOING, .interrupt = on_ended, .context = m};
-    const char *why = vms_begin(m->record, &m->operation);
+    const char *why = vms_migration_obstacle(m->record, m->order.quick);
+    why = why != NULL ? why : vms_begin(m->record, &m->operation);
     if (why != NULL) {
         migration_source_result(m, OUTCOME_REFUSED, "refused: ", why);
         return RT_DENIED;

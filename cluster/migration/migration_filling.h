@@ -14,6 +14,7 @@
 
 struct migration_filled {
     bool is_whole;                         /* everything is here and right, or on the VM's LUN */
+    bool stays_paused;                     /* PREPARE had MIGRATION_STAYS_PAUSED */
     uint64_t company;                      /* the argument of SAVED */
     uint64_t objection;                    /* if it is not whole: the argument of DISCARDED */
     struct migration_packer_totals packed; /* what came compressed */

@@ -78,6 +78,11 @@ enum rt_error migration_source_give(struct migration_source *m)
         prepare.argument = quick_migration_company(m);
         prepare.version = MIGRATION_VERSION_PERMIT;
     }
+    if (migration_keeps_pause(m) && !RT_PLANTED(pause_left_behind)) {
+        RT_REACHED("a paused VM is handed over");
+        prepare.argument |= MIGRATION_STAYS_PAUSED;
+        prepare.version = MIGRATION_VERSION_PAUSED;
+    }
     if (m->group != NULL && !cluster_handover_pin(m)) {
         migration_source_why(m, REASON(VM_LOST, "the VM was stopped during the migration"), "");
         return RT_WRONG_STATE;

@@ -207,6 +207,12 @@ void migration_source_discarded(struct migration_source *m, uint64_t objection);
 const char *migration_source_reason(const struct migration_source *m, enum rt_error err);
 /* Pauses the VM for this migration. An error and its reason. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_source_pause(struct migration_source *m);
+/* Returns whether an administrator has paused the VM, and the migration takes that pause along. */
+static inline bool migration_keeps_pause(const struct migration_source *m)
+{
+    return m->order.policy.moves_paused && !m->order.quick &&
+           (vms_pauses(m->record) & VMS_FOR_ADMINISTRATOR) != 0;
+}
 /* Says that a step begins. */
 void migration_source_step(struct migration_source *m, enum live_migration_step step);
 /* The time-out for each address, before the hand-over. */

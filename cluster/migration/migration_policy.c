@@ -20,7 +20,7 @@ __extension__ typedef unsigned __int128 wide;
  * end, which open-iscsi's replacement_timeout bounds. */
 #define KVM_HOST                                                                                   \
     THROTTLE, RAMP, .continuous = true, .sync_every_ns = 5 * S, .silence_timeout_ns = 30 * S,      \
-                    .disk_wait_ns = 120 * S, .disk_timeout_ns = 120 * S
+                    .disk_wait_ns = 120 * S, .disk_timeout_ns = 120 * S, .moves_paused = true
 
 struct migration_policy migration_policy_named(enum migration_policy_name name)
 {
@@ -60,6 +60,15 @@ struct migration_policy migration_policy_named(enum migration_policy_name name)
                                 .remedy = MIGRATION_ABORT,
                                 .limit_ns_per_gib = 150 * S,
                                 KVM_HOST},
+        /* QEMU with auto-converge. Its one thread never reaches Proxmox's limit of 16 GiB/s. */
+        [MIGRATION_PROXMOX] = {.pause_threshold_ns = 100 * MS,
+                               .last_bandwidth = true,
+                               .remedy = MIGRATION_THROTTLE,
+                               .trigger_percent = 50,
+                               .doubles_after = 6,
+                               .page_cost_ns = 2000,
+                               .zero_page_cost_ns = 80,
+                               KVM_HOST},
     };
     return named[name];
 }
@@ -98,6 +107,8 @@ void migration_policy_begin(const struct migration_policy *policy,
         .sampled_at = now,
         .progressed_at = now,
         .raised_at = now,
+        .poll_at = now + MIGRATION_POLL_NS,
+        .poll_every_ns = MIGRATION_POLL_NS,
         .checked_at = now,
         .window_at = now,
         .least_left_pages = UINT64_MAX,
@@ -150,10 +161,19 @@ static rt_time transfer_ns(const struct migration_progress *progress, uint64_t p
     return migration_policy_pace_ns(progress->goodput_bps, pages * (RT_PAGE_BYTES + 8));
 }
 
+static rt_time doubling_limit_ns(const struct migration_policy *policy)
+{
+    return policy->ramp.max_ns > 0 ? policy->ramp.max_ns : MIGRATION_THRESHOLD_NS_MAX;
+}
+
 rt_time migration_policy_threshold_ns(const struct migration_policy *policy,
                                       const struct migration_progress *progress)
 {
     rt_time from = policy->pause_threshold_ns;
+    if (policy->doubles_after > 0 && progress->raises > 0) {
+        rt_time doubled = from << progress->raises;
+        return doubled < doubling_limit_ns(policy) ? doubled : doubling_limit_ns(policy);
+    }
     return progress->raises == 0
                ? from
                : from + (policy->ramp.max_ns - from) * progress->raises / policy->ramp.steps;
@@ -166,12 +186,40 @@ bool migration_policy_raise(const struct migration_policy *policy,
     const struct migration_ramp *ramp = &policy->ramp;
     if (ramp->max_ns <= policy->pause_threshold_ns || progress->raises == ramp->steps ||
         progress->round < ramp->first_round || progress->round == progress->raised_round ||
-        now - progress->raised_at < ramp->every_ns) {
+        now - progress->raised_at < ramp->every_ns || policy->doubles_after > 0) {
         return false;
     }
     progress->raises++;
     progress->raised_round = progress->round;
     progress->raised_at = now;
+    return true;
+}
+
+/* As in Proxmox VE, a poll is a setback if it finds more pages left than the previous one, or none.
+ * Progress between two setbacks does not reset their count. */
+bool migration_policy_poll(const struct migration_policy *policy,
+                           struct migration_progress *progress, struct migration_poll poll)
+{
+    if (policy->doubles_after == 0 || poll.now < progress->poll_at) {
+        return false;
+    }
+    uint64_t bytes_per_poll = (progress->sent_bytes_total + poll.sent_bytes) / ++progress->polls;
+    if (progress->polls > 1 && poll.left_pages * RT_PAGE_BYTES < bytes_per_poll) {
+        progress->poll_every_ns = MIGRATION_FAST_POLL_NS;
+    }
+    progress->poll_at = poll.now + progress->poll_every_ns;
+    progress->setbacks += poll.left_pages == 0 || (progress->polled_left_pages > 0 &&
+                                                   poll.left_pages > progress->polled_left_pages);
+    progress->polled_left_pages = poll.left_pages;
+    rt_time threshold_ns = migration_policy_threshold_ns(policy, progress);
+    if (progress->setbacks < policy->doubles_after || threshold_ns == 0 ||
+        threshold_ns >= doubling_limit_ns(policy)) {
+        return false;
+    }
+    if (!RT_PLANTED(setbacks_not_reset)) {
+        progress->setbacks = 0;
+    }
+    progress->raises++;
     return true;
 }
 
@@ -256,6 +304,7 @@ void migration_policy_measure(const struct migration_policy *policy,
                               struct migration_progress *progress)
 {
     progress->sent_pages_total += progress->sent_pages;
+    progress->sent_bytes_total += progress->sent_bytes;
     measure_bandwidth(policy, progress);
     measure_dirtying(policy, progress);
     /* Clark et al. 2005, 5.2: the rate of the next round is the dirtying rate of this one and a constant. */

@@ -13,10 +13,11 @@
  *  xen-2005     29      -        64 left     3 x RAM  -         100 ... 500, + 50; beyond its maximum it stops
  *  xen-later    5       -        50 left     -        -         -                  switch
  *  kubevirt     -       300 ms   -           -        -         -                  150 s/GiB: abort
+ *  proxmox      -       100 ms   -           -        -         -                  throttle as qemu, and double the pause
  *
  * Sources: Hyper-V R2 as published (docs/models.md); Xen tools/libxc xc_domain_save.c (3.x, 4.0) and simple_precopy_policy (4.7 on); Clark
  * et al., NSDI 2005, section 5.2; QEMU migration/ram.c (migration_trigger_throttle) and migration/options.c; KubeVirt's
- * live-migration-source.go.
+ * live-migration-source.go; Proxmox VE's QemuMigrate.pm (phase2).
  *
  * A `continuous` policy follows QEMU's migration_iteration_run. While a round is being sent, it
  * compares the pages that are left with the recent bandwidth. Once they fit the threshold, the round
@@ -40,6 +41,11 @@
 #define MIGRATION_WINDOW_NS 100000000
 /* A continuous policy looks at what is left so often: MAX_WAIT of QEMU's ram_save_iterate. */
 #define MIGRATION_CHECK_NS 50000000
+/* The intervals at which Proxmox VE polls a migration: at first, and once the end seems near. */
+#define MIGRATION_POLL_NS      1000000000
+#define MIGRATION_FAST_POLL_NS 100000000
+/* The highest downtime limit that QEMU accepts. */
+#define MIGRATION_THRESHOLD_NS_MAX INT64_C(2000000000000)
 /* Of a silent connection and of the VM's disks, where a product's own time-out is not known. */
 #define MIGRATION_TIMEOUT_NS INT64_C(5000000000)
 
@@ -50,6 +56,7 @@ enum migration_policy_name {
     MIGRATION_XEN_2005,
     MIGRATION_XEN_LATER,
     MIGRATION_KUBEVIRT,
+    MIGRATION_PROXMOX,
     MIGRATION_POLICIES
 };
 
@@ -88,7 +95,11 @@ struct migration_policy {
         rt_time max_ns, every_ns;
         uint32_t steps, first_round;
     } ramp;
-    uint32_t batch_pages;                    /* in one message; 0: as many as the protocol allows */
+    /* The threshold doubles each time that so many polls have found no progress. This replaces the
+     * steps of `ramp`, whose `max_ns` remains the limit. */
+    uint32_t doubles_after;
+    bool moves_paused;    /* A VM that an administrator has paused migrates, and arrives paused. */
+    uint32_t batch_pages; /* in one message; 0: as many as the protocol allows */
     rt_time page_cost_ns, zero_page_cost_ns; /* processor time of the product's sender */
     bool page_cost_is_default;               /* then the costs of a node replace it */
     /* Before the commit point a migration fails if its connection makes no progress for so long, or
@@ -120,6 +131,10 @@ struct migration_progress {
     uint64_t least_left_pages;
     uint32_t raises, raised_round; /* of the threshold */
     rt_time raised_at;
+    /* The state of migration_policy_poll. */
+    rt_time poll_at, poll_every_ns;
+    uint64_t polls, polled_left_pages, sent_bytes_total;
+    uint32_t setbacks;
     /* of a continuous policy */
     rt_time checked_at, window_at;
     uint64_t window_bytes;
@@ -161,6 +176,15 @@ rt_time migration_policy_threshold_ns(const struct migration_policy *policy,
 /* Raises the threshold if a step is due, and says whether it did. */
 bool migration_policy_raise(const struct migration_policy *policy,
                             struct migration_progress *progress, rt_time now);
+/* The state of the present round at one instant. */
+struct migration_poll {
+    rt_time now;
+    uint64_t left_pages, sent_bytes;
+};
+/* Polls the migration if the policy doubles its threshold and `poll_at` has come. Returns whether the
+ * threshold has risen. */
+bool migration_policy_poll(const struct migration_policy *policy,
+                           struct migration_progress *progress, struct migration_poll poll);
 /* For a continuous policy: the connection has taken so many more bytes. */
 void migration_policy_sent(struct migration_progress *progress, rt_time now, uint64_t bytes);
 /* The target has confirmed everything, so the connection's buffers are empty. */

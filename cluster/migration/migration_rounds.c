@@ -94,7 +94,9 @@ static uint64_t take_word(struct migration_source *m, uint64_t word)
 
 static void raise_threshold(struct migration_source *m, rt_time now)
 {
-    if (migration_policy_raise(&m->order.policy, &m->progress, now)) {
+    const struct migration_poll poll = {now, m->left_pages, m->sent.bytes};
+    if (migration_policy_raise(&m->order.policy, &m->progress, now) ||
+        migration_policy_poll(&m->order.policy, &m->progress, poll)) {
         const int64_t values[] = {(int64_t)m->order.request, (int64_t)m->progress.round,
                                   migration_policy_threshold_ns(&m->order.policy, &m->progress)};
         rt_record(m->service->rt, &migration_record_kinds[MIGRATION_THRESHOLD], values, "");

@@ -105,6 +105,9 @@ RT_BLOCKS static enum rt_error become_prepared(struct rt *rt, struct migration_i
         filled->objection = MIGRATION_NO_DISKS;
         return RT_UNREACHABLE;
     }
+    if (filled->stays_paused) {
+        vms_arrive_paused(incoming->record, incoming->vm);
+    }
     incoming->company = filled->company;
     if (incoming->company != 0 && quick_migration_meets_strangers(incoming)) {
         RT_REACHED("a target still has a neighbour from an earlier migration");

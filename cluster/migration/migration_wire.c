@@ -80,7 +80,7 @@ enum rt_error migration_decode_header(const uint8_t bytes[MIGRATION_HEADER_BYTES
     uint32_t type = decode_u16(&in);
     if (magic != MAGIC || type == 0 || type >= MIGRATION_MESSAGE_TYPES ||
         version < least_version((enum migration_message_type)type) ||
-        version > MIGRATION_VERSION_STREAMS) {
+        version > MIGRATION_VERSION_PAUSED) {
         return RT_INVALID;
     }
     struct migration_message decoded = {.type = (enum migration_message_type)type,

@@ -1,4 +1,4 @@
-/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 7 (docs/formats.md, "Live migration").
+/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 8 (docs/formats.md, "Live migration").
  *
  *       0        4       6      8                16               24       28       32
  *      ┌────────┬───────┬──────┬────────────────┬────────────────┬────────┬────────┬─────────────┐
@@ -33,6 +33,7 @@
  * and the argument of SAVED (cluster/migration/quick_migration.h Q6).
  * Version 7 adds JOIN and PASS (cluster/migration/migration_streams.h). CONFIGURE only offers them, by a flag that older
  * targets ignore, and they follow only if RESERVED has the same flag.
+ * Version 8 adds MIGRATION_STAYS_PAUSED to the argument of PREPARE.
  *
  *  W1. A message is used only after its CRC was right, content included.
  *  W2. Lengths are checked against what the type allows before memory is taken. */
@@ -50,6 +51,7 @@
 #define MIGRATION_VERSION_DISKS   5u
 #define MIGRATION_VERSION_PERMIT  6u
 #define MIGRATION_VERSION_STREAMS 7u
+#define MIGRATION_VERSION_PAUSED  8u
 #define MIGRATION_BY_DISK         1u
 #define MIGRATION_HEADER_BYTES    32u
 #define MIGRATION_BATCH_PAGES     64u
@@ -60,6 +62,9 @@
 #define MIGRATION_BAD_STATE       1u /* argument of DISCARDED */
 #define MIGRATION_STRANGER        2u /* likewise */
 #define MIGRATION_NO_DISKS        3u /* of both */
+
+/* In the argument of PREPARE: an administrator has paused the VM. */
+#define MIGRATION_STAYS_PAUSED (UINT64_C(1) << 63)
 
 /* In the arguments of CONFIGURE, RESERVED and JOIN. */
 #define MIGRATION_BY_RDMA       1u /* JOIN */

@@ -133,6 +133,7 @@ void vms_move(struct vms_vm *vm, enum vms_state to)
     if (to == VMS_OFF) {
         vm->instance = NULL;
         vm->pauses = 0;
+        vm->arrives_paused = false;
         vm->silent_since = 0;
         vm->life++;
     }

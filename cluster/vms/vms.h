@@ -67,6 +67,7 @@ struct vms_vm_settings {
     /* A write that finds no space outside a shared volume pauses the VM instead of failing. */
     bool pauses_when_full;
     bool lacks_backup_service;
+    bool lacks_live_migration, lacks_quick_migration;
     enum vms_stop_action stop_action;
     bool starts_with_host, has_replica;
     uint64_t saved_sectors; /* The size of the area for the VM's saved state. */
@@ -173,6 +174,9 @@ RT_CHECKED RT_BLOCKS enum rt_error vms_receive(struct vms_vm *vm, const void *co
 /* Runs an instance that has been filled. Returns NOT_FOUND if it is gone, and WRONG_STATE if it
  * cannot run, for example without a lease. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_run(struct vms_vm *vm, struct rt_vm *instance);
+/* Makes vms_run leave this arriving instance paused for an administrator. The VM announces its
+ * addresses when it is resumed. */
+void vms_arrive_paused(struct vms_vm *vm, const struct rt_vm *instance);
 /* Shuts the guest down, like rt_vm_shut_down. */
 RT_CHECKED RT_BLOCKS enum rt_error vms_shut_down(struct vms_vm *vm, struct rt_vm *instance,
                                                  rt_time deadline);
@@ -287,6 +291,8 @@ RT_CHECKED RT_BLOCKS enum rt_error vms_await_storage_move(struct vms_operation *
 void vms_change_disks(struct vms_operation *operation);
 /* Ends an operation. Does nothing if it is not in progress. */
 void vms_end(struct vms_operation *operation);
+/* Returns the constant reason why the VM's settings forbid a live or quick migration, or NULL. */
+const char *vms_migration_obstacle(const struct vms_vm *vm, bool is_quick);
 /* Returns whether an operation of this kind is in progress or waiting. */
 bool vms_has(const struct vms_vm *vm, enum vms_kind kind);
 /* Returns whether an operation in progress changes the disks or moves them. */

@@ -160,14 +160,22 @@ enum rt_error vms_receive(struct vms_vm *vm, const void *config, uint32_t length
     return err;
 }
 
+void vms_arrive_paused(struct vms_vm *vm, const struct rt_vm *instance)
+{
+    vm->arrives_paused |= is_current(vm, instance);
+}
+
 enum rt_error vms_run(struct vms_vm *vm, struct rt_vm *instance)
 {
     RT_ASSERT(vm->service->rt, vm->operations != NULL); /* V3 */
     if (!is_current(vm, instance)) {
         return RT_NOT_FOUND;
     }
-    enum rt_error err =
-        vm->state == VMS_ARRIVING ? rt_vm_resume(vm->service->rt, instance) : RT_WRONG_STATE;
+    enum rt_error err = RT_WRONG_STATE;
+    if (vm->state == VMS_ARRIVING) { /* vms_look counts a pause as an administrator's. */
+        err = vm->arrives_paused ? rt_vm_pause(vm->service->rt, instance)
+                                 : rt_vm_resume(vm->service->rt, instance);
+    }
     vms_look(vm);
     return err;
 }
@@ -248,7 +256,12 @@ bool vms_resume(struct vms_vm *vm, struct rt_vm *instance, enum vms_pause reason
         return false;
     }
     vm->pauses &= ~(uint32_t)reason;
-    return obey_reasons(vm, instance) == RT_OK && vm->state == VMS_RUNNING;
+    bool runs = obey_reasons(vm, instance) == RT_OK && vm->state == VMS_RUNNING;
+    if (runs && vm->arrives_paused) {
+        vm->arrives_paused = false;
+        rt_vm_announce(vm->service->rt, instance, &vm->settings->announcement);
+    }
+    return runs;
 }
 
 void vms_leave_paused(struct vms_vm *vm, struct rt_vm *instance, enum vms_pause reason)

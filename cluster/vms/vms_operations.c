@@ -72,6 +72,19 @@ const char *vms_kind_name(enum vms_kind kind)
     return kinds[kind].name;
 }
 
+const char *vms_migration_obstacle(const struct vms_vm *vm, bool is_quick)
+{
+    if (RT_PLANTED(any_vm_migrates)) {
+        return NULL;
+    }
+    if (vm->settings->lacks_quick_migration) {
+        return REASON(INCOMPATIBLE, "the VM cannot move while it is on (`migration: none`)");
+    }
+    return vm->settings->lacks_live_migration && !is_quick
+               ? REASON(INCOMPATIBLE, "the VM moves only by quick migration (`migration: quick`)")
+               : NULL;
+}
+
 /* ---- operations in progress ---- */
 
 bool vms_has(const struct vms_vm *vm, enum vms_kind kind)

@@ -182,6 +182,9 @@ RT_BLOCKS static struct ending resume_vm(struct vms_vm *vm, struct vms_order *or
     if ((vm->pauses & VMS_FOR_ADMINISTRATOR) == 0) {
         return refused(REASON(WRONG_STATE, "the VM is paused, but not by an administrator"));
     }
+    if ((vm->pauses & VMS_FOR_MIGRATION) != 0) { /* The target may already know of the pause. */
+        return refused(REASON(BUSY, "the VM is being handed over"));
+    }
     (void)vms_resume(vm, vm->instance, VMS_FOR_ADMINISTRATOR); /* other reasons may remain */
     return failed_if(NULL);
 }

@@ -52,9 +52,10 @@ struct vms_vm {
     uint32_t switchers;     /* The tasks that are pausing or resuming the VM, or wait to. */
     uint32_t starts_for;    /* The request set by vms_start_for. */
     bool storage_lost;
-    const char *saved_disk;       /* The VM's entry in vms_settings.saved_disks. */
-    bool is_marked;               /* The store may still mark the VM as saved. */
-    bool is_restorable;           /* Set by vms_set_restorable. */
+    bool arrives_paused;    /* Set by vms_arrive_paused, until the instance is resumed or gone. */
+    const char *saved_disk; /* The VM's entry in vms_settings.saved_disks. */
+    bool is_marked;         /* The store may still mark the VM as saved. */
+    bool is_restorable;     /* Set by vms_set_restorable. */
     struct vms_operation marking; /* Blocks all other operations while the VM is marked. */
     rt_time silent_since;         /* When the guest was first found hung, or 0 if it was healthy. */
     struct vms_operation *operations; /* The operations in progress or waiting, earliest first. */

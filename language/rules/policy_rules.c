@@ -64,6 +64,7 @@ static struct scenario_policy named(enum scenario_policy_like like)
         .threshold_max_ns = p.ramp.max_ns,
         .threshold_every_ns = p.ramp.every_ns,
         .threshold_steps = p.ramp.steps,
+        .doubles_after = p.doubles_after,
         .sync_every_ns = p.sync_every_ns,
         .page_cost_ns = p.page_cost_ns,
         .zero_page_cost_ns = p.zero_page_cost_ns,
@@ -109,6 +110,8 @@ struct migration_policy policy_rules_policy(const struct scenario_policy *p)
         .ramp.max_ns = p->threshold_max_ns,
         .ramp.every_ns = p->threshold_every_ns,
         .ramp.steps = (uint32_t)p->threshold_steps,
+        .doubles_after = (uint32_t)p->doubles_after,
+        .moves_paused = preset(p->like).moves_paused,
         .sync_every_ns = p->sync_every_ns,
         .batch_pages = p->batch_pages,
         .page_cost_ns = p->page_cost_ns,
@@ -192,6 +195,7 @@ static void decide(struct scenario_policy *own, const struct scenario_policy *ba
     overlay_quantity(&out.threshold_max_ns, own->threshold_max_ns);
     overlay_quantity(&out.threshold_every_ns, own->threshold_every_ns);
     overlay_quantity(&out.threshold_steps, own->threshold_steps);
+    overlay_quantity(&out.doubles_after, own->doubles_after);
     overlay_quantity(&out.sync_every_ns, own->sync_every_ns);
     overlay_quantity(&out.page_cost_ns, own->page_cost_ns);
     overlay_quantity(&out.zero_page_cost_ns, own->zero_page_cost_ns);
@@ -310,8 +314,31 @@ static bool is_saved_by_priority(const struct scenario *scenario, const struct s
            vm->failover.priority < (int)scenario->clusters[vm->cluster].placement.live_from;
 }
 
+/* Returns whether a drain saves the VM of this move because the VM cannot migrate live. */
+static bool is_saved_by_need(const struct scenario *scenario, const struct scenario_item *move)
+{
+    return scenario->vms[move->action.migrate.vm].migration == SCENARIO_MIGRATES_QUICK &&
+           move->action.migrate.storage == NULL;
+}
+
+/* Reports each VM with `migration: quick` that has no place to be saved in. */
+static void check_quick_vms(const struct scenario *scenario, struct diagnostics *diagnostics)
+{
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        if (vm->migration == SCENARIO_MIGRATES_QUICK &&
+            !scenario_place_of(scenario, &vm->saved).is_remote) {
+            diagnostics_error(diagnostics, loader_place(vm->source, "migration"),
+                              "for a quick migration, '%s' needs a disk on a LUN, volume or share "
+                              "that has room for its memory",
+                              vm->name);
+        }
+    }
+}
+
 void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
+    check_quick_vms(scenario, diagnostics);
     decide(&scenario->policy, NULL);
     check_policy(&scenario->policy, scenario->policy.source, diagnostics);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
@@ -321,7 +348,8 @@ void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
     }
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         struct scenario_item *item = &scenario->timeline[i];
-        if (item->of_drain && is_saved_by_priority(scenario, item)) {
+        if (item->of_drain &&
+            (is_saved_by_priority(scenario, item) || is_saved_by_need(scenario, item))) {
             item->kind = SCENARIO_QUICK_MIGRATE;
         }
         if (item->kind == SCENARIO_QUICK_MIGRATE) {

@@ -27,6 +27,9 @@ static const struct schema_choice like_choices[] = {
     {"kubevirt", SCENARIO_POLICY_KUBEVIRT,
      "KubeVirt: QEMU's rule without auto-converge; aborted after 150 s for each GiB of RAM (older "
      "versions: 800 s)"},
+    {"proxmox", SCENARIO_POLICY_PROXMOX,
+     "Proxmox VE: QEMU with auto-converge and no rate limit; the threshold is 100 ms, and doubles "
+     "while the migration makes no progress"},
     {0}};
 static const struct schema_choice remedy_choices[] = {
     {"as-policy", SCENARIO_REMEDY_DERIVED, "from the policy"},
@@ -90,6 +93,10 @@ static const struct schema_key policy_keys[] = {
              "one more)."),
     CONSTANT("threshold-every", threshold_every_ns, QUANTITY_TIME, 0, YEAR,
              "Minimum time on each step (10s in KubeVirt). A round has at most one step."),
+    CONSTANT("doubles-after", doubles_after, QUANTITY_COUNT, 0, 1000,
+             "The threshold doubles each time that so many polls have found more memory left than "
+             "the poll before (6 in Proxmox VE). It replaces the equal steps, and stops at "
+             "`threshold-max` or else at 2000s. 0: off."),
     CONSTANT("few-pages", few_pages, QUANTITY_COUNT, 0, 1000000000,
              "Pause the VM when fewer pages than this are left. 0: off."),
     CHOICE("few-of", few_of, few_choices, "Which pages `few-pages` counts."),
@@ -155,10 +162,10 @@ static const struct schema_key policy_keys[] = {
              "The same for each zero page."),
     CONSTANT("silence-timeout", silence_timeout_ns, QUANTITY_TIME, 100 * SIM_MS, 24 * HOURS,
              "The migration fails if its connection makes no progress for this long (30s for "
-             "`qemu` and `kubevirt`, else 5s)."),
+             "`qemu`, `kubevirt` and `proxmox`, else 5s)."),
     CONSTANT("disk-wait", disk_wait_ns, QUANTITY_TIME, 100 * SIM_MS, 24 * HOURS,
-             "The migration fails if the paused VM's disk requests take this long (120s for `qemu` "
-             "and `kubevirt`, else 5s)."),
+             "The migration fails if the paused VM's disk requests take this long (120s for "
+             "`qemu`, `kubevirt` and `proxmox`, else 5s)."),
 };
 const struct schema_map schema_policy = {
     .name = "policy",

@@ -603,6 +603,14 @@ static const struct schema_choice stop_action_choices[] = {
      "shut down"},
     {0}};
 
+static const struct schema_choice migration_choices[] = {
+    {"live", SCENARIO_MIGRATES_LIVE, "by live or quick migration"},
+    {"quick", SCENARIO_MIGRATES_QUICK,
+     "only by quick migration, which drains, patches and failback then use"},
+    {"none", SCENARIO_MIGRATES_NEVER,
+     "not at all, as with a GPU that is passed through; it can still fail over"},
+    {0}};
+
 static const struct schema_choice when_full_choices[] = {
     {"fail", SCENARIO_FULL_FAILS, "the guest gets an error"},
     {"pause", SCENARIO_FULL_PAUSES,
@@ -739,6 +747,12 @@ static const struct schema_key vm_keys[] = {
      .choices = when_full_choices,
      .default_text = "fail",
      .meaning = "What follows when a write finds no room on a local disk or a LUN."},
+    {.name = "migration",
+     AT(scenario_vm, migration),
+     .type = SCHEMA_CHOICE,
+     .choices = migration_choices,
+     .default_text = "live",
+     .meaning = "How the VM can move to another node while it is on."},
     {.name = "backup-service",
      AT(scenario_vm, has_backup_service),
      .type = SCHEMA_FLAG,

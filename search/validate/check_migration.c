@@ -117,6 +117,21 @@ static void check_migration_result(struct validator *v, uint32_t from, uint32_t 
     }
 }
 
+/* Warns of each VM of the cluster that cannot migrate live. */
+static void report_restricted_vms(struct validator *v)
+{
+    for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &v->scenario->vms[i];
+        if (vm->cluster == v->cluster && vm->migration == SCENARIO_MIGRATES_QUICK) {
+            add_finding(v, CHECK_WARNING, vm->name, "can move only by quick migration",
+                        "Plan for an outage of these VMs in each drain and patch.");
+        } else if (vm->cluster == v->cluster && vm->migration == SCENARIO_MIGRATES_NEVER) {
+            add_finding(v, CHECK_WARNING, vm->name, "cannot migrate, so drains and patches fail",
+                        "Switch these VMs off, or fail them over, before their node is drained.");
+        }
+    }
+}
+
 void check_migration(struct validator *v)
 {
     char figure[REPORT_FIGURE_BYTES];
@@ -129,6 +144,7 @@ void check_migration(struct validator *v)
             slowest_bps = move.network != NULL && move.bps < slowest_bps ? move.bps : slowest_bps;
         }
     }
+    report_restricted_vms(v);
     if (slowest_bps == UINT64_MAX) {
         check_skip(v, "no node has a compatible neighbour");
     } else {
@@ -146,7 +162,8 @@ static void report_older_cpu(struct validator *v, const char *direction)
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &v->scenario->vms[i];
         has_vms = has_vms || vm->cluster == v->cluster;
-        if (vm->cluster == v->cluster && !vm->guest.compatible) {
+        if (vm->cluster == v->cluster && !vm->guest.compatible &&
+            vm->migration != SCENARIO_MIGRATES_NEVER) {
             add_finding(v, CHECK_WARNING, vm->name, WORDS(v, "cannot migrate, once %s", direction),
                         "Boot these VMs on the oldest processor, or give their guests "
                         "`compatible: true`.");

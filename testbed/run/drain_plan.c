@@ -218,9 +218,14 @@ void drain_plan_say_stays(struct timeline_item *item, struct drain_plan *plan, u
     }
     uint64_t bytes = size_of(world, vm);
     const int64_t values[] = {(int64_t)item->number + 1, (int64_t)bytes};
-    report_add(&text, "%s needs %s; %s", world->scenario->vms[vm].name,
-               report_size(bytes * (uint64_t)world->scenario->divisor, figure),
-               reason_sentence(why));
+    const struct scenario_vm *own = &world->scenario->vms[vm];
+    if (own->migration == SCENARIO_MIGRATES_NEVER) {
+        report_add(&text, "%s cannot move while it is on (`migration: none`)", own->name);
+    } else {
+        report_add(&text, "%s needs %s; %s", own->name,
+                   report_size(bytes * (uint64_t)world->scenario->divisor, figure),
+                   reason_sentence(why));
+    }
     if (plan->cause == CAUSE_NONE) {
         plan->cause = reason_cause(why) != CAUSE_NONE ? reason_cause(why) : CAUSE_NO_TARGET;
     }
@@ -281,6 +286,23 @@ static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
     }
 }
 
+/* Returns whether the VM or another one of its LUN group cannot migrate, and if so records that the
+ * VM stays. */
+static bool stays_by_setting(const struct drain *drain, const struct move *move)
+{
+    for (const struct move *m = drain->moves; m < drain->moves + drain->count; m++) {
+        const struct scenario_vm *vm = &scenario_of(drain)->vms[m->vm];
+        if (vm->migration == SCENARIO_MIGRATES_NEVER && are_neighbours(drain, m->vm, move->vm)) {
+            drain_plan_say_stays(drain->item, drain->plan, move->vm,
+                                 arena_print(&drain->world->arena,
+                                             "%s has `migration: none`; switch it off first",
+                                             vm->name));
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Asks all nodes for their free memory, and chooses a target for each VM that the cluster does not
  * place itself. */
 static void choose_all(struct drain *drain)
@@ -292,7 +314,7 @@ static void choose_all(struct drain *drain)
         (void)world_ask(drain->world, i, look_at_room, &free_bytes[i], sizeof free_bytes[i]);
     }
     for (uint32_t i = 0; i < drain->count; i++) {
-        if (!drain->moves[i].is_group) {
+        if (!drain->moves[i].is_group && !stays_by_setting(drain, &drain->moves[i])) {
             choose(drain, &drain->moves[i], free_bytes);
         }
     }

@@ -31,7 +31,8 @@ static void describe_vm(struct world *world, uint32_t index, struct group_settin
 {
     const struct scenario_vm *vm = scenario_site_vm(world->scenario, index);
     const struct scenario_failover *failover = &vm->failover;
-    bool can_be_saved = scenario_place_of(world->scenario, &vm->saved).is_remote;
+    bool can_be_saved = scenario_place_of(world->scenario, &vm->saved).is_remote &&
+                        vm->migration != SCENARIO_MIGRATES_NEVER;
     *out = (struct group_settings){
         .name = vm->name,
         .number = index,
@@ -55,6 +56,8 @@ static void describe_vm(struct world *world, uint32_t index, struct group_settin
         .retry_ns = failover->retry_ns,
         .heartbeat_timeout_ns = failover->heartbeat_timeout_ns,
         .can_be_saved = can_be_saved,
+        .migrates_only_quick = vm->migration == SCENARIO_MIGRATES_QUICK,
+        .never_migrates = vm->migration == SCENARIO_MIGRATES_NEVER,
         .any_processor = vm->guest.machine == SCENARIO_PC,
         .any_generation = vm->guest.compatible,
     };

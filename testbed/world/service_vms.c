@@ -46,6 +46,8 @@ static struct vms_vm_settings describe(struct world *world, const struct scenari
                          vm->announce.step_ns, vm->announce.spacing_max_ns},
         .pauses_when_full = vm->when_full == SCENARIO_FULL_PAUSES,
         .lacks_backup_service = !vm->has_backup_service,
+        .lacks_live_migration = vm->migration != SCENARIO_MIGRATES_LIVE,
+        .lacks_quick_migration = vm->migration == SCENARIO_MIGRATES_NEVER,
         .stop_action = (enum vms_stop_action)vm->stop_action,
 
         .saved_sectors = (uint64_t)vm->saved.size_bytes / DISK_SECTOR_BYTES,

@@ -112,6 +112,10 @@ enum vm_error vm_instance_boot(struct vm_instance *instance)
 
 enum vm_error vm_instance_pause(struct vm_instance *instance)
 {
+    /* A loaded instance takes over from its origin and stops in the same event, so it does nothing. */
+    if (instance->state == VM_LOADED && vm_instance_resume(instance) != VM_OK) {
+        return VM_WRONG_STATE;
+    }
     if (instance->lease.stopped) {
         instance->lease.stopped = false; /* from now on it is the caller's pause */
         return VM_OK;

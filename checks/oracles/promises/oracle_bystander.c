@@ -15,6 +15,7 @@
 #include "language/item.h"
 #include "language/scenario_vms.h"
 #include "nic/net_records.h"
+#include "records/action_end.h"
 #include "records/run_records.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
@@ -37,8 +38,9 @@ struct bystander {
     int64_t instance;                 /* The instance that ran last, or 0. */
     sim_time paused_at, resumed_at;   /* When the VM was last paused and last resumed. */
     sim_time completed_at, failed_at; /* When a request last succeeded and last failed. */
-    bool must_resume;        /* The VM is paused, and is required to resume with its memory. */
-    bool is_paused_by_order; /* An administrator has paused the VM. */
+    bool must_resume;         /* The VM is paused, and is required to resume with its memory. */
+    bool is_paused_by_order;  /* An administrator has paused the VM. */
+    bool was_paused_by_order; /* The same before the latest power order. */
     bool ends_unaffected;
     sim_time resumes_by; /* The deadline for resuming; 0 until it is set at the end of the run. */
     sim_time due_ns;     /* This VM's contribution to oracle_verdict.due_ms. */
@@ -190,6 +192,19 @@ static void take_gone(void *context, const struct record *record)
     }
 }
 
+/* Lets an administrator's pause go on if the order to resume was refused during a hand-over. */
+static void take_action_end(void *context, const struct record *record)
+{
+    const struct scenario_item *item = oracle_item(context, record);
+    if (item != NULL && item->kind == SCENARIO_POWER &&
+        item->action.power.verb == SCENARIO_RESUME && action_end_is_refusal(record) &&
+        action_end_result(record).cause == CAUSE_BUSY) {
+        struct bystander *bystander = bystander_of(context, item_named_vm(item));
+        bystander->is_paused_by_order |= bystander->was_paused_by_order;
+        bystander->must_resume &= !bystander->is_paused_by_order;
+    }
+}
+
 /* Tracks whether an order has paused a VM. Such a VM is not required to resume. */
 static void take_action(void *context, const struct record *record)
 {
@@ -198,6 +213,7 @@ static void take_action(void *context, const struct record *record)
     if (item != NULL && item->kind == SCENARIO_POWER && item_named_vm(item) != SIM_NONE) {
         struct bystander *bystander = bystander_of(oracle, item_named_vm(item));
         enum scenario_power_verb verb = item->action.power.verb;
+        bystander->was_paused_by_order = bystander->is_paused_by_order;
         bystander->is_paused_by_order =
             verb == SCENARIO_PAUSE || (bystander->is_paused_by_order && verb != SCENARIO_RESUME);
         if (bystander->is_paused_by_order) {
@@ -371,6 +387,7 @@ static const struct reading readings[] = {
     READS(vm_record_kinds[VM_PAUSED], take_paused),
     READS(vm_record_kinds[VM_GONE], take_gone),
     READS(run_record_kinds[RUN_ACTION_STARTS], take_action),
+    READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
     READS(io_record_kinds[IO_DONE], take_completion),
     READS(io_record_kinds[LEDGER_DURABLE], take_completion),
     READS(io_record_kinds[IO_STALLED], take_stall),

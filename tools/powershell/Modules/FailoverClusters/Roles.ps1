@@ -28,6 +28,7 @@ function Move-Group([Management.Automation.PSCmdlet] $Cmdlet, [ClusterGroup] $Gr
     $targets = @($targets.Where{ $isNamed -or -not $owners -or $owners -contains $_.Part.Key })
     $why = if (-not $targets) { 'no other node is up' }
     elseif ($Group.Move) { 'it is moving already' }
+    elseif ($Type -eq 'Live' -and $Group.State -eq 'Online' -and $Group.Part.Text('migration') -eq 'quick') { 'it moves only by quick migration' }
     elseif ($owners -and $owners -notcontains $targets[0].Part.Key) { "$($targets[0]) is no possible owner" }
     elseif ($targets[0] -eq $Group.OwnerNode) { if ($Type -eq 'Live') { "it is on $($targets[0]) already" } else { return $Group } }
     elseif ($targets[0].State -ne 'Up') { "$($targets[0]) is $("$($targets[0].State)".ToLower())" }
@@ -93,6 +94,7 @@ function Move-ClusterGroup {
         if (-not (Test-Subject $PSCmdlet)) { return }
         foreach ($group in [Find]::Groups($PSCmdlet)) {
             $action = $group.IsCoreGroup ? 'save' : $group.Part.Text('failover.offline-action')
+            if (-not $group.IsCoreGroup -and $action -eq 'save' -and $group.Part.Text('migration') -eq 'none') { $action = 'shut-down' }
             Move-Group $PSCmdlet $group (@{ save = 'Quick'; 'shut-down' = 'Shutdown'; 'turn-off' = 'TurnOff' }[$action]) $Wait
         }
     }
