@@ -25,8 +25,9 @@ struct scenario_volume {
     enum { SCENARIO_STARTS_AGAIN, SCENARIO_STAYS_OFF } after_limit;
     enum { SCENARIO_MAINTENANCE_PAUSES, SCENARIO_MAINTENANCE_STOPS } maintenance;
     bool backup_redirects, backup_saves;
-    const char *image;  /* NULL if the volume has no image. */
-    int64_t size_bytes; /* QUANTITY_ABSENT means the size of the image or the LUN. */
+    bool tracks_changes; /* Derived: the timeline has an incremental backup of it. */
+    const char *image;   /* NULL if the volume has no image. */
+    int64_t size_bytes;  /* QUANTITY_ABSENT means the size of the image or the LUN. */
     bool blank;
     /* The loader derives the fields below. */
     const char *name; /* The full name, such as "office/Volume1". */

@@ -30,6 +30,7 @@ struct scenario_disk {
     struct scenario_part machine;
     int64_t taken_bytes; /* The space that disks of VMs, or LUNs, take. */
     bool is_pooled;      /* The whole disk belongs to the pool of its node's cluster. */
+    bool is_repository;  /* The whole disk is for backups. */
     int64_t count;       /* The `count` as written; the loader has made that many disks. */
 };
 

@@ -195,7 +195,11 @@
          .text = "volume")                                                                         \
     KIND(RUN_POOL_DRIVE, pool_drive, "pool.drive",                                                 \
          FIELD(state, NUMBER) FIELD(bytes, BYTES) FIELD(allocated, BYTES),                         \
-         "The `pool-state` of a drive, its room for slabs, and what they take.", .text = "drive")
+         "The `pool-state` of a drive, its room for slabs, and what they take.", .text = "drive")  \
+    KIND(RUN_BACKUP_STORED, backup_stored, "backup.stored",                                        \
+         FIELD(copied, BYTES) FIELD(incremental, FLAG) FIELD(durable, FLAG),                       \
+         "A backup has joined its chain. It is `durable` if its repository, if any, would keep "   \
+         "all of it through a loss of power.", .text = "disk of the repository")
 /* clang-format on */
 
 enum run_record { RECORD_CONSTANTS(RUN_RECORD_LIST) RUN_RECORDS };

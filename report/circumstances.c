@@ -199,7 +199,8 @@ static void survey_volume_order(struct survey *s, const struct scenario_item *it
 {
     const struct scenario_volume *of = s->scenario->volumes[item_index(item, "volume")];
     s->version = s->scenario->clusters[of->cluster].version;
-    note(s, MET_BACKUP, item->kind == SCENARIO_BACKUP);
+    note(s, of->tracks_changes ? MET_INCREMENTAL_BACKUP : MET_BACKUP,
+         item->kind == SCENARIO_BACKUP);
     note(s, MET_MAINTENANCE,
          item->kind == SCENARIO_MAINTENANCE && of->maintenance == SCENARIO_MAINTENANCE_STOPS);
 }

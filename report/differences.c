@@ -109,9 +109,14 @@ static const struct difference {
                          "A volume is put into a maintenance mode that stops its VMs",
                          "a volume's maintenance shuts down even the VMs that Windows would save",
                          "real VMs may keep their memory"},
-    [MET_BACKUP] = {"backup", FROM(2012_R2), "A volume is backed up",
+    [MET_BACKUP] = {"backup", FROM(2012_R2), "A volume is backed up, and never incrementally",
                     "a backup copies a whole volume, without checkpoints or change tracking",
                     "a real one may be shorter"},
+    [MET_INCREMENTAL_BACKUP] =
+        {"incremental-backup", FROM(2012_R2), "A volume has incremental backups",
+         "a backup takes no checkpoints, and a node that reboots forgets which blocks it has "
+         "changed",
+         "a real one merges checkpoints afterwards, and is less often a full one"},
     [MET_REPAIR] = {"repair-time", FROM(2016), "A mirror is repaired",
                     "the speed of repairs was not measured", "real ones may take far longer"},
     [MET_MIRROR_RETURNS] =

@@ -26,6 +26,8 @@ world_for() { # PLANT SCENARIO
     joining_* | fenced_write*) echo multipath ;;
     *failover-race*) echo busy-cluster ;;
     boots_*) echo cluster-disks ;;
+    *cases/chain-* | pause_left*) echo repository ;;
+    any_vm_*) echo busy-volume ;;
     *cases/files* | *backup*) echo volumes ;;
     *volume* | *' suite') echo busy-volume ;;
     */disks.yaml) echo local ;;

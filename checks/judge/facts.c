@@ -23,6 +23,7 @@
     ROW(memory) \
     ROW(owners) \
     ROW(patch) \
+    ROW(backups) \
     ROW(health) \
     ROW(services) \
     ROW(workloads) \

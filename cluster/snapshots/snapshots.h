@@ -87,6 +87,9 @@ struct snapshot_order {
     /* An optional callback that IMPORT calls before it changes anything. It returns false if the
      * order has been abandoned. */
     bool (*may_replace)(void *context);
+    /* An optional callback that waits while so many bytes of the other folder cross the network.
+     * An error ends the order. */
+    RT_BLOCKS enum rt_error (*fetch)(struct snapshot_order *order, uint64_t bytes);
     void *context;
     char note[TREE_WHY_BYTES]; /* the result: why it failed, or a remark, or "" */
 };

@@ -20,6 +20,11 @@ RT_BLOCKS static enum rt_error pace(void *context, uint64_t bytes)
 {
     struct transfer *transfer = context;
     struct keeper *keeper = transfer->keeper;
+    struct snapshot_order *order = transfer->order;
+    const enum rt_error err = order->fetch != NULL ? order->fetch(order, bytes) : RT_OK;
+    if (err != RT_OK) {
+        return err;
+    }
     rt_time now = rt_now(keeper->rt);
     if (keeper->closers > 0 || !keeper_has_disks(keeper)) {
         return RT_CANCELLED;

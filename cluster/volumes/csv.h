@@ -60,6 +60,7 @@ struct csv_volume_settings {
     bool resumes_by_hand;
     /* A node shuts the volume's VMs down before it enters maintenance mode. */
     bool maintenance_stops;
+    bool tracks_changes; /* Members note what they write, for incremental backups. */
     bool backup_redirects;
     bool backup_saves;      /* A backup saves the VMs that it cannot ask to quiesce. */
     bool gives_up_for_good; /* VMs that are given up after `pause_limit_ns` stay off. */
@@ -136,7 +137,26 @@ RT_CHECKED RT_BLOCKS enum rt_error csv_extend(struct csv_service *service, uint3
 
 bool csv_coordinates(const struct csv_service *service, uint32_t number);
 
-/* The parameters of a backup. The callbacks must not block. */
+/* Backups copy a volume, and track its changes, in chunks of this size. */
+#define CSV_CHUNK_SECTORS UINT64_C(512)
+
+/* Identifies the snapshot of a backup, so that a later backup can find the changes since then. */
+struct csv_backup_mark {
+    uint64_t serial, epoch;
+    uint64_t fenced_up_to[MEMBERS_MAX]; /* Only later incarnations can have written since. */
+};
+/* The mark of a volume that no member has used yet. */
+#define CSV_FIRST_MARK ((struct csv_backup_mark){.epoch = 1})
+
+/* What a backup has found out at its snapshot. */
+struct csv_snapshot {
+    struct csv_backup_mark mark;
+    bool is_incremental;
+    /* A member whose changes are unknown, so that the backup is a full one; or MEMBER_NONE. */
+    uint32_t untracked;
+};
+
+/* The parameters of a backup. Of the callbacks, only `send` may block. */
 struct csv_backup_order {
     /* The array takes the snapshot, and another machine reads it: the coordinator copies nothing. */
     bool by_array;
@@ -144,10 +164,20 @@ struct csv_backup_order {
     uint64_t bytes_per_second; /* The rate limit of the copy, or 0 for none. */
     uint32_t depth;            /* The number of parallel reads. 0 counts as 1. */
     /* Called at the instant that the backup captures. No write is in progress then. */
-    void (*snapshot)(void *context);
+    void (*snapshot)(void *context, const struct csv_snapshot *taken);
     /* Receives a part of the backup. Each part comes once, in any order, and omitted sectors are
-     * zero. An error ends the backup. */
-    enum rt_error (*store)(void *context, uint64_t sector, const struct rt_slices *data);
+     * zero, or unchanged in an incremental backup. It may take the slices over and leave `data`
+     * empty. An error ends the backup. */
+    enum rt_error (*store)(void *context, uint64_t sector, struct rt_slices *data);
+    /* Passes one stored part on, if any is waiting. No guest's write waits for this. May be NULL. */
+    RT_BLOCKS enum rt_error (*send)(void *context);
+    /* Called when the backup has its turn. Returns the mark of the backup that this one builds on,
+     * or NULL for a full one. A mark needs `tracks_changes`, and the next two callbacks. */
+    const struct csv_backup_mark *(*find_base)(void *context);
+    /* Returns whether the base lacks a chunk even if no member has changed it. */
+    bool (*base_lacks)(void *context, uint64_t chunk);
+    /* Says that a changed chunk holds no data any more. */
+    void (*clear)(void *context, uint64_t chunk);
     void *context;
 };
 /* Backs up a volume, after waiting for its earlier backups. Returns RESET if this node is not,

@@ -426,6 +426,9 @@ RT_BLOCKS static enum rt_error send_on_way(struct csv_hold *hold, struct rt_disk
     RT_ASSERT(volume->rt, direct || access->way == CSV_REDIRECTED);
     RT_ASSERT(volume->rt, !access->direct_in_doubt && !access->redirected_in_doubt); /* C3 */
     uint32_t writing = direct && request_changes_blocks(request);
+    if (direct && !RT_PLANTED(direct_write_not_tracked)) {
+        csv_changes_note(volume, request);
+    }
     access->running++;
     access->writing += writing;
     enum rt_error err =

@@ -6,12 +6,13 @@
  * The snapshot is kept by copy-before-write: a chunk that is about to be overwritten goes to the
  * backup first, out of its turn. That is why the coordinator has to see every write.
  * Without `backup_redirects` I/O stays direct: members hold their writes for the snapshot, and
- * announce each one before it begins. */
+ * announce each one before it begins.
+ *
+ * An incremental backup copies only the chunks that members report as changed (csv_changes.h). */
 #include "cluster/base/tasks.h"
 #include "cluster/volumes/csv_coordinator.h"
 
-#define CHUNK_SECTORS UINT64_C(512)
-#define FREEZE_NS     (30 * CSV_SECOND_NS)
+#define FREEZE_NS (30 * CSV_SECOND_NS)
 
 enum stage { STAGE_FREEZING, STAGE_SNAPSHOT, STAGE_COPYING, STAGE_OVER };
 
@@ -32,6 +33,9 @@ struct csv_copy {
     uint32_t writers; /* The number of tasks in csv_backup_before_write. */
     struct reading *readings;
     struct rt_condition progress;
+    const struct csv_backup_mark *base; /* NULL in a full backup. */
+    uint64_t known_from[MEMBERS_MAX];   /* Each member's csv_changes_known_from, or 0. */
+    uint8_t *changed; /* With a base: a bit for each chunk, after those of `saved`. */
     uint64_t chunk_count;
     uint8_t saved[]; /* a bit for each chunk */
 };
@@ -60,8 +64,8 @@ static bool is_being_read(const struct csv_copy *copy, uint64_t chunk)
 static struct rt_disk_request request_for(const struct csv_copy *copy, enum rt_disk_op op,
                                           uint64_t chunk, uint64_t end)
 {
-    uint64_t sector = chunk * CHUNK_SECTORS;
-    uint64_t last = csv_min(end * CHUNK_SECTORS, copy->coordinator->medium.info.sectors);
+    uint64_t sector = chunk * CSV_CHUNK_SECTORS;
+    uint64_t last = csv_min(end * CSV_CHUNK_SECTORS, copy->coordinator->medium.info.sectors);
     return (struct rt_disk_request){.op = op, .sector = sector, .sectors = last - sector};
 }
 
@@ -121,7 +125,7 @@ RT_BLOCKS static rt_time save_next(struct range *range)
         (range->pace_ns > 0 || !is_saved(copy, chunk))) {
         struct rt_disk_request status = request_for(copy, RT_DISK_BLOCK_STATUS, chunk, range->end);
         err = csv_coordinator_run(copy->coordinator, &status);
-        const uint64_t until = chunk + status.allocated_sectors / CHUNK_SECTORS;
+        const uint64_t until = chunk + status.allocated_sectors / CSV_CHUNK_SECTORS;
         has_data = status.allocated || until == chunk;
         if (until >= range->known_until) {
             range->known_until = until;
@@ -131,14 +135,27 @@ RT_BLOCKS static rt_time save_next(struct range *range)
     if (err == RT_OK && has_data) {
         next = range->pace_ns > 0 ? rt_now(rt) + range->pace_ns : 0;
         err = save_chunk(copy, chunk);
+    } else if (err == RT_OK && copy->base != NULL && !is_saved(copy, chunk)) {
+        copy->order->clear(copy->order->context, chunk);
     }
     mark_saved(copy, chunk);
     copy->err = copy->err != RT_OK ? copy->err : err;
     return err == RT_OK ? next : 0;
 }
 
-static bool has_more(const struct range *range)
+static bool is_needed(const struct csv_copy *copy, uint64_t chunk)
 {
+    return copy->base == NULL || (copy->changed[chunk / 8] >> chunk % 8 & 1) != 0 ||
+           (!RT_PLANTED(earlier_changes_skipped) &&
+            copy->order->base_lacks(copy->order->context, chunk));
+}
+
+/* Skips the chunks that the backup does not need, and returns whether there is one to save. */
+static bool has_more(struct range *range)
+{
+    while (range->next < range->end && !is_needed(range->copy, range->next)) {
+        range->next++;
+    }
     return range->next < range->end && range->copy->err == RT_OK;
 }
 
@@ -150,6 +167,10 @@ RT_BLOCKS static void copy_range(struct rt *rt, struct range *range)
     while (has_more(range)) {
         rt_copy_begin(rt);
         const rt_time next = has_more(range) ? save_next(range) : 0;
+        if (copy->order->send != NULL && copy->err == RT_OK && (next > 0 || range->pace_ns == 0)) {
+            const enum rt_error sent = copy->order->send(copy->order->context);
+            copy->err = copy->err != RT_OK ? copy->err : sent;
+        }
         const rt_time rest_ns = rt_copy_pass(rt);
         const rt_time rested = rt_now(rt) + rest_ns;
         enum rt_error err = RT_OK;
@@ -183,7 +204,8 @@ RT_BLOCKS static void copy_all(struct csv_copy *copy)
         range.helpers++;
     }
     if (rate > 0) {
-        range.pace_ns = (rt_time)((range.helpers + 1) * CHUNK_SECTORS * 512 * CSV_SECOND_NS / rate);
+        range.pace_ns =
+            (rt_time)((range.helpers + 1) * CSV_CHUNK_SECTORS * 512 * CSV_SECOND_NS / rate);
     }
     copy_range(rt, &range);
     while (range.helpers > 0) {
@@ -206,9 +228,10 @@ void csv_backup_before_write(struct csv_coordinator *coordinator, uint64_t secto
     }
     if (copy->stage == STAGE_COPYING && !RT_PLANTED(snapshot_overwritten)) {
         RT_REACHED("a write arrives while a backup copies");
-        uint64_t end = (sector + sectors + CHUNK_SECTORS - 1) / CHUNK_SECTORS;
-        struct range range = {
-            .copy = copy, .next = sector / CHUNK_SECTORS, .end = csv_min(end, copy->chunk_count)};
+        uint64_t end = (sector + sectors + CSV_CHUNK_SECTORS - 1) / CSV_CHUNK_SECTORS;
+        struct range range = {.copy = copy,
+                              .next = sector / CSV_CHUNK_SECTORS,
+                              .end = csv_min(end, copy->chunk_count)};
         while (has_more(&range)) {
             (void)save_next(&range);
         }
@@ -233,6 +256,76 @@ enum rt_error csv_backup_admit_write(const struct csv_session *session,
     }
     csv_backup_before_write(session->coordinator, request->sector, request->sectors);
     return RT_OK;
+}
+
+/* ---- changes since the base ----------------------------------------------------------------- */
+
+static void mark_changed(struct csv_copy *copy, struct csv_chunks run)
+{
+    for (uint64_t at = run.first; at < copy->chunk_count && at - run.first < run.count; at++) {
+        copy->changed[at / 8] |= (uint8_t)(1u << at % 8);
+    }
+}
+
+enum rt_error csv_backup_take_changes(const struct csv_session *session,
+                                      const struct csv_message *request, struct csv_message *reply)
+{
+    struct csv_copy *copy = session->coordinator->backup;
+    if (copy == NULL || copy->serial != request->serial || copy->base == NULL ||
+        copy->stage != STAGE_FREEZING) {
+        return RT_NOT_FOUND;
+    }
+    for (uint32_t i = 0; i + 1 < request->list_count; i += 2) {
+        mark_changed(copy, (struct csv_chunks){request->list[i], request->list[i + 1]});
+    }
+    copy->known_from[session->member] = request->incarnation;
+    reply->bytes = copy->base->serial;
+    return RT_OK;
+}
+
+/* Returns whether all that a member has written since the base is known (csv_changes.h T3). */
+static bool is_tracked(const struct csv_copy *copy, uint32_t member)
+{
+    const struct csv_volume *volume = copy->coordinator->volume;
+    const uint64_t first = copy->base->fenced_up_to[member] + 1;
+    struct member_info info;
+    members_info(volume->service->members, member, &info);
+    /* Only coordinators write to a mirror. */
+    const bool has_one_writer =
+        !csv_has_direct_io(volume) && copy->coordinator->epoch == copy->base->epoch;
+    if (info.incarnation < first || (has_one_writer && member != volume->service->self)) {
+        return true;
+    }
+    return copy->known_from[member] != 0 &&
+           (copy->known_from[member] <= first || RT_PLANTED(lost_changes_trusted));
+}
+
+/* Describes the snapshot that is taken now, and drops the base if any changes are unknown. */
+static struct csv_snapshot settle_changes(struct csv_copy *copy)
+{
+    const struct csv_volume *volume = copy->coordinator->volume;
+    const struct csv_service *service = volume->service;
+    struct csv_snapshot taken = {
+        .mark = {.serial = copy->serial, .epoch = copy->coordinator->epoch},
+        .untracked = MEMBER_NONE};
+    if (copy->base != NULL) {
+        for (struct csv_chunks run = {0}; csv_changes_next(volume, copy->base->serial, &run);) {
+            mark_changed(copy, run);
+        }
+        copy->known_from[service->self] = csv_changes_known_from(volume, copy->base->serial);
+    }
+    for (uint32_t member = 0; member < service->member_count; member++) {
+        taken.mark.fenced_up_to[member] = members_fenced_up_to(service->members, member);
+        /* A forced quorum can take the serial back, after which no stamp is reliable. */
+        if (copy->base != NULL &&
+            (copy->serial <= copy->base->serial || !is_tracked(copy, member))) {
+            RT_REACHED("an incremental backup becomes a full one");
+            taken.untracked = member;
+            copy->base = NULL;
+        }
+    }
+    taken.is_incremental = copy->base != NULL;
+    return taken;
 }
 
 /* ---- the snapshot --------------------------------------------------------------------------- */
@@ -309,7 +402,8 @@ RT_BLOCKS static enum rt_error take_snapshot(struct csv_copy *copy)
     err = err != RT_OK ? err : rt_sleep_until(rt, rt_now(rt) + copy->order->snapshot_ns);
     if (err == RT_OK) {
         RT_ASSERT(rt, coordinator->writes == 0 || copy->err != RT_OK);
-        copy->order->snapshot(copy->order->context);
+        const struct csv_snapshot taken = settle_changes(copy);
+        copy->order->snapshot(copy->order->context, &taken);
         csv_record(coordinator->volume, CSV_RECORD_SNAPSHOT, NULL,
                    (struct csv_values){{copy->vms, copy->quiesced, rt_now(rt) - began}});
     }
@@ -360,14 +454,20 @@ enum rt_error csv_backup(struct csv_service *service, uint32_t number,
     if (coordinator == NULL) {
         return RT_RESET;
     }
-    uint64_t chunks = (coordinator->medium.info.sectors + CHUNK_SECTORS - 1) / CHUNK_SECTORS;
-    struct csv_copy *copy = rt_alloc(service->rt, sizeof *copy + chunks / 8 + 1);
+    uint64_t chunks =
+        (coordinator->medium.info.sectors + CSV_CHUNK_SECTORS - 1) / CSV_CHUNK_SECTORS;
+    const struct csv_backup_mark *base = order->find_base(order->context);
+    const size_t map_bytes = (chunks / 8) + 1;
+    struct csv_copy *copy =
+        rt_alloc(service->rt, sizeof *copy + ((base != NULL ? 2 : 1) * map_bytes));
     if (copy == NULL) {
         return RT_NO_MEMORY;
     }
     *copy = (struct csv_copy){.coordinator = coordinator,
                               .order = order,
                               .serial = volume->role.backup_serial + 1,
+                              .base = base,
+                              .changed = copy->saved + map_bytes,
                               .chunk_count = chunks};
     coordinator->backup = copy;
     coordinator->users++;

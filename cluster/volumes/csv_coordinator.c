@@ -33,6 +33,7 @@ enum rt_error csv_coordinator_run(struct csv_coordinator *coordinator,
         csv_backup_before_write(coordinator, request->sector, request->sectors);
     }
     RT_ASSERT(coordinator->volume->rt, coordinator->key != 0 && coordinator->epoch != 0); /* C1 */
+    csv_changes_note(coordinator->volume, request);
     coordinator->writes += writes;
     enum rt_error err =
         coordinator->volume->kind->run(coordinator->volume->medium, coordinator->key, request);

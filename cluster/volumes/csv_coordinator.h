@@ -107,6 +107,10 @@ RT_BLOCKS void csv_backup_before_write(struct csv_coordinator *coordinator, uint
  * IN_USE if the member has to ask again after the snapshot. */
 RT_CHECKED RT_BLOCKS enum rt_error csv_backup_admit_write(const struct csv_session *session,
                                                           const struct csv_message *request);
+/* Serves CSV_CHANGES. Returns NOT_FOUND if no incremental backup is waiting for them. */
+RT_CHECKED enum rt_error csv_backup_take_changes(const struct csv_session *session,
+                                                 const struct csv_message *request,
+                                                 struct csv_message *reply);
 void csv_backup_frozen(struct csv_session *session, const struct csv_message *request);
 
 #endif

@@ -142,6 +142,7 @@ void csv_freeze_task(struct rt *rt, void *context)
         .op = CSV_FROZEN, .serial = freeze.serial, .vms = freeze.vms, .quiesced = freeze.quiesced};
     struct csv_message reply;
     if (hold_writes(&freeze)) {
+        csv_changes_report(&hold, freeze.serial);
         (void)!csv_call(&hold, &request, &reply); /* If this fails, the backup times out. */
         csv_message_release(rt, &reply);
     }

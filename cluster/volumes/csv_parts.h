@@ -9,6 +9,7 @@
  *                   csv_watch.c        pauses all VMs of a volume that is lost or nearly full
  *                   csv_link.c         calls to the coordinator
  *                   csv_freeze.c       quiesces VMs for a backup
+ *                   csv_changes.c      what this node has written, for incremental backups
  *                   csv_admin.c        what administrators order
  *   the leader      csv_roles.c        the volumes in the database; who coordinates which
  *   a coordinator   csv_coordinator.h */
@@ -22,6 +23,7 @@
 #include "cluster/storage/place.h"
 #include "cluster/storage/unflushed.h"
 #include "cluster/vms/vms.h"
+#include "cluster/volumes/csv_changes.h"
 #include "cluster/volumes/csv_lanes.h"
 #include "cluster/volumes/csv_medium.h"
 #include "cluster/volumes/csv_records.h"
@@ -103,6 +105,7 @@ struct csv_volume {
     struct csv_link link;
     struct csv_access access;
     struct csv_file *files;
+    struct csv_changes written;
     enum csv_reason lacks;           /* what was full when a request last found no room */
     uint64_t frozen_for;             /* the last backup for which VMs were quiesced */
     uint64_t writes_held_for;        /* ... and for which direct writes were stopped */

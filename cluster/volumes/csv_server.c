@@ -201,6 +201,8 @@ RT_BLOCKS static enum rt_error dispatch(struct csv_session *session,
         return preempt(session, request->key);
     case CSV_SAVE:
         return csv_backup_admit_write(session, request);
+    case CSV_CHANGES:
+        return csv_backup_take_changes(session, request, reply);
     case CSV_FROZEN:
         csv_backup_frozen(session, request);
         return RT_OK;

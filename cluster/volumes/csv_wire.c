@@ -13,7 +13,7 @@ _Static_assert(CSV_OPS <= 1u << OP_BITS, "an op leaves room for the version");
 #define GREETINGS (OP(ATTACH) | OP(JOIN))
 #define ALL_IO    (OP(IO) | OP(DRIVE_IO))
 #define WITH_PATH (OP(OPEN) | OP(GROW) | OP(PUT) | OP(DELETE) | OP(RENAME) | OP(ERASE))
-#define WITH_LIST (OP(REPLY) | OP(ATTACH) | OP(OPEN))
+#define WITH_LIST (OP(REPLY) | OP(ATTACH) | OP(OPEN) | OP(CHANGES))
 
 /* The numeric fields in wire order, each with its maximum and the ops that carry it. */
 static const struct field {
@@ -27,8 +27,8 @@ static const struct field {
     {AT(volume), CSV_VOLUMES_MAX - 1, GREETINGS},
     {AT(epoch), UINT64_MAX, GREETINGS},
     {AT(member), MEMBERS_MAX - 1, GREETINGS},
-    {AT(incarnation), UINT64_MAX, GREETINGS},
-    {AT(serial), UINT64_MAX, GREETINGS | OP(FROZEN) | OP(DRIVE_IO)},
+    {AT(incarnation), UINT64_MAX, GREETINGS | OP(CHANGES)},
+    {AT(serial), UINT64_MAX, GREETINGS | OP(FROZEN) | OP(DRIVE_IO) | OP(CHANGES)},
     {AT(key), UINT64_MAX, OP(FENCE)},
     {AT(handle), UINT32_MAX, OP(OPEN) | OP(GROW) | OP(CLOSE)},
     {AT(inode), UINT32_MAX, OP(REPLY) | OP(GROW) | OP(CLOSE)},
@@ -97,6 +97,8 @@ static bool is_consistent(const struct csv_message *message)
         return is_map(message);
     case CSV_OPEN:
         return message->list_count <= MEMBERS_MAX;
+    case CSV_CHANGES:
+        return message->list_count % 2 == 0;
     case CSV_IO:
     case CSV_DRIVE_IO:
         return message->data_bytes == (message->io == RT_DISK_WRITE ? message->sectors * 512 : 0) &&

@@ -35,6 +35,10 @@ enum csv_op {
     CSV_SAVE,   /* sector, sectors: the sender is about to write them directly, during a backup */
     CSV_JOIN, /* as the session's ATTACH, without the list: begins a further connection (csv_lanes.h) */
     CSV_DRIVE_IO, /* as IO, to a drive of a pool; serial: of the drive's ATTACH */
+    /* serial of the backup; list: the first chunk and the count of each run that the sender has
+     * changed; incarnation: csv_changes_known_from in the last message, else 0. The reply has the
+     * serial of the base in `bytes`. It is sent only on a volume that tracks changes. */
+    CSV_CHANGES,
     CSV_OPS
 };
 

@@ -2,8 +2,10 @@
 
 #include "language/action.h"
 #include "language/expression/expression.h"
+#include "language/scenario_clusters.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_load.h"
+#include "language/scenario_storage.h"
 #include "language/timeline_expand.h"
 #include "sim/assert.h"
 
@@ -42,6 +44,20 @@ static bool is_same_vm(const struct scenario_vm *a, const struct scenario_vm *b)
     return a->memory_bytes == b->memory_bytes && a->guest.service_count == b->guest.service_count &&
            a->disk_count == b->disk_count && (a->folder.name == NULL) == (b->folder.name == NULL) &&
            is_same_layout(a->layout, b->layout);
+}
+
+/* Returns whether the world of `scenario` has the change tracking and the repositories that the
+ * backups of `load` need. */
+static bool suits_backups(const struct scenario *scenario, const struct scenario *load)
+{
+    bool suits = true;
+    for (uint32_t i = 0; i < scenario->volume_count && suits; i++) {
+        suits = scenario->volumes[i]->tracks_changes || !load->volumes[i]->tracks_changes;
+    }
+    for (uint32_t i = 0; i < scenario->disk_count && suits; i++) {
+        suits = scenario->disks[i]->is_repository || !load->disks[i]->is_repository;
+    }
+    return suits;
 }
 
 /* Returns whether each quantifier matches equally many parts in both expressions. */
@@ -135,7 +151,7 @@ bool scenario_can_grow(const struct scenario *scenario, const struct scenario *l
     for (uint32_t i = 0; i < scenario->expect_count && can; i++) {
         can = watches_same_parts(&scenario->expect[i], &load->expect[i]);
     }
-    return can;
+    return can && suits_backups(scenario, load);
 }
 
 /* ---- growing ---------------------------------------------------------------------------------- */

@@ -177,6 +177,10 @@ static struct item_work estimate_item(const struct scenario *scenario, const str
         work.copied_mib = copies ? all_vms->data_mib / host_count : 0;
     } else if (item->kind == SCENARIO_BACKUP) {
         work.copied_mib = all_vms->data_mib / max_i64(scenario->volume_count, 1);
+        const int64_t changed_ppb = item_quantity(item, "changed");
+        if (changed_ppb != QUANTITY_ABSENT) {
+            work.copied_mib = 1 + (work.copied_mib * (changed_ppb / 1000) / 1000000);
+        }
     } else if (item->kind == SCENARIO_REPLACE_DISK) {
         work.repaired_mib = ASSUMED_MIRROR_COPIES * all_vms->pooled_mib / scenario->disk_count;
     } else if (item->kind == SCENARIO_BULK) {

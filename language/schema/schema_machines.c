@@ -556,7 +556,7 @@ static const struct schema_key node_keys[] = {
      .unit = QUANTITY_TIME,
      .min = SIM_S,
      .max = 24 * HOURS,
-     .derived = "120s if the top-level policy is like `qemu` or `kubevirt`, else 60s",
+     .derived = "120s if the top-level policy is like `qemu`, `kubevirt` or `proxmox`, else 60s",
      .meaning = "How long the node holds a guest's disk request while the storage does not answer. "
                 "Then the request fails."},
     {.name = "copy-depth",

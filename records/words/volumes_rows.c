@@ -3,6 +3,7 @@
 
 const struct record_words volumes_rows[] = {
     {"backup.compared", NULL, ROUTINE},
+    {"backup.stored", "has stored {copied} as {incremental?an incremental|a full} backup", ROUTINE},
     {"mirror.checked", "{wrong?|its copies agree}{text}", ROUTINE},
     {"mirror.drive", "finds {text} {state}",
      STEPS({"state=0", STEP_ROUTINE, NULL}, {"state=1", STEP_MINOR, "{part} finds {text} stale"},

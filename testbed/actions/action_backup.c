@@ -2,7 +2,8 @@
  *
  * The copy is kept only if a VM could be restored from it. The oracle "backup" is given the
  * result of comparing the copy's digest with the digest of the array's disk at the instant of
- * the snapshot. */
+ * the snapshot. A backup that has a repository, or whose volume tracks changes, joins a chain
+ * instead, which is compared as a whole (testbed/world/world_backups.h). */
 #include "checks/judge/judge_volumes.h"
 #include "language/loader.h"
 #include "language/scenario_clusters.h"
@@ -11,12 +12,14 @@
 #include "language/scenario_vms.h"
 #include "records/run_records.h"
 #include "sim/crc32c.h"
+#include "testbed/actions/backup_target.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/actions/volume_order.h"
 #include "testbed/world/disk_witness.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/service_snapshots.h"
+#include "testbed/world/world_backups.h"
 #include "testbed/world/world_replicas.h"
 #include "testbed/world/world_volumes.h"
 
@@ -27,6 +30,9 @@ struct backup {
     uint32_t volume;
     enum snapshot snapshot;
     int64_t snapshot_ns, rate_bps, depth, fails_after_bytes;
+    bool is_incremental;
+    int64_t changed_ppb;
+    struct backup_target target;
 };
 
 static const struct schema_choice snapshots[] = {
@@ -40,6 +46,35 @@ static const struct schema_choice snapshots[] = {
 
 static const struct schema_key keys[] = {
     VOLUME_KEY(backup),
+    {.name = "incremental",
+     AT(backup, is_incremental),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .meaning =
+         "Copy only the blocks of 256 KiB that have changed since the last successful backup to "
+         "the same target. If those are unknown, the backup is a full one and says why."},
+    {.name = "changed",
+     AT(backup, changed_ppb),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_SHARE,
+     .max = QUANTITY_WHOLE_PPB,
+     .derived = "only what the run has written",
+     .meaning =
+         "With `incremental`: the share of the data that has changed besides what the run writes. "
+         "If the run has made no earlier backup, one from before the run is assumed."},
+    {.name = "to",
+     AT(backup, target.to),
+     .type = SCHEMA_PART,
+     .parts = PART(SCENARIO_NODE) | PART(SCENARIO_DISK),
+     .derived = "the copy crosses no network",
+     .meaning = "The repository: a node outside the volume's cluster, or a disk of such a node. It "
+                "needs a disk that holds nothing else."},
+    {.name = "over",
+     AT(backup, target.over),
+     .type = SCHEMA_INDEX,
+     .parts = PART(SCENARIO_NETWORK),
+     .derived = "the first network that leads there",
+     .meaning = "The network on which the repository is reached."},
     {.name = "snapshot",
      AT(backup, snapshot),
      .type = SCHEMA_CHOICE,
@@ -98,6 +133,9 @@ struct copy {
     bool is_read; /* True if the node reads the snapshot, false if the array keeps it. */
     uint32_t zero_crc;
     uint64_t snapshot_digest, digest, bytes;
+    struct world_backup *link; /* The backup in its chain, or NULL if it joins none. */
+    struct csv_snapshot taken;
+    struct repository_client repository; /* Its `rt` is NULL if there is no repository. */
 };
 
 /* Returns the term that a page with this number and CRC adds to a digest. A zero page adds 0. */
@@ -133,13 +171,18 @@ static bool note_vms(const struct copy *copy)
 
 /* Runs at the instant of the snapshot. Computes the digest of a software snapshot, or keeps the
  * content of a hardware snapshot if a VM could be restored from it. */
-static void see_snapshot(void *context)
+static void see_snapshot(void *context, const struct csv_snapshot *taken)
 {
     struct copy *copy = context;
     const struct world *world = copy->node->world;
     struct memory_disk lun;
     world_witness_backup(copy->node->world, copy->volume);
     copy->kept = note_vms(copy) ? &world_export_of(world, copy->item->number)->volume : NULL;
+    copy->taken = *taken;
+    if (copy->link != NULL) {
+        world_backup_snapshot(copy->link, taken);
+        return;
+    }
     if (!copy->is_read && copy->kept == NULL) {
         return;
     }
@@ -172,7 +215,6 @@ static void add_to_digest(struct copy *copy, uint64_t sector, const struct rt_sl
     for (uint32_t i = 0; i < data->count; i++) {
         const struct rt_slice *slice = &data->items[i];
         const struct page page = {slice->page.v};
-        copy->bytes += slice->length;
         if (filled == 0 && slice->length == PAGE_BYTES) {
             copy->digest += digest_of(copy, number++, page_crc32c(pool, page));
             continue;
@@ -188,77 +230,194 @@ static void add_to_digest(struct copy *copy, uint64_t sector, const struct rt_sl
     }
 }
 
-/* Receives one piece of the backup: adds the data to the digest, and writes it to the kept copy
- * if there is one. Returns RT_NO_SPACE once `fails-after` is exceeded. */
-static enum rt_error store(void *context, uint64_t sector, const struct rt_slices *data)
+/* ---- chains ---- */
+
+static const struct csv_backup_mark *find_base(void *context)
+{
+    const struct copy *copy = context;
+    const struct backup *backup = timeline_arguments(copy->item);
+    return backup->is_incremental ? world_backup_find_base(copy->link, backup->changed_ppb) : NULL;
+}
+
+static bool base_lacks(void *context, uint64_t chunk)
+{
+    return world_backup_lacks(((const struct copy *)context)->link, chunk);
+}
+
+static void clear(void *context, uint64_t chunk)
+{
+    world_backup_clear(((const struct copy *)context)->link, chunk);
+}
+
+RT_BLOCKS static enum rt_error send_piece(void *context)
+{
+    struct copy *copy = context;
+    return copy->item->cancelled || copy->item->ended ? RT_CANCELLED
+                                                      : repository_send(&copy->repository);
+}
+
+/* Adds a piece to the chain, and queues it for the repository if there is one. */
+static enum rt_error add_to_chain(struct copy *copy, struct rt_disk_request *write)
+{
+    const enum rt_error err = world_backup_add(copy->link, write);
+    if (copy->repository.rt == NULL) {
+        return err;
+    }
+    if (err != RT_OK) {
+        copy->repository.failure = err;
+        return err;
+    }
+    return repository_queue(&copy->repository, write);
+}
+
+/* Records that the backup has joined its chain, keeps the chain's content if a VM could be restored
+ * from it, and adds to `text` what kind of backup it was. */
+static void complete_link(const struct copy *copy, struct report_text *text)
+{
+    const struct backup *backup = timeline_arguments(copy->item);
+    struct world *world = copy->node->world;
+    const struct scenario *scenario = world->scenario;
+    const char *disk =
+        backup->target.disk != SIM_NONE ? scenario->disks[backup->target.disk]->name : "";
+    const int64_t values[] = {(int64_t)copy->bytes, copy->taken.is_incremental,
+                              world_backup_is_durable(copy->link)};
+    (void)world_say(world, RUN_BACKUP_STORED, world->action_origins[copy->item->number], 0, values,
+                    disk);
+    if (copy->kept != NULL) {
+        memory_disk_copy(copy->kept, &copy->link->image);
+    }
+    report_add(text, "%s%s", disk[0] != 0 ? " to " : "", disk);
+    if (copy->taken.is_incremental) {
+        report_add(text, ", the changes since %s",
+                   copy->link->assumes_base ? "a backup before the run" : "the last backup");
+    } else if (copy->taken.untracked != MEMBER_NONE) {
+        const struct scenario_cluster *cluster =
+            &scenario->clusters[scenario->volumes[backup->volume]->cluster];
+        report_add(
+            text, "; it was a full backup, because the list of blocks that %s had changed was lost",
+            scenario_part_name(scenario, cluster->nodes.items[copy->taken.untracked]));
+    } else if (backup->is_incremental) {
+        report_add(text,
+                   "; it was a full backup, because there was no earlier one (see `changed`)");
+    }
+}
+
+/* ---- the order ---- */
+
+/* Receives one piece of the backup. It goes into the chain, or else into the digest and the kept
+ * copy. Returns RT_NO_SPACE once `fails-after` is exceeded. */
+static enum rt_error store(void *context, uint64_t sector, struct rt_slices *data)
 {
     struct copy *copy = context;
     const struct backup *backup = timeline_arguments(copy->item);
-    uint64_t before = copy->bytes;
+    uint64_t bytes = 0;
     if (copy->item->cancelled || copy->item->ended) {
         return RT_CANCELLED;
     }
-    add_to_digest(copy, sector, data);
+    for (uint32_t i = 0; i < data->count; i++) {
+        bytes += data->items[i].length;
+    }
     if (backup->fails_after_bytes != QUANTITY_ABSENT &&
-        copy->bytes > (uint64_t)backup->fails_after_bytes) {
-        copy->bytes = before;
+        copy->bytes + bytes > (uint64_t)backup->fails_after_bytes) {
         copy->target_failed = true;
         return RT_NO_SPACE;
     }
-    if (copy->kept == NULL) {
-        return RT_OK;
+    copy->bytes += bytes;
+    struct rt_disk_request write = {
+        .op = RT_DISK_WRITE, .sector = sector, .sectors = bytes / 512, .slices = *data};
+    if (copy->link != NULL) {
+        const enum rt_error err = add_to_chain(copy, &write);
+        *data = write.slices;
+        return err;
     }
-    struct rt_disk_request write = {.op = RT_DISK_WRITE,
-                                    .sector = sector,
-                                    .sectors = (copy->bytes - before) / 512,
-                                    .slices = *data};
-    return world_write_backup(copy->node->world, copy->kept, &write);
+    add_to_digest(copy, sector, data);
+    return copy->kept != NULL ? world_write_backup(copy->node->world, copy->kept, &write) : RT_OK;
+}
+
+/* Ends the order with a sentence about its result, unless the error's own words will do. */
+static void report_result(const struct copy *copy, enum rt_error err)
+{
+    struct timeline_item *item = copy->item;
+    struct world *world = copy->node->world;
+    char figure[REPORT_FIGURE_BYTES];
+    report_size(copy->bytes * (uint64_t)world->scenario->divisor, figure);
+    const char *why = item->cancelled ? REASON(CANCELLED, "it was cancelled")
+                                      : backup_target_failure(&copy->repository);
+    why = copy->target_failed ? REASON(STORAGE_OFFLINE, "its target failed") : why;
+    if (why != NULL) {
+        order_end(item, OUTCOME_FAILED, "%s after %s; %s", why, figure,
+                  copy->link != NULL ? "nothing can be restored from this backup"
+                                     : "the snapshot was given up, and nothing can be restored");
+    } else if (err == RT_RESET) {
+        order_end(item, OUTCOME_FAILED, REASON(OVERTAKEN, "%s is no longer the coordinator"),
+                  copy->node->name);
+    } else if (err == RT_TIMED_OUT) {
+        order_end(item, OUTCOME_FAILED,
+                  REASON(TIMEOUT, "a node did not get ready for the snapshot in time"));
+    } else if (err == RT_OK && copy->is_read) {
+        struct report_text more = {0};
+        const bool is_equal = copy->link != NULL ? world_backup_is_equal(copy->link)
+                                                 : copy->digest == copy->snapshot_digest;
+        const int64_t values[] = {(int64_t)copy->bytes, is_equal};
+        (void)world_say(world, RUN_BACKUP_COMPARED, copy->node->origin, 0, values,
+                        world->scenario->volumes[copy->volume.index]->name);
+        if (copy->link != NULL) {
+            complete_link(copy, &more);
+        }
+        order_end(item, OUTCOME_SUCCEEDED, "%s were copied%s", figure, more.bytes);
+    }
+}
+
+/* Takes the snapshot and copies it, to the repository if there is one. */
+RT_BLOCKS static enum rt_error make_copy(struct copy *copy)
+{
+    const struct backup *backup = timeline_arguments(copy->item);
+    const bool is_sent = backup->target.disk != SIM_NONE;
+    struct volume_call call = volume_call_on(copy->node, backup->volume);
+    const struct csv_backup_order order = {
+        .by_array = backup->snapshot == HARDWARE,
+        .snapshot_ns = backup->snapshot_ns,
+        .bytes_per_second =
+            backup->rate_bps != QUANTITY_ABSENT ? (uint64_t)backup->rate_bps / 8 : 0,
+        .depth = backup->depth > 0 ? (uint32_t)backup->depth : rt_copy_depth(copy->node->rt, 1),
+        .snapshot = see_snapshot,
+        .store = store,
+        .send = is_sent ? send_piece : NULL,
+        .find_base = find_base,
+        .base_lacks = base_lacks,
+        .clear = clear,
+        .context = copy};
+    enum rt_error err = is_sent ? backup_target_open(&backup->target, copy->node,
+                                                     copy->item->delivery.node, &copy->repository)
+                                : RT_OK;
+    err = err != RT_OK ? err : csv_backup(call.service, call.number, &order);
+    err = err != RT_OK ? err : repository_flush(&copy->repository);
+    repository_close(&copy->repository);
+    return err;
 }
 
 /* Runs the backup on the volume's coordinator and reports the result. */
 RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_machine *node)
 {
     const struct backup *backup = timeline_arguments(item);
-    const struct scenario *scenario = node->world->scenario;
-    const struct scenario_volume *volume = scenario->volumes[backup->volume];
-    struct volume_call call = volume_call_on(node, backup->volume);
+    struct world *world = node->world;
     struct copy copy = {.item = item,
                         .node = node,
                         .volume = {SCENARIO_VOLUME, backup->volume},
                         .is_read = backup->snapshot == SOFTWARE,
-                        .zero_crc = page_crc32c(node->world->pages, page_zero())};
-    const struct csv_backup_order order = {
-        .by_array = backup->snapshot == HARDWARE,
-        .snapshot_ns = backup->snapshot_ns,
-        .bytes_per_second =
-            backup->rate_bps != QUANTITY_ABSENT ? (uint64_t)backup->rate_bps / 8 : 0,
-        .depth = backup->depth > 0 ? (uint32_t)backup->depth : rt_copy_depth(node->rt, 1),
-        .snapshot = see_snapshot,
-        .store = store,
-        .context = &copy};
-    enum rt_error err = csv_backup(call.service, call.number, &order);
-    char figure[REPORT_FIGURE_BYTES];
-    report_size(copy.bytes * (uint64_t)node->world->scenario->divisor, figure);
-    err = err == RT_OK && (item->cancelled || item->ended) ? RT_CANCELLED : err;
-    if (node->world->snapshots != NULL) {
-        world_export_of(node->world, item->number)->is_complete = err == RT_OK;
+                        .zero_crc = page_crc32c(world->pages, page_zero())};
+    if (copy.is_read && (world->scenario->volumes[backup->volume]->tracks_changes ||
+                         backup->target.disk != SIM_NONE)) {
+        copy.link = world_backup_begin(world, backup->volume, backup->target.disk);
     }
-    if (copy.target_failed || item->cancelled) {
-        order_end(item, OUTCOME_FAILED,
-                  "%s after %s; the snapshot was given up, and nothing can be restored",
-                  copy.target_failed ? REASON(STORAGE_OFFLINE, "its target failed")
-                                     : REASON(CANCELLED, "it was cancelled"),
-                  figure);
-    } else if (err == RT_RESET) {
-        order_end(item, OUTCOME_FAILED, REASON(OVERTAKEN, "%s is no longer the coordinator"),
-                  node->name);
-    } else if (err == RT_TIMED_OUT) {
-        order_end(item, OUTCOME_FAILED,
-                  REASON(TIMEOUT, "a node did not get ready for the snapshot in time"));
-    } else if (err == RT_OK && !order.by_array) {
-        const int64_t values[] = {(int64_t)copy.bytes, copy.digest == copy.snapshot_digest};
-        (void)world_say(node->world, RUN_BACKUP_COMPARED, node->origin, 0, values, volume->name);
-        order_end(item, OUTCOME_SUCCEEDED, "%s were copied", figure);
+    enum rt_error err = make_copy(&copy);
+    err = err == RT_OK && (item->cancelled || item->ended) ? RT_CANCELLED : err;
+    if (world->snapshots != NULL) {
+        world_export_of(world, item->number)->is_complete = err == RT_OK;
+    }
+    report_result(&copy, err);
+    if (copy.link != NULL) {
+        world_backup_end(copy.link, err == RT_OK);
     }
     return err;
 }
@@ -309,11 +468,35 @@ static void start(struct timeline_item *item)
     }
 }
 
-/* Rejects a hardware snapshot of a mirror, or one with `fails-after`. */
+/* Checks the keys of a chain, and sets up the volume and the repository for it. */
+static void check_chain(struct scenario *scenario, struct backup *backup,
+                        struct diagnostics *diagnostics)
+{
+    if (backup->changed_ppb != QUANTITY_ABSENT && !backup->is_incremental) {
+        diagnostics_error(diagnostics, loader_place(backup->source, "changed"),
+                          "'changed' goes with `incremental: true`");
+    }
+    if (backup->snapshot == HARDWARE &&
+        (backup->is_incremental || backup->target.to.kind != SCENARIO_NO_PART)) {
+        diagnostics_error(diagnostics, loader_place(backup->source, "snapshot"),
+                          "the copy of a hardware snapshot is not simulated, so it is neither "
+                          "incremental nor sent to a repository");
+    }
+    backup->target.disk = SIM_NONE;
+    if (backup->volume != SIM_NONE) {
+        struct scenario_volume *volume = scenario->volumes[backup->volume];
+        volume->tracks_changes |= backup->is_incremental;
+        backup_target_check(scenario, backup->source, volume->cluster, &backup->target,
+                            diagnostics);
+    }
+}
+
+/* Rejects a hardware snapshot of a mirror, or one with `fails-after`, and checks the chain. */
 static void check(struct scenario *scenario, struct scenario_item *item,
                   struct diagnostics *diagnostics)
 {
     const struct backup *backup = action_arguments(item);
+    check_chain(scenario, (void *)&item->action, diagnostics);
     if (backup->snapshot == HARDWARE && backup->volume != SIM_NONE &&
         scenario->volumes[backup->volume]->copies != QUANTITY_ABSENT) {
         diagnostics_error(diagnostics, loader_place(backup->source, "snapshot"),
@@ -324,6 +507,12 @@ static void check(struct scenario *scenario, struct scenario_item *item,
         diagnostics_error(diagnostics, loader_place(backup->source, "fails-after"),
                           "the copy of a hardware snapshot is not simulated, so it cannot fail");
     }
+}
+
+const struct backup_target *backup_target_of(const struct scenario_item *item)
+{
+    const struct backup *backup = action_arguments(item);
+    return backup->target.to.kind != SCENARIO_NO_PART ? &backup->target : NULL;
 }
 
 uint32_t backup_volume_of(const struct scenario_item *item)

@@ -1,17 +1,24 @@
 /* testbed/actions/action_export.c - `export`, `import` and `restore`: copy a VM's files to a
  * folder, or back from a folder or a backup. */
+#include "base/min_max.h"
+#include "cluster/base/format.h"
 #include "language/loader.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_replica.h"
+#include "language/scenario_storage.h"
+#include "testbed/actions/backup_target.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/world/service_snapshots.h"
 #include "testbed/world/world_layouts.h"
 
+#define RATE_BPS_MAX INT64_C(1000000000000)
+/* The rate of a restore from a backup that has no repository. */
+#define RESTORE_BPS INT64_C(1000000000)
+
 #define RATE_KEY                                                                                   \
     {                                                                                              \
         .name = "rate", AT(snapshot_action, rate_bps), .type = SCHEMA_QUANTITY,                    \
-        .unit = QUANTITY_RATE, .min = 1000000, .max = INT64_C(1000000000000),                      \
-        .default_text = "1Gbit/s",                                                                 \
+        .unit = QUANTITY_RATE, .min = 1000000, .max = RATE_BPS_MAX, .default_text = "1Gbit/s",     \
         .meaning = "The speed of the drive or share that holds the folder."                        \
     }
 
@@ -207,6 +214,68 @@ static bool may_replace(void *item)
                             "; the VM's disks may be incomplete until the order is repeated");
 }
 
+/* Returns the repository that the action reads from, or NULL. */
+static const struct backup_target *repository_of(const struct scenario *scenario,
+                                                 const struct snapshot_action *action)
+{
+    return action->from != SIM_NONE && scenario->timeline[action->from].kind == SCENARIO_BACKUP
+               ? backup_target_of(&scenario->timeline[action->from])
+               : NULL;
+}
+
+/* An import whose bytes come from a repository. */
+struct remote_import {
+    struct snapshot_order order; /* First, so that `fetch` finds the rest. */
+    struct repository_client client;
+    uint64_t sector, disk_sectors;
+};
+
+/* Reads as many bytes from the repository as the import has copied. The content itself is taken from
+ * the catalog, so the reads simply follow one another on the disk. */
+RT_BLOCKS static enum rt_error fetch(struct snapshot_order *order, uint64_t bytes)
+{
+    struct remote_import *import = (struct remote_import *)order;
+    enum rt_error err = RT_OK;
+    for (uint64_t left = bytes / DISK_SECTOR_BYTES; left > 0 && err == RT_OK;) {
+        const uint64_t sectors = min_u64(min_u64(left, CSV_DATA_BYTES_MAX / DISK_SECTOR_BYTES),
+                                         import->disk_sectors - import->sector);
+        rt_copy_begin(import->client.rt);
+        err = repository_read(&import->client, import->sector, sectors);
+        rt_copy_end(import->client.rt);
+        import->sector = (import->sector + sectors) % import->disk_sectors;
+        left -= sectors;
+    }
+    if (err != RT_OK) {
+        format_text(order->note, sizeof order->note, "%s", backup_target_failure(&import->client));
+        return RT_UNREACHABLE;
+    }
+    return RT_OK;
+}
+
+/* Gives the order of an import. If its repository does not answer, it is refused before the VM is
+ * turned off. */
+RT_BLOCKS static enum rt_error give_import(struct timeline_item *item, struct world_machine *node,
+                                           struct snapshot_order *order)
+{
+    const struct scenario *scenario = node->world->scenario;
+    const struct backup_target *target = repository_of(scenario, timeline_arguments(item));
+    if (target == NULL) {
+        return snapshot_order_give(item, node, order);
+    }
+    struct remote_import import = {
+        .order = *order,
+        .disk_sectors = (uint64_t)scenario->disks[target->disk]->size_bytes / DISK_SECTOR_BYTES};
+    import.order.fetch = fetch;
+    enum rt_error err = backup_target_open(target, node, item->delivery.node, &import.client);
+    if (err == RT_OK) {
+        err = snapshot_order_give(item, node, &import.order);
+    } else {
+        order_end(item, OUTCOME_REFUSED, "%s", backup_target_failure(&import.client));
+    }
+    repository_close(&import.client);
+    return err;
+}
+
 /* Performs `import` or `restore`, from an export, a backup or the VM's `from` folder. A restore
  * turns the VM off. */
 RT_BLOCKS static enum rt_error import_vm(struct timeline_item *item, struct world_machine *node)
@@ -223,7 +292,7 @@ RT_BLOCKS static enum rt_error import_vm(struct timeline_item *item, struct worl
                                    .reached = on_copied,
                                    .may_replace = may_replace,
                                    .context = item};
-    enum rt_error err = snapshot_order_give(item, node, &order);
+    enum rt_error err = give_import(item, node, &order);
     if (err == RT_OK && is_restore(item) && !order_is_followed(item)) {
         order_end(item, OUTCOME_SUCCEEDED, "all that it had written since the backup is lost");
     }
@@ -282,7 +351,14 @@ static const struct schema_key restore_keys[] = {
      .required = true,
      .meaning =
          "A `backup` of the timeline. Of one that repeats, the last that has succeeded counts."},
-    RATE_KEY,
+    {.name = "rate",
+     AT(snapshot_action, rate_bps),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_RATE,
+     .min = 1000000,
+     .max = RATE_BPS_MAX,
+     .derived = "`1Gbit/s`, or no limit if the backup has a repository",
+     .meaning = "How fast the backup is read at most."},
     {.name = "start",
      AT(snapshot_action, start),
      .type = SCHEMA_FLAG,
@@ -300,7 +376,11 @@ static const struct schema_map restore_map = {
 static void check_restore(struct scenario *scenario, struct scenario_item *item,
                           struct diagnostics *diagnostics)
 {
-    const struct snapshot_action *action = action_arguments(item);
+    struct snapshot_action *action = (void *)&item->action;
+    if (action->rate_bps == QUANTITY_ABSENT) {
+        action->rate_bps = (repository_of(scenario, action) != NULL ? RATE_BPS_MAX : RESTORE_BPS) /
+                           scenario->divisor;
+    }
     if (action->vm != SIM_NONE && scenario->vms[action->vm].disk_count == 0) {
         diagnostics_error(diagnostics, loader_place(action->source, "vm"),
                           "'%s' has no disks, so no backup has it", scenario->vms[action->vm].name);

@@ -31,6 +31,7 @@
 #include "testbed/run/timeline_calls.h"
 #include "testbed/world/service_snapshots.h"
 #include "testbed/world/world.h"
+#include "testbed/world/world_backups.h"
 #include "testbed/world/world_volumes.h"
 
 #include <inttypes.h>
@@ -113,6 +114,7 @@ static bool build_world(struct run *run, char *why, size_t capacity)
                                                                 .parents = volumes.parents});
         world_fill_volumes(run->world, &volumes);
         good = world_fill_folders(run->world, run->files, why, capacity);
+        world_open_backups(run->world);
     }
     if (good && run->options.driver != NULL) {
         run->driven = run->options.driver->open(run->options.driver, run->world, why, capacity);

@@ -50,6 +50,7 @@ struct node_service {
     ROW(replica) \
     ROW(snapshots) \
     ROW(orders) \
+    ROW(repository) \
     ROW(user) \
     /* end of the table */
 /* clang-format on */

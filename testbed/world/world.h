@@ -129,6 +129,7 @@ struct world {
     struct vm_spec *vm_specs;            /* by site VM (scenario_replica.h); then test copies */
     struct world_replica *replicas;      /* by VM; NULL if none is replicated */
     struct world_snapshots *snapshots;   /* NULL if no VM has a folder */
+    struct world_backups *backups;       /* world_backups.h */
     struct plain_file *plain_files;      /* world_volumes.c */
     struct world_opening *opening;       /* world_opening.h; NULL once it is over */
     const struct volume_parent *parents; /* as in world_inputs, until world_new returns */

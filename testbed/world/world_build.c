@@ -15,6 +15,7 @@
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_memory.h"
 #include "testbed/world/service_snapshots.h"
+#include "testbed/world/world_backups.h"
 #include "testbed/world/world_costs.h"
 #include "testbed/world/world_opening.h"
 #include "testbed/world/world_replicas.h"
@@ -695,6 +696,7 @@ void world_take_down(struct world *world)
     }
     free_machines(world, SCENARIO_CONTROLLER, world->scenario->controller_count);
     free_machines(world, SCENARIO_SAN, world->scenario->san_count);
+    world_free_backups(world);
     world_free_snapshots(world);
     vm_world_close(&world->vms);
     disk_alarm_free(world->alarm);

@@ -124,8 +124,23 @@ static void take_backup(void *context, const struct record *record)
     }
 }
 
+/* Checks that a repository durably holds what was sent to it, unless a fault has damaged data on its
+ * disk or in transit. */
+static void take_stored(void *context, const struct record *record)
+{
+    const struct backup_stored_fields *fields = record_fields(record);
+    const struct oracle_run *oracle = context;
+    const struct scenario_part disk = scenario_find(oracle->scenario, record->text);
+    if (disk.kind == SCENARIO_DISK && !damage_on_place(oracle, disk) &&
+        !damage_in_any_flow(oracle)) {
+        oracle_check(context, record->time, fields->durable != 0,
+                     "a backup has succeeded, but not all of it is durable on %s", record->text);
+    }
+}
+
 static const struct reading backup_readings[] = {
     READS(run_record_kinds[RUN_BACKUP_COMPARED], take_backup),
+    READS(run_record_kinds[RUN_BACKUP_STORED], take_stored),
     {0},
 };
 

@@ -250,6 +250,15 @@ const struct catalog_row catalog[] = {
      "backup: {volume: $T, fails-after: <0B|1MiB|4MiB>}"},
     {"restore", FAMILY_ADMIN, SCENARIO_VOLUME, CATALOG_NO_TRAITS, 2,
      "backup: {volume: $T, snapshot: <software|hardware>}; restore: {vm: $V, from: $I}"},
+    {"backup-chain", FAMILY_ADMIN, SCENARIO_VOLUME, CATALOG_NO_TRAITS, 2,
+     "backup: {volume: $T, incremental: true<|, changed: 0%|, changed: 30%>}; "
+     "backup: {volume: $T, incremental: true<|, rate: 10Mbit/s|, depth: 4>}"},
+    {"restore-chain", FAMILY_ADMIN, SCENARIO_VOLUME, CATALOG_NO_TRAITS, 2,
+     "backup: {volume: $T, incremental: true, changed: <0|30>%<|, to: $N>}; restore: {vm: $V, "
+     "from: $I}"},
+    {"migrate-paused", FAMILY_ADMIN, SCENARIO_VM, CATALOG_MOVES_VM, 1,
+     "power: {machine: $T, do: pause};! live-migrate: {vm: $T, to: $N, policy: <qemu|proxmox>}; "
+     "power: {machine: $T, do: resume}"},
     {"point-damaged", FAMILY_ADMIN, SCENARIO_VM, CATALOG_NO_TRAITS, 2,
      "replicate: {vm: $T, do: damage, point: <1|2>}; fail-over: {vm: $T, how: test, point: <1|2>, "
      "for: 1s}"},

@@ -162,6 +162,9 @@ static const struct row rare_rows[] = {
     {"timeline/*/quick-migrate", NULL, {"zero-pages: skipped"}},
     {"timeline/*/backup", NULL, {"snapshot-time: 2s"}},
     {"timeline/*/patch", NULL, {"refill: false", "stop-after: 5s"}},
+    {"", NULL, {"policy: proxmox", "policy: {like: proxmox, threshold: 1us, doubles-after: 1}"}},
+    {"vms/*", NULL, {"migration: quick", "migration: none"}},
+    {"timeline/*/backup", NULL, {"incremental: true", "incremental: true, changed: 30%"}},
 };
 
 struct change {

@@ -1,0 +1,94 @@
+/* testbed/actions/backup_target.c - finds the disk and the address of a repository. */
+#include "testbed/actions/backup_target.h"
+
+#include "language/scenario_clusters.h"
+#include "language/scenario_machines.h"
+#include "language/scenario_places.h"
+#include "language/scenario_sites.h"
+#include "language/scenario_storage.h"
+#include "rt/reason.h"
+#include "testbed/actions/traffic.h"
+
+/* Returns the first disk of a node that `to` stands for and that is free for backups, or SIM_NONE. */
+static uint32_t find_disk(const struct scenario *scenario, struct scenario_part to)
+{
+    for (uint32_t i = 0; i < scenario->disk_count; i++) {
+        const struct scenario_disk *disk = scenario->disks[i];
+        bool is_meant =
+            to.kind == SCENARIO_DISK ? to.index == i : scenario_same_part(disk->machine, to);
+        if (is_meant && disk->machine.kind == SCENARIO_NODE &&
+            (disk->is_repository || disk->taken_bytes == 0)) {
+            return i;
+        }
+    }
+    return SIM_NONE;
+}
+
+void backup_target_check(struct scenario *scenario, const struct yaml_node *source,
+                         uint32_t cluster, struct backup_target *target,
+                         struct diagnostics *diagnostics)
+{
+    if (target->to.kind == SCENARIO_NO_PART) {
+        if (target->over != SIM_NONE && yaml_tree_get(source, "to") == NULL) {
+            diagnostics_error(diagnostics, loader_place(source, "over"),
+                              "'over' needs a repository in 'to'");
+        }
+        return;
+    }
+    const char *name = scenario_part_name(scenario, target->to);
+    target->disk = find_disk(scenario, target->to);
+    if (target->disk == SIM_NONE) {
+        diagnostics_error(
+            diagnostics, loader_place(source, "to"),
+            "'%s' cannot be a repository, which needs a node's disk that holds nothing else", name);
+        return;
+    }
+    struct scenario_disk *disk = scenario->disks[target->disk];
+    const struct scenario_parts *members = &scenario->clusters[cluster].nodes;
+    if (scenario->nodes[disk->machine.index].cluster == cluster) {
+        diagnostics_error(diagnostics, loader_place(source, "to"),
+                          "'%s' cannot be a repository for its own cluster", name);
+        return;
+    }
+    disk->is_repository = true;
+    disk->taken_bytes = disk->size_bytes;
+    for (uint32_t i = 0; i < members->count; i++) {
+        uint32_t over = target->over;
+        traffic_decide_over(scenario, source, members->items[i], disk->machine, &over, diagnostics);
+    }
+}
+
+enum rt_error backup_target_open(const struct backup_target *target,
+                                 const struct world_machine *node, uint32_t index,
+                                 struct repository_client *out)
+{
+    const struct scenario *scenario = node->world->scenario;
+    const struct scenario_part server = scenario->disks[target->disk]->machine;
+    const struct scenario_indices *nics = &scenario->nodes[server.index].nics;
+    const uint32_t network = target->over != SIM_NONE
+                                 ? scenario_nic_towards(scenario, nics, target->over)
+                                 : scenario_meeting(scenario, &scenario->nodes[index].nics, nics);
+    *out = (struct repository_client){.rt = node->rt, .disk = target->disk};
+    if (network == SIM_NONE) { /* A VM may be restored at the site of its replica. */
+        out->failure = RT_UNREACHABLE;
+    } else {
+        out->address = world_address(node->world, server, network).v;
+    }
+    return repository_read(out, 0, 1);
+}
+
+const char *backup_target_failure(const struct repository_client *client)
+{
+    switch (client->failure) {
+    case RT_OK:
+        return NULL;
+    case RT_NO_SPACE:
+        return REASON(NO_SPACE, "the repository was full");
+    case RT_MEDIUM:
+        return REASON(IO_ERROR, "the repository's disk failed");
+    case RT_NO_MEMORY:
+        return REASON(NO_MEMORY, "the transfer ran out of memory");
+    default:
+        return REASON(UNREACHABLE, "the repository was out of reach");
+    }
+}
