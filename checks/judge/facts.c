@@ -25,6 +25,7 @@
     ROW(patch) \
     ROW(backups) \
     ROW(health) \
+    ROW(resources) \
     ROW(services) \
     ROW(workloads) \
     /* end of the table */
