@@ -39,9 +39,19 @@ enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
     }
     vm->last = instance;
     vm->runs_since = now;
+    vm->has_arrived = is_elsewhere && vm->is_down;
     vm->is_stopped = vm->is_frozen = false;
     vm->host_hangs = vm->host_hangs && !is_elsewhere;
     return doubles ? DOWNTIME_DOUBLED : come_up(vm);
+}
+
+enum downtime_change downtime_paused(struct downtime *vm, sim_time now, int64_t instance)
+{
+    if (vm->has_arrived && !vm->is_down && vm->runs_since == now && instance == vm->last.number) {
+        vm->is_stopped = vm->is_down = true;
+        return DOWNTIME_STILL_DOWN;
+    }
+    return downtime_stops(vm, now, instance);
 }
 
 enum downtime_change downtime_stops(struct downtime *vm, sim_time now, int64_t instance)

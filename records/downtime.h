@@ -15,7 +15,9 @@
  *  D6. A migration's downtime is the first pause of its VM between the step that stops the VM and
  *      the migration's end. It lasts until the VM runs again, on any node.
  *  D7. If the VM is handed over without such a pause, it was paused already, and the downtime
- *      begins with that step. */
+ *      begins with that step.
+ *  D8. A VM that arrives paused has `vm.runs` and `vm.paused` in one instant. That ends the
+ *      migration's downtime, but the VM's outage goes on. */
 #ifndef ORRERY_RECORDS_DOWNTIME_H
 #define ORRERY_RECORDS_DOWNTIME_H
 
@@ -37,12 +39,14 @@ struct downtime {
     /* The state of the last instance itself, independent of its host. */
     bool is_stopped, is_frozen;
     bool host_hangs;
+    bool has_arrived; /* The last `vm.runs` ended an outage, on another node. */
 };
 
 enum downtime_change {
     DOWNTIME_SAME,
     DOWNTIME_DOWN, /* The VM went down, or is down for one more reason. */
     DOWNTIME_UP,
+    DOWNTIME_STILL_DOWN, /* The outage that has just ended goes on (D8). */
     DOWNTIME_DOUBLED,
     DOWNTIME_FIRST_GOES_ON,
     DOWNTIME_SECOND_GOES_ON,
@@ -52,7 +56,9 @@ enum downtime_change {
  * of the last instance. */
 enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
                                    struct downtime_instance instance, bool is_peer);
-/* Handles `vm.paused`, `vm.gone` and `pc.stopped`. */
+/* Handles `vm.paused`. */
+enum downtime_change downtime_paused(struct downtime *vm, sim_time now, int64_t instance);
+/* Handles `vm.gone` and `pc.stopped`. */
 enum downtime_change downtime_stops(struct downtime *vm, sim_time now, int64_t instance);
 /* Handles `pc.heartbeat`. `silent_since` is when the guest last answered, or SIM_NEVER if it
  * answers again. */

@@ -197,8 +197,9 @@
          FIELD(state, NUMBER) FIELD(bytes, BYTES) FIELD(allocated, BYTES),                         \
          "The `pool-state` of a drive, its room for slabs, and what they take.", .text = "drive")  \
     KIND(RUN_BACKUP_STORED, backup_stored, "backup.stored",                                        \
-         FIELD(copied, BYTES) FIELD(incremental, FLAG) FIELD(durable, FLAG),                       \
-         "A backup has joined its chain. It is `durable` if its repository, if any, would keep "   \
+         FIELD(copied, BYTES) FIELD(incremental, FLAG) FIELD(durable, FLAG) FIELD(written, BYTES), \
+         "A backup has joined its chain. If it is incremental, so much was copied only because "   \
+         "the run had `written` it. It is `durable` if its repository, if any, would keep "        \
          "all of it through a loss of power.", .text = "disk of the repository")
 /* clang-format on */
 

@@ -134,7 +134,8 @@ struct judge_vm {
     uint32_t instances;
     int64_t loaded; /* the last instance that began with the memory of another */
     sim_time still_since, longest_pause;
-    sim_time gone_at; /* the last time that it was switched off or lost */
+    sim_time still_before; /* Its `still_since` before the last `vm.runs`. */
+    sim_time gone_at;      /* the last time that it was switched off or lost */
     sim_time
         longest_downtime; /* of its migrations; SIM_NEVER: none has paused it and run it again */
     uint64_t pages_written;

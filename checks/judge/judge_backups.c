@@ -1,4 +1,6 @@
 /* checks/judge/judge_backups.c - the size and kind of each backup that belongs to a chain. */
+#include "checks/judge/judge_backups.h"
+
 #include "checks/judge/facts.h"
 #include "checks/judge/values.h"
 #include "language/scenario_timeline.h"
@@ -7,7 +9,7 @@
 struct stored {
     const struct stored *next;
     uint32_t item;
-    int64_t bytes;
+    int64_t bytes, written_bytes;
     bool is_incremental;
 };
 
@@ -33,8 +35,24 @@ static void take_stored(void *context, const struct record *record)
     const struct backup_stored_fields *fields = record_fields(record);
     struct stored *stored = arena_alloc(state->arena, sizeof *stored);
     *stored = (struct stored){state->backups, judge_touch(state->judge, record, SCENARIO_ACTION),
-                              fields->copied, fields->incremental != 0};
+                              fields->copied, fields->written, fields->incremental != 0};
     state->backups = stored;
+}
+
+static const struct stored *find_stored(const struct judge *judge, uint32_t item)
+{
+    const struct stored *stored =
+        ((const struct state *)judge_facts(judge, &facts_backups))->backups;
+    while (stored != NULL && stored->item != item) {
+        stored = stored->next;
+    }
+    return stored;
+}
+
+int64_t judge_backup_written_percent(const struct judge *judge, uint32_t item)
+{
+    const struct stored *stored = find_stored(judge, item);
+    return stored != NULL && stored->bytes > 0 ? 100 * stored->written_bytes / stored->bytes : 0;
 }
 
 static const char *const kinds[] = {"full", "incremental", NULL};
@@ -42,11 +60,7 @@ static const char *const kinds[] = {"full", "incremental", NULL};
 static struct expression_value value_of(const struct judge *judge, struct scenario_part part,
                                         const struct property_row *property)
 {
-    const struct stored *stored =
-        ((const struct state *)judge_facts(judge, &facts_backups))->backups;
-    while (stored != NULL && stored->item != part.index) {
-        stored = stored->next;
-    }
+    const struct stored *stored = find_stored(judge, part.index);
     if (stored == NULL) {
         return value_unknown();
     }

@@ -1,5 +1,6 @@
 /* checks/judge/judge_error_bounds.c - the error bound of each property in a scaled run. */
 #include "base/min_max.h"
+#include "checks/judge/judge_backups.h"
 #include "checks/judge/judge_disks.h"
 #include "checks/judge/judge_mirrors.h"
 #include "checks/judge/judge_private.h"
@@ -349,6 +350,12 @@ static int64_t uncertainty_error(const struct judge *judge, struct scenario_part
     if (vm != SIM_NONE && value > 0 && measures_merge(judge->scenario, part, property)) {
         const sim_time ns = scale_merge_error_ns(judge->scenario, vm, value);
         return ns != SIM_NEVER ? ns : EXPRESSION_NO_ESTIMATE;
+    }
+    if (part.kind == SCENARIO_ACTION &&
+        judge->scenario->timeline[part.index].kind == SCENARIO_BACKUP &&
+        (property_is(property, "copied") || property_is(property, "duration"))) {
+        /* A block that metadata or a test request has changed counts N times, like a sample's. */
+        return value / 100 * judge_backup_written_percent(judge, part.index);
     }
     if (depends_on_free_space(judge, part, property)) {
         return EXPRESSION_NO_ESTIMATE;

@@ -41,6 +41,7 @@ struct vm_facts {
     bool stopping;  /* The cluster is shutting the VM down, for `reason`. */
     enum group_reason reason;
     struct outage *outage;   /* The current outage, or NULL. */
+    struct outage *ended;    /* The outage that ended last, or NULL. */
     struct own_move *move;   /* The latest move, or NULL. */
     sim_time longest, total; /* The maximum and the sum of the finished outages. */
     uint64_t restarts, failovers, moves;
@@ -144,11 +145,23 @@ static void end_outage(struct vm_facts *vm, sim_time now)
     outage->to = node_of(vm);
     vm->longest = length > vm->longest ? length : vm->longest;
     vm->total += length;
+    vm->ended = outage;
     vm->outage = NULL;
     if (vm->move != NULL && vm->move->how == NULL) {
         vm->move->downtime = length;
     }
     judge_changed(vm->state->judge, part_of(vm));
+}
+
+/* Takes back the end of the last outage. */
+static void continue_outage(struct vm_facts *vm)
+{
+    vm->outage = vm->ended;
+    vm->total -= vm->outage->ended - vm->outage->began;
+    vm->outage->ended = SIM_NEVER;
+    vm->outage->from = node_of(vm);
+    vm->outage->to = SIM_NONE;
+    judge_time_passes(vm->state->judge, part_of(vm));
 }
 
 /* Begins or ends an outage or a second copy, as `change` indicates. */
@@ -159,6 +172,8 @@ static void follow(struct vm_facts *vm, enum downtime_change change, enum outage
         begin_outage(vm, cause);
     } else if (change == DOWNTIME_UP) {
         end_outage(vm, now);
+    } else if (change == DOWNTIME_STILL_DOWN) {
+        continue_outage(vm);
     } else if (change == DOWNTIME_DOUBLED) {
         begin_second_copy(vm, now);
     } else if (change != DOWNTIME_SAME) {
@@ -213,7 +228,7 @@ static void take_paused(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
     const struct vm_paused_fields *said = record_fields(record);
-    follow(vm, downtime_stops(&vm->downtime, record->time, said->instance), OUTAGE_PAUSE,
+    follow(vm, downtime_paused(&vm->downtime, record->time, said->instance), OUTAGE_PAUSE,
            record->time);
 }
 

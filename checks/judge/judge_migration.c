@@ -441,6 +441,7 @@ static void take_vm_runs(void *context, const struct record *record)
     struct judge_vm *v = &judge->vms[part.index];
     uint32_t node = judge_part_of(judge, (uint32_t)said->host).index;
     bool was_running = v->state == JUDGE_VM_RUNNING;
+    v->still_before = v->still_since;
     moves_again(judge, part, record->time);
     v->asked_off &= v->state != JUDGE_VM_PAUSED;
     v->state = JUDGE_VM_RUNNING;
@@ -489,7 +490,9 @@ static void take_vm_paused(void *context, const struct record *record)
         return;
     }
     v->state = JUDGE_VM_PAUSED;
-    stands_still(judge, part.index, record->time);
+    /* records/downtime.h D8 */
+    bool goes_on = v->arrived_at == record->time && v->still_before != SIM_NEVER;
+    stands_still(judge, part.index, goes_on ? v->still_before : record->time);
     uint32_t node = judge_part_of(judge, (uint32_t)said->host).index;
     note_pause(judge, part.index, record->time, judge->nodes[node] == JUDGE_FROZEN);
     judge_changed(judge, part);

@@ -181,8 +181,9 @@ static void decide(struct scenario_policy *own, const struct scenario_policy *ba
     overlay_quantity(&out.rate_max_bps, own->rate_max_bps);
     overlay_quantity(&out.rate_final_bps, own->rate_final_bps);
     overlay_quantity(&out.bandwidth_bps, own->bandwidth_bps);
+    const bool inherits_throttle = out.remedy == SCENARIO_REMEDY_THROTTLE;
     out.remedy = own->remedy != SCENARIO_REMEDY_DERIVED ? own->remedy : out.remedy;
-    if (out.remedy == SCENARIO_REMEDY_THROTTLE && out.trigger_ppb == 0) {
+    if (out.remedy == SCENARIO_REMEDY_THROTTLE && out.trigger_ppb == 0 && !inherits_throttle) {
         out.trigger_ppb = named(SCENARIO_POLICY_QEMU).trigger_ppb;
     }
     overlay_quantity(&out.trigger_ppb, own->trigger_ppb);

@@ -13,3 +13,4 @@ end: {at: 11s}
 expect:
   - there.outcome == succeeded and there.total-time > 3s and back.outcome == succeeded
   - wake.outcome == succeeded and db.state == running and db.node == n1
+  - db.longest-pause > 5.9s and db.away > 5.9s

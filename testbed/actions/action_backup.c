@@ -135,6 +135,7 @@ struct copy {
     uint64_t snapshot_digest, digest, bytes;
     struct world_backup *link; /* The backup in its chain, or NULL if it joins none. */
     struct csv_snapshot taken;
+    uint64_t written_bytes; /* What an incremental backup has copied beyond its `changed`. */
     struct repository_client repository; /* Its `rt` is NULL if there is no repository. */
 };
 
@@ -259,6 +260,10 @@ RT_BLOCKS static enum rt_error send_piece(void *context)
 /* Adds a piece to the chain, and queues it for the repository if there is one. */
 static enum rt_error add_to_chain(struct copy *copy, struct rt_disk_request *write)
 {
+    if (copy->taken.is_incremental &&
+        !world_backup_lacks(copy->link, write->sector / CSV_CHUNK_SECTORS)) {
+        copy->written_bytes += write->sectors * 512;
+    }
     const enum rt_error err = world_backup_add(copy->link, write);
     if (copy->repository.rt == NULL) {
         return err;
@@ -280,7 +285,7 @@ static void complete_link(const struct copy *copy, struct report_text *text)
     const char *disk =
         backup->target.disk != SIM_NONE ? scenario->disks[backup->target.disk]->name : "";
     const int64_t values[] = {(int64_t)copy->bytes, copy->taken.is_incremental,
-                              world_backup_is_durable(copy->link)};
+                              world_backup_is_durable(copy->link), (int64_t)copy->written_bytes};
     (void)world_say(world, RUN_BACKUP_STORED, world->action_origins[copy->item->number], 0, values,
                     disk);
     if (copy->kept != NULL) {

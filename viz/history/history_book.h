@@ -170,6 +170,8 @@ const char *history_volume_name(struct history_book *book, const struct record *
 /* What outages hear of the records that others read. */
 void history_outages_runs(struct history_book *book, const struct record *record,
                           struct downtime_instance instance);
+void history_outages_paused(struct history_book *book, const struct record *record,
+                            int64_t instance);
 void history_outages_stops(struct history_book *book, const struct record *record,
                            int64_t instance);
 void history_outages_power(struct history_book *book, const struct record *record);

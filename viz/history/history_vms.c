@@ -128,7 +128,7 @@ static void take_paused(struct history_book *book, const struct record *record)
     if (place != NULL) {
         place->stay = begin_stay(book, place, stay);
         history_move_paused(book, place->move, record->time);
-        history_outages_stops(book, record, (int64_t)stay.instance);
+        history_outages_paused(book, record, (int64_t)stay.instance);
     }
 }
 

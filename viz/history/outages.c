@@ -55,6 +55,8 @@ static void follow(struct history_book *book, struct history_vm *vm, enum downti
     } else if (change == DOWNTIME_UP && lasts) {
         last->until = book->history.end;
         last->target = now->last.node;
+    } else if (change == DOWNTIME_STILL_DOWN && last != NULL) {
+        last->target = SIM_NONE;
     }
 }
 
@@ -92,6 +94,15 @@ void history_outages_runs(struct history_book *book, const struct record *record
         bool is_peer = vm->downtime.last.number != 0 &&
                        cluster_are_peers(&book->history, vm->downtime.last.node, instance.node);
         follow(book, vm, downtime_runs(&vm->downtime, record->time, instance, is_peer));
+    }
+}
+
+void history_outages_paused(struct history_book *book, const struct record *record,
+                            int64_t instance)
+{
+    struct history_vm *vm = vm_of(book, record->origin);
+    if (vm != NULL) {
+        follow(book, vm, downtime_paused(&vm->downtime, record->time, instance));
     }
 }
 
