@@ -197,7 +197,7 @@ static void take_action_end(void *context, const struct record *record)
 {
     const struct scenario_item *item = oracle_item(context, record);
     if (item != NULL && item->kind == SCENARIO_POWER &&
-        item->action.power.verb == SCENARIO_RESUME && action_end_is_refusal(record) &&
+        item->action.power.verb == SCENARIO_RESUME &&
         action_end_result(record).cause == CAUSE_BUSY) {
         struct bystander *bystander = bystander_of(context, item_named_vm(item));
         bystander->is_paused_by_order |= bystander->was_paused_by_order;

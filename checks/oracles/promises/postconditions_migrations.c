@@ -127,7 +127,7 @@ static void take_action_end(void *context, const struct record *record)
 {
     const struct scenario_item *item = oracle_item(context, record);
     uint32_t vm = item != NULL && item->kind == SCENARIO_POWER ? item_named_vm(item) : SIM_NONE;
-    if (vm == SIM_NONE || action_end_is_refusal(record) ||
+    if (vm == SIM_NONE || action_end_result(record).cause == CAUSE_BUSY ||
         state_of(context)->pauses[vm].phase == ARRIVED) {
         return;
     }
