@@ -97,6 +97,9 @@ enum fault_kind {
     FAULT_FENCE_DELAY,    /* VM: the requests of fence agents about it take this much longer, ns */
     FAULT_FENCE_FAILS,    /* VM: those requests fail */
     FAULT_FENCE_LIES,     /* VM: those requests succeed without effect */
+    /* Faults of the TCP connections of PC guests. */
+    FAULT_TCP_DROP,  /* the segment at which the item starts is lost */
+    FAULT_TCP_STALL, /* all segments are lost */
     FAULT_KINDS
 };
 

@@ -23,8 +23,10 @@
     ROW(memory) \
     ROW(owners) \
     ROW(patch) \
+    ROW(backups) \
     ROW(health) \
     ROW(resources) \
+    ROW(reported) \
     ROW(fencing) \
     ROW(services) \
     ROW(workloads) \

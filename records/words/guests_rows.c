@@ -28,6 +28,7 @@ const struct record_words guests_rows[] = {
            {"action=2", STEP_ORDINARY, "{part} switches {text} on"},
            {NULL, STEP_MAJOR, "{part} fences {text}"})},
     {"guest.listed", NULL, ROUTINE},
+    {"guest.migration", NULL, STEP(STEP_MINOR, "{part} begins to migrate {text}")},
     {"guest.operation", NULL,
      STEPS({"type=3", STEP_SYMPTOM, "An operation of {part} on {text} gets no answer"},
            {NULL, STEP_ROUTINE, NULL})},
