@@ -3,6 +3,7 @@
 #include "base/quantity.h"
 #include "language/load/scale_choice.h"
 #include "language/scale/scale.h"
+#include "language/scenario_images.h"
 #include "search/campaign/run_progress.h"
 
 #include <stdio.h>
@@ -78,8 +79,10 @@ static void look(void *context, const struct run_progress *progress)
 {
     struct status *status = context;
     double seconds = run_progress_cost(progress, progress->end);
-    if (!status->quiet && !status->suggested && progress->cpu_seconds >= JUDGED_SECONDS &&
-        seconds > LONG_SECONDS) {
+    /* The speed of booting does not predict that of the rest. */
+    bool is_steady = !scenario_boots_images(status->scenario);
+    if (is_steady && !status->quiet && !status->suggested &&
+        progress->cpu_seconds >= JUDGED_SECONDS && seconds > LONG_SECONDS) {
         say_long(status, "at this pace the run takes", seconds, scale_largest(status->scenario));
     }
     if (status->terminal && progress->wall_seconds >= 1) {
