@@ -227,6 +227,10 @@ const struct fault_row fault_table[FAULT_KINDS] = {
     ROW(FAULT_TCP_HANG, FAULT_ON_CONNECTION, LASTS | FAULT_REFUSES, .name = "tcp-hang",
         .type = SCHEMA_MARK,
         .meaning = "New connections get no answer. Established ones continue."),
+    ROW(FAULT_TCP_DROP, FAULT_ON_CONNECTION, 0, .name = "tcp-drop", .type = SCHEMA_MARK,
+        .meaning = "Loses the `segment` at which the item starts."),
+    ROW(FAULT_TCP_STALL, FAULT_ON_CONNECTION, LASTS, .name = "tcp-stall", .type = SCHEMA_MARK,
+        .meaning = "Loses all segments, or those for one `end`. One of the machines is a PC."),
     ROW(FAULT_DISK_LATENCY, FAULT_ON_DISK, LASTS, .name = "latency", .type = SCHEMA_QUANTITY,
         .unit = QUANTITY_TIME, .max = 1000 * SIM_S,
         .meaning = "Each request takes this much longer."),
@@ -333,6 +337,18 @@ const struct fault_row fault_table[FAULT_KINDS] = {
         .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .min = 100 * SIM_US, .max = SIM_S,
         .meaning = "In a VM with an image, one thread after another stops at a random instruction "
                    "for up to this long."),
+    ROW(FAULT_WATCHDOG_FAILS, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST,
+        .name = "watchdog-fails", .type = SCHEMA_MARK,
+        .meaning = "A VM's `watchdog` does not reset it until the fault ends."),
+    ROW(FAULT_FENCE_DELAY, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST | FAULT_OF_FENCING,
+        .name = "fence-delay", .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME, .max = 1000 * SIM_S,
+        .meaning = "Each request of a fence agent about this VM takes this much longer."),
+    ROW(FAULT_FENCE_FAILS, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST | FAULT_OF_FENCING,
+        .name = "fence-fails", .type = SCHEMA_MARK,
+        .meaning = "Each request of a fence agent about this VM fails."),
+    ROW(FAULT_FENCE_LIES, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST | FAULT_OF_FENCING,
+        .name = "fence-lies", .type = SCHEMA_MARK,
+        .meaning = "Fence agents report success without switching this VM."),
 };
 
 const struct schema_key *fault_table_key(uint32_t index)

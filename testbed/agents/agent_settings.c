@@ -2,6 +2,8 @@
  * commands. */
 #include "testbed/agents/agents_private.h"
 
+#include "cpu/boot/boot.h"
+#include "language/scenario_initiators.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_sites.h"
 #include "sim/assert.h"
@@ -186,6 +188,48 @@ static void print_host(FILE *out, uint32_t address, const struct scenario_vm *vm
     }
 }
 
+struct agent_portal {
+    struct agent_portal *next;
+    uint32_t controller, network, address;
+};
+
+void agents_add_portal(struct agents *agents, uint32_t controller, uint32_t network,
+                       uint32_t address)
+{
+    struct agent_portal **end = &agents->portals;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = arena_alloc(&agents->arena, sizeof **end);
+    **end = (struct agent_portal){NULL, controller, network, address};
+}
+
+/* Prints entries of the hosts file for the portals that a guest on these networks can reach. */
+static void print_portals(const struct agents *agents, const struct scenario_indices *own,
+                          FILE *out)
+{
+    const struct scenario *scenario = agents->scenario;
+    for (const struct agent_portal *portal = agents->portals; portal != NULL;
+         portal = portal->next) {
+        const struct scenario_san *san =
+            &scenario->sans[scenario->controllers[portal->controller].san];
+        const char *network = scenario->networks[portal->network].name;
+        uint32_t number = portal->controller - san->first_controller + 1;
+        char text[INET_ADDRSTRLEN];
+        if (scenario_nic_towards(scenario, own, portal->network) == SIM_NONE) {
+            continue;
+        }
+        fprintf(out, "\n%s %s-controller%u-%s", dotted(portal->address, text), san->name, number,
+                network);
+        if (number == 1) {
+            fprintf(out, " %s-%s", san->name, network);
+        }
+        if (number == 1 && portal->network == scenario_meeting(scenario, own, &san->portals)) {
+            fprintf(out, " %s", san->name);
+        }
+    }
+}
+
 /* Prints the shell variable `hosts`, a hosts file with localhost, this VM and the other VMs that it
  * can reach. */
 static void print_hosts(const struct agent *agent, const struct vm_spec *spec, FILE *out)
@@ -202,6 +246,9 @@ static void print_hosts(const struct agent *agent, const struct vm_spec *spec, F
         if (nic != NULL && &scenario->vms[i] != agent->vm) {
             print_host(out, nic->address.v, &scenario->vms[i]);
         }
+    }
+    if (scenario_has_initiators(scenario)) {
+        print_portals(agent->all, &own, out);
     }
     fputs("'\n", out);
 }
@@ -287,16 +334,31 @@ static void print_copy_with_entries(const struct scenario_image_file *file, uint
     fprintf(out, "sync\nmv $kept/draft $kept/file-%u\nsync\nfi\n", number);
 }
 
+/* Prints a command whose output is the file's text or built-in program. */
+static void print_content(const struct scenario_image_file *file, FILE *out)
+{
+    if (file->text != NULL) {
+        fputs("printf %s ", out);
+        agent_print_quoted(out, file->text);
+        return;
+    }
+    const struct boot_file program = boot_program(scenario_file_program(file));
+    fputs("printf '", out);
+    for (uint64_t i = 0; i < program.length; i++) {
+        fprintf(out, "\\%o", program.bytes[i]);
+    }
+    fputc('\'', out);
+}
+
 /* Prints the commands that prepare one of the image's added files, and returns how to mount it. */
 static struct mount print_file(struct arena *arena, const struct scenario_image_file *file,
                                uint32_t number, uint32_t stored, FILE *out)
 {
     struct mount mount = {file->is_writable ? "rw" : "ro",
                           arena_print(arena, "/.orrery/files/%u", stored), file->to, 0};
-    if (file->text != NULL) {
+    if (!scenario_file_is_stored(file)) {
         mount.source = arena_print(arena, "/.orrery/text-%u", number);
-        fputs("printf %s ", out);
-        agent_print_quoted(out, file->text);
+        print_content(file, out);
         fprintf(out, " >%s\n", mount.source);
     }
     if (file->entry_count > 0) {
@@ -319,12 +381,22 @@ static int compare_mounts(const void *a, const void *b)
 
 /* Prints the shell function that mounts the guest's own files and folders. Everything is copied
  * before a mount can hide it. For a container, a folder is mounted before the paths inside it. */
-static void print_files(struct arena *arena, const struct scenario_guest *guest, FILE *out)
+static void print_files(const struct agent *agent, FILE *out)
 {
+    struct arena *arena = &agent->all->arena;
+    const struct scenario_guest *guest = &agent->vm->guest;
     size_t count = (size_t)guest->writable_count + guest->tmpfs_count + guest->image->file_count;
     struct mount *mounts = arena_alloc(arena, count * sizeof *mounts), *next = mounts;
     bool has_container = scenario_guest_has_container(guest);
     fprintf(out, "has_container=%s\nadd_own_files() {\n:\n", has_container ? "yes" : "");
+    if (scenario_image_has_modules(guest->image)) {
+        fputs("place rw /.orrery/lib/modules /lib/modules\n"
+              "[ /sbin/modprobe -ef /bin/kmod ] || place rw /.orrery/first /sbin/modprobe\n",
+              out);
+    }
+    if (guest->fence_agent.source != NULL) {
+        agent_print_fence_agent(agent, out);
+    }
     for (uint32_t i = 0; i < guest->writable_count; i++) {
         fprintf(out, "keep %u ", i);
         agent_print_quoted(out, guest->writable[i].text);
@@ -337,10 +409,16 @@ static void print_files(struct arena *arena, const struct scenario_guest *guest,
     }
     for (uint32_t i = 0, stored = 0; i < guest->image->file_count; i++) {
         *next++ = print_file(arena, &guest->image->files[i], i, stored, out);
-        stored += guest->image->files[i].text == NULL;
+        stored += scenario_file_is_stored(&guest->image->files[i]);
     }
     for (size_t i = 0; i < count; i++) {
         mounts[i].order = i + (has_container ? strlen(mounts[i].path) * count : 0);
+    }
+    if (scenario_has_initiators(agent->all->scenario)) {
+        fprintf(out,
+                "echo InitiatorName=" SCENARIO_IQN_PREFIX "%s >/.orrery/initiator\n"
+                "place rw /.orrery/initiator /etc/iscsi/initiatorname.iscsi\n",
+                agent->vm->name);
     }
     qsort(mounts, count, sizeof *mounts, compare_mounts);
     for (size_t i = 0; i < count; i++) {
@@ -362,7 +440,10 @@ void agent_print_settings(const struct agent *agent, const struct vm_spec *spec,
             : spec->disks[0].is_scsi ? "sda"
                                      : "vda");
     print_disks(spec, out);
+    if (scenario_image_has_modules(vm->guest.image)) {
+        fputs("load() { [ $# = 0 ] || /.orrery/bin/modprobe -a \"$@\"; }\n", out);
+    }
     print_hosts(agent, spec, out);
     print_network(agent->all->scenario, spec, out);
-    print_files(&agent->all->arena, &vm->guest, out);
+    print_files(agent, out);
 }

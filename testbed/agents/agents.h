@@ -38,7 +38,12 @@ struct agents *agents_new(const struct scenario *scenario, struct recorder *reco
 /* Creates the channel for a VM as `spec` describes it: at one of its sites, or as a test copy. */
 const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
                                         const struct vm_spec *spec);
+/* Tells the guests the address of a controller's portal on a network. */
+void agents_add_portal(struct agents *agents, uint32_t controller, uint32_t network,
+                       uint32_t address);
 void agents_free(struct agents *agents);
+/* Records the busiest program of each guest. Call it at the end of the run. */
+void agents_say_busiest(struct agents *agents);
 
 /* Sets how faults affect a service from now on. `holds` is a bit set of enum agent_hold. */
 void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t holds);
@@ -62,6 +67,10 @@ void agents_set_disk_faults(struct agents *agents, uint32_t vm, struct agents_di
 /* Flips a bit in a guest file that matches `pattern`. The chosen file and byte are recorded as
  * output of `origin`. */
 void agents_damage(struct agents *agents, uint32_t vm, uint32_t origin, const char *pattern);
+
+/* Delivers the result of a request to the VM's fence agent. `id` is from the request's record. */
+void agents_answer_fence(struct agents *agents, uint32_t vm, const char *id,
+                         enum fence_result result);
 
 /* ---- jobs ---- */
 
