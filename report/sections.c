@@ -23,6 +23,7 @@
     ROW(volumes) \
     ROW(mirrors) \
     ROW(shares) \
+    ROW(initiators) \
     ROW(replica) \
     ROW(snapshots) \
     ROW(scale) \

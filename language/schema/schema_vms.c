@@ -364,7 +364,8 @@ static const struct schema_key guest_keys[] = {
      .meaning =
          "A file for the output of its serial ports and port E9, relative to the working "
          "directory. `{name}` is the VM's name, which gives each VM of a range its own file. "
-         "Not written in sweeps, tables of cells or `orrery test`."},
+         "In a table of cells, `a.log` becomes `a-CELL.log`. Sweeps and `orrery test` do not write "
+         "it."},
     {.name = "like",
      AT(scenario_guest, like),
      .type = SCHEMA_CHOICE,
@@ -633,6 +634,14 @@ static const struct schema_choice stop_action_choices[] = {
      "shut down"},
     {0}};
 
+static const struct schema_choice migration_choices[] = {
+    {"live", SCENARIO_MIGRATES_LIVE, "by live or quick migration"},
+    {"quick", SCENARIO_MIGRATES_QUICK,
+     "only by quick migration, which drains, patches and failback then use"},
+    {"none", SCENARIO_MIGRATES_NEVER,
+     "not at all, as with a GPU that is passed through; it can still fail over"},
+    {0}};
+
 static const struct schema_choice when_full_choices[] = {
     {"fail", SCENARIO_FULL_FAILS, "the guest gets an error"},
     {"pause", SCENARIO_FULL_PAUSES,
@@ -769,6 +778,12 @@ static const struct schema_key vm_keys[] = {
      .choices = when_full_choices,
      .default_text = "fail",
      .meaning = "What follows when a write finds no room on a local disk or a LUN."},
+    {.name = "migration",
+     AT(scenario_vm, migration),
+     .type = SCHEMA_CHOICE,
+     .choices = migration_choices,
+     .default_text = "live",
+     .meaning = "How the VM can move to another node while it is on."},
     {.name = "backup-service",
      AT(scenario_vm, has_backup_service),
      .type = SCHEMA_FLAG,

@@ -3,9 +3,11 @@
 
 const struct record_words volumes_rows[] = {
     {"backup.compared", NULL, ROUTINE},
+    {"backup.stored", "has stored {copied} as {incremental?an incremental|a full} backup", ROUTINE},
     {"mirror.checked", "{wrong?|its copies agree}{text}", ROUTINE},
     {"mirror.drive", "finds {text} {state}",
-     STEPS({"state=0", STEP_ROUTINE, NULL}, {"state=1", STEP_MINOR, "{part} finds {text} stale"},
+     STEPS({"state=0", STEP_ROUTINE, "{part} finds {text} up to date"},
+           {"state=1", STEP_MINOR, "{part} finds {text} stale"},
            {"state=2", STEP_MINOR, "{part} does not reach {text}"},
            {"state=3", STEP_SYMPTOM, "{part} finds that {text} has failed"},
            {"state=4", STEP_MAJOR, "{part} retires {text}"}, {NULL, STEP_ROUTINE, NULL})},

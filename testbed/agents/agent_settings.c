@@ -3,6 +3,7 @@
 #include "testbed/agents/agents_private.h"
 
 #include "cpu/boot/boot.h"
+#include "language/scenario_initiators.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_sites.h"
 #include "sim/assert.h"
@@ -187,6 +188,48 @@ static void print_host(FILE *out, uint32_t address, const struct scenario_vm *vm
     }
 }
 
+struct agent_portal {
+    struct agent_portal *next;
+    uint32_t controller, network, address;
+};
+
+void agents_add_portal(struct agents *agents, uint32_t controller, uint32_t network,
+                       uint32_t address)
+{
+    struct agent_portal **end = &agents->portals;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = arena_alloc(&agents->arena, sizeof **end);
+    **end = (struct agent_portal){NULL, controller, network, address};
+}
+
+/* Prints entries of the hosts file for the portals that a guest on these networks can reach. */
+static void print_portals(const struct agents *agents, const struct scenario_indices *own,
+                          FILE *out)
+{
+    const struct scenario *scenario = agents->scenario;
+    for (const struct agent_portal *portal = agents->portals; portal != NULL;
+         portal = portal->next) {
+        const struct scenario_san *san =
+            &scenario->sans[scenario->controllers[portal->controller].san];
+        const char *network = scenario->networks[portal->network].name;
+        uint32_t number = portal->controller - san->first_controller + 1;
+        char text[INET_ADDRSTRLEN];
+        if (scenario_nic_towards(scenario, own, portal->network) == SIM_NONE) {
+            continue;
+        }
+        fprintf(out, "\n%s %s-controller%u-%s", dotted(portal->address, text), san->name, number,
+                network);
+        if (number == 1) {
+            fprintf(out, " %s-%s", san->name, network);
+        }
+        if (number == 1 && portal->network == scenario_meeting(scenario, own, &san->portals)) {
+            fprintf(out, " %s", san->name);
+        }
+    }
+}
+
 /* Prints the shell variable `hosts`, a hosts file with localhost, this VM and the other VMs that it
  * can reach. */
 static void print_hosts(const struct agent *agent, const struct vm_spec *spec, FILE *out)
@@ -203,6 +246,9 @@ static void print_hosts(const struct agent *agent, const struct vm_spec *spec, F
         if (nic != NULL && &scenario->vms[i] != agent->vm) {
             print_host(out, nic->address.v, &scenario->vms[i]);
         }
+    }
+    if (scenario_has_initiators(scenario)) {
+        print_portals(agent->all, &own, out);
     }
     fputs("'\n", out);
 }
@@ -345,7 +391,7 @@ static void print_files(const struct agent *agent, FILE *out)
     fprintf(out, "has_container=%s\nadd_own_files() {\n:\n", has_container ? "yes" : "");
     if (scenario_image_has_modules(guest->image)) {
         fputs("place rw /.orrery/lib/modules /lib/modules\n"
-              "[ /sbin/modprobe -ef /bin/kmod ] || place ro /.orrery/first /sbin/modprobe\n",
+              "[ /sbin/modprobe -ef /bin/kmod ] || place rw /.orrery/first /sbin/modprobe\n",
               out);
     }
     if (guest->fence_agent.source != NULL) {
@@ -367,6 +413,12 @@ static void print_files(const struct agent *agent, FILE *out)
     }
     for (size_t i = 0; i < count; i++) {
         mounts[i].order = i + (has_container ? strlen(mounts[i].path) * count : 0);
+    }
+    if (scenario_has_initiators(agent->all->scenario)) {
+        fprintf(out,
+                "echo InitiatorName=" SCENARIO_IQN_PREFIX "%s >/.orrery/initiator\n"
+                "place rw /.orrery/initiator /etc/iscsi/initiatorname.iscsi\n",
+                agent->vm->name);
     }
     qsort(mounts, count, sizeof *mounts, compare_mounts);
     for (size_t i = 0; i < count; i++) {

@@ -69,6 +69,7 @@ struct agents {
     struct vm_world *vms;
     struct arena arena;
     uint32_t record_base;
+    struct agent_portal *portals;
     struct agent *first;
     struct agent **of_vm;
     struct agent_migration *migrations; /* By resource; NULL until one is reported. */
