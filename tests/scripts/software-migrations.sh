@@ -52,11 +52,13 @@ expect:
   - inner.migration.pages-sent == 1230 and inner.migration.bytes-sent == 4920KiB
   - inner.migration.downtime == 100ms +- 10% and inner.migration.total-time == 400ms +- 10%
 END
-expect_exit 0 "$orrery" run move.yaml --html move.html
+expect_exit 0 "$orrery" run move.yaml --html move.html --record move.orr
 for row in '1 +1000 .* 200 +7.00 ms' '2 +200 .* 30 +-' 'final +10 .*' 'post-copy +20 .*'; do
     grep -qE "^ *$row$" out || fail "no row '$row': $(<out)"
 done
 grep -q 'Rounds of inner' move.html || fail 'the rounds are not drawn'
+expect_exit 0 "$orrery" explain move.orr
+expect_said 'migration of inner'
 
 cat >wrong.yaml <<'END'
 extends: world.yaml
