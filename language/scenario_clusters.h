@@ -42,6 +42,7 @@ struct scenario_pool {
     const struct yaml_node *source; /* NULL if the cluster has no pool. */
     struct scenario_parts disks;
     int64_t slab_bytes, region_bytes;
+    bool is_region_divided; /* A scale has divided a region that is repaired as a whole. */
     int64_t repair_depth;
     int64_t repair_bps;               /* QUANTITY_ABSENT: no limit */
     const struct pool_layout *layout; /* Derived by the loader; NULL after an error. */

@@ -73,6 +73,9 @@ static const struct version_source policies = {
     "Failover policies", "https://blogs.msdn.com/b/clustering/archive/2010/12/14/10104402.aspx"};
 static const struct version_source sites = {"Van Hoye on sites",
                                             "https://blog.workinghardinit.work/tag/csv/"};
+static const struct version_source repair_jobs = {
+    "Server maintenance",
+    "https://docs.microsoft.com/en-us/windows-server/storage/storage-spaces/maintain-servers"};
 static const struct version_source retirement = {
     "Errors on physical disks",
     "https://social.technet.microsoft.com/wiki/contents/articles/"
@@ -245,6 +248,13 @@ const struct version_row version_rows[] = {
      .source = &retirement,
      .ours = "the time",
      .test = "rebuild"},
+    {"clusters",
+     "pool.region",
+     NULL,
+     {NULL, "256MiB", "256MiB", "256MiB", "256MiB", "256MiB", "256MiB", "256MiB"},
+     .source = &repair_jobs,
+     .ours = "to infer it from jobs of 2016, two of whose three totals are whole slabs",
+     .test = "repair"},
     {"clusters",
      "volumes.pause-after",
      NULL,

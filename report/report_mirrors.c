@@ -50,6 +50,10 @@ static void tell_lack(const struct teller *teller, uint32_t index)
     report_add(&text, "%s lacked a copy for %s%s", volume->label.shown,
                report_time(unhealthy_ns(mirror), figure),
                is_still ? ", and still did when the run ended" : "");
+    if (is_still && mirror->left_bytes + mirror->waiting_bytes > 0) {
+        report_add(&text, ", with %s left to repair",
+                   report_size(mirror->left_bytes + mirror->waiting_bytes, figure));
+    }
     if (mirror->fewest_copies + 1 < volume->copies) {
         report_add(&text, "; at worst a part of it had %u of its %d copies", mirror->fewest_copies,
                    (int)volume->copies);
@@ -128,7 +132,7 @@ static void show(struct report_page *page)
         if (mirror->repaired_bytes > 0 && note.length == 0 &&
             scenario->clusters[scenario->volumes[i]->cluster].version == SCENARIO_VERSION_NONE) {
             report_add(&note, "Note: the times of repairs are not validated. They follow from the "
-                              "pool's `region`, for which no figure is published.");
+                              "pool's `region`, which a `version` makes a whole slab.");
         }
     }
     page->table(page, table);

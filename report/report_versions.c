@@ -3,6 +3,7 @@
 
 #include "checks/judge/judge_cluster.h"
 #include "checks/judge/judge_groups.h"
+#include "checks/judge/judge_mirrors.h"
 #include "checks/judge/judge_owners.h"
 #include "checks/judge/judge_replica.h"
 #include "checks/judge/judge_volumes.h"
@@ -373,6 +374,19 @@ static void explain_backup(struct decisions *all, uint32_t index)
     }
 }
 
+/* Records the default of a version that decided how much the repairs of the volume `index` copied. */
+static void explain_repair(struct decisions *all, uint32_t index)
+{
+    const uint32_t number = all->scenario->volumes[index]->cluster;
+    const struct scenario_cluster *cluster = &all->scenario->clusters[number];
+    char figure[REPORT_FIGURE_BYTES];
+    if (cluster->version != SCENARIO_VERSION_NONE &&
+        judge_mirror(all->result->judge, index)->repaired_bytes > 0) {
+        decided(all, "pool.region", number, "the %s that a repair copies for a missed write is",
+                report_size((uint64_t)cluster->pool.region_bytes, figure));
+    }
+}
+
 /* Records the defaults that delayed a VM's resynchronisation, or decided how many replicas its node
  * sent at once. */
 static void explain_replica(struct decisions *all, uint32_t index)
@@ -428,6 +442,7 @@ static void gather(const struct run_result *result, struct decisions *all)
     }
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         explain_backup(all, i);
+        explain_repair(all, i);
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         if (scenario->vms[i].replica.site_count > 0) {

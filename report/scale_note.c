@@ -38,6 +38,7 @@ static const struct {
     {UNCERTAINTY_HOLES, "when quiet VMs on growing disks notice an outage"},
     {UNCERTAINTY_SCAN, "how long replicas take to read fragmented disks on SMB"},
     {UNCERTAINTY_SPACE, "when growing disks fill their place"},
+    {UNCERTAINTY_REPAIR, "how much a pool has to repair"},
 };
 
 struct scale_note scale_note_read(int64_t divisor, const char *text)

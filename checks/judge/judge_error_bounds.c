@@ -350,6 +350,10 @@ static int64_t uncertainty_error(const struct judge *judge, struct scenario_part
         const sim_time ns = scale_merge_error_ns(judge->scenario, vm, value);
         return ns != SIM_NEVER ? ns : EXPRESSION_NO_ESTIMATE;
     }
+    if ((judge->margins.uncertainties & UNCERTAINTY_REPAIR) != 0 &&
+        name_matches(property, "repair*")) {
+        return EXPRESSION_NO_ESTIMATE;
+    }
     if (depends_on_free_space(judge, part, property)) {
         return EXPRESSION_NO_ESTIMATE;
     }

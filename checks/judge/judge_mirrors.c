@@ -20,6 +20,13 @@ struct state {
 
 /* ---- readings ---- */
 
+/* Notes that nobody copies what is left, until a coordinator says otherwise. */
+static void suspend_repair(struct judge_mirror *mirror)
+{
+    mirror->waiting_bytes += mirror->health != POOL_HEALTHY ? mirror->left_bytes : 0;
+    mirror->left_bytes = 0;
+}
+
 /* Returns the mirror that a coordinator's record is about, and updates its epoch. Returns NULL
  * for a stale record from a coordinator that hung or was cut off. */
 static struct judge_mirror *mirror_of(const struct state *state, const struct record *record,
@@ -33,7 +40,9 @@ static struct judge_mirror *mirror_of(const struct state *state, const struct re
     if (epoch < mirror->epoch) {
         return NULL;
     }
-    mirror->left_bytes = epoch > mirror->epoch ? 0 : mirror->left_bytes;
+    if (epoch > mirror->epoch) {
+        suspend_repair(mirror);
+    }
     mirror->epoch = epoch;
     judge_changed(state->judge, (struct scenario_part){SCENARIO_VOLUME, volume});
     return mirror;
@@ -44,7 +53,12 @@ static void set_health(struct judge_mirror *mirror, enum pool_health health, sim
     mirror->spent_ns[mirror->health] += now - mirror->since;
     mirror->since = now;
     mirror->health = health;
-    mirror->left_bytes = health >= POOL_NO_COPY ? 0 : mirror->left_bytes;
+    if (health >= POOL_NO_COPY) {
+        suspend_repair(mirror);
+    } else if (health == POOL_HEALTHY) {
+        mirror->waiting_bytes = 0;
+        mirror->is_job_open = mirror->left_bytes > 0;
+    }
 }
 
 static void take_epoch(void *context, const struct record *record)
@@ -88,7 +102,7 @@ static void take_repair(void *context, const struct record *record)
     if (mirror == NULL) {
         return;
     }
-    if (mirror->left_bytes == 0) {
+    if (!mirror->is_job_open) {
         mirror->job_bytes = 0;
         mirror->job_began = record->time;
     }
@@ -96,11 +110,23 @@ static void take_repair(void *context, const struct record *record)
     mirror->job_bytes += (uint64_t)said->copied;
     mirror->repaired_bytes += (uint64_t)said->copied;
     mirror->left_bytes = (uint64_t)said->left;
+    mirror->is_job_open = said->left > 0;
+    mirror->waiting_bytes = 0; /* A record of the backlog follows if there is one. */
+}
+
+static void take_backlog(void *context, const struct record *record)
+{
+    const struct mirror_backlog_fields *said = record_fields(record);
+    struct judge_mirror *mirror = mirror_of(context, record, said->number, said->epoch);
+    if (mirror != NULL) {
+        mirror->waiting_bytes = (uint64_t)said->waiting;
+    }
 }
 
 static const struct reading readings[] = {
     READS(pool_record_kinds[POOL_RECORD_HEALTH], take_epoch),
     READS(pool_record_kinds[POOL_RECORD_REPAIR], take_repair),
+    READS(pool_record_kinds[POOL_RECORD_BACKLOG], take_backlog),
     READS(run_record_kinds[RUN_MIRROR_STATE], take_state),
     READS(run_record_kinds[RUN_POOL_DRIVE], take_drive),
     {0},
@@ -119,6 +145,7 @@ enum property {
     REPAIRED,
     JOB_DONE,
     JOB_LEFT,
+    JOB_WAITING,
     JOB_TIME,
     CURRENT_COPIES,
     DRIVE,
@@ -142,7 +169,9 @@ static const struct property_row rows[] = {
     {VOLUME, "repair.done", IN_UNIT(QUANTITY_SIZE), .id = JOB_DONE,
      .meaning = "The same for its latest repair."},
     {VOLUME, "repair.left", IN_UNIT(QUANTITY_SIZE), .id = JOB_LEFT,
-     .meaning = "At most so much remains to be copied to the drives that are in reach."},
+     .meaning = "What remains to be copied to the drives that are in reach."},
+    {VOLUME, "repair.waiting", IN_UNIT(QUANTITY_SIZE), .id = JOB_WAITING,
+     .meaning = "What has to be copied once the other drives are back or replaced."},
     {VOLUME, "repair.time", IN_UNIT(QUANTITY_TIME), .id = JOB_TIME,
      .meaning = "How long its latest repair has run."},
     {PROPERTY_CLASS(SCENARIO_CLUSTER), "pool-free", IN_UNIT(QUANTITY_SIZE), .id = POOL_FREE,
@@ -232,6 +261,8 @@ static struct expression_value value(const struct judge *judge, struct scenario_
         return value_count(state->mirrors[part.index].job_bytes);
     case JOB_LEFT:
         return value_count(state->mirrors[part.index].left_bytes);
+    case JOB_WAITING:
+        return value_count(state->mirrors[part.index].waiting_bytes);
     case JOB_TIME:
         return value_number(state->mirrors[part.index].job_seen -
                             state->mirrors[part.index].job_began);

@@ -17,6 +17,8 @@ struct judge_mirror {
     /* The progress of the current repair, if `left_bytes` is not 0. */
     uint64_t job_bytes, left_bytes;
     sim_time job_began, job_seen;
+    bool is_job_open;       /* The repair has not ended, although its coordinator may have gone. */
+    uint64_t waiting_bytes; /* What has to be copied for the drives that are not in use. */
 };
 
 const struct judge_mirror *judge_mirror(const struct judge *judge, uint32_t volume);

@@ -227,6 +227,9 @@ RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_dis
                                       .data = piece->op == RT_DISK_WRITE ? &piece->slices : NULL,
                                       .sector = piece->sector,
                                       .sectors = piece->sectors});
+    if (missed != 0 && mirror->layout->group_sectors != 0) {
+        marks_widen(mirror, piece, missed);
+    }
     return true;
 }
 

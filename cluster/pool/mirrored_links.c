@@ -279,6 +279,7 @@ void link_take_reply(struct drive_link *link, struct csv_message *reply)
     } else if (link->attach_tag != 0 && reply->tag == link->attach_tag) {
         link->has_label = (reply->flags & CSV_FLAG_ALLOCATED) != 0;
         link->has_failed = reply->error != RT_OK;
+        link->has_refused = link->has_failed;
         if (link->has_failed) {
             link_break(link);
         } else {

@@ -37,7 +37,8 @@ void marks_set_owed(struct mirrored *mirror, uint64_t region, uint32_t copies)
         struct drive_link *link = &mirror->links[copies_of(mirror, region)[i].drive];
         link->owed_regions = link->owed_regions + (copies >> i & 1) - (before >> i & 1);
     }
-    *state = (uint8_t)((*state & ~ALL_OWED) | copies * REGION_OWED);
+    const uint32_t counts = copies != 0 && totals_count_region(mirror, region) ? REGION_COUNTS : 0;
+    *state = (uint8_t)((*state & ~(ALL_OWED | REGION_COUNTS)) | copies * REGION_OWED | counts);
 }
 
 /* Marks a region in memory only. Returns false if the epoch is over. */
@@ -137,6 +138,46 @@ bool marks_set(struct mirrored *mirror, uint64_t first, uint64_t end)
     return goes_on;
 }
 
+/* ---- groups (P15) ---- */
+
+/* Marks regions in memory, and adds `copies` to those that need their repair. Returns false if the
+ * epoch is over. */
+RT_BLOCKS static bool owe_all(struct mirrored *mirror, struct pool_regions regions, uint32_t copies)
+{
+    for (uint64_t region = regions.first; region < regions.end; region++) {
+        if ((copies & ~marks_owed(mirror, region)) == 0) {
+            continue;
+        }
+        if (!mark(mirror, region, 0)) {
+            return false;
+        }
+        marks_set_owed(mirror, region, marks_owed(mirror, region) | copies);
+    }
+    return true;
+}
+
+/* The marks are stored so that the next coordinator repairs as much. Nobody has claimed these
+ * regions, so they may be repaired and cleared while this task waits. */
+void marks_widen(struct mirrored *mirror, const struct rt_disk_request *write, uint32_t copies)
+{
+    const struct pool_regions regions =
+        pool_groups_of(mirror->layout, mirror->shape, write->sector, write->sectors);
+    const uint64_t seen = mirror->changes;
+    bool goes_on = RT_PLANTED(pool_repairs_part_of_region) || owe_all(mirror, regions, copies);
+    for (uint64_t region = regions.first; goes_on && region < regions.end; region++) {
+        const uint8_t *state = state_of(mirror, region);
+        if (state != NULL && (*state & (REGION_MARKED | REGION_STORED)) == REGION_MARKED) {
+            RT_REACHED("a missed write marks a whole group of regions");
+            goes_on = store_with_neighbours(mirror, region);
+        }
+    }
+    if (goes_on && seen == mirror->changes) { /* No drive has returned meanwhile. */
+        mirrored_show(mirror, (struct pool_sight){.what = POOL_WIDENS,
+                                                  .sector = write->sector,
+                                                  .sectors = write->sectors});
+    }
+}
+
 /* ---- clearing ---- */
 
 /* Clears a region's mark in memory if the region is idle and its copies are equal, and then adds
@@ -216,8 +257,12 @@ RT_BLOCKS static bool load_region(const struct drive_link *link, uint64_t region
                            !mirrored_is_current(mirror, copies_of(mirror, region)[i].drive))
                 << i;
     }
+    const bool widens = mirror->layout->group_sectors != 0 && !mirror->was_clean &&
+                        owed != marks_owed(mirror, region);
     marks_set_owed(mirror, region, owed);
-    return true;
+    const uint64_t sector = region * mirror->layout->region_sectors;
+    return !widens ||
+           owe_all(mirror, pool_groups_of(mirror->layout, mirror->shape, sector, 1), owed);
 }
 
 /* Reads one sector of marks. An unreadable sector counts as all ones, which costs only time.

@@ -3,7 +3,7 @@
  *
  * A repair is made of passes. In each, a few workers take one region or slab after the other, regions first. Their
  * requests share the sessions with those of guests. A drive that is being repaired gets all new
- * writes, so the work only shrinks. Holes are not copied. */
+ * writes, so the work only shrinks. Holes are copied only as a part of a group (P15). */
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/base/codec.h"
@@ -13,7 +13,7 @@
 #define PASS_GAP_NS  POOL_SECOND_NS
 #define STUCK_GAP_NS (10 * POOL_SECOND_NS) /* after a pass that could not read all */
 
-static bool is_filling(const struct drive_link *link)
+bool repair_is_filling(const struct drive_link *link)
 {
     const struct mirrored *mirror = link->mirror;
     return drive_set_has(&mirror->blank, link->drive) && mirror->shape->held[link->drive] > 0 &&
@@ -23,12 +23,11 @@ static bool is_filling(const struct drive_link *link)
 
 bool repair_is_done(const struct drive_link *link)
 {
-    return link->has_marks && link->owed_regions == 0 && !is_filling(link) && link->fills == NULL;
+    return link->has_marks && link->owed_regions == 0 && !repair_is_filling(link) &&
+           link->fills == NULL;
 }
 
-/* Returns the set of a sector's copies whose drives are current or, if `current` is false,
- * ready. */
-static uint32_t copies_that_are(const struct mirrored *mirror, uint64_t sector, bool current)
+uint32_t repair_copies_that_are(const struct mirrored *mirror, uint64_t sector, bool current)
 {
     uint32_t copies = 0;
     for (uint32_t i = 0; i < mirror->shape->copies; i++) {
@@ -89,7 +88,25 @@ struct transfer {
     uint32_t targets;       /* the copies to write; at the end, those that have all sectors */
     uint64_t bytes;         /* the amount of data that has reached a copy */
     struct pool_copy empty; /* the location of EMPTY_COPY */
+    bool copies_holes;
 };
+
+/* Reads a hole and writes its zeroes to the transfer's targets, so that it takes as long as data
+ * (P15). The caller then unmaps it, which is what makes the copies equal. */
+RT_BLOCKS static void copy_hole(struct mirrored *mirror, struct transfer *transfer,
+                                const struct rt_disk_request *hole, uint32_t source)
+{
+    struct rt_disk_request request = {
+        .op = RT_DISK_READ, .sector = hole->sector, .sectors = hole->sectors};
+    const uint32_t others = ~(1U << source);
+    if (mirrored_get(mirror, &request, others, &source) == RT_OK) {
+        request.op = RT_DISK_WRITE;
+        if (give(mirror, &request, transfer->targets & others, transfer->empty) != 0) {
+            transfer->bytes += request.sectors * POOL_SECTOR_BYTES;
+        }
+    }
+    rt_release_all(mirror->rt, &request.slices);
+}
 
 /* Copies claimed sectors to the transfer's targets. If no copy can read the whole range, tries
  * smaller pieces, since each copy may have a part. Errors: MEDIUM, RESET. */
@@ -100,6 +117,9 @@ RT_BLOCKS static enum rt_error transfer(struct mirrored *mirror, struct transfer
         struct rt_disk_request request = {.sector = first, .sectors = pool_min(step, end - first)};
         uint32_t source = 0;
         const enum rt_error err = fetch(mirror, &request, transfer->shunned, &source);
+        if (err == RT_OK && request.op == RT_DISK_UNMAP && transfer->copies_holes) {
+            copy_hole(mirror, transfer, &request, source);
+        }
         if (err == RT_OK) {
             const uint32_t reached =
                 give(mirror, &request, transfer->targets & ~(1U << source), transfer->empty);
@@ -127,21 +147,24 @@ RT_BLOCKS static enum rt_error make_equal(struct mirrored *mirror, uint64_t firs
                                           struct transfer *out)
 {
     const uint64_t region = first / mirror->layout->region_sectors;
-    const uint32_t current = copies_that_are(mirror, first, true),
-                   ready = copies_that_are(mirror, first, false);
+    const uint32_t current = repair_copies_that_are(mirror, first, true),
+                   ready = repair_copies_that_are(mirror, first, false);
     const bool has_good = (current & ~marks_owed(mirror, region)) != 0;
     if (!has_good) {
         marks_set_owed(mirror, region, (1U << mirror->shape->copies) - 1);
     }
     const uint32_t owed = marks_owed(mirror, region);
-    *out = (struct transfer){.shunned = has_good ? owed : 0, .targets = owed & ready};
+    *out = (struct transfer){.shunned = has_good ? owed : 0,
+                             .targets = owed & ready,
+                             .copies_holes = mirror->layout->group_sectors != 0};
     if (out->targets == 0 || (out->targets == current && (current & (current - 1)) == 0)) {
         return RT_OK; /* there is no other copy to write */
     }
     RT_SOMETIMES(!has_good, "a region of a mirror is made equal after a coordinator has gone");
     const enum rt_error err = transfer(mirror, out, first, end);
     /* If the good copy was dropped meanwhile, the caller tries again. */
-    const bool has_lost_good = has_good && (copies_that_are(mirror, first, true) & ~owed) == 0;
+    const bool has_lost_good =
+        has_good && (repair_copies_that_are(mirror, first, true) & ~owed) == 0;
     out->targets = err == RT_OK ? out->targets : 0;
     return err == RT_MEDIUM && has_lost_good ? RT_OK : err;
 }
@@ -179,19 +202,20 @@ enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first, uint64
     while (err == RT_OK && first < end) {
         const uint64_t region = first / region_sectors, next = (region + 1) * region_sectors;
         uint32_t owed = marks_owed(mirror, region);
-        owed = owed != 0 ? owed & copies_that_are(mirror, first, true) : 0;
+        owed = owed != 0 ? owed & repair_copies_that_are(mirror, first, true) : 0;
         struct transfer done;
         if (owed == 0) {
             first = next;
-        } else if ((owed & copies_that_are(mirror, first, false)) == 0) {
+        } else if ((owed & repair_copies_that_are(mirror, first, false)) == 0) {
             err = mirrored_miss(mirror, first, owed) ? RT_OK : RT_RESET;
         } else if ((err = copy_region(mirror, region, &done)) == RT_MEDIUM) {
             RT_REACHED("a read makes only its own sectors equal");
             err = copy_part(mirror, first, pool_min(end, next), &done);
-            owed = marks_owed(mirror, region) & copies_that_are(mirror, first, true);
+            owed = marks_owed(mirror, region) & repair_copies_that_are(mirror, first, true);
             first = (owed & ~done.targets) == 0 ? next : first;
         } else {
             RT_REACHED("a read waits until the copies of a region are equal");
+            mirror->repair.done_bytes += done.bytes;
         }
     }
     return err;
@@ -260,12 +284,14 @@ RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, ui
 
 bool repair_fill_slab(struct mirrored *mirror, uint64_t slab, struct pool_copy to)
 {
-    uint64_t at = slab * mirror->layout->slab_sectors;
-    const uint64_t end = pool_slab_end(mirror->layout, mirror->shape, at);
+    struct claim rest = {.first = slab * mirror->layout->slab_sectors};
+    rest.end = pool_slab_end(mirror->layout, mirror->shape, rest.first);
     bool goes_on = true;
-    while (at < end && goes_on) {
-        goes_on = fill_some(mirror, to, &at, end);
+    totals_begin_slab(mirror, &rest);
+    while (rest.first < rest.end && goes_on) {
+        goes_on = fill_some(mirror, to, &rest.first, rest.end);
     }
+    totals_end_slab(mirror, &rest);
     return goes_on;
 }
 
@@ -340,8 +366,8 @@ static bool next_region(struct mirrored *mirror, uint64_t *out)
         }
         *out = (*region)++;
         uint32_t owed = marks_owed(mirror, *out);
-        if (owed != 0 &&
-            (owed & copies_that_are(mirror, *out * mirror->layout->region_sectors, false)) != 0) {
+        if (owed != 0 && (owed & repair_copies_that_are(
+                                     mirror, *out * mirror->layout->region_sectors, false)) != 0) {
             return true;
         }
     }
@@ -376,7 +402,7 @@ RT_BLOCKS static void work(struct rt *rt, void *context)
     }
     for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
         struct drive_link *link = &mirror->links[i];
-        while (link->state == LINK_READY && is_filling(link) && fill_next_slab(link)) {
+        while (link->state == LINK_READY && repair_is_filling(link) && fill_next_slab(link)) {
             if (rt_now(rt) >= repair->not_before) { /* a drive may have returned since */
                 plan_next_pass(repair, rt_now(rt));
                 repair->region = 0;
@@ -391,47 +417,26 @@ RT_BLOCKS static void work(struct rt *rt, void *context)
     mirrored_task_ends(mirror);
 }
 
-/* Returns how many bytes the ready drives still lack. For a blank drive that is its share of the
- * unfilled slabs, holes included. */
-static uint64_t bytes_left(const struct mirrored *mirror)
+/* Returns whether a drive that is ready lacks a region or a slab. */
+static bool has_work(const struct mirrored *mirror)
 {
-    const struct pool_layout *layout = mirror->layout;
-    uint64_t sectors = 0;
-    for (uint32_t i = 0; i < layout->drive_count; i++) {
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
         const struct drive_link *link = &mirror->links[i];
-        if (link->state != LINK_READY) {
-            continue;
-        }
-        sectors += (link->owed_regions * layout->region_sectors) +
-                   (link->fills != NULL ? layout->slab_sectors : 0);
-        if (is_filling(link)) {
-            uint64_t slabs = pool_slab_count(layout, mirror->shape) - link->fill_slab;
-            sectors +=
-                ((slabs * mirror->shape->held[i] / pool_slab_count(layout, mirror->shape)) + 1) *
-                layout->slab_sectors;
+        if (link->state == LINK_READY &&
+            (link->owed_regions > 0 || link->fills != NULL || repair_is_filling(link))) {
+            return true;
         }
     }
-    return sectors * POOL_SECTOR_BYTES;
+    return false;
 }
 
 rt_time repair_tend(struct mirrored *mirror)
 {
     struct repair *repair = &mirror->repair;
-    const rt_time now = rt_now(mirror->rt);
-    const uint64_t lacking = bytes_left(mirror),
-                   left = lacking +
-                          (moves_left(mirror) * mirror->layout->slab_sectors * POOL_SECTOR_BYTES);
-    if ((left > 0) != repair->is_recorded ||
-        (left > 0 && now - repair->recorded_at >= POOL_SECOND_NS)) {
-        const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch,
-                                  (int64_t)repair->done_bytes, (int64_t)left};
-        rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_REPAIR], values, mirror->shape->name);
-        repair->done_bytes = 0;
-        repair->is_recorded = left > 0;
-        repair->recorded_at = now;
-    }
-    repair->failed_passes = lacking > 0 ? repair->failed_passes : 0;
-    if (lacking > 0 && repair->workers == 0 && now >= repair->not_before) {
+    const bool lacks = has_work(mirror);
+    const rt_time next_look = totals_tend(mirror, lacks || moves_left(mirror) > 0);
+    repair->failed_passes = lacks ? repair->failed_passes : 0;
+    if (lacks && repair->workers == 0 && rt_now(mirror->rt) >= repair->not_before) {
         repair->region = 0;
         repair->has_failed = false;
         while (repair->workers < mirror->service->settings->repair_depth &&
@@ -439,5 +444,5 @@ rt_time repair_tend(struct mirrored *mirror)
             repair->workers++;
         }
     }
-    return left > 0 ? repair->recorded_at + POOL_SECOND_NS : RT_FOREVER;
+    return next_look;
 }

@@ -410,6 +410,7 @@ void mirrored_end(struct mirrored *mirror)
         marks_sweep(mirror, true);
     }
     bool is_in_order = mirror->is_online && !mirror->is_over;
+    totals_flush(mirror);
     mirrored_stop(mirror);
     while (mirror->tasks > 0) {
         /* mirrored_stop has woken all tasks, so this wait ends. */

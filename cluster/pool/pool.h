@@ -28,6 +28,8 @@
  * P12. The copies of a slab are on different nodes, and spread evenly over the fault domains.
  * P13. A drive in maintenance gets no requests, unless it has the last current copy in reach.
  * P14. When the whole cluster stops, the marks are cleared after all VMs have stopped.
+ * P15. If the layout has groups, a copy that needs the repair of one region gets its whole group,
+ *      holes included.
  *
  * docs/internals/pools.md has the argument, and pool_parts.h lists the files of this folder. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_H
@@ -68,6 +70,7 @@ struct pool_sight {
         POOL_FINDS,   /* the coordinator has recorded this `health` and these drive `states` */
 
         POOL_BELONGS, /* a `member` says whether it `has_quorum` */
+        POOL_WIDENS,  /* a copy has missed the range, and the coordinator has marked its groups */
     } what;
     uint32_t mirror, drive;
     uint64_t epoch, version;
@@ -94,6 +97,9 @@ struct pool_settings {
     rt_time retire_after_ns; /* the time until a dead drive is retired; RT_FOREVER: never */
     /* An optional observer of events. It must not block. */
     void (*see)(void *context, const struct pool_sight *sight);
+    /* Returns how many sectors of a range within one slab are not holes. It must not block. It
+     * stands in for an allocation map, and only the recorded totals of repairs depend on it. */
+    uint64_t (*count_data)(void *context, uint32_t mirror, uint64_t first, uint64_t end);
     void *context;
 };
 

@@ -19,6 +19,11 @@
 #define POOL_SLABS_MAX        (UINT64_C(1) << 21) /* the limit for all mirrors of a pool together */
 #define POOL_REGIONS_MAX      (UINT64_C(1) << 28) /* the limit for one mirror */
 
+/* A region is copied by one request. A larger unit of repair is a group of regions, each of which
+ * has POOL_GROUPED_REGION_BYTES. */
+#define POOL_REGION_BYTES_MAX     (INT64_C(4) << 20)
+#define POOL_GROUPED_REGION_BYTES (INT64_C(1) << 20)
+
 #define DRIVE_SET_BYTES ((POOL_DRIVES_MAX / 8) + 1) /* the largest encoding of a drive_set */
 
 struct drive_set {
@@ -84,6 +89,9 @@ struct pool_layout {
     uint32_t drive_count, mirror_count;
     uint64_t region_sectors, slab_sectors; /* a region is whole pages, and a slab whole regions */
     uint64_t slot_sector;                  /* where slot 0 begins; set by pool_lay_out */
+    /* The size of a group of regions that is repaired as a whole (pool.h P15), or 0 if each region
+     * is repaired alone. A slab is whole groups. */
+    uint64_t group_sectors;
 };
 
 /* Gives each slab the fault domains, nodes and drives with the most free slots; ties are
@@ -113,6 +121,23 @@ static inline uint64_t pool_region_count(const struct pool_layout *layout,
                                          const struct pool_mirror *mirror)
 {
     return (mirror->sectors + layout->region_sectors - 1) / layout->region_sectors;
+}
+
+/* The regions from `first` up to, but not including, `end`. */
+struct pool_regions {
+    uint64_t first, end;
+};
+
+/* Returns the regions of all groups that some sectors touch. The layout must have groups. */
+static inline struct pool_regions pool_groups_of(const struct pool_layout *layout,
+                                                 const struct pool_mirror *mirror, uint64_t sector,
+                                                 uint64_t sectors)
+{
+    const uint64_t per_group = layout->group_sectors / layout->region_sectors;
+    const uint64_t end = (((sector + sectors - 1) / layout->group_sectors) + 1) * per_group;
+    const uint64_t count = pool_region_count(layout, mirror);
+    return (struct pool_regions){sector / layout->group_sectors * per_group,
+                                 end < count ? end : count};
 }
 
 /* Returns how many sectors the mirror's marks take, rounded up to whole pages. */

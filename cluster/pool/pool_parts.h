@@ -12,6 +12,7 @@
  *                   mirrored_io.c       reads and writes
  *                   mirrored_marks.c    which regions may differ (P2)
  *                   mirrored_repair.c   makes them equal, and fills blank drives (P5)
+ *                   mirrored_totals.c   how much a repair has yet to copy
  *                   mirrored_moves.c    moves copies to other drives (P10)
  *
  * A session is for one mirror, one epoch and one node. It has lanes, or calls on the coordinator's own node, with the messages of
@@ -92,6 +93,7 @@ struct drive_link {
     enum link_state state;
     bool has_label, has_marks; /* has_marks: it has all marks that a current drive would have */
     bool has_failed;           /* the drive itself has failed, not the path to it */
+    bool has_refused;          /* its last answer to an ATTACH was an error */
     bool is_missed;            /* a request has had to wait for it since it was last ready */
     /* The state of the test read that proves that the drive still works (P3). */
     enum { PROOF_NONE, PROOF_ASKED, PROOF_ASKED_TOO_EARLY, PROOF_GIVEN } proof;
@@ -131,6 +133,8 @@ enum {
     REGION_STORED = 2, /* the mark is on all copies that get writes */
     REGION_RECENT = 4, /* it was written since the last sweep */
     REGION_OWED = 8,   /* shifted by a copy's number: that copy may differ from a good copy */
+    REGION_COUNTS =
+        REGION_OWED << POOL_COPIES_MAX, /* its repair copies data, and not only a hole */
 };
 
 /* The regions of one sector of marks. */
@@ -147,6 +151,11 @@ struct claim {
     bool reads;
 };
 
+/* Bytes that have to be copied: `left` to drives that are ready, and `waiting` to the others. */
+struct repair_bytes {
+    uint64_t left, waiting;
+};
+
 struct repair {
     uint32_t workers;
     uint64_t region;    /* the next region that a worker checks */
@@ -158,6 +167,14 @@ struct repair {
     bool has_failed;        /* a read has failed in this pass */
     uint32_t failed_passes; /* the number of consecutive passes with a failed read */
     bool is_in_hole;        /* the last step of a fill found no data */
+    struct claim *filling;  /* what remains of each slab that is being filled or moved */
+    /* The data of the slabs whose copying has not begun. It was counted at `counted_at`, when
+     * mirrored.changes was `counted_for`. */
+    struct repair_bytes unbegun;
+    rt_time counted_at;
+    uint64_t counted_for;
+    bool has_recorded_backlog;
+    uint64_t recorded_backlog;
 };
 
 /* The moves that a coordinator has begun and not yet made: those from pool_volume.moved to `end`. */
@@ -462,6 +479,9 @@ void marks_set_owed(struct mirrored *mirror, uint64_t region, uint32_t copies);
 /* Durably marks the regions of claimed sectors within one slab, before they are written (P2).
  * Returns false if the epoch is over. */
 RT_CHECKED RT_BLOCKS bool marks_set(struct mirrored *mirror, uint64_t first, uint64_t end);
+/* Extends the repair of a write, which `copies` have missed, to its whole groups (P15). */
+RT_BLOCKS void marks_widen(struct mirrored *mirror, const struct rt_disk_request *write,
+                           uint32_t copies);
 /* Clears the marks of regions that need no repair and are not being written. Unless `all`,
  * regions that were written since the last sweep keep their marks. */
 RT_BLOCKS void marks_sweep(struct mirrored *mirror, bool all);
@@ -478,6 +498,11 @@ void marks_forgive(struct mirrored *mirror, struct pool_move move);
 
 /* ---- mirrored_repair.c ---- */
 
+/* Returns the set of a sector's copies whose drives are current or, if `current` is false,
+ * ready. */
+uint32_t repair_copies_that_are(const struct mirrored *mirror, uint64_t sector, bool current);
+/* Returns whether the drive is blank, and has slabs whose copying has not begun. */
+bool repair_is_filling(const struct drive_link *link);
 /* Makes the current copies of the regions equal, where they may differ. MEDIUM, RESET. */
 RT_CHECKED RT_BLOCKS enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first,
                                                       uint64_t end);
@@ -491,6 +516,18 @@ RT_BLOCKS void repair_load_progress(struct drive_link *link);
 bool repair_is_done(const struct drive_link *link);
 /* Starts workers if there is work, and records the progress. Returns when to call it again. */
 rt_time repair_tend(struct mirrored *mirror);
+
+/* ---- mirrored_totals.c ---- */
+
+/* Returns whether the repair of the region would copy data. */
+bool totals_count_region(const struct mirrored *mirror, uint64_t region);
+/* Between these two calls, `rest` is the part of a slab that a fill or move has yet to copy. */
+void totals_begin_slab(struct mirrored *mirror, struct claim *rest);
+void totals_end_slab(struct mirrored *mirror, const struct claim *rest);
+/* Records the progress and the backlog if that is due. Returns when to call it again. */
+rt_time totals_tend(struct mirrored *mirror, bool is_running);
+/* Records what a running repair has copied since its last record, before the epoch ends. */
+void totals_flush(struct mirrored *mirror);
 
 /* ---- mirrored_moves.c ---- */
 

@@ -41,8 +41,12 @@ enum pool_drive_state {
          "What a drive of its pool is to a mirror.", .text = "drive")                              \
     KIND(POOL_RECORD_REPAIR, mirror_repair, "mirror.repair",                                       \
          FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(copied, BYTES) FIELD(left, BYTES),       \
-         "What the repair of a mirror has copied since its last such record, and at most how "     \
-         "much is `left`; about once a second.", .text = "volume")
+         "What the repair of a mirror has copied since its last such record, and how much is "     \
+         "`left` for the drives in reach; about once a second.", .text = "volume")                 \
+    KIND(POOL_RECORD_BACKLOG, mirror_backlog, "mirror.backlog",                                    \
+         FIELD(number, NUMBER) FIELD(epoch, NUMBER) FIELD(waiting, BYTES),                         \
+         "How much a repair will have to copy for the drives that a mirror cannot use now.",       \
+         .text = "volume")
 /* clang-format on */
 
 enum pool_record { RECORD_CONSTANTS(POOL_RECORD_LIST) POOL_RECORDS };

@@ -165,6 +165,17 @@ static void limit_reserve(struct scenario_node *node)
     }
 }
 
+/* Makes a version's default `region` the whole slab, if the slab is not a multiple of it. */
+static void fit_region(struct scenario_cluster *cluster)
+{
+    struct scenario_pool *pool = &cluster->pool;
+    if (cluster->version != SCENARIO_VERSION_NONE && pool->source != NULL &&
+        yaml_tree_get(pool->source, "region") == NULL && pool->slab_bytes > 0 &&
+        pool->region_bytes > 0 && pool->slab_bytes % pool->region_bytes != 0) {
+        pool->region_bytes = pool->slab_bytes;
+    }
+}
+
 void loader_apply_versions(struct loader *loader)
 {
     struct scenario *scenario = loader->scenario;
@@ -187,5 +198,8 @@ void loader_apply_versions(struct loader *loader)
         reconcile_transport(&scenario->nodes[i].migration);
         decide_page_cost(&scenario->nodes[i], scenario->divisor);
         limit_reserve(&scenario->nodes[i]);
+    }
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        fit_region(&scenario->clusters[i]);
     }
 }

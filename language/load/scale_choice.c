@@ -94,6 +94,12 @@ int64_t scale_choose(const struct scenario *scenario)
            work.divided_ms / scale > (work.copies ? COPYING_MS : DIVIDED_MS)) {
         scale *= 2;
     }
+    /* A smaller scale is worth its time if only that can estimate the repairs. */
+    const int64_t for_repairs = scale_largest_for_repairs(scenario);
+    if (for_repairs < scale &&
+        work.divided_ms / scale_at_most(scenario, for_repairs) <= UNCERTAIN_MS) {
+        scale = for_repairs;
+    }
     return work.divided_ms > exact_ms_max(scenario) ? scale_at_most(scenario, scale) : 1;
 }
 

@@ -238,6 +238,19 @@ static void report_unfit(const struct scenario *scenario, const struct scenario_
         report_size(room_bytes * (uint64_t)scenario->divisor, room), room_bytes == 0 ? advice : "");
 }
 
+/* Returns a layout that has only the pool's sizes. A `region` that is too large for one request
+ * becomes a group of smaller regions. */
+static struct pool_layout empty_layout(const struct scenario_pool *pool)
+{
+    const bool has_groups = pool->region_bytes > POOL_REGION_BYTES_MAX || pool->is_region_divided;
+    const int64_t region_bytes = has_groups ? POOL_GROUPED_REGION_BYTES : pool->region_bytes;
+    const int64_t unit_bytes = pool->region_bytes / region_bytes * region_bytes;
+    return (struct pool_layout){
+        .region_sectors = (uint64_t)region_bytes / POOL_SECTOR_BYTES,
+        .group_sectors = has_groups ? (uint64_t)unit_bytes / POOL_SECTOR_BYTES : 0,
+        .slab_sectors = (uint64_t)(pool->slab_bytes / unit_bytes * unit_bytes) / POOL_SECTOR_BYTES};
+}
+
 /* Assigns the slabs of the cluster's mirrors to drives, and stores the result in `pool.layout`.
  * That stays NULL after an error, or if there are no mirrors. */
 static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
@@ -247,20 +260,23 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
     struct scenario_pool *pool = &cluster->pool;
     char room[QUANTITY_TEXT_BYTES];
     uint64_t fitted = 0;
+    if (pool->slab_bytes < pool->region_bytes && yaml_tree_get(pool->source, "slab") == NULL) {
+        diagnostics_error(diagnostics, loader_place(pool->source, "region"),
+                          "region: it is larger than a `slab`, which has %s",
+                          quantity_print(QUANTITY_SIZE, pool->slab_bytes, room));
+        return;
+    }
     if (pool->slab_bytes < pool->region_bytes) {
         diagnostics_error(diagnostics, loader_place(pool->source, "slab"),
                           "slab: it is smaller than a `region`, which has %s",
                           quantity_print(QUANTITY_SIZE, pool->region_bytes, room));
         return;
     }
-    const uint64_t region_sectors = (uint64_t)pool->region_bytes / POOL_SECTOR_BYTES;
     const struct pool_mirror *unfit = NULL;
     /* Nodes that join later get copies from the start only if the other nodes cannot hold all
      * copies. */
     for (uint32_t attempt = cluster->joins_later.count == 0; attempt < 2; attempt++) {
-        *layout = (struct pool_layout){
-            .region_sectors = region_sectors,
-            .slab_sectors = (uint64_t)(pool->slab_bytes / pool->region_bytes) * region_sectors};
+        *layout = empty_layout(pool);
         add_drives(scenario, cluster, layout, attempt == 0);
         if (!add_mirrors(scenario, cluster, layout, diagnostics)) {
             return;

@@ -71,6 +71,9 @@ struct scale_work {
     bool moves_memory; /* The timeline migrates VMs or has a bulk transfer. */
 };
 struct scale_work scale_work(const struct scenario *scenario);
+/* Returns the largest scale at which the sampled writes that a drive misses leave about as many
+ * large regions to repair as all writes would. */
+int64_t scale_largest_for_repairs(const struct scenario *scenario);
 /* Returns whether the timeline item copies data on storage. */
 bool scale_item_copies(const struct scenario *scenario, const struct scenario_item *item);
 /* Returns whether the run is scaled and the VM's guest writes to its disks, so that only a

@@ -7,6 +7,7 @@
 
 #include "base/min_max.h"
 #include "cluster/ext4/ext4.h"
+#include "cluster/pool/pool_layout.h"
 #include "cluster/storage/growing_file.h"
 #include "cluster/vms/saved_vm.h"
 #include "language/scale/scale_uncertainties.h"
@@ -118,6 +119,17 @@ static void enlarge(int64_t *bytes, int64_t extra_bytes)
     }
 }
 
+/* Returns the region size of the divided pool. A small region is kept, because fewer writes leave
+ * fewer regions to repair. A large one is divided like the data, because many writes share it. */
+static int64_t region_bytes(const struct scenario *full, const struct scenario_pool *pool)
+{
+    if (pool->region_bytes <= POOL_REGION_BYTES_MAX) {
+        return pool->region_bytes;
+    }
+    return max_i64(pool->region_bytes / scale_of(full) / POOL_GROUPED_REGION_BYTES, 1) *
+           POOL_GROUPED_REGION_BYTES;
+}
+
 /* Returns the slab size of the divided pool. Small slabs spread the data over the drives as at
  * full size, which a repair needs. But they split large requests, so slabs stay large if an
  * order copies disks. */
@@ -129,7 +141,8 @@ static int64_t slab_bytes(const struct scenario *full, const struct scenario_poo
             full->disks[pool->disks.items[0].index]->size_bytes / scale_of(full) / DRIVE_SLABS_MIN;
         bytes = min_i64(bytes, pool->slab_bytes);
     }
-    return bytes > pool->region_bytes ? bytes - (bytes % pool->region_bytes) : pool->region_bytes;
+    const int64_t region = region_bytes(full, pool);
+    return bytes > region ? bytes - (bytes % region) : region;
 }
 
 /* Adds the place's scale_room to its size, and enlarges the LUN, disk or pool drives that store
@@ -155,7 +168,10 @@ static void add_room(struct scenario *small, const struct scenario *full, struct
         enlarge(&small->disks[place.disk]->space_bytes, place.holds_files ? MIB : 0);
     } else if (scenario_place_is_mirror(place)) {
         struct scenario_pool *pool = &small->clusters[place.server.index].pool;
-        pool->slab_bytes = slab_bytes(full, &full->clusters[place.server.index].pool);
+        const struct scenario_pool *full_pool = &full->clusters[place.server.index].pool;
+        pool->slab_bytes = slab_bytes(full, full_pool);
+        pool->region_bytes = region_bytes(full, full_pool);
+        pool->is_region_divided = pool->region_bytes != full_pool->region_bytes;
         const int64_t per_drive_mib =
             bytes / MIB * full->volumes[part.index]->copies / pool->disks.count;
         for (uint32_t i = 0; i < pool->disks.count; i++) {

@@ -692,6 +692,7 @@ struct scale_vm_uncertainty scale_vm_uncertainty(const struct scenario *scenario
 uint32_t scale_uncertainties(const struct scenario *scenario)
 {
     uint32_t causes = may_fill_any_place(scenario) ? UNCERTAINTY_SPACE : 0U;
+    causes |= scale_of(scenario) > scale_largest_for_repairs(scenario) ? UNCERTAINTY_REPAIR : 0U;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         causes |= scale_vm_uncertainty(scenario, i).causes;
     }

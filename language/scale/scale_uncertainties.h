@@ -30,6 +30,9 @@ enum scale_uncertainty {
     /* Replication sends SMB requests for each fragment of a disk. Multiplied by N, that wait
      * would cause a timeout on the replica's line. */
     UNCERTAINTY_SCAN = 128,
+    /* The sampled writes of an outage are too few to touch all the large regions of a pool that
+     * would need repair at full size. */
+    UNCERTAINTY_REPAIR = 256,
 };
 
 struct scale_vm_uncertainty {

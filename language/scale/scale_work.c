@@ -6,6 +6,7 @@
 #include "language/scale/scale.h"
 
 #include "base/min_max.h"
+#include "cluster/pool/pool_layout.h"
 #include "cluster/replica/replica.h"
 #include "language/action.h"
 #include "language/item.h"
@@ -32,6 +33,8 @@
 #define PATCH_MOVES_PER_VM    2 /* A VM leaves its node and returns. */
 #define ASSUMED_MIRROR_COPIES 3 /* Stands in for the `copies` of each volume. */
 #define MISSED_WRITES_PER_MIB 2 /* So many missed writes are assumed to leave one MiB to repair. */
+/* So many random writes for each region leave about a seventh of the regions untouched. */
+#define WRITES_PER_REGION 2
 /* The limit of scale_host_bps, and its result if no host with VMs has a network. */
 #define HOST_BPS_MAX INT64_C(400000000000)
 
@@ -159,6 +162,68 @@ bool scale_item_copies(const struct scenario *scenario, const struct scenario_it
            item->kind == SCENARIO_MOVE_STORAGE || item->kind == SCENARIO_REPLACE_DISK;
 }
 
+/* What the writes of an outage leave to repair in pools whose regions are repaired as a whole. */
+struct missed_regions {
+    int64_t mib;
+    int64_t scale_max; /* The largest scale at which the sampled writes still touch them. */
+};
+
+static void add_missed_regions(struct missed_regions *missed, const struct scenario *scenario,
+                               const struct scenario_vm *vm, int64_t seconds)
+{
+    for (const struct scenario_io *io = vm->guest.io;
+         io != NULL && io < vm->guest.io + vm->guest.io_count; io++) {
+        if (!is_in_pool(scenario, vm, (uint32_t)io->disk - 1)) {
+            continue;
+        }
+        const struct scenario_vm_disk *disk = &vm->disks[io->disk - 1];
+        const int64_t region_bytes =
+            scenario->clusters[scenario_place_of(scenario, disk).cluster].pool.region_bytes;
+        const int64_t per_hour = io->requests_per_hour != QUANTITY_ABSENT
+                                     ? io->requests_per_hour
+                                     : SCALE_UNPACED_IOPS * INT64_C(3600);
+        const int64_t writes = per_hour * (io->writes_ppb / 1000) / 1000000 * seconds / 3600;
+        if (region_bytes > POOL_REGION_BYTES_MAX && writes > 0) {
+            const int64_t span_bytes = io->span_bytes > 0 ? io->span_bytes : disk->size_bytes;
+            const int64_t regions = (span_bytes + region_bytes - 1) / region_bytes;
+            missed->mib += min_i64(writes, regions) * (region_bytes / MIB);
+            missed->scale_max = min_i64(missed->scale_max, writes / (WRITES_PER_REGION * regions));
+        }
+    }
+}
+
+/* Returns whether the item stops a node or affects a disk. */
+static bool may_take_drives_away(const struct scenario_item *item)
+{
+    const struct scenario_fault *fault = &item->action.fault;
+    return item->kind == SCENARIO_PATCH || item->kind == SCENARIO_SHUT_DOWN ||
+           (item->kind == SCENARIO_FAULT &&
+            (fault->machine.kind == SCENARIO_NODE || fault->disks.count > 0));
+}
+
+/* Estimates the large regions that one node or drive misses while the item keeps it away. */
+static struct missed_regions missed_regions_of(const struct scenario *scenario,
+                                               const struct scenario_item *item)
+{
+    struct missed_regions missed = {.scale_max = INT64_MAX};
+    if (may_take_drives_away(item) && scenario_has_mirrors(scenario)) {
+        const int64_t seconds = key_seconds(item, item->kind == SCENARIO_PATCH ? "reboot" : "for");
+        for (uint32_t i = 0; seconds > 0 && i < scenario->vm_count; i++) {
+            add_missed_regions(&missed, scenario, &scenario->vms[i], seconds);
+        }
+    }
+    return missed;
+}
+
+int64_t scale_largest_for_repairs(const struct scenario *scenario)
+{
+    int64_t scale = INT64_MAX;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        scale = min_i64(scale, missed_regions_of(scenario, &scenario->timeline[i]).scale_max);
+    }
+    return max_i64(scale, 1);
+}
+
 /* Estimates the item's duration and how much data it moves, copies and repairs. */
 static struct item_work estimate_item(const struct scenario *scenario, const struct totals *all_vms,
                                       const struct scenario_item *item)
@@ -196,6 +261,9 @@ static struct item_work estimate_item(const struct scenario *scenario, const str
         item->kind == SCENARIO_FAULT) {
         /* Each missed write leaves one region to repair. */
         work.repaired_mib = work.seconds * all_vms->pool_writes_per_s / MISSED_WRITES_PER_MIB;
+        const int64_t copies_away = item->kind == SCENARIO_PATCH ? ASSUMED_MIRROR_COPIES : 1;
+        work.repaired_mib =
+            max_i64(work.repaired_mib, copies_away * missed_regions_of(scenario, item).mib);
     }
     return work;
 }

@@ -203,10 +203,11 @@ static const struct schema_key pool_keys[] = {
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_SIZE,
      .min = 4 * KIB,
-     .max = 4 * MIB,
+     .max = 4 * GIB,
      .default_text = "1MiB",
-     .meaning = "What a repair copies for one missed write. It decides how long repairs take, and "
-                "the default is a guess."},
+     .meaning = "What a repair copies for one missed write, at most a `slab`. It decides how long "
+                "repairs take. Above 4 MiB it is rounded down to whole MiB, and is copied even "
+                "where it holds no data."},
     {.name = "slab",
      AT(scenario_pool, slab_bytes),
      .rounding = SCHEMA_ROUND_ALL,

@@ -3,6 +3,7 @@
 
 const struct record_words volumes_rows[] = {
     {"backup.compared", NULL, ROUTINE},
+    {"mirror.backlog", "has {waiting} of {text} waiting for repair", ROUTINE},
     {"mirror.checked", "{wrong?|its copies agree}{text}", ROUTINE},
     {"mirror.drive", "finds {text} {state}",
      STEPS({"state=0", STEP_ROUTINE, NULL}, {"state=1", STEP_MINOR, "{part} finds {text} stale"},

@@ -741,6 +741,11 @@ uint64_t disk_next_used_page(const struct disk *disk, uint64_t page)
                : extent_map_change(medium, page, disk->pages);
 }
 
+uint64_t disk_count_used_pages(const struct disk *disk, uint64_t first, uint64_t count)
+{
+    return extent_map_count(&disk->content.medium, first, count);
+}
+
 void disk_add_space(struct disk *disk, uint64_t sectors)
 {
     disk->content.space_pages += sectors / DISK_PAGE_SECTORS;

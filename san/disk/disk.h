@@ -168,5 +168,7 @@ void disk_copy_pages(const struct disk *disk, uint64_t first, uint64_t count,
                      struct extent_map *out);
 /* The first allocated page from `page` on; without one, a number beyond the last page. */
 uint64_t disk_next_used_page(const struct disk *disk, uint64_t page);
+/* Returns how many of these pages are allocated. */
+uint64_t disk_count_used_pages(const struct disk *disk, uint64_t first, uint64_t count);
 
 #endif

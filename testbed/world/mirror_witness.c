@@ -223,6 +223,24 @@ static void expect_marked(struct world_mirror *mirror, const struct pool_sight *
     }
 }
 
+/* Checks that both ends of the groups of a missed write are marked on the current drives (P15). */
+static void expect_groups_marked(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    const struct pool_copy *copies = pool_copies_at(mirror->layout, mirror->shape, sight->sector);
+    const struct pool_regions regions =
+        pool_groups_of(mirror->layout, mirror->shape, sight->sector, sight->sectors);
+    for (uint32_t i = 0; i < mirror->shape->copies; i++) {
+        const uint32_t drive = copies[i].drive;
+        if (counts(mirror, drive, false) && !(is_marked_on(mirror, drive, regions.first) &&
+                                              is_marked_on(mirror, drive, regions.end - 1))) {
+            say_wrong(mirror,
+                      "a copy has missed sector %" PRIu64
+                      ", and %s marks only a part of its region",
+                      sight->sector, name_of(mirror, drive));
+        }
+    }
+}
+
 /* Returns whether the drive durably holds the slice's bytes at byte offset `at`. */
 static bool has_slice(struct page_pool *pool, const struct disk *drive, uint64_t at,
                       const struct rt_slice *slice)
@@ -418,6 +436,9 @@ static void see_coordinator(struct world_mirror *mirror, const struct pool_sight
         break;
     case POOL_WRITES:
         expect_marked(mirror, sight);
+        break;
+    case POOL_WIDENS:
+        expect_groups_marked(mirror, sight);
         break;
     case POOL_ANSWERS:
         if (sight->data != NULL) {

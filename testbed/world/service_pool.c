@@ -21,6 +21,7 @@ static const void *settings_of(struct world *world, struct scenario_part machine
                                        ? ((uint64_t)cluster->pool.repair_bps + 7) / 8
                                        : 0,
         .see = mirror_witness_see,
+        .count_data = world_count_mirror_data,
         .context = world_pool_of(world, index),
         .retire_after_ns = cluster->pool.retire_after_ns != QUANTITY_ABSENT
                                ? cluster->pool.retire_after_ns

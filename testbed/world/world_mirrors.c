@@ -140,6 +140,14 @@ void world_mirror_spots(const struct world_mirror *mirror, uint64_t page,
     }
 }
 
+uint64_t world_count_mirror_data(void *context, uint32_t mirror, uint64_t first, uint64_t end)
+{
+    struct world_spot spots[POOL_COPIES_MAX];
+    world_mirror_spots(world_pool_mirror(context, mirror), first / POOL_PAGE_SECTORS, spots);
+    return disk_count_used_pages(spots->disk, spots->page, (end - first) / POOL_PAGE_SECTORS) *
+           POOL_PAGE_SECTORS;
+}
+
 /* Writes the mirror's initial label directly to each drive that is in the pool from the start. */
 static void write_labels(const struct world_mirror *mirror)
 {

@@ -81,6 +81,9 @@ struct world_spot {
 /* Finds the locations of all copies of a page. The first is a copy that a read could use. */
 void world_mirror_spots(const struct world_mirror *mirror, uint64_t page,
                         struct world_spot out[POOL_COPIES_MAX]);
+/* Returns how many sectors of a range are allocated on a current copy. It is the `count_data`
+ * callback of pool_settings, with a world_pool as its context. */
+uint64_t world_count_mirror_data(void *context, uint32_t mirror, uint64_t first, uint64_t end);
 /* Writes the initial content to all copies, and labels the drives. Call it before anything is
  * powered on. */
 void world_fill_mirror(const struct world_mirror *mirror, const struct memory_disk *content);

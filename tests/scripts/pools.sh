@@ -29,6 +29,7 @@ while IFS='|' read -r setting said; do
 done <<'CASES'
 clusters.prod.volumes.A.mirror=parity|has no parity
 clusters.prod.pool.cache=hv1/disk1|has no cache
+clusters.prod.pool={disks: hv*/disk*, region: 1GiB}|larger than a `slab`
 clusters.prod.pool.fault-domain=rack|give it a `rack`
 timeline=[{at: 1s, add-to-pool: hv1}]|no drive under `added-later`
 timeline=[{at: 1s, fault: {switch: [lan, smb1], crash: true}}]|an item for each

@@ -47,7 +47,10 @@ void history_add_health(struct report_text *text, const struct history_health *h
         report_add(text, ", %u of %u copies", health->copies, health->of);
     }
     if (!brief && health->left_bytes > 0) {
-        report_add(text, ", %s left", report_size(health->left_bytes, figure));
+        report_add(text, ", %s left",
+                   report_size(health->left_bytes + health->waiting_bytes, figure));
+    } else if (!brief && health->waiting_bytes > 0) {
+        report_add(text, ", %s to repair", report_size(health->waiting_bytes, figure));
     }
 }
 
@@ -82,6 +85,13 @@ static struct history_health *change(struct history_book *book, const struct rec
     return &mirror->changes[mirror->change_count - 1];
 }
 
+/* Notes that nobody copies what is left, until a coordinator says otherwise. */
+static void suspend_repair(struct history_health *next)
+{
+    next->waiting_bytes += next->health != POOL_HEALTHY ? next->left_bytes : 0;
+    next->left_bytes = 0;
+}
+
 /* Works like `change` for a coordinator's record. Returns NULL if the record's epoch is
  * outdated, because that coordinator hung or was cut off. */
 static struct history_health *change_in_epoch(struct history_book *book,
@@ -92,7 +102,9 @@ static struct history_health *change_in_epoch(struct history_book *book,
         return NULL;
     }
     struct history_health *next = change(book, record);
-    next->left_bytes = epoch > mirror->epoch ? 0 : next->left_bytes;
+    if (epoch > mirror->epoch) {
+        suspend_repair(next);
+    }
     mirror->epoch = epoch;
     mirror->coordinator = history_machine(book, record->origin, true);
     return next;
@@ -101,7 +113,11 @@ static struct history_health *change_in_epoch(struct history_book *book,
 static void set_health(struct history_health *next, int64_t health)
 {
     next->health = (uint64_t)health < POOL_HEALTHS ? (enum pool_health)health : next->health;
-    next->left_bytes = next->health >= POOL_NO_COPY ? 0 : next->left_bytes;
+    if (next->health >= POOL_NO_COPY) {
+        suspend_repair(next);
+    } else if (next->health == POOL_HEALTHY) {
+        next->waiting_bytes = 0;
+    }
 }
 
 static void take_state(struct history_book *book, const struct record *record)
@@ -130,6 +146,16 @@ static void take_repair(struct history_book *book, const struct record *record)
     struct history_health *next = change_in_epoch(book, record, said->epoch);
     if (next != NULL) {
         next->left_bytes = (uint64_t)said->left;
+        next->waiting_bytes = 0; /* A record of the backlog follows if there is one. */
+    }
+}
+
+static void take_backlog(struct history_book *book, const struct record *record)
+{
+    const struct mirror_backlog_fields *said = record_fields(record);
+    struct history_health *next = change_in_epoch(book, record, said->epoch);
+    if (next != NULL) {
+        next->waiting_bytes = (uint64_t)said->waiting;
     }
 }
 
@@ -184,8 +210,7 @@ static void take_drive(struct history_book *book, const struct record *record)
         (uint32_t)((uint64_t)said->allocated / (((uint64_t)said->bytes / 1000) + 1))};
 }
 
-const struct history_reading history_mirror_readings[] = {{"mirror.state", take_state},
-                                                          {"mirror.health", take_health},
-                                                          {"mirror.repair", take_repair},
-                                                          {"pool.drive", take_drive},
-                                                          {0}};
+const struct history_reading history_mirror_readings[] = {
+    {"mirror.state", take_state},   {"mirror.health", take_health},
+    {"mirror.repair", take_repair}, {"mirror.backlog", take_backlog},
+    {"pool.drive", take_drive},     {0}};

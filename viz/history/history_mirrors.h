@@ -11,7 +11,8 @@ struct history_health {
     enum pool_health health;
     /* The current and the full number of copies. Both are 0 in old recordings. */
     uint32_t copies, of;
-    uint64_t left_bytes; /* The bytes that remain to be repaired. */
+    uint64_t left_bytes;    /* The bytes that remain to be repaired. */
+    uint64_t waiting_bytes; /* Further bytes, whose repair cannot run now. */
 };
 
 struct history_mirror {

@@ -70,7 +70,7 @@ Test(pool, copies_are_spread_and_stay_so)
             struct pool_copy table[SLABS * POOL_COPIES_MAX];
             struct pool_mirror mirror = {
                 .copies = copies, .sectors = UINT64_C(8) * SLABS, .table = table};
-            struct pool_layout layout = {drives, &mirror, DRIVES, 1, 8, 8, 0};
+            struct pool_layout layout = {drives, &mirror, DRIVES, 1, 8, 8, 0, 0};
             uint64_t fitted = 0;
             for (uint32_t i = 0; i < DRIVES; i++) {
                 drives[i] = (struct pool_drive){

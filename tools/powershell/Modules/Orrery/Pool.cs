@@ -181,12 +181,13 @@ public sealed class Pool(Part cluster)
     static PSObject Job(Part mirror)
     {
         long left = mirror.Amount("repair.left"), done = left > 0 ? mirror.Amount("repair.done") : 0;
+        long total = done + left + mirror.Amount("repair.waiting");
         string health = mirror.Word("health"), name = $"{NameOf(mirror)}-{(health == "healthy" ? "Optimize" : "Repair")}";
         return Record.Of("Orrery.MSFT_StorageJob", name, new OrderedDictionary
         {
             ["Name"] = name, ["IsBackgroundTask"] = true, ["JobState"] = health is "repairing" or "healthy" ? "Running" : "Suspended",
             ["ElapsedTime"] = Session.Span(left > 0 ? mirror.Amount("repair.time") : 0),
-            ["PercentComplete"] = (int)(100 * done / Math.Max(done + left, 1)), ["BytesProcessed"] = done, ["BytesTotal"] = done + left,
+            ["PercentComplete"] = (int)(100 * done / Math.Max(total, 1)), ["BytesProcessed"] = done, ["BytesTotal"] = total,
         }, mirror);
     }
 }
