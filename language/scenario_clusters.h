@@ -19,7 +19,8 @@ struct scenario_volume {
     uint32_t coordinator; /* The initial coordinator, or SIM_NONE if the cluster chooses. */
     bool needs_coordinator, writes_through;
     int64_t pause_after_ns;
-    int64_t pause_limit_ns; /* QUANTITY_ABSENT if there is no limit. */
+    int64_t unmount_ns, mount_ns; /* What a change of the coordinator takes, beyond its I/O. */
+    int64_t pause_limit_ns;       /* QUANTITY_ABSENT if there is no limit. */
     int64_t pause_below_bytes;
     enum { SCENARIO_RESUMES, SCENARIO_STAYS_PAUSED } after_full;
     enum { SCENARIO_STARTS_AGAIN, SCENARIO_STAYS_OFF } after_limit;
@@ -34,6 +35,12 @@ struct scenario_volume {
     /* For a mirror: the largest size that it ever has, and the space that disks of VMs take. */
     int64_t mirror_bytes, taken_bytes;
 };
+
+/* Returns how long the volume's keys make an orderly change of its coordinator take. */
+static inline int64_t scenario_volume_change_ns(const struct scenario_volume *volume)
+{
+    return volume->unmount_ns + volume->mount_ns;
+}
 
 struct pool_layout; /* cluster/pool/pool_layout.h */
 

@@ -271,13 +271,14 @@ static void survey_cluster(struct survey *s, uint32_t index)
     }
 }
 
-/* Records whether a mirror was repaired or came back online, and whether a volume on a LUN had
- * redirected I/O. */
+/* Records whether a volume changed its coordinator, whether a mirror was repaired or came back
+ * online, and whether a volume on a LUN had redirected I/O. */
 static void survey_volume(struct survey *s, uint32_t index)
 {
     const struct scenario_volume *volume = s->scenario->volumes[index];
     s->version = s->scenario->clusters[volume->cluster].version;
     const struct judge_mirror *mirror = judge_mirror(s->judge, index);
+    note(s, MET_NEW_COORDINATOR, judge_volume(s->judge, index)->mounts > 1);
     note(s, MET_REPAIR, mirror->repaired_bytes > 0);
     note(s, MET_MIRROR_RETURNS,
          mirror->health < POOL_NO_COPY &&

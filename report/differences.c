@@ -105,6 +105,9 @@ static const struct difference {
                          "a full volume pauses its VMs after a second, while Windows looks at "
                          "intervals, and in 2008 R2 only on the coordinator",
                          "real VMs run on for longer"},
+    [MET_NEW_COORDINATOR] = {"coordinator-time", ALL, "A shared volume changes its coordinator",
+                             "the time for a change of coordinator (`mount-time`) was not measured",
+                             "real I/O may wait longer"},
     [MET_MAINTENANCE] = {"maintenance", ALL,
                          "A volume is put into a maintenance mode that stops its VMs",
                          "a volume's maintenance shuts down even the VMs that Windows would save",

@@ -103,6 +103,20 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
                                   teller->scenario->volumes[volume]->label.shown});
 }
 
+static void tell_delayed_drains(const struct teller *teller, uint32_t volume)
+{
+    const struct scenario_parts *members = members_of(teller->scenario, volume);
+    for (uint32_t i = 0; i < members->count; i++) {
+        if (judge_volume(teller->judge, volume)->access[i].has_delayed_drain) {
+            struct report_text text = {0};
+            report_add(&text, "the drain of %s waited for the backup of %s, which it coordinated",
+                       teller_part(teller, members->items[i]),
+                       teller->scenario->volumes[volume]->label.shown);
+            teller_say(teller, &text);
+        }
+    }
+}
+
 static void tell(const struct teller *teller)
 {
     for (uint32_t i = 0; i < teller->scenario->volume_count; i++) {
@@ -113,6 +127,7 @@ static void tell(const struct teller *teller)
             teller_say(teller, &text);
         }
         tell_paused_vms(teller, i);
+        tell_delayed_drains(teller, i);
     }
     for (enum csv_reason reason = CSV_NO_PATH; reason <= CSV_BACKUP; reason++) {
         tell_redirection(teller, reason);

@@ -123,6 +123,12 @@ static void note_vacancy(struct judge_volume *volume, sim_time now)
     }
 }
 
+/* Returns how long a clean change of the current volume's coordinator may take. */
+static sim_time hand_over_ns(const struct state *state)
+{
+    return HAND_OVER_NS + scenario_volume_change_ns(state->scenario->volumes[state->index]);
+}
+
 /* Marks the nodes' recent pause events as part of a clean change of coordinator. */
 static void mark_hand_over(struct judge_volume *volume)
 {
@@ -152,7 +158,7 @@ static void take_mounted(void *context, const struct record *record)
         add_event(state, CSV_RECORD_MOUNTED, record)->vacant_ns =
             record->time - volume->vacant_since;
     }
-    if (volume->was_given_up && record->time - volume->vacant_since <= HAND_OVER_NS) {
+    if (volume->was_given_up && record->time - volume->vacant_since <= hand_over_ns(state)) {
         mark_hand_over(volume);
     }
     volume->was_given_up = false;
@@ -234,7 +240,8 @@ static void take_access(void *context, const struct record *record)
         const struct volume_event *last = state->access->last_event;
         struct volume_event *event = add_event(state, CSV_RECORD_ACCESS, record);
         event->is_of_hand_over = said->state == CSV_DIRECT && last != NULL &&
-                                 last->is_of_hand_over && event->at - last->at <= 2 * HAND_OVER_NS;
+                                 last->is_of_hand_over &&
+                                 event->at - last->at <= 2 * hand_over_ns(state);
         state->access->last_event = event;
     }
 }
@@ -253,6 +260,13 @@ static void take_growth_wait(void *context, const struct record *record)
     const struct state *state = context;
     (void)record;
     state->volume->growth_waits++;
+}
+
+static void take_drain_waits(void *context, const struct record *record)
+{
+    const struct state *state = context;
+    (void)record;
+    state->access->has_delayed_drain = true;
 }
 
 static void end_pause(struct judge_held_vm *vm, sim_time now)
@@ -387,6 +401,7 @@ static const struct reading readings[] = {
     READS_VOLUME(ACCESS, take_access),
     READS_VOLUME(CARRIED, take_carried),
     READS_VOLUME(GROWTH_WAIT, take_growth_wait),
+    READS_VOLUME(DRAIN_WAITS, take_drain_waits),
     READS_VOLUME(VM_PAUSED, take_vm_paused),
     READS_VOLUME(VM_RESUMED, take_pause_ended),
     READS_VOLUME(VM_NOT_RESUMED, take_pause_ended),

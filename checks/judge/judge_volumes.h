@@ -18,6 +18,7 @@ struct judge_access {
     /* The node and the network that last carried redirected I/O, or SIM_NONE. */
     uint32_t through, network;
     struct volume_event *last_event;
+    bool has_delayed_drain; /* A drain of the node has waited for a backup of the volume. */
 };
 
 struct judge_volume {

@@ -60,6 +60,7 @@
     ROW(postconditions_orders) \
     ROW(postconditions_replicas) \
     ROW(postconditions_hosts) \
+    ROW(postconditions_volumes) \
     ROW(postconditions_snapshots) \
     ROW(postconditions_refusals) \
     ROW(restrictions) \

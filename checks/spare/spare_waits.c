@@ -92,6 +92,15 @@ void spare_waits_add(struct spare_waits *waits, const struct scenario *scenario,
     waits->shortest_timeout = min_i64(waits->shortest_timeout, timeout_ns);
 }
 
+sim_time spare_coordinator_time(const struct scenario *scenario)
+{
+    sim_time change_ns = 0;
+    for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        change_ns = max_i64(change_ns, scenario_volume_change_ns(scenario->volumes[i]));
+    }
+    return change_ns;
+}
+
 sim_time spare_slack(const struct scenario *scenario)
 {
     sim_time migration_ns = 0, delay_ns = 0;
@@ -107,7 +116,7 @@ sim_time spare_slack(const struct scenario *scenario)
         delay_ns = max_i64(delay_ns, scenario->lines[i].delay_ns);
     }
     int64_t round_trips_s = delay_ns * LINKS_PER_ROUND_TRIP * ROUND_TRIPS_MAX / SIM_S;
-    return migration_ns + (round_trips_s * SIM_S);
+    return migration_ns + spare_coordinator_time(scenario) + (round_trips_s * SIM_S);
 }
 
 /* Returns the lower of two rates. `other_bps` is ignored unless it is positive. */

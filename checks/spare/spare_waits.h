@@ -18,7 +18,10 @@ void spare_waits_add(struct spare_waits *waits, const struct scenario *scenario,
                      const struct scenario_vm *vm, uint32_t node,
                      const struct scenario_vm_disk *disk);
 
-/* Returns the time that migration timers and network delays add to any time limit. */
+/* Returns the longest time that the scenario sets for a change of a volume's coordinator. */
+sim_time spare_coordinator_time(const struct scenario *scenario);
+/* Returns the time that migration timers, network delays and a change of coordinator add to any
+ * time limit. */
 sim_time spare_slack(const struct scenario *scenario);
 /* Returns a generous time for copying the VM's memory and disks at no more than `rate_bps`. If
  * `vm` is SIM_NONE, the time covers all VMs. */

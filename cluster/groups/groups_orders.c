@@ -404,7 +404,11 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
         groups->expects_stops = false;
         groups_wake_all(groups);
     }
-    return how == SHUTDOWN_CLUSTER ||
-           members_leave(groups->with.members,
+    return true;
+}
+
+bool groups_leave(struct groups *groups)
+{
+    return members_leave(groups->with.members,
                          rt_now(groups->rt) + 3 * groups->settings->lease_ns) == RT_OK;
 }

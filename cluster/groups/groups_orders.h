@@ -72,9 +72,11 @@ RT_BLOCKS void groups_migrate_to(struct groups *groups, const char *vm, uint32_t
  * the next member if one fails. Returns whether none is left. */
 RT_BLOCKS bool groups_evacuate(struct groups *groups, uint32_t excluded);
 
-/* Prepares the node for losing its power. Except with SHUTDOWN_CLUSTER it also leaves the cluster.
+/* Moves or stops the node's VMs before it loses its power.
  * False if that could not be done in order, as without quorum. */
 RT_BLOCKS bool groups_shut_down(struct groups *groups, enum groups_shutdown how);
+/* Leaves the cluster after groups_shut_down. Returns whether that was done in order. */
+RT_BLOCKS bool groups_leave(struct groups *groups);
 /* Returns whether the member has announced its shutdown in its present incarnation. */
 bool groups_is_stopping(const struct groups *groups, uint32_t member);
 

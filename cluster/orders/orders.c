@@ -25,6 +25,12 @@ RT_BLOCKS static const char *move_the_rest(struct job *job)
     return NULL;
 }
 
+RT_BLOCKS static const char *conclude_drain(struct job *job)
+{
+    const char *failure = move_the_rest(job);
+    return failure != NULL ? failure : job_drain_volumes(job);
+}
+
 static bool is_stopping(void *groups, uint32_t member)
 {
     return groups != NULL && groups_is_stopping(groups, member);
@@ -38,6 +44,10 @@ const char *job_shut_down(struct job *job)
                    (with->groups != NULL && groups_shut_down(with->groups, job->order.how));
     if (job->order.leaves_cluster && job->order.how == SHUTDOWN_CLUSTER && with->pool != NULL) {
         pool_stop(with->pool, is_stopping, with->groups);
+    }
+    if (is_done && job->order.leaves_cluster && job->order.how != SHUTDOWN_CLUSTER) {
+        job_leave_volumes(job, RT_FOREVER);
+        is_done = groups_leave(with->groups);
     }
     return is_done ? NULL : REASON(NO_QUORUM, "it could not leave the cluster in order");
 }
@@ -65,7 +75,7 @@ void job_move_and_conclude(struct job *job)
     .carry_out = job_await_belonging, .subject = OF_BELONGING, .commit = job_commit_belonging
 
 const struct order_kind order_kinds[ORDER_KINDS] = {
-    [ORDER_DRAIN] = {PAUSE_OR_RESUME, .pauses = true, .conclude = move_the_rest},
+    [ORDER_DRAIN] = {PAUSE_OR_RESUME, .pauses = true, .conclude = conclude_drain},
     [ORDER_RETURN] = {PAUSE_OR_RESUME, .settle_ns = ORDERS_SETTLE_NS},
     [ORDER_PAUSE] = {PAUSE_OR_RESUME, .pauses = true, .settle_ns = ORDERS_SETTLE_NS},
     [ORDER_RESUME] = {PAUSE_OR_RESUME, .settle_ns = ORDERS_SETTLE_NS},
@@ -74,7 +84,7 @@ const struct order_kind order_kinds[ORDER_KINDS] = {
     [ORDER_VM_CHANGE] = {.carry_out = job_follow_change, .subject = OF_VM},
     [ORDER_FAIL_OVER] = {HAND_OVER},
     [ORDER_MOVE_VM] = {HAND_OVER},
-    [ORDER_EVICT] = {BELONGING, .refuse = job_refuse_eviction},
+    [ORDER_EVICT] = {BELONGING, .refuse = job_refuse_eviction, .prepare = job_prepare_eviction},
     [ORDER_JOIN] = {BELONGING},
     [ORDER_FILE] = {.carry_out = job_change_file, .subject = OF_VOLUME},
     [ORDER_SETTINGS] = {.carry_out = job_change_settings,

@@ -31,6 +31,8 @@
  *      its lone host stores.
  * O14. The order for a timed mode of a volume stays stored until the cluster has turned the mode off. That is
  *      left to another order that lasts longer, and not done if a later one without a time has come.
+ * O15. A drain succeeds only when its host coordinates no shared volume. A shutdown and an eviction
+ *      hand the volumes over first, but go on if that fails.
  *
  * A new kind of order is a row in orders.c. */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_H

@@ -382,6 +382,7 @@ bool job_take_in_cluster(struct job *job)
     uint64_t id = job->order.id;
     const struct order_kind *kind = &order_kinds[job->order.kind];
     bool has_proposed = false;
+    bool is_prepared = kind->prepare == NULL;
     RT_ASSERT(orders->rt, job->order.in_cluster && !job->is_taken);
     while (entry_of(job) == NULL) {
         const struct last_order last = last_order_of(job);
@@ -412,6 +413,9 @@ bool job_take_in_cluster(struct job *job)
                 orders_record(orders, ORDERS_ENDS, id, OUTCOME_REFUSED, objection);
                 return false;
             }
+        } else if (!is_prepared) {
+            is_prepared = true;
+            kind->prepare(job);
         } else {
             has_proposed = true;
             propose(job, &last);

@@ -261,10 +261,15 @@ bool job_look_at_moves(struct job *job)
         orders_wait(orders, job->moves_from);
         return false;
     }
+    if (job_awaits_backup(job)) {
+        job->changed_at = rt_now(orders->rt); /* A backup may take hours, and is no standstill. */
+    }
     spawn_moves(job);
     bool has_changed = note_ends(job);
     has_changed = note_losses(job) || has_changed;
-    has_changed = choose_next(job) || has_changed || note_standstill(job);
+    if (!job_awaits_mount(job)) {
+        has_changed = choose_next(job) || has_changed || note_standstill(job);
+    }
     if (has_changed && in_cluster) {
         (void)job_write(job);
     } else if (has_changed) {

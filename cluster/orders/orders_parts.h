@@ -11,6 +11,7 @@
  *   orders_members.c   evictions and joins
  *   orders_settings.c  the settings of VMs
  *   orders_pool.c      the drives of a pool
+ *   orders_volumes.c   hands over the shared volumes of a host that leaves
  *   orders_modes.c     the modes of a shared volume
  *   orders_files.c     orders for the files of a shared volume */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
@@ -29,6 +30,7 @@
 /* with the id, an order's key in the database and in the store */
 #define ORDER_PREFIX     "order/"
 #define ORDER_KEY_BYTES  32U
+#define ORDER_WHY_BYTES  200U
 #define ORDERS_NO_MEMORY REASON(NO_MEMORY, "the node has no memory for the order")
 
 /* This node's part in one order. Each job has a task, which frees the job. */
@@ -50,7 +52,8 @@ struct job {
     uint32_t phase;              /* for a patch, the host and phase that `moves` belongs to */
     uint32_t told_resumed;       /* for a patch, a bit for each host whose refill this node began */
     const char *told_obstacle;
-    uint32_t tasks; /* the number of other tasks that use the job, such as its moves */
+    char why[ORDER_WHY_BYTES]; /* room for a reason that is not constant */
+    uint32_t tasks;            /* the number of other tasks that use the job, such as its moves */
     struct move_job {
         struct job *job;
         enum move_state state; /* the local state of a move from here; the entry follows it */
@@ -86,9 +89,11 @@ struct order_kind {
     RT_BLOCKS void (*carry_out)(struct job *job); /* this node's part, once the order is taken */
     enum order_subject subject;
     /* Optional hooks for when a cluster takes the order. `refuse` returns why the order is
-     * refused, or NULL. `plan` fills in what is stored. `commit` commits the changes in `with`
+     * refused, or NULL. `prepare` runs once, before the first proposal.
+     * `plan` fills in what is stored. `commit` commits the changes in `with`
      * together with its own. */
     const char *(*refuse)(const struct job *job);
+    RT_BLOCKS void (*prepare)(const struct job *job);
     void (*plan)(struct job *job);
     RT_BLOCKS bool (*commit)(struct job *job, const struct db_change with[2]);
     bool pauses;       /* in a cluster, the order pauses its host instead of resuming it */
@@ -194,6 +199,20 @@ bool job_explain_rest(const struct job *job, char *out, size_t capacity);
 /* Does a piece of this node's part, or waits a moment; in a cluster job_read_with_lease comes first.
  * True when all moves are over, and this node has to go on with the order. */
 RT_BLOCKS bool job_look_at_moves(struct job *job);
+
+/* ---- orders_volumes.c (O15) ---- */
+
+/* Waits until the drained host coordinates no volume. Returns NULL, or `job->why` with the
+ * reason for which it keeps one. */
+RT_BLOCKS const char *job_drain_volumes(struct job *job);
+/* Returns whether the order drains a host that is backing up a volume. */
+bool job_awaits_backup(const struct job *job);
+/* Returns whether moves should wait for a change of coordinator. A migration would otherwise keep
+ * its VM paused until the volume is mounted, or fail. */
+bool job_awaits_mount(const struct job *job);
+/* Hands over as many of the host's volumes as other members can take. */
+RT_BLOCKS void job_leave_volumes(const struct job *job, rt_time deadline);
+RT_BLOCKS void job_prepare_eviction(const struct job *job);
 
 /* ---- the other files: what the rows of order_kinds name ---- */
 

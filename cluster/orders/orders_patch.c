@@ -157,8 +157,8 @@ RT_BLOCKS static void before_drain(struct job *job)
     }
 }
 
-/* Advances the moves of the drain. When they are over, evacuates any remaining VMs and enters
- * PATCH_BEFORE_REBOOT, or fails the host. */
+/* Advances the moves of the drain. When they are over, evacuates any remaining VMs and volumes,
+ * and enters PATCH_BEFORE_REBOOT, or fails the host. */
 RT_BLOCKS static void draining(struct job *job)
 {
     if (!job_look_at_moves(job)) {
@@ -171,6 +171,8 @@ RT_BLOCKS static void draining(struct job *job)
         char why[PLACEMENT_WHY_BYTES];
         bool is_known = job_explain_rest(job, why, sizeof why);
         fail_host(job, is_known ? why : REASON(NO_TARGET, "not all its VMs could move away"));
+    } else if (job_drain_volumes(job) != NULL) {
+        fail_host(job, job->why);
     } else {
         set_phase(job, PATCH_BEFORE_REBOOT);
         (void)job_write(job);

@@ -26,6 +26,7 @@
  *      an empty file or disk in its place.
  *  C8. A request that is given up, because its VM was turned off, may still land. The node says so
  *      (storage_is_in_doubt) until its key is replaced or preempted, or its link has ended.
+ *  C9. A member that leaves in order first gives its volumes to members that stay (csv_hand_over).
  *
  * That only one node at a time writes to a VM's files is the business of cluster/groups.
  * csv_parts.h lists the files of this folder. */
@@ -51,6 +52,8 @@ struct csv_volume_settings {
     bool needs_coordinator;     /* Even direct I/O is held while there is no coordinator. */
     bool writes_through;        /* all writes have FUA */
     rt_time pause_after_ns;     /* How long a request is held before its VM is paused (C6). */
+    /* What a change of the coordinator takes on the old and on the new one, beyond their I/O. */
+    rt_time unmount_ns, mount_ns;
     /* The further time until VMs are given up. With RT_FOREVER, only VMs with a waiting request
      * are paused. */
     rt_time pause_limit_ns;

@@ -87,7 +87,7 @@ RT_BLOCKS static enum rt_error claim(struct csv_coordinator *coordinator)
 {
     struct csv_volume *volume = coordinator->volume;
     struct rt *rt = volume->rt;
-    rt_time until = rt_now(rt) + HAND_OVER_NS;
+    rt_time until = rt_now(rt) + HAND_OVER_NS + volume->settings->unmount_ns;
     for (enum rt_error waited = RT_OK; waited == RT_OK && is_handing_over(volume);) {
         waited = rt_wait(rt, &volume->changed, until);
     }
@@ -207,6 +207,10 @@ RT_BLOCKS static void serve(struct csv_coordinator *coordinator, rt_time fence_n
     csv_record(volume, CSV_RECORD_UNMOUNTED, NULL,
                (struct csv_values){
                    {(int64_t)coordinator->epoch, clean, csv_key(volume) != coordinator->key}});
+    if (clean && volume->role.owner != volume->service->self && volume->settings->unmount_ns > 0 &&
+        !RT_PLANTED(unmount_time_ignored)) {
+        (void)csv_back_off(volume->rt, volume->settings->unmount_ns);
+    }
 }
 
 /* Commits that the key is released. That spares the successor a preemption, which would
@@ -258,6 +262,11 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
         await_medium(&coordinator);
     }
     rt_time claimed = rt_now(rt);
+    /* The first mount stands for one that was made before the run. */
+    if (coordinator.epoch > 1 && volume->settings->mount_ns > 0 &&
+        !RT_PLANTED(mount_time_ignored)) {
+        (void)stay_until(&coordinator, claimed + volume->settings->mount_ns);
+    }
     while (keeps_role(&coordinator)) {
         if (mount(&coordinator)) {
             serve(&coordinator, claimed - began, rt_now(rt) - claimed);

@@ -10,6 +10,7 @@
  *                   csv_link.c         calls to the coordinator
  *                   csv_freeze.c       quiesces VMs for a backup
  *                   csv_admin.c        what administrators order
+ *                   csv_hand_over.c    takes the volumes from a member that leaves (C9)
  *   the leader      csv_roles.c        the volumes in the database; who coordinates which
  *   a coordinator   csv_coordinator.h */
 #ifndef ORRERY_CLUSTER_VOLUMES_CSV_PARTS_H
@@ -101,6 +102,7 @@ struct csv_volume {
     enum csv_path path;
     struct csv_role role;
     struct csv_link link;
+    uint32_t served_by; /* The coordinator of the last link that was up, or MEMBER_NONE. */
     struct csv_access access;
     struct csv_file *files;
     enum csv_reason lacks;           /* what was full when a request last found no room */
@@ -196,9 +198,15 @@ uint64_t csv_topology(const struct csv_service *service);
 bool csv_reaches_lun(const struct csv_volume *volume, uint32_t member);
 /* Returns whether the member reaches the LUN and is not in quarantine. */
 bool csv_can_coordinate(const struct csv_volume *volume, uint32_t member);
+/* Returns whether the member is paused, as by a drain. */
+bool csv_is_paused(const struct csv_service *service, uint32_t member);
+/* Returns whether the member has announced its shutdown. */
+bool csv_is_stopping(const struct csv_service *service, uint32_t member);
 /* Returns the least loaded member that can coordinate the volume and is not its owner, or
  * MEMBER_NONE. */
 uint32_t csv_best_successor(const struct csv_volume *volume);
+/* Returns whether the leader gives the volume to another member without waiting to balance. */
+bool csv_needs_another_owner(const struct csv_volume *volume);
 void csv_roles_wake(struct csv_service *service);
 RT_BLOCKS void csv_roles_task(struct rt *rt, void *service);
 

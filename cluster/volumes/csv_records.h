@@ -103,7 +103,10 @@ enum csv_event {
     KIND(CSV_RECORD_VM_NOT_RESUMED, volume_vm_not_resumed, "volume.vm-not-resumed",                \
          FIELD(number, NUMBER) FIELD(time, NS),                                                    \
          "A VM that was paused for the volume, for so long, has been turned off or has left "      \
-         "the node.", .text = "VM")
+         "the node.", .text = "VM")                                                                \
+    KIND(CSV_RECORD_DRAIN_WAITS, volume_drain_waits, "volume.drain-waits", FIELD(number, NUMBER),  \
+         "The drain of a node waits for the backup of a volume that it coordinates.",              \
+         .text = "volume")
 /* clang-format on */
 
 enum csv_record { RECORD_CONSTANTS(CSV_RECORD_LIST) CSV_RECORDS };

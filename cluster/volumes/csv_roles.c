@@ -186,6 +186,25 @@ bool csv_can_coordinate(const struct csv_volume *volume, uint32_t member)
     return !info.quarantined;
 }
 
+bool csv_is_paused(const struct csv_service *service, uint32_t member)
+{
+    const struct db_object *host = host_of(service, member);
+    struct host_entry entry;
+    return host != NULL && host_entry_decode(host->bytes, host->length, &entry) && entry.paused;
+}
+
+bool csv_is_stopping(const struct csv_service *service, uint32_t member)
+{
+    const struct db_object *host = host_of(service, member);
+    struct host_entry entry;
+    struct member_info info;
+    if (host == NULL || !host_entry_decode(host->bytes, host->length, &entry)) {
+        return false;
+    }
+    members_info(service->members, member, &info);
+    return entry.stopping != 0 && entry.stopping == info.incarnation;
+}
+
 /* Returns whether a member is drained, or another member reports it as unreachable. */
 static bool is_last_resort(const struct csv_service *service, uint32_t member)
 {
@@ -195,16 +214,15 @@ static bool is_last_resort(const struct csv_service *service, uint32_t member)
             return true;
         }
     }
-    const struct db_object *host = host_of(service, member);
-    struct host_entry entry;
-    return host != NULL && host_entry_decode(host->bytes, host->length, &entry) && entry.paused;
+    return csv_is_paused(service, member);
 }
 
 /* Returns a member's number of volumes, including those that it is meant to get first. A last
- * resort counts as more loaded than any other member. */
+ * resort counts as more loaded than other members, and one that shuts down as more than any. */
 static uint32_t load_of(const struct csv_service *service, uint32_t member)
 {
     uint32_t count = is_last_resort(service, member) ? 2 * CSV_VOLUMES_MAX : 0;
+    count += csv_is_stopping(service, member) ? 4 * CSV_VOLUMES_MAX : 0;
     for (uint32_t i = 0; i < service->volume_count; i++) {
         const struct csv_volume *volume = &service->volumes[i];
         uint32_t owner = volume->role.owner;
@@ -248,7 +266,8 @@ RT_BLOCKS static enum rt_error reassign(struct csv_volume *volume)
 {
     struct csv_role next = volume->role;
     uint32_t first = volume->settings->first_coordinator;
-    bool is_chosen = next.owner == MEMBER_NONE && csv_can_coordinate(volume, first);
+    bool is_chosen = next.owner == MEMBER_NONE && csv_can_coordinate(volume, first) &&
+                     !csv_is_paused(volume->service, first);
     next.owner = is_chosen ? first : csv_best_successor(volume);
     next.chosen_for = is_chosen ? csv_topology(volume->service) : 0;
     return next.owner == MEMBER_NONE
@@ -256,14 +275,15 @@ RT_BLOCKS static enum rt_error reassign(struct csv_volume *volume)
                : csv_role_commit(volume, &next, rt_now(volume->rt) + CSV_STEP_NS);
 }
 
-static bool needs_another_owner(const struct csv_volume *volume)
+bool csv_needs_another_owner(const struct csv_volume *volume)
 {
     const struct csv_service *service = volume->service;
     const struct csv_role *role = &volume->role;
     return !csv_can_coordinate(volume, role->owner) ||
            (is_last_resort(service, role->owner) && role->backup == CSV_NO_BACKUP &&
             role->chosen_for != csv_topology(service) &&
-            !is_last_resort(service, csv_best_successor(volume)));
+            !is_last_resort(service, csv_best_successor(volume)) &&
+            !csv_is_stopping(service, csv_best_successor(volume)));
 }
 
 /* Assigns a new coordinator to each volume that needs one. A volume without any waits until all
@@ -278,7 +298,7 @@ RT_BLOCKS static enum rt_error replace_owners(struct csv_service *service, rt_ti
     for (uint32_t i = 0; i < service->volume_count && err == RT_OK; i++) {
         struct csv_volume *volume = &service->volumes[i];
         bool too_early = volume->role.owner == MEMBER_NONE && !all_in && stable_ns < FORM_NS;
-        if (!too_early && needs_another_owner(volume)) {
+        if (!too_early && csv_needs_another_owner(volume)) {
             err = reassign(volume);
         }
     }

@@ -10,6 +10,9 @@
 
 void csv_changed(struct csv_volume *volume)
 {
+    if (volume->link.up) {
+        volume->served_by = volume->link.member;
+    }
     volume->changes++;
     rt_signal_all(volume->rt, &volume->changed);
 }
@@ -121,6 +124,7 @@ static bool start_volume(struct csv_service *service, const struct csv_volume_se
     volume->kind = &csv_lun_medium;
     volume->medium = volume;
     volume->role.owner = MEMBER_NONE;
+    volume->served_by = MEMBER_NONE;
     volume->access.way = CSV_PAUSED;
     (void)csv_role_load(volume);
     return spawn_detached(rt, "volume path", csv_path_task, volume) &&

@@ -83,6 +83,37 @@ static void check_volume(const struct scenario *scenario, const struct scenario_
     }
 }
 
+/* Gives a volume without times for mounting and unmounting those that are written for its LUN. The
+ * defaults of a LUN are for a disk with one owner, and do not count. */
+static void decide_mount_times(const struct scenario *scenario, struct scenario_volume *volume)
+{
+    const struct scenario_lun *lun = volume->lun != SIM_NONE ? scenario->luns[volume->lun] : NULL;
+    if (volume->mount_ns == QUANTITY_ABSENT) {
+        const bool is_given = lun != NULL && yaml_tree_get(lun->source, "mount-time") != NULL;
+        volume->mount_ns = is_given ? lun->mount_ns : 0;
+    }
+    if (volume->unmount_ns == QUANTITY_ABSENT) {
+        const bool is_given = lun != NULL && yaml_tree_get(lun->source, "unmount-time") != NULL;
+        volume->unmount_ns = is_given ? lun->unmount_ns : 0;
+    }
+}
+
+/* Warns if even an orderly change of the coordinator takes the volume offline. */
+static void check_mount_times(const struct scenario_volume *volume, struct diagnostics *diagnostics)
+{
+    char change[QUANTITY_TEXT_BYTES], pause[QUANTITY_TEXT_BYTES];
+    if (diagnostics_count(diagnostics) == 0 &&
+        (volume->needs_coordinator || volume->lun == SIM_NONE) &&
+        scenario_volume_change_ns(volume) >= volume->pause_after_ns) {
+        diagnostics_warning(
+            diagnostics, loader_place(volume->source, "mount-time"),
+            "`unmount-time` and `mount-time` of %s take %s, and its `pause-after` is %s, so each "
+            "change of its coordinator takes it offline",
+            volume->name, quantity_print(QUANTITY_TIME, scenario_volume_change_ns(volume), change),
+            quantity_print(QUANTITY_TIME, volume->pause_after_ns, pause));
+    }
+}
+
 /* ---- disks ---- */
 
 /* Returns the name of the boot image that a disk begins with, or "". */
@@ -229,6 +260,8 @@ void volume_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
 {
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         check_volume(scenario, scenario->volumes[i], diagnostics);
+        decide_mount_times(scenario, scenario->volumes[i]);
+        check_mount_times(scenario->volumes[i], diagnostics);
     }
     for (uint32_t i = 0; i < scenario_file_system_count(scenario); i++) {
         check_state_files(scenario, i, diagnostics);

@@ -30,14 +30,16 @@ static const struct schema_key lun_keys[] = {
      .unit = QUANTITY_TIME,
      .max = HOURS,
      .default_text = "1s",
-     .meaning = "Time to unmount it, in addition to flushing."},
+     .meaning = "Time to unmount it, in addition to flushing. The default does not apply to a "
+                "shared volume."},
     {.name = "mount-time",
      AT(scenario_lun, mount_ns),
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_TIME,
      .max = HOURS,
      .default_text = "3s",
-     .meaning = "Time for the next owner to bring it online and mount it."},
+     .meaning = "Time for the next owner to bring it online and mount it. The default does not "
+                "apply to a shared volume."},
     LABEL(scenario_lun),
 };
 

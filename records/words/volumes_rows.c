@@ -36,6 +36,7 @@ const struct record_words volumes_rows[] = {
     {"volume.changed", "commits a change of metadata, with {free} free: {text}",
      STEP(STEP_MINOR, "{part} commits a change of the metadata of {text}")},
     {"volume.checked", "{sound?its file system is sound|}{text}", ROUTINE},
+    {"volume.drain-waits", "is not drained until the backup of {text} has ended", ORDINARY},
     {"volume.foreign-file", "warns that {text} ({size}) belongs to no VM", ORDINARY},
     {"volume.growth-wait", "a write waited {time} for {text} to grow", STEP(STEP_SYMPTOM, NULL)},
     {"volume.mapped", "gets a map of {text}", ROUTINE},

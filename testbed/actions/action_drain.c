@@ -3,8 +3,10 @@
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_owners.h"
+#include "checks/judge/judge_volumes.h"
 #include "checks/judge/values.h"
 #include "language/rules/layout_rules.h"
+#include "language/scenario_clusters.h"
 #include "language/schema_maps.h"
 #include "report/name_list.h"
 #include "report/report_private.h"
@@ -182,7 +184,33 @@ struct tally {
     uint32_t cause; /* The cause of the first migration that has failed. */
     /* The result of a failed order whose migrations do not show the failure. */
     const struct result *failure;
+    const struct result *kept_volume; /* The result of an order whose host has kept a volume. */
 };
+
+/* Returns whether the cluster has failed the order with a cause of job_drain_volumes. */
+static bool has_kept_volume(const struct given_order *given)
+{
+    const uint32_t cause = given->delivery.result.cause;
+    return given_order_has_failed(given) && given->delivery.stage == STAGE_IN_CLUSTER &&
+           (cause == CAUSE_NO_TARGET || cause == CAUSE_IN_USE || cause == CAUSE_STORAGE_TIMEOUT);
+}
+
+/* Returns whether a volume of the host's cluster is still on the host, or has lost its coordinator
+ * during the drain and has no new one. */
+static bool is_hand_over_open(const struct timeline_item *item, uint32_t host)
+{
+    const struct scenario *scenario = item->timeline->world->scenario;
+    for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        const struct judge_volume *volume = judge_volume(item->timeline->judge, i);
+        const bool is_vacant =
+            volume->coordinator == SIM_NONE && volume->vacant_since >= item->fired_at;
+        if (scenario->volumes[i]->cluster == scenario->nodes[host].cluster &&
+            (volume->coordinator == host || is_vacant)) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* Adds the open migrations and the failures of one order to the tally. */
 static void count_moves(const struct timeline_item *item, const struct given_order *given,
@@ -206,9 +234,15 @@ static void count_moves(const struct timeline_item *item, const struct given_ord
         }
         leaves_one |= !move->fired && !plan->stays[vm];
     }
-    if (given_order_has_failed(given) &&
-        (leaves_one || given->delivery.stage == STAGE_FOR_CLUSTER)) {
+    if (has_kept_volume(given)) {
+        tally->kept_volume = &given->delivery.result;
+    } else if (given_order_has_failed(given) &&
+               (leaves_one || given->delivery.stage == STAGE_FOR_CLUSTER)) {
         tally->failure = &given->delivery.result;
+    }
+    if (given_order_has_failed(given) && given->order.kind == ORDER_DRAIN &&
+        is_hand_over_open(item, given->order.host)) {
+        tally->kept_volume = &given->delivery.result;
     }
 }
 
@@ -218,7 +252,8 @@ static void say_unmoved(struct timeline_item *item, const struct given_order *gi
 {
     struct world *world = item->timeline->world;
     bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
-    if (!given_order_has_failed(given) || given->delivery.result.outcome == OUTCOME_IN_DOUBT) {
+    if (!given_order_has_failed(given) || has_kept_volume(given) ||
+        given->delivery.result.outcome == OUTCOME_IN_DOUBT) {
         return;
     }
     const char *why =
@@ -358,6 +393,9 @@ static void go_on(struct timeline_item *item)
     for (uint32_t i = 0; i < plan->count; i++) {
         say_unmoved(item, &plan->orders[i]);
     }
+    if (tally.failure == NULL && cause == CAUSE_NONE) {
+        tally.failure = tally.kept_volume;
+    }
     timeline_say_end(item, tally.failure != NULL ? *tally.failure : result);
 }
 
@@ -401,7 +439,7 @@ static struct expression_value drain_value(const struct judge *judge, struct sce
 static const struct property_row rows[] = {
     {.name = "duration",
      IN_UNIT(QUANTITY_TIME),
-     .meaning = "From its start until its last VM had moved, or failed to."},
+     .meaning = "From its start until its last VM or shared volume had moved, or failed to."},
     {.name = "moved", IN_UNIT(QUANTITY_COUNT), .meaning = "VMs that moved."},
     {.name = "failed",
      IN_UNIT(QUANTITY_COUNT),
@@ -411,7 +449,8 @@ static const struct property_row rows[] = {
      .meaning = "The longest downtime of its VMs."},
     {.name = "outcome",
      IN_WORDS(outcomes),
-     .meaning = "It has failed if a VM did not move, or its node was not paused or resumed."},
+     .meaning = "It has failed if a VM or a shared volume did not move, or its node was not "
+                "paused or resumed."},
     {0},
 };
 static const struct property_set properties = {.rows = rows, .value = drain_value};

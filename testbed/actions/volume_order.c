@@ -43,7 +43,8 @@ struct volume_call volume_call_on(const struct world_machine *node, uint32_t vol
     struct volume_call call = {
         .service = world_service(node, &node_service_volumes),
         .number = volume - scenario->clusters[scenario->volumes[volume]->cluster].first_volume,
-        .deadline = rt_now(node->rt) + ORDER_NS};
+        .deadline =
+            rt_now(node->rt) + ORDER_NS + scenario_volume_change_ns(scenario->volumes[volume])};
     SIM_ASSERT(call.service != NULL);
     return call;
 }

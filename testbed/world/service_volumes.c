@@ -104,6 +104,8 @@ static const void *settings_of(struct world *world, struct scenario_part machine
             .needs_coordinator = volume->needs_coordinator,
             .writes_through = volume->writes_through || volume->copies != QUANTITY_ABSENT,
             .pause_after_ns = volume->pause_after_ns,
+            .unmount_ns = volume->unmount_ns,
+            .mount_ns = volume->mount_ns,
             .pause_limit_ns =
                 volume->pause_limit_ns != QUANTITY_ABSENT ? volume->pause_limit_ns : RT_FOREVER,
             .pause_below_bytes = (uint64_t)volume->pause_below_bytes,

@@ -25,7 +25,7 @@ in_office ten-rounds 2012 "$move" --set 'vms.db.memory=64MiB' --set 'vms.db.gues
 in_office '' 2012 'fault: {between: node2, and: [node1, node3], partition: true}'
 in_office no-relay 2012 'fault: {between: node2, and: node1, partition: true}'
 in_office offline-shuts-down 2022 'fail-over: {vm: db, to: node1}' --set 'vms.db.failover={offline-action: shut-down}'
-in_office last-owner 2022 'fault: {machine: node*, crash: true, for: 2s}' --set 'vms.db.failover={preferred-owners: [node3]}'
+in_office 'last-owner coordinator-time' 2022 'fault: {machine: node*, crash: true, for: 2s}' --set 'vms.db.failover={preferred-owners: [node3]}'
 
 fast=(--set 'networks={lan: {rate: 25Gbit/s, rdma: true}, cluster: {rate: 25Gbit/s, rdma: true}, storage: 1Gbit/s}')
 smb=(--set 'nodes={node1..node3: {memory: 1GiB, nics: [lan, cluster, storage], migration: {transport: smb}}}')
@@ -41,7 +41,7 @@ in_pool() { # NAMES ACTION OPTION...
 }
 in_pool repair-time 'fault: {disk: hv2/disk1, dead: true}}, {at: 60s, replace-disk: hv2/disk1'
 in_pool 'repair-time retired-drive' 'fault: {disk: hv2/disk1, dead: true, for: 40s}' --set 'clusters.prod.pool={disks: hv*/disk*, retire-after: 1s}'
-in_pool 'repair-time mirror-returns' 'fault: {disk: [hv2/disk*, hv3/disk*], dead: true, for: 20s}' --set 'clusters.prod.pool={disks: hv*/disk*, retire-after: 1h}'
+in_pool 'coordinator-time repair-time mirror-returns' 'fault: {disk: [hv2/disk*, hv3/disk*], dead: true, for: 20s}' --set 'clusters.prod.pool={disks: hv*/disk*, retire-after: 1h}'
 in_pool paused-drives 'drain: hv3'
 in_pool no-checksums 'fault: {disk: hv2/disk*, phantom-writes: 100%}'
 nas=(shares/controller-fails --cell protocol=smb --set clusters.prod.version=2012)
@@ -60,7 +60,7 @@ meets starts-at-once versions/boot-storm --cell version=2008-r2
 meets balancing versions/balance --cell version=2016,joins=1min
 meets redirection versions/backup --cell version=2008-r2
 meets backup versions/backup-saves --cell version=2016
-meets volume-retry versions/storage-outage --cell version=2012-r2,away=2min
+meets 'volume-retry coordinator-time' versions/storage-outage --cell version=2012-r2,away=2min
 meets '' versions/full-disk --cell version=2016
 meets full-disk versions/full-disk --set vary.1.version=2012 --cell version=2012
 meets full-volume versions/full-volume --cell version=2016

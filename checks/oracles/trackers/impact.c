@@ -8,6 +8,7 @@
 #include "checks/oracles/trackers/losses.h"
 #include "checks/oracles/trackers/settling.h"
 #include "checks/spare/spare.h"
+#include "checks/spare/spare_waits.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_places.h"
@@ -210,7 +211,8 @@ bool impact_is_under_user_service(const struct oracle_run *oracle, uint32_t vm)
 sim_time impact_stall_limit(const struct oracle_run *oracle, uint32_t vm)
 {
     const struct impact_state *state = oracle_state_of(oracle, &impact_tracker);
-    return max_i64(settling_timeout(oracle->scenario),
+    return spare_coordinator_time(oracle->scenario) +
+           max_i64(settling_timeout(oracle->scenario),
                    losses_takeover_time(oracle, vm, state->vms[vm].node));
 }
 

@@ -187,7 +187,7 @@ static bool exceeds_pause_limit(const struct severity *severity, const struct sc
     for (uint32_t i = 0; i < scenario->volume_count && severity->delays_ns > 0; i++) {
         const struct scenario_volume *volume = scenario->volumes[i];
         if (volume->cluster == cluster && volume->pause_limit_ns != QUANTITY_ABSENT &&
-            severity->delays_ns + PATH_FAILOVER_NS >
+            severity->delays_ns + PATH_FAILOVER_NS + scenario_volume_change_ns(volume) >
                 volume->pause_after_ns + volume->pause_limit_ns) {
             return true;
         }

@@ -162,6 +162,11 @@ static const struct row rare_rows[] = {
     {"timeline/*/quick-migrate", NULL, {"zero-pages: skipped"}},
     {"timeline/*/backup", NULL, {"snapshot-time: 2s"}},
     {"timeline/*/patch", NULL, {"refill: false", "stop-after: 5s"}},
+    {"clusters/*/volumes/*",
+     NULL,
+     {"mount-time: 2s", "unmount-time: 1s", "mount-time: 300ms, unmount-time: 100ms"}},
+    /* The smallest region that is repaired as a whole, if the repair is not slowed down. */
+    {"clusters/*/pool", "!repair-rate", {"region: 5MiB"}},
 };
 
 struct change {
