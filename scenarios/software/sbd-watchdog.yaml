@@ -13,7 +13,7 @@ vms:
       watchdog: i6300esb
       services:
         sbd:
-          env: {SBD_PACEMAKER: "no"}
+          env: {SBD_PACEMAKER: "no", SBD_SYNC_RESOURCE_STARTUP: "no"}
           setup: sbd -d /dev/vdb -1 5 create                # a watchdog timeout of 5 s
           run: modprobe i6300esb && sbd -d /dev/vdb watch && exec sleep infinity
           ready: grep -x active /sys/class/watchdog/watchdog0/state
