@@ -75,7 +75,11 @@
          .text = "id")                                                                             \
     KIND(GUEST_FENCES, guest_fences, "guest.fences",                                               \
          FIELD(action, NUMBER) FIELD(result, NUMBER) FIELD(took, NS),                              \
-         "A fence agent's request to switch a VM has ended.", .text = "target")
+         "A fence agent's request to switch a VM has ended.", .text = "target")                    \
+    KIND(GUEST_MIGRATION, guest_migration, "guest.migration",                                      \
+         FIELD(request, NUMBER) FIELD(resource, ORIGIN) FIELD(to, ORIGIN) FIELD(memory, BYTES),    \
+         "A program begins to migrate a resource to another VM. Its steps, rounds and end have "   \
+         "this negative request number, and -1 for a figure that is not known.", .text = "name")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };
@@ -108,6 +112,8 @@ static inline bool fence_action_switches(enum fence_action action)
 const char *guest_signal_name(int64_t status);
 /* Returns the words for an enum agent_state, such as "is ready". */
 const char *guest_state_words(int64_t state);
+/* Returns whether a service in this state has exited or was killed. */
+bool guest_state_is_end(int64_t state);
 
 /* Returns whether the record shows a bug: an `unreachable` assertion was reached, or an `always`
  * assertion was false. */

@@ -5,6 +5,7 @@
 /* clang-format off */
 #define SECTIONS(ROW) \
     ROW(down) \
+    ROW(guest_migrations) \
     ROW(resources) \
     ROW(workloads) \
     ROW(services) \
@@ -22,6 +23,7 @@
     ROW(volumes) \
     ROW(mirrors) \
     ROW(shares) \
+    ROW(initiators) \
     ROW(replica) \
     ROW(snapshots) \
     ROW(scale) \

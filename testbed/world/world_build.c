@@ -3,6 +3,7 @@
 #include "language/cpu_table.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_networks.h"
+#include "language/scenario_resources.h"
 #include "language/scenario_shares.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_storage.h"
@@ -11,10 +12,12 @@
 #include "san/disk/disk_records.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
+#include "testbed/world/guest_tcp.h"
 #include "testbed/world/inventory.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_memory.h"
 #include "testbed/world/service_snapshots.h"
+#include "testbed/world/world_backups.h"
 #include "testbed/world/world_costs.h"
 #include "testbed/world/world_opening.h"
 #include "testbed/world/world_replicas.h"
@@ -80,10 +83,18 @@ static void add_origins_of_sites(struct world *world)
     }
 }
 
+static void add_origins_of_resources(struct world *world)
+{
+    for (uint32_t i = 0; i < world->scenario->resource_count; i++) {
+        add_origin(world, world->scenario->resources[i].name, "");
+    }
+}
+
 static void add_origins(struct world *world)
 {
     const struct scenario *scenario = world->scenario;
     sim_origin_add(world->sim, "(timeline)");
+    add_origins_of_resources(world);
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         add_origin(world, scenario->networks[i].name, "");
     }
@@ -695,8 +706,10 @@ void world_take_down(struct world *world)
     }
     free_machines(world, SCENARIO_CONTROLLER, world->scenario->controller_count);
     free_machines(world, SCENARIO_SAN, world->scenario->san_count);
+    world_free_backups(world);
     world_free_snapshots(world);
     vm_world_close(&world->vms);
+    guest_tcp_close(world);
     disk_alarm_free(world->alarm);
     world_free_egress(world);
     if (world->routers != NULL) {
