@@ -30,6 +30,7 @@ struct scenario_disk {
     struct scenario_part machine;
     int64_t taken_bytes; /* The space that disks of VMs, or LUNs, take. */
     bool is_pooled;      /* The whole disk belongs to the pool of its node's cluster. */
+    bool is_repository;  /* The whole disk is for backups. */
     int64_t count;       /* The `count` as written; the loader has made that many disks. */
 };
 
@@ -47,6 +48,8 @@ struct scenario_lun {
     int64_t size_bytes;
     /* The nodes that may see the LUN; by default, all that reach the array. */
     struct scenario_parts nodes;
+    struct scenario_parts
+        vms; /* The VMs whose guests may see it instead (scenario_initiators.h). */
     bool shared;
     int64_t mount_ns, unmount_ns;
     /* The loader derives the fields below. */

@@ -559,10 +559,18 @@ static void tell_item(const struct teller *teller, uint32_t item)
     if (!began && (i->of_drain || i->of_checkup)) {
         return; /* a VM that it did not move, and said why */
     }
-    if (!began && i->trigger == SCENARIO_CALL) {
+    if (!began && (i->trigger == SCENARIO_CALL || i->trigger == SCENARIO_SEGMENT)) {
         struct report_text text = {0};
         report_add(&text, "%s did not begin: the run never reached ", i->name);
         report_add_call(&text, teller->scenario, item);
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
+        return;
+    }
+    if (!began && i->trigger == SCENARIO_OUTPUT) {
+        struct report_text text = {0};
+        report_add(&text, "%s did not begin: there %s '%s'", i->name,
+                   i->nth > 1 ? "were too few lines with" : "was no line with",
+                   i->output.has != NULL ? i->output.has : "");
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
         return;
     }

@@ -5,9 +5,12 @@
 /* clang-format off */
 #define SECTIONS(ROW) \
     ROW(down) \
+    ROW(guest_migrations) \
+    ROW(resources) \
     ROW(workloads) \
     ROW(services) \
     ROW(sharing) \
+    ROW(fencing) \
     ROW(networks) \
     ROW(range) \
     ROW(patch) \
@@ -20,6 +23,7 @@
     ROW(volumes) \
     ROW(mirrors) \
     ROW(shares) \
+    ROW(initiators) \
     ROW(replica) \
     ROW(snapshots) \
     ROW(scale) \

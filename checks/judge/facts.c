@@ -15,6 +15,7 @@
     ROW(volumes) \
     ROW(mirrors) \
     ROW(shares) \
+    ROW(initiators) \
     ROW(cluster) \
     ROW(replica) \
     ROW(user) \
@@ -23,7 +24,11 @@
     ROW(memory) \
     ROW(owners) \
     ROW(patch) \
+    ROW(backups) \
     ROW(health) \
+    ROW(resources) \
+    ROW(reported) \
+    ROW(fencing) \
     ROW(services) \
     ROW(workloads) \
     /* end of the table */

@@ -9,6 +9,7 @@
  *                   csv_watch.c        pauses all VMs of a volume that is lost or nearly full
  *                   csv_link.c         calls to the coordinator
  *                   csv_freeze.c       quiesces VMs for a backup
+ *                   csv_changes.c      what this node has written, for incremental backups
  *                   csv_admin.c        what administrators order
  *                   csv_hand_over.c    takes the volumes from a member that leaves (C9)
  *   the leader      csv_roles.c        the volumes in the database; who coordinates which
@@ -23,6 +24,7 @@
 #include "cluster/storage/place.h"
 #include "cluster/storage/unflushed.h"
 #include "cluster/vms/vms.h"
+#include "cluster/volumes/csv_changes.h"
 #include "cluster/volumes/csv_lanes.h"
 #include "cluster/volumes/csv_medium.h"
 #include "cluster/volumes/csv_records.h"
@@ -105,6 +107,7 @@ struct csv_volume {
     uint32_t served_by; /* The coordinator of the last link that was up, or MEMBER_NONE. */
     struct csv_access access;
     struct csv_file *files;
+    struct csv_changes written;
     enum csv_reason lacks;           /* what was full when a request last found no room */
     uint64_t frozen_for;             /* the last backup for which VMs were quiesced */
     uint64_t writes_held_for;        /* ... and for which direct writes were stopped */

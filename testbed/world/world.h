@@ -91,7 +91,8 @@ struct world_network {
 #define WORLD_TROUBLES 3u
 struct world_lun {
     struct lun_witness *witness;
-    uint64_t commands; /* so far, trouble or none */
+    struct world_initiator *initiators; /* one for each of the LUN's `vms` */
+    uint64_t commands;                  /* so far, trouble or none */
     struct {
         struct chance chance;
         uint64_t share_ppb; /* of the commands; 0: of none */
@@ -129,6 +130,7 @@ struct world {
     struct vm_spec *vm_specs;            /* by site VM (scenario_replica.h); then test copies */
     struct world_replica *replicas;      /* by VM; NULL if none is replicated */
     struct world_snapshots *snapshots;   /* NULL if no VM has a folder */
+    struct world_backups *backups;       /* world_backups.h */
     struct plain_file *plain_files;      /* world_volumes.c */
     struct world_opening *opening;       /* world_opening.h; NULL once it is over */
     const struct volume_parent *parents; /* as in world_inputs, until world_new returns */
@@ -139,6 +141,7 @@ struct world {
     const struct boot_options *boots; /* by VM; of machines */
     struct world_pc *pcs;             /* by VM */
     struct agents *agents;            /* testbed/agents/agents.h; NULL if no guest has a channel */
+    struct guest_tcp *guest_tcp;      /* guest_tcp.h; NULL if no VM is a PC */
     struct tcp_profile *profiles;     /* nodes, clients, VMs */
     uint32_t *action_origins;         /* by item of the timeline */
     struct sweep_point *sweep_point;  /* of the timeline, where the scenario sweeps */

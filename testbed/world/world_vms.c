@@ -4,10 +4,12 @@
 #include "cpu/x86/x86_model.h"
 #include "language/files/boot_files.h"
 #include "language/rules/pc_rules.h"
+#include "language/scenario_fencing.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_replay.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
+#include "testbed/world/guest_tcp.h"
 #include "testbed/world/service_memory.h"
 #include "testbed/world/world_replicas.h"
 
@@ -135,11 +137,14 @@ const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const s
         .nic = nics[guest->nic],
         .vmbus_disks = guest->disk_controller == SCENARIO_ON_VMBUS,
         .vmbus_balloon = guest->balloon_device == SCENARIO_ON_VMBUS,
+        .has_watchdog = guest->watchdog != SCENARIO_NO_WATCHDOG,
+        .records_resets = scenario_counts_resets(guest),
         .heartbeat_timeout_ns = guest->heartbeat_timeout_ns != QUANTITY_ABSENT
                                     ? guest->heartbeat_timeout_ns
                                     : 30 * SIM_S,
         .date_ns = date_of(guest),
         .boot = world->boots[index],
+        .frame_tap = guest_tcp_tap(world, index, spec),
     };
     pc->spec.boot.command_line = pc->command_line;
     if (pc->spec.board != BOARD_LEGACY) {

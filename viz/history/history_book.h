@@ -8,6 +8,7 @@
 #define ORRERY_VIZ_HISTORY_BOOK_H
 
 #include "viz/history/history.h"
+#include "viz/history/run_inputs.h"
 
 /* ---- numbers by keys -------------------------------------------------------------------------------------------------------------- */
 
@@ -65,11 +66,13 @@ struct history_reading {
 
 struct history_kind {
     bool is_page;
-    bool is_gauge;      /* drawn as a curve, and left out of the list of events */
-    bool is_sum;        /* of the whole run, written when it is over */
-    uint8_t vm_field;   /* that has the number of a VM, or RECORD_VALUES_MAX */
-    const char *phrase; /* of its events (viz/history/event_words.h), or NULL */
-    history_take *take; /* or NULL */
+    bool is_routine;               /* its events are listed only on request */
+    const struct step_rule *rules; /* for its sentences */
+    bool is_gauge;                 /* drawn as a curve, and left out of the list of events */
+    bool is_sum;                   /* of the whole run, written when it is over */
+    uint8_t vm_field;              /* that has the number of a VM, or RECORD_VALUES_MAX */
+    const char *phrase;            /* of its events (viz/history/event_words.h), or NULL */
+    history_take *take;            /* or NULL */
     /* Where the recording has each declared field; RECORD_VALUES_MAX if it lacks it. */
     uint8_t fields[RECORD_VALUES_MAX];
 };
@@ -83,6 +86,8 @@ struct history_book {
     uint32_t next_link_count, next_move_count;
     uint32_t *settled; /* by probe: so many tries have ended, with all before them */
     uint32_t settled_count;
+    struct history_hold *holds; /* history_nested.c */
+    uint32_t hold_count;
     struct history_map names;    /* hash of a path: origin */
     struct history_map texts;    /* hash of a text: its place in `text` */
     struct history_map actions;  /* number */
@@ -103,9 +108,10 @@ struct history_book {
     uint64_t bytes; /* taken so far */
     uint64_t turn;  /* changes with each seek */
     struct history_reader reader;
-    uint32_t shutdowns; /* actions that shut machines down, and have not ended */
-    bool has_pages;     /* a record of a page's state was there */
-    bool is_over;       /* the run: its sums have begun */
+    struct run_inputs inputs; /* read at the first migration */
+    uint32_t shutdowns;       /* actions that shut machines down, and have not ended */
+    bool has_pages;           /* a record of a page's state was there */
+    bool is_over;             /* the run: its sums have begun */
     bool
         over; /* sums were written: what goes from now on is taken down, and nothing happened to it; */
     sim_time over_at;
@@ -155,6 +161,7 @@ extern const struct history_reading history_part_readings[];    /* history_parts
 extern const struct history_reading history_site_readings[];    /* history_sites.c */
 extern const struct history_reading history_vm_readings[];      /* history_vms.c */
 extern const struct history_reading history_move_readings[];    /* history_moves.c */
+extern const struct history_reading history_nested_readings[];  /* history_nested.c */
 extern const struct history_reading history_action_readings[];  /* history_actions.c */
 extern const struct history_reading history_disk_readings[];    /* history_disks.c */
 extern const struct history_reading history_volume_readings[];  /* history_volumes.c */
@@ -170,9 +177,20 @@ const char *history_volume_name(struct history_book *book, const struct record *
 /* What outages hear of the records that others read. */
 void history_outages_runs(struct history_book *book, const struct record *record,
                           struct downtime_instance instance);
+void history_outages_paused(struct history_book *book, const struct record *record,
+                            int64_t instance);
 void history_outages_stops(struct history_book *book, const struct record *record,
                            int64_t instance);
 void history_outages_power(struct history_book *book, const struct record *record);
+/* Adds the migration whose request is the record's first field. `source` is a machine. */
+struct history_move *history_move_add(struct history_book *book, const struct record *record,
+                                      uint32_t vm, uint32_t source);
+void history_move_end(struct history_book *book, struct history_move *move, sim_time at,
+                      const char *how);
+/* Ends the nested guests of the record's VM. */
+void history_nested_host_stops(struct history_book *book, const struct record *record);
+/* Removes the instance that a nested guest's migration has no more use for. */
+void history_nested_move_ends(struct history_book *book, const struct history_move *move);
 /* What a migration hears from its VM and its source. */
 void history_move_reaches(struct history_book *book, uint32_t move, uint32_t machine);
 void history_move_paused(struct history_book *book, uint32_t move, sim_time at);
@@ -182,6 +200,17 @@ void history_moves_lost(struct history_book *book, struct history_place *machine
 void history_event_says(struct history_book *book, const struct record *record, const char *words);
 /* Adds up what probes lost, as far as it is known by now. */
 void history_count_lost(struct history_book *book);
+
+static inline const struct history_book *history_book_of(const struct history *history)
+{
+    return (const struct history_book *)(const void *)history;
+}
+
+static inline enum history_sort history_sort_of(const struct history *history, uint32_t origin)
+{
+    const struct history_book *book = history_book_of(history);
+    return origin < book->place_count ? book->places[origin].sort : HISTORY_NOTHING;
+}
 
 static inline uint64_t history_count(int64_t value)
 {

@@ -120,10 +120,19 @@ void planner_add_faults(struct planner *p, uint32_t count);
 bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_t turn,
                         struct injection_start start, const char *machine);
 
+/* ---- server_partitions.c ---- */
+/* Adds a partition between servers, and often a follow-up fault. Returns whether it added anything. */
+bool planner_add_partition(struct planner *p);
+
 /* ---- overlaps.c ---- */
 /* Adds a sequence of overlapping faults (P15) to up to a third of the plans. Returns whether it
  * added anything. */
 bool planner_add_overlap(struct planner *p);
+
+/* ---- fencing_faults.c ---- */
+/* In a third of the calls for a world with fence agents or watchdogs, adds an outage of a server
+ * and a fault of its fencing. Returns whether it added anything. */
+bool planner_maybe_add_fencing_faults(struct planner *p);
 
 /* ---- targeted_faults.c ---- */
 /* Adds the draft's targeted fault at a call of the node software. */
@@ -134,9 +143,15 @@ void planner_add_actions(struct planner *p);
 void planner_maybe_add_follow_up(struct planner *p, const struct draft *draft);
 
 /* ---- guest_targeted_faults.c ---- */
-/* Adds the draft's targeted fault at a call inside a server. */
+/* Adds the draft's targeted fault at a call or a segment of a server. */
 void planner_add_guest_call_fault(struct planner *p, const struct draft *draft);
 /* Adds a fault that preempts the threads of all servers at random. */
 void planner_add_preemption(struct planner *p);
+
+/* ---- initiator_faults.c ---- */
+
+/* Often adds an outage between a guest and its LUN, and returns whether it did. It draws nothing
+ * unless a LUN is presented to guests. */
+bool planner_maybe_add_initiator_fault(struct planner *p);
 
 #endif
