@@ -107,4 +107,4 @@ timeline: [{at: 1s, exec: {vm: b, run: talk retry 10.1.0.3}, as: client}]
 expect: [{never: client.value == 3}]
 END
 expect_exit 1 "$orrery" fuzz twice.yaml --jobs 1 --runs 200 --fail-fast --faults calls
-[[ $(grep -c 'segment: ' out) == 2 ]] && ! grep -q differs out || fail "$(<out)"
+[[ $(grep -c 'segment: ' out) == 2 && $(<out) != *differs* ]] || fail "$(<out)"

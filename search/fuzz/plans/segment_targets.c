@@ -205,7 +205,7 @@ static struct choice choose(struct segment_targets *t, bool is_recovery)
     return best;
 }
 
-/* Returns whether the fault is a first one that ends a connection in use, so that a recovery can
+/* Returns whether the fault is a first one that breaks a connection in use, so that a recovery can
  * follow. */
 static bool is_worth_tracing(const struct choice *choice)
 {
