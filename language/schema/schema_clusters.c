@@ -68,6 +68,21 @@ static const struct schema_key volume_keys[] = {
      .default_text = "false",
      .meaning = "Whether direct I/O, too, waits while the volume has no coordinator. "
                 "Redirected I/O and changes of files always wait."},
+    {.name = "unmount-time",
+     AT(scenario_volume, unmount_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = QUANTITY_HOUR_NS,
+     .derived = "that of its LUN if the scenario gives one, else 0s",
+     .meaning = "Time for a coordinator to give it up in order, in addition to flushing."},
+    {.name = "mount-time",
+     AT(scenario_volume, mount_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = QUANTITY_HOUR_NS,
+     .derived = "that of its LUN if the scenario gives one, else 0s",
+     .meaning = "Time for each coordinator after the first to bring it online, in addition to "
+                "reading its metadata."},
     {.name = "write-through",
      AT(scenario_volume, writes_through),
      .type = SCHEMA_FLAG,
@@ -203,10 +218,11 @@ static const struct schema_key pool_keys[] = {
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_SIZE,
      .min = 4 * KIB,
-     .max = 4 * MIB,
+     .max = 4 * GIB,
      .default_text = "1MiB",
-     .meaning = "What a repair copies for one missed write. It decides how long repairs take, and "
-                "the default is a guess."},
+     .meaning = "What a repair copies for one missed write, at most a `slab`. It decides how long "
+                "repairs take. Above 4 MiB it is rounded down to whole MiB, and is copied even "
+                "where it holds no data."},
     {.name = "slab",
      AT(scenario_pool, slab_bytes),
      .rounding = SCHEMA_ROUND_ALL,

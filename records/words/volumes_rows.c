@@ -4,6 +4,7 @@
 const struct record_words volumes_rows[] = {
     {"backup.compared", NULL, ROUTINE},
     {"backup.stored", "has stored {copied} as {incremental?an incremental|a full} backup", ROUTINE},
+    {"mirror.backlog", "has {waiting} of {text} waiting for repair", ROUTINE},
     {"mirror.checked", "{wrong?|its copies agree}{text}", ROUTINE},
     {"mirror.drive", "finds {text} {state}",
      STEPS({"state=0", STEP_ROUTINE, "{part} finds {text} up to date"},
@@ -37,6 +38,7 @@ const struct record_words volumes_rows[] = {
     {"volume.changed", "commits a change of metadata, with {free} free: {text}",
      STEP(STEP_MINOR, "{part} commits a change of the metadata of {text}")},
     {"volume.checked", "{sound?its file system is sound|}{text}", ROUTINE},
+    {"volume.drain-waits", "is not drained until the backup of {text} has ended", ORDINARY},
     {"volume.foreign-file", "warns that {text} ({size}) belongs to no VM", ORDINARY},
     {"volume.growth-wait", "a write waited {time} for {text} to grow", STEP(STEP_SYMPTOM, NULL)},
     {"volume.mapped", "gets a map of {text}", ROUTINE},
