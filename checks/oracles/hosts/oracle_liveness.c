@@ -12,7 +12,8 @@
  *      After a disturbance, initiators get an extra minute.
  *  V3. Only a power loss or an administrator may destroy the VM's last instance. As an
  *      exception, a target that cannot read a saved VM leaves it to the source, which may give
- *      up while the disturbance lasts. */
+ *      up while the disturbance lasts.
+ *  V4. A VM that was already paused before stop-copy stays paused if its source takes it back. */
 #include "base/min_max.h"
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
@@ -49,7 +50,8 @@ struct migration {
     uint32_t item;
     sim_time predicted_ns;
     sim_time save_began_at; /* It is 0 unless the migration saves the VM. */
-    bool is_owned; /* The target has reported OWNED, which can precede the source's GIVEN. */
+    bool is_owned;   /* The target has reported OWNED, which can precede the source's GIVEN. */
+    bool was_paused; /* The VM did not run when stop-copy began (V4). */
 };
 
 struct hand_over {
@@ -342,6 +344,7 @@ static void take_step(void *context, const struct record *record)
     struct migration *migration = migration_of(context, record);
     if (migration != NULL && record_says(record, MIGRATION_STEP_STOP_COPY)) {
         hand_over_of(context, migration->order->vm)->stopping = migration;
+        migration->was_paused = !instances_any_running(context, migration->order->vm);
     } else if (migration != NULL && record_says(record, MIGRATION_STEP_SAVE)) {
         migration->save_began_at = record->time;
     }
@@ -372,6 +375,9 @@ static bool ends_requirement(const struct oracle_run *oracle, const struct hand_
     if (record_says(record, HANDOVER_OWNED_BEFORE_RESTART) ||
         record_says(record, HANDOVER_WRITTEN_OFF)) {
         return true;
+    }
+    if (record_says(record, HANDOVER_TAKEN_BACK)) {
+        return hand_over->migration != NULL && hand_over->migration->was_paused;
     }
     return record_says(record, HANDOVER_LOST_WITH_ITS_HOST) &&
            is_left_to_source(oracle, hand_over) &&
