@@ -14,18 +14,19 @@
 static bool is_frequent(const char *name)
 {
     static const char *const names[] = {
-        "net.icmp_sent",    "net.icmp_reply",    "ping.sent",       "ping.reply",
-        "request.sent",     "request.done",      "bulk.progress",   "video.shown",
-        "link.totals",      "vm.harvested",      "vm.totals",       "io.done",
-        "ledger.durable",   "pc.totals",         "pc.exits",        "pc.clocks",
-        "io.stalled",       "cluster.applied",   "group.defined",   "storage.progress",
-        "volume.changed",   "volume.mapped",     "volume.unmapped", "volume.carried",
-        "replica.sent",     "cluster.network",   "mirror.repair",   "net.egress_shared",
-        "replica.step",     "group.moves",       "pool.drive",      "mirror.state",
-        "order.commits",    "order.settled",     "io.witnessed",    "lun.witnessed",
-        "lun.guest-totals", "disk.totals",       "node.totals",     "node.guests",
-        "vm.work",          "fault.hits",        "share.writer",    "backup.compared",
-        "clock.changed",    "processor.changed", "migration.pace",  "vm.throttled"};
+        "net.icmp_sent",     "net.icmp_reply",   "ping.sent",         "ping.reply",
+        "request.sent",      "request.done",     "bulk.progress",     "video.shown",
+        "link.totals",       "vm.harvested",     "vm.totals",         "io.done",
+        "ledger.durable",    "pc.totals",        "pc.exits",          "pc.clocks",
+        "io.stalled",        "cluster.applied",  "group.defined",     "storage.progress",
+        "volume.changed",    "volume.mapped",    "volume.unmapped",   "volume.carried",
+        "replica.sent",      "cluster.network",  "mirror.repair",     "mirror.backlog",
+        "net.egress_shared", "replica.step",     "group.moves",       "pool.drive",
+        "mirror.state",      "order.commits",    "order.settled",     "io.witnessed",
+        "lun.witnessed",     "lun.guest-totals", "disk.totals",       "node.totals",
+        "node.guests",       "vm.work",          "fault.hits",        "share.writer",
+        "backup.compared",   "clock.changed",    "processor.changed", "migration.pace",
+        "vm.throttled"};
     for (uint32_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (strcmp(name, names[i]) == 0) {
             return true;
