@@ -194,6 +194,8 @@ static const struct {
     {"sample.link", draw_sample_link},
     {"sample.vm", draw_sample_vm},
     {"sample.node", draw_sample_node},
+    {"sample.round", draw_nothing},
+    {"sample.stream", draw_nothing},
 };
 
 static void find_kinds(struct timeline *timeline)
