@@ -129,6 +129,8 @@ static void figure_of(const struct chart *chart, const struct history_round *rou
     out[0] = '\0';
     if (figure == FIGURE_NUMBER) {
         snprintf(out, REPORT_FIGURE_BYTES, round->last ? "final" : "%u", round->number);
+    } else if (figure == FIGURE_PAGES && round->unfinished && round->pages == 0) {
+        snprintf(out, REPORT_FIGURE_BYTES, "?");
     } else if (figure == FIGURE_PAGES) {
         const int32_t widest =
             parts_width(chart->view, PARTS_SMALL, report_count(chart->pages.most, out));
@@ -140,6 +142,19 @@ static void figure_of(const struct chart *chart, const struct history_round *rou
     } else if (downtime >= 0) {
         snprintf(out, REPORT_FIGURE_BYTES, "%" PRId64 ".%" PRId64, tenths / 10, tenths % 10);
     }
+}
+
+/* Returns the highest bar or mark, in pages, of the columns that `place` spans. */
+static uint64_t most_pages_below(const struct chart *chart, struct box place)
+{
+    struct range range = {0};
+    for (uint32_t i = 0; i < chart->count; i++) {
+        if (parts_meet(column_of(chart, i, place), place)) {
+            include(&range, move_round(chart->move, i).pages);
+            include(&range, move_round(chart->move, i).dirtied_pages);
+        }
+    }
+    return range.most;
 }
 
 static void draw_figure(const struct chart *chart, uint32_t index, enum figure figure,
@@ -160,10 +175,8 @@ static void draw_figure(const struct chart *chart, uint32_t index, enum figure f
     if (place.x + place.width > row.x + row.width ||
         !parts_take(taken, parts_inset(place, -parts_em(view, 1), 0)))
         return;
-    if (figure == FIGURE_PAGES && place.width <= column.width)
-        place.y =
-            top_of(chart, round.pages > round.dirtied_pages ? round.pages : round.dirtied_pages) -
-            row.height;
+    if (figure == FIGURE_PAGES)
+        place.y = top_of(chart, most_pages_below(chart, place)) - row.height;
     parts_write(chart->display, place, &style, words);
 }
 
