@@ -237,8 +237,8 @@ static bool is_written(const struct template *script, const char *path)
 }
 
 /* Writes the scripts that a template needs into the folder of `path`. Several scenarios can share
- * one, so a script that is already there unchanged is no error. */
-static bool write_scripts(const struct template *template, const char *path, bool force)
+ * one, so a script that is already there is always kept. */
+static bool write_scripts(const struct template *template, const char *path)
 {
     char own[PATH_MAX + NAME_MAX];
     for (const struct template *script = template_scripts; script->name != NULL; script++) {
@@ -248,7 +248,9 @@ static bool write_scripts(const struct template *template, const char *path, boo
         }
         if (strcmp(path, "-") == 0) {
             terminal_complain("this scenario needs %s, which is written only beside a file", own);
-        } else if (write_template(script, own, force)) {
+        } else if (lstat(own, &(struct stat){0}) == 0) {
+            terminal_print(stdout, "kept %s, which differs from the template's\n", own);
+        } else if (write_template(script, own, false)) {
             terminal_print(stdout, "wrote %s\n", own);
         } else {
             return false;
@@ -271,13 +273,15 @@ static int write_all(const struct template *template, const char *path, bool for
     }
     /* If the scenario's file is in the way, write_template refuses, and no script is written. */
     bool is_free = force || lstat(path, &status) != 0;
-    if ((is_free && !write_scripts(template, path, force)) ||
-        !write_template(template, path, force)) {
+    if ((is_free && !write_scripts(template, path)) || !write_template(template, path, force)) {
         return COMMAND_WRONG_INPUT;
     }
     char *next = repeat_command_new(&(struct repeat_options){.file = path, .no_seed = true});
     terminal_print(stdout, "wrote %s; next: %s\n", path, next);
     free(next);
+    if (strstr((const char *)template->bytes, "\nimages:") != NULL) {
+        terminal_print(stdout, "before the first run, build its image with 'orrery image'\n");
+    }
     for (const struct template *t = templates; t->name != NULL; t++) {
         if (t == template || !belongs_to(t, template) || !path_of(t, template, path, own)) {
             continue;
@@ -308,7 +312,7 @@ int cmd_new(int argc, char **argv)
     }
     snprintf(own, sizeof own, "%.50s.yaml", template->name);
     if (a.output != NULL && strcmp(a.output, "-") == 0) {
-        return write_scripts(template, "-", false) && write_template(template, "-", false)
+        return write_scripts(template, "-") && write_template(template, "-", false)
                    ? COMMAND_HELD
                    : COMMAND_WRONG_INPUT;
     }

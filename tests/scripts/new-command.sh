@@ -30,8 +30,9 @@ done
 expect_exit 0 cmp qemu-manager.py "$root/scenarios/templates/qemu-manager.py"
 expect_exit 0 "$orrery" new qemu -o second-qemu.yaml
 echo '# mine' >>qemu-manager.py
-expect_exit 2 "$orrery" new qemu -o third-qemu.yaml
-[[ ! -e third-qemu.yaml && $(tail -n 1 qemu-manager.py) == '# mine' ]] || fail "an edited script is not respected"
+expect_exit 0 "$orrery" new qemu -o third-qemu.yaml --force
+expect_said 'kept qemu-manager.py'
+[[ -e third-qemu.yaml && $(tail -n 1 qemu-manager.py) == '# mine' ]] || fail "an edited script is not respected"
 
 # Questions are written beside their template, under whatever name it gets, or not at all.
 for question in patch-night host-dies switch-dies site-lost; do
