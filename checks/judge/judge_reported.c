@@ -1,6 +1,7 @@
 #include "checks/judge/judge_reported.h"
 
 #include "checks/judge/facts.h"
+#include "checks/judge/judge_resources.h"
 #include "checks/judge/values.h"
 #include "cluster/migration/migration_records.h"
 #include "records/guest_records.h"
@@ -119,6 +120,9 @@ static void take_hold(void *context, const struct record *record)
     } else if (!said->holds && move->paused_at == SIM_NEVER && move->step != REPORTED_DONE &&
                judge_part_of(state->judge, record->origin).index == move->from_vm) {
         move->paused_at = record->time;
+        if (judge_resource(state->judge, (uint32_t)said->resource)->holders > 0) {
+            move->resumed_at = record->time; /* The destination was first. */
+        }
     }
     judge_changed(state->judge,
                   (struct scenario_part){SCENARIO_RESOURCE, (uint32_t)said->resource});

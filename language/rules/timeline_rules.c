@@ -5,6 +5,7 @@
 
 #include "language/action.h"
 #include "language/expression/expression.h"
+#include "language/item.h"
 #include "language/loader.h"
 #include "language/rules/cluster_networks.h"
 #include "language/rules/expect_rules.h"
@@ -286,6 +287,21 @@ static void decide_networks_of_moves(struct scenario *scenario)
     }
 }
 
+/* Refuses to roll back a guest that may hold resources, which it would not report again. */
+static void check_rollback(const struct scenario *scenario, const struct scenario_item *item,
+                           struct diagnostics *diagnostics)
+{
+    if (item->kind != SCENARIO_APPLY_SNAPSHOT || scenario->resource_count == 0) {
+        return;
+    }
+    uint32_t vm = item_named_vm(item);
+    if (vm != SIM_NONE && scenario->vms[vm].guest.machine == SCENARIO_PC) {
+        diagnostics_error(diagnostics, loader_place(item->source, "apply-snapshot"),
+                          "a snapshot does not record which `resources` '%s' holds",
+                          scenario->vms[vm].name);
+    }
+}
+
 void timeline_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -299,6 +315,7 @@ void timeline_rules_apply(struct scenario *scenario, struct diagnostics *diagnos
             }
             output_pattern_check(scenario, &item->output, diagnostics);
             segment_rules_check(scenario, item, diagnostics);
+            check_rollback(scenario, item, diagnostics);
             check_waits_for_itself(scenario, item, diagnostics);
         }
     }

@@ -130,10 +130,14 @@ static void hear_assertion(struct agent *agent, const json_t *assertion, struct 
 
 /* ---- messages ---- */
 
+static bool contains(const char *bytes, size_t length, const char *word)
+{
+    return memmem(bytes, length, word, strlen(word)) != NULL;
+}
+
 static bool is_assertion(const char *bytes, size_t length)
 {
-    static const char key[] = "antithesis_assert";
-    return memmem(bytes, length, key, strlen(key)) != NULL;
+    return contains(bytes, length, "antithesis_assert");
 }
 
 void agent_drop_message(struct agent *agent, const char *bytes, size_t length, const char *what)
@@ -143,7 +147,7 @@ void agent_drop_message(struct agent *agent, const char *bytes, size_t length, c
     if (is_assertion(bytes, length)) {
         refuse_assertion(agent, text);
     } else if (agent->all->scenario->resource_count > 0 &&
-               (strstr(text, "holds") != NULL || strstr(text, "releases") != NULL)) {
+               (contains(bytes, length, "holds") || contains(bytes, length, "releases"))) {
         agent_refuse_resource(agent, what, text);
     }
     agent_refuse_operation(agent, what);
@@ -242,11 +246,15 @@ void agent_hear_message(struct agent *agent, const char *bytes, size_t length)
     } else if (agent->vm->guest.fence_agent.source != NULL &&
                json_object_get(message, "orrery_fence") != NULL) {
         agent_hear_fence(agent, message);
+    } else if (agent->all->scenario->resource_count > 0 &&
+               (json_object_get(message, "holds") != NULL ||
+                json_object_get(message, "releases") != NULL)) {
+        agent_hear_resource(agent, message);
     } else if (json_object_get(message, "process") != NULL ||
                json_object_get(message, "f") != NULL) {
         agent_hear_operation(agent, message);
     } else if (json_object_get(message, "antithesis_guidance") == NULL &&
-               !agent_hear_resource(agent, message) && !agent_hear_migration(agent, message)) {
+               !agent_hear_migration(agent, message)) {
         agents_say(agent->all, GUEST_EVENT, agent->origin, NULL, agent_clean(bytes, length, text));
     }
     json_decref(message);

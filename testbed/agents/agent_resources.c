@@ -14,14 +14,11 @@ void agent_refuse_resource(struct agent *agent, const char *what, const char *te
                agent_clean(whole, strlen(whole), clean));
 }
 
-bool agent_hear_resource(struct agent *agent, const json_t *message)
+void agent_hear_resource(struct agent *agent, const json_t *message)
 {
     const struct scenario *scenario = agent->all->scenario;
     bool holds = json_object_get(message, "holds") != NULL;
     bool releases = json_object_get(message, "releases") != NULL;
-    if (scenario->resource_count == 0 || (!holds && !releases)) {
-        return false;
-    }
     const char *name = agent_text_of(message, holds ? "holds" : "releases");
     const struct scenario_part resource = scenario_find(scenario, name);
     uint32_t service = scenario_program_find(&agent->vm->guest, agent_text_of(message, "service"));
@@ -37,5 +34,4 @@ bool agent_hear_resource(struct agent *agent, const json_t *message)
                                   service == SIM_NONE ? -1 : (int64_t)service};
         agents_say(agent->all, GUEST_RESOURCE, agent->origin, values, name);
     }
-    return true;
 }

@@ -107,8 +107,8 @@ uint32_t agent_word_among(const char *word, const char *const *words, uint32_t c
 void agent_hear_operation(struct agent *agent, const struct json_t *message);
 /* Rejects an operation (A1), and records that the history for which it was meant is incomplete. */
 void agent_refuse_operation(struct agent *agent, const char *what);
-/* Records a message about a resource. Returns false if the message is of another kind. */
-bool agent_hear_resource(struct agent *agent, const struct json_t *message);
+/* Records a message with `holds` or `releases`. */
+void agent_hear_resource(struct agent *agent, const struct json_t *message);
 /* Records that a report about a resource cannot be read. `what` is the mistake in `text`. */
 void agent_refuse_resource(struct agent *agent, const char *what, const char *text);
 /* Records a message about a migration. Returns false if the message is of another kind. */

@@ -8,7 +8,7 @@ export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 cd "$scratch" && mkdir -p root/bin || exit 1
 cat >root/bin/say <<'END'
 #!/bin/sh
-orrery-report "{\"$1\": \"$2\"${3:+, \"service\": \"$3\"}}"
+orrery-report "{\"process\": $$, \"$1\": \"$2\"${3:+, \"service\": \"$3\"}}"
 END
 chmod +x root/bin/say
 cat >world.yaml <<'END'
@@ -35,6 +35,7 @@ timeline: [{output: {vm: node1}, exec: {vm: a1, run: "true"}}]|node1
 timeline: [{output: {vm: a1, has: "x\n"}, exec: {vm: a1, run: "true"}}]|line break
 sweep: {at: each line, fault: {machine: a1, kill: true}}|need each other
 expect: [lock.holder == node1]|is not the name of a VM
+timeline: [{at: 1s, apply-snapshot: {vm: a1}}]|does not record which
 resources: {a1: {}}|a1
 END
 build_images world.yaml
