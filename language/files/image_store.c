@@ -146,11 +146,20 @@ static struct image_part kernel_part(struct arena *arena, const struct scenario_
     return part;
 }
 
-static bool has_modules(const char *kernel_folder)
+/* Returns whether a built kernel is the one that the image asks for. Its file `modules` lists
+ * paths that contain the kernel's release. */
+static bool is_kernel_of(const char *kernel_folder, const struct scenario_image *image)
 {
-    char path[PATH_MAX + NAME_MAX];
+    char path[PATH_MAX + NAME_MAX], first[PATH_MAX];
     snprintf(path, sizeof path, "%s/modules", kernel_folder);
-    return access(path, F_OK) == 0;
+    FILE *list = fopen(path, "re");
+    if (list == NULL) {
+        return !scenario_image_has_modules(image);
+    }
+    bool is_cloud = fgets(first, sizeof first, list) != NULL && strstr(first, "-cloud-") != NULL;
+    fclose(list);
+    return scenario_image_has_modules(image) &&
+           is_cloud == (image->kernel == SCENARIO_CLOUD_KERNEL);
 }
 
 /* Names a part after the current state of its source files, and replaces the sources, given as
@@ -200,7 +209,7 @@ static bool packed_parts(struct arena *arena, const struct scenario *scenario,
     }
     fclose(list);
     if (count > 0 && access(parts[IMAGE_KERNEL].link, F_OK) == 0 &&
-        has_modules(parts[IMAGE_KERNEL].link) != scenario_image_has_modules(image)) {
+        !is_kernel_of(parts[IMAGE_KERNEL].link, image)) {
         snprintf(why, capacity, "%s was packed with another `kernel` or other `modules`",
                  image->packed);
         return false;
