@@ -83,7 +83,7 @@ const char *backup_target_failure(const struct repository_client *client)
     case RT_OK:
         return NULL;
     case RT_NO_SPACE:
-        return REASON(NO_SPACE, "the repository was full");
+        return REASON(NO_SPACE, "the repository was full; it keeps failed backups too");
     case RT_MEDIUM:
         return REASON(IO_ERROR, "the repository's disk failed");
     case RT_NO_MEMORY:
