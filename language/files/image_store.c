@@ -146,6 +146,13 @@ static struct image_part kernel_part(struct arena *arena, const struct scenario_
     return part;
 }
 
+static bool has_modules(const char *kernel_folder)
+{
+    char path[PATH_MAX + NAME_MAX];
+    snprintf(path, sizeof path, "%s/modules", kernel_folder);
+    return access(path, F_OK) == 0;
+}
+
 /* Returns whether a built kernel is the one that the image asks for. Its file `modules` lists
  * paths that contain the kernel's release. */
 static bool is_kernel_of(const char *kernel_folder, const struct scenario_image *image)
