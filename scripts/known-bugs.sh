@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Measures how soon `orrery fuzz` finds the known bugs of scenarios/software, and checks that it
-# finds nothing in the controls, which lack the bug.
+# does not find them in the controls. The result "other" means findings of another kind.
 #
-# usage: scripts/known-bugs.sh [PATTERN]      only the rows whose "FILE CELL" matches; all take about two CPU hours
+# usage: scripts/known-bugs.sh [PATTERN]      only the rows whose "FILE CELL" matches; all take about three CPU hours
 #   ORRERY            the program (build/orrery)
 #   WORK              for releases, logs and findings (build/known-bugs)
 #   SEED              of the searches (1)
@@ -10,7 +10,7 @@
 #   CONTROL_SECONDS   the same for each control
 #
 # Old releases come from conda-forge, by micromamba. Read a finding to see whether it is the bug that was meant.
-# The status is 1 if a control has failed or a search could not run.
+# The status is 1 if a control has shown the bug or a search could not run.
 set -eu
 root=$(cd "${0%/*}/.." && pwd)
 orrery=$(realpath "${ORRERY:-$root/build/orrery}")
@@ -42,8 +42,26 @@ control 600 etcd-lock.yaml             write=fenced
 bug     600 nats.yaml
 bug     600 sqlite-wal.yaml            release=sqlite-3.51.2
 control 600 sqlite-wal.yaml            release=sqlite-3.53.0
+bug     600 qemu-order.yaml            qemu=bookworm
+control 600 qemu-order.yaml            qemu=backports
+bug     600 qemu-postcopy.yaml         qemu=bookworm --runs=200
+control 600 qemu-postcopy.yaml         qemu=backports
+bug     600 qemu-neither.yaml          completion=unconfirmed
+control 600 qemu-neither.yaml          completion=confirmed
+bug     600 qemu-both.yaml             autostart=true
+control 600 qemu-both.yaml             autostart=false
+bug     600 drbd-stale.yaml            fencing=dont-care
+control 600 drbd-stale.yaml            fencing=resource-and-stonith
+bug     600 pacemaker-fence-race.yaml  delay=0s
+control 600 pacemaker-fence-race.yaml  delay=10s
+bug     600 ocfs2-fence.yaml           tmo=off
+control 600 ocfs2-fence.yaml           tmo=5
 END
 }
+
+# In these files, only a finding with this text is the bug.
+declare -A mechanisms=([qemu-order]='multifd channel' [qemu-postcopy]=postcopy-recover [qemu-neither]="says 'completed'"
+    [qemu-both]=one-holder [drbd-stale]=writes.lost [pacemaker-fence-race]=fenced-mutually [ocfs2-fence]=resets)
 
 install_releases() { # FILE
     local release
@@ -53,24 +71,31 @@ install_releases() { # FILE
 }
 
 search() { # ROLE SECONDS FILE CELL OPTION
-    local name=${3##*/} result=silent code=0 TIMEFORMAT='%U %S'
-    local folder=results/${name%.yaml}${4:+-${4#*=}} scenario=("$3" ${4:+--set "vary.${4/=/=[}]"})
+    local name=${3##*/} result=silent code=0 TIMEFORMAT='%U %S' options=(${4:+--cell "$4"} ${5:+"$5"})
+    local folder=results/${name%.yaml}${4:+-${4#*=}} mechanism=${mechanisms[${name%.yaml}]:-} shown=no
     rm -rf "$folder" && mkdir -p "$folder"
     install_releases "$3"
-    "$orrery" image "${scenario[@]}" >"$folder/image.log" 2>&1 || { cat "$folder/image.log" >&2 && exit 1; }
-    { time "$orrery" fuzz "${scenario[@]}" ${5:+"$5"} --seed "${SEED:-1}" --jobs 1 --fail-fast --no-shrink --cpu-time "$2s" \
+    "$orrery" image "$3" >"$folder/image.log" 2>&1 || { cat "$folder/image.log" >&2 && exit 1; }
+    # A row with a number of runs goes on after other findings, and so does a control.
+    [[ $1 == control || $5 == --runs=* ]] || options+=(--fail-fast)
+    { time "$orrery" fuzz "$3" "${options[@]}" --seed "${SEED:-1}" --jobs 1 --no-shrink --cpu-time "$2s" \
         --artifacts "$folder" --json "$folder/result.json" &>"$folder/search.log" || code=$?; } 2>"$folder/time"
-    case $1:$code in
-    control:0) ;;
-    bug:0) result=missed ;;
-    bug:[15]) result=found ;;
+    jq -r '.scenarios[0].findings[].message' "$folder/result.json" >"$folder/messages" || code=2
+    ! grep -qF "$mechanism" "$folder/messages" || shown=yes
+    case $1:$code:$shown in
+    control:0:*) ;;
+    bug:0:*) result=missed ;;
+    bug:[15]:yes) result=found ;;
+    *:[15]:no) result=other ;;
     *) result=FAILED status=1 ;;
     esac
-    printf '%-7s %-52s %4s plans %4s CPU s  %s\n' $result "$3 $4" "$(jq '.scenarios[0].plans' "$folder/result.json")" \
-        "$(awk '{printf "%.0f", $1 + $2}' "$folder/time")" "$(jq -r '.scenarios[0].findings[0].message // ""' "$folder/result.json")"
+    printf '%-7s %-52s %4s plans %4s CPU s\n' $result "$3 $4" "$(jq '.scenarios[0].plans' "$folder/result.json")" \
+        "$(awk '{printf "%.0f", $1 + $2}' "$folder/time")"
+    sed 's/^/        /' "$folder/messages"
 }
 
-mkdir -p "$work/zoo/root/bin" && cd "$work"
+mkdir -p "$work/software/zoo/root/bin" && cd "$work/software"
+cp -ru "$root/scenarios/templates" ..
 cp -ru "$root"/scenarios/software/{*.yaml,*.py,*.sh,zoo} .
 [[ -x zoo/root/bin/zoo && -z $(find zoo/*.[ch] -newer zoo/root/bin/zoo) ]] || cc -O1 -static -pthread -o zoo/root/bin/zoo zoo/*.c
 while read -r -u 3 role seconds file cell option; do
