@@ -23,7 +23,7 @@ images:
         text: |
           read -r request value
           case $$request in
-          add) echo "$$value" >>/mnt/set && sync /mnt/set && echo ok ;;
+          add) (flock 9 && echo "$$value" >>/mnt/set && sync /mnt/set) 9</mnt/set && echo ok ;;
           list) cat /mnt/set && echo ok ;;
           esac
 vms:
