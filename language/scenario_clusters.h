@@ -19,7 +19,8 @@ struct scenario_volume {
     uint32_t coordinator; /* The initial coordinator, or SIM_NONE if the cluster chooses. */
     bool needs_coordinator, writes_through;
     int64_t pause_after_ns;
-    int64_t pause_limit_ns; /* QUANTITY_ABSENT if there is no limit. */
+    int64_t unmount_ns, mount_ns; /* What a change of the coordinator takes, beyond its I/O. */
+    int64_t pause_limit_ns;       /* QUANTITY_ABSENT if there is no limit. */
     int64_t pause_below_bytes;
     enum { SCENARIO_RESUMES, SCENARIO_STAYS_PAUSED } after_full;
     enum { SCENARIO_STARTS_AGAIN, SCENARIO_STAYS_OFF } after_limit;
@@ -36,6 +37,12 @@ struct scenario_volume {
     int64_t mirror_bytes, taken_bytes;
 };
 
+/* Returns how long the volume's keys make an orderly change of its coordinator take. */
+static inline int64_t scenario_volume_change_ns(const struct scenario_volume *volume)
+{
+    return volume->unmount_ns + volume->mount_ns;
+}
+
 struct pool_layout; /* cluster/pool/pool_layout.h */
 
 /* The drives of a cluster's nodes on which the cluster's mirrors are stored. */
@@ -43,6 +50,7 @@ struct scenario_pool {
     const struct yaml_node *source; /* NULL if the cluster has no pool. */
     struct scenario_parts disks;
     int64_t slab_bytes, region_bytes;
+    bool is_region_divided; /* A scale has divided a region that is repaired as a whole. */
     int64_t repair_depth;
     int64_t repair_bps;               /* QUANTITY_ABSENT: no limit */
     const struct pool_layout *layout; /* Derived by the loader; NULL after an error. */

@@ -351,6 +351,10 @@ static int64_t uncertainty_error(const struct judge *judge, struct scenario_part
         const sim_time ns = scale_merge_error_ns(judge->scenario, vm, value);
         return ns != SIM_NEVER ? ns : EXPRESSION_NO_ESTIMATE;
     }
+    if ((judge->margins.uncertainties & UNCERTAINTY_REPAIR) != 0 &&
+        name_matches(property, "repair*")) {
+        return EXPRESSION_NO_ESTIMATE;
+    }
     if (part.kind == SCENARIO_ACTION &&
         judge->scenario->timeline[part.index].kind == SCENARIO_BACKUP &&
         (property_is(property, "copied") || property_is(property, "duration"))) {
