@@ -208,7 +208,7 @@
          "A guest had its first reservation conflict since it last wrote.", .text = "VM")          \
     KIND(RUN_LUN_GUEST_TOTALS, lun_guest_totals, "lun.guest-totals",                               \
          FIELD(paths, COUNT) FIELD(reads, COUNT) FIELD(writes, COUNT) FIELD(conflicts, COUNT)      \
-         FIELD(longest_gap, NS),                                                                   \
+         FIELD(longest_gap, NS) FIELD(write_gap, NS),                                              \
          "The totals of a guest that a LUN is presented to.", .text = "VM")
 /* clang-format on */
 

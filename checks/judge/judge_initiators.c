@@ -47,6 +47,7 @@ static void take_totals(void *context, const struct record *record)
         vm->writes += said->writes;
         vm->conflicts += said->conflicts;
         vm->gap_ns = max_i64(vm->gap_ns, said->longest_gap);
+        vm->write_gap_ns = max_i64(vm->write_gap_ns, said->write_gap);
     }
 }
 
@@ -56,7 +57,7 @@ static const struct reading readings[] = {
     {0},
 };
 
-enum property { PATHS, READ_COMMANDS, WRITE_COMMANDS, CONFLICTS, LONGEST_GAP };
+enum property { PATHS, READ_COMMANDS, WRITE_COMMANDS, CONFLICTS, LONGEST_GAP, WRITE_GAP };
 
 static const struct property_row rows[] = {
     {PROPERTY_CLASS(SCENARIO_VM), "iscsi.paths", IN_UNIT(QUANTITY_COUNT), .id = PATHS,
@@ -70,6 +71,9 @@ static const struct property_row rows[] = {
     {PROPERTY_CLASS(SCENARIO_VM), "iscsi.longest-gap", IN_UNIT(QUANTITY_TIME), .id = LONGEST_GAP,
      .meaning = "At the end: the longest time, after its first, in which a LUN completed no "
                 "command of its guest on any path."},
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.longest-write-gap", IN_UNIT(QUANTITY_TIME),
+     .id = WRITE_GAP,
+     .meaning = "At the end: the same for WRITE commands, such as those of a disk heartbeat."},
     {0},
 };
 
@@ -89,15 +93,10 @@ static struct expression_value value(const struct judge *judge, struct scenario_
                                      const struct property_row *property)
 {
     const struct judge_initiator *vm = judge_initiator(judge, part.index);
-    const int64_t counts[] = {[PATHS] = vm->paths,
-                              [READ_COMMANDS] = vm->reads,
-                              [WRITE_COMMANDS] = vm->writes,
-                              [CONFLICTS] = vm->conflicts};
-    if (!vm->has_totals) {
-        return value_unknown();
-    }
-    return property->id == LONGEST_GAP ? value_number(vm->gap_ns)
-                                       : value_count((uint64_t)counts[property->id]);
+    const int64_t values[] = {
+        [PATHS] = vm->paths,         [READ_COMMANDS] = vm->reads, [WRITE_COMMANDS] = vm->writes,
+        [CONFLICTS] = vm->conflicts, [LONGEST_GAP] = vm->gap_ns,  [WRITE_GAP] = vm->write_gap_ns};
+    return vm->has_totals ? value_number(values[property->id]) : value_unknown();
 }
 
 static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)

@@ -8,7 +8,7 @@
 struct judge_initiator {
     bool has_totals; /* They are known only at the end of the run. */
     int64_t paths, reads, writes, conflicts;
-    sim_time gap_ns;
+    sim_time gap_ns, write_gap_ns;
     /* The LUN and the time of the first reservation conflict, or NULL. */
     const char *refused_by;
     sim_time refused_at;

@@ -19,7 +19,7 @@ images:
     kernel: generic
     modules: [ocfs2, ocfs2_stack_o2cb, ocfs2_dlmfs, iscsi_tcp, dm_multipath, dm_round_robin, dm_service_time, scsi_dh_alua]
     files:
-      - to: /serve                 # Answers one request of the workload.
+      - to: /serve                 # Answers one request of the workload. Appends of two nodes need the lock.
         text: |
           read -r request value
           case $$request in

@@ -7,13 +7,18 @@
 
 #include <string.h>
 
+struct gaps {
+    sim_time last_at; /* 0 before the first event. */
+    sim_time longest_ns;
+};
+
 struct world_initiator {
     const char *vm;
     const char *port_prefix; /* The start of the name of each of its initiator ports. */
     uint64_t target_ports;   /* A bit for each port that has answered it. */
     int64_t reads, writes, conflicts;
-    bool is_refused;            /* It has had a conflict since its last successful write. */
-    sim_time served_at, gap_ns; /* `served_at` is 0 until a command has succeeded. */
+    bool is_refused;          /* It has had a conflict since its last successful write. */
+    struct gaps any, writing; /* Between successful commands, and between successful writes. */
 };
 
 void world_add_initiators(struct world *world, uint32_t lun)
@@ -48,15 +53,14 @@ static void say(struct world *world, enum run_record kind, uint32_t lun,
               guest->vm);
 }
 
-static sim_time longest_gap(const struct world_initiator *guest, sim_time now)
+static sim_time longest_gap(const struct gaps *gaps, sim_time now)
 {
-    return guest->served_at > 0 ? max_i64(guest->gap_ns, now - guest->served_at) : 0;
+    return gaps->last_at > 0 ? max_i64(gaps->longest_ns, now - gaps->last_at) : 0;
 }
 
 static void count_success(struct world_initiator *guest, uint8_t operation, sim_time now)
 {
-    guest->gap_ns = longest_gap(guest, now);
-    guest->served_at = now;
+    guest->any = (struct gaps){now, longest_gap(&guest->any, now)};
     switch (operation) {
     case SCSI_READ_6:
     case SCSI_READ_10:
@@ -69,6 +73,7 @@ static void count_success(struct world_initiator *guest, uint8_t operation, sim_
     case SCSI_WRITE_12:
     case SCSI_WRITE_16:
         guest->writes++;
+        guest->writing = (struct gaps){now, longest_gap(&guest->writing, now)};
         guest->is_refused = false;
         break;
     default:
@@ -112,9 +117,12 @@ void world_record_initiators(struct world *world, uint32_t lun)
 {
     for (uint32_t i = 0; i < world->scenario->luns[lun]->vms.count; i++) {
         const struct world_initiator *guest = &world->luns[lun].initiators[i];
-        const int64_t values[] = {__builtin_popcountll(guest->target_ports), guest->reads,
-                                  guest->writes, guest->conflicts,
-                                  longest_gap(guest, sim_now(world->sim))};
+        const int64_t values[] = {__builtin_popcountll(guest->target_ports),
+                                  guest->reads,
+                                  guest->writes,
+                                  guest->conflicts,
+                                  longest_gap(&guest->any, sim_now(world->sim)),
+                                  longest_gap(&guest->writing, sim_now(world->sim))};
         say(world, RUN_LUN_GUEST_TOTALS, lun, guest, values);
     }
 }

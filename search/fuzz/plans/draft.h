@@ -110,6 +110,7 @@ struct draft {
     enum guest_fault_kind guest_fault_kind;     /* Used instead in a world with servers. */
     bool only_preempts; /* The step preempts threads instead of adding random faults. */
     bool parts_servers; /* The random faults begin with a partition between servers. */
+    bool fails_storage; /* They begin with an outage between a guest and its LUN. */
     /* A YAML map with `timeline` and `end` that replaces the random faults, or NULL. */
     const char *text;
 };

@@ -70,14 +70,14 @@ static uint32_t target_on(const struct scenario *scenario, const struct path *pa
     }
 }
 
-bool planner_maybe_add_initiator_fault(struct planner *p)
+bool planner_add_initiator_fault(struct planner *p)
 {
     /* Half of the draws fail a single path or portal, which multipathing is meant to hide. */
     static const char *const rows[] = {"path-lost",    "path-lost",       "path-lost",
                                        "path-lost",    "portal-down",     "portal-down",
                                        "array-route",  "controller-down", "array-crash",
                                        "target-reset", "lun-busy",        "lost-replies"};
-    if (!scenario_has_initiators(p->scenario) || one_in(p, 3)) {
+    if (!scenario_has_initiators(p->scenario)) {
         return false;
     }
     const struct path path = draw_path(p);

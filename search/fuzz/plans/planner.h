@@ -150,8 +150,7 @@ void planner_add_preemption(struct planner *p);
 
 /* ---- initiator_faults.c ---- */
 
-/* Often adds an outage between a guest and its LUN, and returns whether it did. It draws nothing
- * unless a LUN is presented to guests. */
-bool planner_maybe_add_initiator_fault(struct planner *p);
+/* Tries to add an outage between a guest and its LUN, and returns whether it did. */
+bool planner_add_initiator_fault(struct planner *p);
 
 #endif

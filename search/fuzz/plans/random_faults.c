@@ -170,9 +170,6 @@ static bool maybe_add_pattern(struct planner *p, uint32_t count_max)
     if (p->parent != NULL) {
         return add_fault_at_parent_moment(p);
     }
-    if (planner_maybe_add_initiator_fault(p)) {
-        return true;
-    }
     bool may_overlap = count_max >= FEW_FAULTS && !p->is_dense && !p->rules->has_servers;
     if (may_overlap && planner_add_overlap(p)) {
         return true;
@@ -260,7 +257,8 @@ void planner_add_random_faults(struct planner *p, const struct draft *draft)
     }
     p->correlates_faults = one_in(p, 2);
     bool has_partition = draft->parts_servers && planner_add_partition(p);
-    if (!has_partition && !maybe_add_pattern(p, count_max)) {
+    bool has_outage = draft->fails_storage && planner_add_initiator_fault(p);
+    if (!has_partition && !has_outage && !maybe_add_pattern(p, count_max)) {
         planner_add_faults(p, 1 + draw(p, p->is_dense ? howmany(count_max, 2) : count_max));
     }
     if (p->is_dense && p->plan.count < count_max) {

@@ -235,6 +235,20 @@ static void add_partitions(struct server_rounds *r, uint64_t first, uint64_t cou
     }
 }
 
+/* Adds `count` plans that begin with an outage between a guest and its LUN. */
+static void add_storage_outages(struct server_rounds *r, uint64_t first, uint64_t count)
+{
+    const struct servers_window *window = &r->rules->servers;
+    struct draft *world = arena_alloc(r->arena, sizeof *world);
+    *world = (struct draft){.step = DRAFT_WORLD, .number = first};
+    for (uint64_t i = 0; i < count; i++) {
+        add_draft(r, (struct draft){.parent = world,
+                                    .step = DRAFT_FAULTS,
+                                    .from = fork_time(window, draw(r, fork_slots(window))),
+                                    .fails_storage = true});
+    }
+}
+
 /* Adds up to `count` targeted faults, of which at most `traced_max` are also tracing runs (R3). */
 static void add_targeted_faults(struct server_rounds *r, uint64_t count, uint32_t traced_max)
 {
@@ -272,6 +286,9 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
     add_targeted_faults(r, size, traces_recoveries ? TRACED_FAULTS : 0);
     if (r->rules->servers.is_replicated && plan_rules_allow(r->rules, FAMILY_NETWORK)) {
         add_partitions(r, first, MIN((r->count / 2) + 1, SERVER_ROUND_MAX - 1 - r->count));
+    }
+    if (r->rules->servers.has_initiators && plan_rules_allow(r->rules, FAMILY_ARRAY)) {
+        add_storage_outages(r, first, MIN(size, SERVER_ROUND_MAX - 1 - r->count));
     }
     if (may_trace && (r->round == 0 || r->has_ranges)) {
         r->drafts[r->count++] = (struct draft){

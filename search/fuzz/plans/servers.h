@@ -37,6 +37,7 @@ struct servers_window {
     sim_time ack_times[SERVERS_ACKS_MAX];
     uint32_t ack_count;
     bool is_replicated;                    /* The servers run on several nodes. */
+    bool has_initiators;                   /* A LUN is presented to guests. */
     char obstacle[SERVERS_OBSTACLE_BYTES]; /* What did not work even without faults, or "". */
 };
 

@@ -4,6 +4,7 @@
 #include "checks/judge/judge_services.h"
 #include "checks/judge/judge_workloads.h"
 #include "language/scenario_images.h"
+#include "language/scenario_initiators.h"
 #include "language/scenario_load.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
@@ -143,6 +144,7 @@ struct servers_window booted_window(const struct run_result *result)
     }
     window.begin = MIN(window.begin + 1, window.end);
     window.is_replicated = servers_count_nodes(scenario) > 1;
+    window.has_initiators = scenario_has_initiators(scenario);
     window.run_end = result->simulated_ns;
     window.checkup_ns = longest_checkup(scenario) + RESTART_NS;
     find_obstacle(result, window.obstacle, sizeof window.obstacle);
