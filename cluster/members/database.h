@@ -40,7 +40,8 @@ struct db_change {
     uint32_t length;
 };
 /* Proposes a transaction, from any member and any number of tasks, and returns when this member has applied it. WRONG_STATE: a version differed and
- * nothing changed. TIMED_OUT, CANCELLED: it may still take effect. INVALID (too large), NO_MEMORY. */
+ * nothing changed. TIMED_OUT, CANCELLED: it may still take effect. INVALID (too large), NO_MEMORY.
+ * It waits beyond the deadline if the measured round trips of one commit take longer. */
 RT_CHECKED RT_BLOCKS enum rt_error db_commit(struct database *db, const struct db_change *changes,
                                              uint32_t count, rt_time deadline);
 

@@ -4,7 +4,11 @@
  *     member                    s: reply┘                              lease until s + (b + L - a)
  *
  * The member read its clock (s) before the leader got the reply (a). So its lease ends no later than
- * L after b, however long the grant takes, and b lies before any later election (raft.h A3). */
+ * L after b, however long the grant takes, and b lies before any later election (raft.h A3).
+ *
+ * Such a lease pays the round trip twice: it is shorter by a - b, and its renewal takes as long. Where
+ * that matters, the member counts as having answered a heartbeat sent at a. This is safe for its own
+ * lease only, which ends at most L after s, and at s the member had not voted in a later term. */
 #include "cluster/members/members_private.h"
 
 #define MILLION 1000000
@@ -41,6 +45,21 @@ static rt_time lag_ppm(const struct members *m, uint32_t member)
     const rt_time *ppm = m->peers[member].lag.ppm;
     rt_time median = time_max(time_min(ppm[0], ppm[1]), time_min(time_max(ppm[0], ppm[1]), ppm[2]));
     return median > 2 * (rt_time)m->settings->clock_error_ppm ? time_min(median, LAG_PPM_MAX) : 0;
+}
+
+/* Returns how much of the lease is left when a leader with late renewals comes into doubt
+ * (raft.h A6). That is the least that remains when a leader dies, and no more than an election
+ * needs. */
+static rt_time reserve_ns(const struct members *m)
+{
+    return time_min(m->lease_ns - m->interval_ns - m->raft.options.election_ns,
+                    m->interval_ns * 3 / 2);
+}
+
+/* Returns whether a lease that pays this round trip twice is renewed only within its reserve. */
+static bool is_long_round_trip(const struct members *m, rt_time ns)
+{
+    return m->interval_ns + 2 * ns > m->lease_ns - reserve_ns(m);
 }
 
 /* ---- the leader ---- */
@@ -83,15 +102,24 @@ void leases_take_sample(struct members *m, const struct members_datagram *reply)
     }
 }
 
+/* Returns the instant from which the member's next lease is counted: b in the diagram above. */
+static rt_time lease_start(const struct members *m, uint32_t member)
+{
+    const struct clock_sample *sample = &m->peers[member].supervision.latest;
+    if (!is_long_round_trip(m, sample->before - sample->after)) {
+        return time_min(m->raft.confirmed_at, sample->after);
+    }
+    RT_REACHED("a lease is counted from the reply of a distant member");
+    return time_min(raft_confirmed_with(&m->raft, member, sample->before), sample->before);
+}
+
 void leases_grant(struct members *m, uint32_t member)
 {
     const struct raft *raft = &m->raft;
     const struct roster_entry *entry = &m->peers[member].entry;
     struct supervision *s = &m->peers[member].supervision;
     RT_ASSERT(m->rt, phase_is_in(entry->phase));
-    rt_time from = RT_PLANTED(lease_without_majority)
-                       ? s->latest.after
-                       : time_min(raft->confirmed_at, s->latest.after);
+    rt_time from = RT_PLANTED(lease_without_majority) ? s->latest.after : lease_start(m, member);
     rt_time duration_ns = from + m->lease_ns - s->latest.before;
     /* One renewal for each round of heartbeats is enough. */
     bool renews =
@@ -103,7 +131,9 @@ void leases_grant(struct members *m, uint32_t member)
     }
     RT_ASSERT(m->rt, raft_leads(raft));
     RT_ASSERT(m->rt, duration_ns <= m->lease_ns);
-    RT_ASSERT(m->rt, from <= raft->confirmed_at || RT_PLANTED(lease_without_majority)); /* A3 */
+    RT_ASSERT(m->rt, from <= raft->confirmed_at ||
+                         from <= raft_confirmed_with(raft, member, from) ||
+                         RT_PLANTED(lease_without_majority)); /* A3 */
     s->granted_from = time_max(s->granted_from, from);
     s->grant = (struct lease_grant){entry->boot, entry->incarnation, s->latest.stamp, duration_ns,
                                     raft->commit};
@@ -156,6 +186,10 @@ void leases_take_offer(struct members *m, const struct lease_grant *grant)
     }
     if (!m->service.stopped && is_this_boot(m, offer.boot) &&
         offer.stamp + offer.duration_ns > lease->quorum_until) {
+        if (offer.stamp != lease->offered.stamp) {
+            lease->round_trip_ns =
+                time_max(rt_uptime(m->rt) - offer.stamp, m->lease_ns - offer.duration_ns);
+        }
         lease->offered = offer;
         members_wake(m);
     }
@@ -179,15 +213,6 @@ static void set_quorum(struct members *m, bool quorum, rt_time now)
     }
 }
 
-/* Returns how much of the lease is left when a leader with late renewals comes into doubt
- * (raft.h A6). That is the least that remains when a leader dies, and no more than an election
- * needs. */
-static rt_time reserve_ns(const struct members *m)
-{
-    return time_min(m->lease_ns - m->interval_ns - m->raft.options.election_ns,
-                    m->interval_ns * 3 / 2);
-}
-
 /* Consumes the offered lease. Unless it has expired or this node is not in the cluster in that
  * incarnation, the node has quorum until the lease ends. */
 static void accept_offer(struct members *m, rt_time now)
@@ -207,6 +232,11 @@ static void accept_offer(struct members *m, rt_time now)
         service_only_joins(m, false);
         set_quorum(m, true, now);
         members_notify(m, MEMBERS_LEASE);
+    }
+    /* Even if its leases suffice, such a leader delays every commit. */
+    if (m->raft.leader_is_slow && is_long_round_trip(m, lease->round_trip_ns)) {
+        raft_doubt(&m->raft, now);
+        members_wake_by(m, raft_next_tick(&m->raft));
     }
 }
 

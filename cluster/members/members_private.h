@@ -89,7 +89,8 @@ struct lease {
     struct lease_grant offered; /* a grant that waits for the database to catch up (M2) */
     uint64_t incarnation;
     rt_time quorum_until;
-    bool quorum, overdue; /* the states that were last recorded */
+    rt_time round_trip_ns; /* to the leader, or from that to a majority, as the last grant showed */
+    bool quorum, overdue;  /* the states that were last recorded */
     bool given_up;
 };
 

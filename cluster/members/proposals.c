@@ -4,9 +4,14 @@
  * sent again until it is applied (database_state.h S1), or until nobody waits for it. */
 #include "cluster/members/members_private.h"
 
+#include "cluster/members/round_trip.h"
 #include "rt/thresholds.h"
 
 #include <string.h>
+
+/* A batch takes up to three round trips: one to the leader and back, one for the entries that are
+ * already in flight, and one for itself. A transaction may first wait for the batch before it. */
+#define COMMIT_ROUND_TRIPS 6
 
 /* A proposed transaction, stored on the stack of the task that waits for it. */
 struct proposal {
@@ -59,7 +64,13 @@ enum rt_error db_commit(struct database *db, const struct db_change *changes, ui
     db_encode_transaction(&proposal.transaction, changes, count);
     *link_to(&m->proposals, NULL) = &proposal;
     members_wake(m);
+    const rt_time began = rt_now(m->rt);
     enum rt_error err = rt_wait(m->rt, &proposal.finished, deadline);
+    if (err == RT_TIMED_OUT && !proposal.done && deadline > began) {
+        /* Without time for its round trips, no attempt would ever succeed on a slow network. */
+        deadline = began + COMMIT_ROUND_TRIPS * members_round_trip_ns(m);
+        err = deadline > rt_now(m->rt) ? rt_wait(m->rt, &proposal.finished, deadline) : err;
+    }
     rt_free(m->rt, proposal.transaction.bytes);
     if (proposal.done) {
         return proposal.succeeded ? RT_OK : RT_WRONG_STATE;

@@ -78,6 +78,7 @@ void raft_enter_term(struct raft *raft, uint64_t term)
     RT_REQUIRE(term > raft->term);
     raft->term = term;
     raft->vote = RAFT_NOBODY;
+    raft->leader_is_slow = false;
     raft_doubt(raft, RT_FOREVER);
     /* A reply that waits may speak of entries that the new leader replaces before they are stored. */
     raft->replies_due = 0;
@@ -191,6 +192,9 @@ void raft_step(struct raft *raft, const struct raft_message *message)
     case RAFT_PRE_VOTE_REPLY:
     case RAFT_VOTE_REPLY:
         raft_take_vote_reply(raft, message);
+        break;
+    case RAFT_PROBE_REPLY:
+        raft_take_probe_reply(raft, message);
         break;
     case RAFT_APPEND_REPLY:
         raft_take_append_reply(raft, message);

@@ -21,7 +21,9 @@
  *      election until it has that generation's log.
  *  A6. A leader may be heard and yet be too slow to be of use. Followers that *doubt* it ask each other
  *      for pre-votes while they go on following. One stands if most of the voting nodes agree promptly,
- *      so a network that is slow for all keeps its leader.
+ *      so a network that is slow for all keeps its leader. A witness that answers promptly counts as
+ *      agreeing if the leader itself reports that it is slow. So one of two nodes can replace the other,
+ *      but not while that reaches the witness in good time.
  *
  * The algorithm is Ongaro and Ousterhout's, with pre-vote, check-quorum and leadership transfer. */
 #ifndef ORRERY_CLUSTER_MEMBERS_RAFT_RAFT_H
@@ -63,7 +65,10 @@ enum raft_message_type {
 struct raft_message {
     enum raft_message_type type;
     uint32_t from, to;
-    bool accepted;
+    union {
+        bool accepted; /* in a reply */
+        bool is_slow;  /* from a leader: no majority answers it promptly (A6) */
+    };
     bool urgent; /* part of an election or a retry: worth sending on all networks */
     uint64_t term;
     /* Votes: the candidate's last entry. APPEND: the entry before those in `bytes`; to the witness,
@@ -120,6 +125,7 @@ struct raft {
     rt_time now, wake_at; /* the next step of its role is due at `wake_at` */
     rt_time role_since, leader_heard_at, heard_at[RAFT_PEERS];
     rt_time doubts_at, polls_at, polled_at; /* when doubt begins; the next and last poll (A6) */
+    bool leader_is_slow;                    /* as the leader's last message said */
     uint32_t due; /* who is to be sent the request that goes with the role */
     uint32_t replies_due;
     struct raft_message replies[RAFT_NODES_MAX];
@@ -162,6 +168,9 @@ uint32_t raft_voters(const struct raft *raft);
 bool raft_leads(const struct raft *raft);
 /* Returns the set of this node and the peers that have replied within an election time-out. */
 uint32_t raft_responsive(const struct raft *raft);
+/* On the leader, returns what `confirmed_at` would be if `peer` had answered a message that was sent
+ * at `at`. */
+rt_time raft_confirmed_with(const struct raft *raft, uint32_t peer, rt_time at);
 
 /* Appends an entry to the leader's log. Like the next two functions, returns false if that
  * cannot be done now, for instance on a follower. */

@@ -77,13 +77,15 @@ void raft_poll(struct raft *raft)
         raft->granted = set_of(raft->options.self);
         raft->due |=
             raft_voters(raft) & ~(raft->granted | set_of(raft->leader) | set_of(RAFT_WITNESS));
+        raft->due |= raft->leader_is_slow ? raft_voters(raft) & set_of(RAFT_WITNESS) : 0;
     }
 }
 
-static void take_poll_reply(struct raft *raft, const struct raft_message *reply)
+/* Counts a reply that agrees to replace the leader, if it answers the last poll. Stands for election
+ * if enough voters agree. */
+static void count_agreement(struct raft *raft, const struct raft_message *reply)
 {
-    if (!reply->accepted || reply->term != raft->term + 1 || reply->sent_at != raft->polled_at ||
-        raft->now < raft->doubts_at || !may_stand(raft)) {
+    if (reply->sent_at != raft->polled_at || raft->now < raft->doubts_at || !may_stand(raft)) {
         return;
     }
     raft->granted |= set_of(reply->from);
@@ -91,6 +93,19 @@ static void take_poll_reply(struct raft *raft, const struct raft_message *reply)
         RT_REACHED("followers replace a slow leader");
         raft->leader_heard_at = RAFT_LONG_AGO;
         raft_stand(raft);
+    } else if (set_is_majority(raft->granted, raft_voters(raft))) {
+        RT_REACHED("a follower replaces a slow leader with the help of the witness");
+        raft->leader_heard_at = RAFT_LONG_AGO;
+        raft_stand(raft);
+        raft->due |= set_of(RAFT_WITNESS);
+    }
+}
+
+void raft_take_probe_reply(struct raft *raft, const struct raft_message *reply)
+{
+    if (raft->role == RAFT_FOLLOWER && raft->leader_is_slow && reply->term <= raft->term &&
+        raft->now - reply->sent_at < raft_retry_ns(raft)) {
+        count_agreement(raft, reply);
     }
 }
 
@@ -136,7 +151,8 @@ bool raft_election_message(struct raft *raft, struct raft_message *out)
     out->type = requests[raft->role];
     if (raft->role == RAFT_FOLLOWER && out->to == RAFT_WITNESS) {
         out->type = RAFT_PROBE;
-    } else if (raft->role == RAFT_FOLLOWER) {
+    }
+    if (raft->role == RAFT_FOLLOWER) {
         out->sent_at = raft->polled_at;
     }
     out->urgent = true;
@@ -196,6 +212,19 @@ void raft_take_vote_request(struct raft *raft, const struct raft_message *reques
     raft_queue_reply(raft, &reply);
 }
 
+/* Notes that a voter refuses. Where a round trip takes longer than a retry, rivals would split the
+ * votes again and again. So a candidate waits a round trip for each rival that comes before it. */
+static void take_refusal(struct raft *raft, const struct raft_message *reply)
+{
+    rt_time round_trip_ns = time_min(raft->now - raft->role_since, raft->options.quorum_ns);
+    if (raft->role == RAFT_CANDIDATE && round_trip_ns > raft_retry_ns(raft) &&
+        reply->from < raft->options.self && !set_has(raft->refused, reply->from)) {
+        RT_REACHED("a candidate lets a distant rival go first");
+        raft->wake_at += round_trip_ns;
+    }
+    raft->refused |= set_of(reply->from);
+}
+
 void raft_take_vote_reply(struct raft *raft, const struct raft_message *reply)
 {
     bool current = reply->type == RAFT_VOTE_REPLY
@@ -205,9 +234,10 @@ void raft_take_vote_reply(struct raft *raft, const struct raft_message *reply)
         raft->granted |= set_of(reply->from);
         count_votes(raft);
     } else if (current) {
-        raft->refused |= set_of(reply->from);
-    } else if (raft->role == RAFT_FOLLOWER && reply->type == RAFT_PRE_VOTE_REPLY) {
-        take_poll_reply(raft, reply);
+        take_refusal(raft, reply);
+    } else if (raft->role == RAFT_FOLLOWER && reply->type == RAFT_PRE_VOTE_REPLY &&
+               reply->accepted && reply->term == raft->term + 1) {
+        count_agreement(raft, reply);
     }
 }
 

@@ -91,6 +91,7 @@ static void hear_leader(struct raft *raft, const struct raft_message *request)
     }
     raft_become(raft, RAFT_FOLLOWER);
     raft->leader = request->from;
+    raft->leader_is_slow = request->is_slow || request->overdue_ns >= raft_slow_ns(raft);
     raft->wake_at = raft->leader_heard_at + raft->options.heartbeat_ns + raft_retry_ns(raft);
 }
 

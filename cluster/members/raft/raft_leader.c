@@ -175,6 +175,16 @@ void raft_count_answers(struct raft *raft)
     }
 }
 
+rt_time raft_confirmed_with(const struct raft *raft, uint32_t peer, rt_time at)
+{
+    RT_REQUIRE(raft->role == RAFT_LEADER);
+    rt_time acks[RAFT_PEERS];
+    for (uint32_t i = 0; i < RAFT_PEERS; i++) {
+        acks[i] = i == peer ? at : raft->progress[i].acked;
+    }
+    return time_max(raft->confirmed_at, majority_value(acks, raft_voters(raft)));
+}
+
 /* Returns how far the log would be committed if the witness had all of it, or 0 if not into this
  * term (A4). */
 static uint64_t index_for_witness(const struct raft *raft)
@@ -276,6 +286,7 @@ static bool message_to_node(struct raft *raft, uint64_t last, struct raft_messag
     uint64_t previous = progress->next > log->base.index ? progress->next - 1 : log->base.index;
     out->type = RAFT_APPEND;
     out->urgent = progress->urgent;
+    out->is_slow = raft_leads(raft) && raft->majority_at - raft->confirmed_at >= raft_slow_ns(raft);
     out->position = (struct raft_position){raft_log_get(log, previous).term, previous};
     out->commit = raft->commit;
     progress->commit_sent = raft->commit < previous ? raft->commit : previous;

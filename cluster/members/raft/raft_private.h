@@ -10,6 +10,13 @@ static inline rt_time raft_retry_ns(const struct raft *raft)
     return raft->options.heartbeat_ns / 4;
 }
 
+/* A leader whose majority answers this late is slow (A6). One retry is normal, because only that turns
+ * to the witness. */
+static inline rt_time raft_slow_ns(const struct raft *raft)
+{
+    return 2 * raft_retry_ns(raft);
+}
+
 /* raft.c */
 void raft_become(struct raft *raft, enum raft_role role);
 void raft_enter_term(struct raft *raft, uint64_t term);
@@ -26,6 +33,7 @@ void raft_poll(struct raft *raft);
 void raft_stand(struct raft *raft);
 void raft_take_vote_request(struct raft *raft, const struct raft_message *request);
 void raft_take_vote_reply(struct raft *raft, const struct raft_message *reply);
+void raft_take_probe_reply(struct raft *raft, const struct raft_message *reply);
 bool raft_election_message(struct raft *raft, struct raft_message *out);
 
 /* raft_follower.c */
