@@ -10,6 +10,7 @@
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/base/requests.h"
+#include "cluster/members/round_trip.h"
 
 #define FAILED_RETRY_NS (5 * POOL_SECOND_NS)
 #define PREPARERS_MAX   4U /* the most drives that one session prepares at once */
@@ -106,6 +107,18 @@ void link_miss(struct drive_link *link)
 
 /* ---- calls ---- */
 
+/* A request may queue behind the data of a repair, and TCP's window takes so many round trips to grow
+ * and to carry both. */
+#define CALL_ROUND_TRIPS 32
+
+/* Returns the deadline of a request to the drive that begins now. */
+static rt_time call_deadline(const struct drive_link *link)
+{
+    const rt_time needed_ns =
+        CALL_ROUND_TRIPS * members_round_trip_ns(link->mirror->service->members);
+    return rt_now(link->mirror->rt) + (needed_ns > POOL_DRIVE_NS ? needed_ns : POOL_DRIVE_NS);
+}
+
 static uint32_t next_tag(struct drive_link *link)
 {
     link->last_count = (link->last_count % POOL_TAG_COUNT_MAX) + 1;
@@ -143,7 +156,7 @@ void link_post(struct drive_link *link, struct drive_call *call, struct rt_disk_
                                 .request = request,
                                 .tag = next_tag(link),
                                 .lane = PATH_NONE,
-                                .deadline = rt_now(link->mirror->rt) + POOL_DRIVE_NS};
+                                .deadline = call_deadline(link)};
     link->call_count++;
     if (link->state == LINK_DOWN) {
         end_call(call, RT_RESET);
@@ -161,8 +174,7 @@ enum rt_error link_await(struct drive_call *call)
         if (is_unsent(call)) {
             /* The deadline starts again once, because the caller may have been waiting for
              * another drive meanwhile. */
-            call->deadline = call->was_repeated ? call->deadline
-                                                : rt_now(call->link->mirror->rt) + POOL_DRIVE_NS;
+            call->deadline = call->was_repeated ? call->deadline : call_deadline(call->link);
             call->was_repeated = true;
             send_call(call);
         } else if (rt_wait(call->link->mirror->rt, &call->ended, call->deadline) != RT_OK &&

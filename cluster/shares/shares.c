@@ -88,6 +88,11 @@ static enum rt_error reach(void *service, const struct storage_volume *disk, rt_
                : share_client_ping(mount->client, &wait);
 }
 
+static bool is_cut_off(void *service, const struct storage_volume *disk)
+{
+    return !share_client_is_connected(mount_under(service, disk)->client);
+}
+
 /* Returns whether an abandoned request of the VM may still reach an NFS share (S3). On SMB the
  * next open ends such a request. */
 static bool is_in_doubt(void *context, const char *vm)
@@ -251,7 +256,8 @@ struct shares_service *shares_start(struct rt *rt, const struct shares_settings 
         .members = members,
         .storage = storage,
         .vms = vms,
-        .opener = {open_disk, open_folder, await_room, is_in_doubt, service, revoke_permits, reach},
+        .opener = {open_disk, open_folder, await_room, is_in_doubt, service, revoke_permits, reach,
+                   is_cut_off},
         .watch = {.happened = on_members, .context = service},
     };
     for (uint32_t i = 0; i < settings->count; i++) {

@@ -2,6 +2,7 @@
 #include "cluster/storage/lun_member.h"
 
 #include "cluster/storage/lun_parts.h"
+#include "san/iscsi/iscsi_round_trip.h"
 
 #define ALL_OTHERS UINT64_MAX /* As a victim's last key, selects all keys but the node's own. */
 /* How long to wait for a path to come back, or for another member to help. */
@@ -10,6 +11,16 @@
 uint64_t lun_key(const struct lun *lun)
 {
     return lun->key;
+}
+
+bool lun_has_path(struct rt *rt, const struct lun *lun)
+{
+    struct iscsi_path_info path = {0};
+    uint32_t count = lun->disk != NULL ? lun->settings->target.session.portal_count : 0;
+    for (uint32_t i = 0; i < count && !path.works; i++) {
+        iscsi_disk_path(rt, lun->disk, i, &path);
+    }
+    return path.works;
 }
 
 enum rt_error lun_await_reachable(struct rt *rt, struct lun *lun, bool reachable, rt_time deadline)
@@ -72,7 +83,7 @@ RT_BLOCKS static enum rt_error look(struct rt *rt, struct lun *lun, struct iscsi
 void lun_check_key(struct rt *rt, struct lun *lun, rt_time deadline)
 {
     struct iscsi_reservation now;
-    (void)!look(rt, lun, &now, deadline);
+    (void)!look(rt, lun, &now, iscsi_disk_deadline(rt, lun->disk, deadline));
 }
 
 /* ---- registering ---------------------------------------------------------------------------- */
@@ -140,12 +151,16 @@ RT_BLOCKS static enum rt_error register_next_key(struct rt *rt, struct lun *lun,
     uint64_t key = fence_key(self, lun->key_count + 1); /* a failed attempt has not used it */
     RT_ASSERT(rt, fence_key_member(key) == self.member &&
                       fence_key_incarnation(key) == self.incarnation); /* F4: others read its era */
+    deadline = iscsi_disk_deadline(rt, lun->disk, deadline);
     err = iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, key, 0, 0, deadline);
+    const rt_time registered_at = rt_now(rt);
     if (err == RT_OK && !RT_PLANTED(key_not_confirmed)) { /* F2 */
         err = host->authority.confirm(host->authority.context, self.incarnation, deadline);
         host->fenced = err == RT_DENIED ? self.incarnation : host->fenced;
     }
     if (err == RT_OK && (lun_has_one_owner(lun) ? lun->state == LUN_OWNED : now.type == 0)) {
+        /* On a slow cluster network the confirmation alone may outlast the deadline. */
+        deadline += deadline != RT_FOREVER ? rt_now(rt) - registered_at : 0;
         err = reserve(rt, lun, key, &now, deadline);
     }
     if (host->self.incarnation != self.incarnation) {
@@ -169,7 +184,7 @@ enum rt_error lun_register(struct rt *rt, struct lun *lun, rt_time deadline)
         return err;
     }
     lun->registering = true;
-    err = register_next_key(rt, lun, lun->host->self, deadline);
+    err = register_next_key(rt, lun, lun->host->self, iscsi_disk_deadline(rt, lun->disk, deadline));
     RT_ASSERT(rt, lun->registering); /* F2 */
     lun->registering = false;
     rt_signal_all(rt, &lun->changed);
@@ -197,6 +212,7 @@ RT_BLOCKS static enum rt_error preempt(struct rt *rt, struct lun *lun, uint64_t 
                                        const struct lun_taker *taker, rt_time deadline)
 {
     bool reserves = !lun_has_one_owner(lun) || last == ALL_OTHERS;
+    deadline = iscsi_disk_deadline(rt, lun->disk, deadline);
     for (uint32_t registrations = 0;;) {
         struct iscsi_reservation now;
         enum rt_error err = look(rt, lun, &now, deadline);
@@ -219,6 +235,7 @@ RT_BLOCKS static enum rt_error preempt(struct rt *rt, struct lun *lun, uint64_t 
             enum iscsi_reserve action = victim != 0 ? ISCSI_PREEMPT_AND_ABORT : ISCSI_RESERVE;
             err = iscsi_disk_reserve(rt, lun->disk, action, lun->key, victim, LUN_RESERVATION_TYPE,
                                      deadline);
+            deadline = err == RT_OK ? iscsi_disk_deadline(rt, lun->disk, deadline) : deadline;
             err = err == RT_DENIED ? RT_OK : err;
         }
         if (err != RT_OK) {

@@ -1,7 +1,10 @@
 /* cluster/storage/lun_member.h - one member's registration on one clustered LUN.
  *
  * The rules are those of lun_fence.h. Plain LUNs use these calls through lun_take and lun_run; a
- * shared volume uses them itself, because it has another way to its blocks when its key is gone. */
+ * shared volume uses them itself, because it has another way to its blocks when its key is gone.
+ *
+ * Registrations and preemptions outlast their deadline if their round trips need that
+ * (san/iscsi/iscsi_round_trip.h). */
 #ifndef ORRERY_CLUSTER_STORAGE_LUN_MEMBER_H
 #define ORRERY_CLUSTER_STORAGE_LUN_MEMBER_H
 
@@ -33,6 +36,8 @@ bool lun_is_behind(const struct lun *lun, uint32_t member);
 /* Preempts the keys of all members for which lun_is_behind holds. Fails like lun_register. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_catch_up(struct rt *rt, struct lun *lun, rt_time deadline);
 
+/* Returns whether a path works now. */
+bool lun_has_path(struct rt *rt, const struct lun *lun);
 /* Waits until a path works or, if `reachable` is false, until none does. Fails with TIMED_OUT or
  * CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_await_reachable(struct rt *rt, struct lun *lun,

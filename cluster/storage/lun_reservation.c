@@ -7,6 +7,7 @@
  * So however long a node hangs between two steps, it replaces no record that it has not judged. */
 #include "cluster/storage/lun_parts.h"
 #include "cluster/storage/lun_permit.h"
+#include "san/iscsi/iscsi_round_trip.h"
 
 #define CHALLENGE_NS INT64_C(7000000000)
 /* Stays below the 30 s that a step of a move may take. */
@@ -88,6 +89,7 @@ struct contest {
 
 RT_BLOCKS static enum rt_error look(struct rt *rt, struct contest *c)
 {
+    c->deadline = iscsi_disk_deadline(rt, c->lun->disk, c->deadline);
     return iscsi_disk_reservation(rt, c->lun->disk, &c->now, c->deadline);
 }
 
@@ -138,7 +140,8 @@ static rt_time patience_ns(const struct contest *c)
 RT_BLOCKS static enum rt_error await_answer(struct rt *rt, struct contest *c, uint32_t vm)
 {
     const uint64_t holder = c->now.holder;
-    rt_time until = rt_now(rt) + patience_ns(c);
+    /* The owner's defence takes round trips too, which are assumed to be as long as this node's. */
+    rt_time until = iscsi_disk_deadline(rt, c->lun->disk, rt_now(rt) + patience_ns(c));
     /* The target of an abandoned migration may be waiting too, and must not win (K5). */
     enum rt_error err =
         holder != 0 ? lun_revoke_permits(rt, c->lun, vm, c->taker->permit, c->deadline) : RT_OK;
@@ -153,8 +156,11 @@ RT_BLOCKS static enum rt_error await_answer(struct rt *rt, struct contest *c, ui
             RT_REACHED("the owner of a LUN defends it");
             return RT_DENIED;
         }
-        /* An array that was silent for long has not answered the owner either. */
-        if (rt_now(rt) - began > LUN_WATCH_NS && until < rt_now(rt) + CHALLENGE_NS) {
+        /* An array that was silent for long has not answered the owner either. A distant one always
+         * takes long, which `until` allows for. */
+        bool is_distant = iscsi_disk_deadline(rt, c->lun->disk, rt_now(rt) + CHALLENGE_NS) >
+                          rt_now(rt) + CHALLENGE_NS;
+        if (!is_distant && rt_now(rt) - began > LUN_WATCH_NS && until < rt_now(rt) + CHALLENGE_NS) {
             until = rt_now(rt) + CHALLENGE_NS;
         }
         err = check_wanted(c);

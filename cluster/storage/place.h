@@ -55,6 +55,8 @@ struct place_opener {
                                     rt_time deadline);
     /* Implements storage_reach. May be NULL if other nodes can carry the requests. */
     enum rt_error (*reach)(void *context, const struct storage_volume *volume, rt_time deadline);
+    /* Implements storage_is_cut_off. May be NULL like `reach`. */
+    bool (*is_cut_off)(void *context, const struct storage_volume *volume);
 };
 /* Like place_opener.await_room, for volumes that are not files. Returning NO_SPACE fails the
  * request. */

@@ -293,6 +293,25 @@ enum rt_error storage_reach(struct storage_service *service, const char *vm, rt_
     return err;
 }
 
+static bool is_cut_off(const struct volume *volume)
+{
+    const struct place_opener *files = volume->service->openers[volume->settings->kind];
+    if (files != NULL && files->is_cut_off != NULL) {
+        return files->is_cut_off(files->context, volume->settings);
+    }
+    return is_part_of_lun(volume) && volume->source->lun != NULL &&
+           !lun_has_path(volume->service->rt, volume->source->lun);
+}
+
+bool storage_is_cut_off(struct storage_service *service, const char *vm)
+{
+    const struct volume *volume = storage_volumes_of(service, vm);
+    while (volume != NULL && !is_cut_off(volume)) {
+        volume = volume->next;
+    }
+    return volume != NULL;
+}
+
 enum rt_error storage_hold(struct storage_service *service, const char *vm, rt_time deadline)
 {
     enum rt_error err = RT_OK;

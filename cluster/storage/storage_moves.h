@@ -40,6 +40,9 @@ void storage_expect(struct storage_service *service, const char *vm);
  * a session is enough, because a request may have to wait for a change of path. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_reach(struct storage_service *service, const char *vm,
                                                  rt_time deadline);
+/* Returns whether this node is trying in vain to connect to a plain LUN or a share of the VM. Unlike
+ * storage_reach it sends nothing. */
+bool storage_is_cut_off(struct storage_service *service, const char *vm);
 /* The VM runs here and is to go: its LUNs are this node's when it returns RT_OK, also where its guest has not used them yet. Errors of lun_take; DENIED: another
  * node has taken one. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_hold(struct storage_service *service, const char *vm,

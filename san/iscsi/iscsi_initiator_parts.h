@@ -116,6 +116,7 @@ struct initiator_connection {
 
 struct iscsi_session {
     struct iscsi_session_options options;
+    rt_time round_trip_ns; /* as its disks have measured it (iscsi_round_trip.c), or 0 */
     struct iscsi_parameters agreed;
     enum iscsi_state state;
     bool closing, logging_in; /* one login at a time */

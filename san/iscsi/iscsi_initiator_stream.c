@@ -112,12 +112,22 @@ static void ping(struct rt *rt, struct initiator_connection *connection)
     connection->heard_at = rt_now(rt);
 }
 
+/* A ping may queue behind data, and TCP's window takes so many round trips to grow and to carry that. */
+#define PING_ROUND_TRIPS 16
+
+static rt_time ping_timeout(const struct initiator_connection *connection)
+{
+    const struct iscsi_session *session = connection->session;
+    rt_time needed = connection->task_count > 0 ? PING_ROUND_TRIPS * session->round_trip_ns : 0;
+    return needed > session->options.ping_timeout_ns ? needed : session->options.ping_timeout_ns;
+}
+
 /* A ping is a little late, so that the check of an idle path, which has the same interval, makes it needless. */
 static rt_time silence_max(const struct initiator_connection *connection)
 {
     const struct iscsi_session_options *options = &connection->session->options;
     return connection->pinged
-               ? options->ping_timeout_ns
+               ? ping_timeout(connection)
                : options->ping_interval_ns + options->ping_interval_ns / PING_DELAY_SHARE;
 }
 

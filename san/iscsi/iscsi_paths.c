@@ -280,12 +280,14 @@ enum rt_error path_run(struct rt *rt, struct path *path, struct iscsi_command *c
         if (path->disk->closing) {
             return RT_CANCELLED;
         }
+        const rt_time sent_at = rt_now(rt);
         command->lun = path->disk->options.lun;
         err = iscsi_run(rt, path->session, command, deadline);
         if (err != RT_OK) {
             return err;
         }
         path_note_answer(rt, path);
+        path_note_round_trip(rt, path, command, sent_at);
         enum verdict verdict = judge(path->disk, command, &meaning);
         if (verdict == LATER) {
             err = rt_sleep_until(rt, rt_now(rt) + NAP_NS);
@@ -379,12 +381,14 @@ enum rt_error paths_run(struct rt *rt, struct iscsi_disk *disk, struct iscsi_com
             return RT_DENIED;
         }
         RT_ASSERT(rt, !is_loose(disk)); /* M1 */
+        const rt_time sent_at = rt_now(rt);
         path_note_command(rt, path);
         err = iscsi_run(rt, path->session, command, deadline);
         RT_ASSERT(rt, path->depth > 0);
         path->depth--;
         if (err == RT_OK) {
             path_note_answer(rt, path);
+            path_note_round_trip(rt, path, command, sent_at);
             enum verdict verdict = judge(disk, command, &meaning);
             if (verdict == SETTLED || (verdict == AGAIN && attentions++ == ATTENTIONS_MAX)) {
                 return meaning;

@@ -34,6 +34,7 @@ struct path {
     uint8_t access; /* enum scsi_access_state */
     uint32_t depth; /* commands under way */
     rt_time heard_at;
+    rt_time last_round_trip_ns; /* the last sample of path_note_round_trip */
     struct rt_task *watcher;
     rt_time rests_since, rests_until; /* of the watcher */
     bool tried;                       /* to be opened, and if that failed ... */
@@ -93,6 +94,11 @@ void path_note_command(struct rt *rt, struct path *path);
 void path_note_answer(struct rt *rt, struct path *path);
 /* Before it leaves its session: the other paths take the checks over. */
 void path_resign(struct rt *rt, struct path *path);
+
+/* ---- iscsi_round_trip.c ---- */
+/* Measures the path's round trip by a command that has just been answered, if its kind allows that. */
+void path_note_round_trip(struct rt *rt, struct path *path, const struct iscsi_command *command,
+                          rt_time sent_at);
 
 /* ---- iscsi_paths_reserve.c ---- */
 /* Registers the disk's key through a path that has come, or come back, unless another node has taken the key away. */

@@ -1,4 +1,5 @@
 #include "san/iscsi/iscsi_paths_parts.h"
+#include "san/iscsi/iscsi_round_trip.h"
 
 #include <string.h>
 
@@ -296,7 +297,7 @@ RT_BLOCKS static void look_after(struct rt *rt, struct path *path)
     if (rt_is_calm(rt) && is_routine(rt, path)) {
         path->pooled->checked_at = rt_now(rt);
     } else if (path->looked_at != iscsi_session_logins(path->session) || path->suspect) {
-        path->err = look_if_active(rt, path, deadline);
+        path->err = look_if_active(rt, path, iscsi_disk_deadline(rt, path->disk, deadline));
         path->why = path->err == RT_WRONG_STATE ? "the path leads to another disk"
                                                 : "the disk does not say what it is";
     } else if (rt_now(rt) >= check_due_at(path)) {

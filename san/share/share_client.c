@@ -5,6 +5,11 @@
 #define RETRY_NS   (SHARE_SECOND_NS / 4) /* The pause between two attempts to connect. */
 #define QUIET_NS   (2 * SHARE_SECOND_NS) /* The silence after which a ping is sent (K3). */
 #define PING_NS    (3 * SHARE_SECOND_NS) /* The timeout of the ping. */
+/* Of so many rounds through the portals, one waits long enough for a distant server. */
+#define ROUNDS_PER_LONG_WAIT 8U
+#define GREETING_ROUND_TRIPS 8 /* More than the handshake of either protocol takes. */
+/* A ping may queue behind data, and TCP's window takes so many round trips to grow and to carry that. */
+#define PING_ROUND_TRIPS 16
 
 struct share_client *share_client_new(struct rt *rt, const struct share_client_kind *kind,
                                       const struct share_client_options *options, size_t bytes)
@@ -118,10 +123,17 @@ static void give_up(struct share_client *client, const struct share_call *call)
     client->orphans++;
 }
 
+static rt_time ping_timeout_ns(const struct share_client *client)
+{
+    const rt_time needed_ns = PING_ROUND_TRIPS * client->round_trip_ns;
+    return needed_ns > PING_NS ? needed_ns : PING_NS;
+}
+
 RT_BLOCKS static void send_request(struct share_client *client, const struct share_call *call)
 {
     /* A failed send ends the connection, so its result is not needed. */
-    (void)!share_send(&client->line, &client->kind->framing, &call->request, QUIET_NS + PING_NS);
+    (void)!share_send(&client->line, &client->kind->framing, &call->request,
+                      QUIET_NS + ping_timeout_ns(client));
 }
 
 /* Pings a silent server, and ends the connection if the ping times out (K3). The caller has
@@ -133,7 +145,7 @@ RT_BLOCKS static void watch_server(struct share_client *client, rt_time since)
         now - client->heard_at < QUIET_NS) {
         return;
     }
-    if (client->has_pinged && now - client->pinged_at >= PING_NS) {
+    if (client->has_pinged && now - client->pinged_at >= ping_timeout_ns(client)) {
         RT_REACHED("a file server gives no sign of life");
         client->portal = (client->portal + 1) % client->options->portal_count;
         share_line_end(client->rt, &client->line);
@@ -184,6 +196,8 @@ RT_BLOCKS static enum rt_error exchange(struct share_client *client, struct shar
         }
     }
     if (call->is_answered) {
+        const rt_time took_ns = rt_now(client->rt) - since;
+        client->round_trip_ns = took_ns < client->round_trip_ns ? took_ns : client->round_trip_ns;
         return RT_OK;
     }
     give_up(client, call);
@@ -255,6 +269,33 @@ static void receive_all(struct rt *rt, void *context)
 
 /* ---- connections ---- */
 
+/* Returns the timeout of the next attempt to connect. Most are short, so that a server which comes
+ * back is found soon. Some allow for the longest round trip that a handshake survives (K3). */
+static rt_time connect_timeout_ns(const struct share_client *client)
+{
+    uint32_t round = 1 + client->timeouts / client->options->portal_count;
+    return round % ROUNDS_PER_LONG_WAIT == 0 ? QUIET_NS + PING_NS : CONNECT_NS;
+}
+
+/* Performs the protocol's handshake. It may outlast the caller's deadline if its round trips need
+ * that, because a handshake that times out begins anew. */
+RT_BLOCKS static enum rt_error greet(struct share_client *client, struct share_wait *wait,
+                                     rt_time round_trip_ns)
+{
+    const rt_time deadline = wait->deadline;
+    const rt_time began = rt_now(client->rt);
+    const rt_time needed = began + GREETING_ROUND_TRIPS * round_trip_ns;
+    wait->deadline = needed > deadline ? needed : deadline;
+    enum rt_error err = client->kind->greet(client, wait);
+    wait->deadline = deadline;
+    /* The time to connect may include lost frames, and that of the handshake the server's work. */
+    const rt_time took_ns = rt_now(client->rt) - began;
+    if (err == RT_OK) {
+        client->round_trip_ns = took_ns < round_trip_ns ? took_ns : round_trip_ns;
+    }
+    return err;
+}
+
 /* Connects to the current portal, starts the receiving task and performs the protocol's handshake.
  * Closes the connection on failure. */
 RT_BLOCKS static enum rt_error dial(struct share_client *client, struct share_wait *wait)
@@ -262,10 +303,11 @@ RT_BLOCKS static enum rt_error dial(struct share_client *client, struct share_wa
     struct rt *rt = client->rt;
     struct rt_task *task = NULL;
     struct rt_stream *stream = NULL;
-    rt_time limit = rt_now(rt) + CONNECT_NS;
+    const rt_time began = rt_now(rt), limit = began + connect_timeout_ns(client);
     client->is_greeted = false;
     enum rt_error err = rt_connect(rt, client->options->portals[client->portal],
                                    limit < wait->deadline ? limit : wait->deadline, &stream);
+    client->timeouts = err == RT_TIMED_OUT ? client->timeouts + 1 : 0;
     if (err != RT_OK) {
         return err;
     }
@@ -278,7 +320,7 @@ RT_BLOCKS static enum rt_error dial(struct share_client *client, struct share_wa
     if (err == RT_OK) {
         rt_detach(rt, task);
         client->is_receiving = true;
-        err = client->kind->greet(client, wait);
+        err = greet(client, wait, rt_now(rt) - began);
     }
     client->is_greeted = err == RT_OK;
     if (err != RT_OK) {

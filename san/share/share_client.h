@@ -73,9 +73,11 @@ struct share_client {
     uint32_t portal;
     bool is_connecting, is_greeted, is_receiving, has_pinged;
     uint32_t callers;
+    uint32_t timeouts;   /* The attempts to connect that have timed out in a row. */
     uint64_t connection; /* The number of the current connection, from 1. */
     uint64_t losses;     /* grows when the server may have lost what it has not flushed */
     rt_time heard_at, pinged_at, retry_at;
+    rt_time round_trip_ns; /* The shortest since the last connection was made. */
     uint64_t next_id;
     uint32_t credits;
     uint32_t io_bytes_max;
