@@ -611,6 +611,9 @@ static void take_drain_move(void *context, const struct record *record)
     const struct drain_moves_fields *said = record_fields(record);
     struct judge_item *item = judge_find_item(context, record);
     if (item != NULL) {
+        /* What it has sent to an earlier target is void. */
+        item->migration.round_count = 0;
+        item->migration.pages_sent = item->migration.zero_pages = item->migration.bytes_sent = 0;
         item->migration.to_node = judge_part_of(context, (uint32_t)said->node).index;
         item->migration.from_node = judge_part_of(context, (uint32_t)said->from).index;
     }

@@ -119,9 +119,9 @@ static void on_hosts(void *context, const char *changed)
     groups_notify(groups);
 }
 
-/* Wakes the manager when published memory changes, since a group that fitted nowhere may fit
- * now. */
-static void on_memory(void *context, const char *key)
+/* Wakes the manager when published memory or reach changes, since a group that fitted nowhere
+ * may fit now. */
+static void on_published(void *context, const char *key)
 {
     (void)key;
     groups_notify(context);
@@ -139,7 +139,10 @@ void groups_follow_database(struct groups *groups)
     groups->host_watch =
         (struct db_watch){.prefix = HOST_PREFIX, .changed = on_hosts, .context = groups};
     groups->memory_watch =
-        (struct db_watch){.prefix = MEMORY_PREFIX, .changed = on_memory, .context = groups};
+        (struct db_watch){.prefix = MEMORY_PREFIX, .changed = on_published, .context = groups};
+    groups->reach_watch =
+        (struct db_watch){.prefix = CUT_OFF_PREFIX, .changed = on_published, .context = groups};
+    db_watch(groups->db, &groups->reach_watch);
     db_watch(groups->db, &groups->memory_watch);
     db_watch(groups->db, &groups->group_watch);
     db_watch(groups->db, &groups->host_watch);
@@ -243,6 +246,9 @@ struct placement *groups_placement(const struct groups *groups)
     }
     for (uint32_t i = 0; i < count; i++) {
         picture_group(placement, &groups->all[i]);
+    }
+    for (uint32_t member = 0; member < placement->member_count; member++) {
+        groups_picture_reach(groups, member, placement);
     }
     return placement;
 }

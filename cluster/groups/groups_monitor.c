@@ -2,6 +2,7 @@
  * the sites of volumes, the LUNs under its VMs, and memory that is not the cluster's. */
 #include "cluster/groups/groups_parts.h"
 
+#include "cluster/members/round_trip.h"
 #include "cluster/storage/storage_moves.h"
 
 #include <string.h>
@@ -16,11 +17,14 @@
 RT_BLOCKS static void find_domain(struct groups *groups)
 {
     struct rt *rt = groups->rt;
+    /* ARP and the handshake each take a round trip, and the third is the margin. */
+    const rt_time needed_ns = 3 * members_round_trip_ns(groups->with.members);
+    const rt_time timeout_ns = needed_ns > GROUPS_S ? needed_ns : GROUPS_S;
     for (uint32_t i = 0; i < groups->settings->domain_controller_count && groups->awaits_domain;
          i++) {
         struct rt_stream *stream = NULL;
         const struct rt_address address = {groups->settings->domain_controllers[i], LDAP_PORT};
-        enum rt_error err = rt_connect(rt, address, rt_now(rt) + GROUPS_S, &stream);
+        enum rt_error err = rt_connect(rt, address, rt_now(rt) + timeout_ns, &stream);
         if (err == RT_OK) {
             rt_close(rt, stream);
         }
@@ -263,6 +267,7 @@ void groups_monitor(struct rt *rt, void *context)
         find_domain(groups);
         publish_foreign_memory(groups);
         groups_publish_memory(groups);
+        groups_publish_reach(groups);
         if (any || in_quarantine(groups)) {
             look_after_groups(groups);
         }

@@ -56,6 +56,11 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
             placement->members[group->entry.peer].free_pages +=
                 placement_brings(placement, group_index(group));
         }
+        struct rt_vm_memory memory; /* what the owner has published may be seconds old */
+        if (group->settings->dynamic_memory && group_vm_is_current(group) &&
+            rt_vm_memory(groups->rt, group->vm, &memory) == RT_OK) {
+            placement->groups[group_index(group)].assigned_pages = memory.assigned;
+        }
     }
     uint32_t member = placement_choose(placement, &request);
     if (member == MEMBER_NONE) {
@@ -133,7 +138,7 @@ static void describe_peer(const struct groups *groups, uint32_t member, struct m
 }
 
 static void order_migration(const struct group *group, uint32_t to, enum group_reason reason,
-                            bool quick)
+                            bool quick, const struct evacuation_terms *terms)
 {
     struct groups *groups = group->groups;
     struct migration_order order = {
@@ -153,6 +158,9 @@ static void order_migration(const struct group *group, uint32_t to, enum group_r
     order.self.address_count = 1;
     format_text(order.self.name, sizeof order.self.name, "%s", rt_id(groups->rt));
     describe_peer(groups, to, &order.target);
+    if (terms != NULL) {
+        terms->amend(terms->context, to, &order);
+    }
     rt_record(groups->rt, &groups_record_kinds[GROUPS_MOVES], values, order.vm);
     (void)!migration_service_order(groups->with.migration, &order);
 }
@@ -161,7 +169,7 @@ static void order_migration(const struct group *group, uint32_t to, enum group_r
  * the bundle away and returns true. Several VMs on one LUN can only go together by quick
  * migration. */
 RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reason reason,
-                              bool quick)
+                              bool quick, const struct evacuation_terms *terms)
 {
     uint32_t running = 0;
     rt_time deadline = rt_now(first->groups->rt) + STOP_NS;
@@ -179,13 +187,34 @@ RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reaso
     }
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         if (group->vm != NULL) {
-            order_migration(group, to, reason, quick || running > 1);
+            order_migration(group, to, reason, quick || running > 1, terms);
         }
     }
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         migration_service_await(first->groups->with.migration, group->settings->name);
     }
     return !group_is_mine(first);
+}
+
+/* Migrates the bundle to `to`, and after a failure to the next best member, for as long as the VM
+ * runs here. Returns whether it has left; if not, `why` names the last target. */
+RT_BLOCKS static bool migrate_to_any(struct group *group, uint32_t to,
+                                     char why[PLACEMENT_WHY_BYTES])
+{
+    char obstacles[PLACEMENT_WHY_BYTES];
+    for (uint32_t tried = 0; to != MEMBER_NONE; to = bundle_choose(group, tried, true, obstacles)) {
+        format_text(why, PLACEMENT_WHY_BYTES, REASON(STALLED, "the VM did not get to %s"),
+                    groups_member(group->groups, to).name);
+        if (bundle_migrate(group, to, REASON_ADMINISTRATOR)) {
+            return true;
+        }
+        if (!group_vm_is_current(group) || group->leave.wanted ||
+            !groups_have_lease(group->groups)) {
+            return false;
+        }
+        tried |= 1u << to;
+    }
+    return false;
 }
 
 bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WHY_BYTES])
@@ -195,10 +224,8 @@ bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WH
     if (to == MEMBER_NONE) {
         return false;
     }
-    format_text(why, PLACEMENT_WHY_BYTES, REASON(STALLED, "the VM did not get to %s"),
-                groups_member(groups, to).name);
     bool runs = group->vm != NULL || arrives(group);
-    if (!bundle_migrate(group, to, REASON_ADMINISTRATOR)) {
+    if (!migrate_to_any(group, to, why)) {
         return false;
     }
     if (runs && group->entry.reason != REASON_MIGRATED) {
@@ -216,7 +243,7 @@ bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WH
 
 bool bundle_migrate(struct group *first, uint32_t to, enum group_reason reason)
 {
-    return migrate(first, to, reason, false);
+    return migrate(first, to, reason, false, NULL);
 }
 
 static bool moves_quickly(const struct group *group, bool saves_all)
@@ -231,7 +258,7 @@ void groups_migrate_to(struct groups *groups, const char *vm, uint32_t member, b
     migration_service_await(groups->with.migration, vm); /* a VM on its LUN may take it along */
     if (group_is_mine(group) && !group->leave.wanted) {
         (void)migrate(group, member, drains ? REASON_DRAIN : REASON_ADMINISTRATOR,
-                      moves_quickly(group, false));
+                      moves_quickly(group, false), NULL);
     }
 }
 
@@ -244,6 +271,7 @@ struct evacuation {
     uint32_t excluded;
     enum group_reason reason;
     bool saves_all;
+    const struct evacuation_terms *terms; /* may be NULL */
     uint32_t next, helpers;
     bool empty;
 };
@@ -254,7 +282,9 @@ RT_BLOCKS static bool evacuate_bundle(const struct evacuation *evacuation, struc
 {
     const struct group_settings *own = group->settings;
     char why[PLACEMENT_WHY_BYTES];
+    const struct evacuation_terms *terms = evacuation->terms;
     uint32_t excluded = evacuation->excluded;
+    excluded |= terms != NULL && group_is_mine(group) ? terms->tried(terms->context, own->name) : 0;
     bool quick = moves_quickly(group, evacuation->saves_all);
     migration_service_await(group->groups->with.migration, own->name);
     while (group_is_mine(group) && !group->leave.wanted) {
@@ -262,7 +292,7 @@ RT_BLOCKS static bool evacuate_bundle(const struct evacuation *evacuation, struc
         if (to == MEMBER_NONE) {
             return group->vm == NULL;
         }
-        (void)migrate(group, to, evacuation->reason, quick);
+        (void)migrate(group, to, evacuation->reason, quick, terms);
         excluded |= 1u << to;
     }
     return true;
@@ -308,10 +338,10 @@ RT_BLOCKS static bool evacuate(struct evacuation evacuation)
     return evacuation.empty;
 }
 
-bool groups_evacuate(struct groups *groups, uint32_t excluded)
+bool groups_evacuate(struct groups *groups, uint32_t excluded, const struct evacuation_terms *terms)
 {
-    bool is_empty = evacuate(
-        (struct evacuation){.groups = groups, .excluded = excluded, .reason = REASON_DRAIN});
+    bool is_empty = evacuate((struct evacuation){
+        .groups = groups, .excluded = excluded, .reason = REASON_DRAIN, .terms = terms});
     /* A VM that is off leaves only after a restore of its disks has ended. */
     for (uint32_t i = 0; is_empty && i < groups->settings->count; i++) {
         is_empty = !group_is_mine(&groups->all[i]) || !vms_has(groups->all[i].record, VMS_REVERT);

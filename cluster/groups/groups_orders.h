@@ -60,7 +60,8 @@ void groups_record_pause(const struct groups *groups, uint32_t member, bool paus
  * MEMBER_NONE to the best one. After false `why` says why not. */
 RT_BLOCKS bool groups_move(struct groups *groups, const char *vm, uint32_t member,
                            char why[PLACEMENT_WHY_BYTES]);
-/* On the owner, migrates the VM to the best member, or returns false with the reason in `why`.
+/* On the owner, migrates the VM to the best member, and to the next if that fails. Returns false
+ * with the reason in `why` if none is left.
  * Waits until the VM is there. If a VM that is off takes minutes to leave, the call returns and
  * the VM leaves later. */
 RT_BLOCKS bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WHY_BYTES]);
@@ -68,9 +69,19 @@ RT_BLOCKS bool groups_migrate(struct groups *groups, const char *vm, char why[PL
  * migration has ended, or at once if this node does not own the VM. */
 RT_BLOCKS void groups_migrate_to(struct groups *groups, const char *vm, uint32_t member,
                                  bool drains);
+struct migration_order;
+/* What an administrator's order adds to the cluster's own rules for an evacuation. */
+struct evacuation_terms {
+    /* Returns the set of members that are not to be tried again for the VM. */
+    uint32_t (*tried)(void *context, const char *vm);
+    /* May change a migration to `member` before it begins. */
+    void (*amend)(void *context, uint32_t member, struct migration_order *order);
+    void *context;
+};
 /* Migrates this node's VMs to members that are not excluded, the highest priority first, and tries
- * the next member if one fails. Returns whether none is left. */
-RT_BLOCKS bool groups_evacuate(struct groups *groups, uint32_t excluded);
+ * the next member if one fails. Returns whether none is left. `terms` may be NULL. */
+RT_BLOCKS bool groups_evacuate(struct groups *groups, uint32_t excluded,
+                               const struct evacuation_terms *terms);
 
 /* Prepares the node for losing its power. Except with SHUTDOWN_CLUSTER it also leaves the cluster.
  * False if that could not be done in order, as without quorum. */

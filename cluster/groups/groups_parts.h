@@ -12,6 +12,7 @@
  *   groups_layouts.c   the database keeps which disks a VM has, and where
  *   groups_orders.c    what an administrator asks for: pause, move, evacuate, shut down
  *   groups_monitor.c   what an owner does unasked: failback, lost networks and LUNs, sites
+ *   groups_reach.c     members publish the VMs whose storage they do not reach
  *   groups_health.c    VMs that have outlived their lease, hang, or are due for another try
  *   groups_balance.c   an overloaded node gives a VM away */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUPS_PARTS_H
@@ -26,6 +27,7 @@
 #define GROUPS_S        INT64_C(1000000000)
 #define GROUPS_RETRY_NS (GROUPS_S / 4)
 #define GROUPS_DISK_NS  (60 * GROUPS_S) /* a guest's time-out for its disks */
+#define CUT_OFF_PREFIX  "cut-off/"      /* groups_reach.c */
 
 enum guest_end { GUEST_LIVES, GUEST_OFF, GUEST_DIED };
 
@@ -135,6 +137,10 @@ struct groups {
         uint64_t version;
         rt_time available_since; /* 0 while the host is unavailable */
     } hosts[MEMBERS_MAX];
+    struct {
+        uint64_t incarnation;
+        rt_time known_from; /* until then a missing connection may be a login in progress */
+    } reach;
     bool awaits_domain;
     uint32_t booting;          /* the number of VMs that are booting */
     uint32_t saving;           /* the number of VMs that are being saved */
@@ -151,7 +157,7 @@ struct groups {
     struct vms_watch vms_watch;
     struct members_watch members_watch;
     struct db_watch settings_watch;
-    struct db_watch group_watch, host_watch, layout_watch, memory_watch;
+    struct db_watch group_watch, host_watch, layout_watch, memory_watch, reach_watch;
     struct migration_arbiter arbiter;
 };
 
@@ -333,6 +339,14 @@ uint64_t groups_committed_pages(struct rt_vm_memory memory);
 /* Fills in the memory use that the owner has published for the VM's present run, if any. */
 void group_picture_memory(const struct group *group, struct placement_group *out);
 RT_BLOCKS void groups_publish_memory(struct groups *groups);
+
+/* ---- groups_reach.c ---- */
+
+/* Adds the member to `cut_off` of each group whose storage it has published as out of reach. */
+void groups_picture_reach(const struct groups *groups, uint32_t member,
+                          struct placement *placement);
+/* Makes one attempt to publish which storage this node does not reach, if that has changed. */
+RT_BLOCKS void groups_publish_reach(struct groups *groups);
 
 /* ---- groups_configure.c ---- */
 

@@ -1,4 +1,4 @@
-/* cluster/groups/placement.c - the rules P1 to P6, and preemption. */
+/* cluster/groups/placement.c - the rules P1 to P7, and preemption. */
 #include "cluster/groups/placement.h"
 
 #include "cluster/base/format.h"
@@ -219,8 +219,9 @@ static bool is_excluded(const struct placement_request *request, uint32_t member
     return (request->excluded >> member & 1) != 0;
 }
 
-uint32_t placement_choose(const struct placement *placement,
-                          const struct placement_request *request)
+/* Returns the best candidate by P1 to P6, or MEMBER_NONE. */
+static uint32_t best_candidate(const struct placement *placement,
+                               const struct placement_request *request)
 {
     uint32_t best = MEMBER_NONE;
     int64_t ranks[RANKS], best_ranks[RANKS] = {0};
@@ -244,6 +245,31 @@ uint32_t placement_choose(const struct placement *placement,
         RT_REQUIRE(member != request->favourite || best == member); /* P1 */
     }
     return best;
+}
+
+/* Returns the set of members that are cut off from the storage of any group in the bundle. */
+static uint32_t cut_off_members(const struct placement *placement, uint32_t first)
+{
+    uint32_t members = 0, group = first;
+    do {
+        members |= placement->groups[group].cut_off;
+        group = settings_of(placement, group)->next_in_bundle;
+    } while (group != first);
+    return members;
+}
+
+uint32_t placement_choose(const struct placement *placement,
+                          const struct placement_request *request)
+{
+    const uint32_t best = best_candidate(placement, request);
+    const uint32_t cut_off = cut_off_members(placement, request->group);
+    if (best == MEMBER_NONE || best == request->favourite || (cut_off >> best & 1) == 0) {
+        return best;
+    }
+    struct placement_request narrowed = *request; /* P7 */
+    narrowed.excluded |= cut_off;
+    const uint32_t other = best_candidate(placement, &narrowed);
+    return other != MEMBER_NONE ? other : best;
 }
 
 /* A summary of the members that a request allows and that share one obstacle. */
@@ -331,6 +357,9 @@ bool placement_suits(const struct placement *placement, uint32_t group, uint32_t
     uint32_t present = placement->groups[group].member;
     struct classmates here = classmates_on(placement, group, present);
     struct classmates there = classmates_on(placement, group, member);
+    if ((cut_off_members(placement, group) >> member & 1) != 0) {
+        return false;
+    }
     return there.apart <= here.apart && there.together >= here.together &&
            placement->settings->sites[member] == placement->settings->sites[present] &&
            preference(own, member) <= preference(own, present);
@@ -378,8 +407,12 @@ static bool make_room(const struct placement *placement, uint32_t group, struct 
 bool placement_preempt(const struct placement *placement, const struct placement_request *request,
                        struct preemption *out)
 {
+    const uint32_t cut_off = cut_off_members(placement, request->group);
     bool found = false;
     for (uint32_t member = 0; member < placement->member_count; member++) {
+        if ((cut_off >> member & 1) != 0) {
+            continue; /* no VM is stopped for one that could not run there */
+        }
         struct preemption plan = {.member = member};
         if (placement_obstacle(placement, request, member) == OBSTACLE_MEMORY &&
             make_room(placement, request->group, &plan) &&

@@ -12,6 +12,10 @@
  *      the preferred site.
  *  P6. The most free memory or the fewest VMs, as `place_by` says; then the lowest number.
  *
+ * One rule comes before all but P1:
+ *
+ *  P7. A member that is cut off from the bundle's storage is chosen only if there is no other.
+ *
  * Source of P4: Microsoft KB 299631, on failover in clusters of three or more nodes. */
 #ifndef ORRERY_CLUSTER_GROUPS_PLACEMENT_H
 #define ORRERY_CLUSTER_GROUPS_PLACEMENT_H
@@ -32,6 +36,7 @@ struct placement {
     struct placement_group {
         uint32_t member; /* the owner, or MEMBER_NONE */
         uint32_t booted_on;
+        uint32_t cut_off; /* a bit for each member that does not reach its storage now (P7) */
         const struct preferred_owners *preferred;
         bool online; /* the VM should run, and so needs memory */
         /* For a running VM with dynamic memory, the pages that it has and the pages that cannot
@@ -64,7 +69,7 @@ int64_t placement_brings(const struct placement *placement, uint32_t group);
 /* Returns why the member is no candidate, or OBSTACLE_NONE. */
 enum obstacle placement_obstacle(const struct placement *placement,
                                  const struct placement_request *request, uint32_t member);
-/* Returns the best candidate by P1 to P6, or MEMBER_NONE if there is no candidate. */
+/* Returns the best candidate by P1 to P7, or MEMBER_NONE if there is no candidate. */
 uint32_t placement_choose(const struct placement *placement,
                           const struct placement_request *request);
 /* Says why the members are no candidates: "node1 is down, node2 has only 512 MiB free". If only one
@@ -74,7 +79,8 @@ void placement_explain(const struct placement *placement, const struct placement
 /* Whether some member is no candidate only for its lack of memory. */
 bool placement_lacks_memory(const struct placement *placement,
                             const struct placement_request *request);
-/* Returns whether `member` is at least as good for the group as its present member, by P3 to P5. */
+/* Returns whether `member` is at least as good for the group as its present member, by P3 to P5,
+ * and reaches its storage. */
 bool placement_suits(const struct placement *placement, uint32_t group, uint32_t member);
 /* Moves the group's bundle within the model, to a member or to MEMBER_NONE. */
 void placement_assign(struct placement *placement, uint32_t group, uint32_t member);

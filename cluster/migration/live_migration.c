@@ -624,7 +624,8 @@ void migration_source_free(struct rt *rt, struct migration_source *m)
     }
     *link = m->next;
     if (m->waiter != NULL) {
-        *m->waiter = (struct migration_waiter){true, m->outcome == OUTCOME_CANCELLED};
+        *m->waiter = (struct migration_waiter){.has_ended = true,
+                                               .was_cancelled = m->outcome == OUTCOME_CANCELLED};
     }
     vms_end(&m->operation);
     for (struct migration_source *s = m->service->outgoing; s != NULL; s = s->next) {
@@ -734,7 +735,8 @@ void migration_source_run(struct rt *rt, void *context)
     if (m->given) {
         settle_after_reboot(rt, m);
     } else {
-        while (attempt_in_turn(m) == RT_IN_USE && wait_for_target(m)) {
+        while ((attempt_in_turn(m) == RT_IN_USE && wait_for_target(m)) ||
+               migration_source_fall_back(m)) {
         }
     }
     migration_source_end(rt, m);

@@ -40,6 +40,7 @@ enum quick_migration_stage {
 /* On the stack of migration_service_run. */
 struct migration_waiter {
     bool has_ended, was_cancelled;
+    const struct migration_fallback *fallback; /* or NULL */
 };
 
 /* An outgoing migration, from the order to its settlement. On the list of its service until it is freed. */
@@ -215,6 +216,8 @@ static inline rt_time migration_connect_ns(const struct migration_source *m)
     rt_time half = m->order.policy.silence_timeout_ns / 2;
     return half > MIGRATION_CONNECT_NS ? half : MIGRATION_CONNECT_NS;
 }
+/* After a failed attempt, turns to the next target of its fallback. False if it is to end instead. */
+RT_BLOCKS bool migration_source_fall_back(struct migration_source *m);
 /* Tries the target's addresses. What then waits on the stream ends where nothing moves any more. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_source_connect(struct migration_source *m,
                                                             rt_time patience_ns);

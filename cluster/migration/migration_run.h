@@ -10,10 +10,19 @@
     REASON(INCOMPATIBLE,                                                                           \
            "refused: the two nodes share none of the networks, or the source has no memory")
 
+/* Other targets for a migration that has failed before it paused its VM. */
+struct migration_fallback {
+    /* Fills in the order for the next target, or returns false if there is none. `why` is the REASON
+     * of the failure. */
+    RT_BLOCKS bool (*next)(void *context, const char *why, struct migration_order *out);
+    void *context;
+};
+
 /* As migration_service_order, but it returns when the migration has ended. The caller must not be
- * cancelled. */
+ * cancelled. `fallback` may be NULL. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_service_run(struct migration_service *service,
                                                          const struct migration_order *order,
+                                                         const struct migration_fallback *fallback,
                                                          bool *was_cancelled);
 
 #endif

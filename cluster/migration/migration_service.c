@@ -481,6 +481,43 @@ static bool is_slow_way(const struct migration_service *service, const struct mi
     return true;
 }
 
+static void take_order(struct migration_source *source, struct migration_service *service,
+                       const struct migration_order *order, struct migration_waiter *waiter)
+{
+    struct rt *rt = service->rt;
+    source->service = service;
+    source->outcome = OUTCOME_FAILED;
+    source->order = *order;
+    source->waiter = waiter;
+    source->transport = service->settings.transport;
+    if (order->compresses_as_node && !order->quick && source->transport.compress_workers > 0 &&
+        is_slow_way(service, &order->target)) {
+        source->order.compress_workers = source->transport.compress_workers;
+    }
+    set_timeouts(source);
+    source->give_up_at = order->time_limit_ns > 0 ? rt_now(rt) + order->time_limit_ns : RT_FOREVER;
+}
+
+bool migration_source_fall_back(struct migration_source *m)
+{
+    struct migration_service *service = m->service;
+    struct migration_waiter *waiter = m->waiter;
+    struct migration_order order;
+    /* Without an id it has failed at the source, and would do so for any target. */
+    if (waiter == NULL || waiter->fallback == NULL || m->id == 0 || m->paused || m->given ||
+        m->cancel_asked || m->operation.ended != NULL ||
+        !waiter->fallback->next(waiter->fallback->context, m->why, &order)) {
+        return false;
+    }
+    RT_REACHED("a migration turns to another target");
+    rt_free(service->rt, m->dirty);
+    rt_release_all(service->rt, &m->slices);
+    *m = (struct migration_source){.next = m->next, .cancel_asked = m->cancel_asked};
+    take_order(m, service, &order, waiter);
+    rt_signal_all(service->rt, &service->changed);
+    return true;
+}
+
 static enum rt_error begin(struct migration_service *service, const struct migration_order *order,
                            struct migration_waiter *waiter)
 {
@@ -494,17 +531,7 @@ static enum rt_error begin(struct migration_service *service, const struct migra
     if (source == NULL) {
         return RT_NO_MEMORY;
     }
-    source->service = service;
-    source->outcome = OUTCOME_FAILED;
-    source->order = *order;
-    source->waiter = waiter;
-    source->transport = service->settings.transport;
-    if (order->compresses_as_node && !order->quick && source->transport.compress_workers > 0 &&
-        is_slow_way(service, &order->target)) {
-        source->order.compress_workers = source->transport.compress_workers;
-    }
-    set_timeouts(source);
-    source->give_up_at = order->time_limit_ns > 0 ? rt_now(rt) + order->time_limit_ns : RT_FOREVER;
+    take_order(source, service, order, waiter);
     /* At the end of the list: those that wait for a pair's turn get it in the order in which they were asked for. */
     struct migration_source **last = &service->outgoing;
     while (*last != NULL) {
@@ -531,9 +558,10 @@ enum rt_error migration_service_order(struct migration_service *service,
 }
 
 enum rt_error migration_service_run(struct migration_service *service,
-                                    const struct migration_order *order, bool *was_cancelled)
+                                    const struct migration_order *order,
+                                    const struct migration_fallback *fallback, bool *was_cancelled)
 {
-    struct migration_waiter waiter = {0};
+    struct migration_waiter waiter = {.fallback = fallback};
     enum rt_error err = begin(service, order, &waiter);
     while (err == RT_OK && !waiter.has_ended) {
         (void)!rt_wait(service->rt, &service->changed, RT_FOREVER); /* until the migration ends */

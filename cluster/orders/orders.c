@@ -20,7 +20,7 @@ RT_BLOCKS static const char *move_the_rest(struct job *job)
         is_wanted = is_wanted && order->moves[i].state != MOVE_CANCELLED;
     }
     if (is_wanted) {
-        (void)groups_evacuate(job->orders->with.groups, order->excluded);
+        job_evacuate(job);
     }
     return NULL;
 }

@@ -15,7 +15,8 @@
  *      ends the order in its place.
  *  O5. In a cluster the end is recorded before the entry is removed: at least once.
  *  O6. Any other order about a host is in the store of its node, which fails it after a loss of power. Hosts
- *      outside a cluster know nothing of each other, so such an order names the targets.
+ *      outside a cluster know nothing of each other, so such an order names the targets. If a migration
+ *      of a drain fails before it has paused its VM, the other allowed hosts are tried in turn.
  *  O7. A change of a VM is stored before the write that commits it
  *      (cluster/base/commit_point.h), in the database or else in the node's store. If its node
  *      is lost after that, the VM's next owner reports whether the change has taken effect.
@@ -79,6 +80,8 @@ struct orders_services {
      * NULL, or why there can be no such migration. */
     const char *(*describe)(void *context, uint64_t request, uint16_t target,
                             struct migration_order *out);
+    /* Returns whether the administrator lets a request of a drain go to this host instead (O6). */
+    bool (*allows)(void *context, uint64_t request, uint16_t target);
     void *context;
 };
 

@@ -25,6 +25,48 @@ static void record_move(const struct job *job, enum orders_record kind,
 
 /* ---- one move ---- */
 
+/* A move outside a cluster that may go to other hosts (O6). */
+struct detour {
+    const struct job *job;
+    struct order_move move;
+    uint16_t planned, next; /* the first target, and the next host to consider */
+};
+
+/* Returns whether the move may choose another target by itself. VMs on one LUN have to agree. */
+static bool may_detour(const struct job *job, const struct order_move *move)
+{
+    const struct orders_vm *vms = job->orders->settings->vms;
+    uint32_t on_its_lun = 0;
+    for (uint32_t i = 0; i < job->order.move_count; i++) {
+        on_its_lun += vms[job->order.moves[i].vm].company == vms[move->vm].company;
+    }
+    return job->order.kind == ORDER_DRAIN && !job->order.in_cluster && on_its_lun == 1;
+}
+
+/* Implements migration_fallback.next, and records the failure and the new target. */
+RT_BLOCKS static bool next_target(void *context, const char *why, struct migration_order *out)
+{
+    struct detour *detour = context;
+    const struct job *job = detour->job;
+    const struct orders *orders = job->orders;
+    const uint64_t request = job->order.first_request + detour->move.vm;
+    while (may_detour(job, &detour->move) && detour->next < orders->settings->host_count) {
+        const uint16_t host = detour->next++;
+        if (host == detour->planned || !orders->with.allows(orders->with.context, request, host) ||
+            orders->with.describe(orders->with.context, request, host, out) != NULL ||
+            out->target.address_count == 0) {
+            continue;
+        }
+        out->queue_when_busy = true; /* the plan's limits did not foresee this target */
+        record_move(job, ORDERS_MOVE_FAILS, &detour->move, OUTCOME_FAILED, why);
+        detour->move.target = host;
+        record_move(job, ORDERS_MOVES, &detour->move, OUTCOME_SUCCEEDED, out->vm);
+        (void)!rt_sleep_until(orders->rt, rt_now(orders->rt) + ANNOUNCE_NS);
+        return true;
+    }
+    return false;
+}
+
 /* Runs a move's migration to its end. Returns NULL, or why the migration could not begin. */
 RT_BLOCKS static const char *migrate(const struct job *job, const struct order_move *move,
                                      bool *was_cancelled)
@@ -41,7 +83,10 @@ RT_BLOCKS static const char *migrate(const struct job *job, const struct order_m
                           ? REASON(NOT_FOUND, "refused: no node has the VM")
                           : with->describe(with->context, job->order.first_request + move->vm,
                                            move->target, &order);
-    if (why == NULL && migration_service_run(with->migration, &order, was_cancelled) != RT_OK) {
+    struct detour detour = {.job = job, .move = *move, .planned = move->target};
+    const struct migration_fallback fallback = {next_target, &detour};
+    if (why == NULL &&
+        migration_service_run(with->migration, &order, &fallback, was_cancelled) != RT_OK) {
         return MIGRATION_NOT_ORDERED;
     }
     return why;

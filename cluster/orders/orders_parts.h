@@ -12,6 +12,7 @@
  *   orders_settings.c  the settings of VMs
  *   orders_pool.c      the drives of a pool
  *   orders_modes.c     the modes of a shared volume
+ *   orders_retries.c   what a drain does about the VMs that its plan has left
  *   orders_files.c     orders for the files of a shared volume */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
 #define ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
@@ -214,5 +215,10 @@ const char *job_refuse_pool(const struct job *job);
 RT_BLOCKS bool job_commit_pool(struct job *job, const struct db_change with[2]);
 void job_plan_mode(struct job *job);
 RT_BLOCKS void job_set_mode(struct job *job);
+
+/* ---- orders_retries.c ---- */
+
+/* Migrates the VMs that are still on this drained member to any other that the order allows. */
+RT_BLOCKS void job_evacuate(struct job *job);
 
 #endif

@@ -167,7 +167,7 @@ RT_BLOCKS static void draining(struct job *job)
     if (!job_member_lives(job, member_of(job)) || job->order.finisher != member_of(job)) {
         fail_host(job, REASON(NODE_DOWN, "it left the cluster while it was being drained"));
     } else if (job->order.host != job->orders->settings->self ||
-               !groups_evacuate(job->orders->with.groups, 0)) {
+               !groups_evacuate(job->orders->with.groups, 0, NULL)) {
         char why[PLACEMENT_WHY_BYTES];
         bool is_known = job_explain_rest(job, why, sizeof why);
         fail_host(job, is_known ? why : REASON(NO_TARGET, "not all its VMs could move away"));

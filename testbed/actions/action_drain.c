@@ -134,9 +134,8 @@ static struct timeline_item *migration_of(const struct timeline_item *item, uint
     return &item->timeline->items[timeline_scenario_item(item)->action.drain.first_move + vm];
 }
 
-/* Records the start of one of the drain's migrations, and tracks the migration if it has really
- * begun. */
-static void say_move(const struct timeline_item *item, const struct move_news *news)
+/* Records between which nodes one of the drain's migrations goes. */
+static void say_target(const struct timeline_item *item, const struct move_news *news)
 {
     struct world *world = item->timeline->world;
     struct timeline_item *move = migration_of(item, news->vm);
@@ -144,6 +143,14 @@ static void say_move(const struct timeline_item *item, const struct move_news *n
                               (int64_t)world->nodes[news->source].origin};
     move->trigger = world_say(world, RUN_DRAIN_MOVES, world->action_origins[move->number], 0,
                               values, world->scenario->vms[news->vm].name);
+}
+
+/* Records the start of one of the drain's migrations, and tracks the migration if it has really
+ * begun. */
+static void say_move(const struct timeline_item *item, const struct move_news *news)
+{
+    struct timeline_item *move = migration_of(item, news->vm);
+    say_target(item, news);
     timeline_say_start(move);
     if (news->kind == ORDERS_MOVES) {
         migration_order_follow(move, news->source);
@@ -165,6 +172,9 @@ static void hear(struct timeline_item *item, const struct move_news *news)
     }
     if (!move->fired) {
         say_move(item, news);
+    } else if (news->kind == ORDERS_MOVES &&
+               news->target != judge_migration(item->timeline->judge, move->number)->to_node) {
+        say_target(item, news);
     }
     if (news->kind == ORDERS_MOVE_FAILS &&
         !judge_migration(item->timeline->judge, move->number)->ordered) {

@@ -158,22 +158,6 @@ static void gather(struct drain *drain)
     }
 }
 
-static bool has_networks(const struct scenario *scenario, uint32_t node, uint32_t vm)
-{
-    const struct scenario_indices *has = &scenario->nodes[node].nics;
-    const struct scenario_indices *needs = &scenario_vm_on(scenario, vm, node)->nics;
-    for (uint32_t i = 0; i < needs->count; i++) {
-        uint32_t j = 0;
-        while (j < has->count && has->items[j] != needs->items[i]) {
-            j++;
-        }
-        if (j == has->count) {
-            return false;
-        }
-    }
-    return true;
-}
-
 /* Returns whether the VM cannot move to the node, and if so appends the reason to `why`. */
 static bool refuses(const struct drain *drain, uint32_t node, uint32_t vm,
                     const uint64_t *free_bytes, struct report_text *why)
@@ -189,7 +173,7 @@ static bool refuses(const struct drain *drain, uint32_t node, uint32_t vm,
         report_add(why, "%s is off", target->name);
     } else if (scenario_vm_on(scenario, vm, node) != world_vm_at_primary(drain->world, vm)) {
         report_add(why, "%s keeps its replica", target->name);
-    } else if (!has_networks(scenario, node, vm)) {
+    } else if (!world_has_networks_of_vm(scenario, node, vm)) {
         report_add(why, "%s lacks one of its networks", target->name);
     } else if (takes_disks && target->disk_count == 0) {
         report_add(why, "%s has no disk", target->name);
@@ -345,7 +329,7 @@ static void write_for_cluster(struct drain *drain)
 {
     struct given_order *given = add_order(drain, SIM_NONE, drain->count);
     given->order.excluded = excluded_members(drain);
-    given->order.moves_the_rest = drain->order->time_limit_ns == QUANTITY_ABSENT;
+    given->order.moves_the_rest = true;
     for (const struct move *move = drain->moves; move < drain->moves + drain->count; move++) {
         uint32_t member =
             move->target != SIM_NONE ? scenario_member_of(drain->cluster, move->target) : SIM_NONE;

@@ -5,6 +5,8 @@
 #include "language/rules/storage_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
+#include "language/scenario_replica.h"
+#include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/stand_in.h"
@@ -78,6 +80,42 @@ static const char *describe(void *context, uint64_t request, uint16_t target,
                                     target, out);
 }
 
+bool world_has_networks_of_vm(const struct scenario *scenario, uint32_t node, uint32_t vm)
+{
+    const struct scenario_indices *has = &scenario->nodes[node].nics;
+    const struct scenario_indices *needs = &scenario_vm_on(scenario, vm, node)->nics;
+    for (uint32_t i = 0; i < needs->count; i++) {
+        uint32_t j = 0;
+        while (j < has->count && has->items[j] != needs->items[i]) {
+            j++;
+        }
+        if (j == has->count) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Returns whether the drain of timeline item `request - 1` lists `target`, and that node is set up for
+ * the VM. Whether it is on and has room shows only in the attempt. */
+static bool allows(void *context, uint64_t request, uint16_t target)
+{
+    const struct world_machine *node = context;
+    const struct scenario *scenario = node->world->scenario;
+    const struct scenario_item *move = &scenario->timeline[request - 1];
+    const struct scenario_drain *drain = &scenario->timeline[move->drain].action.drain;
+    const uint32_t vm = move->action.migrate.vm;
+    bool is_listed = false;
+    for (uint32_t i = 0; i < drain->to.count; i++) {
+        is_listed = is_listed || drain->to.items[i] == target;
+    }
+    return is_listed &&
+           scenario_vm_on(scenario, vm, target) == scenario_vm_on(scenario, vm, drain->node) &&
+           world_has_networks_of_vm(scenario, target, vm) &&
+           storage_out_of_reach(scenario, vm, target) == NULL &&
+           (move->action.migrate.storage == NULL || scenario->nodes[target].disk_count > 0);
+}
+
 static void *start(struct world_machine *machine, const void *settings)
 {
     const struct node_orders *own = settings;
@@ -90,6 +128,7 @@ static void *start(struct world_machine *machine, const void *settings)
         .groups = world_service(machine, &node_service_groups),
         .volumes = world_service(machine, &node_service_volumes),
         .describe = describe,
+        .allows = allows,
         .pool = world_service(machine, &node_service_pool),
         .context = machine,
     };

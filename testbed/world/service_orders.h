@@ -10,6 +10,8 @@
 /* Returns whether the node has the order, as orders_has defines it. Returns false if the node is
  * off. */
 bool world_has_order(const struct world *world, uint32_t node, uint64_t id);
+/* Returns whether the node is on all networks of the VM. */
+bool world_has_networks_of_vm(const struct scenario *scenario, uint32_t node, uint32_t vm);
 
 /* ---- world_migrations.c ---- */
 
