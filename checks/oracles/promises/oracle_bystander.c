@@ -228,7 +228,7 @@ static void take_stall(void *context, const struct record *record)
     }
     sim_time began = ended - fields->lasted;
     if (pause_ns > 0 && began <= bystander->resumed_at && ended >= bystander->resumed_at) {
-        began -= pause_ns;
+        began = max_i64(began - pause_ns, 0); /* The estimate must not precede the run. */
     }
     if (fields->failed > 0) {
         bystander->failed_at = began;

@@ -31,7 +31,7 @@
  *      without that part (losses.h).
  *  T8. A user's own service affects a VM from the service's first call that changes an instance,
  *      until another instance runs.
- *  T9. Where a node's round trips take a second, each timeout is a disruption of the node's links
+ *  T9. Where a node's round trips are long, each timeout is a disruption of the node's links
  *      (settling.h C1). A VM that such a timeout has paused is affected until it runs again. */
 #ifndef ORRERY_CHECKS_IMPACT_H
 #define ORRERY_CHECKS_IMPACT_H

@@ -10,11 +10,14 @@
 #include "language/item.h"
 #include "language/rules/fault_rules.h"
 #include "language/scenario_clusters.h"
+#include "language/scenario_layout.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
+#include "language/scenario_shares.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_storage.h"
+#include "language/scenario_vms.h"
 #include "nic/link/nic.h"
 #include "nic/net_records.h"
 #include "records/power_state.h"
@@ -23,9 +26,9 @@
 
 #include <limits.h>
 
-/* A round trip of this length reaches TCP's first timeout, which is also the shortest connection
- * timeout of node software. */
-#define LONG_ROUND_TRIP_NS   SIM_S
+/* One round trip of this length exhausts the default lease and the timeout for connecting to a share
+ * (docs/internals/slow-links.md). */
+#define LONG_ROUND_TRIP_NS   (2 * SIM_S)
 #define LINKS_PER_ROUND_TRIP 4   /* Each direction crosses the links of both machines. */
 #define SHORT_FRAME_BITS     512 /* The shortest Ethernet frame has 64 bytes. */
 
@@ -151,27 +154,66 @@ bool settling_list_losses(const struct oracle_run *oracle, struct spare_loss *ou
     return are_losses && loss_list.count <= SETTLING_LOSSES_MAX;
 }
 
-/* Returns whether a short frame needs LONG_ROUND_TRIP_NS to cross some line and come back. */
-static bool has_slow_line(const struct scenario *scenario)
+/* Returns whether a VM has a disk whose requests fail if they queue for long. On other remote places
+ * they wait. */
+static bool has_disks_that_time_out(const struct scenario *scenario)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct scenario_vm_disk *disk;
+        for (uint32_t at = 0;
+             (disk = scenario_next_location(&scenario->vms[vm], &at, NULL)) != NULL;) {
+            if (disk->on.kind == SCENARIO_LUN ||
+                (disk->on.kind == SCENARIO_SHARE &&
+                 scenario->shares[disk->on.index]->mount == SCENARIO_MOUNT_SOFT)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Returns whether the scenario has settings that give up on the node at shorter round trips than
+ * LONG_ROUND_TRIP_NS. The first lease and the first mount take many round trips, so it is enough that
+ * VMs are turned off without them. */
+static bool has_short_timeouts(const struct scenario *scenario, const struct scenario_node *node)
+{
+    bool are_short = has_disks_that_time_out(scenario);
+    for (uint32_t i = 0; i < scenario->san_count; i++) {
+        are_short = are_short || scenario_path_wait(&scenario->sans[i]) / 2 < LONG_ROUND_TRIP_NS;
+    }
+    if (node->cluster == SIM_NONE) {
+        return are_short;
+    }
+    const struct scenario_cluster *cluster = &scenario->clusters[node->cluster];
+    for (uint32_t i = 0; i < cluster->volume_count; i++) {
+        are_short = are_short || cluster->volumes[i].pause_limit_ns != QUANTITY_ABSENT;
+    }
+    return are_short || cluster->without_quorum != WITHOUT_QUORUM_PAUSE ||
+           cluster_lease_ns(cluster) - cluster->heartbeat.interval_ns < 2 * LONG_ROUND_TRIP_NS;
+}
+
+/* Returns whether a short frame needs `long_ns` to cross some line and come back. */
+static bool has_slow_line(const struct scenario *scenario, sim_time long_ns)
 {
     for (uint32_t i = 0; i < scenario->line_count; i++) {
         const sim_time sending_ns =
             SHORT_FRAME_BITS * SIM_S / (scenario->lines[i].rate_bps * scenario->divisor);
-        if (2 * (scenario->lines[i].delay_ns + sending_ns) >= LONG_ROUND_TRIP_NS) {
+        if (2 * (scenario->lines[i].delay_ns + sending_ns) >= long_ns) {
             return true;
         }
     }
     return false;
 }
 
-/* Returns whether a round trip may take LONG_ROUND_TRIP_NS because of the network's delay, a line
+/* Returns whether a round trip may take `long_ns` because of the network's delay, a line
  * behind its router, or its cap on migration traffic. */
-static bool is_slow_network(const struct scenario *scenario, const struct scenario_network *network)
+static bool is_slow_network(const struct scenario *scenario, const struct scenario_network *network,
+                            sim_time long_ns)
 {
-    if (LINKS_PER_ROUND_TRIP * network->delay_ns >= LONG_ROUND_TRIP_NS) {
+    if (LINKS_PER_ROUND_TRIP * network->delay_ns >= long_ns) {
         return true;
     }
-    if (network->router != SIM_NONE && has_slow_line(scenario)) {
+    if (network->router != SIM_NONE && has_slow_line(scenario, long_ns)) {
         return true;
     }
     const int64_t capped_bps = network->qos.migration.maximum_bps;
@@ -180,7 +222,7 @@ static bool is_slow_network(const struct scenario *scenario, const struct scenar
     }
     const sim_time sending_ns =
         CHAR_BIT * network->mtu_bytes * SIM_S / capped_bps / scenario->divisor;
-    return sending_ns >= LONG_ROUND_TRIP_NS;
+    return sending_ns >= long_ns;
 }
 
 bool settling_has_long_round_trips(const struct oracle_run *oracle, const struct record *record)
@@ -190,9 +232,13 @@ bool settling_has_long_round_trips(const struct oracle_run *oracle, const struct
     if (machine.kind != SCENARIO_NODE) {
         return false;
     }
+    const struct scenario_node *node = &scenario->nodes[machine.index];
     for (uint32_t i = 0; i < scenario->network_count; i++) {
-        if (is_slow_network(scenario, &scenario->networks[i]) &&
-            scenario_nic_towards(scenario, &scenario->nodes[machine.index].nics, i) != SIM_NONE) {
+        const struct scenario_network *network = &scenario->networks[i];
+        if (is_slow_network(scenario, network, LONG_ROUND_TRIP_NS / 2) &&
+            scenario_nic_towards(scenario, &node->nics, i) != SIM_NONE &&
+            (is_slow_network(scenario, network, LONG_ROUND_TRIP_NS) ||
+             has_short_timeouts(scenario, node))) {
             return true;
         }
     }

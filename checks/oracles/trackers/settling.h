@@ -6,7 +6,7 @@
  *  C1. The world is *disturbed* whenever a fault starts or stops, a machine other than a VM
  *      loses or regains power, any machine freezes or thaws, or an unbound NIC or a full queue
  *      loses a frame. It is also disturbed when a connection or a lease times out at a machine
- *      whose round trips take a second.
+ *      whose round trips are *long*: 2 s, or 1 s if its settings give up early.
  *  C2. The world has *healed* when no fault is active, no machine is frozen, and every machine
  *      other than a VM has power. In addition, no mirror may be offline while a node of its
  *      cluster is in quarantine, because that node's drives are unreachable.
@@ -78,7 +78,7 @@ bool settling_is_lasting_fault(const struct scenario_item *item);
 /* Returns how long after its end a fault still has effects, through what it has delayed, lost or
  * falsified. */
 sim_time settling_time_after_fault(const struct scenario_item *fault);
-/* Returns whether the record comes from a machine whose round trips take a second (C1). */
+/* Returns whether the record comes from a machine whose round trips are long (C1). */
 bool settling_has_long_round_trips(const struct oracle_run *oracle, const struct record *record);
 /* Returns whether a net.frame_lost record disturbs the world (C1). */
 bool settling_is_disturbing_loss(const struct record *frame_lost);
