@@ -34,11 +34,17 @@ struct scenario_folder_entry {
 struct scenario_image_file {
     const struct yaml_node *source;
     const char *from, *text, *to;
+    int program;              /* Read it with scenario_file_program. */
     const char *owner, *mode; /* may be NULL */
     struct scenario_folder_entry *entries;
     uint32_t entry_count;
     bool is_writable;
 };
+
+/* Returns the name of the built-in program that the file is, or NULL. */
+const char *scenario_file_program(const struct scenario_image_file *file);
+/* Returns whether the file is built into the image. Any other reaches a guest with its settings. */
+bool scenario_file_is_stored(const struct scenario_image_file *file);
 
 enum scenario_image_kind {
     SCENARIO_NO_IMAGE,
@@ -48,6 +54,7 @@ enum scenario_image_kind {
     SCENARIO_PACKED
 };
 enum scenario_file_system { SCENARIO_EXT4, SCENARIO_XFS };
+enum scenario_kernel { SCENARIO_CLOUD_KERNEL, SCENARIO_GENERIC_KERNEL };
 
 struct scenario_image {
     const struct yaml_node *source;
@@ -55,6 +62,9 @@ struct scenario_image {
     int kind;
     struct scenario_word *packages;
     uint32_t package_count;
+    enum scenario_kernel kernel;
+    struct scenario_word *modules;
+    uint32_t module_count;
     const char *oci, *tag, *folder, *packed;
     struct scenario_image_file *files;
     uint32_t file_count;
@@ -132,5 +142,7 @@ uint32_t scenario_dependency_services(const struct scenario *scenario,
 /* Returns how many of the image's `files` are not given as `text`, and are therefore stored on a
  * disk. */
 uint32_t scenario_image_stored_files(const struct scenario_image *image);
+/* Returns whether the image's guests can load modules (packaging/image/modules.sh). */
+bool scenario_image_has_modules(const struct scenario_image *image);
 
 #endif

@@ -59,7 +59,27 @@
          .text = "line", .detail = true)                                                           \
     KIND(GUEST_PREEMPTED, guest_preempted, "guest.preempted",                                      \
          FIELD(thread, NUMBER) FIELD(duration, NS),                                                \
-         "A fault preempts a thread before an instruction.", .text = "place")
+         "A fault preempts a thread before an instruction.", .text = "place")                      \
+    KIND(GUEST_RESOURCE, guest_resource, "guest.resource",                                         \
+         FIELD(resource, NUMBER) FIELD(holds, FLAG) FIELD(service, NUMBER),                        \
+         "A program holds or releases a resource. The hold ends with the service, unless that "    \
+         "is -1.", .text = "name")                                                                 \
+    KIND(GUEST_RESOURCE_REFUSED, guest_resource_refused, "guest.resource-refused", ,               \
+         "A report about a resource cannot be read.", .text = "what")                              \
+    KIND(GUEST_BUSIEST, guest_busiest, "guest.busiest",                                            \
+         FIELD(worker, NUMBER) FIELD(service, NUMBER) FIELD(busy, NS),                             \
+         "The program that used a guest's processors most.", .text = "program", .detail = true)    \
+    KIND(GUEST_FENCE_REQUEST, guest_fence_request, "guest.fence-request",                          \
+         FIELD(action, NUMBER) FIELD(target, NUMBER),                                              \
+         "A fence agent sends a request about the VM with this index, or about none (-1).",        \
+         .text = "id")                                                                             \
+    KIND(GUEST_FENCES, guest_fences, "guest.fences",                                               \
+         FIELD(action, NUMBER) FIELD(result, NUMBER) FIELD(took, NS),                              \
+         "A fence agent's request to switch a VM has ended.", .text = "target")                    \
+    KIND(GUEST_MIGRATION, guest_migration, "guest.migration",                                      \
+         FIELD(request, NUMBER) FIELD(resource, ORIGIN) FIELD(to, ORIGIN) FIELD(memory, BYTES),    \
+         "A program begins to migrate a resource to another VM. Its steps, rounds and end have "   \
+         "this negative request number, and -1 for a figure that is not known.", .text = "name")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };
@@ -68,6 +88,9 @@ extern const struct record_kind guest_record_kinds[GUEST_RECORDS];
 
 enum guest_assertion { GUEST_ALWAYS, GUEST_SOMETIMES, GUEST_REACHABLE, GUEST_UNREACHABLE };
 
+/* What a busy program belongs to: a service, the `ready` of one, or anything else. */
+enum guest_worker { GUEST_WORKER_SERVICE, GUEST_WORKER_PROBE, GUEST_WORKER_OTHER };
+
 enum guest_checkup {
     GUEST_CHECKUP_HELD,
     GUEST_CHECKUP_FAILED,
@@ -75,11 +98,22 @@ enum guest_checkup {
     GUEST_CHECKUP_NOT_JUDGED
 };
 
+enum fence_action { FENCE_OFF, FENCE_REBOOT, FENCE_ON, FENCE_STATUS, FENCE_MONITOR, FENCE_ACTIONS };
+/* packaging/image/fence.sh knows the numbers of all but the last. */
+enum fence_result { FENCE_DONE, FENCE_FAILED, FENCE_IS_OFF, FENCE_NO_TARGET, FENCE_PRETENDED };
+
+static inline bool fence_action_switches(enum fence_action action)
+{
+    return action <= FENCE_ON;
+}
+
 /* Returns the signal that an exit status from a shell or the agent stands for, such as "SIGSEGV"
  * for 139. Returns NULL if the status stands for no signal. */
 const char *guest_signal_name(int64_t status);
 /* Returns the words for an enum agent_state, such as "is ready". */
 const char *guest_state_words(int64_t state);
+/* Returns whether a service in this state has exited or was killed. */
+bool guest_state_is_end(int64_t state);
 
 /* Returns whether the record shows a bug: an `unreachable` assertion was reached, or an `always`
  * assertion was false. */

@@ -42,7 +42,7 @@ void report_tell_longest_outage(const struct teller *teller);
 void report_tell_copies(const struct teller *teller);
 /* "node2/migration was down": what a fault of the timeline does, in the past tense. */
 void report_add_fault(struct report_text *text, const struct scenario *scenario, uint32_t item);
-/* "call 2 of rt_store_put in save on node1": at which an item starts. */
+/* "call 2 of rt_store_put in save on node1": the call or segment at which an item starts. */
 void report_add_call(struct report_text *text, const struct scenario *scenario, uint32_t item);
 /* " and took 214 frames": how many frames met it, or what it came to; nothing where there is nothing to say. */
 void report_add_hits(struct report_text *text, const struct run_result *result, uint32_t item,
@@ -67,6 +67,14 @@ const char *report_moved_vm(const struct run_result *result, uint32_t item);
 uint32_t report_longest_away(const struct run_result *result, sim_time *away);
 /* The rounds of a migration; of many the first and the last, unless `all` are wanted. NULL where there is none. */
 struct report_table *report_rounds(const struct run_result *result, uint32_t item, bool all);
+/* Returns that table with only the rounds of pre-copy. `item` is SIM_NONE for a migration that a
+ * guest has reported. */
+struct report_table *report_pre_copy_rounds(const struct run_result *result, uint32_t item,
+                                            const struct judge_round *rounds, uint32_t count,
+                                            bool all);
+/* Adds the row of what was sent after pre-copy. `note` may be NULL. */
+void report_add_late_round(struct report_table *table, const char *name,
+                           const struct judge_round *round, const char *note);
 /* A line for each migration that began; of more than `most`, only the worst. */
 struct report_table *report_migrations(const struct run_result *result, uint32_t most);
 /* "no-page-lost at 5.200 s: ... (rule: ...)", of an oracle that failed. */

@@ -23,7 +23,11 @@
     ROW(memory) \
     ROW(owners) \
     ROW(patch) \
+    ROW(backups) \
     ROW(health) \
+    ROW(resources) \
+    ROW(reported) \
+    ROW(fencing) \
     ROW(services) \
     ROW(workloads) \
     /* end of the table */

@@ -2,8 +2,10 @@
 
 #include "language/action.h"
 #include "language/expression/expression.h"
+#include "language/scenario_clusters.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_load.h"
+#include "language/scenario_storage.h"
 #include "language/timeline_expand.h"
 #include "sim/assert.h"
 
@@ -44,6 +46,20 @@ static bool is_same_vm(const struct scenario_vm *a, const struct scenario_vm *b)
            is_same_layout(a->layout, b->layout);
 }
 
+/* Returns whether the world of `scenario` has the change tracking and the repositories that the
+ * backups of `load` need. */
+static bool suits_backups(const struct scenario *scenario, const struct scenario *load)
+{
+    bool suits = true;
+    for (uint32_t i = 0; i < scenario->volume_count && suits; i++) {
+        suits = scenario->volumes[i]->tracks_changes || !load->volumes[i]->tracks_changes;
+    }
+    for (uint32_t i = 0; i < scenario->disk_count && suits; i++) {
+        suits = scenario->disks[i]->is_repository || !load->disks[i]->is_repository;
+    }
+    return suits;
+}
+
 /* Returns whether each quantifier matches equally many parts in both expressions. */
 static bool reads_same_parts(const struct expression *a, const struct expression *b)
 {
@@ -72,7 +88,7 @@ static bool watches_same_parts(const struct scenario_expect *a, const struct sce
  * transfer is refused, because its port may displace the ports of earlier transfers. */
 static bool can_be_added(const struct scenario_item *item, enum scenario_growth growth)
 {
-    bool waits = item->trigger == SCENARIO_WHEN || item->trigger == SCENARIO_CALL;
+    bool waits = item->trigger != SCENARIO_AT && item->trigger != SCENARIO_TRIGGER_UNSET;
     /* A snapshot, for example, creates only a folder. is_same_vm checks that the VM already had
      * the folder. */
     bool wants_only_folder = growth == GROWTH_LAST && action_of(item)->declare == NULL;
@@ -135,7 +151,7 @@ bool scenario_can_grow(const struct scenario *scenario, const struct scenario *l
     for (uint32_t i = 0; i < scenario->expect_count && can; i++) {
         can = watches_same_parts(&scenario->expect[i], &load->expect[i]);
     }
-    return can;
+    return can && suits_backups(scenario, load);
 }
 
 /* ---- growing ---------------------------------------------------------------------------------- */

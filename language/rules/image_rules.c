@@ -4,6 +4,7 @@
 #include "cpu/x86/x86_model.h"
 #include "language/cpu_table.h"
 #include "language/loader.h"
+#include "language/rules/fencing_rules.h"
 #include "language/rules/program_rules.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_vms.h"
@@ -14,6 +15,7 @@
 #include <string.h>
 
 #define MEMORY_MIN         (96 * MIB)
+#define MODULES_MEMORY_MIN (128 * MIB)
 #define DATA_BYTES_MIN     (16 * MIB)
 #define XFS_BYTES_MIN      (300 * MIB)
 #define TEXT_BYTES_MAX     131072U /* The limit on the total `text` of an image's files. */
@@ -44,7 +46,7 @@ static void check_guest_path(const char *path, struct source_place place,
     }
 }
 
-/* Returns whether `text` is a package name with an optional version, and therefore not an option
+/* Returns whether `text` is a package name with an optional version or release, and therefore not an option
  * or pattern of apt. */
 static bool is_package(const char *text)
 {
@@ -55,7 +57,8 @@ static bool is_package(const char *text)
         rest += 1 + strspn(rest + 1, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
                                      "0123456789+-.:~");
     }
-    return length >= 2 && strchr("+-.", text[0]) == NULL && *rest == '\0';
+    return length >= 2 && strchr("+-.", text[0]) == NULL &&
+           (*rest == '\0' || strcmp(text + length, "/bookworm-backports") == 0);
 }
 
 /* Returns whether `text` is given, and is too long or does not match the glob `pattern`. */
@@ -91,7 +94,7 @@ static size_t check_entries(const struct scenario_image_file *file, struct diagn
     for (uint32_t i = 0; i < file->entry_count; i++) {
         const struct scenario_folder_entry *entry = &file->entries[i];
         check_permissions(entry->source, entry->owner, entry->mode, diagnostics);
-        if (file->text == NULL && stays_in_folder(entry->path)) {
+        if (scenario_file_is_stored(file) && stays_in_folder(entry->path)) {
             bytes += strlen(entry->path) + SCENARIO_ENTRY_BYTES;
         } else {
             diagnostics_error(diagnostics,
@@ -109,6 +112,11 @@ static void check_file(const struct scenario_image *image, const struct scenario
     if (image->kind == SCENARIO_PACKED && file->from != NULL) {
         diagnostics_error(diagnostics, loader_place(file->source, "from"),
                           "from: a packed image brings its files; a 'text' can hide one");
+    } else if (scenario_file_program(file) != NULL) {
+        if (file->from != NULL || file->text != NULL) {
+            diagnostics_error(diagnostics, loader_place(file->source, "program"),
+                              "program: such a file has neither 'from' nor 'text'");
+        }
     } else if (file->source == NULL ||
                (image->kind != SCENARIO_PACKED && (file->from == NULL) == (file->text == NULL))) {
         diagnostics_error(diagnostics,
@@ -118,6 +126,20 @@ static void check_file(const struct scenario_image *image, const struct scenario
     }
     check_permissions(file->source, file->owner, file->mode, diagnostics);
     check_guest_path(file->to, loader_place(file->source, "to"), diagnostics);
+}
+
+static void check_modules(const struct scenario_image *image, struct diagnostics *diagnostics)
+{
+    for (uint32_t i = 0; i < image->module_count; i++) {
+        const struct scenario_word *module = &image->modules[i];
+        if (module->text == NULL || is_unlike(module->text, "[a-zA-Z0-9]*([a-zA-Z0-9_-])")) {
+            diagnostics_error(diagnostics,
+                              module->source != NULL ? module->source->place
+                                                     : loader_place(image->source, "modules"),
+                              "modules: expected the name of a kernel module, as in drbd, without "
+                              "a path, '.ko' or parameters");
+        }
+    }
 }
 
 static void check_image(const struct scenario_image *image, struct diagnostics *diagnostics)
@@ -134,19 +156,24 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
     for (uint32_t i = 0; i < image->package_count; i++) {
         const struct scenario_word *package = &image->packages[i];
         if (package->text == NULL || !is_package(package->text)) {
-            diagnostics_error(
-                diagnostics,
-                package->source != NULL ? package->source->place
-                                        : loader_place(image->source, "debian"),
-                "%s is no name of a Debian package",
-                diagnostics_quote(package->text != NULL ? package->text : "", quoted));
+            diagnostics_error(diagnostics,
+                              package->source != NULL ? package->source->place
+                                                      : loader_place(image->source, "debian"),
+                              "%s is no name of a Debian package%s",
+                              diagnostics_quote(package->text != NULL ? package->text : "", quoted),
+                              is_unlike(package->text, "!([a-z0-9]*/*)")
+                                  ? "; a backport is written NAME/bookworm-backports"
+                                  : "");
         }
     }
+    check_modules(image, diagnostics);
     size_t text_bytes = 0, entry_bytes = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
         check_file(image, &image->files[i], diagnostics);
         entry_bytes += check_entries(&image->files[i], diagnostics);
         text_bytes += image->files[i].text != NULL ? strlen(image->files[i].text) : 0;
+        const char *program = scenario_file_program(&image->files[i]);
+        text_bytes += program != NULL ? boot_program(program).length : 0;
     }
     if (entry_bytes > SCENARIO_ENTRIES_BYTES_MAX) {
         diagnostics_error(diagnostics, loader_place(image->source, "files"),
@@ -253,6 +280,11 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
     if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MEMORY_MIN) {
         diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
                           "a guest with an image needs at least 96MiB");
+    } else if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MODULES_MEMORY_MIN &&
+               guest->image != NULL && scenario_image_has_modules(guest->image)) {
+        diagnostics_error(
+            diagnostics, loader_place(vm->source, "memory"),
+            "a guest whose image has `modules` or the generic kernel needs at least 128MiB");
     }
 }
 
@@ -277,11 +309,12 @@ static const char *kernel_arguments(struct arena *arena, const struct scenario_i
         "tsc_early_khz=%" PRId64 " lpj=%" PRId64 " transparent_hugepage=madvise "
         "security=none norandmaps ipv6.autoconf=0 "
         "initcall_blacklist=trace_eval_init,tracer_init_tracefs,init_blk_tracer,crypto_kdf108_init,"
-        "slab_sysfs_init,blake2s_mod_init,load_system_certificate_list%s%s",
+        "slab_sysfs_init,blake2s_mod_init,load_system_certificate_list%s%s%s",
         clock_hz / 1000, clock_hz / KERNEL_HZ,
         image != NULL && image->resumes ? " psi=0 randomize_kstack_offset=off hardened_usercopy=off"
                                         : "",
-        image != NULL && scenario_image_stored_files(image) > 0 ? " has_files=1" : "");
+        image != NULL && scenario_image_stored_files(image) > 0 ? " has_files=1" : "",
+        image != NULL && scenario_image_has_modules(image) ? " rdinit=/.orrery/first" : "");
 }
 
 /* Makes a guest with an image a PC, gives it defaults for CPU, board and clock, and sets its kernel
@@ -400,6 +433,7 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
         fault->value[FAULT_KILL] != QUANTITY_ABSENT || fault->value[FAULT_PAUSE] != QUANTITY_ABSENT;
     bool of_threads = fault->value[FAULT_PREEMPT] != QUANTITY_ABSENT;
     check_clock_and_disk(scenario, fault, diagnostics);
+    fencing_rules_check_fault(scenario, fault, diagnostics);
     if (fault->service != NULL && !of_services && !of_threads) {
         diagnostics_error(diagnostics, loader_place(fault->source, "service"),
                           "'service' makes sense only beside 'kill', 'pause' or 'preempt'");

@@ -329,6 +329,10 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
         agents_say(agent->all, GUEST_PROBE, agent->origin, (const int64_t[]){number, news->status},
                    service->probed);
     }
+    if (guest_state_is_end(news->state)) {
+        agent_end_migrations(agent, number);
+    }
+    service->is_probed = news->state == AGENT_STARTED || news->state == AGENT_NOT_READY;
     service->probed_before = news->state == AGENT_NOT_READY ? digest : 0;
     service->probed[0] = '\0';
 }
@@ -498,6 +502,7 @@ static void on_boot(void *context)
     agent->has_new_faults = agent->faults.clock_offset_ns != 0 ||
                             agent->faults.clock_drift_ppb != 0 || agent->faults.is_full;
     agent_heal_disk(agent, SIM_NONE);
+    agent_end_migrations(agent, SIM_NONE);
     for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
         uint32_t holds = agent->services[i].holds & ~(uint32_t)AGENT_KILLED;
         agent_log(agent, agent->origin, i, &agent->services[i].log, NULL, 0);
@@ -522,6 +527,11 @@ static bool on_disk_request(void *context, enum disk_op op)
 static void on_disk_asked(void *context, enum disk_op op)
 {
     agent_disk_asked(((struct link_end *)context)->agent, op);
+}
+
+static void on_work(void *context, struct guest_mmu *memory, uint32_t processors, sim_time ns)
+{
+    agent_worked(((struct link_end *)context)->agent, memory, processors, ns);
 }
 
 static void on_disk_error(void *context)
@@ -582,6 +592,7 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
     if (agent->vm->guest.image != NULL) {
         end->channel.disk_refuses = on_disk_request;
         end->channel.disk_failed = on_disk_error;
+        end->channel.worked = on_work;
         end->channel.disk_asked = on_disk_asked;
         end->channel.tap = &agent->tap;
     }

@@ -39,6 +39,8 @@ struct agents *agents_new(const struct scenario *scenario, struct recorder *reco
 const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
                                         const struct vm_spec *spec);
 void agents_free(struct agents *agents);
+/* Records the busiest program of each guest. Call it at the end of the run. */
+void agents_say_busiest(struct agents *agents);
 
 /* Sets how faults affect a service from now on. `holds` is a bit set of enum agent_hold. */
 void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t holds);
@@ -62,6 +64,10 @@ void agents_set_disk_faults(struct agents *agents, uint32_t vm, struct agents_di
 /* Flips a bit in a guest file that matches `pattern`. The chosen file and byte are recorded as
  * output of `origin`. */
 void agents_damage(struct agents *agents, uint32_t vm, uint32_t origin, const char *pattern);
+
+/* Delivers the result of a request to the VM's fence agent. `id` is from the request's record. */
+void agents_answer_fence(struct agents *agents, uint32_t vm, const char *id,
+                         enum fence_result result);
 
 /* ---- jobs ---- */
 

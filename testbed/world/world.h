@@ -129,6 +129,7 @@ struct world {
     struct vm_spec *vm_specs;            /* by site VM (scenario_replica.h); then test copies */
     struct world_replica *replicas;      /* by VM; NULL if none is replicated */
     struct world_snapshots *snapshots;   /* NULL if no VM has a folder */
+    struct world_backups *backups;       /* world_backups.h */
     struct plain_file *plain_files;      /* world_volumes.c */
     struct world_opening *opening;       /* world_opening.h; NULL once it is over */
     const struct volume_parent *parents; /* as in world_inputs, until world_new returns */
@@ -139,6 +140,7 @@ struct world {
     const struct boot_options *boots; /* by VM; of machines */
     struct world_pc *pcs;             /* by VM */
     struct agents *agents;            /* testbed/agents/agents.h; NULL if no guest has a channel */
+    struct guest_tcp *guest_tcp;      /* guest_tcp.h; NULL if no VM is a PC */
     struct tcp_profile *profiles;     /* nodes, clients, VMs */
     uint32_t *action_origins;         /* by item of the timeline */
     struct sweep_point *sweep_point;  /* of the timeline, where the scenario sweeps */

@@ -220,14 +220,17 @@ static const char *node_list(struct writer *w, const struct scenario_parts *part
 }
 
 /* Returns $W (all VMs with an image) if `kind` is SCENARIO_VM. Otherwise returns $E (all nodes
- * except the target and the nodes of clients). */
+ * except the target, $N if the pattern has it, and the nodes of clients). */
 static const char *guest_list(struct writer *w, enum scenario_part_kind kind, uint32_t target)
 {
+    bool has_other = catalog_uses(&catalog[w->injection->row], 'N');
+    uint32_t other = has_other ? other_node(w->injection, w->scenario).index : SIM_NONE;
     const char *list = "";
     for (uint32_t i = 0; i < scenario_part_count(w->scenario, kind); i++) {
         const struct scenario_part part = {kind, i};
-        bool is_listed = kind == SCENARIO_VM ? w->scenario->vms[i].guest.image != NULL
-                                             : i != target && !servers_is_exempt(w->scenario, part);
+        bool is_listed = kind == SCENARIO_VM
+                             ? w->scenario->vms[i].guest.image != NULL
+                             : i != target && i != other && !servers_is_exempt(w->scenario, part);
         if (is_listed) {
             list = arena_print(&w->sketch->arena, "%s%s, ", list, yaml_name(w, part));
         }
@@ -367,6 +370,8 @@ static const char *expand_variable(struct writer *w, char letter)
         return latencies[draw(w, sizeof latencies / sizeof latencies[0])];
     case 'I':
         return w->name;
+    case 'J':
+        return w->injection->start.connection;
     case 'N':
         return yaml_name(w, other_node(w->injection, scenario));
     case 'R':
@@ -516,6 +521,7 @@ const char *injection_text(const struct injection *injection, const struct scena
                        .chance = chance_key(injection->details, "fuzz.details", "")};
     const char *action = catalog[injection->row].pattern;
     if ((catalog_uses(&catalog[injection->row], 'A') && expand_variable(&w, 'A') == NULL) ||
+        (catalog_uses(&catalog[injection->row], 'J') && expand_variable(&w, 'J') == NULL) ||
         needs_missing_disk(injection, scenario)) {
         return NULL;
     }

@@ -174,6 +174,9 @@ static bool maybe_add_pattern(struct planner *p, uint32_t count_max)
     if (may_overlap && planner_add_overlap(p)) {
         return true;
     }
+    if (count_max > 1 && planner_maybe_add_fencing_faults(p)) {
+        return true;
+    }
     if (one_in(p, 4)) {
         return add_stall_and_interruption(p);
     }
@@ -253,7 +256,8 @@ void planner_add_random_faults(struct planner *p, const struct draft *draft)
         inherit_faults(p, &p->parent->plan);
     }
     p->correlates_faults = one_in(p, 2);
-    if (!maybe_add_pattern(p, count_max)) {
+    bool has_partition = draft->parts_servers && planner_add_partition(p);
+    if (!has_partition && !maybe_add_pattern(p, count_max)) {
         planner_add_faults(p, 1 + draw(p, p->is_dense ? howmany(count_max, 2) : count_max));
     }
     if (p->is_dense && p->plan.count < count_max) {

@@ -1,5 +1,6 @@
 #include "search/fuzz/plans/server_rounds.h"
 
+#include "search/fuzz/plans/segment_targets.h"
 #include "sim/chance.h"
 
 #include <string.h>
@@ -45,6 +46,7 @@ struct server_rounds {
     struct chance chance;
     uint64_t draws;
     struct point_kind *kinds;
+    struct segment_targets *segments;
     uint32_t kind_count, round, count;
     struct draft drafts[SERVER_ROUND_MAX];
 };
@@ -94,6 +96,10 @@ static struct point_kind *find_or_add_kind(struct server_rounds *r,
 void server_rounds_add_point(struct server_rounds *rounds, const struct draft *tracing_run,
                              const struct injection_point *point)
 {
+    segment_targets_add_point(rounds->segments, tracing_run, point);
+    if (point_is_segment(point)) {
+        return;
+    }
     struct point_kind *kind = find_or_add_kind(rounds, point);
     if (kind == NULL || (tracing_run->parent != NULL && !kind->is_recovery)) {
         return;
@@ -179,6 +185,12 @@ static void add_draft(struct server_rounds *r, struct draft draft)
     r->drafts[slot] = draft;
 }
 
+static uint64_t fork_slots(const struct servers_window *window)
+{
+    return window->ack_count > 0 ? window->ack_count
+                                 : (uint64_t)((window->end - window->begin) / SIM_MS);
+}
+
 /* Returns the time just after the acknowledged change with index `slot`. If the window has no
  * such changes, `slot` counts its milliseconds. */
 static sim_time fork_time(const struct servers_window *window, uint64_t slot)
@@ -195,8 +207,7 @@ static void add_random_plans(struct server_rounds *r, uint64_t first, uint64_t c
                              bool may_trace)
 {
     const struct servers_window *window = &r->rules->servers;
-    uint64_t span = window->ack_count > 0 ? window->ack_count
-                                          : (uint64_t)((window->end - window->begin) / SIM_MS);
+    uint64_t span = fork_slots(window);
     struct draft *world = arena_alloc(r->arena, sizeof *world);
     *world = (struct draft){.step = DRAFT_WORLD, .number = first};
     for (uint64_t i = 0; i < count; i++) {
@@ -209,12 +220,31 @@ static void add_random_plans(struct server_rounds *r, uint64_t first, uint64_t c
     }
 }
 
+/* Adds `count` plans that part the servers. They fork in the first half of the window, so that the
+ * workload goes on during the partition. */
+static void add_partitions(struct server_rounds *r, uint64_t first, uint64_t count)
+{
+    const struct servers_window *window = &r->rules->servers;
+    struct draft *world = arena_alloc(r->arena, sizeof *world);
+    *world = (struct draft){.step = DRAFT_WORLD, .number = first};
+    for (uint64_t i = 0; i < count; i++) {
+        add_draft(r, (struct draft){.parent = world,
+                                    .step = DRAFT_FAULTS,
+                                    .from = fork_time(window, draw(r, fork_slots(window) / 2)),
+                                    .parts_servers = true});
+    }
+}
+
 /* Adds up to `count` targeted faults, of which at most `traced_max` are also tracing runs (R3). */
 static void add_targeted_faults(struct server_rounds *r, uint64_t count, uint32_t traced_max)
 {
     uint32_t traced = 0;
+    struct draft draft;
+    segment_targets_begin_round(r->segments, count, traced_max > 0);
+    for (; segment_targets_next(r->segments, &draft); count--) {
+        add_draft(r, draft);
+    }
     for (uint64_t i = 0; i < count; i++) {
-        struct draft draft;
         bool prefers_recovery = (i + 1) % RECOVERY_EVERY == 0;
         if (!choose_targeted_fault(r, prefers_recovery, &draft) &&
             !choose_targeted_fault(r, !prefers_recovery, &draft)) {
@@ -233,13 +263,16 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
                                        uint32_t *count)
 {
     struct server_rounds *r = rounds;
-    uint64_t size = MIN(RANDOM_PLANS_MIN + (first / ROUND_GROWS_EVERY), SERVER_ROUND_MAX / 2);
+    uint64_t size = MIN(RANDOM_PLANS_MIN + (first / ROUND_GROWS_EVERY), SERVER_ROUND_MAX / 3);
     bool may_trace = (r->rules->families >> FAMILY_CALLS & 1U) != 0 && r->round < TRACING_ROUNDS;
     bool traces_recoveries = may_trace && r->round > 0 && r->rules->faults_max > 1;
     r->chance = (struct chance){chance_at(chance_key(r->rules->seed, "fuzz.fork", ""), first)};
     r->draws = r->count = 0;
     add_random_plans(r, first, size, traces_recoveries);
     add_targeted_faults(r, size, traces_recoveries ? TRACED_FAULTS : 0);
+    if (r->rules->servers.is_replicated && plan_rules_allow(r->rules, FAMILY_NETWORK)) {
+        add_partitions(r, first, MIN((r->count / 2) + 1, SERVER_ROUND_MAX - 1 - r->count));
+    }
     if (may_trace && (r->round == 0 || r->has_ranges)) {
         r->drafts[r->count++] = (struct draft){
             .step = DRAFT_WORLD, .from = r->rules->servers.begin, .traces_calls = true};
@@ -255,6 +288,7 @@ struct server_rounds *server_rounds_new(struct arena *arena, const struct plan_r
     struct server_rounds *rounds = arena_alloc(arena, sizeof *rounds);
     rounds->arena = arena;
     rounds->rules = rules;
+    rounds->segments = segment_targets_new(arena, rules->seed);
     rounds->has_ranges = worlds->range_count > 0;
     return rounds;
 }
