@@ -256,12 +256,12 @@ Test(checkup, a_long_round_trip_skips_only_what_has_timed_out)
     struct oracle_verdict verdict = verdict_in(
         trio, "networks: {lan: 1Gbit/s, far: {rate: 1Mbit/s, delay: 1s}}\n", ORACLE_BYSTANDER);
     cr_expect(verdict.excuses == 0 && verdict.judged_ms == 300000);
-    verdict = verdict_in(trio, "networks: {lan: &far {rate: 1Mbit/s, delay: 1s}, far: *far}\n",
+    verdict = verdict_in(trio, "networks: {lan: &far {rate: 1Mbit/s, delay: 2s}, far: *far}\n",
                          ORACLE_BYSTANDER);
     cr_expect_eq(verdict.excuses, 1U << SKIP_LONG_ROUND_TRIP);
     verdict = verdict_in(trio, "networks: {lan: &far {rate: 1Mbit/s, delay: 450ms}, far: *far}\n",
                          ORACLE_BYSTANDER);
-    cr_expect_eq(verdict.excuses & 1U << SKIP_LONG_ROUND_TRIP, 0);
+    cr_expect(verdict.excuses == 0 && verdict.judged_ms == 300000);
 }
 
 Test(checkup, an_address_conflict_affects_its_victim_until_it_is_forgotten)
