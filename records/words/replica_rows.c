@@ -2,7 +2,8 @@
 #include "records/words/rows.h"
 
 const struct record_words replica_rows[] = {
-    {"replica.checked", "its replica {wrong?differs from|matches} the cut", ROUTINE},
+    {"replica.checked", "its replica {wrong?differs from|matches} the cut",
+     STEP(STEP_ROUTINE, "The replica of {part} {wrong?differs from|matches} its cut")},
     {"replica.cut", "cuts the log{consistent?, application-consistent|}",
      STEP(STEP_MINOR, "{part} makes cut {cut} of the change log of {guest}")},
     {"replica.cycle", "{kind?copy|cycle} acknowledged after {took}",

@@ -50,6 +50,11 @@ sim_time caption_add_rounds_end(struct report_text *text, const struct history_m
         report_add(text, " The predicted %s is still above the threshold of %s.",
                    report_time(round->pause_if_stopped_ns, predicted),
                    report_time(round->threshold_ns, threshold));
+    } else if (move->rounds[0].threshold_ns > 0 &&
+               round->threshold_ns > move->rounds[0].threshold_ns) {
+        report_add(text, " The policy had raised the threshold from %s",
+                   report_time(move->rounds[0].threshold_ns, threshold));
+        report_add(text, " to %s.", report_time(round->threshold_ns, threshold));
     }
     return move->ruled;
 }

@@ -129,6 +129,15 @@ static bool has_twin(const struct history *history, const struct history_event *
     return false;
 }
 
+/* Returns whether the record is bookkeeping: no story tells it, and its row has no words for it. */
+static bool is_bookkeeping(const struct history_book *book, const struct record *record)
+{
+    const struct history_kind *kind = &book->kinds[record->kind];
+    const struct step_rule *rule = step_rule_of_record(
+        kind->rules, recording_kind(book->history.recording, record->kind), record);
+    return rule->weight == STEP_ROUTINE && rule->sentence == NULL && kind->phrase == NULL;
+}
+
 static bool is_of_fault(const struct history_book *book, uint32_t origin)
 {
     return history_sort_of(&book->history, origin) == HISTORY_IS_ACTION &&
@@ -140,6 +149,10 @@ void event_describe(struct history_book *book, const struct record *record)
     struct history *history = &book->history;
     struct history_event *event = &history->events[history->event_count - 1];
     const char *kind = recording_kind(history->recording, record->kind)->name;
+    if (is_bookkeeping(book, record)) {
+        event->is_routine = true;
+        return;
+    }
     struct report_text text = {0};
     if (strcmp(kind, "net.frame_lost") == 0) {
         add_lost_frame(&text, history, event);

@@ -85,7 +85,9 @@ uint32_t step_vm_of_record(const struct history *history, const struct record *r
 {
     const struct record_kind *kind = recording_kind(history->recording, record->kind);
     uint8_t vm = history_field(kind, "vm"), request = history_field(kind, "request");
-    uint32_t found = step_vm_of(history, record->origin);
+    /* The migration of a nested guest has its hypervisor's VM as its origin. */
+    const bool is_of_move = strncmp(kind->name, "migration.", strlen("migration.")) == 0;
+    uint32_t found = is_of_move ? SIM_NONE : step_vm_of(history, record->origin);
     if (found == SIM_NONE && vm < RECORD_VALUES_MAX) {
         found = kind->fields[vm].unit == RECORD_ORIGIN
                     ? step_vm_of(history, (uint32_t)record->values[vm])

@@ -78,7 +78,8 @@ uint32_t view_event_step(const struct history *history, const char *text, uint32
 static bool alike(const struct history *history, uint32_t one, uint32_t other)
 {
     const struct history_event *a = &history->events[one], *b = &history->events[other];
-    return a->kind == b->kind && a->origin == b->origin && strcmp(a->words, b->words) == 0 &&
+    return a->kind == b->kind && a->origin == b->origin && a->sentence == b->sentence &&
+           strcmp(a->words, b->words) == 0 &&
            strncmp(recording_kind(history->recording, a->kind)->name, "migration.", 10) != 0;
 }
 

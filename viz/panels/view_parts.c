@@ -14,7 +14,15 @@ const struct history_move *view_move(const struct view *view)
     const uint32_t number = selection->move == SIM_NONE && selection->vm != SIM_NONE
                                 ? history_move_of(view->history, selection->vm, selection->at)
                                 : selection->move;
-    return number != SIM_NONE ? &view->history->moves[number] : NULL;
+    const struct history *history = view->history;
+    const struct history_move *found = number != SIM_NONE ? &history->moves[number] : NULL;
+    /* A VM that never moves may be the hypervisor of a nested guest that does. */
+    for (uint32_t i = 0; number == SIM_NONE && i < history->move_count; i++) {
+        const struct history_move *move = &history->moves[i];
+        if (history->vms[move->vm].is_nested && (found == NULL || move->ordered <= selection->at))
+            found = move;
+    }
+    return found;
 }
 
 /* ---- lengths and boxes ------------------------------------------------------------------------------------------- */

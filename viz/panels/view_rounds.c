@@ -199,7 +199,7 @@ static void draw_figures(const struct chart *chart, enum figure figure, struct b
     for (uint32_t i = 0;
          stride < chart->count && (int64_t)chart->width * stride / chart->count < room; i++)
         stride = i % 3 == 1 ? stride / 2 * 5 : stride * 2;
-    for (uint32_t i = stride - 1; i < chart->count; i += stride)
+    for (uint32_t i = stride == 2 ? 3 : stride - 1; i < chart->count; i += stride)
         draw_figure(chart, i, figure, row, &taken);
 }
 
