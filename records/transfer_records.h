@@ -9,9 +9,10 @@
 /* clang-format off */
 #define TRANSFER_RECORD_LIST(KIND, FIELD)                                                          \
     KIND(TRANSFER_ROUND, sample_round, "sample.round",                                             \
-         FIELD(request, NUMBER) FIELD(round, COUNT) FIELD(sent, PAGES) FIELD(threshold, NS),       \
-         "What a migration's present round has sent so far, and the downtime threshold in "        \
-         "force (0: none).", .detail = true)                                                       \
+         FIELD(request, NUMBER) FIELD(round, COUNT) FIELD(sent, PAGES) FIELD(threshold, NS)        \
+         FIELD(carried, PAGES),                                                                    \
+         "What a migration's present round has sent so far, the downtime threshold in force "      \
+         "(0: none), and what the round before had left unsent.", .detail = true)                  \
     KIND(TRANSFER_STREAM, sample_stream, "sample.stream",                                          \
          FIELD(request, NUMBER) FIELD(number, COUNT) FIELD(interval, NS) FIELD(flow, NUMBER)       \
          FIELD(address, IP4) FIELD(acknowledged, BYTES),                                           \

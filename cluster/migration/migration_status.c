@@ -15,6 +15,7 @@ void migration_status_each(const struct migration_service *service,
             .request = m->order.request,
             .round = m->progress.round + m->paused,
             .sent_pages = m->sent.pages,
+            .carried_pages = m->progress.unsent_pages,
             .threshold_ns = migration_policy_threshold_ns(&m->order.policy, &m->progress)};
         if (m->streams != NULL) {
             migration_streams_connections(m->streams, status.streams);

@@ -6,9 +6,10 @@
 
 struct migration_status {
     uint64_t request;
-    uint32_t round;       /* The present round, from 1. The final round counts too. */
-    uint64_t sent_pages;  /* The pages sent in this round. */
-    rt_time threshold_ns; /* 0 if the policy has no threshold. */
+    uint32_t round;         /* The present round, from 1. The final round counts too. */
+    uint64_t sent_pages;    /* The pages sent in this round. */
+    uint64_t carried_pages; /* The pages that the round before left unsent. */
+    rt_time threshold_ns;   /* 0 if the policy has no threshold. */
     /* The connection of each stream, or NULL. They are borrowed for the call. */
     const struct rt_stream *streams[MIGRATION_STREAMS_MAX];
 };

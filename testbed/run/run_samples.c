@@ -146,7 +146,7 @@ static void take_transfer(void *context, const struct migration_status *status)
     const int64_t scale = samples->world->scenario->divisor;
     RECORD(recorder, samples->transfer_base + TRANSFER_ROUND, sender->origin, 0, "",
            (int64_t)status->request, status->round, (int64_t)status->sent_pages * scale,
-           status->threshold_ns);
+           status->threshold_ns, (int64_t)status->carried_pages * scale);
     samples->records++;
     for (uint32_t i = 0; i < MIGRATION_STREAMS_MAX; i++) {
         const struct tcp_connection *connection =

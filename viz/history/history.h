@@ -311,8 +311,9 @@ struct history_move {
     struct history_progress {
         sim_time at;
         uint32_t round;
-        uint64_t sent_pages; /* in that round so far */
-    } * progress;            /* none in older recordings */
+        uint64_t sent_pages;    /* in that round so far */
+        uint64_t carried_pages; /* that the round before left unsent, as a continuous policy does */
+    } * progress;               /* none in older recordings */
     uint32_t progress_count;
 };
 

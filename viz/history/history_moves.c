@@ -258,8 +258,9 @@ static void take_round_sample(struct history_book *book, const struct record *re
     struct history_move *move = move_of(book, record);
     if (move != NULL) {
         move->threshold_ns = history_lasted(said->threshold, HISTORY_TIME_MAX);
-        HISTORY_ADD(book, move->progress, move->progress_count) = (struct history_progress){
-            record->time, history_u32(said->round), history_count(said->sent)};
+        HISTORY_ADD(book, move->progress, move->progress_count) =
+            (struct history_progress){record->time, history_u32(said->round),
+                                      history_count(said->sent), history_count(said->carried)};
     }
 }
 

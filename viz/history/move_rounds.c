@@ -2,6 +2,7 @@
 #include "viz/history/move_rounds.h"
 
 #include "cluster/migration/migration_records.h"
+#include "viz/history/view_facts.h"
 
 uint32_t move_round_count(const struct history_move *move)
 {
@@ -32,7 +33,7 @@ struct history_round move_round(const struct history_move *move, uint32_t index)
         const struct history_round *before = &move->rounds[index - 1];
         round.number = before->number + 1;
         round.from = round.last ? step->at : before->until;
-        round.pages = before->dirtied_pages;
+        round.pages = before->dirtied_pages + move_round_carried(move, before);
     }
     const uint64_t sent = move_round_sent(move, &round);
     round.pages = sent > round.pages ? sent : round.pages;
@@ -52,6 +53,15 @@ sim_time move_round_downtime(const struct history_move *move, const struct histo
     return (predicted > 0 && predicted <= HISTORY_TIME_MAX) || (predicted == 0 && was_clean)
                ? predicted
                : -1;
+}
+
+uint64_t move_round_carried(const struct history_move *move, const struct history_round *before)
+{
+    const uint32_t next =
+        facts_first(move->progress, move->progress_count, sizeof *move->progress, before->until);
+    return next < move->progress_count && move->progress[next].round == before->number + 1
+               ? move->progress[next].carried_pages
+               : 0;
 }
 
 uint64_t move_round_sent(const struct history_move *move, const struct history_round *round)

@@ -14,6 +14,8 @@ struct history_round move_round(const struct history_move *move, uint32_t index)
 /* Returns the downtime that was predicted after a round or, for the final round, the migration's real
  * downtime. Returns -1 if there is none. */
 sim_time move_round_downtime(const struct history_move *move, const struct history_round *round);
+/* Returns how many pages a round left unsent for the next, or 0 if that is not known. */
+uint64_t move_round_carried(const struct history_move *move, const struct history_round *before);
 /* Returns how many pages an unfinished round had sent at its last sample, or 0 if that is not known. */
 uint64_t move_round_sent(const struct history_move *move, const struct history_round *round);
 

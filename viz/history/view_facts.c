@@ -2,6 +2,7 @@
 
 #include "base/report_text.h"
 #include "sim/assert.h"
+#include "viz/history/move_rounds.h"
 
 #include <string.h>
 
@@ -158,7 +159,9 @@ uint32_t facts_share(const struct history_move *move, sim_time at)
     uint32_t i = 0;
     while (i < move->round_count && move->rounds[i].until <= at)
         i++;
-    uint64_t missing = i == 0 ? move->pages_all : move->rounds[i - 1].dirtied_pages;
+    uint64_t missing =
+        i == 0 ? move->pages_all
+               : move->rounds[i - 1].dirtied_pages + move_round_carried(move, &move->rounds[i - 1]);
     if (i > 0 && move->rounds[i - 1].last)
         return 1000;
     if (i < move->round_count && at > move->rounds[i].from) {
@@ -171,7 +174,8 @@ uint32_t facts_share(const struct history_move *move, sim_time at)
                                 round->pages >= SAMPLED_PAGES_LEAST
                             ? share_of(move->progress[sample].sent_pages, round->pages)
                             : passed;
-        missing = round->pages - round->pages * sent / 1000 + round->dirtied_pages * passed / 1000;
+        missing = round->pages - round->pages * sent / 1000 + round->dirtied_pages * passed / 1000 +
+                  move_round_carried(move, round);
     }
     return 1000 - share_of(missing, move->pages_all);
 }

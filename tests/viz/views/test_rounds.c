@@ -1,6 +1,7 @@
 /* Tests that the window shows whether a migration converges, alone and beside another. */
 #include "tests/viz/views/seen.h"
 #include "viz/history/move_rounds.h"
+#include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
 #include "viz/story/story_view.h"
 #include "viz/views/control.h"
@@ -79,6 +80,18 @@ Test(rounds, a_round_that_is_cut_short_has_a_bar)
     EXPECT_SAYS(seen, "Round 2 is cut short after sending");
     EXPECT_SAYS(seen, "The link node2/lan goes down.");
     cr_expect_not(seen_says(&seen.display, "lan<"));
+    seen_close(&seen);
+}
+
+/* QEMU's policy ends a round early, so its rounds are smaller than what is dirty. */
+Test(rounds, pages_left_for_the_next_round_are_not_up_to_date)
+{
+    struct seen seen;
+    seen_open(&seen, MOVE("400000/s", "policy: qemu, threshold: 200ms") "end: {at: 2s}\n");
+    const struct history_move *move = seen.history->moves;
+    cr_assert_gt(move->round_count, 3);
+    cr_expect_lt(move->rounds[2].pages, move->pages_all / 2);
+    cr_expect_lt(facts_share(move, move->rounds[2].from + SIM_MS), 200);
     seen_close(&seen);
 }
 
