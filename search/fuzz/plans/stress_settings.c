@@ -165,6 +165,11 @@ static const struct row rare_rows[] = {
     {"", NULL, {"policy: proxmox", "policy: {like: proxmox, threshold: 1us, doubles-after: 1}"}},
     {"vms/*", NULL, {"migration: quick", "migration: none"}},
     {"timeline/*/backup", NULL, {"incremental: true", "incremental: true, changed: 30%"}},
+    {"clusters/*/volumes/*",
+     NULL,
+     {"mount-time: 2s", "unmount-time: 1s", "mount-time: 300ms, unmount-time: 100ms"}},
+    /* The smallest region that is repaired as a whole, if the repair is not slowed down. */
+    {"clusters/*/pool", "!repair-rate", {"region: 5MiB"}},
 };
 
 struct change {
