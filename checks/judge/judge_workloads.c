@@ -55,15 +55,11 @@ static void note_gap(struct judge_workload *workload, sim_time now)
     }
 }
 
-/* Measures the gaps between acknowledged changes, when one begins or ends. The checkup's changes
- * only end a gap that the workload's own have left open. */
+/* Measures the gaps between acknowledged changes, when one begins or ends. */
 static void follow_gaps(struct judge_workload *workload, const struct operation_event *event)
 {
-    if (workload->history.is_in_checkup && !workload->awaits_change) {
-        return;
-    }
     workload->served_at = workload->served_at == 0 ? event->at : workload->served_at;
-    workload->awaits_change = event->type != OPERATION_OK;
+    workload->awaits_change = event->type == OPERATION_INVOKE;
     note_gap(workload, event->at);
     if (event->type == OPERATION_OK) {
         workload->served_at = event->at;
@@ -141,7 +137,8 @@ static void take_operation(void *context, const struct record *record)
     const struct operation *completed = op_history_add(&workload->history, &event);
     const struct operation *own =
         workload->history.count > known ? &workload->history.operations[known] : completed;
-    if (own != NULL && own->changes) {
+    /* Nothing is tried while the checkup waits, so that time is no gap. */
+    if (own != NULL && own->changes && !own->is_checkup) {
         follow_gaps(workload, &event);
     }
     if (event.f == OPERATION_LIST || workload->history.is_in_checkup) {
@@ -278,8 +275,8 @@ static const struct property_row rows[] = {
     {.name = "longest-gap",
      IN_UNIT(QUANTITY_TIME),
      .id = LONGEST_GAP,
-     .meaning = "The longest time between two acknowledged changes. If the last changes failed, "
-                "the time until the workload ends counts too."},
+     .meaning = "The longest time between two acknowledged changes, or from the last one to the "
+                "end of the last attempt. An outage that outlasts `for` counts only so far."},
     {.name = "lost",
      IN_UNIT(QUANTITY_COUNT),
      .id = LOST,

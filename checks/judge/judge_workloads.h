@@ -23,7 +23,7 @@ struct judge_workload {
     uint32_t holes;      /* The number of missing events (K2). */
     /* When the last change was acknowledged, or else the first one began; 0 before that. */
     sim_time served_at;
-    bool awaits_change;      /* A change has begun or failed since then. */
+    bool awaits_change;      /* The last change has begun and not ended. */
     sim_time gap_at, gap_ns; /* The longest time without an acknowledged change. */
     bool is_checked;
     struct set_check set;

@@ -7,7 +7,6 @@ const struct record_words guests_rows[] = {
            {NULL, STEP_ORDINARY, "In {part}, \"{text}\" is {condition?true|false}"})},
     {"guest.booted", NULL, STEP(STEP_ORDINARY, "{part} has booted")},
     {"guest.boots", NULL, STEP(STEP_ROUTINE, "{part} boots")},
-    {"guest.busiest", NULL, ROUTINE},
     {"guest.checkup", NULL,
      STEPS({"outcome=1", STEP_MAJOR, "The checkup fails: {text}"}, {NULL, STEP_ROUTINE, NULL})},
     {"guest.checkup-asks", NULL, ROUTINE},
