@@ -182,7 +182,13 @@ uint32_t facts_share(const struct history_move *move, sim_time at)
 
 bool facts_share_is_known(const struct history_move *move, sim_time at)
 {
-    return move->round_count > 0 || facts_phase(move, at) != FACTS_COPIES;
+    if (facts_phase(move, at) != FACTS_COPIES)
+        return true;
+    if (move->round_count == 0)
+        return false;
+    /* No record tells how many pages are dirtied during a round that never ends. */
+    const struct history_round *latest = &move->rounds[move->round_count - 1];
+    return latest->last || at <= latest->until;
 }
 
 sim_time facts_away(const struct history_move *move, sim_time at)

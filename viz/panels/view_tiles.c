@@ -79,7 +79,7 @@ static void tile_words(const struct history *history, const struct tile *tile, s
         if (move != NULL && !facts_share_is_known(move, at)) {
             words = "arrives";
         } else if (move != NULL && facts_phase(move, at) != FACTS_GIVEN_UP) {
-            snprintf(out, WORDS_BYTES, brief ? "%u%%" : "%u%% is up to date",
+            snprintf(out, WORDS_BYTES, brief ? "%u%%" : "about %u%% is up to date",
                      facts_share(move, at) / 10);
             return;
         }
