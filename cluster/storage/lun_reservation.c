@@ -13,6 +13,7 @@
 /* Stays below the 30 s that a step of a move may take. */
 #define CHALLENGE_NS_MAX INT64_C(20000000000)
 #define LOOK_NS          INT64_C(250000000)
+#define LOOK_ROUND_TRIPS 2 /* One command reads the keys, and one the reservation. */
 #define ROUNDS_MAX       (3 * LUN_CONTESTS_MAX) /* One contest takes up to three rounds. */
 
 /* Unlike other commands, a registration does not wait for a path by itself. */
@@ -135,6 +136,21 @@ static rt_time patience_ns(const struct contest *c)
     return ns < CHALLENGE_NS_MAX ? ns : CHALLENGE_NS_MAX;
 }
 
+/* Returns the time after which a look that begins now shows that the array has stalled. */
+static rt_time look_overdue_at(struct rt *rt, const struct contest *c)
+{
+    return rt_now(rt) + LUN_WATCH_NS + (LOOK_ROUND_TRIPS * iscsi_disk_round_trip_ns(c->lun->disk));
+}
+
+/* Returns `until`, or a later end of the wait if the array has answered after `overdue_at`. An
+ * array that was silent for long has not answered the owner either. */
+static rt_time allow_for_stall(struct rt *rt, const struct contest *c, rt_time overdue_at,
+                               rt_time until)
+{
+    rt_time anew = iscsi_disk_deadline(rt, c->lun->disk, rt_now(rt) + CHALLENGE_NS);
+    return rt_now(rt) > overdue_at && anew > until ? anew : until;
+}
+
 /* Polls until the record changes or its node has been silent too long. Returns DENIED if that
  * node objects. */
 RT_BLOCKS static enum rt_error await_answer(struct rt *rt, struct contest *c, uint32_t vm)
@@ -142,12 +158,14 @@ RT_BLOCKS static enum rt_error await_answer(struct rt *rt, struct contest *c, ui
     const uint64_t holder = c->now.holder;
     /* The owner's defence takes round trips too, which are assumed to be as long as this node's. */
     rt_time until = iscsi_disk_deadline(rt, c->lun->disk, rt_now(rt) + patience_ns(c));
+    rt_time overdue_at = look_overdue_at(rt, c);
     /* The target of an abandoned migration may be waiting too, and must not win (K5). */
     enum rt_error err =
         holder != 0 ? lun_revoke_permits(rt, c->lun, vm, c->taker->permit, c->deadline) : RT_OK;
+    until = allow_for_stall(rt, c, overdue_at, until);
     while (err == RT_OK && rt_now(rt) < until) {
-        rt_time began = rt_now(rt);
-        err = rt_sleep_until(rt, began + LOOK_NS);
+        overdue_at = look_overdue_at(rt, c);
+        err = rt_sleep_until(rt, rt_now(rt) + LOOK_NS);
         err = err != RT_OK ? err : look(rt, c);
         if (err != RT_OK || c->now.holder != holder) {
             return err;
@@ -156,13 +174,7 @@ RT_BLOCKS static enum rt_error await_answer(struct rt *rt, struct contest *c, ui
             RT_REACHED("the owner of a LUN defends it");
             return RT_DENIED;
         }
-        /* An array that was silent for long has not answered the owner either. A distant one always
-         * takes long, which `until` allows for. */
-        bool is_distant = iscsi_disk_deadline(rt, c->lun->disk, rt_now(rt) + CHALLENGE_NS) >
-                          rt_now(rt) + CHALLENGE_NS;
-        if (!is_distant && rt_now(rt) - began > LUN_WATCH_NS && until < rt_now(rt) + CHALLENGE_NS) {
-            until = rt_now(rt) + CHALLENGE_NS;
-        }
+        until = allow_for_stall(rt, c, overdue_at, until);
         err = check_wanted(c);
     }
     c->has_outwaited = true;

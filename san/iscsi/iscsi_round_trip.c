@@ -28,8 +28,7 @@ void path_note_round_trip(struct rt *rt, struct path *path, const struct iscsi_c
     session->round_trip_ns = took_ns < session->round_trip_ns ? took_ns : session->round_trip_ns;
 }
 
-/* Returns the round trip of the slowest path. */
-static rt_time round_trip_ns(const struct iscsi_disk *disk)
+rt_time iscsi_disk_round_trip_ns(const struct iscsi_disk *disk)
 {
     rt_time longest_ns = 0;
     for (uint32_t i = 0; i < disk->path_count; i++) {
@@ -47,6 +46,6 @@ rt_time iscsi_disk_deadline(struct rt *rt, const struct iscsi_disk *disk, rt_tim
         return deadline;
     }
     rt_time count = PROCEDURE_ROUND_TRIPS + ROUND_TRIPS_PER_PATH * (rt_time)disk->path_count;
-    rt_time needed = rt_now(rt) + count * round_trip_ns(disk);
+    rt_time needed = rt_now(rt) + count * iscsi_disk_round_trip_ns(disk);
     return needed > deadline ? needed : deadline;
 }

@@ -4,6 +4,9 @@
 
 #include "san/iscsi/iscsi_paths.h"
 
+/* Returns the round trip of the slowest path, or 0 if none has been measured. */
+rt_time iscsi_disk_round_trip_ns(const struct iscsi_disk *disk);
+
 /* Returns the deadline for a procedure of several commands that begins now, such as a registration,
  * a preemption or the inspection of a path. It is later than `deadline` if the round trips need more
  * time, because a procedure that times out begins anew. A deadline that has passed stays as it is, and
