@@ -5,6 +5,7 @@
 #include "language/scenario_machines.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
+#include "report/late_lease.h"
 #include "report/report_private.h"
 #include "report/sections.h"
 
@@ -250,6 +251,7 @@ static void tell_incident(const struct teller *teller, const struct incident *in
                    report_time(outage_length(teller->judge, outage), length), began);
     }
     add_because(&text, cause_of(outage), &incident->from);
+    late_lease_add_cause(&text, teller->scenario, teller->judge, outage);
     if (outage->ended != SIM_NEVER) {
         report_add(&text, "; %s %s on ", many ? "they" : "it", outcome_of(outage));
         add_names(&text, &incident->to, "nodes");
