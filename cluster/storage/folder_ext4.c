@@ -12,6 +12,9 @@
 /* NFS clears a file by writing all of it, so a removal gets half a minute more for each 256 MiB. */
 #define CLEAR_SECTORS (UINT64_C(1) << 19)
 #define CLEAR_NS      INT64_C(30000000000)
+/* While the medium answers, the next requests get this many round trips, up to GRACE_NS_MAX. */
+#define GRACE_ROUND_TRIPS 32
+#define GRACE_NS_MAX      INT64_C(60000000000)
 
 struct mounted {
     struct folder folder;
@@ -23,6 +26,8 @@ struct mounted {
     struct mutex turn;
     bool removes;
     uint64_t cleared_sectors; /* The sectors that the current removal has unmapped. */
+    rt_time last_request_ns;  /* How long the file system's last successful request took. */
+    rt_time grace_until;      /* No request times out before this. */
 };
 
 struct file {
@@ -33,6 +38,22 @@ struct file {
 };
 
 /* ---- the file system ---- */
+
+/* Notes that a request of the file system has succeeded after `took_ns`. Formatting and a
+ * transaction take many requests in a row, so on a slow link their deadline has to follow their
+ * progress. The shorter of two samples counts, so that one stall is not taken for distance. */
+static void note_progress(struct mounted *in, rt_time took_ns)
+{
+    const rt_time grace_ns =
+        GRACE_ROUND_TRIPS * (took_ns < in->last_request_ns ? took_ns : in->last_request_ns);
+    in->last_request_ns = took_ns;
+    in->grace_until = rt_now(in->rt) + (grace_ns < GRACE_NS_MAX ? grace_ns : GRACE_NS_MAX);
+}
+
+static rt_time with_grace(const struct mounted *in, rt_time deadline)
+{
+    return deadline > in->grace_until ? deadline : in->grace_until;
+}
 
 /* Runs a request of the file system, with extra time during a removal. Remote writes use FUA,
  * because a flush does not reveal that an array has lost its cache in a short outage. */
@@ -45,8 +66,13 @@ static enum rt_error run_metadata(struct rt *rt, void *context, struct rt_disk_r
         in->cleared_sectors += request->sectors;
     }
     const rt_time more_ns = (rt_time)(in->cleared_sectors / CLEAR_SECTORS) * CLEAR_NS;
-    return in->medium.run(rt, in->medium.context, request,
-                          deadline < RT_FOREVER - more_ns ? deadline + more_ns : RT_FOREVER);
+    const rt_time began = rt_now(rt);
+    deadline = with_grace(in, deadline < RT_FOREVER - more_ns ? deadline + more_ns : RT_FOREVER);
+    const enum rt_error err = in->medium.run(rt, in->medium.context, request, deadline);
+    if (err == RT_OK && rt_now(rt) > began) {
+        note_progress(in, rt_now(rt) - began);
+    }
+    return err;
 }
 
 /* Locks the file system and mounts it if necessary. With `formats`, a blank medium is formatted
@@ -101,7 +127,7 @@ static enum rt_error run_file(struct rt *rt, void *context, struct rt_disk_reque
 {
     const struct file *file = context;
     const struct mapped_file mapped = {&file->map, file->file.bytes, &file->in->medium, UINT64_MAX};
-    return file_map_run(rt, &mapped, request, deadline);
+    return file_map_run(rt, &mapped, request, with_grace(file->in, deadline));
 }
 
 /* Grows the file to at least `bytes`, and towards `wanted_bytes` as far as a fraction of the free
