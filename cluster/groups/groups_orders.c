@@ -338,10 +338,25 @@ RT_BLOCKS static bool evacuate(struct evacuation evacuation)
     return evacuation.empty;
 }
 
+/* Waits until the VMs that are off and about to leave have another owner. Until then, a loss of this
+ * node would keep them from starting for as long as a failover takes. */
+RT_BLOCKS static void await_departures(struct groups *groups)
+{
+    const rt_time began = rt_now(groups->rt);
+    for (uint32_t i = 0; i < groups->settings->count; i++) {
+        const struct group *group = &groups->all[i];
+        while (group_is_mine(group) && group->leave.wanted && group->vm == NULL &&
+               !vms_has(group->record, VMS_REVERT) && groups_have_lease(groups) &&
+               groups_wait(groups, began + GROUPS_DISK_NS + group->settings->unmount_ns)) {
+        }
+    }
+}
+
 bool groups_evacuate(struct groups *groups, uint32_t excluded, const struct evacuation_terms *terms)
 {
     bool is_empty = evacuate((struct evacuation){
         .groups = groups, .excluded = excluded, .reason = REASON_DRAIN, .terms = terms});
+    await_departures(groups);
     /* A VM that is off leaves only after a restore of its disks has ended. */
     for (uint32_t i = 0; is_empty && i < groups->settings->count; i++) {
         is_empty = !group_is_mine(&groups->all[i]) || !vms_has(groups->all[i].record, VMS_REVERT);
