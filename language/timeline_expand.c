@@ -5,6 +5,7 @@
 #include "language/action.h"
 #include "language/loader.h"
 #include "language/part_names.h"
+#include "language/scenario_vms.h"
 #include "sim/assert.h"
 
 #define SPAN_MAX_NS (8760 * 3600 * SIM_S) /* a year, as for every other time */
@@ -110,11 +111,23 @@ static void add_sweep_item(struct scenario *scenario)
     };
 }
 
+/* Returns how many steps a checkup has for resuming nodes. Only replicas in clusters need them. */
+static uint32_t node_step_count(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; scenario->cluster_count > 0 && i < scenario->vm_count; i++) {
+        if (scenario->vms[i].replica.second.source != NULL) {
+            return scenario->node_count;
+        }
+    }
+    return 0;
+}
+
 uint32_t timeline_step_count(const struct scenario *scenario)
 {
     return scenario->vm_count == 0 ? 0
                                    : (TIMELINE_STEPS_OF_VM * scenario->vm_count) +
-                                         (TIMELINE_STEPS_OF_GROUP * (scenario->cluster_count + 1));
+                                         (TIMELINE_STEPS_OF_GROUP * (scenario->cluster_count + 1)) +
+                                         node_step_count(scenario);
 }
 
 static uint64_t steps_of(const struct scenario *scenario, const struct scenario_item *written,

@@ -7,6 +7,7 @@
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_mirrors.h"
+#include "checks/judge/judge_replica.h"
 #include "language/action.h"
 #include "language/cpu_table.h"
 #include "language/item.h"
@@ -96,6 +97,46 @@ static void start_vm_if_needed(struct checkup *c, struct requirements *r, uint32
         s->vms[vm].should_run && (awaits_resume || requirements_need_manual_start(s, vm));
     if (needs_order && is_unused(c, step) && can_run(s, vm)) {
         c->fire(c->context, step);
+    }
+}
+
+/* Resumes a working node of the cluster if all of them are paused. */
+static void resume_one_node(struct checkup *c, const struct situation *s, uint32_t cluster)
+{
+    const struct scenario_parts *nodes = &c->scenario->clusters[cluster].nodes;
+    uint32_t step = SIM_NONE;
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        if ((s->clusters[cluster].members >> i & 1) == 0) {
+            continue;
+        }
+        if (!judge_node_is_paused(c->judge, nodes->items[i].index)) {
+            return;
+        }
+        step = checkup_step_of_node(c->scenario, c->item, nodes->items[i].index);
+    }
+    if (step != SIM_NONE && is_unused(c, step)) {
+        c->fire(c->context, step);
+    }
+}
+
+/* Gives a replica that stands still a node to fail over to. A paused node takes no role over. */
+static void resume_receiver_if_needed(struct checkup *c, const struct requirements *r, uint32_t vm)
+{
+    const struct situation *s = r->situation;
+    const struct scenario_replica *replica = &c->scenario->vms[vm].replica;
+    if (replica->site_count == 0 || r->waited_ns < ATTEMPT_GAP_NS + replica->second.every_ns) {
+        return;
+    }
+    const sim_time cut_at = judge_replica_latest(judge_replica(c->judge, vm), 0);
+    if (cut_at != SIM_NEVER && cut_at >= s->disturbed_at) {
+        return;
+    }
+    for (uint32_t i = 0; i < replica->site_count; i++) {
+        const struct scenario_vm *site = scenario_site_vm(c->scenario, replica->site_vms[i]);
+        if (site != s->vms[vm].at_site && site->cluster != SIM_NONE &&
+            s->clusters[site->cluster].works) {
+            resume_one_node(c, s, site->cluster);
+        }
     }
 }
 
@@ -404,6 +445,7 @@ static bool advance(struct checkup *c, const struct situation *s, struct checkup
     if (r.pending_count > 0) {
         for (uint32_t vm = 0; vm < c->scenario->vm_count; vm++) {
             start_vm_if_needed(c, &r, vm);
+            resume_receiver_if_needed(c, &r, vm);
         }
         if (r.pending_count < c->fewest_pending) {
             c->fewest_pending = r.pending_count;

@@ -12,6 +12,7 @@
  *  K2. Then one VM of each cluster, and one VM outside of clusters, has to migrate. Where no VM
  *      can migrate, a VM is paused and resumed instead. Afterwards K1 has to hold again.
  *  K3. The checkup switches on a VM that nothing else would start, as an administrator would.
+ *      Likewise it resumes a node if a replica stands still at a site with only paused nodes.
  *  K4. The time limit is derived from the scenario's timers. It restarts with each fault, with
  *      each order that does not come from a checkup, and whenever the number of unmet
  *      requirements reaches a new low.
@@ -42,6 +43,9 @@ struct checkup;
 
 /* Fills in the orders that the checkup `item` may give (timeline_expand.h). */
 void checkup_add_steps(struct scenario *scenario, uint32_t item, struct diagnostics *diagnostics);
+/* Returns the timeline index of the order with which the checkup `item` may resume the node, or
+ * SIM_NONE. The caller of checkup_add_steps turns that step into a `resume-node`. */
+uint32_t checkup_step_of_node(const struct scenario *scenario, uint32_t item, uint32_t node);
 
 /* Creates the state of the checkup at timeline index `item`. `scenario` must be the scenario
  * that the world was built from. All arguments are borrowed. */

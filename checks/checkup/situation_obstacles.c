@@ -208,8 +208,7 @@ static bool can_store_replica(const struct situation *s, uint32_t vm,
 }
 
 /* Returns whether the VM's node can reach the replica site, and the site can use its storage. In
- * a cluster this must hold for every remaining member, because any member may be the receiver.
- * One of them must be able to take the replica over, which a paused member does not. */
+ * a cluster this must hold for every remaining member, because any member may be the receiver. */
 static bool is_site_reachable(const struct situation *s, uint32_t vm,
                               const struct scenario_vm *site)
 {
@@ -225,8 +224,7 @@ static bool is_site_reachable(const struct situation *s, uint32_t vm,
         if (!reaches_receiver(s, vm, site, node) || !can_store_replica(s, vm, site, node)) {
             return false;
         }
-        has_receiver |=
-            site->cluster == SIM_NONE || !is_paused_or_quarantined(s, site->cluster, node);
+        has_receiver = true;
     }
     return has_receiver;
 }

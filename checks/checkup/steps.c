@@ -21,7 +21,10 @@ uint32_t steps_of_vm(const struct scenario *scenario, uint32_t checkup, uint32_t
     uint32_t earlier_repetitions = item->repetition - 1;
     /* The steps of all repetitions of a checkup follow its last repetition. */
     uint32_t repetitions_end = checkup - earlier_repetitions + item->repetitions;
-    uint32_t first_step = repetitions_end + (earlier_repetitions * timeline_step_count(scenario));
+    uint32_t first_step = repetitions_end;
+    if (earlier_repetitions > 0) {
+        first_step += earlier_repetitions * timeline_step_count(scenario);
+    }
     return first_step + (vm * TIMELINE_STEPS_OF_VM) + step;
 }
 
@@ -29,6 +32,13 @@ uint32_t steps_of_group(const struct scenario *scenario, uint32_t checkup, uint3
 {
     return steps_of_vm(scenario, checkup, scenario->vm_count, STEP_START) +
            (group * TIMELINE_STEPS_OF_GROUP);
+}
+
+uint32_t checkup_step_of_node(const struct scenario *scenario, uint32_t item, uint32_t node)
+{
+    uint32_t end = steps_of_vm(scenario, item, 0, STEP_START) + timeline_step_count(scenario);
+    uint32_t step = steps_of_group(scenario, item, scenario->cluster_count + 1) + node;
+    return step < end && scenario->nodes[node].cluster != SIM_NONE ? step : SIM_NONE;
 }
 
 /* Returns a power order of the checkup for the VM. The caller gives it a name. */

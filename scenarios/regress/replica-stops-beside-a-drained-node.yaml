@@ -1,4 +1,4 @@
-# A paused node takes no role over, not even that of a replica. The checkup required that it does.
+# A paused node takes no role over, not even that of a replica. So the checkup has to resume it.
 name: replica stops beside a drained node
 networks: {east-lan: 1Gbit/s, west-lan: 1Gbit/s, wan: {rate: 4Mbit/s, delay: 8ms}}
 sans:
@@ -40,3 +40,5 @@ timeline:
 - {when: last-look1.end, fault: {machine: "e2", crash: true}, as: last-step1}
 - {when: last-step1.start, checkup: {unharmed: true}, as: last-look2}
 end: {at: 2000s}
+expect:
+  - sequence: [{record: action.ends, of: last-look2, text: "*demands held; others were left out for idle-disk"}]

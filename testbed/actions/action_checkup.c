@@ -7,6 +7,7 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/skip_reasons.h"
 #include "language/schema_maps.h"
+#include "testbed/actions/action_placement.h"
 #include "vm/guest/io_records.h"
 
 /* The shortest and the longest polling interval; the interval grows as time passes. Neither is a
@@ -39,6 +40,17 @@ static const struct schema_map map = {
     .meaning = "Demands that all works which can work without the parts that are down. If it "
                "fails, so does the oracle `recovery`.",
 };
+
+static void add_steps(struct scenario *scenario, uint32_t item, struct diagnostics *diagnostics)
+{
+    checkup_add_steps(scenario, item, diagnostics);
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        uint32_t step = checkup_step_of_node(scenario, item, node);
+        if (step != SIM_NONE) {
+            action_placement_make_resume(&scenario->timeline[step], node);
+        }
+    }
+}
 
 /* Fires one of the checkup's orders, with the checkup as its cause. */
 static void fire_order(void *context, uint32_t item)
@@ -128,7 +140,7 @@ const struct action action_checkup = {
     .meaning = "Demand that VMs, disks, replicas, mirrors and orders work.",
     .map = &map,
     .is_only_simulated = true,
-    .add_steps = checkup_add_steps,
+    .add_steps = add_steps,
     .common_properties = &order_properties,
     .start = start,
     .readings = readings,

@@ -1,5 +1,7 @@
 /* testbed/actions/action_placement.c - `pause-node`, `resume-node`, `move-vm` and `prefer`:
  * orders for which the cluster decides where its VMs go. */
+#include "testbed/actions/action_placement.h"
+
 #include "cluster/base/memory_limits.h"
 #include "language/loader.h"
 #include "language/scenario_clusters.h"
@@ -7,6 +9,8 @@
 #include "language/schema_maps.h"
 #include "testbed/actions/cluster_order.h"
 #include "testbed/world/service_groups.h"
+
+#include <string.h>
 
 struct placement_order {
     const struct yaml_node *source;
@@ -89,6 +93,13 @@ const struct action action_resume_node = {
     .meaning = "Let a paused node take VMs again.",
     .map = &resume_map,
 };
+
+void action_placement_make_resume(struct scenario_item *item, uint32_t node)
+{
+    const struct placement_order order = {.source = item->source, .node = node};
+    item->kind = SCENARIO_RESUME_NODE;
+    memcpy(&item->action, &order, sizeof order);
+}
 
 /* ---- move-vm, prefer ---- */
 
