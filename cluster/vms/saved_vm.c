@@ -13,6 +13,10 @@
 #define STATE_PAGES  (SAVED_VM_STATE_MAX / RT_PAGE_BYTES)
 #define REQUEST_NS                                                                                 \
     INT64_C(60000000000) /* as long as disks have (cluster/storage/storage_service.h) */
+/* A batch queues behind the others while TCP's window opens, so it gets this many round trips. The
+ * maximum limits the effect of a stall that was taken for a round trip. */
+#define BATCH_ROUND_TRIPS 64
+#define BATCH_NS_MAX      (4 * REQUEST_NS)
 
 static uint64_t map_pages(uint64_t pages)
 {
@@ -146,6 +150,7 @@ struct copying {
     uint32_t map_bytes;
     uint32_t *crcs; /* of the batches */
     uint32_t batches;
+    rt_time round_trip_ns; /* How long the small request before the batches took. */
     uint32_t users, at_work;
     struct rt_condition over;
     enum rt_error err; /* the first */
@@ -243,6 +248,16 @@ static struct rt_disk_request request_of(const struct copying *copying, const st
                                     .sectors = (uint64_t)batch->count * PAGE_SECTORS};
 }
 
+/* Runs the request of a batch, with more time than REQUEST_NS on a slow link. */
+RT_BLOCKS static enum rt_error run_batch(struct rt *rt, const struct copying *copying,
+                                         struct rt_disk_request *request)
+{
+    rt_time ns = BATCH_ROUND_TRIPS * copying->round_trip_ns;
+    ns = ns > REQUEST_NS ? ns : REQUEST_NS;
+    ns = ns < BATCH_NS_MAX ? ns : BATCH_NS_MAX;
+    return copying->area.run(rt, copying->area.context, request, rt_now(rt) + ns);
+}
+
 RT_BLOCKS static enum rt_error write_batch(struct rt *rt, struct copying *copying,
                                            struct batch *batch)
 {
@@ -253,7 +268,7 @@ RT_BLOCKS static enum rt_error write_batch(struct rt *rt, struct copying *copyin
     }
     copying->crcs[batch->number] = crc;
     request.slices = (struct rt_slices){batch->slices, batch->count, SAVED_VM_BATCH_PAGES};
-    enum rt_error err = run(rt, &copying->area, &request);
+    enum rt_error err = run_batch(rt, copying, &request);
     for (uint32_t i = 0; i < batch->count; i++) {
         rt_page_unref(rt, batch->slices[i].page);
     }
@@ -284,7 +299,7 @@ RT_BLOCKS static enum rt_error read_batch(struct rt *rt, struct copying *copying
                                           const struct batch *batch)
 {
     struct rt_disk_request request = request_of(copying, batch, RT_DISK_READ);
-    enum rt_error err = run(rt, &copying->area, &request);
+    enum rt_error err = run_batch(rt, copying, &request);
     uint32_t crc = 0, slice = 0;
     for (uint32_t i = 0; i < batch->count && err == RT_OK; i++) {
         struct rt_page page = {0};
@@ -494,7 +509,9 @@ enum rt_error saved_vm_write(struct rt *rt, const struct scsi_medium *area, stru
     copying->capture = options->capture;
     copying->skips_zeroes = options->skips_zeroes;
     copying->given_up = options->given_up;
+    const rt_time began = rt_now(rt);
     enum rt_error err = saved_vm_mark(rt, area, out, SAVED_VM_NOTHING); /* V1 */
+    copying->round_trip_ns = rt_now(rt) - began;
     if (err == RT_OK) {
         err = copy_memory(rt, copying, &out->memory_crc);
     }
@@ -550,7 +567,9 @@ enum rt_error saved_vm_read(struct rt *rt, const struct scsi_medium *area,
     if (copying == NULL) {
         return RT_NO_MEMORY;
     }
+    const rt_time began = rt_now(rt);
     enum rt_error err = read_bytes(rt, area, 1, copying->map, copying->map_bytes);
+    copying->round_trip_ns = rt_now(rt) - began;
     if (err == RT_OK && rt_crc32c(rt, 0, copying->map, copying->map_bytes) != saved->map_crc) {
         err = RT_INVALID;
     }

@@ -4,6 +4,12 @@
  * coordinator has waited for those of its own epoch, and C1 has ended the others. */
 #include "cluster/volumes/csv_coordinator.h"
 
+#include "cluster/members/round_trip.h"
+
+/* A request may queue on its way to the coordinator, and again on the way from there to a drive.
+ * Each way gets as many round trips as a request to a drive of a pool. */
+#define CALL_ROUND_TRIPS 64
+
 struct csv_call {
     struct csv_call *next;
     uint32_t tag, lane;
@@ -195,6 +201,13 @@ void csv_link_task(struct rt *rt, void *context)
 
 /* ---- calls ---------------------------------------------------------------------------------- */
 
+/* Returns when a request to the coordinator that begins now is overdue. */
+static rt_time call_deadline(const struct csv_volume *volume)
+{
+    const rt_time needed_ns = CALL_ROUND_TRIPS * members_round_trip_ns(volume->service->members);
+    return rt_now(volume->rt) + (needed_ns > CSV_IO_NS ? needed_ns : CSV_IO_NS);
+}
+
 /* Passes a request to the coordinator, and returns whether that worked. On the coordinator
  * itself another task changes metadata, so that the caller can give up waiting. */
 RT_BLOCKS static bool submit(struct csv_volume *volume, const struct csv_message *request,
@@ -207,7 +220,7 @@ RT_BLOCKS static bool submit(struct csv_volume *volume, const struct csv_message
                          ? csv_lanes_take(&link->lanes)
                          : paths_take(&link->lanes.paths, 1U << link->lanes.first);
         return csv_send(volume->rt, &link->lanes.each[call->lane].channel, request,
-                        rt_now(volume->rt) + CSV_IO_NS) == RT_OK;
+                        call_deadline(volume)) == RT_OK;
     }
     if (request->op == CSV_IO) {
         call->answered = csv_session_serve(link->local, request, call->reply);
@@ -250,7 +263,7 @@ enum rt_error csv_call_once(struct csv_hold *hold, struct csv_message *request,
     struct csv_call call = {
         .next = link->calls, .tag = request->tag, .lane = PATH_NONE, .reply = reply};
     link->calls = &call;
-    rt_time overdue = rt_now(volume->rt) + CSV_IO_NS;
+    rt_time overdue = call_deadline(volume);
     enum rt_error err = submit(volume, request, &call) ? RT_OK : RT_RESET;
     while (err == RT_OK && !call.answered && request->op != CSV_CLOSE) {
         err = link->up && rt_now(volume->rt) < overdue
