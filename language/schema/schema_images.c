@@ -112,10 +112,7 @@ static const struct schema_map file_map = {
 
 const char *scenario_file_program(const struct scenario_image_file *file)
 {
-    const struct yaml_node *given = yaml_tree_get(file->source, "program");
-    return given != NULL && !yaml_tree_is_null(given)
-               ? schema_choice_word(schema_guest_programs, file->program)
-               : NULL;
+    return file->program != 0 ? schema_choice_word(schema_guest_programs, file->program) : NULL;
 }
 
 static const struct schema_group image_groups[] = {

@@ -84,7 +84,7 @@ const struct schema_map schema_fence_agent = {
 /* Words are names of cpu/boot/guest_programs.h. */
 const struct schema_choice schema_guest_programs[] = {
     {"asserter", 6, "asserts on the channel that its pages keep their content; needs ACPI"},
-    {"checker", 0, "detects stale pages"},
+    {"checker", 7, "detects stale pages"},
     {"dirtier", 1, "dirties pages at a given rate"},
     {"parallel", 2, "keeps several processors busy, and checks what they share"},
     {"responder", 3, "answers pings, UDP echo and requests"},
