@@ -1,5 +1,7 @@
 #include "records/reported_migration.h"
 
+#include "cluster/migration/migration_records.h"
+
 #include <string.h>
 
 const char *const reported_step_words[] = {"connect", "pre-copy", "stop-copy", "post-copy",
@@ -16,5 +18,7 @@ enum reported_step reported_step_of(const char *word)
 
 void *reported_migration_skip(void *context, const struct record *record)
 {
-    return record->values[0] < 0 ? NULL : context;
+    /* All records of migrations begin with their request. */
+    const struct migration_step_fields *said = record_fields(record);
+    return said->request < 0 ? NULL : context;
 }

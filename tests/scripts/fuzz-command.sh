@@ -177,7 +177,7 @@ vms:
 end: {at: 5s}
 expect: [db.state != paused]
 YAML
-expect_exit 0 "$orrery" fuzz tight.yaml --faults admin --runs 40
+expect_exit 0 "$orrery" fuzz tight.yaml --faults admin --runs 160
 expect_said 'could not be judged'
 # A lack of space is no finding if the files that stress settings add do not fit.
 expect_exit 0 "$orrery" fuzz "$root/scenarios/regress/journal-on-a-full-volume.yaml" --oracles-only --seed 7 --runs 10

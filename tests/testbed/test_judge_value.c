@@ -79,6 +79,30 @@ static const char server[] =
     "        {\"type\": \"ok\", " TXN "}\n"
     "end: {at: 4s}\n";
 
+/* Guests as hosts: they hold a resource, report its migration, and have a LUN and a fence agent. */
+static const char hosts[] =
+    "networks: {lan: 1Gbit/s}\n"
+    "nodes: {node1: {memory: 1GiB, nics: [lan]}}\n"
+    "sans: {array: {portals: [lan], disks: [1GiB], luns: {data: {size: 8MiB, vms: h*}}}}\n"
+    "images: {plain: {debian: [none]}}\n"
+    "resources: {inner: {}}\n"
+    "vms: {h1..h2: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, fence-agent: "
+    "{}}}}\n"
+    "timeline:\n"
+    "  - at: 0s\n"
+    "    exec:\n"
+    "      vm: h1\n"
+    "      run: |\n"
+    "        say {\"holds\": \"inner\"}\n"
+    "        {\"migration\": \"inner\", \"to\": \"h2\", \"memory\": 4096}\n"
+    "        {\"migration\": \"inner\", \"step\": \"pre-copy\"}\n"
+    "        {\"migration\": \"inner\", \"round\": {\"pages\": 1, \"bytes\": 4096, "
+    "\"dirty-pages\": 0}}\n"
+    "        {\"releases\": \"inner\"}\n"
+    "        {\"migration\": \"inner\", \"outcome\": \"succeeded\"}\n"
+    "  - {at: 1s, exec: {vm: h2, run: 'say {\"holds\": \"inner\"}'}}\n"
+    "end: {at: 2s}\n";
+
 static char cache[] = "/tmp/orrery-images-XXXXXX";
 
 static void make_cache(void)
@@ -133,6 +157,8 @@ static const struct {
     {"lun", lun_base, lun},
     {"pc", pc_base, pc},
     {"server", server_base, server},
+    {"hosts", hosts, ""},
+    {"backups", "extends: tests/cluster/volumes/cases/chain.yaml\n", ""},
     {"dynamic memory", "extends: scenarios/memory/settings.yaml\n", ""},
     {"shared NIC", "extends: tests/nic/networks/classes.yaml\n", ""},
     {"moving disks", "extends: tests/cluster/layouts/refusals.yaml\n", ""},

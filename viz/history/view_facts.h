@@ -36,7 +36,7 @@ enum facts_phase facts_phase(const struct history_move *move, sim_time at);
 /* How much of the VM's memory the target has as it is at the source, in thousandths. Between the ends of a round, by its samples, or as
  * if pages went at an even rate. */
 uint32_t facts_share(const struct history_move *move, sim_time at);
-/* Not of a first round whose end is not in the recording: how fast its pages went is told when it ends. */
+/* Not of a round whose end is not in the recording: how fast its pages went is told when it ends. */
 bool facts_share_is_known(const struct history_move *move, sim_time at);
 /* How long the VM was paused until then, by this migration. */
 sim_time facts_away(const struct history_move *move, sim_time at);
