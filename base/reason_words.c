@@ -12,6 +12,7 @@
  * row applies. */
 static const char *const phrases[][2] = {
     {"its disks did not become still: " TIMED_OUT, "its disk requests timed out"},
+    {"could not be saved: " TIMED_OUT, "could not be saved: its storage timed out"},
     {TIMED_OUT, "timed out after 5 s"}, /* any other time-out is named in the record */
     {"nothing moved on the connection for", "timed out after"},
     {"the VM is already on its way", "the VM is already migrating"},

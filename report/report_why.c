@@ -21,6 +21,7 @@
 /* IPv4, TCP and the timestamps that every segment carries (RFC 7323 3.2, "Timestamps Option"). */
 #define SEGMENT_HEADER_BYTES 52
 #define SILENCE_TIMEOUT      "nothing moved on the connection"
+#define SAVE_FAILED          "could not be saved"
 #define DISK_TIMEOUT         "the storage did not answer in time"
 
 uint64_t report_pages_left(const struct run_result *result, uint32_t item, uint32_t round)
@@ -484,7 +485,7 @@ void report_explain(const struct run_result *result, uint32_t item, struct repor
         report_add(&out->text, ". ");
         if (strstr(reason, DISK_TIMEOUT) != NULL) {
             add_disk_timeouts(&facts, &out->text);
-        } else if (strstr(reason, SILENCE_TIMEOUT) != NULL) {
+        } else if (strstr(reason, SILENCE_TIMEOUT) != NULL && strstr(reason, SAVE_FAILED) == NULL) {
             report_add(&out->text, "The key policy.silence-timeout sets that time. ");
         }
     }
