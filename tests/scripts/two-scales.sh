@@ -36,7 +36,8 @@ for scale in 128 512; do
     expect_exit 1 "$orrery" run world.yaml --scale $scale --json run.json --record run.orr --html run.html
     sed '/^$/q' out | sizes >"report.$scale"
     jq -r '.. | strings' run.json | sizes >"json.$scale"
-    sed 's/<[^>]*>/ /g; s/&#160;/ /g' run.html | sizes | sort -u >"page.$scale"
+    # A square of the memory map really stands for more at a larger scale.
+    sed 's/A square is [^<]*//g; s/<[^>]*>/ /g; s/&#160;/ /g' run.html | sizes | sort -u >"page.$scale"
     "$orrery" export run.orr --jsonl - | jq -r '.[] | strings' | sizes | sort -u >"records.$scale"
     "$orrery" explain run.orr | sizes >"story.$scale"
 done
