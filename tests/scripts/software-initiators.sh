@@ -18,10 +18,7 @@ vms.client.disks=[{size: 32MiB, place: array/data}]|array/data
 END
 
 is_long 'open-iscsi and OCFS2, which need packages' || exit 0
-if ! "$orrery" image "$template" >built 2>&1; then
-    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)|mmdebstrap could not' built)
-    [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
-fi
+build_images "$template"
 sed '/^vms:/,$d; s/fs\*/[g1, g2]/' "$template" >it.yaml
 cat >>it.yaml <<'END'
 vms:

@@ -37,10 +37,7 @@ timeline:
 end: {at: 4s}
 expect: [needs.status == 0, soft.status == 0, options.status == 0, request.status == 0, unlisted.status == 1, seen.status == 0]
 END
-if ! "$orrery" image it.yaml >built 2>&1; then
-    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)' built)
-    [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
-fi
+build_images it.yaml
 expect_exit 0 "$orrery" run it.yaml
 hash=$(grep -o 'hash [0-9a-f]*' out)
 expect_exit 0 "$orrery" pack it.yaml -o sent.zip

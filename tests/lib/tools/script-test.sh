@@ -77,7 +77,7 @@ expect_silent() {
 build_images() { # SCENARIO...
     local lacks
     "$orrery" image "$@" >built 2>&1 && return
-    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)' built)
+    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)|mmdebstrap could not' built)
     [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
     fail "$(<built)"
 }
