@@ -1,4 +1,5 @@
 # A VM on each protocol. Both migrate, the file server reboots, and a host dies.
+# Only node1 can take them then. Otherwise the order in which the nodes reconnect would decide, which is a race.
 networks: {lan: 1Gbit/s}
 file-servers:
   filer:
@@ -10,8 +11,8 @@ nodes:
 clusters:
   office: {nodes: node*, witness: filer/smb, isolation: 0s, heartbeat: {interval: 500ms, threshold: 5}}
 vms:
-  db1: {cluster: office, node: node1, memory: 1MiB, disks: [{size: 8MiB, place: filer/smb}], guest: {ledgers: [{every: 200ms, records: 64}]}}
-  db2: {cluster: office, node: node1, memory: 1MiB, disks: [{size: 8MiB, place: filer/nfs}], guest: {ledgers: [{every: 200ms, records: 64}]}}
+  db1: {cluster: office, node: node1, failover: {possible-owners: [node1, node2]}, memory: 1MiB, disks: [{size: 8MiB, place: filer/smb}], guest: {ledgers: [{every: 200ms, records: 64}]}}
+  db2: {cluster: office, node: node1, failover: {possible-owners: [node1, node2]}, memory: 1MiB, disks: [{size: 8MiB, place: filer/nfs}], guest: {ledgers: [{every: 200ms, records: 64}]}}
 timeline:
   - {at: 3s, live-migrate: {vm: db1, to: node2}, as: first}
   - {when: first.end, live-migrate: {vm: db2, to: node2}, as: second}
