@@ -1,5 +1,6 @@
 #include "testbed/world/guest_tcp.h"
 
+#include "language/scenario_networks.h"
 #include "language/scenario_places.h"
 #include "nic/tcp/tcp_tracker.h"
 #include "sim/assert.h"
