@@ -1,5 +1,6 @@
 /* report/verdict.c - the verdict of a run, and its exit status. */
 #include "checks/judge/judge_item.h"
+#include "checks/judge/judge_resources.h"
 #include "language/action.h"
 #include "language/scenario_timeline.h"
 #include "report/item_words.h"
@@ -65,6 +66,10 @@ void run_result_decide(struct run_result *result)
         unknown = unknown || expectation.held == TRUTH_UNKNOWN;
     }
     unknown = unknown || run_result_missed_call(result) != SIM_NONE || has_vain_checkup(result);
+    /* The oracle one-holder has judged nothing of a resource that was never held. */
+    for (uint32_t i = 0; i < result->scenario->resource_count; i++) {
+        unknown = unknown || judge_resource(result->judge, i)->first_vm == SIM_NONE;
+    }
     if (failed && result->failed_by[0] == 0) {
         result->failed_by = "expectation";
     }

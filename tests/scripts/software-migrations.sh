@@ -63,7 +63,7 @@ expect_said 'migration of inner'
 cat >wrong.yaml <<'END'
 extends: world.yaml
 timeline:
-  - {when: a1.ready, exec: {vm: a1, run: . /say; mistakes}, as: wrong}
+  - {when: a1.ready, exec: {vm: a1, run: . /say; hold holds; mistakes}, as: wrong}
   - {when: wrong.end, fault: {machine: a1, kill: true, for: 1ms}}
 expect: [inner.migration.outcome == in-doubt, inner.migration.rounds == 0]
 END

@@ -82,8 +82,9 @@ done <<'END'
 5|timeline: [{at: 1s, exec: {vm: a1, run: say holds lokc}}]|not among the `resources`: 'lokc'
 5|timeline: [{at: 1s, exec: {vm: a1, run: "orrery-report {holds: lock}"}}]|one-holder
 1|timeline: [{at: 1s, exec: {vm: a1, run: say holds lock; say releases lock}}], expect: [{always: not lock.longest-gap > 1s}]|until the end
-4|timeline: [{output: {vm: a1, has: stpe}, fault: {machine: a1, kill: true}}]|there was no line with 'stpe'
-0|timeline: [{at: 1s, workload: {vm: a1, for: 1s, every: 100ms, checkup: full, add: '[ ! -e down ] && echo {value} >>set', list: cat set}, as: w}, {at: 1.45s, exec: {vm: a1, run: touch down; sleep 2; rm down}}], expect: [w.longest-gap < 700ms]|waited longest
-0|sweep: {at: each line, output: {vm: a1, has: step}, fault: {machine: a1, kill: true, for: 1ms}}|3 points
-0|vms: {a3: {node: node1, memory: 96MiB, guest: {image: small, services: {s: {run: sleep 9, ready: "awk 'BEGIN { while (i < 50000) i++ }'"}}}}}|awk in `ready` of the service s
+4|end: {at: 1s}|no guest ever reported
+4|resources: null, timeline: [{output: {vm: a1, has: stpe}, fault: {machine: a1, kill: true}}]|there was no line with 'stpe'
+0|resources: null, timeline: [{at: 1s, workload: {vm: a1, for: 1s, every: 100ms, checkup: full, add: '[ ! -e down ] && echo {value} >>set', list: cat set}, as: w}, {at: 1.45s, exec: {vm: a1, run: touch down; sleep 2; rm down}}], expect: [w.longest-gap < 700ms]|waited longest
+0|resources: null, sweep: {at: each line, output: {vm: a1, has: step}, fault: {machine: a1, kill: true, for: 1ms}}|3 points
+0|resources: null, vms: {a3: {node: node1, memory: 96MiB, guest: {image: small, services: {s: {run: sleep 9, ready: "awk 'BEGIN { while (i < 50000) i++ }'"}}}}}|awk in `ready` of the service s
 END
