@@ -1,10 +1,14 @@
 # Services and workloads, on the kernel that stands in for Linux.
 networks: {lan: 1Gbit/s}
 nodes: {node1: {memory: 1GiB, nics: [lan]}}
-images: {plain: {folder: root, files: [{from: root/file, to: /added}]}}
+images: {plain: {folder: root, files: [{from: root/file, to: /added}, {program: checker, to: /checker}]}}
+resources: {lock: {holders: 1}}
 vms:
   db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves}, then: {run: serves, waits-for: [{vm: db, service: store}]}}}}
+  peer: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, fence-agent: {delay: 1s}}}
 timeline:
+  - {at: 300ms, fault: {machine: db, fence-delay: 1s, for: 100ms}}
+  - {segment: {from: peer, to: db, port: 80, connection: 1, phase: data, since: 1ms}, fault: {machine: db, kill: true}}
   - {when: db.ready, workload: {vm: db, servers: db, every: 50ms, for: 500ms, write: "write {value}", read: read}, as: w}
   - {at: 200ms, burst: {workload: w}}
   - {when: db.ready, workload: {vm: db, for: 100ms, run: hang}}
