@@ -130,13 +130,34 @@ bool judge_may_include_copy(const struct judge *judge, sim_time ns)
     return (judge->margins.copies || has_repair_begun(judge)) && ns > SCALE_COPY_NS_MIN;
 }
 
+/* Returns whether the item is a drain or a patch during a backup, for which it may have to wait. */
+static bool may_wait_for_backup(const struct judge *judge, uint32_t item)
+{
+    const struct scenario_item *items = judge->scenario->timeline;
+    const char *how = NULL;
+    if (items[item].kind != SCENARIO_DRAIN && items[item].kind != SCENARIO_PATCH) {
+        return false;
+    }
+    for (uint32_t i = 0; i < judge->scenario->item_count; i++) {
+        if (items[i].kind == SCENARIO_BACKUP &&
+            judge_action_start(judge, i) < judge_action_end(judge, item, &how) &&
+            judge_action_start(judge, item) < judge_action_end(judge, i, &how)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether a property whose value is `ns` may include a storage copy. The duration of an
- * action depends only on that action's own copies. */
+ * action depends only on its own copies and those that it waits for. */
 static bool includes_copy(const struct judge *judge, struct scenario_part part,
                           const struct property_row *property, int64_t ns)
 {
     if (part.kind == SCENARIO_ACTION && property->type != PROPERTY_INSTANT) {
         const struct scenario_item *item = &judge->scenario->timeline[part.index];
+        if (figure_of(property) == FIGURE_MIGRATION && may_wait_for_backup(judge, part.index)) {
+            return true;
+        }
         return scale_item_copies(judge->scenario, item) &&
                (item->kind != SCENARIO_MIGRATE || !property_is(property, "downtime"));
     }

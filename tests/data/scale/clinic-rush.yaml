@@ -1,5 +1,4 @@
-# copy: backup.duration move.duration
-# migration: drain.duration
+# copy: backup.duration move.duration drain.duration
 # other: c/V2.size c/V2.free till.ledger.records
 extends: clinic.yaml
 timeline:
