@@ -1,7 +1,5 @@
 #include "records/reported_migration.h"
 
-#include "cluster/migration/migration_records.h"
-
 #include <string.h>
 
 const char *const reported_step_words[] = {"connect", "pre-copy", "stop-copy", "post-copy",
@@ -14,11 +12,4 @@ enum reported_step reported_step_of(const char *word)
         step++;
     }
     return step;
-}
-
-void *reported_migration_skip(void *context, const struct record *record)
-{
-    /* All records of migrations begin with their request. */
-    const struct migration_step_fields *said = record_fields(record);
-    return said->request < 0 ? NULL : context;
 }

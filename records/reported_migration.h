@@ -29,8 +29,5 @@ enum reported_step {
 extern const char *const reported_step_words[];
 /* Returns the step that has this word, or else REPORTED_DONE. */
 enum reported_step reported_step_of(const char *word);
-/* Returns `context`, or NULL if the record belongs to a reported migration (M2). As the `find` of a
- * reading, it hides these migrations from an oracle that judges only those of nodes. */
-void *reported_migration_skip(void *context, const struct record *record);
 
 #endif

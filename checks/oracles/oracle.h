@@ -71,6 +71,9 @@ const struct scenario_item *oracle_item(const struct oracle_run *oracle,
                                         const struct record *record);
 /* Returns the timeline's migration that a request number stands for, or SIM_NONE. */
 uint32_t oracle_migration(const struct oracle_run *oracle, int64_t request);
+/* Returns `context`, or NULL if the record belongs to a migration that a guest has reported. As the
+ * `find` of a reading, it hides these from an oracle that judges only the migrations of nodes. */
+void *oracle_skip_reported(void *context, const struct record *record);
 const char *oracle_node_name(const struct oracle_run *oracle, uint32_t node);
 const char *oracle_vm_name(const struct oracle_run *oracle, uint32_t vm);
 

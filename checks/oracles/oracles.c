@@ -3,6 +3,7 @@
 
 #include "checks/judge/judge.h"
 #include "checks/oracles/oracle.h"
+#include "cluster/migration/migration_records.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
@@ -146,6 +147,13 @@ uint32_t oracle_migration(const struct oracle_run *oracle, int64_t request)
         return SIM_NONE;
     }
     return (uint32_t)(request - 1);
+}
+
+void *oracle_skip_reported(void *context, const struct record *record)
+{
+    /* All records of migrations begin with their request. */
+    const struct migration_step_fields *said = record_fields(record);
+    return said->request < 0 ? NULL : context;
 }
 
 const char *oracle_node_name(const struct oracle_run *oracle, uint32_t node)

@@ -12,7 +12,6 @@
 #include "cluster/migration/migration_records.h"
 #include "language/scenario_clusters.h"
 #include "records/power_state.h"
-#include "records/reported_migration.h"
 #include "records/run_records.h"
 
 #include <string.h>
@@ -250,8 +249,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_FAULT_STARTS], take_action),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(migration_record_kinds[MIGRATION_ORDERED], take_migration_ordered),
-    READS_INTO(migration_record_kinds[MIGRATION_ENDED], reported_migration_skip,
-               take_migration_ended),
+    READS_INTO(migration_record_kinds[MIGRATION_ENDED], oracle_skip_reported, take_migration_ended),
     READS(members_record_kinds[CLUSTER_STARTED], take_started),
     READS(members_record_kinds[CLUSTER_QUORUM], take_quorum),
     READS(members_record_kinds[CLUSTER_SERVICE], take_service),

@@ -14,7 +14,6 @@
 #include "cluster/migration/migration_records.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_vms.h"
-#include "records/reported_migration.h"
 #include "records/run_records.h"
 #include "sim/pages/page.h"
 #include "vm/hypervisor/balloon.h"
@@ -281,7 +280,7 @@ static const struct reading readings[] = {
     READS(memory_record_kinds[MEMORY_HELD], take_held),
     READS(vm_record_kinds[VM_RUNS], take_runs),
     READS(migration_record_kinds[MIGRATION_ORDERED], take_ordered),
-    READS_INTO(migration_record_kinds[MIGRATION_ENDED], reported_migration_skip, take_ended),
+    READS_INTO(migration_record_kinds[MIGRATION_ENDED], oracle_skip_reported, take_ended),
     READS(vm_record_kinds[VM_REFUSED], take_refused),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},

@@ -21,7 +21,6 @@
 #include "nic/net_records.h"
 #include "records/action_end.h"
 #include "records/power_state.h"
-#include "records/reported_migration.h"
 #include "records/run_records.h"
 #include "vm/vm_records.h"
 
@@ -608,7 +607,7 @@ static const struct reading readings[] = {
     READS(replica_record_kinds[REPLICA_CUT], take_cut),
     READS(replica_record_kinds[REPLICA_RECEIVED], take_received),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
-    READS_INTO(migration_record_kinds[MIGRATION_ROUND], reported_migration_skip, take_progress),
+    READS_INTO(migration_record_kinds[MIGRATION_ROUND], oracle_skip_reported, take_progress),
     READS(disks_record_kinds[DISKS_ROUND], take_progress),
     READS(net_record_kinds[NET_LINK_STATE], take_link_state),
     READS(orders_record_kinds[ORDERS_COMMITS], take_commit),
