@@ -270,7 +270,8 @@ RT_BLOCKS static enum rt_error take_owned(struct rt *rt, struct lun *lun,
     /* The holder stays registered: without it the LUN would have no record. */
     if ((err == RT_DENIED || err == RT_REFUSED) && c.has_registered &&
         lun_record_of(c.now.holder).node != lun->settings->key) {
-        (void)!iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, 0, 0, 0, deadline);
+        (void)!iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, 0, 0, 0,
+                                  iscsi_disk_deadline(rt, lun->disk, c.deadline));
     }
     return err;
 }
