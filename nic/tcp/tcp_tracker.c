@@ -258,6 +258,9 @@ static void advance(struct tcp_tracked *connection, const struct tcp_passage *pa
     const struct frame *frame = passage->frame;
     struct tcp_tracked_end *from = &connection->ends[passage->sender];
     struct tcp_tracked_end *to = &connection->ends[other_side(passage->sender)];
+    if (!from->has_sent && !has_flag(frame, TCP_SYN) && !to->has_sent_ack) {
+        return; /* This answer to a SYN has the numbers of an older connection. */
+    }
     if (!from->has_sent || (has_flag(frame, TCP_SYN) && !to->has_sent_ack)) {
         start_sequence(from, frame->tcp.sequence);
     }
