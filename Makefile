@@ -416,10 +416,10 @@ golden:                                     ## rewrite tests/data/golden from wh
 	@scripts/golden.sh write
 docs: all                                   ## rewrite the pages and schemas that the program prints itself
 	@scripts/docs.sh write
-screenshots: all                            ## paint the pictures of docs/window.md anew, from real runs
+screenshots: all                            ## paint the pictures of docs/guides/runs/window.md anew, from real runs
 	@scripts/screenshots.sh write
-validation: all                             ## run what others measured, and rewrite both validation.md docs/internals/validation.md
-	@scripts/docs.sh write docs/validation.md
+validation: all                             ## run what others measured, and rewrite the pages on accuracy
+	@scripts/docs.sh write docs/concepts/accuracy.md docs/internals/validation.md
 validation-qemu: $(ORRERY) $B/qemu-guest    ## measure a real QEMU beside the model (CASES='idle ...', RUNS=3; KEEP=1 stores the figures)
 	@scripts/deps.sh test qemu
 	@bench/qemu/validate.py --orrery $B/orrery --guest $B/qemu-guest $(if $(RUNS),--runs $(RUNS)) $(if $(KEEP),--keep) $(CASES)

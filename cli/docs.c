@@ -43,17 +43,17 @@ static const struct {
     void (*print)(FILE *out);
 } pages[] = {
     {"scenario", schema_docs_print},             /* all of the next two as one document */
-    {"scenario-index", schema_docs_print_index}, /* docs/scenario.md */
-    {"scenario-pages", print_page_names},        /* each is a PAGE, too: docs/scenario/PAGE.md */
-    {"scenario-schema", schema_json_print},      /* docs/orrery.schema.json */
-    {"differences", differences_print},          /* docs/differences.md */
-    {"inventory-columns", columns_print},        /* docs/formats/inventory-columns.md */
-    {"metrics", report_docs_print},              /* docs/metrics.md */
-    {"operations", print_operations},            /* the table of docs/internals/operations.md */
-    {"report-schema", report_schema_print},      /* docs/report.schema.json */
-    {"session", openrpc_print},                  /* docs/session.openrpc.json */
-    {"validated", report_validated_print},       /* a table of docs/validation.md */
-    {"versions", version_print_table},           /* docs/versions.md */
+    {"scenario-index", schema_docs_print_index}, /* docs/reference/scenario.md */
+    {"scenario-pages", print_page_names}, /* each is a PAGE, too: docs/reference/scenario/PAGE.md */
+    {"scenario-schema", schema_json_print}, /* docs/orrery.schema.json */
+    {"differences", differences_print},     /* docs/reference/hyper-v-differences.md */
+    {"inventory-columns", columns_print},   /* docs/reference/formats/inventory-columns.md */
+    {"metrics", report_docs_print},         /* docs/reference/metrics.md */
+    {"operations", print_operations},       /* the table of docs/internals/operations.md */
+    {"report-schema", report_schema_print}, /* docs/report.schema.json */
+    {"session", openrpc_print},             /* docs/session.openrpc.json */
+    {"validated", report_validated_print},  /* a table of docs/concepts/accuracy.md */
+    {"versions", version_print_table},      /* docs/reference/versions.md */
 };
 #define PAGE_COUNT (sizeof(pages) / sizeof(pages[0]))
 

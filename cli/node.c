@@ -28,10 +28,10 @@ static void take_argument(struct argp_state *state, struct node *node, const cha
     if (state->arg_num == 0) {
         node->service = user_service_named(text);
         if (node->service == NULL) {
-            argp_error(
-                state,
-                "this program has no service '%s'; docs/own-software.md says how to link one",
-                text);
+            argp_error(state,
+                       "this program has no service '%s'; docs/guides/testing/own-software.md says "
+                       "how to link one",
+                       text);
         }
     } else if (ip6_text_is_address(text)) {
         argp_error(state, "'%s' " IP6_TEXT_REFUSAL, text);

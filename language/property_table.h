@@ -1,7 +1,7 @@
 /* language/property_table.h - what an expectation or a `when` can ask of a part: one row each.
  *
  * `web.state`, `move.downtime`, `ping.rtt.max`: the part before the first point is a name of the scenario, the rest is a
- * property of its class. The loader checks references and their units by this table, docs/scenario.md is printed from it, and
+ * property of its class. The loader checks references and their units by this table, docs/reference/scenario.md is printed from it, and
  * the judge answers for each row from the recording. Actions and features bring their rows as a property_set.
  *
  *  T1. A property's value is unknown until what it speaks of has happened.

@@ -1,6 +1,6 @@
 /* language/record_names.h - the kinds of records that a scenario can name: all that a run writes (those of detail excepted).
  *
- * The tables are those of the rooms that write them; docs/scenario.md lists them. */
+ * The tables are those of the rooms that write them; docs/reference/scenario.md lists them. */
 #ifndef ORRERY_TESTBED_RECORD_NAMES_H
 #define ORRERY_TESTBED_RECORD_NAMES_H
 

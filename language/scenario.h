@@ -2,7 +2,7 @@
  *
  * scenario_load_file reads a YAML file and what it extends, applies `--set`, expands ranges, fills these structs as language/schema.h describes,
  * resolves every name to an index, writes defaults into what was not given, and checks that the parts fit together. What it
- * returns is right: a builder asserts and does not check again. docs/scenario.md is the user's view of the same thing.
+ * returns is right: a builder asserts and does not check again. docs/reference/scenario.md is the user's view of the same thing.
  *
  *  S1. Parts of a kind (networks, nodes, clients, VMs) are arrays in the order of name_compare: node2 before node10, whatever the
  *      order of the file. An index is valid for the life of the scenario. Timeline and expectations keep the file's order.

@@ -1,4 +1,4 @@
-/* language/scenario_initiators.h - guests that log in to an array themselves (docs/guest-storage.md). */
+/* language/scenario_initiators.h - guests that log in to an array themselves (docs/guides/testing/guest-storage.md). */
 #ifndef ORRERY_LANGUAGE_SCENARIO_INITIATORS_H
 #define ORRERY_LANGUAGE_SCENARIO_INITIATORS_H
 

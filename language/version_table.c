@@ -45,7 +45,7 @@ static const struct version_source compression = {
 static const struct version_source performance_options = {"Finn 2013",
                                                           "https://aidanfinn.com/?p=14907"};
 static const struct version_source fast_networks = {"fitted",
-                                                    "internals/validation.md#fast-networks"};
+                                                    "../internals/validation.md#fast-networks"};
 static const struct version_source finn = {"fitted to Finn 2012", "https://aidanfinn.com/?p=12228"};
 static const struct version_source networks = {
     "Armstrong 2014", "https://blogs.msdn.microsoft.com/virtual_pc_guy/2014/03/11/"

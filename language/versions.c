@@ -231,7 +231,7 @@ static const char introduction[] =
     "is\n"
     "used. The last lines of a report name the version, and the defaults that decided an outcome.\n"
     "`orrery check --resolved` prints the values that apply. [Differences from "
-    "Windows](windows.md)\n"
+    "Windows](hyper-v.md)\n"
     "lists what no key changes.\n\n"
     "Each key links to a scenario that shows it. Values are those of 2008 R2, until a later "
     "version is named.\nWhere no source gives a value, the last column says what is our "
@@ -301,8 +301,8 @@ void version_print_table(FILE *out)
         "|---|---|---|---|---|---|---|\n",
         out);
     for (const struct version_row *row = version_rows; row->key != NULL; row++) {
-        (void)fprintf(out, "| `%s` | [`%s`](../scenarios/versions/%s.yaml) | ", row->part, row->key,
-                      row->test);
+        (void)fprintf(out, "| `%s` | [`%s`](../../scenarios/versions/%s.yaml) | ", row->part,
+                      row->key, row->test);
         print_value(out, version_default(row, SCENARIO_VERSION_NONE));
         (void)fputs(" | ", out);
         print_defaults(out, row);

@@ -2,7 +2,7 @@
  *
  * A row is a key of the language, with its default under each version. The loader fills in what a
  * scenario leaves out and warns of what the version would refuse (load/loader_versions.c), the
- * report names the rows that decided an outcome, and docs/versions.md prints the table.
+ * report names the rows that decided an outcome, and docs/reference/versions.md prints the table.
  *
  *  W1. A version is nothing but defaults: no code beyond this table asks which one a scenario has.
  *  W2. A default is written as a scenario would write it, and passes the same checks.
@@ -77,7 +77,7 @@ const char *version_default(const struct version_row *row, enum scenario_version
 /* Returns whether some version has its own default for this key of the schema. */
 bool version_sets(const struct schema_key *key);
 
-/* Prints the content of docs/versions.md. */
+/* Prints the content of docs/reference/versions.md. */
 void version_print_table(FILE *out);
 
 #endif

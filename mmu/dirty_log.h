@@ -25,7 +25,7 @@ enum dirty_log_mechanism { DIRTY_LOG_WRITE_PROTECT, DIRTY_LOG_DIRTY_BITS, DIRTY_
 
 #define DIRTY_LOG_PML_ENTRIES 512u
 
-/* What hardware and hypervisor need for it; docs/models.md cites the sources. */
+/* What hardware and hypervisor need for it; docs/concepts/models.md cites the sources. */
 struct dirty_log_costs {
     sim_time write_fault_ns;        /* exit, log, re-enter                          */
     sim_time split_ns;              /* a 2 MiB leaf into 512                        */

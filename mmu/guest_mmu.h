@@ -103,7 +103,7 @@ struct guest_paging_registers {
 #define GUEST_EFER_LMA (1u << 10) /* long mode is active */
 #define GUEST_EFER_NXE (1u << 11)
 
-/* What an exit costs where tables are shadowed; docs/models.md cites the sources. */
+/* What an exit costs where tables are shadowed; docs/concepts/models.md cites the sources. */
 struct guest_mmu_costs {
     sim_time shadow_fault_ns; /* exit, walk of the guest's tables, a new shadow entry, entry */
     sim_time

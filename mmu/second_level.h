@@ -11,7 +11,7 @@
  *                 (AMD APM Vol. 2, 15.25 "Nested Paging" and 5.3 "Long-Mode Page Translation")
  *
  * A processor also keeps translations (TLB). Here it keeps only where the page table of a 2 MiB range is, and reads each leaf again,
- * so a flush that was forgotten does not show; docs/models.md.
+ * so a flush that was forgotten does not show; docs/concepts/models.md.
  *
  *  E1. A store through a leaf sets accessed on the way and dirty in the leaf; a read sets accessed.
  *  E2. A violation changes nothing but accessed flags above the entry that refused.

@@ -196,7 +196,7 @@ static void print_versions(FILE *out, uint32_t set)
 void differences_print(FILE *out)
 {
     fputs("# Differences that a report names\n\n"
-          "These [differences from Windows](windows.md) can change a result. The report of a run "
+          "These [differences from Windows](hyper-v.md) can change a result. The report of a run "
           "with a `version` prints\n"
           "those that it met behind the word `windows`. `orrery docs differences` prints this "
           "page.\n\n"
@@ -229,7 +229,7 @@ static void add_json(json_t *document, const struct run_result *result)
 }
 
 static const struct report_field difference_fields[] = {
-    {"name", FIELD_TEXT, .meaning = "Its name in [the table](differences.md)."},
+    {"name", FIELD_TEXT, .meaning = "Its name in [the table](hyper-v-differences.md)."},
     {"text", FIELD_TEXT, .meaning = "What differs."},
     {"error", FIELD_TEXT, .meaning = "In which direction a real cluster departs from the result."},
     {0},

@@ -8,7 +8,7 @@
  * `version` in this run. */
 void differences_tell(const struct run_result *result,
                       void (*line)(void *context, const char *text), void *context);
-/* Prints all differences, as the content of docs/differences.md. */
+/* Prints all differences, as the content of docs/reference/hyper-v-differences.md. */
 void differences_print(FILE *out);
 
 #endif

@@ -50,7 +50,7 @@ int run_result_exit_status(const struct run_result *result);
 void report_headline(const struct run_result *result, char *out, size_t capacity);
 /* The report for people. `color` for terminals. False where writing failed. */
 bool report_print(FILE *out, const struct run_result *result, bool color);
-/* The JSON document of docs/formats.md (schema 1). False where writing failed. */
+/* The JSON document of docs/reference/formats.md (schema 1). False where writing failed. */
 bool report_json(FILE *out, const struct run_result *result);
 /* Its `metrics` alone, in one line: for those who have many runs. */
 bool report_metrics_json(FILE *out, const struct run_result *result);

@@ -15,7 +15,7 @@
 /* "_ns", ..., "": what the metric of a property has behind its name. */
 const char *report_unit_suffix(enum quantity_kind unit);
 const char *report_metric_suffix(const struct property_row *row);
-/* docs/metrics.md */
+/* docs/reference/metrics.md */
 void report_docs_print(FILE *out);
 /* docs/report.schema.json */
 void report_schema_print(FILE *out);

@@ -30,7 +30,7 @@ void report_validate(const struct run_result *result, struct report_validated *o
 const char *report_validated_word(const struct report_validated *validated);
 /* The line of the report, without the word before it. */
 void report_validated_text(const struct report_validated *validated, struct report_text *out);
-/* The table, for docs/validation.md. */
+/* The table, for docs/concepts/accuracy.md. */
 void report_validated_print(FILE *out);
 
 #endif

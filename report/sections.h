@@ -8,7 +8,7 @@
 
 #include "report/teller.h"
 
-/* A field of a JSON document, for docs/metrics.md and docs/report.schema.json. */
+/* A field of a JSON document, for docs/reference/metrics.md and docs/report.schema.json. */
 enum report_field_type {
     FIELD_TEXT,
     FIELD_TEXT_OR_NULL,

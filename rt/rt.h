@@ -40,7 +40,7 @@ bool rt_planted(const char *name);
 #define RT_PLANTED(name) false
 #endif
 
-/* Probes mark rare paths that a fuzzing campaign should reach (docs/coverage.md):
+/* Probes mark rare paths that a fuzzing campaign should reach (docs/guides/testing/coverage.md):
  *
  *     RT_REACHED("a login is refused");
  *     RT_SOMETIMES(count == QUEUE_MAX, "the queue is full");

@@ -1,7 +1,7 @@
 /* rt/rt_callers.h - records the calling function for each call of rt/rt.h that can fail or take
  * time.
  *
- * A scenario names such a call by that function (docs/faults.md, "At a call"), and so depends on no
+ * A scenario names such a call by that function (docs/guides/testing/faults.md, "At a call"), and so depends on no
  * address, line or compiler. The name is stored after the arguments have been evaluated, because
  * they may make calls of their own. A call through a pointer has no name.
  *

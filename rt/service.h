@@ -1,4 +1,4 @@
-/* rt/service.h - node software that is written outside of Orrery (docs/own-software.md).
+/* rt/service.h - node software that is written outside of Orrery (docs/guides/testing/own-software.md).
  *
  * A program lists its services and calls orrery_main. It then has all commands of `orrery`: a
  * scenario runs the services under the key `software`, and the command `node` runs one on this host.

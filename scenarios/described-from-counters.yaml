@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/orrery.schema.json
 #
-# A database as its hypervisor's counters describe it (docs/describe-your-vm.md): 180 MiB of distinct pages dirty in one second and
+# A database as its hypervisor's counters describe it (docs/guides/cluster/describe-your-vm.md): 180 MiB of distinct pages dirty in one second and
 # 300 MiB in two make a set of 540 MiB that is written 56,000 times a second; 8 vCPUs, each busy half of the time.
 # Will it move over 10 Gbit/s, and with how much downtime? And over 1 Gbit/s: --set networks.migration.rate=1Gbit/s
 name: a database described from counters

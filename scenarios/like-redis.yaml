@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/orrery.schema.json
 #
-# A store that is said to be "like four redis servers, on a processor six times as fast as the recorded one" (docs/describe-your-vm.md).
+# A store that is said to be "like four redis servers, on a processor six times as fast as the recorded one" (docs/guides/cluster/describe-your-vm.md).
 name: four redis servers in one guest move
 networks:
   lan:       {rate: 10Gbit/s, delay: 20us}

@@ -5,7 +5,7 @@
 #        scripts/docs.sh check [WHAT...]    list it; ends with "N passed, N failed"
 #
 # WHAT is `reference` (the generated pages and schemas; this runs no scenario) or the path of a page.
-# The default is everything but the two validation.md, which take half a minute.
+# The default is everything but accuracy.md and validation.md, which take half a minute.
 #
 # In a page, each line "$ COMMAND" of a block marked `console` is run, and its output replaces the
 # lines below it. If the last of those is "...", only the first paragraph of the output is shown.
@@ -44,14 +44,14 @@ generate() { # PAGE NAME
 
 generate_reference() {
     local name
-    generate docs/scenario.md scenario-index
+    generate docs/reference/scenario.md scenario-index
     for name in $("$orrery" docs scenario-pages); do
-        generate "docs/scenario/$name.md" "$name"
+        generate "docs/reference/scenario/$name.md" "$name"
     done
-    generate docs/differences.md differences
-    generate docs/metrics.md metrics
-    generate docs/versions.md versions
-    generate docs/formats/inventory-columns.md inventory-columns
+    generate docs/reference/hyper-v-differences.md differences
+    generate docs/reference/metrics.md metrics
+    generate docs/reference/versions.md versions
+    generate docs/reference/formats/inventory-columns.md inventory-columns
     generate docs/orrery.schema.json scenario-schema
     generate docs/report.schema.json report-schema
     generate docs/session.openrpc.json session
@@ -103,7 +103,7 @@ mkdir "$scratch/examples"
 make -s install-program ORRERY= B="${orrery%/*}" PREFIX="$scratch/prefix" DESTDIR= || exit 2
 
 if [[ $# -eq 0 ]]; then
-    mapfile -t pages < <(grep -rl --include='*.md' --exclude=validation.md '^```console' README.md docs | sort)
+    mapfile -t pages < <(grep -rl --include='*.md' --exclude=accuracy.md --exclude=validation.md '^```console' README.md docs | sort)
     set -- reference "${pages[@]}"
 fi
 for page in "$@"; do

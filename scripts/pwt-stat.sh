@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What page-write traces hold (scenarios/traces/FORMAT.md): for each a row with its memory, its length, and how many different pages are
-# written in an interval, in a second and in ten: what docs/describe-your-vm.md compares with a hypervisor's counters.
+# written in an interval, in a second and in ten: what docs/guides/cluster/describe-your-vm.md compares with a hypervisor's counters.
 #
 # usage: scripts/pwt-stat.sh FILE.pwt.gz...
 #

@@ -13,7 +13,7 @@ set -u
 cd "${BASH_SOURCE[0]%/*}/.." || exit 2
 . tests/lib/tools/window.sh
 root=$PWD
-pages=(docs/*.md)
+mapfile -t pages < <(find docs -name '*.md' | sort)
 orrery=$root/${B:-build}/orrery viz=$root/${B:-build}/orrery-viz
 if [[ ! -x $viz ]]; then
     echo "SKIP screenshots: there is no orrery-viz (VIZ=0)"
@@ -71,7 +71,7 @@ while IFS= read -r line; do
         failed=$((failed + 1))
         continue
     fi
-    picture=docs/${BASH_REMATCH[1]}
+    picture=docs/pictures/${BASH_REMATCH[1]##*/}
     code=0 last_frame=()
     [[ $picture != *.webp ]] || last_frame=(--at end)
     paint "${arguments[@]}" "${last_frame[@]}" </dev/null || code=$?

@@ -143,7 +143,7 @@ bool situation_admits(const struct situation *s, uint32_t vm, uint32_t node)
 
 /* Returns whether a clustered VM has a disk on a share for which it would wait indefinitely.
  * Only SMB with a `share-pause-limit` gives up on a share and lets the VM fail over
- * (docs/shares.md). */
+ * (docs/guides/cluster/shares.md). */
 static bool waits_for_share(const struct situation *s, uint32_t vm)
 {
     uint32_t cluster = s->vms[vm].at_site->cluster;

@@ -160,8 +160,8 @@ enum { STEP, OUTCOME, ROUNDS, RECOVERIES, PAGES, BYTES, DOWNTIME, TOTAL_TIME };
 
 static const struct property_row rows[] = {
     {RESOURCE, "migration.step", .type = PROPERTY_WORD, .words = reported_step_words, .id = STEP,
-     .meaning =
-         "The step of the last migration that a program has reported for it (docs/qemu.md)."},
+     .meaning = "The step of the last migration that a program has reported for it "
+                "(docs/guides/testing/qemu.md)."},
     {RESOURCE, "migration.outcome", .type = PROPERTY_WORD, .words = outcome_words, .id = OUTCOME,
      .meaning = "How that migration ended."},
     {RESOURCE, "migration.rounds", IN_UNIT(QUANTITY_COUNT), .id = ROUNDS,

@@ -1,6 +1,6 @@
 /* checks/judge/skip_reasons.h - the named reasons for which an availability requirement is skipped.
  *
- * The enum values are stored in recordings, so add new skip reasons at the end. docs/checkup.md
+ * The enum values are stored in recordings, so add new skip reasons at the end. docs/reference/checkup.md
  * lists the reasons, and tests/checks/checkup has a scenario for each. */
 #ifndef ORRERY_CHECKS_SKIP_REASONS_H
 #define ORRERY_CHECKS_SKIP_REASONS_H

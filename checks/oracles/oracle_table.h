@@ -1,6 +1,6 @@
 /* checks/oracles/oracle_table.h - all oracles, in the order of reports.
  *
- * ROW(NAME, name) defines ORACLE_NAME and refers to the variable `name_oracle`. docs/metrics.md
+ * ROW(NAME, name) defines ORACLE_NAME and refers to the variable `name_oracle`. docs/reference/metrics.md
  * is generated from the table, and a test checks that tests/data/plants.txt has a planted bug
  * for each oracle, or for one of its parts. */
 #ifndef ORRERY_CHECKS_ORACLE_TABLE_H

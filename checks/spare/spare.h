@@ -8,7 +8,7 @@
  *      usual route between two such networks. Other routes are not relied on.
  *  P2. The members of a cluster are the nodes that are up and all receive each other's
  *      heartbeats.
- *  P3. Quorum follows the table in docs/cluster.md. A witness and a dynamic quorum count only if
+ *  P3. Quorum follows the table in docs/guides/cluster/quorum.md. A witness and a dynamic quorum count only if
  *      the cluster had fully recovered before the losses, because otherwise the newest
  *      database may be on a node that is down. A disk witness stores the database, so while only
  *      nodes fail it keeps its vote in a static quorum or a two-node cluster.

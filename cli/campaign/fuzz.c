@@ -259,7 +259,7 @@ static const struct argp parser = {
     .doc = "Run scenarios many times with random faults, and shrink each failure to a minimal "
            "scenario.\v"
            "A plan is the scenario with faults added to its timeline. All of them heal, and the "
-           "expectations and the oracles judge the run. See docs/fuzzing.md.\n\n"
+           "expectations and the oracles judge the run. See docs/guides/testing/fuzzing.md.\n\n"
            "Examples:\n"
            "  orrery new fuzz -o survives.yaml\n"
            "  orrery fuzz survives.yaml --runs 20 --breed --html coverage.html\n"

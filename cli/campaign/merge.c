@@ -44,7 +44,7 @@ static const struct argp parser = {
     .doc =
         "Merge the JSON results of 'orrery fuzz' from several shards or nights.\v"
         "Counts and coverage are added up, and each finding keeps its simplest example. --json "
-        "may name one of the files. See docs/fuzzing.md.\n\n"
+        "may name one of the files. See docs/guides/testing/fuzzing.md.\n\n"
         "Examples:\n"
         "  orrery new fuzz -o night.yaml\n"
         "  orrery fuzz night.yaml --runs 4 --shard 1/2 --json one.json\n"

@@ -77,7 +77,7 @@ static const struct argp parser = {
     .doc = "Check a scenario without running it.\vPrints every error with its file, line and "
            "column, and exits with 2 if there is one. Page traces and other files that it names "
            "are checked too. Given a recording, it checks the scenario stored in it. The language "
-           "is described in docs/scenario.md.",
+           "is described in docs/reference/scenario.md.",
 };
 
 static void print_right(const char *file, const struct scenario *scenario)

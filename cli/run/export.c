@@ -121,7 +121,8 @@ static const struct argp parser = {
     .doc =
         "Write a recording (.orr) in a format that other programs read.\vRecords carry their time "
         "in nanoseconds, their id, the id of the record that caused them, their kind, their part, "
-        "and values with units in their names; docs/formats.md describes each format. A recording "
+        "and values with units in their names; docs/reference/formats.md describes each format. A "
+        "recording "
         "that is damaged or was cut short is written as far as it can be read, with a warning.\n\n"
         "Examples:\n"
         "  orrery new two-node -o first.yaml\n"

@@ -141,7 +141,8 @@ static const struct argp parser = {
     .doc = "Test whether a configuration is fit for a failover cluster.\vNetworks, storage and "
            "failover are tried out in short simulations, and each problem comes with what to "
            "change. If the file has no cluster, its nodes are tested as if they formed one. The "
-           "checks are described in docs/validate.md.\n\nExample:\n  orrery validate "
+           "checks are described in docs/guides/cluster/check-a-cluster.md.\n\nExample:\n  orrery "
+           "validate "
            "scenarios/cluster/well-built.yaml\n\nExit status: 0 passed, perhaps with "
            "warnings, 1 a check failed, 2 wrong input or usage, 4 a check could not run, 130 or "
            "143 stopped by SIGINT or SIGTERM, with what was done until then in all outputs.",

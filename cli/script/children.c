@@ -245,8 +245,9 @@ int children_run_powershell(struct children *children, const char *file, char **
     powershell = 0;
     (void)is_ready(children);
     if (error != 0) {
-        terminal_complain("pwsh: %s; scripts need PowerShell 7.4 or later (docs/powershell.md)",
-                          strerror(error));
+        terminal_complain(
+            "pwsh: %s; scripts need PowerShell 7.4 or later (docs/guides/cluster/powershell.md)",
+            strerror(error));
     }
     return error != 0 ? -1 : status;
 }

@@ -61,7 +61,7 @@ static const struct argp parser = {
     .doc = "Run a PowerShell script against a scenario, in simulated time.\vThe script finds the "
            "modules FailoverClusters and Hyper-V, and needs PowerShell 7.4 or later as `pwsh`. "
            "Options of two dashes are Orrery's, up to `--`; all else is for the script. "
-           "docs/powershell.md has the cmdlets.\n\n"
+           "docs/guides/cluster/powershell.md has the cmdlets.\n\n"
            "Example:\n"
            "  orrery script prod.yaml Update-Cluster.ps1 -Cluster prod --save night.yaml\n\n"
            "Exit status: as of orrery run. If that is 0: 4 if the script needs something that is "

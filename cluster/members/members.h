@@ -14,7 +14,7 @@
  *  M4. A node that has rebooted goes through OUT and FENCED, too, however short it was away: each
  *      incarnation lies within one boot.
  *
- * members_private.h draws the files of this folder, and docs/cluster.md explains the protocol. */
+ * members_private.h draws the files of this folder, and docs/guides/cluster/quorum.md explains the protocol. */
 #ifndef ORRERY_CLUSTER_MEMBERS_MEMBERS_H
 #define ORRERY_CLUSTER_MEMBERS_MEMBERS_H
 

@@ -15,7 +15,7 @@
  *  kubevirt     -       300 ms   -           -        -         -                  150 s/GiB: abort
  *  proxmox      -       100 ms   -           -        -         -                  throttle as qemu, and double the pause
  *
- * Sources: Hyper-V R2 as published (docs/models.md); Xen tools/libxc xc_domain_save.c (3.x, 4.0) and simple_precopy_policy (4.7 on); Clark
+ * Sources: Hyper-V R2 as published (docs/concepts/models.md); Xen tools/libxc xc_domain_save.c (3.x, 4.0) and simple_precopy_policy (4.7 on); Clark
  * et al., NSDI 2005, section 5.2; QEMU migration/ram.c (migration_trigger_throttle) and migration/options.c; KubeVirt's
  * live-migration-source.go; Proxmox VE's QemuMigrate.pm (phase2).
  *

@@ -1,4 +1,4 @@
-/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 8 (docs/formats.md, "Live migration").
+/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 8 (docs/reference/formats.md, "Live migration").
  *
  *       0        4       6      8                16               24       28       32
  *      ┌────────┬───────┬──────┬────────────────┬────────────────┬────────┬────────┬─────────────┐

@@ -38,7 +38,7 @@
  *      with disks of other sizes. The sender then keeps its log, and waits to be resumed.
  *
  * States, health and the causes of a resynchronisation follow what Microsoft has published about
- * Hyper-V Replica; docs/replica.md lists the sources. The formats are our own. */
+ * Hyper-V Replica; docs/guides/cluster/replica.md lists the sources. The formats are our own. */
 #ifndef ORRERY_CLUSTER_REPLICA_H
 #define ORRERY_CLUSTER_REPLICA_H
 

@@ -22,7 +22,7 @@
  *      given. Which node writes where is not decided here; so a request whose outcome nobody knows is kept until nothing of it can land any more.
  *      A member of a cluster that has no path left asks the others to preempt its key.
  *
- * Times of mounting and unmounting are those of the file system and the cluster software around it, which this does not have: they pass. docs/models.md
+ * Times of mounting and unmounting are those of the file system and the cluster software around it, which this does not have: they pass. docs/concepts/models.md
  * has their sources.
  *
  * Spec: SPC-4, 5.13 (persistent reservations). Windows clusters have used this type since Windows Server 2008. */

@@ -66,7 +66,7 @@ struct x86_platform {
     void (*set_priority)(void *context, uint8_t priority);
 };
 
-/* Cycles of what is not plain execution; docs/models.md has the table and its sources. */
+/* Cycles of what is not plain execution; docs/concepts/models.md has the table and its sources. */
 struct x86_costs {
     uint32_t walk_reference_cycles; /* each table entry that a TLB miss reads */
     uint32_t

@@ -45,7 +45,7 @@ struct x86_row {
     uint16_t flags;
     uint8_t format;   /* enum x86_format */
     uint8_t variant;  /* below 16 */
-    uint8_t cycles;   /* docs/models.md */
+    uint8_t cycles;   /* docs/concepts/models.md */
     uint64_t feature; /* X86_HAS_*, 0: every processor has it */
 };
 

@@ -1,7 +1,7 @@
 /* counter.c - a service of one's own: the first machine counts, and the others keep a copy.
  *
  * The counter must never go back, whichever machine crashes and whatever the network loses or
- * reorders. docs/own-software.md says how to build and run this. */
+ * reorders. docs/guides/testing/own-software.md says how to build and run this. */
 #include <rt/service.h>
 #include <rt/wire_bytes.h>
 

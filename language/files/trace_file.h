@@ -1,4 +1,4 @@
-/* language/files/trace_file.h - reads a page-write trace (.pwt.gz, docs/formats.md) into memory, and believes nothing in it.
+/* language/files/trace_file.h - reads a page-write trace (.pwt.gz, docs/reference/formats.md) into memory, and believes nothing in it.
  *
  *     # pwt: 1            header: "# KEY: VALUE"; keys that are not known are passed over
  *     # ram_pages: 131072

@@ -513,7 +513,7 @@ static const struct schema_key cluster_keys[] = {
      AT(scenario_cluster, pool),
      .type = SCHEMA_MAP,
      .map = &pool_map,
-     .meaning = "Drives of its nodes that hold [mirrored volumes](../pools.md)."},
+     .meaning = "Drives of its nodes that hold [mirrored volumes](../../guides/cluster/pools.md)."},
     {.name = "multichannel",
      AT(scenario_cluster, is_multichannel),
      .type = SCHEMA_FLAG,

@@ -1,4 +1,4 @@
-/* language/schema/schema_docs.h - docs/scenario.md: the reference of the scenario language, printed from the tables the loader checks by. */
+/* language/schema/schema_docs.h - docs/reference/scenario.md: the reference of the scenario language, printed from the tables the loader checks by. */
 #ifndef ORRERY_TESTBED_SCHEMA_DOCS_H
 #define ORRERY_TESTBED_SCHEMA_DOCS_H
 
@@ -6,7 +6,7 @@
 
 /* The whole reference as one document. */
 void schema_docs_print(FILE *out);
-/* The same as docs/scenario.md and its pages docs/scenario/NAME.md: one for each top-level key that
+/* The same as docs/reference/scenario.md and its pages docs/reference/scenario/NAME.md: one for each top-level key that
  * holds more than a scalar, and a few topics. Names count from 0; NULL follows the last. */
 void schema_docs_print_index(FILE *out);
 const char *schema_docs_page_name(unsigned index);

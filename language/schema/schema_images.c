@@ -188,7 +188,7 @@ const struct schema_map schema_image = {
     KEYS(image_keys),
     GROUPS(image_groups),
     .name_offset = offsetof(struct scenario_image, name),
-    .meaning = "A root for guests, which `orrery image` builds (docs/software.md).",
+    .meaning = "A root for guests, which `orrery image` builds (docs/guides/testing/servers.md).",
 };
 
 static const struct schema_key word_keys[] = {

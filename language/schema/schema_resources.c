@@ -19,5 +19,5 @@ const struct schema_map schema_resource = {
     .name_offset = offsetof(struct scenario_resource, name),
     KEYS(resource_keys),
     .meaning = "A role, a lock or anything else that programs in guests report to hold and to "
-               "release (docs/cluster-software.md).",
+               "release (docs/guides/testing/cluster-software.md).",
 };

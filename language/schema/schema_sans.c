@@ -24,7 +24,7 @@ static const struct schema_key lun_keys[] = {
      .parts = PART(SCENARIO_VM),
      .derived = "none",
      .meaning = "The VMs whose guests can see it, in place of `nodes`. They log in with their own "
-                "iSCSI initiators (docs/guest-storage.md). `*` is a wildcard."},
+                "iSCSI initiators (docs/guides/testing/guest-storage.md). `*` is a wildcard."},
     {.name = "shared",
      AT(scenario_lun, shared),
      .type = SCHEMA_FLAG,

@@ -33,5 +33,5 @@ const struct schema_map schema_software = {
     .bytes = sizeof(struct scenario_software),
     KEYS(software_keys),
     .meaning = "Runs a service that you wrote and linked with Orrery's library "
-               "(docs/own-software.md). It starts whenever its machine does.",
+               "(docs/guides/testing/own-software.md). It starts whenever its machine does.",
 };

@@ -12,7 +12,7 @@
  *      longer are decided when it reaches the end of the wire, by the faults active then (nic/link/link_fault.h).
  *  L5. Occupancy counts bytes of frames that have not started. A frame that would exceed the limit is lost ("queue"), unless a place
  *      comes free while it comes in, which takes a drawn part of the time of two frames. Without that, senders of the same rate as the
- *      queue keep in step with it, and one of them finds every place taken (docs/models.md, "Streams that share a link").
+ *      queue keep in step with it, and one of them finds every place taken (docs/concepts/models.md, "Streams that share a link").
  *  L6. Every frame sent arrives, is recorded as lost, or is in the FIFO or held by a fault: sums of digests agree, with what faults
  *      changed and copied added (oracle "frames", link_audit).
  *

@@ -25,7 +25,7 @@
  * What RFCs leave open is done as Linux does it: an ACK for every second full segment, and for each of the sixteen after disorder, but not
  * at the start; Nagle with Minshall's modification (RFC 9293, A.3); one segment to begin with after a lost SYN; slow start again
  * after an idle time-out. Buffers have the size they are given; windows do not tune themselves. Left out: urgent data, ECN, Fast Open,
- * D-SACK, F-RTO, tail loss probes; RACK (RFC 8985) finds lost retransmissions alone. docs/models.md has the sources. */
+ * D-SACK, F-RTO, tail loss probes; RACK (RFC 8985) finds lost retransmissions alone. docs/concepts/models.md has the sources. */
 #ifndef ORRERY_NIC_TCP_H
 #define ORRERY_NIC_TCP_H
 
@@ -33,7 +33,7 @@
 
 enum tcp_congestion { TCP_RENO, TCP_CUBIC };
 
-/* Settings that differ between systems and decide every blackout under loss. docs/models.md cites their sources. */
+/* Settings that differ between systems and decide every blackout under loss. docs/concepts/models.md cites their sources. */
 struct tcp_profile {
     const char *name;
     sim_time rto_min_ns, rto_initial_ns, rto_max_ns;

@@ -10,7 +10,7 @@
  *      or all, as the model says; never anything else, and no block in part beyond its atomic unit (512 or 4,096 bytes).
  *  K3. Data are read, and take effect, in the event in which the request is done: what overlaps in time may come in either order, what does
  *      not comes in its own.
- *  K4. Costs: controller, seek and rotation or channel, transfer, each from the model's published figures (docs/models.md).
+ *  K4. Costs: controller, seek and rotation or channel, transfer, each from the model's published figures (docs/concepts/models.md).
  *  K5. Faults are decided when the disk does the work, by keyed draws whose ordinal counts what the disk did of that sort, faults or none.
  *  K6. A disk that loses power forgets its requests: `gone` is called for them, `done` never. One whose machine hangs works on.
  *  K7. Nothing is allocated for a request once the disk has been as busy as it gets; bytes that are no pages take literals of the pool.

@@ -6,7 +6,7 @@
  *     | footer copy | dynamic header | block allocation table | (gap) bitmap | data 2 MiB | bitmap | data | ... | footer |
  *                                                                           ^ on a boundary of 4,096 bytes
  *
- *  V1. Every field is what the specification and its other readers expect (docs/formats.md lists who insists on what).
+ *  V1. Every field is what the specification and its other readers expect (docs/reference/formats.md lists who insists on what).
  *  V2. Data of a block begins on a boundary of 4,096 bytes in files that we write, so a page that is written comes back as the same page.
  *      Files of other writers are taken as they are.
  *  V3. A crash at any moment leaves a disk that opens: the footer moves first, then the bitmap and the data are there, then the table names

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/orrery.schema.json
 # Is 100 Mbit/s enough?
 #
-# For a VM that idles, and for one that works. Yours: `like` one of the guests of docs/describe-your-vm.md, and `memory`.
+# For a VM that idles, and for one that works. Yours: `like` one of the guests of docs/guides/cluster/describe-your-vm.md, and `memory`.
 name: is 100 Mbit/s enough?
 vary:
   - {guest: idle, rate: 100Mbit/s, expected: move.downtime < 100ms}

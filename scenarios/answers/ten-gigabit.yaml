@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/orrery.schema.json
 # What would 10 Gbit/s bring?
 #
-# A database that rewrites 540 MiB all the time, 56,000 pages a second. Yours: docs/describe-your-vm.md says how to measure both.
+# A database that rewrites 540 MiB all the time, 56,000 pages a second. Yours: docs/guides/cluster/describe-your-vm.md says how to measure both.
 name: what would 10 Gbit/s bring?
 vary:
   - {rate: 1Gbit/s, expected: move.downtime > 3s}

@@ -1,4 +1,4 @@
-# The limits of "A slow network" in docs/cluster.md. The leader reaches the witness promptly.
+# The limits of "A slow network" in docs/guides/cluster/quorum.md. The leader reaches the witness promptly.
 name: a lease bears a delay up to its limit
 vary:
   - {delay: 3900ms, direction: to, threshold: 5}

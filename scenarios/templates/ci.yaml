@@ -3,7 +3,7 @@
 #
 # Every promise of the service is an expectation of its own.
 # 'orrery run ci.yaml --quiet --json result.json' exits with 0 if it passes, 1 if an expectation fails, 2 if this file is wrong,
-# 5 if an oracle fails; the report's last line repeats a failure. docs/ci.md has the whole list.
+# 5 if an oracle fails; the report's last line repeats a failure. docs/guides/testing/ci.md has the whole list.
 name: the service survives a move
 seed: 1
 networks:

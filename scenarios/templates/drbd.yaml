@@ -2,7 +2,7 @@
 # DRBD mirrors a disk, and a manager fails it over
 #
 # drbd-manager.py writes to the primary. If that stops answering, it fences it and promotes the other side.
-# Put your own settings into /drbd.conf below; docs/cluster-software.md explains the rest.
+# Put your own settings into /drbd.conf below; docs/guides/testing/cluster-software.md explains the rest.
 #     orrery image drbd.yaml && orrery run drbd.yaml
 #     orrery fuzz drbd.yaml
 name: DRBD keeps what it has acknowledged

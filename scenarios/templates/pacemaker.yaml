@@ -2,7 +2,7 @@
 # Two Pacemaker nodes with fencing keep a resource running
 #
 # Build the image with 'orrery image pacemaker.yaml', and search with 'orrery fuzz pacemaker.yaml'.
-# The two `setup` commands write the configuration; put your own there. See docs/fencing.md.
+# The two `setup` commands write the configuration; put your own there. See docs/guides/testing/fencing.md.
 name: Pacemaker runs a resource on one of two nodes
 networks: {lan: {rate: 1Gbit/s, delay: 100us}}
 nodes:

@@ -8,7 +8,7 @@ Each host runs one manager. It takes a line on TCP port 7000, and answers when t
     migrate HOST    The guest moves to HOST.
 
 The source's manager leads a migration, and sends requests to the destination's over UDP. A manager
-that has restarted has no guest. The settings are environment variables, which docs/qemu.md lists.
+that has restarted has no guest. The settings are environment variables, which docs/guides/testing/qemu.md lists.
 """
 
 import ctypes

@@ -2,7 +2,7 @@
 # A real QEMU migrates a guest that checks its memory
 #
 # Two VMs play the hosts. In each, qemu-manager.py runs Debian's QEMU and drives its monitor.
-# docs/qemu.md lists the manager's settings, and shows how to use your own QEMU or guest.
+# docs/guides/testing/qemu.md lists the manager's settings, and shows how to use your own QEMU or guest.
 #     orrery image qemu.yaml && orrery run qemu.yaml --cell mode=pre-copy
 #     orrery fuzz qemu.yaml
 name: QEMU migrates a guest

@@ -4,7 +4,7 @@
  * a testcase for each run, at most one of `skipped`, `failure`, `error` in it. A failed expectation or oracle is a failure of that type;
  * unknown, wrong input and defects of Orrery are errors of the types unknown, input, defect.
  *
- * The JSON document stands in docs/metrics.md and docs/report.schema.json. */
+ * The JSON document stands in docs/reference/metrics.md and docs/report.schema.json. */
 #ifndef ORRERY_CLI_TEST_DOCUMENTS_H
 #define ORRERY_CLI_TEST_DOCUMENTS_H
 

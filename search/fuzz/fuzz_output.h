@@ -16,7 +16,7 @@ const char *fuzz_output_type(int status);
 void fuzz_output_subject(const struct fuzz_subject *subject);
 
 /* These three functions are callbacks for output_write, with a struct fuzz as `context`.
- * docs/fuzzing.md describes the documents that they print. */
+ * docs/guides/testing/fuzzing.md describes the documents that they print. */
 bool fuzz_output_totals(const void *context, FILE *out);
 bool fuzz_output_junit(const void *context, FILE *out);
 bool fuzz_output_html(const void *context, FILE *out);

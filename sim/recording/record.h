@@ -5,7 +5,7 @@
  * needs no other and skips kinds it does not know.
  *
  * Every record names the record that caused it: the latest one without which it would not have happened, or not then. 0 where there is none
- * that anybody knows. sim/kernel/kernel.h has how causes are passed on, docs/formats.md which kind is caused by what. */
+ * that anybody knows. sim/kernel/kernel.h has how causes are passed on, docs/reference/formats.md which kind is caused by what. */
 #ifndef ORRERY_SIM_RECORD_H
 #define ORRERY_SIM_RECORD_H
 

@@ -14,7 +14,7 @@
  *      whose kind's name is lost.
  *  G5. Following a file that grows gives in the end what opening the whole file gives, whenever one looks.
  *
- * The format is docs/formats.md, "Recording (.orr)". */
+ * The format is docs/reference/formats.md, "Recording (.orr)". */
 #ifndef ORRERY_SIM_RECORDING_H
 #define ORRERY_SIM_RECORDING_H
 

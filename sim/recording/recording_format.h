@@ -1,6 +1,6 @@
 /* sim/recording/recording_format.h - what writer and reader of a recording share: the chunk header, limits and the packed numbers.
  *
- * The manual is docs/formats.md, "Recording (.orr)". Everything is little-endian.
+ * The manual is docs/reference/formats.md, "Recording (.orr)". Everything is little-endian.
  *
  *   chunk   | header, 48 bytes | payload, stored_bytes |     file   | chunk | chunk | ... | end chunk | locator, 8 bytes |
  *

@@ -11,7 +11,7 @@
  *
  *  Only kinds of detail without a text, with a field of unit RECORD_PAGE, have runs; their flag is their last RECORD_FLAG, if any.
  *
- * Inner part of recording writer and reader; docs/formats.md has the format. */
+ * Inner part of recording writer and reader; docs/reference/formats.md has the format. */
 #ifndef ORRERY_SIM_RECORDING_RUN_H
 #define ORRERY_SIM_RECORDING_RUN_H
 

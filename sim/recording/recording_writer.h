@@ -1,4 +1,4 @@
-/* sim/recording/recording_writer.h - appends a run to a recording file (.orr). The format is docs/formats.md, "Recording".
+/* sim/recording/recording_writer.h - appends a run to a recording file (.orr). The format is docs/reference/formats.md, "Recording".
  *
  * A recording is a sequence of self-contained chunks, each written whole by one write:
  *

@@ -17,7 +17,7 @@
 #include "sim/pages/rope.h"
 #include "sim/recording/recorder.h"
 
-/* Processor time of calls, in nanoseconds; docs/models.md cites sources. */
+/* Processor time of calls, in nanoseconds; docs/concepts/models.md cites sources. */
 struct rt_costs {
     sim_time call;           /* each call that enters the kernel                       */
     sim_time stream_per_kib; /* rt_read_*, rt_write of bytes: one copy                  */

@@ -145,9 +145,9 @@ static const struct schema_map workload_map = {
     .bytes = sizeof(struct scenario_workload),
     KEYS(workload_keys),
     GROUPS(workload_groups),
-    .meaning =
-        "Runs operations against servers, and checks their history. It ends when they and "
-        "the other items of the timeline are over, and its checkup is too (docs/software.md).",
+    .meaning = "Runs operations against servers, and checks their history. It ends when they and "
+               "the other items of the timeline are over, and its checkup is too "
+               "(docs/guides/testing/servers.md).",
 };
 
 static void check_placeholders(const struct scenario_workload *workload, const char *key,

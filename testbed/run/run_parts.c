@@ -300,7 +300,7 @@ void run_parts_record(struct world *world, const struct scenario *full, sim_time
 
 /* ---- what was made of it ---------------------------------------------------------------------- */
 
-/* As the recording has it: docs/formats.md. */
+/* As the recording has it: docs/reference/formats.md. */
 static int64_t verdict_of(enum truth held)
 {
     return held == TRUTH_TRUE ? 0 : held == TRUTH_FALSE ? 1 : 2;

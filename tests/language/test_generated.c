@@ -1,4 +1,4 @@
-/* docs/scenario.md and docs/orrery.schema.json are what the tables print now. */
+/* docs/reference/scenario.md and docs/orrery.schema.json are what the tables print now. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +24,7 @@ static void compare(const char *path, void (*print)(FILE *out))
 
 Test(generated, reference_and_schema_are_current)
 {
-    compare("docs/scenario.md", schema_docs_print_index);
+    compare("docs/reference/scenario.md", schema_docs_print_index);
     compare("docs/orrery.schema.json", schema_json_print);
 }
 

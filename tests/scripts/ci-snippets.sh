@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# The snippets of docs/ci.md can be read by what they are for, and what they run works.
+# The snippets of docs/guides/testing/ci.md can be read by what they are for, and what they run works.
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
 "$PYTHON" -c 'import jsonschema, yaml' 2>/dev/null || skip 'python3-yaml or python3-jsonschema is not there'
 cd "$scratch" || exit 1
 
 # Leaves the shell lines of all snippets in files, one for each place that has a shell of its own.
-"$PYTHON" - "$root/docs/ci.md" <<'PYTHON' || fail 'a snippet cannot be read'
+"$PYTHON" - "$root/docs/guides/testing/ci.md" <<'PYTHON' || fail 'a snippet cannot be read'
 import re
 import sys
 
@@ -75,7 +75,7 @@ shells += [code for code in re.findall(r'`(orrery test [^`]*)`', page)]
 for index, shell in enumerate(shells):
     open(f'shell-{index:02}', 'w', encoding='utf-8').write(re.sub(r'\$\{\{ *matrix\.shard *\}\}', '2', shell) + '\n')
 PYTHON
-[[ $(ls shell-* | wc -l) -ge 9 ]] || fail "docs/ci.md has $(ls shell-* | wc -l) shells"
+[[ $(ls shell-* | wc -l) -ge 9 ]] || fail "docs/guides/testing/ci.md has $(ls shell-* | wc -l) shells"
 
 # What fetches and builds is stood in for, but make must know what it is asked for.
 mkdir bin

@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
-# scenarios/teach: each asks a question, passes, and stands in docs/lessons.md; and --formula, which the lessons rest on, says where
+# scenarios/teach: each asks a question, passes, and stands in docs/tutorials/lessons.md; and --formula, which the lessons rest on, says where
 # V(D/R)^i holds, and why not where it does not.
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip "there is no program"
 
 for file in scenarios/teach/*.yaml; do
     sed -n 2p "$file" | grep -qE '^# .*\?$' || fail "$file asks nothing in its second line"
-    grep -qF -e "\$ orrery run $file" -e "\`${file##*/}\`" docs/lessons.md ||
-        fail "docs/lessons.md does not name $file"
+    grep -qF -e "\$ orrery run $file" -e "\`${file##*/}\`" docs/tutorials/lessons.md ||
+        fail "docs/tutorials/lessons.md does not name $file"
     expect_exit 0 "$orrery" run "$file" --quiet
 done
 
 # The lessons on clusters use scenarios of other folders.
 while read -r file; do
     expect_exit 0 "$orrery" run "$file" --quiet
-done < <(sed -nE '/scenarios\/teach/d; s/^\$ orrery run (scenarios[^ ]+).*/\1/p' docs/lessons.md)
+done < <(sed -nE '/scenarios\/teach/d; s/^\$ orrery run (scenarios[^ ]+).*/\1/p' docs/tutorials/lessons.md)
 
 # A sequential guest on a set as large as its memory, at rates of which the formula says what happens.
 for touch in 1 5 12 17 21; do

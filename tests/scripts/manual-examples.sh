@@ -9,9 +9,9 @@
 # Skip commands that need a display, a terminal or the reader's files, or that run until stopped.
 left_out='^orrery (viz [^ ]*$|boot|serve|vhd|debug .*--vm db$)|shop\.yaml| patch-night\.yaml'
 
-pages=(docs/outputs.md docs/pc.md docs/snapshots.md)
+pages=(docs/guides/runs/outputs.md docs/guides/testing/pc.md docs/guides/cluster/snapshots.md)
 if is_long 'the other pages'; then
-    pages+=(README.md docs/{software,debug,guide,lessons,powershell,real}.md)
+    pages+=(README.md docs/tutorials/*.md docs/guides/{testing/servers,runs/debug,cluster/powershell,runs/real-processes}.md)
 fi
 expect_exit 0 make install-program install-window "PREFIX=$scratch/prefix"
 PATH=$scratch/prefix/bin:$root/build/powershell/bin:$PATH

@@ -10,13 +10,14 @@ for file in "${files[@]}"; do
     [[ -e $file ]] || fail "$file is named in the manual, but does not exist"
 done
 
-for page in docs/*.md docs/internals/*.md; do
-    index=${page%/*}/README.md
-    [[ $page == "$index" ]] || grep -qF "(${page##*/}" "$index" || fail "$index does not link to $page"
+for page in docs/*.md docs/{tutorials,guides/*,reference,concepts,internals}/*.md; do
+    index=docs/README.md
+    [[ $page != docs/internals/* ]] || index=docs/internals/README.md
+    [[ $page == "$index" ]] || grep -qF "(${page#"${index%/*}"/}" "$index" || fail "$index does not link to $page"
 done
 grep -qF '(internals/README.md)' docs/README.md || fail 'docs/README.md does not link to the internals'
-for page in docs/formats/*.md; do
-    grep -qF "(${page#docs/}" "${page%/*}.md" || fail "${page%/*}.md does not link to $page"
+for page in docs/reference/formats/*.md; do
+    grep -qF "(${page#docs/reference/}" "${page%/*}.md" || fail "${page%/*}.md does not link to $page"
 done
 linked=$(grep -oE '\(docs/[A-Za-z0-9/-]+\.md' README.md | sort -u)
 [[ $linked == *docs/README.md* ]] || fail 'README.md does not link to the index'

@@ -22,7 +22,7 @@ umoci config --image layout:root --tag app --config.user app --config.workingdir
 umoci config --image layout:root --tag number --config.user 1234 --config.env HOME=/opt
 umoci config --image layout:root --tag group --config.user app:keys
 
-# The differences that docs/containers.md states. The limits that runc inherits depend on this machine.
+# The differences that docs/guides/testing/containers.md states. The limits that runc inherits depend on this machine.
 stated='env:(PATH|HOSTNAME|ANTITHESIS_.*)|status:CapEff|content:/(etc|dev)?|mount:/(sys|dev)|size:/dev/shm|writes:/proc/sys|limit:.*'
 cat >probe.yaml <<'END'
 vary: {tag: [root, app, number, group]}

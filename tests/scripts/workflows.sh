@@ -3,8 +3,8 @@
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 
-grep -oE 'uses: [^ ]+@v[0-9]+' docs/ci.md | while read -r action; do
-    grep -qF "$action" .github/workflows/*.yml || fail "docs/ci.md has '$action', but no workflow has"
+grep -oE 'uses: [^ ]+@v[0-9]+' docs/guides/testing/ci.md | while read -r action; do
+    grep -qF "$action" .github/workflows/*.yml || fail "docs/guides/testing/ci.md has '$action', but no workflow has"
 done
 
 PATH=$PATH:$root/build/actionlint/bin

@@ -100,7 +100,8 @@ static const char *write_scenario(struct compose_writer *writer,
     return arena_print(
         writer->arena,
         "# Made of a Compose project. Save the images as the comments say, and build them with\n"
-        "# `orrery image`. Then write the workload at the end (docs/containers.md).\n"
+        "# `orrery image`. Then write the workload at the end "
+        "(docs/guides/testing/containers.md).\n"
         "# Clocks start at `date`, after the project's last change. Newer certificates need a "
         "later date.\n"
         "%snetworks: {%s: 1Gbit/s}\nnodes:\n%simages:\n%svms:\n%s%s",

@@ -12,7 +12,7 @@
  *  E4. Trace events: each B has its E on the same lane, properly nested; times of a lane never fall; every pid and tid that is used
  *      is named; each flow has one start and one end; times are microseconds with three decimals, so not a nanosecond is lost.
  *
- * The formats are docs/formats.md, "Exports". Spec: Trace Event Format (Google, "Trace Event Format" document, JSON Object Format);
+ * The formats are docs/reference/formats.md, "Exports". Spec: Trace Event Format (Google, "Trace Event Format" document, JSON Object Format);
  * RFC 4180 for CSV, RFC 8259 for JSON. */
 #ifndef ORRERY_TESTBED_EXPORT_H
 #define ORRERY_TESTBED_EXPORT_H

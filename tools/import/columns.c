@@ -193,7 +193,8 @@ static void print_kinds(FILE *out, const char *heading, const struct table_kind 
 void columns_print(FILE *out)
 {
     fputs("# What an import does with each column\n\n"
-          "[`orrery new --from`](../import.md) makes one of three decisions for each column of "
+          "[`orrery new --from`](../../guides/cluster/import.md) makes one of three decisions for "
+          "each column of "
           "RVTools and for each property of Hyper-V.\n\n"
           "- A **mapped** one goes into the scenario. A value that Orrery cannot express is "
           "marked.\n"

@@ -1,5 +1,5 @@
 /* tools/import/columns.h - what becomes of each column of a table, and of each property of an
- * object of Hyper-V. The readers follow these rules, and docs/formats/inventory-columns.md is
+ * object of Hyper-V. The readers follow these rules, and docs/reference/formats/inventory-columns.md is
  * printed from them.
  *
  * In a list of names, ';' stands between columns and '|' between the spellings of one, the best
@@ -150,7 +150,7 @@ bool columns_include(const struct table_kind *kind, const char *names,
  * powers of two, as in Windows. */
 int64_t column_unit(const char *name);
 
-/* Prints docs/formats/inventory-columns.md. */
+/* Prints docs/reference/formats/inventory-columns.md. */
 void columns_print(FILE *out);
 
 #endif

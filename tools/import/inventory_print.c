@@ -481,7 +481,7 @@ char *inventory_print(const struct inventory *inventory)
     fputs(
         "# yaml-language-server: $schema=orrery.schema.json\n"
         "# An imported inventory. Correct each guess, above all `dirty` and `io`: they decide how\n"
-        "# long migrations and replication take (docs/describe-your-vm.md).\n",
+        "# long migrations and replication take (docs/guides/cluster/describe-your-vm.md).\n",
         out);
     print_notes(out, "", &inventory->whole);
     fputs("\nnetworks:\n", out);

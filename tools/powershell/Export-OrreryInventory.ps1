@@ -36,7 +36,7 @@ foreach ($list in 'clusters', 'networks', 'hosts', 'volumes', 'vms', 'warnings')
     $inventory[$list] = New-Object System.Collections.ArrayList
 }
 
-# The properties that are copied as they are. docs/formats/inventory-columns.md says what becomes of each.
+# The properties that are copied as they are. docs/reference/formats/inventory-columns.md says what becomes of each.
 $copied = @{
     'Get-VM'                  = 'AutomaticStartAction AutomaticStopAction AutomaticStartDelay AutomaticCriticalErrorAction
         AutomaticCriticalErrorActionTimeout ParentSnapshotName FibreChannelHostBusAdapters ReplicationHealth SmartPagingFileInUse'

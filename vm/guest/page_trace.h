@@ -1,6 +1,6 @@
 /* vm/guest/page_trace.h - a page-write trace in memory: which page frames a real guest wrote in each interval of its own time.
  *
- * Read-only and shared by all guests that replay it. language/files/trace_file.h reads it from a .pwt.gz file (docs/formats.md). */
+ * Read-only and shared by all guests that replay it. language/files/trace_file.h reads it from a .pwt.gz file (docs/reference/formats.md). */
 #ifndef ORRERY_VM_PAGE_TRACE_H
 #define ORRERY_VM_PAGE_TRACE_H
 

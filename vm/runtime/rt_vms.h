@@ -5,7 +5,7 @@
 #include "sim/runtime/rt_side.h"
 #include "vm/hypervisor/vm_instance.h"
 
-/* Processor time of the hypervisor's own work; docs/models.md cites sources. */
+/* Processor time of the hypervisor's own work; docs/concepts/models.md cites sources. */
 struct vm_costs {
     sim_time create, per_gib_reserve; /* building an empty VM                         */
     uint64_t gib_pages;               /* the pages that count as a GiB for that       */

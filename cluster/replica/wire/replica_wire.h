@@ -12,7 +12,7 @@
  * A transfer has a position, from which it is resumed. Positions below the number of the VM's pages
  * are those of a copy; the following ones are pages of the log.
  *
- * Every field is a header `Replica-NAME: decimal`, left out if it is 0. docs/formats/replica.md has
+ * Every field is a header `Replica-NAME: decimal`, left out if it is 0. docs/reference/formats/replica.md has
  * the layout of the bodies. */
 #ifndef ORRERY_CLUSTER_REPLICA_WIRE_H
 #define ORRERY_CLUSTER_REPLICA_WIRE_H

@@ -16,7 +16,7 @@
 
 /* How often the ranges are drawn to find a valid world. Each attempt costs a load. */
 #define WORLD_ATTEMPTS 64U
-/* The default recovery times (docs/fuzzing.md). A replica's is counted in its intervals. */
+/* The default recovery times (docs/guides/testing/fuzzing.md). A replica's is counted in its intervals. */
 #define RECOVERY_NS                MINUTE_NS
 #define RECOVERY_WITH_ARRAY_NS     (3 * MINUTE_NS)
 #define RECOVERY_REPLICA_INTERVALS 3

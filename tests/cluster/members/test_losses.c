@@ -1,4 +1,4 @@
-/* tests/cluster/members/test_losses.c - runs each cell of the table of losses in docs/cluster.md.
+/* tests/cluster/members/test_losses.c - runs each cell of the table of losses in docs/guides/cluster/quorum.md.
  *
  * A cell gives the number of nodes that may fail. With that many nodes down the last node must
  * keep its lease without a gap, and with one more the cluster must stop. The nodes with the
@@ -69,7 +69,7 @@ static void run_row(char *row)
 
 Test(losses, each_cell_of_the_documented_table_holds)
 {
-    FILE *page = fopen("docs/cluster.md", "r");
+    FILE *page = fopen("docs/guides/cluster/quorum.md", "r");
     cr_assert_not_null(page);
     uint32_t rows = 0;
     bool in_section = false;

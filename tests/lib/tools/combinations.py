@@ -140,7 +140,7 @@ def moves(case: Case) -> list[Map]:
 def tour(case: Case) -> list[Map]:
     power_off = {"power": {"machine": "db", "do": "power-off"}}
     if case["replica"] != "none":
-        # Replication needs a second to follow the VM (docs/replica.md).
+        # Replication needs a second to follow the VM (docs/guides/cluster/replica.md).
         shut_down = [power_off | {"delay": "2s"}] if case["guest"] == "pc" else []
         return [*moves(case), *shut_down, order("fail-over", how="planned")]
     return [

@@ -1,4 +1,4 @@
-/* The format byte by byte, as docs/formats.md has it: files put together here by hand, apart from the writer. */
+/* The format byte by byte, as docs/reference/formats.md has it: files put together here by hand, apart from the writer. */
 #include "sim/recording/recording_format.h"
 #include "tests/sim/recorder/world.h"
 

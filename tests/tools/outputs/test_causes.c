@@ -1,4 +1,4 @@
-/* From an effect back to what somebody asked for: each record of a golden run names its cause (docs/formats.md, "What causes what"). */
+/* From an effect back to what somebody asked for: each record of a golden run names its cause (docs/reference/formats.md, "What causes what"). */
 #include "sim/recording/recording.h"
 #include "tests/lib/output_run.h"
 
