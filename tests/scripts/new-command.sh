@@ -82,7 +82,7 @@ while IFS='|' read -r option page; do
 done <<'CASES'
 |orrery.schema.json
 --report|report.schema.json
---metrics|metrics.md
+--metrics|reference/metrics.md
 CASES
 expect_exit 2 bash -c '"$0" schema >/dev/full' "$orrery"
 expect_said 'standard output: No space left on device'
