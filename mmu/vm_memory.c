@@ -215,6 +215,11 @@ struct dirty_log *vm_memory_log(struct vm_memory *memory)
     return memory->log;
 }
 
+bool vm_memory_is_logged(const struct vm_memory *memory)
+{
+    return dirty_log_is_on(memory->log);
+}
+
 struct second_level *vm_memory_tables(struct vm_memory *memory)
 {
     settle(memory);

@@ -30,6 +30,8 @@ SIM_CHECKED bool vm_memory_set_backed(struct vm_memory *memory, uint64_t pages);
 uint64_t vm_memory_page_count(const struct vm_memory *memory);
 struct page_pool *vm_memory_pages(const struct vm_memory *memory);
 struct dirty_log *vm_memory_log(struct vm_memory *memory);
+/* Returns whether the dirty log is on. Unlike vm_memory_log, it leaves owed stores unmade. */
+bool vm_memory_is_logged(const struct vm_memory *memory);
 struct second_level *vm_memory_tables(struct vm_memory *memory);
 
 /* A store by the guest's processor: the page's content becomes `page` (takes over the reference). Returns the time the guest lost to exits.

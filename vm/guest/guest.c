@@ -38,9 +38,8 @@ struct guest {
     uint64_t usable_pages;
     struct tcp_layer *tcp;
     bool started, loaded;
-    bool posts;     /* its stores, in the running event */
-    bool simple;    /* it has no memory traffic but that of one writer */
-    bool ballooned; /* a balloon has set `usable_pages` */
+    bool posts;  /* its stores, in the running event */
+    bool simple; /* it has no memory traffic but that of one writer */
     bool coasts;
     sim_time coast_offset; /* global time less work time, while it coasts */
     struct guest_debt debt;
@@ -110,10 +109,9 @@ void guest_fill_mixed(const struct guest_spec *spec, struct vm_memory *memory, u
 void guest_set_usable(struct guest *guest, uint64_t pages)
 {
     SIM_ASSERT(pages > 0);
-    if (pages != guest->usable_pages || guest->coasts) {
+    if (pages != guest->usable_pages) {
         vm_memory_settle(guest->memory);
     }
-    guest->ballooned = true;
     guest->usable_pages = pages;
 }
 
@@ -325,7 +323,7 @@ static void wake(struct guest *guest)
 static bool may_coast(const struct guest *guest)
 {
     return guest->cpu.cores->allow_coasting && guest->simple && !guest->phased &&
-           !guest->ballooned && vm_memory_can_post(guest->memory) &&
+           vm_memory_can_post(guest->memory) &&
            machine_drift(guest->machine) == 0;
 }
 

@@ -22,7 +22,7 @@
  *  U7. The rate of a load with phases follows run time (vm/guest/phases.h). A phase that passes while the
  *      guest stands still is not made up for.
  *
- *  U8. A guest with one writer owes the stores that nobody watches (vm/guest/guest_debt.h). If it has no phases, no balloon and no
+ *  U8. A guest with one writer owes the stores that nobody watches (vm/guest/guest_debt.h). If it has no phases and no
  *      periods (guest_cpu.h, G1 and G6), it also coasts: its ticks are counted when somebody asks, instead of being events. Nothing else can tell.
  *
  * Orders: uniform (keyed draw), sequential (round and round), zipf (page k of the range with weight 1 / (k + 1); vm/guest/zipf.h). */

@@ -31,7 +31,7 @@ sim_time balloon_now(const struct balloon *balloon)
 bool balloon_is_held(const struct balloon *balloon)
 {
     return balloon->holds > 0 || vm_instance_state(balloon->instance) != VM_RUNNING ||
-           dirty_log_is_on(vm_memory_log(vm_instance_memory(balloon->instance)));
+           vm_memory_is_logged(vm_instance_memory(balloon->instance));
 }
 
 void balloon_record(struct balloon *balloon)
