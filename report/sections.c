@@ -28,6 +28,7 @@
     ROW(snapshots) \
     ROW(scale) \
     ROW(empty_disks) \
+    ROW(empty_reads) \
     ROW(memory) \
     ROW(labels) \
     ROW(script) \

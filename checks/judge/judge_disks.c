@@ -47,6 +47,8 @@ static void judge_io_done(void *context, const struct record *record)
         disks->written_bytes += bytes;
     } else {
         disks->read_bytes += bytes;
+        disks->reads += (uint64_t)disks->scale;
+        disks->instant_reads += said->latency == 0 ? (uint64_t)disks->scale : 0;
     }
     judge_take_latency(&disks->latency, said->latency);
 }

@@ -12,6 +12,7 @@ struct judge_disks {
     uint64_t saturated; /* samples that met a saturated disk or link */
     uint64_t done, failed;
     uint64_t failed_in_loads, failed_in_stalls;
+    uint64_t reads, instant_reads; /* The second counts those that took no time. */
     uint64_t read_bytes, written_bytes;
     struct judge_latency latency;
     sim_time first, last; /* a request began, and was done; while `done` is more than 0 */

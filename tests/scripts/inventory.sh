@@ -105,6 +105,20 @@ sed -i 's/used: 0B/used: 20MiB/' copy.yaml
 expect_exit 0 "$orrery" run copy.yaml
 ! grep -q "began empty" out || fail "disks with data are called empty"
 
+# The report says which share of the reads found no data, and says nothing where all reach the storage.
+cat >reads.yaml <<'YAML'
+nodes: {a: {memory: 1GiB, disks: [1TiB]}}
+vms: {db: {node: a, memory: 16MiB, disks: [{size: 4GiB, used: 1GiB, as: vhdx}], guest: {io: [{start: 0B, rate: 50/s}]}}}
+end: {at: 40s}
+YAML
+expect_exit 0 "$orrery" run reads.yaml
+grep -qE '^7[2-8]% of the reads of db found no data' out || fail "three quarters of the reads find no data, but the report says: $(cat out)"
+for change in 's/start: 0B/start: 3GiB/' 's/used: 1GiB/used: 4GiB/' 's/as: vhdx/as: fixed-vhdx/'; do
+    sed "$change" reads.yaml >full.yaml
+    expect_exit 0 "$orrery" run full.yaml
+    ! grep -q "found no data" out || fail "after $change, reads are said to find no data"
+done
+
 # A VM that is off need not come back after a crash, and VMs that stay for one reason share a line.
 hospital=$root/scenarios/sites/hospital.yaml
 "$orrery" validate "$hospital" --verbose >out 2>&1

@@ -1,0 +1,97 @@
+/* report/report_empty_reads.c - warns of reads that put no load on the storage.
+ *
+ * A host answers a read of an unallocated block of a dynamic disk from its block table, in no time.
+ * A real guest seldom reads such blocks, so a load that does is lighter than its `rate` says. */
+#include "base/json_output.h"
+#include "checks/judge/judge_disks.h"
+#include "language/scenario_vms.h"
+#include "report/sections.h"
+
+/* The text names VMs of which at least this share of the reads found no data. */
+#define TOLD_FROM_PERCENT 10U
+
+static bool has_dynamic_disk(const struct scenario_vm *vm)
+{
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        if (scenario_as_grows(vm->disks[i].as)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns how many reads of the VM found no data. */
+static uint64_t empty_reads(const struct run_result *result, uint32_t vm)
+{
+    return has_dynamic_disk(&result->scenario->vms[vm])
+               ? judge_disks(result->judge, vm)->instant_reads
+               : 0;
+}
+
+static void show(struct report_page *page)
+{
+    const struct run_result *result = page->result;
+    uint64_t empty = 0, reads = 0, most = 0;
+    uint32_t count = 0;
+    const char *name = NULL;
+    for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
+        const uint64_t own = empty_reads(result, vm), all = judge_disks(result->judge, vm)->reads;
+        if (report_percent(own, all) >= TOLD_FROM_PERCENT) {
+            empty += own;
+            reads += all;
+            count++;
+            name = own > most ? result->scenario->vms[vm].label.shown : name;
+            most = own > most ? own : most;
+        }
+    }
+    if (count == 0) {
+        return;
+    }
+    struct report_text text = {0};
+    char others[REPORT_FIGURE_BYTES];
+    report_add(&text, "%u%% of the reads of %s", (unsigned)report_percent(empty, reads), name);
+    if (count > 1) {
+        report_add(&text, " and %s", report_plural(count - 1, "other VM", "other VMs", others));
+    }
+    report_add(&text, " found no data on a dynamic disk and did not reach the storage. For the "
+                      "full load, set the `start` of `io` to the disk's `size` less its `used`.");
+    page->paragraph(page, &text);
+}
+
+static const struct report_field vm_fields[] = {
+    {"vm", FIELD_TEXT, "The VM.", NULL, false},
+    {"reads", FIELD_INTEGER, "All its reads.", NULL, false},
+    {"without_data", FIELD_INTEGER, "Those that found no data.", NULL, false},
+    {0},
+};
+
+static const struct report_field fields[] = {
+    {"empty_reads", FIELD_OBJECTS,
+     "VMs that read unallocated blocks of dynamic disks. Such reads never reach the storage.",
+     vm_fields, true},
+    {0},
+};
+
+static void json(json_t *document, const struct run_result *result)
+{
+    json_t *array = json_array();
+    for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
+        if (empty_reads(result, vm) > 0) {
+            json_array_append_new(
+                array, json_pack("{s:s, s:I, s:I}", "vm", result->scenario->vms[vm].name, "reads",
+                                 (json_int_t)judge_disks(result->judge, vm)->reads, "without_data",
+                                 (json_int_t)empty_reads(result, vm)));
+        }
+    }
+    if (json_array_size(array) > 0) {
+        json_object_set(document, "empty_reads", array);
+    }
+    json_decref(array);
+}
+
+const struct report_section report_section_empty_reads = {
+    .title = "Reads without data",
+    .show = show,
+    .json = json,
+    .fields = fields,
+};
