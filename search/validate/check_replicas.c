@@ -330,7 +330,9 @@ struct replica_space replicas_space_on(const struct validator *v, const char *na
         const struct scenario_vm *standby = scenario_site_vm(scenario, scenario->vm_count + i);
         const struct scenario_part part = scenario_find(scenario, name);
         if (part.kind != SCENARIO_DISK && scenario_same_part(standby->journal.on, part)) {
-            space.fixed_bytes += standby->journal.size_bytes;
+            /* A journal is a file that grows up to its size. */
+            space.growing_bytes +=
+                min_i64(needed_journal_bytes(scenario, standby), standby->journal.size_bytes);
         }
         for (uint32_t k = 0; k < standby->disk_count; k++) {
             const struct scenario_vm_disk *disk = &standby->disks[k];

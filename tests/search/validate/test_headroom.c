@@ -92,6 +92,32 @@ Test(headroom, of_space_is_that_of_the_fullest_volume)
     cr_expect_gt(validate_space(baseline.headrooms[HEADROOM_SPACE] + MIB).result, CHECK_WARNING);
 }
 
+/* Returns the free space of a volume of 10 GiB that holds the replica of a fixed disk of 4 GiB,
+ * whose guest rewrites 1 GiB at `requests` writes per second. */
+static int64_t space_beside_replica(int requests)
+{
+    return validate("storage.volumes",
+                    "networks: {lan: 1Gbit/s}\n"
+                    "sans: {array: {portals: [lan], disks: [1TiB], luns: {b: 10GiB}}}\n"
+                    "nodes:\n"
+                    "  hv: {memory: 1GiB, nics: [lan], disks: [1TiB]}\n"
+                    "  dr1..dr3: {memory: 1GiB, nics: [lan]}\n"
+                    "clusters: {dr: {nodes: dr*, volumes: {B: array/b}}}\n"
+                    "vms:\n"
+                    "  db: {node: hv, memory: 8MiB, disks: [{size: 4GiB, as: fixed-vhdx}],\n"
+                    "       replica: {to: dr, place: dr/B, every: 5min},\n"
+                    "       guest: {io: [{span: 1GiB, rate: %d/s, writes: 100%%}]}}\n",
+                    requests)
+        .headrooms[HEADROOM_SPACE];
+}
+
+Test(headroom, of_space_counts_what_a_journal_holds_and_not_its_limit)
+{
+    const int64_t quiet = space_beside_replica(1), busy = space_beside_replica(10000);
+    cr_expect(quiet > 5500 * MIB && quiet < 6144 * MIB, "%lld", (long long)quiet);
+    cr_expect(quiet - busy > 1000 * MIB && quiet - busy <= 1024 * MIB, "%lld", (long long)busy);
+}
+
 #define BPS_PER_REQUEST (8 * 8192)
 
 /* Validates replication at `requests` writes per second. `fast_line` is the YAML of an additional
