@@ -1,82 +1,63 @@
 #!/usr/bin/env python3
 """Measures how many bugs of a sample `orrery fuzz` finds by itself, in 60 CPU seconds each.
 
-A bug is a folder with a `patch`. The source file that it changes chooses its worlds (tests/data/blind/worlds.txt),
-which share the time evenly. A finding counts only if its plan passes on the unchanged build. Run `make` first.
+A bug is a folder with a `patch`. The lines that it changes choose its worlds and their shares of the time, as
+in scripts/fuzz-change.py. A finding counts only if its plan passes on the unchanged build. Run `make` first.
 See docs/internals/blind-bugs.md.
 """
 import argparse
 import json
 import os
 import re
-import resource
-import shlex
 import shutil
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+sys.dont_write_bytecode = True
+from world_coverage import ROOT, Build, Coverage, cpu_seconds, differing_lines, text_lines  # noqa: E402
+
 HELD, UNKNOWN = 0, 4
-
-
-def cpu_seconds() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
 
 
 def changed_files(patch: Path) -> list[str]:
     return re.findall(r"^\+\+\+ b/(\S+)", patch.read_text(), re.MULTILINE)
 
 
-def worlds_for(source: str) -> list[str]:
-    for line in (ROOT / "tests/data/blind/worlds.txt").read_text().splitlines():
-        start, *worlds = line.split() or ["#"]
-        if source.startswith(start):
-            return worlds
-    sys.exit(f"tests/data/blind/worlds.txt has no worlds for {source}")
+def sources_of(build: Build, file: str) -> list[str]:
+    if file.endswith(".c"):
+        return [file]
+    lists = [each for top in ("cluster", "san") for each in (build.folder / top).rglob("*.d")]
+    return [str(each.relative_to(build.folder).with_suffix(".c")) for each in lists if file in each.read_text()]
 
 
-class Build:
-    """Links patched programs from the options and object files of a build directory."""
+def with_patch(build: Build, patch: Path, scratch: Path) -> Path | None:
+    """Builds a patched program in `scratch`. Returns its path, or None if the patch fails.
 
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
-        compiler, _, flags, link_flags, libraries = (folder / "options.stamp").read_text().split("|")
-        self.compiler = shlex.split(compiler)
-        self.compile = [*self.compiler, *shlex.split(flags), "-w", "-O2"]
-        archive = folder / "liborrery.a"  # in program.a the callers of a changed file may have its old code inlined
-        names = (folder / "names.stamp").read_text().split()
-        self.link = [*(str(folder / f"{name[:-2]}.o") for name in names if name.startswith("cli/")),
-                     str(folder / "generated/templates.o"), str(folder / "generated/commit.o"), str(archive),
-                     "-Wl,--allow-multiple-definition", *shlex.split(link_flags), *shlex.split(libraries)]
-
-    def sources_of(self, file: str) -> list[str]:
-        if file.endswith(".c"):
-            return [file]
-        lists = [each for top in ("cluster", "san") for each in (self.folder / top).rglob("*.d")]
-        return [str(each.relative_to(self.folder).with_suffix(".c")) for each in lists if file in each.read_text()]
-
-    def with_patch(self, patch: Path, scratch: Path) -> Path | None:
-        """Builds a patched program in `scratch`. Returns its path, or None if the patch fails.
-
-        The tree is not changed: the patched objects are linked before the original ones.
-        """
-        files = changed_files(patch)
-        sources = sorted({source for file in files for source in self.sources_of(file)})
-        for file in {*files, *sources}:
-            (scratch / file).parent.mkdir(parents=True, exist_ok=True)
-            if not (ROOT / file).exists():
-                return None
-            shutil.copy(ROOT / file, scratch / file)
-        if subprocess.run(["patch", "-p1", "-fs", "-i", patch], cwd=scratch, capture_output=True, check=False).returncode != 0:
+    The tree is not changed: the patched objects are linked before the original ones.
+    """
+    files = changed_files(patch)
+    sources = sorted({source for file in files for source in sources_of(build, file)})
+    for file in {*files, *sources}:
+        (scratch / file).parent.mkdir(parents=True, exist_ok=True)
+        if not (ROOT / file).exists():
             return None
-        for source in sources:
-            subprocess.run([*self.compile, f"-I{ROOT}", "-c", source, "-o", f"{source}.o"], cwd=scratch, check=True)
-        subprocess.run([*self.compiler, "-o", "orrery", *(f"{source}.o" for source in sources), *self.link],
-                       cwd=scratch, check=True)
-        return scratch / "orrery"
+        shutil.copy(ROOT / file, scratch / file)
+    if subprocess.run(["patch", "-p1", "-fs", "-i", patch], cwd=scratch, capture_output=True, check=False).returncode != 0:
+        return None
+    for source in sources:
+        subprocess.run([*build.compile, f"-I{ROOT}", "-c", source, "-o", f"{source}.o"], cwd=scratch, check=True)
+    subprocess.run([*build.compiler, "-o", "orrery", *(f"{source}.o" for source in sources), *build.link],
+                   cwd=scratch, check=True)
+    return scratch / "orrery"
+
+
+def choose_worlds(build: Build, files: list[str], patched: Path) -> dict[str, float]:
+    """Returns the worlds that run the lines which differ in the folder `patched`, with their shares of the time."""
+    coverage = Coverage(build.folder / "world-coverage")
+    coverage.renew(build)
+    return coverage.choose({file: differing_lines(text_lines(ROOT / file), text_lines(patched / file)) for file in files})[0]
 
 
 def search(changed: Path, unchanged: Path, world: str, seconds: float, seed: int, keep: Path) -> str | None:
@@ -106,19 +87,20 @@ def measure(bug: Path, build: Build, options: argparse.Namespace) -> bool | None
     Returns None if its patch no longer applies.
     """
     patch = (bug / "patch").resolve()
-    source = changed_files(patch)[0]
-    worlds = options.world or worlds_for(source)
+    files = changed_files(patch)
     with tempfile.TemporaryDirectory() as scratch:
-        changed = build.with_patch(patch, Path(scratch))
+        changed = with_patch(build, patch, Path(scratch))
+        shares = dict.fromkeys(options.world or [], 1.0) or (choose_worlds(build, files, Path(scratch)) if changed else {})
         began, found = cpu_seconds(), None
-        for done, world in enumerate(worlds if changed else []):
-            share = (began + options.seconds - cpu_seconds()) / (len(worlds) - done)
-            if changed and not found:
-                found = search(changed, build.folder / "orrery", world, share, options.seed, build.folder / "blind" / bug.name)
+        while changed and shares and not found:
+            world = next(iter(shares))
+            seconds = (began + options.seconds - cpu_seconds()) * shares[world] / sum(shares.values())
+            found = search(changed, build.folder / "orrery", world, seconds, options.seed, build.folder / "blind" / bug.name)
+            del shares[world]
     if cpu_seconds() - began > options.seconds:  # a plan that hangs runs beyond its share
         found = None
     outcome = found or ("not found" if changed else "the patch no longer applies")
-    print(f"| `{bug.name}` | {Path(source).parent} | {cpu_seconds() - began:.0f} s | {outcome} |", flush=True)
+    print(f"| `{bug.name}` | {Path(files[0]).parent} | {cpu_seconds() - began:.0f} s | {outcome} |", flush=True)
     return found is not None if changed else None
 
 
@@ -127,7 +109,7 @@ def main() -> int:
     parser.add_argument("bugs", nargs="+", type=Path, help="samples, or single bugs")
     parser.add_argument("--seconds", type=float, default=60, help="of CPU time for each bug")
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--world", action="append", help="instead of those of the table")
+    parser.add_argument("--world", action="append", help="instead of those that run its lines")
     options = parser.parse_args()
     build = Build((ROOT / os.environ.get("B", "build")).resolve())
     bugs = [patch.parent for path in options.bugs for patch in sorted(path.rglob("patch"))]
