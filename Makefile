@@ -300,9 +300,9 @@ test-more:                                  ## set up, then what make test leave
 test-strict:                                ## set up, then the linter, and a build with sanitizers and invariant checks
 	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test strict
 	@scripts/run-tests.sh --strict
-test-long:                                  ## all three, and the array of builds, large goldens, fuzzing and full sweeps
+test-long:                                  ## all three, and the array of builds, large goldens, fuzzing and full sweeps (PARTS='suite ...', RESUME=1)
 	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test bench more strict deb long
-	@scripts/run-tests.sh --long
+	@RESUME=$(RESUME) scripts/run-tests.sh --long $(PARTS)
 bench: all                                  ## what orrery bench measures
 	@$B/orrery bench
 BENCH_OPTIONS = --orrery $B/orrery $(if $(RUNS),--runs $(RUNS)) $(ROWS)

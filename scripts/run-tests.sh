@@ -7,7 +7,8 @@
 #   (none)    make test: every suite, script and example, but for those of tests/data/more-steps.txt
 #   --more    make test-more: those, which need large tools or take long
 #   --strict  make test-strict: the linter, and a build with sanitizers and invariant checks
-#   --long    make test-long: all three, the array of builds, large goldens, fuzzing, and full sweeps (ORRERY_TEST_LONG=1)
+#   --long    make test-long: all three, the array of builds, large goldens, fuzzing, and full sweeps (ORRERY_TEST_LONG=1);
+#             with RESUME=1 it leaves out the steps that have passed since the last change of any file
 #
 # Steps run side by side, TEST_JOBS at a time (default: one for each core).
 # Prints a row for each step: what passed, failed and was skipped, and the CPU seconds it took, all processes together. What
@@ -26,7 +27,7 @@ case ${1:-} in
     shift
     ;;
 -*)
-    sed -n '4,10s/^# \?//p' "scripts/${BASH_SOURCE[0]##*/}" >&2
+    sed -n '4,11s/^# \?//p' "scripts/${BASH_SOURCE[0]##*/}" >&2
     exit 2
     ;;
 esac
@@ -50,8 +51,22 @@ declare -A needs=() # what a step of make test-more needs, by name
     [[ $name == '#'* || -z $need ]] || needs[${name%"${name##*[! ]}"}]=${need# }
 done <"$more_table"
 
+# The long steps and their numbers of failures are appended to a file, whose name is a digest of the tree.
+outcomes=/dev/null
+passed_before=()
+if [[ $tier == long ]]; then
+    outcomes=build/test-logs/outcomes-$(find . \( -path ./build -o -name .git -o -name __pycache__ \) -prune -o -type f -print0 |
+        sort -z | xargs -0 sha256sum | sha256sum | cut -c 1-16)
+    touch "$outcomes"
+    [[ ${RESUME:-0} != 1 ]] ||
+        mapfile -t passed_before < <(awk -F'\t' '{ last[$1] = $2 } END { for (step in last) if (last[step] == 0) print step }' "$outcomes")
+fi
+
 is_wanted() { # NAME
     local word
+    for word in "${passed_before[@]}"; do
+        [[ $1 != "$word" ]] || return 1
+    done
     [[ ${#words[@]} -gt 0 ]] || return 0
     for word in "${words[@]}"; do
         [[ $1 != *"$word"* ]] || return 0
@@ -82,6 +97,8 @@ count_step() { # NAME PASSED FAILED SKIPPED
     local ok=$2 bad=$3
     [[ $code -eq 0 || $bad -gt 0 ]] || bad=1
     echo "$ok $bad $4 0" >>"$logs/counts"
+    # The check of the JSON reads what the other steps of the same call wrote, so it is never done for good.
+    [[ $1 == JSON* ]] || printf '%s\t%s\n' "$1" "$bad" >>"$outcomes"
     print_row "$1" "$ok" "$bad" "$4"
     grep -a '^SKIP' "$log" | uniq | sed 's/^/    /'
     if [[ $bad -gt 0 ]]; then
@@ -223,6 +240,7 @@ finish() {
     read -r passed failed skipped cpu_ms < <(awk '{ p += $1; f += $2; s += $3; ms += $4 } END { print p, f, s, ms }' "$logs/counts")
     print_row "CPU seconds in all" '' '' ''
     say_left_out
+    [[ ${#passed_before[@]} -eq 0 ]] || echo "SKIP the steps that have passed on this tree before (${#passed_before[@]}); $outcomes names them"
     if [[ $skipped -gt 0 ]]; then
         echo "$passed passed, $failed failed, $skipped skipped"
     else

@@ -96,6 +96,26 @@ while IFS='|' read -r step _; do
     esac || fail "tests/data/more-steps.txt names no step: $step"
 done <tests/data/more-steps.txt
 
+# The long tests resume with what has not passed on the same tree.
+ran() { # CASE EXIT STEPS WORD...
+    rm -f "$tree/build/ran"
+    touch "$tree/build/ran"
+    expect_exit "$2" "$tree/scripts/run-tests.sh" --long "${@:4}"
+    [[ $(sort "$tree/build/ran" | xargs) == "$3" ]] || fail "$1: these steps ran: $(xargs <"$tree/build/ran")"
+}
+put "$tree/tests/scripts/a.sh" 'echo a >>build/ran'
+put "$tree/tests/scripts/b.sh" 'echo b >>build/ran; [[ -e build/mended ]]'
+put "$tree/tests/scripts/c.sh" 'echo c >>build/ran'
+ran 'one part' 0 a 'script a'
+RESUME=1 ran 'the rest' 1 'b c'
+expect_said 'have passed on this tree before (1)'
+touch "$tree/build/mended"
+RESUME=1 ran 'what failed' 0 b
+ran 'a new start' 0 'a b c' script
+echo changed >"$tree/source.c"
+RESUME=1 ran 'another tree' 0 'a b c' script
+rm "$tree"/tests/scripts/[bc].sh
+
 # A step that hangs fails at the limit. On a busy machine the build may do so before it.
 put "$tree/build/suites/one" 'sleep 600'
 TEST_LIMIT=1 expect_exit 1 "$tree/scripts/run-tests.sh"
