@@ -267,6 +267,7 @@ static void emit_instruction(struct jit_builder *b, const struct block *block,
     if (i->window_bytes > 0) {
         emit_window_check(b, i);
     }
+    struct jit_exit *previous = b->exit != 0 ? &b->cache->exits[b->exit] : NULL;
     b->exit = 0;
     b->unpaid += i->cost;
     if (crosses(i)) {
@@ -276,7 +277,12 @@ static void emit_instruction(struct jit_builder *b, const struct block *block,
         i->emit(b, i);
     } else {
         jit_save_flags(b);
+        bool is_adjacent = previous != NULL && previous->code == jit_cache_position(b->cache);
         jit_exit_to_plain(b, i, HOST_ALWAYS);
+        if (is_adjacent) {
+            SIM_ASSERT(previous + 1 == &b->cache->exits[b->exit]);
+            previous->has_next = true;
+        }
     }
     if (b->exit != 0 && !ends_block(i)) {
         struct jit_exit *exit = &b->cache->exits[b->exit];

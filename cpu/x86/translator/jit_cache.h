@@ -80,8 +80,11 @@ struct jit_exit {
     uint16_t page;
     uint8_t kind;
     union {
-        bool needs_window; /* JIT_EXIT_PLAIN: the rest relies on the stack window */
-        uint8_t links;     /* JIT_EXIT_FAR: how often it has been linked */
+        struct {                   /* JIT_EXIT_PLAIN: */
+            bool needs_window : 1; /* the rest relies on the stack window */
+            bool has_next : 1;     /* the rest begins by taking the exit with the next number */
+        };
+        uint8_t links; /* JIT_EXIT_FAR: how often it has been linked */
     };
     uint8_t stub[JIT_STUB_BYTES]; /* The code that takes the exit, in the same host cache line. */
 };

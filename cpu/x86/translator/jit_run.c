@@ -22,7 +22,8 @@
 #define VERSIONS_MAX  14u
 #define WAIT_CYCLES   UINT64_C(50000)
 
-#define PARSED 127u
+/* A loop with more exits to plain functions than these parses each again at every turn. */
+#define PARSED 4096u
 
 static enum x86_translation chosen;
 static uint64_t hidden_features;
@@ -292,29 +293,33 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
     }
 }
 
-/* Runs the plain function of an exit. The block resumes after the instruction if all of its
- * checks still hold. */
+/* Runs the plain function of an exit, and those of the exits that the block would take directly
+ * after it. The block resumes after the last instruction if all of its checks still hold. */
 static struct jit_resumption run_plain(struct x86 *cpu, const struct jit_exit *exit)
 {
-    struct parsed *known = &parsed[(size_t)(exit - cache->exits) % PARSED];
-    const struct x86_instruction *i = &known->instruction;
-    cpu->budget -= exit->unpaid;
-    if (known->exit != exit) {
-        known->exit = parse(cpu, exit->page, &known->instruction) ? exit : NULL;
+    for (;; exit++) {
+        struct parsed *known = &parsed[(size_t)(exit - cache->exits) % PARSED];
+        const struct x86_instruction *i = &known->instruction;
+        cpu->budget -= exit->unpaid;
+        if (known->exit != exit) {
+            known->exit = parse(cpu, exit->page, &known->instruction) ? exit : NULL;
+        }
+        if (known->exit == NULL || !step(cpu, i)) {
+            return nowhere;
+        }
+        if (exit->code == 0 || cpu->repeating || cpu->budget / JIT_CYCLE < exit->need ||
+            !is_fetched(cpu, exit->page)) {
+            return dispatch(cpu, NULL);
+        }
+        if (!open_window(cpu, cpu->r[exit->needs_window ? X86_WINDOW_PAGE : X86_ESP]) &&
+            exit->needs_window) {
+            return dispatch(cpu, NULL);
+        }
+        cpu->budget += exit->unpaid + x86_row_cost(i->row);
+        if (!exit->has_next) {
+            return resume_at(cpu, exit->code);
+        }
     }
-    if (known->exit == NULL || !step(cpu, i)) {
-        return nowhere;
-    }
-    if (exit->code == 0 || cpu->repeating || cpu->budget / JIT_CYCLE < exit->need ||
-        !is_fetched(cpu, exit->page)) {
-        return dispatch(cpu, NULL);
-    }
-    if (!open_window(cpu, cpu->r[exit->needs_window ? X86_WINDOW_PAGE : X86_ESP]) &&
-        exit->needs_window) {
-        return dispatch(cpu, NULL);
-    }
-    cpu->budget += exit->unpaid + x86_row_cost(i->row);
-    return resume_at(cpu, exit->code);
 }
 
 static struct jit_resumption on_exit_taken(struct x86 *cpu, uint32_t number, uint32_t flags)

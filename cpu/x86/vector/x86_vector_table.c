@@ -184,12 +184,33 @@ static const struct entry entries[] = {
 };
 /* clang-format on */
 
+#define ENTRIES (sizeof entries / sizeof *entries)
+#define BUCKETS 1024u
+
+/* An index of the entries by opcode. It holds their numbers from 1, in the order of the table. */
+static struct {
+    bool is_built;
+    uint16_t first[BUCKETS], next[ENTRIES];
+} by_opcode;
+
+static void build_index(void)
+{
+    for (size_t i = ENTRIES; i-- > 0;) {
+        by_opcode.next[i] = by_opcode.first[entries[i].opcode % BUCKETS];
+        by_opcode.first[entries[i].opcode % BUCKETS] = (uint16_t)(i + 1);
+    }
+    by_opcode.is_built = true;
+}
+
 const struct x86_row *x86_vector_find(uint8_t prefix, uint32_t opcode, uint32_t digit)
 {
+    if (!by_opcode.is_built) {
+        build_index();
+    }
     opcode |= SHIFT_GROUP(opcode) ? digit << 12 : 0;
-    for (size_t i = 0; i < sizeof entries / sizeof *entries; i++) {
-        if (entries[i].opcode == opcode && entries[i].prefix == prefix) {
-            return &entries[i].row.row;
+    for (uint32_t at = by_opcode.first[opcode % BUCKETS]; at != 0; at = by_opcode.next[at - 1]) {
+        if (entries[at - 1].opcode == opcode && entries[at - 1].prefix == prefix) {
+            return &entries[at - 1].row.row;
         }
     }
     return NULL;
