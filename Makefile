@@ -278,8 +278,8 @@ $B/orrery-viz: $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $B/names.stamp
 	$Q$(CC) $(CFLAGS) -o $@ $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $(LDFLAGS) -lSDL2_ttf -lSDL2 -lpng -lwebpmux -lwebp -lyaml -lz
 
 ## first steps
-DEPS ?= run test more strict
-deps:                                       ## install the Debian packages that are missing (YES=1, NO_INSTALL=1, DEPS='run test more strict')
+DEPS ?= run test more image site strict
+deps:                                       ## install the Debian packages that are missing (YES=1, NO_INSTALL=1, DEPS='run test ...')
 	@VIZ=$(WANTS_VIZ) scripts/deps.sh $(DEPS)
 run:                                        ## set up, build, and run scenarios/live-migration.yaml
 	@VIZ=$(VIZ) scripts/deps.sh run
@@ -295,13 +295,13 @@ test:                                       ## set up, then the suites, scripts 
 	@VIZ=$(VIZ) scripts/deps.sh run test bench
 	@scripts/run-tests.sh
 test-more:                                  ## set up, then what make test leaves out: tests that need large tools or take long
-	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test bench more strict deb
+	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test bench more image site strict deb
 	@scripts/run-tests.sh --more
 test-strict:                                ## set up, then the linter, and a build with sanitizers and invariant checks
 	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test strict
 	@scripts/run-tests.sh --strict
 test-long:                                  ## all three, and the array of builds, large goldens, fuzzing and full sweeps
-	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test bench more strict deb long
+	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test bench more image site strict deb long
 	@scripts/run-tests.sh --long
 bench: all                                  ## what orrery bench measures
 	@$B/orrery bench
@@ -416,6 +416,11 @@ golden:                                     ## rewrite tests/data/golden from wh
 	@scripts/golden.sh write
 docs: all                                   ## rewrite the pages and schemas that the program prints itself
 	@scripts/docs.sh write
+site:                                       ## the manual as a web site with example reports, in B/site (IMAGES=0: no server's report)
+	@VIZ=$(VIZ) scripts/deps.sh run site $(if $(filter 0,$(IMAGES)),,image)
+	@$(MAKE) programs
+	@scripts/site/build.py $(if $(filter 0,$(IMAGES)),--no-images) $B/orrery $B/site
+	@echo "The site is in $B/site. Its search needs a web server: python3 -m http.server -b 127.0.0.1 -d $B/site"
 screenshots: all                            ## paint the pictures of docs/guides/runs/window.md anew, from real runs
 	@scripts/screenshots.sh write
 validation: all                             ## run what others measured, and rewrite the pages on accuracy
@@ -428,7 +433,7 @@ validation-qemu-inside: $(ORRERY) $B/qemu-guest ## run its small cases with QEMU
 $B/qemu-guest: bench/qemu/guest.c $(GUEST_PARTS) guests/guest.h
 	$(call say,GUEST)
 	$Q$(GUEST_CC) $(GUEST_FLAGS) -o $@ $(filter %.c %.s,$^)
-.PHONY: validation-qemu validation-qemu-inside suites list-suites unit check-includes check-paths check-tidy check-walls matrix test-matrix plants mutants golden docs screenshots validation
+.PHONY: validation-qemu validation-qemu-inside suites list-suites unit check-includes check-paths check-tidy check-walls matrix test-matrix plants mutants golden docs site screenshots validation
 
 # A fuzzer is a tests/fuzz/fuzz_NAME.c with LLVMFuzzerTestOneInput; tests/fuzz/corpus/NAME holds what it starts from.
 $B/fuzz/%: $B/tests/fuzz/fuzz_%.o $B/liborrery.a $B/names.stamp
