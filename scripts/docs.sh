@@ -42,6 +42,31 @@ generate() { # PAGE NAME
     fi
 }
 
+# Prints the --help of a command, and then that of each command which it lists.
+print_help() { # HEADING_MARKS [WORD...]
+    local marks=$1 help word
+    shift
+    help=$("$orrery" "$@" --help) || return
+    # shellcheck disable=SC2016 # the backquotes are Markdown
+    printf '\n%s orrery%s\n\n```text\n%s\n```\n' "$marks" "${*:+ $*}" "$help"
+    [[ ${help%%$'\n'*} == *' COMMAND '* ]] || return 0
+    [[ $# -eq 0 ]] || marks+='#'
+    while read -r word; do
+        print_help "$marks" "$@" "$word" </dev/null || return
+    done < <(sed -nE '1,/^$/d; /^$/q; s/^  ([a-z]+) .*/\1/p' <<<"$help")
+}
+
+generate_commands() {
+    local page=docs/reference/commands.md
+    # shellcheck disable=SC2016
+    printf '%s\n' '# Commands' '' 'This is what `--help` prints for each command; `man orrery` has the same options. `make docs` generates this page.' >"$scratch/page"
+    if print_help '##' >>"$scratch/page"; then
+        settle "$page"
+    else
+        fail "$page" "a command has no --help"
+    fi
+}
+
 generate_reference() {
     local name
     generate docs/reference/scenario.md scenario-index
@@ -49,6 +74,7 @@ generate_reference() {
         generate "docs/reference/scenario/$name.md" "$name"
     done
     generate docs/reference/hyper-v-differences.md differences
+    generate_commands
     generate docs/reference/metrics.md metrics
     generate docs/reference/versions.md versions
     generate docs/reference/formats/inventory-columns.md inventory-columns

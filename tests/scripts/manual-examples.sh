@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests that the commands in the manual's `sh` blocks run from an installed Orrery, outside the
 # checkout. They may report a failure, but not wrong input. scripts/docs.sh does the same for the
-# commands whose output is shown.
+# commands whose output is shown, and tutorial-*.sh follow the tutorials.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
@@ -11,14 +11,13 @@ left_out='^orrery (viz [^ ]*$|boot|serve|vhd|debug .*--vm db$)|shop\.yaml| patch
 
 pages=(docs/guides/runs/outputs.md docs/guides/testing/pc.md docs/guides/cluster/snapshots.md)
 if is_long 'the other pages'; then
-    pages+=(README.md docs/tutorials/*.md docs/guides/{testing/servers,runs/debug,cluster/powershell,runs/real-processes}.md)
+    pages+=(README.md docs/tutorials/lessons.md docs/guides/{testing/servers,runs/debug,cluster/powershell,runs/real-processes}.md)
 fi
 expect_exit 0 make install-program install-window "PREFIX=$scratch/prefix"
 PATH=$scratch/prefix/bin:$root/build/powershell/bin:$PATH
 mkdir "$scratch/home"
-cp scenarios/software/redis.yaml "$scratch/home" # which software.md prints whole
+cp scenarios/software/redis.yaml "$scratch/home" # which tutorials/test-a-server.md has the reader write
 cd "$scratch/home" || exit 1
-expect_exit 0 orrery new company
 
 for page in "${pages[@]}"; do
     # shellcheck disable=SC2016

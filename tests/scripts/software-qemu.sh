@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The template `qemu` migrates in each mode, and one set of faults tells each of QEMU's known bugs from its control.
+# The guest that runs twice is the subject of tutorial-qemu.sh.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
@@ -29,7 +30,4 @@ END
 compare neither completion=unconfirmed completion=confirmed "says 'completed'' was false" host1 <<'END'
   - {when: guest.migration.step == stop-copy, delay: 70ms, power: {machine: host2, do: crash}, as: cut}
   - {when: cut.end, delay: 1s, power: {machine: host2, do: power-on}}
-END
-compare both autostart=true autostart=false 'guest has 2 holders' host1 <<'END'
-  - {when: guest.migration.step == stop-copy, fault: {link: node2/lan, loss: 100%, frames: "tcp src port 4444 and tcp[tcpflags] & (tcp-push|tcp-fin) != 0"}}
 END

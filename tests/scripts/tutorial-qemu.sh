@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Follows the tutorial in which a real QEMU migrates under faults.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/tutorial.sh
+. tests/lib/tools/tutorial.sh
+[[ -n $orrery ]] || skip 'there is no program'
+is_long 'the image with QEMU' || exit 0
+
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+follow_tutorial qemu-migration.md
+expect_files migration.html twice.orr 'findings/*/plan.yaml'
