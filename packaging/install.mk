@@ -28,6 +28,7 @@ install-program: $(ORRERY)
 	$Qsed 's,](docs/,](,g' README.md >"$(docdir)/overview.md"
 	$Qsed 's,](docs/,](,g' CONTRIBUTING.md >"$(docdir)/CONTRIBUTING.md"
 	$Qcp -R $(filter-out %.1,$(wildcard docs/*)) "$(docdir)"
+	$Qsed -i 's,](\.\./CONTRIBUTING,](CONTRIBUTING,' "$(docdir)/README.md"
 	$Qfind "$(docdir)" -name '*.md' -exec sed -i -E 's,]\(((\.\./)+)(scenarios|scripts)/,](\1../orrery/\3/,g' {} +
 	$Qinstall -d "$(datadir)/scenarios"
 	$Qcp -R --parents scripts/pwt-record.c scripts/pwt-stat.sh "$(datadir)"
