@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What the compiler made of the walls of DESIGN section 2.
+# What the compiler made of the layers of docs/internals/architecture.md.
 #
 # usage: scripts/check-walls.sh [B [TREE]]      B: the build directory (default: build), without sanitizers; TREE: its sources
 #

@@ -49,6 +49,7 @@ print_help() { # HEADING_MARKS [WORD...]
     help=$("$orrery" "$@" --help) || return
     # shellcheck disable=SC2016 # the backquotes are Markdown
     printf '\n%s orrery%s\n\n```text\n%s\n```\n' "$marks" "${*:+ $*}" "$help"
+    [[ $* != serve ]] || print_help "$marks#" serve share || return
     [[ ${help%%$'\n'*} == *' COMMAND '* ]] || return 0
     [[ $# -eq 0 ]] || marks+='#'
     while read -r word; do
