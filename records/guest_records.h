@@ -57,6 +57,23 @@
     KIND(GUEST_ACCOUNT, guest_account, "judged.servers", FIELD(at, INSTANT),                       \
          "A line of the report's account of what went wrong with servers.",                        \
          .text = "line", .detail = true)                                                           \
+    KIND(GUEST_CAUSE, guest_cause, "judged.cause", FIELD(sentence, NUMBER),                        \
+         "A piece of a sentence about why servers failed.", .text = "piece", .detail = true)       \
+    KIND(GUEST_CUT, guest_cut, "guest.cut",                                                        \
+         FIELD(at, INSTANT) FIELD(by_itself, FLAG) FIELD(omitted, COUNT),                          \
+         "A guest that now boots had lost its memory while the next files were not synced.",       \
+         .detail = true)                                                                           \
+    KIND(GUEST_UNSYNCED, guest_unsynced, "guest.unsynced",                                         \
+         FIELD(change, NUMBER) FIELD(is_discarded, FLAG) FIELD(call, NUMBER)                       \
+         FIELD(service, NUMBER) FIELD(first, INSTANT) FIELD(last, INSTANT) FIELD(size, BYTES),     \
+         "A change of a file was not synced then. -1 stands for a call, service or size that is "  \
+         "not known.", .text = "path", .detail = true)                                             \
+    KIND(GUEST_LOOKS, guest_looks, "guest.looks",                                                  \
+         FIELD(look, NUMBER) FIELD(found, NUMBER) FIELD(size, BYTES) FIELD(service, NUMBER),       \
+         "After the boot, a program looks at such a file.", .text = "path", .detail = true)        \
+    KIND(GUEST_OPERATION_FAILS, guest_operation_fails, "guest.operation-fails",                    \
+         FIELD(end, NUMBER) FIELD(status, NUMBER),                                                 \
+         "How an operation ended that did not succeed.", .text = "error", .detail = true)          \
     KIND(GUEST_PREEMPTED, guest_preempted, "guest.preempted",                                      \
          FIELD(thread, NUMBER) FIELD(duration, NS),                                                \
          "A fault preempts a thread before an instruction.", .text = "place")                      \
@@ -90,6 +107,33 @@ enum guest_assertion { GUEST_ALWAYS, GUEST_SOMETIMES, GUEST_REACHABLE, GUEST_UNR
 
 /* What a busy program belongs to: a service, the `ready` of one, or anything else. */
 enum guest_worker { GUEST_WORKER_SERVICE, GUEST_WORKER_PROBE, GUEST_WORKER_OTHER };
+
+/* What was done to a file and not synced. A replacement gives a name to another file, as a rename
+ * does. */
+enum guest_change {
+    GUEST_CHANGED_DATA,
+    GUEST_CREATED_NAME,
+    GUEST_REPLACED_NAME,
+    GUEST_REMOVED_NAME
+};
+/* How a program looks at a file, from the least interest in its content to the most. */
+enum guest_look {
+    GUEST_DOES_NOT_LOOK,
+    GUEST_OPENS_TO_WRITE,
+    GUEST_OPENS_ITS_FOLDER,
+    GUEST_ASKS_FOR_IT,
+    GUEST_OPENS_TO_READ
+};
+/* What a look shows of the state in which the power cut left the file. */
+enum guest_found { GUEST_FOUND_UNKNOWN, GUEST_FOUND_MISSING, GUEST_FOUND_PRESENT };
+
+enum guest_operation_end {
+    GUEST_OPERATION_EXITED,
+    GUEST_OPERATION_TIMED_OUT,
+    GUEST_OPERATION_NOT_STARTED,
+    GUEST_OPERATION_LOST,    /* The VM of its command booted again. */
+    GUEST_OPERATION_REPORTED /* The user's client has reported it, with `status` as its type. */
+};
 
 enum guest_checkup {
     GUEST_CHECKUP_HELD,

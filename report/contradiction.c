@@ -4,6 +4,7 @@
 #include "language/action.h"
 #include "language/scenario_images.h"
 #include "language/scenario_vms.h"
+#include "records/log_lines.h"
 #include "report/item_words.h"
 #include "report/report_private.h"
 #include "viz/paint/display.h"
@@ -156,24 +157,56 @@ static bool has_span(const struct contradiction *out, const struct report_text *
     return has;
 }
 
+/* Returns how much a line tells: errors and changes of roles most, frames of a stack trace least. */
+static uint32_t interest_of(const struct judge_happening *happening)
+{
+    const enum log_gravity gravity =
+        happening->is_output ? log_line_gravity(happening->text) : LOG_PLAIN;
+    if (gravity == LOG_TRACE_FRAME) {
+        return 0;
+    }
+    return happening->is_output &&
+                   (gravity >= LOG_ERROR || log_line_tells_of_roles(happening->text))
+               ? 3
+           : gravity == LOG_COMPLAINT ? 2
+                                      : 1;
+}
+
+/* Returns the place of the line to drop from a full list: of those that tell least, the one nearest
+ * to the middle. The first and the last ones therefore stay. */
+static uint32_t least_telling(const uint32_t *interests, uint32_t count)
+{
+    uint32_t least = count / 2;
+    for (uint32_t i = 0; i < count; i++) {
+        const uint32_t at = i % 2 == 0 ? (count / 2) + (i / 2) : (count / 2) - ((i + 1) / 2);
+        least = interests[at] < interests[least] ? at : least;
+    }
+    return least;
+}
+
 /* Adds the service events, or with `of_output` the output lines, since `from`. If there are too
- * many, the first and the last get half of the room each. Output that repeats is shown once. */
+ * many, those that tell most are kept. Output that repeats is shown once. */
 static void add_happenings(const struct run_result *result, struct contradiction *out,
                            sim_time from, bool of_output)
 {
     uint32_t count = 0, room = of_output ? CONTRADICTION_LINES_MAX : CONTRADICTION_CHANGES_MAX;
-    const struct judge_happening *shown[CONTRADICTION_LINES_MAX]; /* the latest first */
+    const struct judge_happening *shown[CONTRADICTION_LINES_MAX + 1]; /* the latest first */
+    uint32_t interests[CONTRADICTION_LINES_MAX + 1];
     for (const struct judge_happening *each = judge_happenings(result->judge);
          each != NULL && each->at >= from; each = each->before) {
         if (each->at > out->until || each->is_output != of_output) {
             continue;
         }
-        for (uint32_t i = room / 2; count == room && i + 1 < room; i++) {
-            shown[i] = shown[i + 1];
+        shown[count] = each;
+        interests[count++] = interest_of(each);
+        if (count > room) {
+            for (uint32_t i = least_telling(interests, count); i < room; i++) {
+                shown[i] = shown[i + 1];
+                interests[i] = interests[i + 1];
+            }
+            count = room;
+            out->left_out++;
         }
-        out->left_out += count == room;
-        count += count < room;
-        shown[count - 1] = each;
     }
     while (count-- > 0) {
         const struct judge_happening *each = shown[count];

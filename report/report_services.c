@@ -6,6 +6,7 @@
 #include "language/scenario_images.h"
 #include "language/scenario_vms.h"
 #include "report/sections.h"
+#include "report/server_cause.h"
 
 #include <inttypes.h>
 
@@ -71,7 +72,25 @@ static void tell_boot(const struct teller *teller, uint32_t vm)
     say_stuck(teller, &text);
 }
 
-/* Appends how often a service exited, and the time, status and final output of its last exit. */
+/* Appends the error before a service's last exit, or else its final output. Appends nothing if the
+ * cause of the run's failure already quotes the service. */
+static void add_last_words(struct report_text *text, const struct teller *teller,
+                           const struct server_cause *cause, uint32_t vm, uint32_t number)
+{
+    if (server_cause_quotes(cause, vm, number)) {
+        return;
+    }
+    const struct judge_happening *end = service_last_end(teller->judge, vm, number, SIM_NEVER);
+    const struct service_error error = service_error_before(end);
+    if (error.gravity >= LOG_ERROR && error.is_final) {
+        report_add(text, "; its last error was ");
+        service_error_add_quoted(text, error.message);
+    } else {
+        report_add_last_lines(text, &judge_inside(teller->judge, vm)->services[number].last_words);
+    }
+}
+
+/* Appends how often a service exited, and the time and status of its last exit. */
 static void add_ends(struct report_text *text, const struct judge_service *service)
 {
     char figure[REPORT_FIGURE_BYTES];
@@ -87,12 +106,12 @@ static void add_ends(struct report_text *text, const struct judge_service *servi
     if (service->status == 0 && !service->was_ready) {
         report_add(text, " (a service has to stay in the foreground)");
     }
-    report_add_last_lines(text, &service->last_words);
 }
 
 /* Reports the service `number` of the VM `index` if it finished, exited, did not start or did not
  * become ready. */
-static void tell_service(const struct teller *teller, uint32_t index, uint32_t number)
+static void tell_service(const struct teller *teller, const struct server_cause *cause,
+                         uint32_t index, uint32_t number)
 {
     const struct scenario_vm *vm = &teller->scenario->vms[index];
     const struct scenario_program *program = &vm->guest.programs[number];
@@ -107,16 +126,18 @@ static void tell_service(const struct teller *teller, uint32_t index, uint32_t n
         if (service->ends > 0) {
             report_add(&text, ", after it had ");
             add_ends(&text, service);
+            add_last_words(&text, teller, cause, index, number);
         }
         teller_say(teller, &text);
         return;
     }
     if (service->state == AGENT_SETUP_FAILED) {
         report_add(&text, "could not start: its setup ended with status %" PRId64, service->status);
-        report_add_last_lines(&text, &service->last_words);
+        add_last_words(&text, teller, cause, index, number);
     } else if (service->ends > 0) {
         report_add(&text, "%s", service->was_ready ? "" : "could not start: it ");
         add_ends(&text, service);
+        add_last_words(&text, teller, cause, index, number);
     } else if (service->state == AGENT_STARTED && service->probe_status != 0) {
         report_add(&text, "%s: `ready` ended with status %" PRId64 "%s%s%s",
                    service->was_ready ? "did not become ready again" : "never became ready",
@@ -183,13 +204,15 @@ static void tell_busiest(const struct teller *teller, uint32_t index)
 
 static void tell(const struct teller *teller)
 {
+    struct server_cause cause;
+    server_cause_of(teller->result, &cause);
     for (uint32_t i = 0; i < teller->scenario->image_count; i++) {
         tell_image(teller, &teller->scenario->images[i]);
     }
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         tell_boot(teller, i);
         for (uint32_t k = 0; k < teller->scenario->vms[i].guest.program_count; k++) {
-            tell_service(teller, i, k);
+            tell_service(teller, &cause, i, k);
         }
         tell_refusals(teller, i);
         tell_busiest(teller, i);

@@ -7,6 +7,7 @@
     ROW(down) \
     ROW(guest_migrations) \
     ROW(resources) \
+    ROW(cause) \
     ROW(workloads) \
     ROW(services) \
     ROW(sharing) \

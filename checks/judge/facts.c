@@ -30,6 +30,7 @@
     ROW(reported) \
     ROW(fencing) \
     ROW(services) \
+    ROW(evidence) \
     ROW(workloads) \
     /* end of the table */
 /* clang-format on */

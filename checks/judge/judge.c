@@ -323,6 +323,19 @@ static void take_detail(void *context, const struct record *record)
     readings_take(context, record);
 }
 
+/* Subscribes to the records about guests that are not hashed, and so are not heard otherwise. */
+static void listen_to_details(struct judge *judge, struct recorder *recorder)
+{
+    static const enum guest_record details[] = {GUEST_BUSIEST, GUEST_CUT, GUEST_UNSYNCED,
+                                                GUEST_LOOKS, GUEST_OPERATION_FAILS};
+    for (size_t i = 0; i < sizeof details / sizeof *details; i++) {
+        uint32_t kind = recorder_kind_find(recorder, guest_record_kinds[details[i]].name);
+        if (kind != SIM_NONE) {
+            recorder_listen(recorder, kind, take_detail, judge->readings);
+        }
+    }
+}
+
 void judge_take(struct judge *judge, const struct record *record)
 {
     if (judge->finished) { /* the world is being taken down: that is not what the run did */
@@ -431,10 +444,7 @@ struct judge *judge_new(const struct scenario *scenario, struct recorder *record
     judge_number_parts(judge);
     subscribe(judge);
     recorder_listen(recorder, SIM_NONE, listen, judge);
-    uint32_t busiest = recorder_kind_find(recorder, guest_record_kinds[GUEST_BUSIEST].name);
-    if (busiest != SIM_NONE) {
-        recorder_listen(recorder, busiest, take_detail, judge->readings);
-    }
+    listen_to_details(judge, recorder);
     return judge;
 }
 

@@ -183,7 +183,10 @@ static void take_service(void *context, const struct record *record)
     snprintf(text, sizeof text, said->state == AGENT_ENDED ? "%s with status %" PRId64 : "%s",
              guest_state_words(said->state), said->status);
     keep(context, record,
-         (struct judge_happening){.service = (uint32_t)said->service, .text = text});
+         (struct judge_happening){.service = (uint32_t)said->service,
+                                  .state = (enum agent_state)said->state,
+                                  .status = said->status,
+                                  .text = text});
     enum agent_state state =
         said->state == AGENT_DONE ? AGENT_READY : (enum agent_state)said->state;
     if (state == AGENT_READY && !service->was_ready) {

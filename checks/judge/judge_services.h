@@ -55,6 +55,8 @@ struct judge_happening {
     sim_time at;
     uint32_t vm, service; /* `service` is SIM_NONE for the guest itself. */
     bool is_output;
+    enum agent_state state; /* The new state of the service, unless this is output. */
+    int64_t status;
     const char *text;
 };
 

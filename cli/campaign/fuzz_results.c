@@ -133,7 +133,8 @@ static bool write_baseline(struct test_baseline *baseline, const struct fuzz *fu
     for (const struct fuzz_subject *subject = fuzz->subjects; subject != NULL;
          subject = subject->next) {
         for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
-            test_baseline_add(baseline, subject->name, each->verdict.failure.signature);
+            test_baseline_add(baseline, subject->name, each->verdict.failure.signature,
+                              each->has_causes);
         }
     }
     return test_baseline_save(baseline);

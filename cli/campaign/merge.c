@@ -88,6 +88,7 @@ static int merge(const struct merge_arguments *a, struct fuzz *fuzz)
     if (fuzz->subjects == NULL) {
         return COMMAND_WRONG_INPUT;
     }
+    fuzz_json_join_findings(fuzz);
     fuzz_json_check_shards(fuzz);
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         if (!fuzz_results_quiet(&a->results)) {

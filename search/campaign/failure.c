@@ -4,6 +4,7 @@
 #include "checks/judge/judge_data_loss.h"
 #include "report/report_script.h"
 #include "report/report_workloads.h"
+#include "report/server_cause.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -25,6 +26,54 @@ void failure_generalize(const struct scenario *scenario, const char *text,
             end = stpcpy(stpcpy(end, " "), word);
         }
         after_number = isdigit((unsigned char)word[0]) != 0;
+    }
+}
+
+struct failure_parts failure_split(const char *signature)
+{
+    struct failure_parts parts;
+    const char *mark = strchrnul(signature, FAILURE_CAUSE_MARK);
+    snprintf(parts.symptom, sizeof parts.symptom, "%.*s", (int)(mark - signature), signature);
+    snprintf(parts.cause, sizeof parts.cause, "%s", *mark != '\0' ? mark + 1 : "");
+    return parts;
+}
+
+void failure_sign(struct failure *failure, const char *symptom, const char *cause)
+{
+    struct report_text text = {0};
+    report_add(&text, "%s", symptom);
+    if (cause[0] != '\0') {
+        report_add(&text, "%c%s", FAILURE_CAUSE_MARK, cause);
+    }
+    const size_t length = strnlen(text.bytes, sizeof failure->signature - 1);
+    memcpy(failure->signature, text.bytes, length);
+    failure->signature[length] = '\0';
+}
+
+bool failure_has_same_symptom(const char *a, const char *b)
+{
+    return strcmp(failure_split(a).symptom, failure_split(b).symptom) == 0;
+}
+
+/* Appends a line to the failure's account, unless it does not fit. */
+static void add_to_account(void *context, enum server_cause_topic topic, const char *sentence)
+{
+    char *account = ((struct failure *)context)->account;
+    const size_t used = strlen(account);
+    (void)topic;
+    if (used + strlen(sentence) + 1 < FAILURE_ACCOUNT_BYTES) {
+        snprintf(account + used, FAILURE_ACCOUNT_BYTES - used, "%s\n", sentence);
+    }
+}
+
+/* Adds what is known of why servers failed to a failure's signature and account. */
+static void add_cause(const struct run_result *result, struct failure *failure)
+{
+    struct server_cause cause;
+    if (failure->signature[0] != '\0') {
+        server_cause_of(result, &cause);
+        server_cause_tell(result, &cause, add_to_account, failure);
+        failure_sign(failure, failure->signature, cause.key);
     }
 }
 
@@ -80,6 +129,7 @@ struct failure failure_beyond_recovery(const struct run_result *result)
         struct failure failure = failure_of_expectation(result, i);
         if (failure.signature[0] != '\0' &&
             (failure.at < result->simulated_ns || judge_failed_by_data_loss(result->judge, i))) {
+            add_cause(result, &failure);
             return failure;
         }
     }
@@ -105,5 +155,6 @@ struct failure failure_of(const struct run_result *result)
     if (report_script_has_failed(result)) {
         set_from_script(result, &failure);
     }
+    add_cause(result, &failure);
     return failure;
 }

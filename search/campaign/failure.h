@@ -4,14 +4,20 @@
 
 #include "report/report.h"
 
-#define FAILURE_TEXT_BYTES 512U
+#define FAILURE_TEXT_BYTES    512U
+#define FAILURE_ACCOUNT_BYTES 2048U
+/* Separates the two parts of a signature. It is ASCII's unit separator, which neither part has. */
+#define FAILURE_CAUSE_MARK '\037'
 
 struct failure {
     /* A text that is equal for runs that fail in the same way. It is the expectation, the
      * assertion, or the earliest failed oracle and its message without names and numbers. It is
-     * empty if the run did not fail. */
+     * empty if the run did not fail. The cause of a failure of servers follows after
+     * FAILURE_CAUSE_MARK, if one is known (report/server_cause.h). */
     char signature[FAILURE_TEXT_BYTES];
     char message[FAILURE_TEXT_BYTES];
+    /* What is known of why servers failed, with one sentence on each line; or empty. */
+    char account[FAILURE_ACCOUNT_BYTES];
     sim_time at; /* When the run failed; SIM_NEVER if at its end or unknown. */
 };
 
@@ -25,5 +31,16 @@ struct failure failure_beyond_recovery(const struct run_result *result);
  * names of parts, the numbers, and the unit or noun that follows a number. */
 void failure_generalize(const struct scenario *scenario, const char *text,
                         char out[FAILURE_TEXT_BYTES]);
+
+/* The two parts of a signature, which files store separately. */
+struct failure_parts {
+    char symptom[FAILURE_TEXT_BYTES];
+    char cause[FAILURE_TEXT_BYTES]; /* Empty if none is known. */
+};
+struct failure_parts failure_split(const char *signature);
+/* Sets the signature from its parts. `cause` may be empty, and is cut to the room that is left. */
+void failure_sign(struct failure *failure, const char *symptom, const char *cause);
+/* Returns whether two signatures are equal but for their causes. */
+bool failure_has_same_symptom(const char *a, const char *b);
 
 #endif

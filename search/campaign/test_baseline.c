@@ -144,9 +144,12 @@ bool test_baseline_knows(struct test_baseline *baseline, const char *scenario,
 {
     const json_t *findings =
         baseline != NULL ? json_object_get(baseline->document, "findings") : NULL;
+    const struct failure_parts parts = failure_split(signature);
     bool knows = false;
     for (size_t i = 0; i < json_array_size(findings); i++) {
-        if (strcmp(text_at(findings, i, "signature"), signature) == 0 &&
+        const char *cause = text_at(findings, i, "cause");
+        if (strcmp(text_at(findings, i, "signature"), parts.symptom) == 0 &&
+            (cause == NULL || strcmp(cause, parts.cause) == 0) &&
             stands_for(baseline, text_at(findings, i, "scenario"), scenario)) {
             char index[24];
             snprintf(index, sizeof index, "%zu", i);
@@ -165,8 +168,11 @@ void test_baseline_mention_unmatched(const struct test_baseline *baseline)
         char index[24];
         snprintf(index, sizeof index, "%zu", i);
         if (json_object_get(baseline->matched, index) == NULL && count++ < UNMATCHED_SHOWN) {
-            terminal_complain("%s: this known finding matched nothing: %s: %s", baseline->path,
-                              text_at(findings, i, "scenario"), text_at(findings, i, "signature"));
+            const char *cause = text_at(findings, i, "cause");
+            terminal_complain("%s: this known finding matched nothing: %s: %s%s%s", baseline->path,
+                              text_at(findings, i, "scenario"), text_at(findings, i, "signature"),
+                              cause != NULL && cause[0] != '\0' ? ": " : "",
+                              cause != NULL ? cause : "");
         }
     }
     if (count > UNMATCHED_SHOWN) {
@@ -174,16 +180,21 @@ void test_baseline_mention_unmatched(const struct test_baseline *baseline)
     }
 }
 
-void test_baseline_add(struct test_baseline *baseline, const char *scenario, const char *signature)
+void test_baseline_add(struct test_baseline *baseline, const char *scenario, const char *signature,
+                       bool by_cause)
 {
     if (json_object_get(baseline->document, "findings") == NULL) {
         json_object_set_new(baseline->document, "findings", json_array());
     }
     if (!test_baseline_knows(baseline, scenario, signature)) {
         char *kept = scenario_name_to_keep(scenario, baseline->path);
-        json_array_append_new(json_object_get(baseline->document, "findings"),
-                              json_pack("{s:o, s:o}", "scenario", json_output_text(kept),
-                                        "signature", json_output_text(signature)));
+        const struct failure_parts parts = failure_split(signature);
+        json_t *entry = json_pack("{s:o, s:o}", "scenario", json_output_text(kept), "signature",
+                                  json_output_text(parts.symptom));
+        if (by_cause) {
+            json_object_set_new(entry, "cause", json_output_text(parts.cause));
+        }
+        json_array_append_new(json_object_get(baseline->document, "findings"), entry);
         free(kept);
     }
 }

@@ -161,6 +161,7 @@ const struct fuzz_finding *finding_record(struct fuzz *fuzz, struct fuzz_subject
         .count = 1,
         .faults = trial->plan.count,
         .injected = trial->plan.count + trial->plan.ending_items,
+        .has_causes = subject->rules.has_servers,
         .known = test_baseline_knows(fuzz->options.baseline, subject->name, signature),
     };
     if (trial->text == NULL) {
@@ -241,37 +242,60 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
     write_scenario(fuzz, finding, "minimal.yaml");
 }
 
-void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
-                      struct fuzz_finding *finding)
+/* Runs the sketch from time 0, which writes its recording, reports and log into the finding's
+ * folder. `verdict` is that of the same scenario, and gets the time at which the failure began. */
+static void record_run(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                       struct fuzz_finding *finding, struct sketch *sketch,
+                       struct trial_verdict *verdict)
 {
-    if (finding->text == NULL || finding->verdict.status == COMMAND_WRONG_INPUT || finding->known ||
-        fuzz->options.no_shrink || *fuzz->runner.signal != 0) {
-        return;
+    struct trial_batch recorded = {
+        .sketch = sketch, .count = 1, .artifacts = finding->folder, .repeat = finding->repeat};
+    booted_close(&fuzz->runner);
+    const struct trial_verdict rerun = trial_run(&fuzz->runner, &recorded);
+    if (rerun.onset > 0 && verdict->failure.at == SIM_NEVER) {
+        verdict->failure.at = rerun.onset;
     }
-    struct sketch sketch;
-    sketch_from_text(&sketch, finding->text, finding->injected);
-    struct shrink_result result = shrink(&fuzz->runner, &sketch, &subject->worlds, finding->picks,
+    if (subject->rules.has_servers && rerun.simulated_ns > 0 &&
+        rerun.run_hash != verdict->run_hash) {
+        terminal_complain("%s: its run differs from the one that failed; was an image rebuilt?",
+                          finding->file);
+    }
+    finding->explain =
+        command_text(fuzz, (struct repeat_options){.command = "explain", .file = finding->folder});
+}
+
+/* Shrinks the sketch, and makes the result the finding's scenario. */
+static void shrink_finding(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                           struct fuzz_finding *finding, struct sketch *sketch)
+{
+    struct shrink_result result = shrink(&fuzz->runner, sketch, &subject->worlds, finding->picks,
                                          &finding->verdict, &subject->rules);
     booted_close(&fuzz->runner); /* A recording must begin at time 0. */
     remove_stale_files(fuzz, finding);
     if (!result.verdict.timed_out) {
         set_file(fuzz, finding,
                  (struct repeat_options){.file = path_in(fuzz, finding, "minimal.yaml")});
-        struct trial_batch recorded = {
-            .sketch = &sketch, .count = 1, .artifacts = finding->folder, .repeat = finding->repeat};
-        const struct trial_verdict rerun = trial_run(&fuzz->runner, &recorded);
-        if (rerun.onset > 0 && result.verdict.failure.at == SIM_NEVER) {
-            result.verdict.failure.at = rerun.onset;
-        }
-        if (subject->rules.has_servers && rerun.simulated_ns > 0 &&
-            rerun.run_hash != result.verdict.run_hash) {
-            terminal_complain("%s: its run differs from the one that failed; was an image rebuilt?",
-                              finding->file);
-        }
-        finding->explain = command_text(
-            fuzz, (struct repeat_options){.command = "explain", .file = finding->folder});
+        record_run(fuzz, subject, finding, sketch, &result.verdict);
     }
-    write_minimal(fuzz, finding, &sketch, &result);
+    write_minimal(fuzz, finding, sketch, &result);
+}
+
+void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                      struct fuzz_finding *finding)
+{
+    if (finding->text == NULL || finding->verdict.status == COMMAND_WRONG_INPUT || finding->known ||
+        *fuzz->runner.signal != 0) {
+        return;
+    }
+    struct sketch sketch;
+    sketch_from_text(&sketch, finding->text, finding->injected);
+    if (!fuzz->options.no_shrink) {
+        shrink_finding(fuzz, subject, finding, &sketch);
+    } else if (subject->rules.has_servers && !finding->verdict.timed_out &&
+               access(path_in(fuzz, finding, "minimal.yaml"), F_OK) != 0) {
+        /* Where an earlier campaign has shrunk the same plan, its recording and reports stay. */
+        record_run(fuzz, subject, finding, &sketch, &finding->verdict);
+    }
     sketch_close(&sketch);
 }
 

@@ -13,7 +13,7 @@ struct fuzz_finding **finding_link(struct fuzz_subject *subject, const char *sig
 const struct fuzz_finding *finding_record(struct fuzz *fuzz, struct fuzz_subject *subject,
                                           uint64_t plan, const struct trial *trial);
 /* Shrinks the finding, and writes minimal.yaml, passing.yaml, their recordings and the reports.
- * The call blocks. */
+ * With --no-shrink, it records plan.yaml instead if that has servers. The call blocks. */
 void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
                       struct fuzz_finding *finding);
 /* Runs the scenario of a scaled finding at full size, and sets `full_size`. Blocks. */

@@ -40,6 +40,8 @@ struct fuzz_finding {
     const char *explain;   /* The command that explains the failure, or NULL. */
     const char *full_size; /* The result of --confirm for `file`, in words, or NULL. */
     bool minimal;
+    /* Its signature tells causes apart: it is about servers, and not from a file without causes. */
+    bool has_causes;
     bool known; /* The baseline lists this finding. */
 };
 

@@ -51,8 +51,11 @@ static json_t *finding_json(const struct fuzz_finding *finding)
     const struct failure *failure = &finding->verdict.failure;
     json_t *object = json_object();
     set_text(object, "type", fuzz_output_type(finding->verdict.status));
-    set_text(object, "signature", failure->signature);
+    const struct failure_parts parts = failure_split(failure->signature);
+    set_text(object, "signature", parts.symptom);
+    set_text(object, "cause", finding->has_causes ? parts.cause : NULL);
     set_text(object, "message", failure->message);
+    set_text(object, "account", failure->account[0] != '\0' ? failure->account : NULL);
     if (failure->at != SIM_NEVER) {
         set_count(object, "at_ns", (uint64_t)failure->at);
     }
@@ -237,6 +240,7 @@ static json_t *resumed_json(const struct fuzz *fuzz, json_t *earlier, const char
     if (fuzz_json_merge_document(&sum, earlier, path) &&
         fuzz_json_merge_document(&sum, latest, path)) {
         fuzz_json_join_series(&sum);
+        fuzz_json_join_findings(&sum);
         sum.merged = json_is_true(json_object_get(earlier, "merged"));
         if (!sum.merged) {
             sum.options.shard = fuzz->options.shard;

@@ -102,10 +102,14 @@ static int parse_finding_type(struct reader *reader, const char *type)
     return status;
 }
 
-/* Returns whether `a` is a simpler example of a failure than `b`. Plan and seed break ties, so
+/* Returns whether `a` is a simpler example of a failure than `b`. One that was searched for a cause
+ * is always preferred. Plan and seed break ties, so
  * that the order of the files does not decide which example is kept. */
 static bool is_simpler(const struct fuzz_finding *a, const struct fuzz_finding *b)
 {
+    if (a->has_causes != b->has_causes) {
+        return a->has_causes;
+    }
     if (a->minimal != b->minimal) {
         return a->minimal;
     }
@@ -115,15 +119,27 @@ static bool is_simpler(const struct fuzz_finding *a, const struct fuzz_finding *
     return a->plan != b->plan ? a->plan < b->plan : a->seed < b->seed;
 }
 
-/* Reads a finding into the subject. If the subject already has its signature, the counts are
- * added and the simpler example is kept. */
+/* Adds the count of `other` to `sum`, and keeps the simpler example. */
+static void add_finding(struct fuzz_finding *sum, const struct fuzz_finding *other)
+{
+    struct fuzz_finding merged = is_simpler(other, sum) ? *other : *sum;
+    merged.next = sum->next;
+    merged.count = sum->count + other->count;
+    merged.known = sum->known && other->known;
+    *sum = merged;
+}
+
+/* Reads a finding into the subject, and adds it to the one with its signature if there is one. */
 static void merge_finding(struct reader *reader, struct fuzz_subject *subject, const json_t *object)
 {
     struct fuzz_finding finding = {.minimal = json_is_true(json_object_get(object, "minimal"))};
     struct failure *failure = &finding.verdict.failure;
     finding.verdict.status = parse_finding_type(reader, read_text(reader, object, "type"));
-    snprintf(failure->signature, sizeof failure->signature, "%s",
-             read_text(reader, object, "signature"));
+    const char *cause = read_optional_text(reader, object, "cause");
+    const char *account = read_optional_text(reader, object, "account");
+    finding.has_causes = cause != NULL;
+    failure_sign(failure, read_text(reader, object, "signature"), cause != NULL ? cause : "");
+    snprintf(failure->account, sizeof failure->account, "%s", account != NULL ? account : "");
     snprintf(failure->message, sizeof failure->message, "%s", read_text(reader, object, "message"));
     failure->at = has_key(object, "at_ns")
                       ? (sim_time)read_number(reader, object, "at_ns", INT64_MAX)
@@ -151,11 +167,40 @@ static void merge_finding(struct reader *reader, struct fuzz_subject *subject, c
         **link = finding;
         return;
     }
-    struct fuzz_finding merged = is_simpler(&finding, *link) ? finding : **link;
-    merged.next = (*link)->next;
-    merged.count = (*link)->count + finding.count;
-    merged.known = (*link)->known && finding.known;
-    **link = merged;
+    add_finding(*link, &finding);
+}
+
+/* Returns the only other finding of the subject with the symptom of `old`, or NULL. */
+static struct fuzz_finding *only_with_symptom(const struct fuzz_subject *subject,
+                                              const struct fuzz_finding *old)
+{
+    struct fuzz_finding *found = NULL;
+    for (struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
+        if (each != old && failure_has_same_symptom(each->verdict.failure.signature,
+                                                    old->verdict.failure.signature)) {
+            if (found != NULL) {
+                return NULL;
+            }
+            found = each;
+        }
+    }
+    return found;
+}
+
+void fuzz_json_join_findings(struct fuzz *fuzz)
+{
+    for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
+        for (struct fuzz_finding **link = &subject->findings; *link != NULL;) {
+            struct fuzz_finding *same =
+                (*link)->has_causes ? NULL : only_with_symptom(subject, *link);
+            if (same != NULL) {
+                add_finding(same, *link);
+                *link = (*link)->next;
+            } else {
+                link = &(*link)->next;
+            }
+        }
+    }
 }
 
 /* ---- which plans were tried ---- */

@@ -50,27 +50,40 @@ static const char *unknown_reason(const struct fuzz_subject *subject)
 
 /* ---- text ---- */
 
+static void print_lines(const char *lines)
+{
+    for (const char *line = lines; line != NULL && *line != '\0';) {
+        size_t length = strcspn(line, "\n");
+        terminal_print(stdout, "        %.*s\n", (int)length, line);
+        line += length + (line[length] == '\n');
+    }
+}
+
 static void print_finding(const struct fuzz_finding *finding)
 {
     terminal_print(stdout, "      %s%s\n", finding->known ? "known: " : "",
                    finding->verdict.failure.message);
+    print_lines(finding->verdict.failure.account);
     if (finding->plan > 0) {
         printf("        in %" PRIu64 " plan%s; plan %" PRIu64 " %s %u fault%s\n", finding->count,
                plural_suffix(finding->count), finding->plan,
                finding->minimal ? "shrinks to" : "is kept with", finding->faults,
                plural_suffix(finding->faults));
     }
-    for (const char *line = finding->items; line != NULL && *line != '\0';) {
-        size_t length = strcspn(line, "\n");
-        terminal_print(stdout, "        %.*s\n", (int)length, line);
-        line += length + (line[length] == '\n');
-    }
+    print_lines(finding->items);
     if (finding->full_size != NULL) {
         terminal_print(stdout, "        at full size: %s\n", finding->full_size);
     }
     terminal_print(stdout, "        %s\n", finding->repeat);
     if (finding->explain != NULL) {
         terminal_print(stdout, "        %s\n", finding->explain);
+    }
+}
+
+static void print_findings(const struct fuzz_subject *subject)
+{
+    for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
+        print_finding(each);
     }
 }
 
@@ -161,12 +174,13 @@ void fuzz_output_subject(const struct fuzz_subject *subject)
                subject->plans - subject->without_expectations);
     }
     if (fuzz_output_has_servers(subject)) {
+        print_findings(subject); /* A long list of assertions and remarks may follow. */
         print_faults(subject);
     }
     fuzz_evidence_print(subject, stdout, print_line);
     print_coverage(&subject->coverage);
-    for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
-        print_finding(each);
+    if (!fuzz_output_has_servers(subject)) {
+        print_findings(subject);
     }
     fflush(stdout);
 }
@@ -219,7 +233,10 @@ static void put_finding(FILE *out, const struct fuzz_subject *subject,
                         const struct fuzz_finding *finding)
 {
     const char *element = is_failure(finding) ? "failure" : "error";
-    junit_open_case(out, subject->file, finding->verdict.failure.signature, 0);
+    const struct failure_parts parts = failure_split(finding->verdict.failure.signature);
+    struct report_text name = {0};
+    report_add(&name, "%s%s%s", parts.symptom, parts.cause[0] != '\0' ? ": " : "", parts.cause);
+    junit_open_case(out, subject->file, name.bytes, 0);
     if (finding->known) {
         junit_close_skipped(out, "known: the baseline lists it");
         return;
@@ -228,6 +245,7 @@ static void put_finding(FILE *out, const struct fuzz_subject *subject,
     junit_attribute(out, "message", finding->verdict.failure.message);
     junit_attribute(out, "type", fuzz_output_type(finding->verdict.status));
     fputc('>', out);
+    junit_text(out, finding->verdict.failure.account);
     junit_text(out, finding->text != NULL ? finding->text : "");
     junit_text(out, "\nrepeat: ");
     junit_text(out, finding->repeat);

@@ -242,7 +242,13 @@ static void put_new_findings(FILE *out, const struct fuzz *fuzz)
              finding = finding->next) {
             if (!finding->known && count++ < FINDINGS_SHOWN) {
                 put_text(out, "<p><b>", each->name, ":</b> ");
-                put_text(out, "", finding->verdict.failure.message, "</p>\n");
+                const struct failure_parts parts =
+                    failure_split(finding->verdict.failure.signature);
+                put_text(out, "", finding->verdict.failure.message, "");
+                if (parts.cause[0] != '\0') {
+                    put_text(out, "<br/>Cause: <code>", parts.cause, "</code>");
+                }
+                fputs("</p>\n", out);
             }
         }
     }
@@ -318,21 +324,35 @@ static void put_scenarios(FILE *out, const struct fuzz *fuzz)
     report_table_free(table);
 }
 
+/* Writes each line of a failure's account as an item of a list. */
+static void put_account(FILE *out, const char *account)
+{
+    fputs(*account != '\0' ? "<ul>\n" : "", out);
+    for (const char *line = account; *line != '\0';) {
+        struct report_text text = {0};
+        const size_t length = strcspn(line, "\n");
+        report_add(&text, "%.*s", (int)length, line);
+        put_text(out, "<li>", text.bytes, "</li>\n");
+        line += length + (line[length] == '\n');
+    }
+    fputs(*account != '\0' ? "</ul>\n" : "", out);
+}
+
 static void put_findings(FILE *out, const struct fuzz_subject *subject)
 {
-    put_text(out, "<section><h2>Findings in ", subject->name, "</h2>\n");
+    put_text(out, "<section class=\"findings\"><h2>Findings in ", subject->name, "</h2>\n");
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
-        put_text(out, each->known ? "<details><summary>known: " : "<details><summary>",
-                 each->verdict.failure.message, "");
-        put_count(out, ", in ", each->count, each->count == 1 ? " plan" : " plans");
-        put_text(out, "</summary><pre>", each->text != NULL ? each->text : each->file,
-                 "</pre></details>\n");
+        put_text(out, each->known ? "<p><b>known: " : "<p><b>", each->verdict.failure.message,
+                 "</b>");
+        put_count(out, ", in ", each->count, each->count == 1 ? " plan</p>\n" : " plans</p>\n");
+        put_account(out, each->verdict.failure.account);
         put_text(out, "<pre>", each->items != NULL ? each->items : "", "");
         put_text(out, "$ ", each->repeat, "");
         if (each->explain != NULL) {
             put_text(out, "\n$ ", each->explain, "");
         }
-        fputs("</pre>\n", out);
+        put_text(out, "</pre>\n<details class=\"aside\"><summary>Its scenario</summary><pre>",
+                 each->text != NULL ? each->text : each->file, "</pre></details>\n");
     }
     fputs("</section>\n", out);
 }
@@ -362,7 +382,7 @@ static const struct section server_sections[] = {
      .has_total = true, .is_open = true, .prefix = FEATURE_GUEST_PREFIX},
     {"Kinds of calls that met a fault",
      "The writes, syncs and messages of the servers, and how many plans aimed a fault at each.",
-     FEATURE_INJECTION_POINT, ':', .has_total = true, .is_open = true},
+     FEATURE_INJECTION_POINT, ':', .has_total = true},
     {0},
 };
 static const struct section common_sections[] = {
@@ -385,6 +405,12 @@ bool fuzz_output_html(const void *context, FILE *out)
         xml_print(out, notice.bytes);
         fputs("</p>\n", out);
     }
+    fputs("<style>.findings p, .findings li { overflow-wrap: anywhere; }</style>\n", out);
+    for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
+        if (each->findings != NULL) {
+            put_findings(out, each);
+        }
+    }
     fputs("<dl class=\"figures\">\n", out);
     for (const struct section *each = sections; each->title != NULL && each->kind != FEATURE_DEPTH;
          each++) {
@@ -392,11 +418,6 @@ bool fuzz_output_html(const void *context, FILE *out)
     }
     fputs("</dl>\n", out);
     put_scenarios(out, fuzz);
-    for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
-        if (each->findings != NULL) {
-            put_findings(out, each);
-        }
-    }
     for (const struct section *each = common_sections; each->title != NULL; each++) {
         put_section(out, each, &fuzz->coverage);
     }

@@ -102,6 +102,18 @@ static void release(struct workload *w, struct client *client)
     agents_forget(w->world->agents, &client->job);
 }
 
+/* Records how the command of a failed operation ended, with its last error or else its output. */
+static void say_failure(const struct workload *w, const struct agent_job *job)
+{
+    static const enum guest_operation_end ends[] = {[JOB_WAITS] = GUEST_OPERATION_NOT_STARTED,
+                                                    [JOB_RUNS] = GUEST_OPERATION_TIMED_OUT,
+                                                    [JOB_EXITED] = GUEST_OPERATION_EXITED,
+                                                    [JOB_LOST] = GUEST_OPERATION_LOST};
+    const char *error = job->lines[1].previous;
+    agents_say_failure(w->world->agents, w->origin, ends[job->state], job->status,
+                       error[0] == '\0' && job->output != NULL ? job->output : error);
+}
+
 /* Records the result of a client's command, makes the client idle, and wakes the workload. An
  * operation whose command failed has an unknown outcome (OPERATION_INFO). */
 static void on_ended(struct agent_job *job)
@@ -118,6 +130,9 @@ static void on_ended(struct agent_job *job)
         take_result(w, client);
     } else {
         complete(w, client, succeeded ? OPERATION_OK : OPERATION_INFO, NULL);
+        if (!succeeded) {
+            say_failure(w, job);
+        }
     }
     release(w, client);
     sim_event_arm(w->world->sim, w->item->event, now_of(w));
@@ -130,6 +145,7 @@ static void give_up(struct workload *w, struct client *client)
     agents_cancel(w->world->agents, &client->job);
     if (!client->is_own) {
         complete(w, client, client->job.state == JOB_WAITS ? OPERATION_FAIL : OPERATION_INFO, NULL);
+        say_failure(w, &client->job);
     }
     release(w, client);
 }

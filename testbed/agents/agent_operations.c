@@ -34,6 +34,14 @@ void agents_say_operation(struct agents *agents, uint32_t origin,
     agents_say(agents, GUEST_OPERATION, origin, values, event->server);
 }
 
+void agents_say_failure(struct agents *agents, uint32_t origin, enum guest_operation_end end,
+                        int64_t status, const char *error)
+{
+    char line[RECORD_TEXT_MAX + 1];
+    agents_say(agents, GUEST_OPERATION_FAILS, origin, (const int64_t[]){end, status},
+               agent_clean(error, strcspn(error, "\n"), line));
+}
+
 void agent_refuse_operation(struct agent *agent, const char *what)
 {
     agent_refuse(agent, what);
@@ -175,5 +183,9 @@ void agent_hear_operation(struct agent *agent, const json_t *message)
     int64_t *listed = numbers_of(agent, list);
     say_steps(agent, &event, value);
     agents_say_operation(agent->all, agent->collector, &event, listed, json_array_size(list));
+    if (event.type > OPERATION_OK) {
+        agents_say_failure(agent->all, agent->collector, GUEST_OPERATION_REPORTED, event.type,
+                           agent_text_of(message, "error"));
+    }
     free(listed);
 }

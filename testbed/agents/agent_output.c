@@ -68,6 +68,9 @@ void agent_log(struct agent *agent, uint32_t origin, int64_t service, struct age
     while (agent->lines <= AGENTS_LINES_MAX && agent_next_line(line, &bytes, end, text)) {
         if (agent->lines++ < AGENTS_LINES_MAX) {
             agents_say(agent->all, GUEST_OUTPUT, origin, &service, text);
+            if (text[0] != '\0') {
+                memcpy(line->previous, text, strlen(text) + 1);
+            }
         } else {
             agents_say(agent->all, GUEST_REFUSED, agent->origin, (const int64_t[]){false},
                        "more than 200,000 lines of output");

@@ -2,6 +2,7 @@
 
 #include "cpu/x86/x86_channel.h"
 #include "sim/assert.h"
+#include "testbed/agents/guest_files.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "vm/pc/pc_channel.h"
 
@@ -511,6 +512,7 @@ static void on_boot(void *context)
             (struct agent_service){.holds = holds, .waits = waits, .is_told = holds == 0 && !waits};
     }
     agents_say(agent->all, GUEST_BOOTS, agent->origin, NULL, end->spec->pc->boot.digest);
+    guest_files_boot(agent);
     while (agent->jobs != NULL && agent->jobs->state == JOB_RUNS) {
         struct agent_job *job = agent->jobs;
         job->state = JOB_LOST;
@@ -529,9 +531,16 @@ static void on_disk_asked(void *context, enum disk_op op)
     agent_disk_asked(((struct link_end *)context)->agent, op);
 }
 
-static void on_work(void *context, struct guest_mmu *memory, uint32_t processors, sim_time ns)
+static void on_work(void *context, struct board *board, uint32_t processors, sim_time ns)
 {
-    agent_worked(((struct link_end *)context)->agent, memory, processors, ns);
+    struct agent *agent = ((struct link_end *)context)->agent;
+    guest_files_end_slice(agent->files, board, processors);
+    agent_worked(agent, board_memory(board), processors, ns);
+}
+
+static void on_gone(void *context, const struct guest_mmu *memory, bool has_stopped)
+{
+    guest_files_lose_memory(((struct link_end *)context)->agent->files, memory, has_stopped);
 }
 
 static void on_disk_error(void *context)
@@ -593,6 +602,7 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
         end->channel.disk_refuses = on_disk_request;
         end->channel.disk_failed = on_disk_error;
         end->channel.worked = on_work;
+        end->channel.goes = on_gone;
         end->channel.disk_asked = on_disk_asked;
         end->channel.tap = &agent->tap;
     }

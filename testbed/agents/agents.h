@@ -77,6 +77,7 @@ void agents_answer_fence(struct agents *agents, uint32_t vm, const char *id,
 struct agent_line {
     char bytes[AGENTS_LINE_BYTES];
     uint32_t length;
+    char previous[RECORD_TEXT_MAX + 1]; /* The last recorded line that was not empty. */
 };
 
 /* A command that runs in a guest. The caller owns this struct, sets the members before the
@@ -128,6 +129,9 @@ bool agents_collect(struct agents *agents, uint32_t vm, uint32_t origin);
  * event. */
 void agents_say_operation(struct agents *agents, uint32_t origin,
                           const struct operation_event *event, int64_t *listed, size_t count);
+/* Records how an operation ended that did not succeed. */
+void agents_say_failure(struct agents *agents, uint32_t origin, enum guest_operation_end end,
+                        int64_t status, const char *error);
 /* Writes a guest record and returns its id. */
 uint64_t agents_say(struct agents *agents, enum guest_record kind, uint32_t origin,
                     const int64_t *values, const char *text);

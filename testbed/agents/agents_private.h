@@ -3,7 +3,8 @@
  *     agents.c           calls, orders and jobs       agent_messages.c     JSON, and assertions
  *     agent_settings.c   what a guest is told         agent_operations.c   operations of clients
  *     agent_faults.c     its clock and its disks      agent_output.c       bytes become lines
- *     guest_calls.c      its calls and threads        linux_*.c            what its kernel knows of them */
+ *     guest_calls.c      its calls and threads        linux_*.c            what its kernel knows of them
+ *     guest_files.c      the changes of its files that are not synced */
 #ifndef ORRERY_TESTBED_AGENTS_PRIVATE_H
 #define ORRERY_TESTBED_AGENTS_PRIVATE_H
 
@@ -54,6 +55,7 @@ struct agent {
     struct agent_tap *inside; /* The state for observing calls and threads, or NULL. */
     /* The processor's hook; NULL until a listener or a preemption needs it. */
     const struct x86_tap *tap;
+    struct guest_files *files;     /* NULL unless the guest has an image and a disk. */
     struct profile_entry *profile; /* The samples of agent_profile.c, or NULL. */
     sim_time unsampled_ns;
     /* The counters for the limits of A2. */
@@ -96,6 +98,8 @@ void agent_heal_disk(struct agent *agent, uint32_t service);
 struct guest_mmu;
 /* Returns the layout of the guest's kernel, which is read on first use, or NULL if it cannot be. */
 const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_mmu *memory);
+/* Gives the guest's processors the tap, from their next slice on. */
+void agent_install_tap(struct agent *agent);
 /* Implements `worked` of struct pc_channel. */
 void agent_worked(struct agent *agent, struct guest_mmu *memory, uint32_t processors, sim_time ns);
 

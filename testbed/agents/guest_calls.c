@@ -2,6 +2,7 @@
 
 #include "language/scenario_timeline.h"
 #include "testbed/agents/agents_private.h"
+#include "testbed/agents/guest_files.h"
 #include "testbed/agents/linux_thread.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "vm/pc/pc.h"
@@ -238,14 +239,30 @@ static void preempt(const struct agent *agent, const struct x86_thread *on)
 
 /* ---- the tap ---- */
 
+/* Shows a system call or a return to the tracker of files, if that has an interest in it. */
+static void track_files(struct agent *agent, enum x86_tap_event event, const struct x86_thread *on)
+{
+    if (agent->files == NULL || !guest_files_want(agent->files, event, on)) {
+        return;
+    }
+    const struct linux_kernel *kernel = agent_kernel(agent, on->memory);
+    if (kernel != NULL) {
+        const struct running_thread thread = linux_thread_on(kernel, on);
+        guest_files_see(agent->files, event, &thread);
+    }
+}
+
 /* Handles a guest thread's system call, return from one, or preemption. While the guest boots, it
  * only clears the `held` entries. */
 static void on_event(void *context, enum x86_tap_event event, const struct x86_thread *on)
 {
-    const struct agent *agent = context;
+    struct agent *agent = context;
     if (agent->is_booting) {
         memset(agent->inside->held, 0, sizeof agent->inside->held);
-    } else if (event == X86_TAP_SYSCALL) {
+        return;
+    }
+    track_files(agent, event, on);
+    if (event == X86_TAP_SYSCALL) {
         see_call(agent, on);
     } else if (event == X86_TAP_RETURN) {
         see_return(agent, on);
@@ -264,6 +281,11 @@ static struct agent_tap *inside_of(struct agent *agent)
     return agent->inside;
 }
 
+void agent_install_tap(struct agent *agent)
+{
+    agent->tap = &inside_of(agent)->tap;
+}
+
 const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_mmu *memory)
 {
     struct agent_tap *tap = inside_of(agent);
@@ -280,7 +302,7 @@ const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_
 void guest_calls_listen(struct agents *agents, uint32_t vm, struct guest_listener *listener)
 {
     struct agent_tap *tap = inside_of(agents->of_vm[vm]);
-    agents->of_vm[vm]->tap = &tap->tap;
+    agent_install_tap(agents->of_vm[vm]);
     listener->next = tap->listeners;
     tap->listeners = listener;
 }
@@ -301,7 +323,7 @@ void guest_threads_preempt(struct agents *agents, uint32_t vm, struct guest_pree
     struct agent_tap *tap = inside_of(agent);
     struct chance of_vm =
         chance_key(sim_seed(recorder_sim(agents->recorder)), "guest.preempt", agent->vm->name);
-    agent->tap = &tap->tap;
+    agent_install_tap(agent);
     tap->preemption = preemption;
     tap->chance = (struct chance){chance_identifier(of_vm, (uint64_t)now_of(agent))};
     tap->draws = 0;

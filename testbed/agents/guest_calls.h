@@ -1,6 +1,6 @@
 /* testbed/agents/guest_calls.h - the system calls, disk requests and threads of guests with an image.
  *
- *  G1. Listening changes nothing in a run, and costs nothing until a listener is registered.
+ *  G1. Listening changes nothing in a run.
  *  G2. Each call is reported once, before it has had any effect. System calls during a boot and
  *      those of the agent are not reported.
  *  G3. A held thread makes its call only after the events of this instant have run and the agent

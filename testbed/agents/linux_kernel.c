@@ -66,6 +66,25 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [MOUNT_ROOT] = "mount.mnt.mnt_root",
     [MOUNT_PARENT] = "mount.mnt_parent",
     [MOUNT_POINT] = "mount.mnt_mountpoint",
+    [FOLDERS_ROOT] = "fs_struct.root",
+    [FILE_FLAGS] = "file.f_flags",
+    [FILE_MODE] = "file.f_mode",
+    [FILE_PRIVATE] = "file.private_data",
+    [INODE_NUMBER] = "inode.i_ino",
+    [INODE_SIZE] = "inode.i_size",
+    [INODE_LINKS] = "inode.i_nlink",
+    [INODE_VOLUME] = "inode.i_sb",
+    [INODE_PAGE_MARKS] = "inode.i_data.i_pages.xa_flags",
+    [VOLUME_MAGIC] = "super_block.s_magic",
+    [VOLUME_DEVICE] = "super_block.s_bdev",
+    [VOLUME_PRIVATE] = "super_block.s_fs_info",
+    [MOUNT_VOLUME] = "mount.mnt.mnt_sb",
+    [MOUNT_CHILDREN] = "mount.mnt_mounts",
+    [MOUNT_SIBLINGS] = "mount.mnt_child",
+    [EXT4_JOURNAL] = "ext4_sb_info.s_journal",
+    [JOURNAL_RUNNING] = "journal_s.j_running_transaction",
+    [JOURNAL_NEXT] = "journal_s.j_transaction_sequence",
+    [JOURNAL_COMMITTED] = "journal_s.j_commit_sequence",
 };
 
 uint64_t linux_kernel_word(const struct guest_mmu *memory, uint64_t address)
@@ -208,7 +227,8 @@ static uint32_t offset_in(const struct types *types, uint32_t type, const char *
     size_t at =
         type < types->count && depth < NESTING_MAX ? types->places[type] : types->table.size;
     uint32_t info = FIELD(types, at, btf_type, info);
-    uint32_t count = BTF_INFO_KIND(info) == BTF_KIND_STRUCT ? BTF_INFO_VLEN(info) : 0;
+    uint32_t kind = BTF_INFO_KIND(info);
+    uint32_t count = kind == BTF_KIND_STRUCT || kind == BTF_KIND_UNION ? BTF_INFO_VLEN(info) : 0;
     for (at += sizeof(struct btf_type); count > 0; count--, at += sizeof(struct btf_member)) {
         uint32_t name_at = FIELD(types, at, btf_member, name_off);
         const char *rest = name_at == 0 ? path : behind_name(types, name_at, path);
@@ -250,7 +270,9 @@ const char *linux_kernel_read(const struct guest_mmu *memory, struct linux_kerne
     index_types(&types);
     for (uint32_t i = 0; i < LINUX_FIELDS; i++) {
         out->fields[i] = offset_of(&types, field_paths[i]);
-        missing = out->fields[i] == SIM_NONE ? field_paths[i] : missing;
+        if (out->fields[i] == SIM_NONE && i < LINUX_REQUIRED_FIELDS) {
+            missing = field_paths[i];
+        }
     }
     free(types.places);
     free(types.table.bytes);

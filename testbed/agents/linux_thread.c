@@ -5,9 +5,13 @@
 #include <string.h>
 
 #define FOLDERS_MAX 64U /* The most directories and mounts that are walked for one path. */
+/* The mount of the first disk, which stores the changes of the root (packaging/image/init.sh). */
+#define ROOT_CHANGES "/.orrery/disk"
 
 /* Constants of Linux on x86-64, which BTF does not have. */
-#define LINUX_AT_FDCWD       (-100)
+#define LINUX_O_DSYNC        010000U
+#define LINUX_FMODE_CREATED  0x100000U
+#define OVERLAY_MAGIC        0x794c7630U
 #define LINUX_CREAT_OR_TRUNC 01100U
 #define TIF_NEED_RESCHED     3U
 #define RESCHEDULE_VECTOR    0xfdU
@@ -76,13 +80,11 @@ static bool prepend(char path[GUEST_OBJECT_BYTES], const char *name)
     return length < (int)sizeof longer;
 }
 
-/* Prepends the absolute path of the kernel's `struct path` at the address `place`. */
-static void prepend_place(const struct running_thread *t, uint64_t place,
+/* Prepends the absolute path of a directory entry in a mount. */
+static void prepend_entry(const struct running_thread *t, uint64_t mount, uint64_t entry,
                           char path[GUEST_OBJECT_BYTES])
 {
     char name[GUEST_OBJECT_BYTES];
-    uint64_t entry = field_of(t, place, PATH_ENTRY);
-    uint64_t mount = field_of(t, place, PATH_MOUNT) - t->kernel->fields[MOUNT_PUBLIC];
     for (uint32_t i = 0; i < FOLDERS_MAX; i++) {
         bool is_root = entry == field_of(t, mount, MOUNT_ROOT);
         uint64_t parent =
@@ -98,6 +100,18 @@ static void prepend_place(const struct running_thread *t, uint64_t place,
     if (path[0] == '\0') {
         (void)prepend(path, "");
     }
+}
+
+static uint64_t mount_of(const struct running_thread *t, uint64_t place)
+{
+    return field_of(t, place, PATH_MOUNT) - t->kernel->fields[MOUNT_PUBLIC];
+}
+
+/* Prepends the absolute path of the kernel's `struct path` at the address `place`. */
+static void prepend_place(const struct running_thread *t, uint64_t place,
+                          char path[GUEST_OBJECT_BYTES])
+{
+    prepend_entry(t, mount_of(t, place), field_of(t, place, PATH_ENTRY), path);
 }
 
 /* Returns the address of the descriptor's `struct file`, or 0 if the descriptor is not open. */
@@ -126,22 +140,94 @@ static void describe_file(const struct running_thread *t, uint64_t file, struct 
     call->effect = type == MODE_SOCKET && call->effect != EFFECT_NONE ? EFFECT_SEND : EFFECT_NONE;
 }
 
-/* Sets `call->object` to the path at the guest's `address`. A relative path is resolved against the
- * descriptor `folder`, which may be LINUX_AT_FDCWD. */
-static void describe_path(const struct running_thread *t, int32_t folder, uint64_t address,
-                          struct guest_call *call)
+void linux_thread_path_at(const struct running_thread *thread, int32_t folder, uint64_t address,
+                          char out[GUEST_OBJECT_BYTES])
 {
     char given[GUEST_OBJECT_BYTES - 1];
-    const char *name = text_at(t, address, given, sizeof given);
-    const uint32_t *fields = t->kernel->fields;
-    (void)prepend(call->object, name + (name[0] == '/' ? 1 : strncmp(name, "./", 2) == 0 ? 2 : 0));
+    const char *name = text_at(thread, address, given, sizeof given);
+    const uint32_t *fields = thread->kernel->fields;
+    out[0] = '\0';
+    (void)prepend(out, name + (name[0] == '/' ? 1 : strncmp(name, "./", 2) == 0 ? 2 : 0));
     if (name[0] != '/') {
-        prepend_place(t,
+        prepend_place(thread,
                       folder == LINUX_AT_FDCWD
-                          ? field_of(t, t->task, TASK_FOLDERS) + fields[FOLDERS_CURRENT]
-                          : file_of(t, (uint32_t)folder) + fields[FILE_PLACE],
-                      call->object);
+                          ? field_of(thread, thread->task, TASK_FOLDERS) + fields[FOLDERS_CURRENT]
+                          : file_of(thread, (uint32_t)folder) + fields[FILE_PLACE],
+                      out);
     }
+}
+
+void linux_thread_path_of(const struct running_thread *thread, uint32_t descriptor,
+                          char out[GUEST_OBJECT_BYTES])
+{
+    out[0] = '\0';
+    prepend_place(thread, file_of(thread, descriptor) + thread->kernel->fields[FILE_PLACE], out);
+}
+
+bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,
+                       struct linux_file *out)
+{
+    const uint64_t file = file_of(thread, descriptor);
+    uint64_t inode = field_of(thread, file, FILE_INODE);
+    const uint32_t type = (uint16_t)field_of(thread, inode, INODE_MODE) >> MODE_SHIFT;
+    *out = (struct linux_file){.is_folder = type == MODE_FOLDER};
+    if (type != MODE_FILE) {
+        return out->is_folder;
+    }
+    if (field_of(thread, field_of(thread, inode, INODE_VOLUME), VOLUME_MAGIC) == OVERLAY_MAGIC) {
+        inode = field_of(thread, field_of(thread, file, FILE_PRIVATE), FILE_INODE);
+    }
+    out->inode = (struct linux_inode){inode, field_of(thread, inode, INODE_NUMBER),
+                                      field_of(thread, inode, INODE_VOLUME)};
+    out->is_created = (field_of(thread, file, FILE_MODE) & LINUX_FMODE_CREATED) != 0;
+    out->is_synchronous = (field_of(thread, file, FILE_FLAGS) & LINUX_O_DSYNC) != 0;
+    return field_of(thread, out->inode.volume, VOLUME_DEVICE) != 0;
+}
+
+/* Returns the child of `mount` through which `path` leads, or 0. */
+static uint64_t child_towards(const struct running_thread *t, uint64_t mount, const char *path)
+{
+    const uint64_t head = mount + t->kernel->fields[MOUNT_CHILDREN];
+    uint64_t link = linux_kernel_word(t->on->memory, head), found = 0;
+    size_t shortest = SIZE_MAX;
+    for (uint32_t i = 0; i < FOLDERS_MAX && link != head; i++) {
+        const uint64_t child = link - t->kernel->fields[MOUNT_SIBLINGS];
+        char point[GUEST_OBJECT_BYTES] = "";
+        prepend_entry(t, mount, field_of(t, child, MOUNT_POINT), point);
+        const size_t length = strlen(point);
+        if (length < shortest && strncmp(path, point, length) == 0 &&
+            (path[length] == '/' || path[length] == '\0')) {
+            shortest = length;
+            found = child;
+        }
+        link = linux_kernel_word(t->on->memory, link);
+    }
+    return found;
+}
+
+/* Returns the innermost mount below `mount` that contains `path`. */
+static uint64_t mount_around(const struct running_thread *t, uint64_t mount, const char *path)
+{
+    for (uint32_t i = 0; i < FOLDERS_MAX; i++) {
+        const uint64_t child = child_towards(t, mount, path);
+        if (child == 0) {
+            break;
+        }
+        mount = child;
+    }
+    return mount;
+}
+
+uint64_t linux_thread_volume(const struct running_thread *thread, const char *path)
+{
+    const uint64_t root = mount_of(thread, field_of(thread, thread->task, TASK_FOLDERS) +
+                                               thread->kernel->fields[FOLDERS_ROOT]);
+    uint64_t mount = mount_around(thread, root, path);
+    if (mount == root) {
+        mount = mount_around(thread, root, ROOT_CHANGES);
+    }
+    const uint64_t volume = field_of(thread, mount, MOUNT_VOLUME);
+    return field_of(thread, volume, VOLUME_DEVICE) != 0 ? volume : 0;
 }
 
 void linux_thread_describe(const struct running_thread *thread, const struct guest_call_row *row,
@@ -159,8 +245,8 @@ void linux_thread_describe(const struct running_thread *thread, const struct gue
     if (row->object == NAMES_DESCRIPTOR) {
         describe_file(thread, file_of(thread, (uint32_t)arguments[0]), call);
     } else if (row->object != NAMES_NOTHING) {
-        describe_path(thread, path > 0 ? (int32_t)arguments[0] : LINUX_AT_FDCWD, arguments[path],
-                      call);
+        linux_thread_path_at(thread, path > 0 ? (int32_t)arguments[0] : LINUX_AT_FDCWD,
+                             arguments[path], call->object);
     }
 }
 

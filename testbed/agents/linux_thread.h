@@ -9,8 +9,10 @@
 #include "cpu/x86/x86_tap.h"
 #include "testbed/agents/guest_calls.h"
 #include "testbed/agents/linux_kernel.h"
+#include "testbed/agents/linux_volume.h"
 
 #define LINUX_NAME_BYTES 16U
+#define LINUX_AT_FDCWD   (-100)
 
 struct running_thread {
     const struct linux_kernel *kernel;
@@ -30,6 +32,27 @@ uint32_t linux_thread_service(const struct running_thread *thread);
  * make. */
 void linux_thread_describe(const struct running_thread *thread, const struct guest_call_row *row,
                            struct guest_call *call);
+
+/* An open file or folder. */
+struct linux_file {
+    struct linux_inode inode; /* Behind an overlay, that of the real file. Zero for a folder. */
+    bool is_folder;
+    bool is_created;     /* Its `open` has created it. */
+    bool is_synchronous; /* It was opened with O_SYNC or O_DSYNC. */
+};
+/* Describes an open descriptor. Returns false unless it is a folder, or a file on a disk. */
+bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,
+                       struct linux_file *out);
+/* Writes the path that an open descriptor has now. */
+void linux_thread_path_of(const struct running_thread *thread, uint32_t descriptor,
+                          char out[GUEST_OBJECT_BYTES]);
+/* Writes the absolute form of the path at the guest's `address`, in which links and `..` stay. A
+ * relative path begins at the descriptor `folder`, which may be LINUX_AT_FDCWD. */
+void linux_thread_path_at(const struct running_thread *thread, int32_t folder, uint64_t address,
+                          char out[GUEST_OBJECT_BYTES]);
+/* Returns the volume that stores the changes of an absolute path, or 0 if that is on no disk. */
+uint64_t linux_thread_volume(const struct running_thread *thread, const char *path);
+
 /* Preempts the thread before its next instruction, for about `for_ns`. The program can notice
  * this only by reading the clock. */
 void linux_thread_suspend(const struct running_thread *thread, sim_time for_ns);

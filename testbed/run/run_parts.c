@@ -11,6 +11,7 @@
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "report/contradiction.h"
+#include "report/server_cause.h"
 #include "san/disk/disk.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
@@ -306,10 +307,38 @@ static int64_t verdict_of(enum truth held)
     return held == TRUTH_TRUE ? 0 : held == TRUTH_FALSE ? 1 : 2;
 }
 
+struct cause_records {
+    struct world *world;
+    int64_t sentences;
+};
+
+/* Records a sentence in pieces that end between characters. */
+static void say_cause(void *context, enum server_cause_topic topic, const char *sentence)
+{
+    struct cause_records *said = context;
+    (void)topic;
+    for (size_t length = 0; *sentence != '\0'; sentence += length) {
+        char piece[RECORD_TEXT_MAX + 1];
+        for (length = strnlen(sentence, RECORD_TEXT_MAX);
+             length > 1 && (sentence[length] & 0xc0) == 0x80;) {
+            length--;
+        }
+        snprintf(piece, sizeof piece, "%.*s", (int)length, sentence);
+        agents_say(said->world->agents, GUEST_CAUSE, said->world->control_origin, &said->sentences,
+                   piece);
+    }
+    said->sentences++;
+}
+
 /* For `explain`, which has only the recording. */
 static void say_servers(struct world *world, const struct run_result *result, const char *headline)
 {
     struct contradiction account = {0};
+    struct server_cause cause;
+    recorder_want(world->recorder,
+                  recorder_kind_find(world->recorder, guest_record_kinds[GUEST_CAUSE].name));
+    server_cause_of(result, &cause);
+    server_cause_tell(result, &cause, say_cause, &(struct cause_records){world, 0});
     for (uint32_t i = result->scenario->item_count + 1; i-- > 0 && account.count == 0;) {
         contradiction_of(result, i, &account);
     }

@@ -84,9 +84,10 @@ static int try_future(void *context, uint32_t index, FILE *out)
     }
     struct failure failure = finish(run, (2 * search->found.end) + (60 * SIM_S));
     if (failure.signature[0] != '\0') {
-        return OUTCOME_STATUS + (strcmp(failure.signature, search->found.failure.signature) == 0
-                                     ? FAILS_ALIKE
-                                     : FAILS_OTHERWISE);
+        return OUTCOME_STATUS +
+               (failure_has_same_symptom(failure.signature, search->found.failure.signature)
+                    ? FAILS_ALIKE
+                    : FAILS_OTHERWISE);
     }
     return OUTCOME_STATUS + (run_result_of(run)->verdict == RUN_PASS ? PASSES : UNDECIDED);
 }

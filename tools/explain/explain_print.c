@@ -169,6 +169,39 @@ static void add_notes(struct report_text *text, const struct explained *run)
     }
 }
 
+/* Prints a whole sentence as an item of a list. */
+static void put_cause_sentence(FILE *out, const char *text)
+{
+    for (const char *margin = "    - "; *text != '\0'; margin = "      ") {
+        (void)fputs(margin, out);
+        put_words(out, &text, EXPLAIN_COLUMNS - (uint32_t)strlen(margin));
+        (void)fputc('\n', out);
+    }
+}
+
+/* Prints the recorded sentences about why servers failed. */
+static void put_cause(FILE *out, const struct explained *run)
+{
+    uint32_t kind = recording_kind_find(run->recording, guest_record_kinds[GUEST_CAUSE].name);
+    struct report_text sentence = {0};
+    struct record record;
+    int64_t number = 0;
+    recording_seek(run->recording, run->history->end);
+    while (kind != SIM_NONE && recording_next(run->recording, &record)) {
+        const struct guest_cause_fields *said = record_fields(&record);
+        if (record.kind != kind) {
+            continue;
+        }
+        if (said->sentence != number) {
+            put_cause_sentence(out, sentence.bytes);
+            sentence = (struct report_text){0};
+            number = said->sentence;
+        }
+        report_add(&sentence, "%s", record.text);
+    }
+    put_cause_sentence(out, sentence.bytes);
+}
+
 /* Prints the verdict, the lines of the story, the paragraph `wait` and the closing notes. Returns
  * the number of lines printed. */
 static uint32_t put_story(FILE *out, const struct explained *run, const char *wait)
@@ -180,6 +213,7 @@ static uint32_t put_story(FILE *out, const struct explained *run, const char *wa
     add_notes(&notes, run);
     (void)snprintf(margin, sizeof margin, "%s  ", story_verdict(story));
     uint32_t lines = put_paragraph(out, margin, heading.bytes);
+    put_cause(out, run); /* These lines do not count towards the story's limit. */
     for (uint32_t i = 0; i < story->line_count; i++) {
         const struct story_line *line = &story->lines[i];
         (void)snprintf(margin, sizeof margin, "%*s  %*s  ", time_columns(run),

@@ -103,7 +103,7 @@ static void stop(struct pc *pc, const char *death)
     if (pc->stopped) {
         return;
     }
-    pc->stopped = true;
+    pc->stopped = pc->stopped_by_itself = true;
     pc_end_lines(pc);
     x86_get_registers(board_processor(pc->board), &registers);
     post_mortem_place(pc->board, &pc->with.spec->boot, place);
@@ -157,7 +157,7 @@ static enum board_stop run_board(struct pc *pc)
     sim_time worked = board_worked(pc->board);
     enum board_stop why = board_run(pc->board, board_now(pc->board) + PC_SLICE_NS);
     if (channel != NULL && channel->worked != NULL) {
-        channel->worked(channel->context, board_memory(pc->board), processors_of(pc),
+        channel->worked(channel->context, pc->board, processors_of(pc),
                         board_worked(pc->board) - worked);
     }
     return why;
@@ -336,6 +336,10 @@ struct pc *pc_new(const struct pc_options *options)
 
 void pc_free(struct pc *pc)
 {
+    const struct pc_channel *channel = pc->with.spec->channel;
+    if (channel != NULL && channel->goes != NULL) {
+        channel->goes(channel->context, board_memory(pc->board), pc->stopped_by_itself);
+    }
     machine_unwatch(pc->with.machine, on_machine, pc);
     guest_cpu_close(&pc->cpu);
     machine_timer_close(&pc->timer);

@@ -34,7 +34,10 @@ struct pc_channel {
      * events of this instant. May be NULL. */
     void (*disk_asked)(void *context, enum disk_op op);
     /* Called after each slice with the time for which the PC worked in it. May be NULL. */
-    void (*worked)(void *context, struct guest_mmu *memory, uint32_t processors, sim_time ns);
+    void (*worked)(void *context, struct board *board, uint32_t processors, sim_time ns);
+    /* Called before an instance is freed, while its memory can still be read. `has_stopped` says
+     * that the guest had stopped by itself. May be NULL. */
+    void (*goes)(void *context, const struct guest_mmu *memory, bool has_stopped);
     /* Once `*tap` is set, all processors get that tap. May be NULL. */
     const struct x86_tap *const *tap;
 };

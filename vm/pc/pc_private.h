@@ -48,6 +48,7 @@ struct pc {
     bool hangs;                  /* by its heartbeat */
     struct guest_cpu cpu;
     bool started, stopped;
+    bool stopped_by_itself; /* Not saved: it only words what the end of this instance discards. */
     bool told;              /* its totals are recorded */
     sim_time worked_before; /* on another host */
     uint64_t stores_before; /* the same */

@@ -1,0 +1,319 @@
+#include "report/lost_files.h"
+
+#include "language/guest_call_table.h"
+#include "language/scenario_images.h"
+#include "language/scenario_vms.h"
+#include "records/log_lines.h"
+
+#include <fnmatch.h>
+#include <string.h>
+#include <sys/param.h>
+
+/* ---- what matters ---- */
+
+static bool loses_name(const struct judge_unsynced *file)
+{
+    return file->has_name && file->name.is_discarded;
+}
+
+static bool loses_data(const struct judge_unsynced *file)
+{
+    return file->has_data && file->data.is_discarded;
+}
+
+static const char *last_component(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash != NULL ? slash + 1 : path;
+}
+
+/* The ending `.log` says nothing, since write-ahead logs have it too. */
+static bool is_bookkeeping(const char *path)
+{
+    static const char *const patterns[] = {
+        "*.pid", "*/pid",      "*.lock",     "*.lck", "*/LOCK", "*/lock",        "*/lock.*",
+        "*/LOG", "*/LOG.old*", "/var/log/*", "*.out", "*.err",  "*/hsperfdata_*"};
+    for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
+        if (fnmatch(patterns[i], path, 0) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A name such as "log" or "5" may stand in an error by chance. So the name alone counts only if it
+ * has a letter and the file has been looked at. */
+static bool is_named(const struct judge_unsynced *file, const struct lost_files_clues *clues)
+{
+    const char *name = last_component(file->path);
+    return file->vm == clues->vm &&
+           (log_line_names(clues->error, file->path) ||
+            (file->seen.look != GUEST_DOES_NOT_LOOK && name[strspn(name, "0123456789")] != '\0' &&
+             log_line_names(clues->error, name)));
+}
+
+static bool is_read(const struct judge_unsynced *file)
+{
+    return file->seen.look >= GUEST_ASKS_FOR_IT ||
+           (file->seen.look == GUEST_OPENS_ITS_FOLDER && file->has_name);
+}
+
+/* Returns whether the file can hold a change among the contradicting operations (L2). */
+static bool fits_operations(const struct judge_unsynced *file,
+                            const struct contradiction *contradiction)
+{
+    bool has_changes = false;
+    for (uint32_t i = 0; i < contradiction->count; i++) {
+        const struct contradiction_span *span = &contradiction->spans[i];
+        if (span->kind != SPAN_CHANGES) {
+            continue;
+        }
+        has_changes = true;
+        const bool by_data =
+            file->has_data && file->data.first <= span->until && file->data.last >= span->from;
+        const bool by_name = file->has_name && file->name.first <= span->until;
+        if (span->from <= file->cut.at && (by_data || by_name)) {
+            return file->cut.at <= contradiction->until;
+        }
+    }
+    return !has_changes;
+}
+
+static struct lost_file weigh(const struct judge_unsynced *file,
+                              const struct lost_files_clues *clues)
+{
+    struct lost_file entry = {.file = file,
+                              .is_named = is_named(file, clues),
+                              .is_discarded = loses_name(file) || loses_data(file)};
+    const bool is_content = !is_bookkeeping(file->path);
+    const bool is_found_damaged = file->seen.found == GUEST_FOUND_MISSING ||
+                                  (file->seen.size >= 0 && file->seen.size < file->size);
+    const bool is_on_failed_vm = clues->vm == SIM_NONE || clues->vm == file->vm;
+    entry.matters = entry.is_named || (is_content && is_read(file) && is_on_failed_vm &&
+                                       fits_operations(file, clues->contradiction));
+    const bool reasons[] = {entry.is_named,
+                            entry.matters,
+                            is_content,
+                            is_read(file),
+                            entry.is_discarded,
+                            file->has_data,
+                            file->seen.look == GUEST_OPENS_TO_READ,
+                            is_found_damaged};
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
+        entry.weight = (2 * entry.weight) + reasons[i];
+    }
+    return entry;
+}
+
+/* Compares the paths without what varies in them, so that other runs come to the same order. */
+static int compare_patterns(const struct lost_file *a, const struct lost_file *b)
+{
+    char patterns[2][LOG_LINE_BYTES];
+    log_line_pattern(a->file->path, patterns[0]);
+    log_line_pattern(b->file->path, patterns[1]);
+    return strcmp(patterns[0], patterns[1]);
+}
+
+static bool precedes(const struct lost_file *a, const struct lost_file *b)
+{
+    return a->weight != b->weight ? a->weight > b->weight : compare_patterns(a, b) <= 0;
+}
+
+static bool are_alike(const struct lost_file *a, const struct lost_file *b)
+{
+    return loses_name(a->file) == loses_name(b->file) &&
+           loses_data(a->file) == loses_data(b->file) && compare_patterns(a, b) == 0;
+}
+
+/* Inserts an entry at its place, joined with an earlier one of its kind. */
+static void insert(struct lost_files *all, struct lost_file entry)
+{
+    struct lost_file *entries = all->entries;
+    uint32_t at = 0;
+    while (at < all->count && !are_alike(&entries[at], &entry)) {
+        at++;
+    }
+    if (at < all->count) {
+        const uint32_t others = entries[at].others + 1;
+        entry = precedes(&entry, &entries[at]) ? entry : entries[at];
+        entry.others = others;
+    } else if (at < LOST_FILES_MAX) {
+        all->count++;
+    } else if (precedes(&entry, &entries[--at])) {
+        all->omitted += 1 + entries[at].others;
+    } else {
+        all->omitted++;
+        return;
+    }
+    for (; at > 0 && precedes(&entry, &entries[at - 1]); at--) {
+        entries[at] = entries[at - 1];
+    }
+    entries[at] = entry;
+}
+
+void lost_files_of(const struct run_result *result, const struct lost_files_clues *clues,
+                   struct lost_files *out)
+{
+    out->count = out->omitted = 0;
+    for (const struct judge_unsynced *file = judge_unsynced(result->judge); file != NULL;
+         file = file->before) {
+        const bool is_first_of_cut = file->before == NULL || file->before->vm != file->vm ||
+                                     file->before->cut.at != file->cut.at;
+        if (file->cut.at > clues->until) {
+            continue;
+        }
+        out->omitted += is_first_of_cut ? (uint32_t)file->cut.omitted : 0;
+        if (file->has_data || file->has_name) {
+            insert(out, weigh(file, clues));
+        }
+    }
+}
+
+/* ---- words ---- */
+
+static const char *program_name_of(const struct scenario *scenario, uint32_t vm, int64_t service)
+{
+    return service >= 0 ? scenario->vms[vm].guest.programs[service].name : "a command";
+}
+
+/* Appends the call that made a change, such as "write by redis at 3.1 s". */
+static void add_call(struct report_text *text, const struct scenario *scenario, uint32_t vm,
+                     const struct guest_unsynced_fields *change)
+{
+    char at[REPORT_FIGURE_BYTES];
+    if (change->call < 0) {
+        report_add(text, "no write call, so perhaps a mapping");
+    } else {
+        report_add(text, "%s by %s at %s", guest_call_table[change->call].word,
+                   program_name_of(scenario, vm, change->service), report_moment(change->last, at));
+    }
+}
+
+/* Appends what a program saw of the file after the boot, such as "finds it missing". */
+static void add_look(struct report_text *text, const struct judge_unsynced *file)
+{
+    static const char *const looks[] = {[GUEST_OPENS_TO_WRITE] = "opens it to write",
+                                        [GUEST_OPENS_ITS_FOLDER] = "looks into its folder",
+                                        [GUEST_ASKS_FOR_IT] = "asks for it",
+                                        [GUEST_OPENS_TO_READ] = "opens it"};
+    char found[REPORT_FIGURE_BYTES], had[REPORT_FIGURE_BYTES];
+    if (file->seen.found == GUEST_FOUND_MISSING) {
+        report_add(text, "finds it missing");
+    } else if (file->seen.size >= 0 && file->size >= 0 && file->seen.size != file->size) {
+        report_add(text, "finds %s instead of %s",
+                   report_plural((uint64_t)file->seen.size, "byte", "bytes", found),
+                   report_count((uint64_t)file->size, had));
+    } else {
+        report_add(text, "%s", looks[file->seen.look]);
+    }
+}
+
+static bool is_rename(const struct guest_unsynced_fields *change)
+{
+    return change->call >= 0 && strstr(guest_call_table[change->call].word, "rename") != NULL;
+}
+
+static const char *change_word(const struct guest_unsynced_fields *change)
+{
+    static const char *const words[] = {[GUEST_CHANGED_DATA] = "data",
+                                        [GUEST_CREATED_NAME] = "creation",
+                                        [GUEST_REPLACED_NAME] = "replacement",
+                                        [GUEST_REMOVED_NAME] = "removal"};
+    return is_rename(change) ? "rename" : words[change->change];
+}
+
+/* Writes the changes to tell: those that were discarded, or if none surely was, all. Returns their
+ * number. */
+static uint32_t changes_of(const struct lost_file *entry,
+                           const struct guest_unsynced_fields *out[2])
+{
+    const struct judge_unsynced *file = entry->file;
+    uint32_t count = 0;
+    if (entry->is_discarded ? loses_name(file) : file->has_name) {
+        out[count++] = &file->name;
+    }
+    if (entry->is_discarded ? loses_data(file) : file->has_data) {
+        out[count++] = &file->data;
+    }
+    return count;
+}
+
+void lost_file_add_sentence(struct report_text *text, const struct scenario *scenario,
+                            const struct lost_file *entry)
+{
+    const struct judge_unsynced *file = entry->file;
+    const struct guest_unsynced_fields *changes[2];
+    const uint32_t count = changes_of(entry, changes);
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(text, "the %s of %s at %s %s", file->cut.by_itself ? "reset" : "power cut",
+               scenario->vms[file->vm].label.shown, report_moment(file->cut.at, figure),
+               entry->is_discarded ? "discarded" : "may have discarded");
+    for (uint32_t i = 0; i < count; i++) {
+        if (i == 0) {
+            report_add(text, " the unsynced %s %s %s (", change_word(changes[i]),
+                       is_rename(changes[i]) ? "to" : "of", file->path);
+        } else {
+            report_add(text, " and its %s (", change_word(changes[i]));
+        }
+        add_call(text, scenario, file->vm, changes[i]);
+        report_add(text, ")");
+    }
+    if (file->seen.look != GUEST_DOES_NOT_LOOK) {
+        report_add(text, "; after the boot, %s ",
+                   program_name_of(scenario, file->vm, file->seen.service));
+        add_look(text, file);
+    }
+    if (entry->others > 0) {
+        report_add(text, "; likewise %s",
+                   report_plural(entry->others, "similar file", "similar files", figure));
+    }
+}
+
+static void add_row(struct report_table *table, const struct scenario *scenario,
+                    const struct lost_file *entry)
+{
+    const struct judge_unsynced *file = entry->file;
+    const struct guest_unsynced_fields *changes[2];
+    const uint32_t count = changes_of(entry, changes);
+    struct report_text note = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    report_cell(table, "%s", report_moment(file->cut.at, figure));
+    report_cell(table, "%s", scenario->vms[file->vm].label.shown);
+    report_add(&note, "%s", file->path);
+    if (entry->others > 0) {
+        report_add(&note, " and %u more", entry->others);
+    }
+    report_cell(table, "%s", note.bytes);
+    note = (struct report_text){0};
+    for (uint32_t i = 0; i < count; i++) {
+        report_add(&note, "%s%s%s (%s)", i > 0 ? ", " : "", entry->is_discarded ? "" : "perhaps ",
+                   change_word(changes[i]),
+                   changes[i]->call >= 0 ? guest_call_table[changes[i]->call].word : "no call");
+    }
+    report_cell(table, "%s", note.bytes);
+    note = (struct report_text){0};
+    if (file->seen.look != GUEST_DOES_NOT_LOOK) {
+        add_look(&note, file);
+    }
+    report_cell(table, "%s", note.bytes);
+    report_row(table, NULL);
+}
+
+struct report_table *lost_files_table(const struct scenario *scenario, const struct lost_files *all,
+                                      uint32_t rows_max)
+{
+    static const char *const headings[] = {"cut at", "VM", "unsynced file", "discarded",
+                                           "after the boot"};
+    if (all->count == 0) {
+        return NULL;
+    }
+    struct report_table *table = report_table_new("rllll");
+    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+        report_cell(table, "%s", headings[i]);
+    }
+    report_row(table, NULL);
+    for (uint32_t i = 0; i < MIN(all->count, rows_max); i++) {
+        add_row(table, scenario, &all->entries[i]);
+    }
+    return table;
+}

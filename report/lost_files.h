@@ -1,0 +1,45 @@
+/* report/lost_files.h - puts the files that power cuts put at risk in the order of how much they
+ * matter to a failure, and words them.
+ *
+ *  L1. A file matters if the failed service names it in its error, or if a program reads it or asks
+ *      for it after the boot, unless its name is that of a pid file, a lock or a text log.
+ *  L2. Where operations contradict each other, it must also have been unsynced when one of them was
+ *      acknowledged.
+ *  L3. Files whose paths differ only in numbers or hashes, and that lost the same, are one entry. */
+#ifndef ORRERY_REPORT_LOST_FILES_H
+#define ORRERY_REPORT_LOST_FILES_H
+
+#include "checks/judge/judge_evidence.h"
+#include "report/contradiction.h"
+
+#define LOST_FILES_MAX 32U
+
+/* What is known of the failure. */
+struct lost_files_clues {
+    sim_time until;    /* Later power cuts are left out. */
+    uint32_t vm;       /* The VM whose service has failed, or SIM_NONE. */
+    const char *error; /* The error of that service, or "". */
+    const struct contradiction *contradiction;
+};
+
+struct lost_files {
+    uint32_t count;   /* The number of entries. */
+    uint32_t omitted; /* The number of files that are in none of them. */
+    struct lost_file {
+        const struct judge_unsynced *file; /* The one of its kind that matters most. */
+        uint32_t others;                   /* The number of further ones (L3). */
+        uint32_t weight;
+        bool matters, is_named, is_discarded;
+    } entries[LOST_FILES_MAX];
+};
+
+void lost_files_of(const struct run_result *result, const struct lost_files_clues *clues,
+                   struct lost_files *out);
+/* Appends a whole sentence about an entry. */
+void lost_file_add_sentence(struct report_text *text, const struct scenario *scenario,
+                            const struct lost_file *entry);
+/* Returns a table of the first entries, or NULL if there are none. */
+struct report_table *lost_files_table(const struct scenario *scenario, const struct lost_files *all,
+                                      uint32_t rows_max);
+
+#endif

@@ -1,0 +1,127 @@
+#include "report/service_error.h"
+
+#include <string.h>
+
+#define FINAL_NS     SIM_S
+#define QUOTED_BYTES 240U
+/* The agent splits long lines, and a piece of at least this length may be followed by the rest. */
+#define PIECE_BYTES_MIN 237U
+
+static bool is_of(const struct judge_happening *each, uint32_t vm, uint32_t service)
+{
+    return each->vm == vm && each->service == service;
+}
+
+const struct judge_happening *service_last_end(const struct judge *judge, uint32_t vm,
+                                               uint32_t service, sim_time until)
+{
+    const struct judge_happening *each = judge_happenings(judge);
+    while (each != NULL && (!is_of(each, vm, service) || each->at > until || each->is_output ||
+                            (each->state != AGENT_ENDED && each->state != AGENT_SETUP_FAILED))) {
+        each = each->before;
+    }
+    return each;
+}
+
+/* Returns the service's next line from `each` on backwards, or NULL at its start (S1). */
+static const struct judge_happening *line_from(const struct judge_happening *each, uint32_t vm,
+                                               uint32_t service)
+{
+    for (; each != NULL; each = each->before) {
+        if (is_of(each, vm, service) && each->is_output) {
+            return each;
+        }
+        if (is_of(each, vm, service) &&
+            (each->state == AGENT_STARTED || each->state == AGENT_SETS_UP)) {
+            break;
+        }
+    }
+    return NULL;
+}
+
+/* Puts `start` before `text`, and cuts what no longer fits. */
+static void prepend(char text[LOG_LINE_BYTES], const char *start, const char *separator)
+{
+    struct report_text whole = {0};
+    report_add(&whole, "%s%s%s", start, separator, text);
+    size_t length = whole.length < LOG_LINE_BYTES ? whole.length : LOG_LINE_BYTES - 1;
+    while ((whole.bytes[length] & 0xc0) == 0x80) {
+        length--;
+    }
+    memcpy(text, whole.bytes, length);
+    text[length] = '\0';
+}
+
+/* Writes the message that ends with `*line`, and moves `*line` to the line before it. A message
+ * spans the pieces of a long line, and goes on after a line that ends with a colon, as Rust's
+ * "panicked at PLACE:" does. */
+static void read_message(const struct judge_happening **line, char out[LOG_LINE_BYTES])
+{
+    const struct judge_happening *first = *line;
+    out[0] = '\0';
+    prepend(out, first->text, "");
+    for (;;) {
+        *line = line_from(first->before, first->vm, first->service);
+        const char *text = *line != NULL ? (*line)->text : "";
+        const size_t length = strlen(text);
+        if (length >= PIECE_BYTES_MIN && first->at - (*line)->at < SIM_MS) {
+            prepend(out, text, "");
+        } else if (strcmp(text, "Caused by:") == 0) {
+            memmove(out, out + strspn(out, " "), strlen(out + strspn(out, " ")) + 1);
+            prepend(out, "Error:", " ");
+        } else if (length > 0 && text[length - 1] == ':' && out[0] != ' ' &&
+                   log_line_gravity(text) >= LOG_ERROR) {
+            prepend(out, text, " ");
+        } else {
+            return;
+        }
+        first = *line;
+    }
+}
+
+/* Chooses among the lines from `line` on backwards (S2). */
+static struct service_error choose(const struct judge_happening *line, sim_time final_from)
+{
+    struct service_error best = {.gravity = LOG_PLAIN};
+    bool best_tells_of_damage = false;
+    char text[LOG_LINE_BYTES];
+    while (line != NULL && (line->at >= final_from || best.gravity == LOG_PLAIN)) {
+        const sim_time at = line->at;
+        read_message(&line, text);
+        const enum log_gravity gravity = log_line_gravity(text);
+        if (gravity < best.gravity || gravity < (at >= final_from ? LOG_COMPLAINT : LOG_ERROR)) {
+            continue;
+        }
+        const bool tells_of_damage = log_line_tells_of_damage(text);
+        if (gravity > best.gravity || (tells_of_damage && !best_tells_of_damage)) {
+            best = (struct service_error){gravity, at >= final_from, at, ""};
+            best_tells_of_damage = tells_of_damage;
+            log_line_message(text, best.message);
+        }
+    }
+    return best;
+}
+
+struct service_error service_error_before(const struct judge_happening *end)
+{
+    return choose(line_from(end->before, end->vm, end->service), end->at - FINAL_NS);
+}
+
+struct service_error service_error_until(const struct judge *judge, uint32_t vm, uint32_t service,
+                                         sim_time until)
+{
+    const struct judge_happening *each = judge_happenings(judge);
+    while (each != NULL && each->at > until) {
+        each = each->before;
+    }
+    return choose(line_from(each, vm, service), SIM_NEVER);
+}
+
+void service_error_add_quoted(struct report_text *text, const char *message)
+{
+    size_t length = strnlen(message, QUOTED_BYTES);
+    while ((message[length] & 0xc0) == 0x80) {
+        length--;
+    }
+    report_add(text, "'%.*s%s'", (int)length, message, message[length] != '\0' ? " ..." : "");
+}

@@ -1,0 +1,85 @@
+/* testbed/agents/unsynced_files.h - the files of one boot of a guest whose data or names may not be
+ * on its disks yet.
+ *
+ *  U1. Data count as discarded only if the kernel has a dirty page of the file, and a name only if
+ *      its transaction of ext4's journal is still open.
+ *  U2. A name is left out once its transaction is committed, whatever caused the commit.
+ *  U3. Any other change is listed as not synced, unless a sync has covered it, or may have.
+ *  U4. A full table first forgets the files that are on the disk, and then the oldest change. */
+#ifndef ORRERY_TESTBED_UNSYNCED_FILES_H
+#define ORRERY_TESTBED_UNSYNCED_FILES_H
+
+#include "records/guest_records.h"
+#include "testbed/agents/guest_calls.h"
+#include "testbed/agents/linux_volume.h"
+
+#define UNSYNCED_FILES_MAX 1024U
+
+/* A system call that has changed a file, or that syncs. */
+struct file_call {
+    int32_t number;   /* The number of the system call, or -1. */
+    uint32_t service; /* The caller's service, or SIM_NONE. */
+    sim_time at;
+    /* The places of its start and of its return among all such events of the guest, from 1. */
+    uint64_t began, ended;
+    uint64_t volume;
+    uint32_t open_transaction; /* As struct linux_journal had it at the start. */
+};
+
+struct unsynced_file {
+    char path[GUEST_OBJECT_BYTES];
+    struct linux_inode inode; /* Zero if only the name is known. */
+    /* The last change of the data and of the name. `ended` is 0 if there is none to sync. */
+    struct file_call data, name;
+    sim_time data_since; /* No later than the first change of the data that is not synced. */
+    enum guest_change name_change;
+    uint32_t last_transaction; /* The last transaction that may hold the change of the name. */
+};
+
+/* The caller keeps `kernel` and `memory` up to date, and zeroes the two counts at each boot. */
+struct unsynced_files {
+    const struct linux_kernel *kernel;
+    const struct guest_mmu *memory;
+    uint64_t hidden_sync; /* The start of the last call that may have synced any file. */
+    uint32_t count, forgotten;
+    struct unsynced_file files[UNSYNCED_FILES_MAX];
+};
+
+/* One change that is not on the disk, or may not be. */
+struct unsynced_change {
+    char path[GUEST_OBJECT_BYTES];
+    struct guest_unsynced_fields is;
+};
+
+/* Returns the file with this inode, or NULL. */
+struct unsynced_file *unsynced_files_find(struct unsynced_files *all, struct linux_inode inode);
+/* Returns the file of this path, which is added if it is new. `inode` is zero if it is not known.
+ * The pointer is valid until the next call. */
+struct unsynced_file *unsynced_files_add(struct unsynced_files *all, const char *path,
+                                         struct linux_inode inode, sim_time now);
+void unsynced_files_write(struct unsynced_file *file, const struct file_call *call);
+void unsynced_files_create(struct unsynced_files *all, const char *path,
+                           const struct file_call *call);
+void unsynced_files_remove(struct unsynced_files *all, const char *path,
+                           const struct file_call *call);
+/* Renames a file, or a folder with all that it contains. */
+void unsynced_files_rename(struct unsynced_files *all, const char *from, const char *to,
+                           const struct file_call *call);
+/* Syncs the data and the name of a file. */
+void unsynced_files_sync(struct unsynced_file *file, const struct file_call *call);
+/* Syncs the name of a folder, and the names in it. */
+void unsynced_files_sync_folder(struct unsynced_files *all, const char *path,
+                                const struct file_call *call);
+/* Syncs the call's volume, or every volume if that is 0. */
+void unsynced_files_sync_volume(struct unsynced_files *all, const struct file_call *call);
+
+/* Writes the changes of a file that a power cut would put at risk now, and returns their number. */
+uint32_t unsynced_files_at_risk(const struct unsynced_files *all, const struct unsynced_file *file,
+                                sim_time now, struct unsynced_change out[2]);
+
+/* Returns the rest of `path` if it is `folder` or lies below it, and otherwise NULL. */
+const char *path_below(const char *path, const char *folder);
+/* Returns whether `path` is an entry of `folder` itself. */
+bool path_is_entry_of(const char *path, const char *folder);
+
+#endif
