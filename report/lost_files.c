@@ -86,19 +86,21 @@ static struct lost_file weigh(const struct judge_unsynced *file,
                               .is_named = is_named(file, clues),
                               .is_discarded = loses_name(file) || loses_data(file)};
     const bool is_content = !is_bookkeeping(file->path);
-    const bool is_found_damaged = file->seen.found == GUEST_FOUND_MISSING ||
-                                  (file->seen.size >= 0 && file->seen.size < file->size);
+    entry.is_found_damaged = file->seen.found == GUEST_FOUND_MISSING ||
+                             (file->seen.size >= 0 && file->seen.size < file->size);
     const bool is_on_failed_vm = clues->vm == SIM_NONE || clues->vm == file->vm;
     entry.matters = entry.is_named || (is_content && is_read(file) && is_on_failed_vm &&
                                        fits_operations(file, clues->contradiction));
+    /* Each reason outweighs all later ones together. */
     const bool reasons[] = {entry.is_named,
                             entry.matters,
                             is_content,
                             is_read(file),
                             entry.is_discarded,
+                            entry.is_found_damaged,
+                            MAX(file->data.last, file->name.last) >= clues->work_from,
                             file->has_data,
-                            file->seen.look == GUEST_OPENS_TO_READ,
-                            is_found_damaged};
+                            file->seen.look == GUEST_OPENS_TO_READ};
     for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
         entry.weight = (2 * entry.weight) + reasons[i];
     }

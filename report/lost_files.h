@@ -16,9 +16,10 @@
 
 /* What is known of the failure. */
 struct lost_files_clues {
-    sim_time until;    /* Later power cuts are left out. */
-    uint32_t vm;       /* The VM whose service has failed, or SIM_NONE. */
-    const char *error; /* The error of that service, or "". */
+    sim_time work_from; /* When the first workload began, or SIM_NEVER. */
+    sim_time until;     /* Later power cuts are left out. */
+    uint32_t vm;        /* The VM whose service has failed, or SIM_NONE. */
+    const char *error;  /* The error of that service, or "". */
     const struct contradiction *contradiction;
 };
 
@@ -30,6 +31,7 @@ struct lost_files {
         uint32_t others;                   /* The number of further ones (L3). */
         uint32_t weight;
         bool matters, is_named, is_discarded;
+        bool is_found_damaged; /* A program has found it missing or shorter after the boot. */
     } entries[LOST_FILES_MAX];
 };
 

@@ -24,6 +24,9 @@ static struct sentence_traits traits_of(const struct server_cause *cause,
     if (cause->suspect.suspicion >= SUSPICION_NOT_READY) {
         return (struct sentence_traits){.harm = HARM_ORACLE, .size = is_error ? 2 : 1};
     }
+    if (!is_error && cause->blames_file) {
+        return (struct sentence_traits){.harm = HARM_LOST_DATA};
+    }
     return (struct sentence_traits){.harm = is_error ? HARM_INTERRUPTION : HARM_NONE};
 }
 

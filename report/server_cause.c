@@ -9,6 +9,7 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define FILES_TOLD 3U
 #define ENDS_TOLD  3U /* The most ways of failing that are told of one workload. */
@@ -35,10 +36,12 @@ static struct suspect examine(const struct run_result *result, uint32_t vm, uint
     } else {
         suspect.end = NULL;
     }
-    suspect.error = suspect.end != NULL ? service_error_before(suspect.end)
-                                        : service_error_until(result->judge, vm, number, failed_at);
-    if (suspect.suspicion == SUSPICION_NONE && suspect.error.gravity >= LOG_ERROR &&
-        suspect.error.at >= judge_servers_disturbances(result->judge).first) {
+    const sim_time from =
+        is_unready ? service->ready_until : judge_servers_disturbances(result->judge).first;
+    suspect.error = suspect.end != NULL
+                        ? service_error_before(suspect.end)
+                        : service_error_between(result->judge, vm, number, from, failed_at);
+    if (suspect.suspicion == SUSPICION_NONE && suspect.error.gravity >= LOG_COMPLAINT) {
         suspect.suspicion = SUSPICION_WROTE_ERROR;
     }
     return suspect;
@@ -112,7 +115,8 @@ static void choose_key(const struct run_result *result, struct server_cause *cau
     const struct suspect *suspect = &cause->suspect;
     const struct lost_file *file = cause->files.entries;
     const bool explains_outage =
-        suspect->suspicion >= SUSPICION_NOT_READY && (file->is_discarded || file->is_named);
+        file->is_named || (file->is_discarded &&
+                           (file->is_found_damaged || suspect->suspicion >= SUSPICION_NOT_READY));
     const bool has_file = file->matters && (cause->has_wrong_answers || explains_outage);
     const bool has_fatal_line =
         suspect->error.is_final &&
@@ -121,6 +125,7 @@ static void choose_key(const struct run_result *result, struct server_cause *cau
                                   suspect->error.gravity >= LOG_ERROR &&
                                   log_line_tells_of_damage(suspect->error.message);
     if (has_file && (cause->has_wrong_answers || !has_fatal_line)) {
+        cause->blames_file = true;
         set_key(result->scenario, "unsynced ", file->file->path, cause);
     } else if (has_fatal_line || is_stuck_at_line) {
         set_key(result->scenario, "", suspect->error.message, cause);
@@ -145,16 +150,25 @@ static enum oracle first_failed_oracle(const struct run_result *result, sim_time
 void server_cause_of(const struct run_result *result, struct server_cause *out)
 {
     struct contradiction contradiction;
-    struct lost_files_clues clues = {result->simulated_ns, SIM_NONE, "", &contradiction};
+    struct lost_files_clues clues = {.work_from = SIM_NEVER,
+                                     .until = result->simulated_ns,
+                                     .vm = SIM_NONE,
+                                     .error = "",
+                                     .contradiction = &contradiction};
     *out = (struct server_cause){0};
     if (!scenario_boots_images(result->scenario)) {
         return;
     }
     const enum oracle oracle = first_failed_oracle(result, &clues.until);
     contradiction.count = 0;
-    for (uint32_t i = 0;
-         oracle == ORACLES && i < result->scenario->item_count && contradiction.count == 0; i++) {
-        contradiction_of(result, i, &contradiction);
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        if (judge_workload(result->judge, i) == NULL) {
+            continue;
+        }
+        clues.work_from = MIN(clues.work_from, judge_action_start(result->judge, i));
+        if (oracle == ORACLES && contradiction.count == 0) {
+            contradiction_of(result, i, &contradiction);
+        }
     }
     out->has_wrong_answers = contradiction.count > 0;
     if (result->verdict == RUN_FAIL) {
@@ -195,8 +209,8 @@ static void add_error(struct report_text *text, const struct scenario *scenario,
         report_add(text, "wrote no line that looks like an error");
     }
     if (suspect->end == NULL) {
-        report_add(text, suspect->suspicion == SUSPICION_NOT_READY ? ", and is not ready"
-                                                                   : ", and went on");
+        report_add(text, "%s",
+                   suspect->suspicion == SUSPICION_NOT_READY ? ", and is not ready" : "");
         return;
     }
     report_add(text, ", and ended with status %" PRId64, suspect->end->status);
@@ -260,15 +274,16 @@ static void add_words_of_client(struct report_text *text, const struct run_resul
 static void add_operations(struct report_text *text, const struct run_result *result, uint32_t item)
 {
     const struct judge_failures *all = judge_failures(result->judge, item), *told = NULL;
-    const uint32_t begun = judge_workload(result->judge, item)->history.count;
+    const struct op_history *history = &judge_workload(result->judge, item)->history;
     const char *name = result->scenario->timeline[item].name;
     char figures[2][REPORT_FIGURE_BYTES];
     uint32_t left = 0;
     for (const struct judge_failures *each = all; each != NULL; each = each->next) {
         left += each->count;
     }
-    report_add(text, "%s of the %s of %s failed", report_count(left, figures[0]),
-               report_plural(begun, "operation", "operations", figures[1]), name);
+    report_add(text, "%s of the %s of %s%s failed", report_count(left, figures[0]),
+               report_plural(history->count, "operation", "operations", figures[1]), name,
+               history->is_in_checkup ? " and its checkup" : "");
     for (uint32_t i = 0; i < ENDS_TOLD && left > 0; i++) {
         const struct judge_failures *next = NULL;
         for (const struct judge_failures *each = all; each != NULL; each = each->next) {

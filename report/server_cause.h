@@ -33,6 +33,7 @@ struct server_cause {
     } suspect;
     struct lost_files files;
     char key[SERVER_CAUSE_KEY_BYTES];
+    bool blames_file; /* The key is that of the first file. */
 };
 
 /* Fills in the cause. A run that has not failed has files at most. */

@@ -12,6 +12,11 @@ static bool is_of(const struct judge_happening *each, uint32_t vm, uint32_t serv
     return each->vm == vm && each->service == service;
 }
 
+static bool is_start(const struct judge_happening *each)
+{
+    return !each->is_output && (each->state == AGENT_STARTED || each->state == AGENT_SETS_UP);
+}
+
 const struct judge_happening *service_last_end(const struct judge *judge, uint32_t vm,
                                                uint32_t service, sim_time until)
 {
@@ -31,8 +36,7 @@ static const struct judge_happening *line_from(const struct judge_happening *eac
         if (is_of(each, vm, service) && each->is_output) {
             return each;
         }
-        if (is_of(each, vm, service) &&
-            (each->state == AGENT_STARTED || each->state == AGENT_SETS_UP)) {
+        if (is_of(each, vm, service) && is_start(each)) {
             break;
         }
     }
@@ -89,10 +93,13 @@ static struct service_error choose(const struct judge_happening *line, sim_time 
         const sim_time at = line->at;
         read_message(&line, text);
         const enum log_gravity gravity = log_line_gravity(text);
-        if (gravity < best.gravity || gravity < (at >= final_from ? LOG_COMPLAINT : LOG_ERROR)) {
+        if (gravity < best.gravity || gravity < LOG_COMPLAINT) {
             continue;
         }
         const bool tells_of_damage = log_line_tells_of_damage(text);
+        if (at < final_from && gravity < LOG_ERROR && !tells_of_damage) {
+            continue;
+        }
         if (gravity > best.gravity || (tells_of_damage && !best_tells_of_damage)) {
             best = (struct service_error){gravity, at >= final_from, at, ""};
             best_tells_of_damage = tells_of_damage;
@@ -107,14 +114,24 @@ struct service_error service_error_before(const struct judge_happening *end)
     return choose(line_from(end->before, end->vm, end->service), end->at - FINAL_NS);
 }
 
-struct service_error service_error_until(const struct judge *judge, uint32_t vm, uint32_t service,
-                                         sim_time until)
+struct service_error service_error_between(const struct judge *judge, uint32_t vm, uint32_t service,
+                                           sim_time from, sim_time until)
 {
-    const struct judge_happening *each = judge_happenings(judge);
-    while (each != NULL && each->at > until) {
-        each = each->before;
+    bool is_last_of_start = true;
+    for (const struct judge_happening *each = judge_happenings(judge);
+         each != NULL && each->at >= from; each = each->before) {
+        if (!is_of(each, vm, service) || each->at > until) {
+            continue;
+        }
+        if (each->is_output && is_last_of_start) {
+            const struct service_error error = choose(each, SIM_NEVER);
+            if (error.gravity >= LOG_COMPLAINT && error.at >= from) {
+                return error;
+            }
+        }
+        is_last_of_start = !each->is_output && (is_last_of_start || is_start(each));
     }
-    return choose(line_from(each, vm, service), SIM_NEVER);
+    return (struct service_error){.gravity = LOG_PLAIN};
 }
 
 void service_error_add_quoted(struct report_text *text, const char *message)

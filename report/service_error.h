@@ -1,8 +1,9 @@
 /* report/service_error.h - finds the line in a service's output that tells why it failed.
  *
- *  S1. Only the output since the service's last start counts.
+ *  S1. For an end of a service, only the output since its last start counts.
  *  S2. Among the lines of the last second before its end, the gravest wins; then one that tells of
- *      damage; then the latest. Without such a line, the latest earlier error is taken. */
+ *      damage; then the latest. Without such a line, the latest earlier one is taken that is an
+ *      error or tells of damage. */
 #ifndef ORRERY_REPORT_SERVICE_ERROR_H
 #define ORRERY_REPORT_SERVICE_ERROR_H
 
@@ -22,9 +23,9 @@ const struct judge_happening *service_last_end(const struct judge *judge, uint32
                                                uint32_t service, sim_time until);
 /* Returns the error before this end of a service. */
 struct service_error service_error_before(const struct judge_happening *end);
-/* Returns the latest error, up to `until`, of a service that was running then. */
-struct service_error service_error_until(const struct judge *judge, uint32_t vm, uint32_t service,
-                                         sim_time until);
+/* Returns the service's latest error in this period, in which it may have started several times. */
+struct service_error service_error_between(const struct judge *judge, uint32_t vm, uint32_t service,
+                                           sim_time from, sim_time until);
 /* Appends the message in quotation marks, shortened if it is long. */
 void service_error_add_quoted(struct report_text *text, const char *message);
 

@@ -246,7 +246,7 @@ static void put_new_findings(FILE *out, const struct fuzz *fuzz)
                     failure_split(finding->verdict.failure.signature);
                 put_text(out, "", finding->verdict.failure.message, "");
                 if (parts.cause[0] != '\0') {
-                    put_text(out, "<br/>Cause: <code>", parts.cause, "</code>");
+                    put_text(out, "<br/>Likely cause: <code>", parts.cause, "</code>");
                 }
                 fputs("</p>\n", out);
             }
@@ -405,7 +405,10 @@ bool fuzz_output_html(const void *context, FILE *out)
         xml_print(out, notice.bytes);
         fputs("</p>\n", out);
     }
-    fputs("<style>.findings p, .findings li { overflow-wrap: anywhere; }</style>\n", out);
+    fputs("<style>.findings p, .findings li { overflow-wrap: anywhere; }"
+          ".findings pre { white-space: pre-wrap; }"
+          ".findings details + p { margin-top: 28px; }</style>\n",
+          out);
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         if (each->findings != NULL) {
             put_findings(out, each);

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#define CALLS_MAX     64U  /* The most calls that are followed at once. */
+#define CALLS_MAX     128U /* The most calls that are followed at once. */
 #define LOSSES_MAX    512U /* The most changes that are recorded of one power cut. */
 #define SYSCALL_BYTES 2U
 /* What lies below this folder belongs to the agent. */
@@ -287,16 +287,6 @@ static void end_call(struct guest_files *files, struct open_call *call,
     }
 }
 
-/* Ends a call whose result is not known (F2). */
-static void end_unseen_call(struct guest_files *files, struct open_call *call)
-{
-    call->is.ended = ++files->events;
-    if (call->role < OPENS || call->role == RENAMES) {
-        apply(files, call);
-    }
-    note_changes(files, call);
-}
-
 /* ---- the start of a call ---- */
 
 /* Removes empty components, `.` and `..` from an absolute path. */
@@ -395,6 +385,18 @@ static void remove_call(struct guest_files *files, struct open_call *call)
     memmove(call, call + 1, (size_t)(end - call - 1) * sizeof *call);
 }
 
+/* Stops following a call, which may still succeed. */
+static void give_up_oldest_call(struct guest_files *files)
+{
+    const struct open_call *call = files->calls;
+    if (call->role >= SYNCS && call->role <= SYNCS_ALL &&
+        call->is.began > files->unsynced.hidden_sync) {
+        files->unsynced.hidden_sync = call->is.began;
+    }
+    note_changes(files, call);
+    remove_call(files, files->calls);
+}
+
 static void begin_call(struct guest_files *files, const struct running_thread *thread,
                        const struct followed_call *row)
 {
@@ -421,8 +423,7 @@ static void begin_call(struct guest_files *files, const struct running_thread *t
         call.is.service = SIM_NONE;
     }
     if (files->call_count == CALLS_MAX) {
-        end_unseen_call(files, files->calls);
-        remove_call(files, files->calls);
+        give_up_oldest_call(files);
     }
     files->calls[files->call_count++] = call;
 }
@@ -459,8 +460,7 @@ void guest_files_see(struct guest_files *files, enum x86_tap_event event,
         }
         return;
     }
-    if (is_open) {
-        end_unseen_call(files, call);
+    if (is_open) { /* The thread was held or interrupted before it, and begins anew (F2). */
         remove_call(files, call);
     }
     const struct followed_call *row = row_of(files, thread->on);

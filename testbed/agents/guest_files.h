@@ -6,8 +6,8 @@
  *
  *  F1. It only reads the guest's memory, and its records are not hashed. So it changes no bit of a
  *      run.
- *  F2. A call counts when it has returned with success. If its return is never seen, a write, a
- *      sync or a rename is assumed to have succeeded.
+ *  F2. A call counts when it has returned with success. One that is begun twice, because its
+ *      thread was held, counts once.
  *  F3. A look shows the state after the power cut only if no program can have changed the file
  *      since the boot. */
 #ifndef ORRERY_TESTBED_GUEST_FILES_H

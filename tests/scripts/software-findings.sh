@@ -56,6 +56,19 @@ for each in files:fs=ext4,wait=300ms files:fs=xfs,wait=300ms files:fs=ext4,wait=
     [[ $cell != fs=ext4,wait=300ms || ($discarded == "$gone" && $(wc -l <<<"$gone") == 8) ]] || fail "$each: ext4 leaves a doubt: $listed"
 done
 
+# A sync at which the thread is held begins twice. It has synced nothing until it returns.
+cat >held.yaml <<'END'
+extends: world.yaml
+vms: {db: {guest: {services: {a: {run: unsynced change}}}}}
+timeline:
+  - {call: {machine: db, name: fdatasync}, fault: {machine: db, flush-errors: 100%, for: 700us}, as: hold}
+  - {when: hold.end, fault: {machine: db, reboot: true, for: 1ms}, as: cut}
+end: {when: cut.end, then: 1s}
+expect: [db.services.ended > 0]
+END
+expect_exit 1 "$orrery" run held.yaml
+grep -q '/data/early/fdatasync .*data (write)' out || fail "a sync that has not returned counts: $(<out)"
+
 # ---- The error and the file lead, and are the same cause on each member. ----
 
 cat >keyed.yaml <<'END'
