@@ -88,7 +88,7 @@ static struct lost_file weigh(const struct judge_unsynced *file,
     const bool is_content = !is_bookkeeping(file->path);
     entry.is_found_damaged = file->seen.found == GUEST_FOUND_MISSING ||
                              (file->seen.size >= 0 && file->seen.size < file->size);
-    const bool is_on_failed_vm = clues->vm == SIM_NONE || clues->vm == file->vm;
+    const bool is_on_failed_vm = !clues->is_confined || clues->vm == file->vm;
     entry.matters = entry.is_named || (is_content && is_read(file) && is_on_failed_vm &&
                                        fits_operations(file, clues->contradiction));
     /* Each reason outweighs all later ones together. */

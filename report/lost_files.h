@@ -18,7 +18,8 @@
 struct lost_files_clues {
     sim_time work_from; /* When the first workload began, or SIM_NEVER. */
     sim_time until;     /* Later power cuts are left out. */
-    uint32_t vm;        /* The VM whose service has failed, or SIM_NONE. */
+    uint32_t vm;        /* The VM of the suspected service, or SIM_NONE. */
+    bool is_confined;   /* That service is what failed, so the files of other VMs do not matter. */
     const char *error;  /* The error of that service, or "". */
     const struct contradiction *contradiction;
 };

@@ -175,7 +175,9 @@ void server_cause_of(const struct run_result *result, struct server_cause *out)
         find_suspect(result, out->has_wrong_answers ? contradiction.until : clues.until,
                      &out->suspect);
     }
-    if (out->suspect.suspicion >= SUSPICION_NOT_READY && !out->has_wrong_answers) {
+    if (out->suspect.suspicion != SUSPICION_NONE) {
+        clues.is_confined =
+            out->suspect.suspicion >= SUSPICION_NOT_READY && !out->has_wrong_answers;
         clues.vm = out->suspect.vm;
         clues.error = out->suspect.error.message;
     }

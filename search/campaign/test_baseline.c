@@ -55,12 +55,15 @@ static bool check_findings(const char *path, const json_t *findings)
     bool good = findings == NULL || json_is_array(findings);
     size_t count = 0;
     for (; good && count < json_array_size(findings); count++) {
-        good = text_at(findings, count, "scenario") != NULL &&
+        const json_t *cause = json_object_get(json_array_get(findings, count), "cause");
+        good = (cause == NULL || json_is_string(cause)) &&
+               text_at(findings, count, "scenario") != NULL &&
                text_at(findings, count, "signature") != NULL;
     }
     if (!good) {
-        terminal_complain("%s: findings[%zu]: expected a 'scenario' and a 'signature'", path,
-                          count > 0 ? count - 1 : 0);
+        terminal_complain(
+            "%s: findings[%zu]: expected a 'scenario' and a 'signature', and any 'cause' as a text",
+            path, count > 0 ? count - 1 : 0);
     }
     return good;
 }

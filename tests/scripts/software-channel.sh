@@ -23,7 +23,7 @@ expect_run 0 '{at: 1s, fault: {machine: db, service: store, kill: true, for: 1s}
     {within: 1ms, after: fault2.start, holds: not db.ready}, db.ready, lost.end < 3100ms'
 expect_run 1 '{at: 1s, exec: {vm: db, run: exit 0}}' db.ready --set vms.db.guest.services.store.run=fails --set vms.db.guest.console=db.log
 expect_said "the service store of db could not start: it ended at 0.1"
-expect_said "with status 1; its output ends with 'no such file'"
+expect_said "FAIL store on db wrote 'no such file' at 0.100 s, and ended with status 1"
 grep -qE '^ +0\.1[0-9]{5} db/store: no such file$' db.log || fail "the console's file has: $(<db.log)"
 
 # An order that waits goes with the VM, and a stutter changes only times.
