@@ -43,45 +43,45 @@ enum role {
 static const struct followed_call {
     uint8_t role, descriptor, path, flags, new_descriptor, new_path;
 } rows[] = {
-    [1] = {WRITES, 1},                                           /* write */
-    [18] = {WRITES, 1},                                          /* pwrite64 */
-    [20] = {WRITES, 1},                                          /* writev */
-    [296] = {WRITES, 1},                                         /* pwritev */
-    [LINUX_PWRITEV2] = {WRITES, 1, .flags = 6},                  /* pwritev2 */
-    [40] = {WRITES, 1},                                          /* sendfile */
-    [326] = {WRITES, 3},                                         /* copy_file_range */
-    [77] = {RESIZES, 1},                                         /* ftruncate */
-    [285] = {RESIZES, 1},                                        /* fallocate */
-    [74] = {SYNCS, 1},                                           /* fsync */
-    [75] = {SYNCS, 1},                                           /* fdatasync */
-    [306] = {SYNCS_VOLUME, 1},                                   /* syncfs */
-    [162] = {SYNCS_ALL},                                         /* sync */
-    [26] = {MAY_SYNC},                                           /* msync */
-    [209] = {MAY_SYNC},                                          /* io_submit */
-    [426] = {MAY_SYNC},                                          /* io_uring_enter */
-    [2] = {OPENS, .path = 1, .flags = 2},                        /* open */
-    [257] = {OPENS, 1, 2, .flags = 3},                           /* openat */
-    [85] = {OPENS, .path = 1},                                   /* creat */
-    [4] = {ASKS, .path = 1},                                     /* stat */
-    [6] = {ASKS, .path = 1},                                     /* lstat */
-    [21] = {ASKS, .path = 1},                                    /* access */
-    [262] = {ASKS, 1, 2},                                        /* newfstatat */
-    [269] = {ASKS, 1, 2},                                        /* faccessat */
-    [332] = {ASKS, 1, 2},                                        /* statx */
-    [439] = {ASKS, 1, 2},                                        /* faccessat2 */
-    [76] = {TRUNCATES, .path = 1},                               /* truncate */
-    [83] = {CREATES, .path = 1},                                 /* mkdir */
-    [258] = {CREATES, 1, 2},                                     /* mkdirat */
-    [86] = {CREATES, .path = 2},                                 /* link */
-    [265] = {CREATES, 3, 4},                                     /* linkat */
-    [88] = {CREATES, .path = 2},                                 /* symlink */
-    [266] = {CREATES, 2, 3},                                     /* symlinkat */
-    [87] = {REMOVES, .path = 1},                                 /* unlink */
-    [84] = {REMOVES, .path = 1},                                 /* rmdir */
-    [263] = {REMOVES, 1, 2},                                     /* unlinkat */
-    [82] = {RENAMES, .path = 1, .new_path = 2},                  /* rename */
-    [264] = {RENAMES, 1, 2, .new_descriptor = 3, .new_path = 4}, /* renameat */
-    [316] = {RENAMES, 1, 2, .new_descriptor = 3, .new_path = 4}, /* renameat2 */
+    [1] = {WRITES, .descriptor = 1},                          /* write */
+    [18] = {WRITES, .descriptor = 1},                         /* pwrite64 */
+    [20] = {WRITES, .descriptor = 1},                         /* writev */
+    [296] = {WRITES, .descriptor = 1},                        /* pwritev */
+    [LINUX_PWRITEV2] = {WRITES, .descriptor = 1, .flags = 6}, /* pwritev2 */
+    [40] = {WRITES, .descriptor = 1},                         /* sendfile */
+    [326] = {WRITES, .descriptor = 3},                        /* copy_file_range */
+    [77] = {RESIZES, .descriptor = 1},                        /* ftruncate */
+    [285] = {RESIZES, .descriptor = 1},                       /* fallocate */
+    [74] = {SYNCS, .descriptor = 1},                          /* fsync */
+    [75] = {SYNCS, .descriptor = 1},                          /* fdatasync */
+    [306] = {SYNCS_VOLUME, .descriptor = 1},                  /* syncfs */
+    [162] = {.role = SYNCS_ALL},                              /* sync */
+    [26] = {.role = MAY_SYNC},                                /* msync */
+    [209] = {.role = MAY_SYNC},                               /* io_submit */
+    [426] = {.role = MAY_SYNC},                               /* io_uring_enter */
+    [2] = {OPENS, .path = 1, .flags = 2},                     /* open */
+    [257] = {OPENS, .descriptor = 1, .path = 2, .flags = 3},  /* openat */
+    [85] = {OPENS, .path = 1},                                /* creat */
+    [4] = {ASKS, .path = 1},                                  /* stat */
+    [6] = {ASKS, .path = 1},                                  /* lstat */
+    [21] = {ASKS, .path = 1},                                 /* access */
+    [262] = {ASKS, .descriptor = 1, .path = 2},               /* newfstatat */
+    [269] = {ASKS, .descriptor = 1, .path = 2},               /* faccessat */
+    [332] = {ASKS, .descriptor = 1, .path = 2},               /* statx */
+    [439] = {ASKS, .descriptor = 1, .path = 2},               /* faccessat2 */
+    [76] = {TRUNCATES, .path = 1},                            /* truncate */
+    [83] = {CREATES, .path = 1},                              /* mkdir */
+    [258] = {CREATES, .descriptor = 1, .path = 2},            /* mkdirat */
+    [86] = {CREATES, .path = 2},                              /* link */
+    [265] = {CREATES, .descriptor = 3, .path = 4},            /* linkat */
+    [88] = {CREATES, .path = 2},                              /* symlink */
+    [266] = {CREATES, .descriptor = 2, .path = 3},            /* symlinkat */
+    [87] = {REMOVES, .path = 1},                              /* unlink */
+    [84] = {REMOVES, .path = 1},                              /* rmdir */
+    [263] = {REMOVES, .descriptor = 1, .path = 2},            /* unlinkat */
+    [82] = {RENAMES, .path = 1, .new_path = 2},               /* rename */
+    [264] = {RENAMES, 1, 2, 0, 3, 4},                         /* renameat */
+    [316] = {RENAMES, 1, 2, 0, 3, 4},                         /* renameat2 */
 };
 
 /* A call that has not returned. */
