@@ -8,7 +8,10 @@
  *  K1. Every struct that a map fills starts with `const struct yaml_node *source`.
  *  K2. A default is written as a scenario would write it and passes the same checks.
  *  K3. No key and no choice is a word that YAML 1.1 and 1.2 read differently.
- *  K4. A key that is `next` is refused with a word about a later version; it stands neither in the reference nor in the JSON Schema. */
+ *  K4. A key that is `next` is refused with a word about a later version; it stands neither in the reference nor in the JSON Schema.
+ *  K5. Each row tells `orrery fuzz` which values a correct cluster has to cope with (`safe`), or why
+ *      it is not drawn (`undrawn`). Only maps, names of parts and required keys may have neither;
+ *      they then count as SCHEMA_WRITTEN. tests/search/plans/test_rows.c checks this. */
 #ifndef ORRERY_TESTBED_SCHEMA_H
 #define ORRERY_TESTBED_SCHEMA_H
 
@@ -50,6 +53,15 @@ struct schema_choice {
     const char *meaning;
 };
 
+/* Special values of `safe`. */
+/* Any word of a choice or a flag, or any one part. A map is created if one of its keys is drawn. */
+#define SCHEMA_ANY "*"
+/* One, two or four times `min`. */
+#define SCHEMA_NEAR_MIN "<"
+/* The key says what a world consists of, or what an item does. It is never added at random: the
+ * shipped worlds and the catalog of the search have to write it, with each of its words. */
+#define SCHEMA_WRITTEN "="
+
 struct schema_map;
 
 struct schema_key {
@@ -81,6 +93,18 @@ struct schema_key {
     bool
         within; /* of parts: each stands in a part of its own, and is called by both names, as `array/vms` */
     bool repeats; /* a number, named `count`: the loader makes so many of this item of a list */
+
+    /* ---- the search (K5) ---- */
+    bool drawn_often; /* Many bugs need the key, so about half of the drawn worlds have it. */
+    /* The values to draw, as YAML with `|` between them. A value may be followed by other keys that
+     * it needs, as in "68KiB, rate: 1/s". */
+    const char *safe;
+    /* The keys, with spaces between them, that a map needs for this one to be drawn. With a leading
+     * `!` the map must lack the key. A draw may replace the value of a key that is needed. */
+    const char *safe_beside;
+    /* Why the key is not drawn. Beside `safe`: why other values are not; it then names each word
+     * that is left out, in backquotes. */
+    const char *undrawn;
 };
 
 /* Keys of which one must be there (`required`), and at most one (`exclusive`). */
@@ -107,8 +131,9 @@ struct schema_map {
         *shorthand; /* a scalar in place of the map is the value of this key; NULL: not allowed */
     bool
         in_words; /* the text `KEY VALUE` in place of the map is {KEY: VALUE}: best: min move.downtime */
-    bool source_marks;  /* `source` tells whether the map was given at all: printed only then */
-    size_t name_offset; /* of parts: const char * */
+    bool source_marks;   /* `source` tells whether the map was given at all: printed only then */
+    size_t name_offset;  /* of parts: const char * */
+    const char *undrawn; /* Why the search draws none of its keys (K5), or NULL. */
 };
 
 extern const struct schema_map schema_scenario; /* the whole file */

@@ -33,9 +33,18 @@
 #define PART(kind)   (UINT32_C(1) << (kind))
 #define ANY_MACHINE  (PART(SCENARIO_NODE) | PART(SCENARIO_CLIENT) | PART(SCENARIO_VM))
 
+/* The reasons that many rows have in `undrawn` (schema.h, K5). */
+#define UNDRAWN_NAME    "It is a text for people, and changes no run."
+#define UNDRAWN_HARNESS "It says which runs are made or how they are judged, and not what runs."
+#define UNDRAWN_GUEST   "It concerns the machine or software of a guest, and not node software."
+#define UNDRAWN_SERVERS "It concerns guests with an image, for which the search has its own faults."
+#define UNDRAWN_TRAFFIC "It is traffic of clients, which node software does not see."
+#define UNDRAWN_WIRE    "Node software sees only the delay and loss that follow, which faults draw."
+
 #define LABEL(type_name)                                                                           \
     {                                                                                              \
         .name = "label", AT(type_name, label.text), .type = SCHEMA_TEXT, .derived = "its name",    \
+        .undrawn = UNDRAWN_NAME,                                                                   \
         .meaning = "Any text of up to 255 bytes, which reports and the window show for its name."  \
     }
 
@@ -43,6 +52,7 @@
     {                                                                                              \
         .name = "takeover", AT(scenario_san, takeover_ns), .type = SCHEMA_QUANTITY,                \
         .unit = QUANTITY_TIME, .min = 2 * SIM_S, .max = QUANTITY_HOUR_NS, .default_text = "3s",    \
+        .safe = "2s|15s",                                                                          \
         .meaning = "How long after the active controller has died, or lost all its links, the "    \
                    "standby takes over."                                                           \
     }

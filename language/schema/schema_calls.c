@@ -92,6 +92,8 @@ _Static_assert(RT_THRESHOLDS <= SCENARIO_THRESHOLDS_MAX, "a scenario has room fo
      .min = (least),                                                                               \
      .max = (usual),                                                                               \
      .derived = "the largest",                                                                     \
+     .safe = SCHEMA_NEAR_MIN,                                                                      \
+     .drawn_often = true,                                                                          \
      .meaning = (text)},
 
 static const struct schema_key threshold_keys[] = {RT_THRESHOLD_TABLE(THRESHOLD)};

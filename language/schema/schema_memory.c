@@ -16,12 +16,13 @@
     .unit = QUANTITY_COUNT, .max = SHARES_PRIORITY_MAX
 
 static const struct schema_key dynamic_keys[] = {
-    {MINIMUM, .derived = "its `memory`", .meaning = "The VM always keeps this much."},
-    {MAXIMUM, .derived = "its `memory`",
+    {MINIMUM, .derived = "its `memory`", .safe = SCHEMA_WRITTEN,
+     .meaning = "The VM always keeps this much."},
+    {MAXIMUM, .derived = "its `memory`", .safe = SCHEMA_WRITTEN,
      .meaning = "The VM never gets more. A PC cannot grow beyond its `memory`."},
-    {BUFFER, .default_text = "20%",
+    {BUFFER, .default_text = "20%", .safe = "5%|200%",
      .meaning = "What it gets on top of its demand, while the host has enough."},
-    {PRIORITY, .default_text = "50",
+    {PRIORITY, .default_text = "50", .safe = "0|100",
      .meaning = "Its weight when the host has too little: a higher priority loses less."},
 };
 
@@ -51,12 +52,12 @@ static const struct schema_key set_keys[] = {
      .parts = PART(SCENARIO_VM),
      .required = true,
      .meaning = "A VM with dynamic memory."},
-    {MINIMUM, .group = 1, .derived = "unchanged",
+    {MINIMUM, .group = 1, .derived = "unchanged", .safe = "64KiB",
      .meaning = "The new minimum. It can be raised only while the VM is off."},
-    {MAXIMUM, .group = 1, .derived = "unchanged",
+    {MAXIMUM, .group = 1, .derived = "unchanged", .safe = "1GiB",
      .meaning = "The new maximum. It can be lowered only while the VM is off."},
-    {BUFFER, .group = 1, .derived = "unchanged", .meaning = "The new buffer."},
-    {PRIORITY, .group = 1, .derived = "unchanged", .meaning = "The new priority."},
+    {BUFFER, .group = 1, .derived = "unchanged", .safe = "5%|2000%", .meaning = "The new buffer."},
+    {PRIORITY, .group = 1, .derived = "unchanged", .safe = "0|100", .meaning = "The new priority."},
 };
 static const struct schema_group set_groups[] = {{.what = "a setting", .required = true}};
 
@@ -94,6 +95,7 @@ static const struct schema_key demand_keys[] = {
      LIST_AT(scenario_demand, phases.items, phases.count),
      .type = SCHEMA_MAP_LIST,
      .map = &phase_map,
+     .undrawn = "The order `demand` draws changes of the demand.",
      .meaning = "Times with another demand."},
     {.name = "paging-cost",
      AT(scenario_demand, paging_cost),
@@ -102,6 +104,7 @@ static const struct schema_key demand_keys[] = {
      .min = 1,
      .max = 1000,
      .default_text = "20",
+     .undrawn = UNDRAWN_GUEST,
      .meaning = "How many times longer its work takes on the part of its demand that it lacks."},
 };
 
@@ -126,6 +129,7 @@ static const struct schema_key balloon_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = drivers,
      .default_text = "works",
+     .safe = SCHEMA_ANY,
      .meaning = "How the driver behaves."},
     {.name = "after",
      AT(scenario_balloon, after_ns),
@@ -133,6 +137,7 @@ static const struct schema_key balloon_keys[] = {
      .unit = QUANTITY_TIME,
      .max = HOURS,
      .default_text = "10s",
+     .safe = "0s|2s",
      .meaning = "When it starts. Until then the guest boots, and needs its startup memory."},
     {.name = "rate",
      AT(scenario_balloon, rate_bps),
@@ -141,6 +146,7 @@ static const struct schema_key balloon_keys[] = {
      .min = 8 * MIB,
      .max = 8 * TIB,
      .default_text = "512MiB/s",
+     .safe = "4MiB/s",
      .meaning = "How fast the guest gives memory up."},
 };
 

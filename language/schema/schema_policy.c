@@ -60,15 +60,15 @@ static const struct schema_choice bandwidth_choices[] = {
      "the last 100 ms, as in QEMU; a round ends as soon as its remaining pages fit the threshold"},
     {0}};
 
-#define CHOICE(word, member, list, words)                                                          \
+#define CHOICE(word, member, list, words, ...)                                                     \
     {                                                                                              \
         .name = word, AT(scenario_policy, member), .type = SCHEMA_CHOICE, .choices = (list),       \
-        .default_text = "as-policy", .meaning = words                                              \
+        .default_text = "as-policy", .meaning = words, __VA_ARGS__                                 \
     }
-#define CONSTANT(word, member, kind, least, most, words)                                           \
+#define CONSTANT(word, member, kind, least, most, words, ...)                                      \
     {                                                                                              \
         .name = word, AT(scenario_policy, member), .type = SCHEMA_QUANTITY, .unit = (kind),        \
-        .min = (least), .max = (most), .derived = "from the policy", .meaning = words              \
+        .min = (least), .max = (most), .derived = "from the policy", .meaning = words, __VA_ARGS__ \
     }
 #define MBIT INT64_C(1000000)
 
@@ -78,51 +78,65 @@ static const struct schema_key policy_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = like_choices,
      .default_text = "as-default",
+     .safe = SCHEMA_ANY,
+     .drawn_often = true,
      .meaning = "The base policy. The other keys override its constants."},
     CONSTANT("rounds", rounds, QUANTITY_COUNT, 0, 100000,
-             "Maximum number of rounds; then `when-not-converging` applies. 0: no limit."),
+             "Maximum number of rounds; then `when-not-converging` applies. 0: no limit.",
+             .safe = "2|3|30"),
     CONSTANT(
         "threshold", threshold_ns, QUANTITY_TIME, 0, HOURS,
-        "Pause the VM when the predicted downtime is below this (QEMU's downtime limit). 0s: off."),
+        "Pause the VM when the predicted downtime is below this (QEMU's downtime limit). 0s: off.",
+        .safe = "1us, rounds: 3|0s, rounds: 2|50ms"),
     CONSTANT("threshold-max", threshold_max_ns, QUANTITY_TIME, 0, HOURS,
-             "The threshold rises to this while the migration does not converge. 0s: it stays."),
+             "The threshold rises to this while the migration does not converge. 0s: it stays.",
+             .safe = "2s"),
     CONSTANT("threshold-steps", threshold_steps, QUANTITY_COUNT, 1, 1000,
-             "Number of equal steps up to `threshold-max` (7 in KubeVirt)."),
+             "Number of equal steps up to `threshold-max` (7 in KubeVirt).", .safe = "2",
+             .safe_beside = "threshold-max"),
     CONSTANT("threshold-after", threshold_after, QUANTITY_COUNT, 0, 100000,
              "Rounds that end before the first step (2 in KubeVirt, whose `startAfterIteration` is "
-             "one more)."),
+             "one more).",
+             .safe = "1", .safe_beside = "threshold-max"),
     CONSTANT("threshold-every", threshold_every_ns, QUANTITY_TIME, 0, YEAR,
-             "Minimum time on each step (10s in KubeVirt). A round has at most one step."),
+             "Minimum time on each step (10s in KubeVirt). A round has at most one step.",
+             .safe = "100ms", .safe_beside = "threshold-max"),
     CONSTANT("doubles-after", doubles_after, QUANTITY_COUNT, 0, 1000,
              "The threshold doubles each time that so many polls have found more memory left than "
              "the poll before (6 in Proxmox VE). It replaces the equal steps, and stops at "
-             "`threshold-max` or else at 2000s. 0: off."),
+             "`threshold-max` or else at 2000s. 0: off.",
+             .safe = "1"),
     CONSTANT("few-pages", few_pages, QUANTITY_COUNT, 0, 1000000000,
-             "Pause the VM when fewer pages than this are left. 0: off."),
-    CHOICE("few-of", few_of, few_choices, "Which pages `few-pages` counts."),
+             "Pause the VM when fewer pages than this are left. 0: off.", .safe = "4|500"),
+    CHOICE("few-of", few_of, few_choices, "Which pages `few-pages` counts.", .safe = SCHEMA_ANY),
     CONSTANT("sent-limit", sent_limit_ppb, QUANTITY_FACTOR, 0, 1000 * QUANTITY_WHOLE_PPB,
              "Maximum data sent, as a multiple of the VM's RAM; then `when-not-converging` "
-             "applies. 0: no limit."),
+             "applies. 0: no limit.",
+             .safe = "2"),
     CHOICE("no-gain", no_gain, stop_choices,
-           "What to do when a round at the highest rate sent more pages than the one before."),
+           "What to do when a round at the highest rate sent more pages than the one before.",
+           .safe = SCHEMA_ANY),
     CHOICE("beyond-rate", beyond_rate, stop_choices,
-           "What to do when the next round would need a rate above `rate-max`."),
+           "What to do when the next round would need a rate above `rate-max`.",
+           .safe = SCHEMA_ANY),
     CHOICE("redirtied", redirtied, redirtied_choices,
-           "What to do with a page that is dirtied again before its round has sent it."),
+           "What to do with a page that is dirtied again before its round has sent it.",
+           .safe = SCHEMA_ANY),
     CONSTANT(
         "look-every", look_pages, QUANTITY_COUNT, 1, 1000000000,
-        "With `redirtied: skip`: the dirty log is checked after this many pages (1024 in Xen)."),
+        "With `redirtied: skip`: the dirty log is checked after this many pages (1024 in Xen).",
+        .safe = "4, redirtied: skip"),
     CHOICE("predict-by", predict_by, bandwidth_choices,
-           "The bandwidth that is used to predict the downtime."),
+           "The bandwidth that is used to predict the downtime.", .safe = SCHEMA_ANY),
     CONSTANT("rate-start", rate_start_bps, QUANTITY_RATE, 0, 1000000 * MBIT,
-             "Rate of the first round, and the minimum rate."),
-    CONSTANT(
-        "rate-step", rate_step_bps, QUANTITY_RATE, 0, 1000000 * MBIT,
-        "Each round runs at the previous round's dirty rate plus this. 0bit/s: constant rate."),
+             "Rate of the first round, and the minimum rate.", .safe = "100Mbit/s"),
+    CONSTANT("rate-step", rate_step_bps, QUANTITY_RATE, 0, 1000000 * MBIT,
+             "Each round runs at the previous round's dirty rate plus this. 0bit/s: constant rate.",
+             .safe = "50Mbit/s"),
     CONSTANT("rate-max", rate_max_bps, QUANTITY_RATE, 0, 1000000 * MBIT,
-             "Maximum rate of a round. 0bit/s: unlimited."),
+             "Maximum rate of a round. 0bit/s: unlimited.", .safe = "500Mbit/s"),
     CONSTANT("rate-final", rate_final_bps, QUANTITY_RATE, 0, 1000000 * MBIT,
-             "Rate during stop-and-copy. 0bit/s: unlimited."),
+             "Rate during stop-and-copy. 0bit/s: unlimited.", .safe = "100Mbit/s"),
     {.name = "bandwidth",
      AT(scenario_policy, bandwidth_bps),
      .type = SCHEMA_QUANTITY,
@@ -130,42 +144,51 @@ static const struct schema_key policy_keys[] = {
      .min = MBIT,
      .max = 1000000 * MBIT,
      .derived = "no cap",
+     .safe = "200Mbit/s",
      .meaning = "Bandwidth cap for the whole migration, including stop-and-copy."},
     {.name = "when-not-converging",
      AT(scenario_policy, remedy),
      .type = SCHEMA_CHOICE,
      .choices = remedy_choices,
      .default_text = "as-policy",
+     .safe = SCHEMA_ANY,
      .meaning = "What to do when the migration does not converge. Post-copy is not modelled."},
     CONSTANT("trigger", trigger_ppb, QUANTITY_SHARE, 0, 100 * QUANTITY_WHOLE_PPB,
              "Auto-converge trigger: applies the second time that more than this share of the data "
-             "sent in a second is dirtied again. 0%: off. 50% with `throttle`."),
+             "sent in a second is dirtied again. 0%: off. 50% with `throttle`.",
+             .safe = "10%"),
     CONSTANT("throttle-first", throttle_first_ppb, QUANTITY_SHARE, 0, QUANTITY_WHOLE_PPB * 99 / 100,
-             "Initial CPU throttle, in whole percent."),
+             "Initial CPU throttle, in whole percent.", .safe = "50%"),
     CONSTANT("throttle-step", throttle_step_ppb, QUANTITY_SHARE, 0, QUANTITY_WHOLE_PPB * 99 / 100,
-             "Throttle increment."),
+             "Throttle increment.", .safe = "30%"),
     CONSTANT("throttle-max", throttle_max_ppb, QUANTITY_SHARE, 0, QUANTITY_WHOLE_PPB * 99 / 100,
-             "Maximum throttle."),
+             "Maximum throttle.", .safe = "90%"),
     CONSTANT("limit-per-gib", limit_ns_per_gib, QUANTITY_TIME, 0, YEAR,
              "Completion time-out per GiB of RAM (rounded up); then `when-not-converging` applies. "
-             "0s: no limit."),
+             "0s: no limit.",
+             .safe = "30s"),
     CONSTANT("progress-limit", progress_limit_ns, QUANTITY_TIME, 0, YEAR,
              "Progress time-out: how long the number of remaining pages may go without a new "
-             "minimum. 0s: no limit."),
+             "minimum. 0s: no limit.",
+             .safe = "10s"),
     CONSTANT("sync-every", sync_every_ns, QUANTITY_TIME, 0, HOURS,
              "With `predict-by: continuous` and `throttle`: the longest round after the first. 0s: "
-             "no limit, as in QEMU before 9.2."),
+             "no limit, as in QEMU before 9.2.",
+             .safe = "100ms"),
     CONSTANT("page-cost", page_cost_ns, QUANTITY_TIME, 0, SIM_MS,
              "Additional CPU time of the sending thread for each page with data. A node's "
-             "`page-cost` replaces its default."),
+             "`page-cost` replaces its default.",
+             .safe = "10us"),
     CONSTANT("zero-page-cost", zero_page_cost_ns, QUANTITY_TIME, 0, SIM_MS,
-             "The same for each zero page."),
+             "The same for each zero page.", .safe = "5us"),
     CONSTANT("silence-timeout", silence_timeout_ns, QUANTITY_TIME, 100 * SIM_MS, 24 * HOURS,
              "The migration fails if its connection makes no progress for this long (30s for "
-             "`qemu`, `kubevirt` and `proxmox`, else 5s)."),
+             "`qemu`, `kubevirt` and `proxmox`, else 5s).",
+             .safe = "3s"),
     CONSTANT("disk-wait", disk_wait_ns, QUANTITY_TIME, 100 * SIM_MS, 24 * HOURS,
              "The migration fails if the paused VM's disk requests take this long (120s for "
-             "`qemu`, `kubevirt` and `proxmox`, else 5s)."),
+             "`qemu`, `kubevirt` and `proxmox`, else 5s).",
+             .safe = "1s"),
 };
 const struct schema_map schema_policy = {
     .name = "policy",
@@ -198,6 +221,7 @@ static const struct schema_key compress_keys[] = {
      .min = 1,
      .max = 16,
      .default_text = "2",
+     .safe = SCHEMA_WRITTEN,
      .meaning =
          "Compression threads on the source, in addition to the sender. They use its cores."},
 };

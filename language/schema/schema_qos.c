@@ -49,6 +49,7 @@ static const struct schema_key share_keys[] = {
 
 const struct schema_map schema_share = {
     .name = "share",
+    .undrawn = UNDRAWN_WIRE,
     .bytes = sizeof(struct scenario_share),
     KEYS(share_keys),
     .shorthand = "weight",
@@ -124,6 +125,7 @@ static const struct schema_key qos_keys[] = {
 
 const struct schema_map schema_qos = {
     .name = "networks.NAME.qos",
+    .undrawn = UNDRAWN_WIRE,
     .bytes = sizeof(struct scenario_qos),
     KEYS(qos_keys),
     .shorthand = "like",
@@ -180,6 +182,7 @@ static const struct schema_key team_keys[] = {
 
 const struct schema_map schema_team = {
     .name = "networks.NAME.team",
+    .undrawn = UNDRAWN_WIRE,
     .bytes = sizeof(struct scenario_team),
     KEYS(team_keys),
     .shorthand = "nics",

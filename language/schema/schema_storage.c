@@ -38,6 +38,8 @@ static const struct schema_key disk_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = schema_disk_models,
      .default_text = "flash-protected",
+     .safe = "flash|sas-7200|flash|sas-7200|sas-15k|nvme",
+     .drawn_often = true,
      .meaning = "The performance model. `iops`, `latency` and `throughput` replace its figures "
                 "with those of a data sheet."},
     {.name = "iops",
@@ -47,6 +49,7 @@ static const struct schema_key disk_keys[] = {
      .min = 1,
      .max = 20000000,
      .derived = "as its model",
+     .safe = "300",
      .meaning = "The most requests that it serves in a second, reads and writes together."},
     {.name = "latency",
      AT(scenario_disk, latency_ns),
@@ -55,6 +58,7 @@ static const struct schema_key disk_keys[] = {
      .min = SIM_US,
      .max = SIM_S,
      .derived = "as its model",
+     .safe = "20ms",
      .meaning = "How long a request of 4 KiB takes when it is the only one."},
     {.name = "throughput",
      AT(scenario_disk, throughput_bps),
@@ -63,6 +67,7 @@ static const struct schema_key disk_keys[] = {
      .min = INT64_C(8000000),
      .max = INT64_C(8000000000000),
      .derived = "as its model",
+     .safe = "40Mbit/s",
      .meaning = "The most data that it moves, reads and writes together."},
     {.name = "space",
      AT(scenario_disk, space_bytes),
@@ -72,12 +77,14 @@ static const struct schema_key disk_keys[] = {
      .min = MIB,
      .max = 1024 * TIB,
      .derived = "its size",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Thin provisioning: the physical space behind the disk."},
     {.name = "keeps",
      AT(scenario_disk, keeps),
      .type = SCHEMA_CHOICE,
      .choices = kept_choices,
      .default_text = "as-model",
+     .safe = SCHEMA_ANY,
      .meaning = "Which unflushed writes survive a power loss."},
     {.name = "atomic",
      AT(scenario_disk, atomic_bytes),
@@ -86,11 +93,14 @@ static const struct schema_key disk_keys[] = {
      .min = 512,
      .max = 4 * KIB,
      .default_text = "4KiB",
+     .safe = "512B",
      .meaning = "The atomic write unit on power loss: 512B or 4KiB."},
     {.name = "lazy-cache",
      AT(scenario_disk, lazy_cache),
      .type = SCHEMA_FLAG,
      .default_text = "false",
+     .safe = "true",
+     .drawn_often = true,
      .meaning =
          "Whether the cache writes back only for a flush or when it is half full, instead of "
          "as soon as it can. A power loss then exposes a missing flush."},
@@ -102,6 +112,7 @@ static const struct schema_key disk_keys[] = {
      .max = 256,
      .default_text = "1",
      .repeats = true,
+     .safe = SCHEMA_WRITTEN,
      .meaning = "This item of the list stands for so many equal disks."},
     LABEL(scenario_disk),
 };
@@ -147,18 +158,24 @@ static const struct schema_key vm_disk_keys[] = {
      .min = MIB,
      .max = 64 * TIB,
      .derived = "required, except for `pass-through`",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "The size that the guest sees, rounded down to pages of 4 KiB."},
     {.name = "as",
      AT(scenario_vm_disk, as),
      .type = SCHEMA_CHOICE,
      .choices = as_choices,
      .default_text = "part",
+     .safe = "vhdx|vhd|fixed-vhd|vhdx|fixed-vhdx",
+     .safe_beside = "size",
+     .drawn_often = true,
+     .undrawn = "A `pass-through` disk needs a whole disk or LUN.",
      .meaning = "How it is stored."},
     {.name = "place",
      AT(scenario_vm_disk, place),
      .type = SCHEMA_TEXT,
      .parts = ANY_PLACE,
      .default_text = "local",
+     .safe = SCHEMA_WRITTEN,
      .meaning =
          "Where it is stored: `local`, the first disk of its node that has room for it, or "
          "the name of a disk, a LUN, a shared volume or a share, as in `node1/disk2`, `array/vms`, "
@@ -168,16 +185,19 @@ static const struct schema_key vm_disk_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = bus_choices,
      .derived = "`ide`, or `scsi` if it is not attached",
+     .safe = SCHEMA_ANY,
      .meaning = "The kind of controller that it is on."},
     {.name = "attached",
      AT(scenario_vm_disk, attached),
      .type = SCHEMA_FLAG,
      .default_text = "true",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Whether the VM has it from the start. If not, `add-disk` attaches it."},
     {.name = "file",
      AT(scenario_vm_disk, file),
      .type = SCHEMA_TEXT,
      .derived = "`VM/diskN.vhd`, or `.vhdx`",
+     .undrawn = "It names a file, which matters only with the `image` of a volume.",
      .meaning =
          "On a shared volume or share: the path of its VHD. If the volume's `image` has that file, "
          "the VM uses it."},
@@ -185,6 +205,7 @@ static const struct schema_key vm_disk_keys[] = {
      AT(scenario_vm_disk, parent),
      .type = SCHEMA_TEXT,
      .derived = "none",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "On a shared volume or share: makes it a differencing VHD on top of the VHD with "
                 "this path, which many disks may share. Unless the volume's `image` has that file, "
                 "it is made as a fixed VHD."},
@@ -195,6 +216,9 @@ static const struct schema_key vm_disk_keys[] = {
      .unit = QUANTITY_SIZE,
      .max = 64 * TIB,
      .default_text = "0B",
+     .safe = "3MiB|1028KiB|68KiB",
+     .safe_beside = "size",
+     .drawn_often = true,
      .meaning = "Data that it holds from the start, at its end. First copies, resynchronisations, "
                 "backups, exports and storage moves have to read them."},
     {.name = "class",
@@ -202,11 +226,14 @@ static const struct schema_key vm_disk_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = schema_page_classes,
      .default_text = "random",
+     .safe = SCHEMA_ANY,
+     .safe_beside = "used",
      .meaning = "What its `used` data are like."},
     {.name = "replicate",
      AT(scenario_vm_disk, replicate),
      .type = SCHEMA_FLAG,
      .default_text = "true",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Whether the VM's replica includes it. After a failover the VM finds an empty disk "
                 "in place of one that is left out."},
 };
@@ -231,13 +258,14 @@ const struct schema_map schema_vm_disk = {
 #define WHICH_DISK(type_name)                                                                      \
     {                                                                                              \
         .name = "disk", AT(type_name, disk), .type = SCHEMA_QUANTITY, .unit = QUANTITY_COUNT,      \
-        .min = 1, .max = VM_DISKS_MAX, .default_text = "1", .meaning = "Which of the VM's disks."  \
+        .min = 1, .max = VM_DISKS_MAX, .default_text = "1", .safe = SCHEMA_WRITTEN,                \
+        .meaning = "Which of the VM's disks."                                                      \
     }
 #define WHERE(type_name)                                                                           \
     {                                                                                              \
         .name = "start", AT(type_name, start_bytes), .rounding = SCHEMA_ROUND_FRACTIONS,           \
         .type = SCHEMA_QUANTITY, .unit = QUANTITY_SIZE, .max = 64 * TIB, .default_text = "0B",     \
-        .meaning = "Where on the disk it begins, in whole pages."                                  \
+        .safe = SCHEMA_WRITTEN, .meaning = "Where on the disk it begins, in whole pages."          \
     }
 
 static const struct schema_key io_phase_keys[] = {
@@ -269,6 +297,10 @@ static const struct schema_key io_keys[] = {
      .min = 512,
      .max = 8 * MIB,
      .default_text = "4KiB",
+     .safe = "260KiB, rate: 20/min|68KiB, rate: 1/s|28KiB, rate: 1/s|12KiB, rate: 2/s|512B, rate: "
+             "4/s|9728B, align: 512B, rate: 2/s|1536B, align: 512B, rate: 4/s|1092KiB, rate: 6/min",
+     .safe_beside = "rate",
+     .drawn_often = true,
      .meaning = "Request size, in whole sectors of 512B."},
     {.name = "align",
      AT(scenario_io, align_bytes),
@@ -277,6 +309,7 @@ static const struct schema_key io_keys[] = {
      .min = 512,
      .max = 8 * MIB,
      .derived = "as size",
+     .safe = SCHEMA_WRITTEN,
      .meaning =
          "Requests begin at multiples of this, in whole sectors. Below `size`, they overlap."},
     {.name = "depth",
@@ -286,12 +319,16 @@ static const struct schema_key io_keys[] = {
      .min = 1,
      .max = 256,
      .default_text = "1",
+     .safe = "4|32|80",
+     .safe_beside = "rate",
+     .drawn_often = true,
      .meaning = "Queue depth."},
     {.name = "order",
      AT(scenario_io, order),
      .type = SCHEMA_CHOICE,
      .choices = schema_orders,
      .default_text = "uniform",
+     .safe = SCHEMA_ANY,
      .meaning = "Access pattern, in steps of `align`."},
     {.name = "writes",
      AT(scenario_io, writes_ppb),
@@ -299,6 +336,7 @@ static const struct schema_key io_keys[] = {
      .unit = QUANTITY_SHARE,
      .max = QUANTITY_WHOLE_PPB,
      .default_text = "0%",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Share of the requests that write; the others read."},
     {.name = "fua",
      AT(scenario_io, fua_ppb),
@@ -306,6 +344,8 @@ static const struct schema_key io_keys[] = {
      .unit = QUANTITY_SHARE,
      .max = QUANTITY_WHOLE_PPB,
      .derived = "none",
+     .safe = "0%|20%|50%",
+     .drawn_often = true,
      .meaning = "Share of the writes that are durable when they end (force unit access)."},
     {.name = "rate",
      AT(scenario_io, requests_per_hour),
@@ -314,6 +354,7 @@ static const struct schema_key io_keys[] = {
      .min = 1,
      .max = INT64_C(3600000000000),
      .derived = "unlimited",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Request rate (IOPS). A request waits while the queue is full."},
     {.name = "burst",
      AT(scenario_io, burst),
@@ -323,12 +364,16 @@ static const struct schema_key io_keys[] = {
      .max = 100000,
      .derived = "1",
      .after = "rate",
+     .safe = "4|8, depth: 32|80, depth: 80",
+     .safe_beside = "rate",
+     .drawn_often = true,
      .meaning = "So many requests are due at once. The `rate` stays their mean."},
     {.name = "phases",
      LIST_AT(scenario_io, phases.items, phases.count),
      .type = SCHEMA_MAP_LIST,
      .map = &io_phase_map,
      .after = "rate",
+     .undrawn = "The search adds a burst during an order instead (shortened_timeline.h).",
      .meaning = "Times with another request rate."},
     {.name = "flush-every",
      AT(scenario_io, flush_every),
@@ -336,6 +381,8 @@ static const struct schema_key io_keys[] = {
      .unit = QUANTITY_COUNT,
      .max = 1000000,
      .default_text = "0",
+     .safe = "3",
+     .drawn_often = true,
      .meaning = "Flushes the disk after this many writes; 0: never."},
     WHERE(scenario_io),
     {.name = "span",
@@ -345,12 +392,16 @@ static const struct schema_key io_keys[] = {
      .min = 4 * KIB,
      .max = 64 * TIB,
      .derived = "to the end of the disk",
+     .safe = "32KiB",
+     .safe_beside = "span",
+     .drawn_often = true,
      .meaning = "How much of the disk it uses."},
     {.name = "class",
      AT(scenario_io, page_class),
      .type = SCHEMA_CHOICE,
      .choices = schema_page_classes,
      .default_text = "random",
+     .safe = SCHEMA_ANY,
      .meaning = "What is written."},
 };
 
@@ -382,6 +433,7 @@ static const struct schema_key ledger_keys[] = {
      .min = 64,
      .max = INT64_C(1000000000),
      .default_text = "4096",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Capacity in records of 4 KiB. When it is full, the oldest are overwritten."},
     {.name = "batch",
      AT(scenario_ledger, batch),
@@ -390,6 +442,7 @@ static const struct schema_key ledger_keys[] = {
      .min = 1,
      .max = 64,
      .default_text = "8",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Records written before each flush."},
     {.name = "every",
      AT(scenario_ledger, every_ns),
@@ -397,6 +450,7 @@ static const struct schema_key ledger_keys[] = {
      .unit = QUANTITY_TIME,
      .max = HOURS,
      .default_text = "10ms",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Pause between batches."},
     WHERE(scenario_ledger),
 };

@@ -50,6 +50,7 @@ static const struct schema_key keys[] = {
      AT(backup, is_incremental),
      .type = SCHEMA_FLAG,
      .default_text = "false",
+     .safe = SCHEMA_ANY,
      .meaning =
          "Copy only the blocks of 256 KiB that have changed since the last successful backup to "
          "the same target. If those are unknown, the backup is a full one and says why."},
@@ -59,6 +60,8 @@ static const struct schema_key keys[] = {
      .unit = QUANTITY_SHARE,
      .max = QUANTITY_WHOLE_PPB,
      .derived = "only what the run has written",
+     .safe = "0%|30%",
+     .safe_beside = "incremental",
      .meaning =
          "With `incremental`: the share of the data that has changed besides what the run writes. "
          "If the run has made no earlier backup, one from before the run is assumed."},
@@ -74,12 +77,15 @@ static const struct schema_key keys[] = {
      .type = SCHEMA_INDEX,
      .parts = PART(SCENARIO_NETWORK),
      .derived = "the first network that leads there",
+     .safe = SCHEMA_ANY,
+     .safe_beside = "to",
      .meaning = "The network on which the repository is reached."},
     {.name = "snapshot",
      AT(backup, snapshot),
      .type = SCHEMA_CHOICE,
      .choices = snapshots,
      .default_text = "software",
+     .safe = SCHEMA_ANY,
      .meaning = "Who keeps the snapshot."},
     {.name = "snapshot-time",
      AT(backup, snapshot_ns),
@@ -87,6 +93,7 @@ static const struct schema_key keys[] = {
      .unit = QUANTITY_TIME,
      .max = 10 * SIM_S,
      .default_text = "1s",
+     .safe = "0s|2s",
      .meaning = "How long taking the snapshot lasts. Writes wait meanwhile."},
     {.name = "rate",
      AT(backup, rate_bps),
@@ -95,6 +102,7 @@ static const struct schema_key keys[] = {
      .min = 1000,
      .max = INT64_C(1000000000000),
      .derived = "as fast as the LUN reads",
+     .safe = "10Mbit/s",
      .meaning = "How fast a software snapshot is copied."},
     {.name = "depth",
      AT(backup, depth),
@@ -103,6 +111,7 @@ static const struct schema_key keys[] = {
      .min = 1,
      .max = 64,
      .derived = "the node's `copy-depth`",
+     .safe = "1|4|64",
      .meaning = "How many reads of 256 KiB the copy has under way at a time."},
     {.name = "fails-after",
      AT(backup, fails_after_bytes),
@@ -110,6 +119,7 @@ static const struct schema_key keys[] = {
      .unit = QUANTITY_SIZE,
      .max = INT64_C(1) << 50,
      .derived = "never",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "The backup's target is full or lost once it has taken this much. For a software "
                 "snapshot."},
 };

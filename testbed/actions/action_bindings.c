@@ -38,6 +38,7 @@ static const struct schema_key binding_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = uses,
      .required = true,
+     .safe = SCHEMA_ANY,
      .meaning = "The kind of traffic."},
 };
 
@@ -197,6 +198,7 @@ static const struct schema_map unbind_map = {
 
 static const struct schema_map removal_map = {
     .name = "timeline.remove-virtual-network",
+    .undrawn = "No order undoes it, and every injected fault has to end.",
     .bytes = sizeof(struct binding),
     KEYS(removal_keys),
     .shorthand = "link",

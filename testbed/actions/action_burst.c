@@ -37,6 +37,7 @@ static const struct schema_key keys[] = {
 
 static const struct schema_map map = {
     .name = "timeline.burst",
+    .undrawn = UNDRAWN_SERVERS,
     .bytes = sizeof(struct burst),
     KEYS(keys),
     .shorthand = "workload",

@@ -29,6 +29,7 @@ static const struct schema_key console_keys[] = {
 
 static const struct schema_map console_map = {
     .name = "timeline.console",
+    .undrawn = UNDRAWN_GUEST,
     .bytes = sizeof(struct scenario_console),
     KEYS(console_keys),
     .meaning = "Waits for a text on a PC guest's serial console, then types one. Chain steps with "

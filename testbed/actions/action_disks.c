@@ -34,10 +34,12 @@ struct change {
      .required = true, .meaning = "The VM."}
 #define DISK_KEY(otherwise) \
     {.name = "disk", AT(change, disk), .type = SCHEMA_QUANTITY, .unit = QUANTITY_COUNT, .min = 1, \
-     .max = VM_DISKS_MAX, .derived = (otherwise), .meaning = "Which of its `disks`, from 1."}
+     .max = VM_DISKS_MAX, .derived = (otherwise), .safe = SCHEMA_WRITTEN, \
+     .meaning = "Which of its `disks`, from 1."}
 #define NAME_KEY \
     {.name = "name", AT(change, added_by), .type = SCHEMA_INDEX, .parts = PART(SCENARIO_ACTION), \
      .actions = is_add, .derived = "none", \
+     .undrawn = "It is another way to write `disk`.", \
      .meaning = "Instead of `disk`: the name of the `add-disk` item that added it."}
 /* clang-format on */
 
@@ -339,18 +341,23 @@ static const struct schema_key add_keys[] = {
      .min = MIB,
      .max = 64 * TIB,
      .derived = "the disk exists already",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Creates an empty disk of this size."},
     {.name = "place",
      AT(change, place),
      .type = SCHEMA_TEXT,
      .parts = ANY_PLACE,
      .derived = "beside the VM's first disk",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Where the new disk is stored: `local`, a disk, a LUN or a shared volume."},
     {.name = "as",
      AT(change, as),
      .type = SCHEMA_CHOICE,
      .choices = new_as_choices,
      .default_text = "declared",
+     .safe = "vhd|fixed-vhd|vhdx|fixed-vhdx|part",
+     .safe_beside = "size",
+     .undrawn = "A `pass-through` disk needs a whole disk or LUN.",
      .meaning = "How the new disk is stored."},
     DISK_KEY("the new one, or else the first that is not attached"),
     NAME_KEY,
@@ -361,6 +368,7 @@ static const struct schema_key add_keys[] = {
      .min = 1,
      .max = RT_SCSI_CONTROLLERS,
      .derived = "the first with a free slot",
+     .safe = "1",
      .meaning = "The SCSI controller, from 1."},
 };
 
@@ -611,6 +619,7 @@ static const struct schema_key move_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = as_choices,
      .default_text = "declared",
+     .safe = SCHEMA_ANY,
      .meaning = "How the disks are stored there."},
     {.name = "rate",
      AT(change, rate_bps),
@@ -619,6 +628,7 @@ static const struct schema_key move_keys[] = {
      .min = 1000,
      .max = INT64_C(1000000000000),
      .derived = "unlimited",
+     .safe = "1Mbit/s|8Mbit/s|1000Mbit/s",
      .meaning = "Limits the copying, to leave bandwidth to the guests."},
     {.name = "depth",
      AT(change, depth),
@@ -627,6 +637,7 @@ static const struct schema_key move_keys[] = {
      .min = 1,
      .max = 64,
      .derived = "the node's `copy-depth`",
+     .safe = "1|2|64",
      .meaning = "How many extents of 256 KiB it copies at a time."},
 };
 
@@ -808,6 +819,7 @@ static const struct schema_key resize_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = sides,
      .default_text = "primary",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Of a replicated VM: whose disk grows. Each site needs its own item."},
 };
 

@@ -41,6 +41,7 @@ static const struct schema_choice storage_choices[] = {
      .parts = PART(SCENARIO_NETWORK),                                                              \
      .derived = "in a cluster its `migration-networks`; else the node's networks, "                \
                 "preferring those that the VM does not use",                                       \
+     .safe = SCHEMA_ANY,                                                                           \
      .meaning = "Networks to try, in this order."},                                                \
         {.name = "parallel",                                                                       \
          AT(scenario_drain, parallel),                                                             \
@@ -49,26 +50,30 @@ static const struct schema_choice storage_choices[] = {
          .min = 1,                                                                                 \
          .max = 1000,                                                                              \
          .derived = "as many as the nodes' `migration` allows",                                    \
+         .safe = "1|4",                                                                            \
          .meaning = "Maximum number of simultaneous migrations."},                                 \
         {.name = "method",                                                                         \
          AT(scenario_drain, method),                                                               \
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = method_choices,                                                                \
          .default_text = "by-priority",                                                            \
+         .safe = SCHEMA_ANY,                                                                       \
          .meaning = "How its VMs move."},                                                          \
         {.name = "policy",                                                                         \
          AT(scenario_drain, policy),                                                               \
          .type = SCHEMA_MAP,                                                                       \
          .map = &schema_policy,                                                                    \
+         .safe = "qemu|proxmox",                                                                   \
          .meaning = "The migration policy."},                                                      \
         {.name = "compress",                                                                       \
          AT(scenario_drain, compress),                                                             \
          .type = SCHEMA_MAP,                                                                       \
          .map = &schema_compress,                                                                  \
+         .safe = "{}",                                                                             \
          .meaning = "Whether pages are compressed."},                                              \
     {                                                                                              \
         .name = "time-limit", AT(scenario_drain, time_limit_ns), .type = SCHEMA_QUANTITY,          \
-        .unit = QUANTITY_TIME, .min = SIM_MS, .max = YEAR, .derived = "none",                      \
+        .unit = QUANTITY_TIME, .min = SIM_MS, .max = YEAR, .derived = "none", .safe = "5ms|1s",    \
         .meaning = "Aborts each migration that has not paused its VM within this time."            \
     }
 
@@ -90,6 +95,7 @@ static const struct schema_key drain_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = storage_choices,
      .derived = "VMs with local disks stay",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Where the disks of VMs with local disks go. A `return` brings them back."},
     MANY_MOVES_KEYS,
 };

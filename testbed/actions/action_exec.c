@@ -39,6 +39,7 @@ static const struct schema_key exec_keys[] = {
 
 static const struct schema_map exec_map = {
     .name = "timeline.exec",
+    .undrawn = UNDRAWN_GUEST,
     .bytes = sizeof(struct scenario_exec),
     KEYS(exec_keys),
     .meaning = "Runs a command in a guest, as soon as that has booted. It ends with the command, "

@@ -19,7 +19,7 @@
     {                                                                                              \
         .name = "rate", AT(snapshot_action, rate_bps), .type = SCHEMA_QUANTITY,                    \
         .unit = QUANTITY_RATE, .min = 1000000, .max = RATE_BPS_MAX, .default_text = "1Gbit/s",     \
-        .meaning = "The speed of the drive or share that holds the folder."                        \
+        .safe = "20Mbit/s", .meaning = "The speed of the drive or share that holds the folder."    \
     }
 
 /* ---- export ---- */
@@ -115,6 +115,7 @@ static const struct schema_key import_keys[] = {
      AT(snapshot_action, start),
      .type = SCHEMA_FLAG,
      .default_text = "true",
+     .safe = SCHEMA_ANY,
      .meaning = "Switch the VM on afterwards."},
 };
 static const struct schema_map import_map = {
@@ -358,11 +359,13 @@ static const struct schema_key restore_keys[] = {
      .min = 1000000,
      .max = RATE_BPS_MAX,
      .derived = "`1Gbit/s`, or no limit if the backup has a repository",
+     .safe = "10Mbit/s",
      .meaning = "How fast the backup is read at most."},
     {.name = "start",
      AT(snapshot_action, start),
      .type = SCHEMA_FLAG,
      .default_text = "true",
+     .safe = SCHEMA_ANY,
      .meaning = "Switch the VM on afterwards."},
 };
 static const struct schema_map restore_map = {

@@ -22,6 +22,7 @@ static const struct schema_key volume_keys[] = {
      .min = MIB,
      .max = 64 * TIB,
      .derived = "the size of its LUN",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Its new size. A volume never shrinks."},
 };
 static const struct schema_map volume_map = {

@@ -217,6 +217,7 @@ static const struct schema_key demand_keys[] = {
      .min = 64 * KIB,
      .max = 16 * TIB,
      .required = true,
+     .safe = "64KiB|16MiB|4GiB|1TiB",
      .meaning = "The memory that its guest needs."},
     {.name = "for",
      AT(demand, for_ns),
@@ -225,6 +226,7 @@ static const struct schema_key demand_keys[] = {
      .min = SIM_MS,
      .max = YEAR,
      .derived = "until the run ends",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "How long it needs that much."},
 };
 

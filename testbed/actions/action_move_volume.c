@@ -14,6 +14,7 @@ static const struct schema_key keys[] = {
      .type = SCHEMA_INDEX,
      .parts = PART(SCENARIO_NODE),
      .derived = "the other node with the fewest volumes",
+     .safe = SCHEMA_ANY,
      .meaning = "The new coordinator."},
 };
 static const struct schema_map map = {

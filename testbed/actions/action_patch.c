@@ -45,19 +45,22 @@ static const struct schema_key keys[] = {
      .type = SCHEMA_INDEX_LIST,
      .parts = PART(SCENARIO_NODE),
      .derived = "all its nodes",
+     .safe = SCHEMA_ANY,
      .meaning = "The nodes to patch, in this order."},
-    {TIME_KEY("reboot", reboot_ns, SIM_MS), .default_text = "5min",
+    {TIME_KEY("reboot", reboot_ns, SIM_MS), .default_text = "5min", .safe = "1s|10s",
      .meaning = "How long each node is away to install its updates and boot."},
-    {TIME_KEY("rejoin", rejoin_ns, SIM_S), .default_text = "15min",
+    {TIME_KEY("rejoin", rejoin_ns, SIM_S), .default_text = "15min", .safe = SCHEMA_WRITTEN,
      .meaning =
          "How much longer a node may take to shut down and to rejoin. After that it has failed."},
-    {TIME_KEY("wait", wait_ns, 0), .default_text = "15min",
+    {TIME_KEY("wait", wait_ns, 0), .default_text = "15min", .safe = SCHEMA_WRITTEN,
      .meaning = "How long to wait while a node is down, or the cluster cannot do without it. After "
                 "that the node has failed."},
     {.name = "wait-for-repair",
      AT(patch, waits_for_repair),
      .type = SCHEMA_FLAG,
      .default_text = "true",
+
+     .undrawn = "With `false` it may take down the last current copy of a mirror.",
      .meaning = "Whether a node waits until all mirrors are healthy. A repair that is under way "
                 "does not count towards `wait`. With "
                 "`false` it goes down at once, as with a naive script."},
@@ -67,15 +70,17 @@ static const struct schema_key keys[] = {
      .unit = QUANTITY_COUNT,
      .max = MEMBERS_MAX,
      .default_text = "0",
+     .safe = "0|16",
      .meaning =
          "The patch goes on with the next node as long as no more than this many have failed."},
-    {TIME_KEY("stop-after", stop_after_ns, SIM_S), .derived = "none",
+    {TIME_KEY("stop-after", stop_after_ns, SIM_S), .derived = "none", .safe = "5s",
      .meaning = "The length of the maintenance window. After it the patch finishes its node, and "
                 "begins no other."},
     {.name = "refill",
      AT(patch, refill),
      .type = SCHEMA_FLAG,
      .default_text = "true",
+     .safe = SCHEMA_ANY,
      .meaning = "Bring a node's VMs back after its reboot."},
 };
 

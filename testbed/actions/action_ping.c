@@ -44,6 +44,7 @@ static const struct schema_key ping_keys[] = {
 
 static const struct schema_map ping_map = {
     .name = "timeline.ping",
+    .undrawn = UNDRAWN_TRAFFIC,
     .bytes = sizeof(struct scenario_ping),
     KEYS(ping_keys),
     .meaning = "Sends ICMP echo requests at a fixed interval.",

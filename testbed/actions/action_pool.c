@@ -26,6 +26,7 @@ static const struct schema_key keys[] = {
      AT(drives_order, enable),
      .type = SCHEMA_FLAG,
      .default_text = "true",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "`false` ends the maintenance, and a repair follows."},
 };
 static const struct schema_map add_map = {

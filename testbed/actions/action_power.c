@@ -35,6 +35,8 @@ static const struct schema_key power_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = power_choices,
      .required = true,
+     .safe = SCHEMA_WRITTEN,
+     .undrawn = "The faults `reboot` and `freeze` stand for `reboot`, `freeze` and `thaw`.",
      .meaning = "What happens to it."},
 };
 

@@ -23,6 +23,8 @@ static const struct schema_key keys[] = {
      AT(replacement, is_forced),
      .type = SCHEMA_FLAG,
      .default_text = "false",
+
+     .undrawn = "With `true` it may pull the last current copy of a mirror.",
      .meaning = "Whether it is pulled even if a volume has no other current copy in reach. That "
                 "may lose the volume."},
 };

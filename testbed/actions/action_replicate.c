@@ -48,12 +48,14 @@ static const struct schema_key keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = verbs,
      .default_text = "now",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "What to do."},
     {.name = "side",
      AT(replicate, side),
      .type = SCHEMA_CHOICE,
      .choices = sides,
      .default_text = "primary",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Where the order is given."},
     {.name = "point",
      AT(replicate, point),
@@ -62,6 +64,7 @@ static const struct schema_key keys[] = {
      .min = 1,
      .max = REPLICA_POINTS_MAX,
      .derived = "1",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "For `revert` and `damage`: the recovery point, counted from the newest."},
 };
 

@@ -70,6 +70,7 @@ static const struct schema_key request_keys[] = {
 
 static const struct schema_map request_map = {
     .name = "timeline.request",
+    .undrawn = UNDRAWN_TRAFFIC,
     .bytes = sizeof(struct scenario_request),
     KEYS(request_keys),
     GROUPS(request_groups),

@@ -25,6 +25,7 @@ static const struct schema_key keys[] = {
      .min = SIM_MS,
      .max = YEAR,
      .default_text = "1min",
+     .safe = "1s",
      .meaning = "How long the guest may take to flush its disks. After that the restart fails, and "
                 "the guest keeps running."},
 };

@@ -23,6 +23,7 @@ static const struct schema_key change_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = transport_choices,
      .required = true,
+     .safe = SCHEMA_ANY,
      .meaning = "Its new `migration.transport`."},
     {.name = "compress",
      AT(change, compress_workers),
@@ -30,6 +31,7 @@ static const struct schema_key change_keys[] = {
      .unit = QUANTITY_COUNT,
      .max = 16,
      .default_text = "0",
+     .safe = "2",
      .meaning = "Its new `migration.compress`."},
 };
 

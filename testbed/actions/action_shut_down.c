@@ -28,6 +28,7 @@ static const struct schema_key keys[] = {
      .unit = QUANTITY_TIME,
      .max = YEAR,
      .derived = "it stays off",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Makes it a reboot: the power is off for this long, and the action ends when the "
                 "nodes have rejoined, except those that are no members. A fault that keeps a node "
                 "without power outlasts it."},
@@ -36,6 +37,7 @@ static const struct schema_key keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = schema_shutdown_choices,
      .default_text = "as-cluster",
+     .safe = SCHEMA_ANY,
      .meaning = "What becomes of the VMs of a node. Those of a whole cluster wait, and others "
                 "follow their `stop-action`."},
 };

@@ -88,11 +88,13 @@ static const struct schema_key take_keys[] = {
      AT(snapshot_action, name),
      .type = SCHEMA_TEXT,
      .derived = "the name of the item",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Its name, of at most 56 bytes. Repetitions get `-1`, `-2` and so on."},
     {.name = "memory",
      AT(snapshot_action, memory),
      .type = SCHEMA_FLAG,
      .derived = "`true`, unless the VM's `snapshots.type` is `production`",
+     .safe = SCHEMA_ANY,
      .meaning = "Also save the memory of a VM that is on. Otherwise a model guest is first asked "
                 "to flush its disks."},
 };
@@ -177,7 +179,8 @@ const struct action action_snapshot = {
 #define NAME_KEY                                                                                   \
     {                                                                                              \
         .name = "name", AT(snapshot_action, name), .type = SCHEMA_TEXT,                            \
-        .derived = "the one that was last taken or applied", .meaning = "The snapshot."            \
+        .derived = "the one that was last taken or applied", .safe = SCHEMA_WRITTEN,               \
+        .meaning = "The snapshot."                                                                 \
     }
 
 static const struct schema_key apply_keys[] = {SNAPSHOT_VM_KEY("The VM."), NAME_KEY};
@@ -278,11 +281,13 @@ static const struct schema_key delete_keys[] = {
      AT(snapshot_action, subtree),
      .type = SCHEMA_FLAG,
      .default_text = "false",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Also delete the snapshots that descend from it."},
     {.name = "all",
      AT(snapshot_action, all),
      .type = SCHEMA_FLAG,
      .default_text = "false",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "Delete all snapshots of the VM."},
 };
 static const struct schema_map delete_map = {

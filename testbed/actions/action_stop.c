@@ -20,6 +20,7 @@ static const struct schema_key stop_keys[] = {
 
 static const struct schema_map stop_map = {
     .name = "timeline.stop",
+    .undrawn = "It ends an item of the author's, and the search gives its own items a duration.",
     .bytes = sizeof(struct scenario_stop),
     KEYS(stop_keys),
     .shorthand = "what",

@@ -132,6 +132,7 @@ static const struct schema_key bulk_keys[] = {
 
 static const struct schema_map bulk_map = {
     .name = "timeline.tcp-bulk",
+    .undrawn = UNDRAWN_TRAFFIC,
     .bytes = sizeof(struct scenario_bulk),
     KEYS(bulk_keys),
     .meaning = "One TCP connection that sends as fast as it can.",

@@ -73,6 +73,7 @@ static const struct schema_key video_keys[] = {
 
 static const struct schema_map video_map = {
     .name = "timeline.video",
+    .undrawn = UNDRAWN_TRAFFIC,
     .bytes = sizeof(struct scenario_video),
     KEYS(video_keys),
     .meaning = "Streams a video from a guest over TCP. Playback stalls when a frame is late.",

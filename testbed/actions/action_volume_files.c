@@ -27,6 +27,7 @@ static const struct schema_key put_keys[] = {
      .unit = QUANTITY_SIZE,
      .max = INT64_C(1) << 43,
      .required = true,
+     .safe = "0B|4KiB|1MiB|20MiB",
      .meaning = "Its size."},
 };
 static const struct schema_key delete_keys[] = {VOLUME_KEY(file), PATH_KEY};

@@ -18,6 +18,7 @@ static const struct schema_key keys[] = {
      AT(mode, enable),
      .type = SCHEMA_FLAG,
      .default_text = "true",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "`false` turns the mode off."},
     {.name = "for",
      AT(mode, for_ns),
@@ -26,6 +27,7 @@ static const struct schema_key keys[] = {
      .min = SIM_MS,
      .max = YEAR,
      .derived = "the mode stays on",
+     .safe = SCHEMA_WRITTEN,
      .meaning = "After this time the mode is turned off, and the action ends."},
 };
 static const struct schema_map redirect_map = {

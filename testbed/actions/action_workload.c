@@ -142,6 +142,7 @@ static const struct schema_key workload_keys[] = {
 
 static const struct schema_map workload_map = {
     .name = "timeline.workload",
+    .undrawn = UNDRAWN_GUEST,
     .bytes = sizeof(struct scenario_workload),
     KEYS(workload_keys),
     GROUPS(workload_groups),

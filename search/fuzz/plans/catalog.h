@@ -18,7 +18,7 @@ enum catalog_family {
     FAMILY_FORCE,
     FAMILY_CORRUPTION,
     FAMILY_MEMORY,
-    FAMILY_SETTINGS, /* This family has no catalog rows; see stress_settings.h. */
+    FAMILY_SETTINGS, /* This family has no catalog rows; see settings.h. */
     FAMILY_CALLS,
     FAMILIES
 };
@@ -46,6 +46,8 @@ enum catalog_trait {
     CATALOG_NEEDS_POOL = 1 << 10,   /* The row needs a storage pool with mirrors. */
     /* Healthy machines show this behavior too, so --faults never excludes it. */
     CATALOG_IN_ANY_FAMILY = 1 << 11,
+    /* The target VM takes its LUNs to another node, so no other VM may have a disk on them. */
+    CATALOG_TAKES_LUNS = 1 << 12,
 };
 
 struct catalog_row {
@@ -72,7 +74,9 @@ struct catalog_row {
      *     $Q  all servers or most of them, or their nodes   $X  all servers
      *     $J  the connection of the segment at which the item starts
      *     $A  the action of the target, an item of the timeline
-     *     $G  a disk of the target, and a larger size; the same all through the pattern */
+     *     $G  a disk of the target, and a larger size; the same all through the pattern
+     *     $U  some use of a NIC; the same all through the pattern
+     *     $?  a safe value of the key before it, from that key's row in the schema */
     const char *pattern;
 };
 

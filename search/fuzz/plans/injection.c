@@ -3,6 +3,7 @@
 
 #include "base/min_max.h"
 #include "language/action.h"
+#include "language/fault_table.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_images.h"
 #include "language/scenario_layout.h"
@@ -10,6 +11,7 @@
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
+#include "search/fuzz/plans/safe_values.h"
 #include "search/fuzz/plans/servers.h"
 #include "sim/assert.h"
 #include "sim/chance.h"
@@ -352,9 +354,9 @@ static const char *repeated_action(const struct scenario_item *item, struct aren
 /* Returns the text for the pattern variable with this letter (see catalog.h). */
 static const char *expand_variable(struct writer *w, char letter)
 {
-    static const char *const latencies[] = {"100us", "10ms", "50ms", "200ms", "500ms",
-                                            "1s",    "2s",   "5s",   "10s"};
     const struct scenario *scenario = w->scenario;
+    const struct schema_key *delay = fault_table[FAULT_DELAY].key;
+    const struct schema_key *use = schema_key_find(action_table[SCENARIO_BIND]->map, "use");
     struct scenario_part target = injection_target(w->injection, scenario);
     struct scenario_part parts[INJECTION_DOWN_MAX];
     struct scenario_parts down = {parts, 0};
@@ -367,7 +369,11 @@ static const char *expand_variable(struct writer *w, char letter)
     case 'D':
         return sketch_time(w->sketch, w->injection->duration);
     case 'L':
-        return latencies[draw(w, sizeof latencies / sizeof latencies[0])];
+        return safe_value(&w->sketch->arena, delay, scenario,
+                          draw(w, safe_value_count(delay, scenario)));
+    case 'U':
+        return safe_value(&w->sketch->arena, use, scenario,
+                          details % safe_value_count(use, scenario));
     case 'I':
         return w->name;
     case 'J':
@@ -454,14 +460,56 @@ static const char *trigger_keys(struct writer *w, const struct injection_start *
                        steps[start->step], sketch_time(w->sketch, start->delay));
 }
 
-/* Returns the pattern with all its variables and alternatives replaced. */
-static const char *expand_pattern(struct writer *w, const char *rest)
+/* Returns the schema's row for the key whose value begins at `value`, in `text`, which holds
+ * timeline items in flow style. */
+static const struct schema_key *key_before(struct arena *arena, const char *text, const char *value)
+{
+    const char *colon = value;
+    while (*colon != ':') {
+        colon--;
+    }
+    const char *name = colon;
+    while (name[-1] != ' ' && name[-1] != '{') {
+        name--;
+    }
+    const char *brace = name - 1;
+    for (uint32_t depth = 0; *brace != '{' || depth > 0; brace--) {
+        depth += *brace == '}' ? 1U : 0U;
+        depth -= *brace == '{' ? 1U : 0U;
+    }
+    bool is_item = brace == text || brace[-2] != ':';
+    const struct schema_map *map = is_item ? schema_key_find(&schema_scenario, "timeline")->map
+                                           : key_before(arena, text, brace)->map;
+    const struct schema_key *key =
+        schema_key_find(map, arena_copy(arena, name, (size_t)(colon - name)));
+    SIM_ASSERT(key != NULL);
+    return key;
+}
+
+/* Returns $? for the key with which `text` ends, chosen by reservoir sampling. */
+static const char *draw_safe_value(struct writer *w, const char *text)
+{
+    const struct schema_key *key = key_before(&w->sketch->arena, text, text + strlen(text));
+    uint32_t chosen = 0;
+    for (uint32_t i = 1, count = safe_value_count(key, w->scenario); i < count; i++) {
+        chosen = draw(w, i + 1) == 0 ? i : chosen;
+    }
+    return safe_value(&w->sketch->arena, key, w->scenario, chosen);
+}
+
+/* Returns `text`, followed by the pattern with all its variables and alternatives replaced. */
+static const char *expand_pattern(struct writer *w, const char *text, const char *rest)
 {
     struct arena *arena = &w->sketch->arena;
-    const char *text = "";
     for (const char *at = strpbrk(rest, "$<"); at != NULL; at = strpbrk(rest, "$<")) {
-        const char *value = *at == '$' ? expand_variable(w, at[1]) : draw_alternative(w, at);
-        text = arena_print(arena, "%s%.*s%s", text, (int)(at - rest), rest, value);
+        text = arena_print(arena, "%s%.*s", text, (int)(at - rest), rest);
+        const char *value;
+        if (*at == '<') {
+            value = draw_alternative(w, at);
+        } else {
+            value = at[1] == '?' ? draw_safe_value(w, text) : expand_variable(w, at[1]);
+        }
+        text = arena_print(arena, "%s%s", text, value);
         rest = *at == '$' ? at + 2 : strchr(at, '>') + 1;
     }
     return arena_print(arena, "%s%s", text, rest);
@@ -533,5 +581,5 @@ const char *injection_text(const struct injection *injection, const struct scena
     w.name = unused_name(&w);
     const char *items = steps_to_items(&sketch->arena, action);
     return arena_print(&sketch->arena, "{%s, %s", trigger_keys(&w, &injection->start),
-                       expand_pattern(&w, items));
+                       expand_pattern(&w, "{", items) + 1);
 }

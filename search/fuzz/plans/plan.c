@@ -7,8 +7,8 @@
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
 #include "search/fuzz/plans/planner.h"
+#include "search/fuzz/plans/settings.h"
 #include "search/fuzz/plans/shortened_timeline.h"
-#include "search/fuzz/plans/stress_settings.h"
 #include "sim/assert.h"
 
 #include <inttypes.h>
@@ -42,7 +42,7 @@ static void choose_world(struct planner *p)
 bool plan_has_stress_settings(const struct plan *plan, const struct plan_rules *rules)
 {
     return !rules->has_servers && plan_rules_allow(rules, FAMILY_SETTINGS) &&
-           stress_settings_enabled(plan->seed);
+           settings_enabled(plan->seed);
 }
 
 /* Performs DRAFT_WORLD: chooses the range values and, except for servers, the seed, the stress
@@ -60,7 +60,7 @@ static void add_world(struct planner *p, uint32_t seed)
     sketch_set(p->sketch, "seed", arena_print(&p->sketch->arena, "%u", p->plan.seed));
     if (plan_rules_allow(p->rules, FAMILY_SETTINGS)) {
         const struct shortened_timeline timeline = shortened_timeline_of(p->rules, p->plan.seed);
-        stress_settings_draw(p->sketch, p->plan.seed);
+        settings_draw(p->sketch, p->plan.seed);
         shortened_timeline_apply(p->sketch, timeline, p->plan.seed);
         p->plan.window_ns = timeline.end;
     }

@@ -28,7 +28,8 @@
  * P14. An order in which a call has failed or hung is often repeated once the system has
  *      settled. The repetition runs into any resource that the first attempt did not release.
  * P15. In some plans a fault hits during the recovery from another fault, in a sequence that
- *      random times seldom produce. */
+ *      random times seldom produce.
+ * P16. In some plans orders overlap: on one part, on a VM and its node, or on unrelated parts. */
 #ifndef ORRERY_SEARCH_PLAN_H
 #define ORRERY_SEARCH_PLAN_H
 

@@ -6,8 +6,10 @@
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_load.h"
 #include "language/scenario_timeline.h"
+#include "language/scenario_vms.h"
+#include "search/fuzz/plans/added_parts.h"
 #include "search/fuzz/plans/budget.h"
-#include "search/fuzz/plans/stress_settings.h"
+#include "search/fuzz/plans/drawn_keys.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -174,6 +176,39 @@ static bool is_allowed(const struct planner *p, const struct injection *next)
     return !exhausts_restarts(p, next) && !affects_only_client(p, next) && !is_duplicate(p, next);
 }
 
+/* Returns whether another VM has a disk in one of the places of VM `vm`, or may get one there from
+ * an order. */
+static bool shares_a_place(const struct scenario *scenario, uint32_t vm)
+{
+    const struct scenario_vm *own = &scenario->vms[vm];
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *other = &scenario->vms[i];
+        bool shares = other->layout != NULL;
+        for (uint32_t k = 0; k < other->disk_count * own->disk_count; k++) {
+            struct scenario_part a = other->disks[k / own->disk_count].on;
+            struct scenario_part b = own->disks[k % own->disk_count].on;
+            shares |= a.kind == b.kind && a.index == b.index;
+        }
+        if (shares && i != vm) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether the plan takes a LUN away from a VM that still needs it. */
+static bool takes_shared_lun(const struct planner *p, const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < p->plan.count; i++) {
+        const struct injection *each = &p->plan.injections[i];
+        if (catalog_has(&catalog[each->row], CATALOG_TAKES_LUNS) &&
+            shares_a_place(scenario, injection_target(each, scenario).index)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- adding a fault ---- */
 
 const char *planner_part_name(struct planner *p, struct scenario_part part)
@@ -184,17 +219,19 @@ const char *planner_part_name(struct planner *p, struct scenario_part part)
 bool planner_try_load(struct planner *p)
 {
     struct scenario *loaded = sketch_load_tree(p->sketch);
-    if (loaded != NULL) {
-        scenario_free(p->scenario);
-        p->scenario = loaded;
+    if (loaded == NULL || takes_shared_lun(p, loaded)) {
+        scenario_free(loaded);
+        return false;
     }
-    return loaded != NULL;
+    scenario_free(p->scenario);
+    p->scenario = loaded;
+    return true;
 }
 
 /* Returns whether `name` is the bystander VM `vm`, one of its disks, or its migration in a drain. */
 static bool belongs_to_bystander(const struct scenario *scenario, uint32_t vm, const char *name)
 {
-    static const char prefix[] = STRESS_SETTINGS_BYSTANDER "/";
+    static const char prefix[] = ADDED_BYSTANDER "/";
     const struct scenario_part part = scenario_find(scenario, name);
     if (part.kind == SCENARIO_ACTION) {
         const struct scenario_item *item = &scenario->timeline[part.index];
@@ -208,7 +245,7 @@ static bool belongs_to_bystander(const struct scenario *scenario, uint32_t vm, c
 static bool names_bystander(struct planner *p, const char *text)
 {
     static const char separators[] = " ,.:{}[]'\"";
-    const struct scenario_part vm = scenario_find(p->scenario, STRESS_SETTINGS_BYSTANDER);
+    const struct scenario_part vm = scenario_find(p->scenario, ADDED_BYSTANDER);
     if (vm.kind != SCENARIO_VM) {
         return false;
     }
@@ -223,22 +260,35 @@ static bool names_bystander(struct planner *p, const char *text)
     return false;
 }
 
-void planner_try_injection(struct planner *p, struct injection next)
+/* Adds the injection, written as `text`, if the loader accepts it. */
+static bool try_text(struct planner *p, struct injection next, const char *text)
 {
-    if (!is_allowed(p, &next)) {
-        return;
-    }
-    const char *text = injection_text(&next, p->scenario, p->sketch);
-    if (text == NULL || names_bystander(p, text)) {
-        return;
+    if (names_bystander(p, text)) {
+        return false;
     }
     const struct yaml_node *item = sketch_inject(p->sketch, text);
     p->texts[p->plan.count] = text;
     p->plan.injections[p->plan.count++] = next;
     planner_set_end(p);
-    if (!planner_try_load(p)) {
-        sketch_remove(p->sketch, item);
-        p->plan.count--;
-        planner_set_end(p);
+    if (planner_try_load(p)) {
+        return true;
+    }
+    sketch_remove(p->sketch, item);
+    p->plan.count--;
+    planner_set_end(p);
+    return false;
+}
+
+void planner_try_injection(struct planner *p, struct injection next)
+{
+    const char *text = is_allowed(p, &next) ? injection_text(&next, p->scenario, p->sketch) : NULL;
+    if (text == NULL) {
+        return;
+    }
+    const char *with_keys = plan_has_stress_settings(&p->plan, p->rules)
+                                ? drawn_keys_of_items(p->sketch, p->scenario, text, next.details)
+                                : NULL;
+    if (with_keys == NULL || !try_text(p, next, with_keys)) {
+        (void)try_text(p, next, text);
     }
 }

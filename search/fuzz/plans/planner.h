@@ -73,7 +73,7 @@ sim_time planner_healed_at(const struct planner *p);
 /* Moves the sketch's end so that the recovery time follows the last fault (P4). */
 void planner_set_end(struct planner *p);
 /* Reloads `p->scenario` from the sketch. Returns false, and keeps the old scenario, if the
- * loader rejects the sketch. */
+ * loader rejects the sketch, or if its items together break CATALOG_TAKES_LUNS. */
 bool planner_try_load(struct planner *p);
 /* Returns a copy of the part's name, which stays valid when the scenario is reloaded. */
 const char *planner_part_name(struct planner *p, struct scenario_part part);
@@ -134,11 +134,19 @@ bool planner_add_overlap(struct planner *p);
  * and a fault of its fencing. Returns whether it added anything. */
 bool planner_maybe_add_fencing_faults(struct planner *p);
 
+/* ---- orders.c ---- */
+/* Sets `p->weights` so that only applicable rows of the family `admin` are drawn. */
+void planner_select_orders(struct planner *p);
+/* Tries to add one random order at `at`. */
+void planner_add_order(struct planner *p, sim_time at);
+/* Adds two or three random orders from `p->from` on. */
+void planner_add_actions(struct planner *p);
+/* Adds up to `count_max` orders that overlap (P16). Returns whether it added anything. */
+bool planner_add_rival_orders(struct planner *p, uint32_t count_max);
+
 /* ---- targeted_faults.c ---- */
 /* Adds the draft's targeted fault at a call of the node software. */
 void planner_add_call_fault(struct planner *p, const struct draft *draft);
-/* Adds two or three random administrator actions from `p->from` on. */
-void planner_add_actions(struct planner *p);
 /* May add a follow-up fault or order to the targeted fault that was just added (P10, P13, P14). */
 void planner_maybe_add_follow_up(struct planner *p, const struct draft *draft);
 

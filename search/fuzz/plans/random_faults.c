@@ -162,8 +162,8 @@ static bool add_repeated_faults(struct planner *p)
     return true;
 }
 
-/* Sometimes adds a pattern of faults (P7, P8, P12, P15): a fault at the parent's rare moment,
- * overlapping faults, a stall with an interruption, or repeated faults.
+/* Sometimes adds a pattern of faults (P7, P8, P12, P15, P16): a fault at the parent's rare moment,
+ * overlapping faults or orders, a stall with an interruption, or repeated faults.
  * Returns whether it added anything. */
 static bool maybe_add_pattern(struct planner *p, uint32_t count_max)
 {
@@ -175,6 +175,9 @@ static bool maybe_add_pattern(struct planner *p, uint32_t count_max)
         return true;
     }
     if (count_max > 1 && planner_maybe_add_fencing_faults(p)) {
+        return true;
+    }
+    if (may_overlap && one_in(p, 8) && planner_add_rival_orders(p, count_max)) {
         return true;
     }
     if (one_in(p, 4)) {

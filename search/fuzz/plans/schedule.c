@@ -1,8 +1,8 @@
 #include "search/fuzz/plans/schedule.h"
 
 #include "search/fuzz/plans/server_rounds.h"
+#include "search/fuzz/plans/settings.h"
 #include "search/fuzz/plans/shortened_timeline.h"
-#include "search/fuzz/plans/stress_settings.h"
 #include "sim/assert.h"
 #include "sim/recording/recorder.h"
 
@@ -52,7 +52,7 @@
 #define JITTER_MIN  16U
 #define JITTER_SPAN 24U
 
-/* A seed is a number below this times STRESS_SETTINGS_SEED_CYCLE, which leaves room for consecutive
+/* A seed is a number below this times SETTINGS_SEED_CYCLE, which leaves room for consecutive
  * seeds below PLAN_SEED_MAX. */
 #define SEED_CYCLES (PLAN_SEED_MAX / 4)
 
@@ -523,7 +523,7 @@ static struct draft next_world(struct schedule *s, const char *site, uint32_t *c
                                struct shortened_timeline *timeline)
 {
     uint64_t first = draw(s, site, (s->next - 1) / SCHEDULE_EPOCH, 0) % SEED_CYCLES;
-    uint32_t seed = (uint32_t)(first * STRESS_SETTINGS_SEED_CYCLE) + ++*count;
+    uint32_t seed = (uint32_t)(first * SETTINGS_SEED_CYCLE) + ++*count;
     uint64_t number = next_plan_number(s);
     *timeline = shortened_timeline_of(s->rules, seed);
     const struct draft world = {
@@ -541,7 +541,7 @@ static struct draft next_world(struct schedule *s, const char *site, uint32_t *c
  * actions, and the whole scenario. */
 static void add_tracing_runs(struct schedule *s)
 {
-    for (uint32_t i = 0; i < STRESS_SETTINGS_SEED_CYCLE; i++) {
+    for (uint32_t i = 0; i < SETTINGS_SEED_CYCLE; i++) {
         struct shortened_timeline timeline;
         struct draft tracing_run = next_world(s, "fuzz.scouted", &s->traced_worlds, &timeline);
         if (s->next == 1 && i == 0) {
@@ -549,8 +549,8 @@ static void add_tracing_runs(struct schedule *s)
         }
         tracing_run.traces_calls = true;
         /* The whole scenario is expensive, so it is traced only every second time. */
-        if (stress_settings_enabled(s->traced_worlds) ||
-            s->traced_worlds % (2 * STRESS_SETTINGS_SEED_CYCLE) == 0) {
+        if (settings_enabled(s->traced_worlds) ||
+            s->traced_worlds % (2 * SETTINGS_SEED_CYCLE) == 0) {
             add_draft(s, tracing_run);
         }
     }
@@ -564,7 +564,7 @@ static void add_opening_plans(struct schedule *s, uint64_t count)
         uint64_t number = next_plan_number(s);
         uint32_t cycle = 1 + (uint32_t)(draw(s, "fuzz.opening", number, 0) % SEED_CYCLES);
         const struct draft world = {
-            .step = DRAFT_WORLD, .number = number, .seed = cycle * STRESS_SETTINGS_SEED_CYCLE};
+            .step = DRAFT_WORLD, .number = number, .seed = cycle * SETTINGS_SEED_CYCLE};
         add_draft(s, (struct draft){
                          .parent = new_draft(s, world), .step = DRAFT_FAULTS, .is_dense = true});
     }

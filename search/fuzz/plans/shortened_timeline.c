@@ -6,8 +6,9 @@
 #include "language/action.h"
 #include "language/scenario_load.h"
 #include "language/scenario_vms.h"
+#include "search/fuzz/plans/added_parts.h"
 #include "search/fuzz/plans/plan.h"
-#include "search/fuzz/plans/stress_settings.h"
+#include "search/fuzz/plans/settings.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
@@ -39,20 +40,19 @@ enum { SEED_WRITTEN_ACTIONS = 1, SEED_ADDED_ACTIONS = 2 };
 
 static bool keeps_whole_timeline(const struct plan_rules *rules, uint32_t seed)
 {
-    if (!plan_rules_allow(rules, FAMILY_SETTINGS) || !stress_settings_enabled(seed)) {
+    if (!plan_rules_allow(rules, FAMILY_SETTINGS) || !settings_enabled(seed)) {
         return true;
     }
     if (rules->window_ns < LENGTH_NS_MIN) {
         return true;
     }
-    uint32_t cycle = seed / STRESS_SETTINGS_SEED_CYCLE;
-    return seed % STRESS_SETTINGS_SEED_CYCLE == SEED_WRITTEN_ACTIONS &&
-           cycle % WHOLE_TIMELINE_PERIOD == 0;
+    uint32_t cycle = seed / SETTINGS_SEED_CYCLE;
+    return seed % SETTINGS_SEED_CYCLE == SEED_WRITTEN_ACTIONS && cycle % WHOLE_TIMELINE_PERIOD == 0;
 }
 
 static bool gets_added_actions(const struct plan_rules *rules, uint32_t seed)
 {
-    return seed % STRESS_SETTINGS_SEED_CYCLE == SEED_ADDED_ACTIONS &&
+    return seed % SETTINGS_SEED_CYCLE == SEED_ADDED_ACTIONS &&
            plan_rules_allow(rules, FAMILY_ADMIN) && rules->faults_max >= ADDED_ACTIONS_FAULTS_MIN;
 }
 
@@ -63,7 +63,7 @@ struct shortened_timeline shortened_timeline_of(const struct plan_rules *rules, 
         return (struct shortened_timeline){.end = window, .cut = SIM_NEVER};
     }
     sim_time length = max_i64(window / LENGTH_DIVISOR, LENGTH_NS_MIN);
-    uint32_t cycle = seed / STRESS_SETTINGS_SEED_CYCLE;
+    uint32_t cycle = seed / SETTINGS_SEED_CYCLE;
     uint32_t position = (cycle * GOLDEN_RATIO_32) >> (32 - END_POSITION_BITS);
     sim_time end = (window + length) / (1 << END_POSITION_BITS) * position;
     end = roundup(max_i64(end, length / 2), END_ROUNDING_NS);
@@ -172,7 +172,7 @@ static void add_io_burst(struct sketch *sketch, const struct scenario *scenario,
     const char *phases =
         arena_print(&sketch->arena, "phases: [{at: %s, for: 1500ms, rate: %" PRId64 "/s}]",
                     sketch_time(sketch, max_i64(at - BURST_LEAD_NS, 0)), rate);
-    (void)stress_settings_try(sketch, "vms/*/guest/io/*", "rate", phases);
+    (void)added_parts_try(sketch, "vms/*/guest/io/*", "rate", phases);
 }
 
 void shortened_timeline_apply(struct sketch *sketch, struct shortened_timeline timeline,

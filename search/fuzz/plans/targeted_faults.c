@@ -15,12 +15,6 @@
 #define DURATION_CHOICES 8U
 /* The shortest disk failure that stands in for a failed wait. */
 #define DISK_FAILURE_NS_MIN (SIM_S / 2)
-/* An added order that has a duration lasts for the minimum plus a random part of the spread. */
-#define ORDER_DURATION_NS_MIN    (100 * SIM_MS)
-#define ORDER_DURATION_SPREAD_NS (2 * SIM_S)
-/* The limits of the gap between added orders. With the short one, they are likely to overlap. */
-#define ORDER_GAP_SHORT_NS (50 * SIM_MS)
-#define ORDER_GAP_LONG_NS  (2 * SIM_S)
 /* The limits of a follow-up's random delay, which decides how far the recovery has got. */
 #define FOLLOW_UP_DELAY_SHORT_NS SIM_S
 #define FOLLOW_UP_DELAY_LONG_NS  (8 * SIM_S)
@@ -75,17 +69,6 @@ static uint32_t draw_order_stop(struct planner *p, const struct scenario_item *o
     return catalog_named(names[first + draw(p, NAME_COUNT - first)]);
 }
 
-/* Sets `p->weights` so that only applicable rows of the family `admin` are drawn. */
-static void select_admin_rows(struct planner *p)
-{
-    p->weight_sum = 0;
-    for (uint32_t i = 0; i < catalog_count; i++) {
-        bool is_included = catalog[i].family == FAMILY_ADMIN && planner_allows_row(p, &catalog[i]);
-        p->weights[i] = is_included ? catalog[i].weight : 0;
-        p->weight_sum += p->weights[i];
-    }
-}
-
 /* Draws the catalog row for CALL_FAULT_OTHER: a network cut, an action that stops the current order, a
  * competing order, or any fault. Returns `fallback` if the rules allow no row. */
 static uint32_t draw_other_row(struct planner *p, const struct injection_point *point,
@@ -102,7 +85,7 @@ static uint32_t draw_other_row(struct planner *p, const struct injection_point *
         return draw_order_stop(p, &p->scenario->timeline[point->order]);
     }
     if (choice == COMPETING_ORDER) {
-        select_admin_rows(p);
+        planner_select_orders(p);
     } else {
         planner_draw_swarm(p);
     }
@@ -205,33 +188,6 @@ void planner_add_call_fault(struct planner *p, const struct draft *draft)
     }
 }
 
-/* ---- orders ---- */
-
-/* Adds a random administrator action at `at`, trying rows of the family `admin` until one is
- * accepted. */
-static void add_order(struct planner *p, sim_time at)
-{
-    uint32_t before = p->plan.count;
-    select_admin_rows(p);
-    for (uint32_t i = 0; i < ATTEMPTS_PER_FAULT && p->plan.count == before && p->weight_sum > 0;
-         i++) {
-        struct injection next = {.row = planner_draw_row(p), .start.at = at};
-        next.target = planner_draw_target(p, next.row, "");
-        next.details = draw_details(p);
-        next.duration = ORDER_DURATION_NS_MIN + draw_time(p, ORDER_DURATION_SPREAD_NS);
-        planner_try_injection(p, next);
-    }
-}
-
-void planner_add_actions(struct planner *p)
-{
-    sim_time at = p->from;
-    for (uint32_t left = 2 + draw(p, 2); left > 0; left--) {
-        add_order(p, at);
-        at += draw_time(p, one_in(p, 3) ? ORDER_GAP_SHORT_NS : ORDER_GAP_LONG_NS);
-    }
-}
-
 /* ---- follow-ups ---- */
 
 enum follow_up {
@@ -314,11 +270,11 @@ static void add_follow_up(struct planner *p, const struct injection_point *point
         (void)planner_add_one_of(p, array_row, 0, start, machine);
         break;
     case GIVE_ANY_ORDER:
-        add_order(p, start.at);
+        planner_add_order(p, start.at);
         break;
     case REPEAT_ORDER:
         if (point->order == SIM_NONE || !try_repeat_order(p, point->order, start.at)) {
-            add_order(p, start.at);
+            planner_add_order(p, start.at);
         }
         break;
     }

@@ -1,13 +1,12 @@
 /* tests/search/plans/test_reach.c - plans cover every fault of the scenario language, and the
  * stress settings. */
-#include "language/action.h"
 #include "language/fault_table.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_load.h"
 #include "language/scenario_timeline.h"
 #include "language/schema.h"
 #include "search/fuzz/plans/plan.h"
-#include "search/fuzz/plans/stress_settings.h"
+#include "search/fuzz/plans/settings.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
@@ -96,7 +95,7 @@ static bool is_fault_row(uint32_t row)
 
 static bool has_alternatives(uint32_t row)
 {
-    return strchr(catalog[row].pattern, '<') != NULL;
+    return strpbrk(catalog[row].pattern, "<?") != NULL;
 }
 
 /* Returns on how many of the world's parts the catalog row is tried. */
@@ -245,40 +244,6 @@ static const char stretched_text[] =
     "vms: {db: {cluster: metro, memory: 1MiB}}\n"
     "end: {at: 30s}\n";
 
-/* Returns whether the catalog pattern can produce an item with the action `word`. */
-static bool has_action(const char *pattern, const char *word)
-{
-    const char *undo = strchr(pattern, ';');
-    const char *rest = pattern[0] == '<' ? strchr(pattern, '>') + 1 : pattern;
-    for (const char *at = pattern; at < rest || at == pattern; at += strcspn(at + 1, "|>:") + 1) {
-        char key[64];
-        int length = at < rest && *at != '>' ? (int)strcspn(at + 1, "|>") : 0;
-        snprintf(key, sizeof key, "%.*s%.*s", length, at + 1, (int)strcspn(rest, ":"), rest);
-        if (strcmp(key, word) == 0) {
-            return true;
-        }
-    }
-    return undo != NULL && has_action(undo + strspn(undo, ";? "), word);
-}
-
-/* Every action needs a catalog row, except for actions that generate traffic, end the run, or
- * need input that only a scenario's author can provide. */
-Test(reach, every_action)
-{
-    static const char left_out[] =
-        " ping request tcp-bulk stop video console add-space "
-        "set-migration remove-virtual-network set-controllers checkup exec workload ";
-    for (uint32_t action = 1; action < action_count; action++) {
-        char word[64];
-        bool has_row = false;
-        for (uint32_t row = 0; row < catalog_count && !has_row; row++) {
-            has_row = has_action(catalog[row].pattern, action_table[action]->word);
-        }
-        snprintf(word, sizeof word, " %s ", action_table[action]->word);
-        cr_expect_neq(has_row, strstr(left_out, word) != NULL, "%s", word);
-    }
-}
-
 Test(reach, every_kind_of_target_while_a_cluster_forms)
 {
     static const struct worlds one_world;
@@ -311,7 +276,7 @@ static void expect_volume_larger_than(const char *text, int64_t mebibytes)
     for (uint32_t seed = 1; seed <= 100; seed++) {
         struct sketch sketch;
         sketch_from_text(&sketch, text, 0);
-        stress_settings_draw(&sketch, seed);
+        settings_draw(&sketch, seed);
         struct scenario *scenario = sketch_load(&sketch, stderr);
         int64_t bytes = scenario->volumes[0]->size_bytes;
         shrunk += bytes != QUANTITY_ABSENT;
@@ -351,22 +316,10 @@ Test(reach, a_volume_that_stress_settings_shrink_holds_empty_vhdx_files)
 
 Test(reach, forming_clusters_and_stress_settings)
 {
-    static const char *const wanted[] = {"lazy-cache: true",
-                                         "model: flash",
-                                         "size: 68KiB",
-                                         "start: 278528B",
-                                         "max-burst",
-                                         "machine: share",
-                                         "machine: db, freeze",
-                                         "used: ",
-                                         "iops: 300",
-                                         "atomic: 512B",
-                                         "as: vhd",
-                                         "lun: array/vms",
-                                         "log-entries: 2",
-                                         "bystander:",
-                                         "size: 512B",
-                                         "burst: 8"};
+    static const char *const wanted[] = {
+        "lazy-cache: true", "model: flash",   "size: 68KiB", "start: 278528B", "max-burst",
+        "machine: share",   "used: ",         "iops: 300",   "atomic: 512B",   "as: vhd",
+        "lun: array/vms",   "log-entries: 2", "bystander:",  "size: 512B",     "burst: 8"};
     static const struct worlds one_world;
     struct plan_rules rules = {.faults_max = 8, .down_max = INT64_MAX, .window_ns = 30 * SIM_S};
     uint32_t found[COUNT(wanted)] = {0}, early[FAMILIES] = {0}, stressed = 0;
