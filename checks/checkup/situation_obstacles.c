@@ -170,6 +170,11 @@ enum skip_reason situation_obstacle(const struct situation *s, uint32_t vm)
     if (local_obstacle == SKIP_NO_STORAGE && waits_for_share(s, vm)) {
         return local_obstacle;
     }
+    /* The cluster starts such a VM on no other node, and it is not off, so nobody else does. */
+    if (local_obstacle == SKIP_NO_HOST && judge_vm(s->judge, vm)->instances > 0 &&
+        status->at_site->failover.priority == PRIORITY_NO_AUTO_START) {
+        return local_obstacle;
+    }
     for (uint32_t i = 0; i < s->scenario->node_count && status->at_site->cluster != SIM_NONE; i++) {
         if (s->scenario->nodes[i].cluster == status->at_site->cluster &&
             situation_admits(s, vm, i)) {

@@ -48,7 +48,9 @@ enum evidence {
     COMMITTED = 1 << 8, /* The order reached its commit point during a fault. */
     /* An unplanned failover, which may yet be cancelled, overtook this planned one. */
     OVERTAKEN = 1 << 9,
-    WAITED = 1 << 10, /* The cluster has reported why the VM cannot start. */
+    WAITED = 1 << 10,       /* The cluster has reported why the VM cannot start. */
+    SKIPPED_NODE = 1 << 11, /* A patch has reported that it leaves a node out. */
+    PATCHED_NODE = 1 << 12, /* A patch has reported a node as done. */
 };
 
 struct order {
@@ -234,6 +236,17 @@ static void take_commit(void *context, const struct record *record)
     }
 }
 
+static void take_patch_step(void *context, const struct record *record)
+{
+    const struct patch_step_fields *fields = record_fields(record);
+    for (struct order *order = newest_order(context); order != NULL; order = order->next) {
+        if (order->item + 1 == fields->request) {
+            order->evidence |= fields->step == PATCH_SKIPPED ? SKIPPED_NODE : 0;
+            order->evidence |= fields->step == PATCH_DONE ? PATCHED_NODE : 0;
+        }
+    }
+}
+
 /* ---- successes ---- */
 
 /* Returns the evidence that the order's success requires, or 0 if it requires none. */
@@ -254,6 +267,9 @@ static enum evidence required_evidence(const struct scenario_item *item, const s
     }
     if (is_replica_order(item, "now") && item_chooses(item, "side", "primary")) {
         return REPLICATED;
+    }
+    if ((order->evidence & (SKIPPED_NODE | PATCHED_NODE)) == SKIPPED_NODE) {
+        return 0; /* None of the patch's nodes belongs to the cluster any more. */
     }
     return action_has(item, ACTION_SHUTS_DOWN) ? LOST_POWER : 0;
 }
@@ -611,6 +627,7 @@ static const struct reading readings[] = {
     READS(disks_record_kinds[DISKS_ROUND], take_progress),
     READS(net_record_kinds[NET_LINK_STATE], take_link_state),
     READS(orders_record_kinds[ORDERS_COMMITS], take_commit),
+    READS(orders_record_kinds[ORDERS_PATCH_STEP], take_patch_step),
     READS(groups_record_kinds[GROUPS_MOVES], take_automatic_move),
     READS(groups_record_kinds[GROUPS_WAITS], take_waits),
     READS(members_record_kinds[CLUSTER_MEMBER], take_member),
