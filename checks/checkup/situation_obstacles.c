@@ -12,7 +12,7 @@
 #include "language/scenario_shares.h"
 #include "language/scenario_sites.h"
 
-/* Only replication between a VM's first two sites is checked, not that to a third. */
+/* A primary that has not said where it sends may send to either of the first two sites. */
 #define CHECKED_SITES 2U
 
 /* Returns whether a disk of the VM has left the place that `site` gives for it. */
@@ -238,9 +238,15 @@ enum skip_reason situation_replica_obstacle(const struct situation *s, uint32_t 
 {
     const struct scenario_replica *replica = &s->scenario->vms[vm].replica;
     uint32_t from = s->vms[vm].node;
+    /* After a failover that is not reversed, the new primary sends to the third site. */
+    const struct judge_replica *observed = judge_replica(s->judge, vm);
+    const struct judge_status status =
+        observed != NULL ? judge_replica_status(observed, 0, s->now) : (struct judge_status){0};
+    bool has_receiver = status.known && status.to != REPLICA_NO_SITE;
     for (uint32_t i = 0; i < replica->site_count && spare_is_up(&s->spare, node_part(from)); i++) {
         const struct scenario_vm *site = scenario_site_vm(s->scenario, replica->site_vms[i]);
-        bool is_peer = site != s->vms[vm].at_site && i < CHECKED_SITES;
+        bool may_receive = has_receiver ? i == status.to : i < CHECKED_SITES;
+        bool is_peer = site != s->vms[vm].at_site && may_receive;
         if (is_peer && !is_site_reachable(s, vm, site)) {
             return SKIP_NO_PEER;
         }
