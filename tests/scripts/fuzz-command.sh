@@ -180,7 +180,16 @@ YAML
 expect_exit 0 "$orrery" fuzz tight.yaml --faults admin --runs 160
 expect_said 'could not be judged'
 # A lack of space is no finding if the files that stress settings add do not fit.
-expect_exit 0 "$orrery" fuzz "$root/scenarios/regress/journal-on-a-full-volume.yaml" --oracles-only --seed 7 --runs 10
+cat >tight.yaml <<'YAML'
+networks: {lan: 1Gbit/s}
+sans: {array: {portals: [lan], disks: [1GiB], luns: {vms: 32MiB}}}
+nodes: {node1: {memory: 64MiB, nics: [lan]}}
+clusters: {one: {nodes: node*, volumes: {Volume1: {lun: array/vms, size: 8MiB}}}}
+vms:
+  db: {cluster: one, memory: 1MiB, disks: [{size: 3MiB, place: one/Volume1}]}
+end: {at: 1s}
+YAML
+expect_exit 0 "$orrery" fuzz tight.yaml --faults settings,clock --runs 16
 expect_said 'could not be judged'
 
 # A sweep is left out, and so is what waits for it.
