@@ -168,6 +168,10 @@ static enum rt_error vms_config(struct rt *rt, struct rt_vm *vm, void **bytes, u
     return *bytes != NULL ? RT_OK : RT_NO_MEMORY;
 }
 
+/* The highest `maximum` of dynamic memory, 16 TiB. A maximum may exceed the VM's addresses, which end
+ * with the memory of the largest node. */
+#define MAXIMUM_PAGES_MAX (UINT64_C(1) << 32)
+
 /* The VM that configuration bytes speak of, or NULL where they speak of none that this run has. */
 static const struct vm_spec *spec_of(const struct vm_world *world, const void *config,
                                      uint32_t length, struct own_config *own)
@@ -192,7 +196,7 @@ static const struct vm_spec *spec_of(const struct vm_world *world, const void *c
     bool is_plain = site == 0 && own->assigned == 0 && own->processor == 0;
     if (!state_reader_done(&reader) || version > CONFIG_OWN ||
         (version != CONFIG_VERSION && is_plain) || own->assigned > pages ||
-        own->limits.maximum > pages || own->limits.minimum > own->limits.maximum ||
+        own->limits.maximum > MAXIMUM_PAGES_MAX || own->limits.minimum > own->limits.maximum ||
         own->processor >= 64 || name_length >= sizeof name) {
         return NULL;
     }
