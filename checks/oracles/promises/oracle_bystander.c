@@ -42,6 +42,7 @@ struct bystander {
     bool is_paused_by_order;  /* An administrator has paused the VM. */
     bool was_paused_by_order; /* The same before the latest power order. */
     bool ends_unaffected;
+    bool missed_resume;  /* The last order to resume has not reached the VM. */
     sim_time resumes_by; /* The deadline for resuming; 0 until it is set at the end of the run. */
     sim_time due_ns;     /* This VM's contribution to oracle_verdict.due_ms. */
     /* The periods that count as judged, unless they turn out to be overloaded. */
@@ -161,6 +162,9 @@ static void take_runs(void *context, const struct record *record)
                      oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node),
                      no_skip_reason_text(oracle, instance->vm, bystander->paused_at));
     }
+    if (!has_memory && bystander->missed_resume) {
+        bystander->is_paused_by_order = false; /* The pause has ended with the memory. */
+    }
     bystander->instance = instance->number;
     bystander->resumed_at = record->time;
     if (!instance->ran) {
@@ -192,14 +196,16 @@ static void take_gone(void *context, const struct record *record)
     }
 }
 
-/* Lets an administrator's pause go on if the order to resume was refused during a hand-over. */
+/* Lets an administrator's pause go on if the order to resume has not succeeded. That happens during
+ * a hand-over, in which the VM may even seem to be off. */
 static void take_action_end(void *context, const struct record *record)
 {
     const struct scenario_item *item = oracle_item(context, record);
     if (item != NULL && item->kind == SCENARIO_POWER &&
-        item->action.power.verb == SCENARIO_RESUME &&
-        action_end_result(record).cause == CAUSE_BUSY) {
+        item->action.power.verb == SCENARIO_RESUME && !action_end_is_success(record) &&
+        item_named_vm(item) != SIM_NONE) {
         struct bystander *bystander = bystander_of(context, item_named_vm(item));
+        bystander->missed_resume = true;
         bystander->is_paused_by_order |= bystander->was_paused_by_order;
         bystander->must_resume &= !bystander->is_paused_by_order;
     }
@@ -213,6 +219,7 @@ static void take_action(void *context, const struct record *record)
     if (item != NULL && item->kind == SCENARIO_POWER && item_named_vm(item) != SIM_NONE) {
         struct bystander *bystander = bystander_of(oracle, item_named_vm(item));
         enum scenario_power_verb verb = item->action.power.verb;
+        bystander->missed_resume &= verb != SCENARIO_PAUSE;
         bystander->was_paused_by_order = bystander->is_paused_by_order;
         bystander->is_paused_by_order =
             verb == SCENARIO_PAUSE || (bystander->is_paused_by_order && verb != SCENARIO_RESUME);
