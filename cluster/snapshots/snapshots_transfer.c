@@ -161,7 +161,11 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
         /* Record the VM as off. A cluster would boot a VM that has merely lost its instance,
          * even on half-imported disks. */
         const char *why = order->turns_off ? keeper_set_power(keeper, VMS_TURN_OFF) : NULL;
-        err = why != NULL ? snapshot_refuse(order, "%s", why) : run_transfer(keeper, order, 0);
+        if (why != NULL) { /* This is no refusal, because the VM may have been turned off. */
+            RT_REACHED("a restore cannot store that its VM is off");
+            format_text(order->note, sizeof order->note, "%s; its disks are unchanged", why);
+        }
+        err = why != NULL ? RT_WRONG_STATE : run_transfer(keeper, order, 0);
         is_whole = err == RT_OK || (was_on && why == NULL && !keeper->tree->manifest.incomplete);
     }
     keeper_open_gate(keeper);
