@@ -239,8 +239,12 @@ enum rt_error vms_restore(struct vms_vm *vm, const struct vms_operation *start, 
     bool is_wanted = start->ended == NULL && err != RT_CANCELLED &&
                      (instance == NULL || vms_state(vm) == VMS_ARRIVING);
     if (!is_wanted || err != RT_OK || vms_run(vm, instance) != RT_OK) {
+        /* The state is still good if only the host's next shutdown has ended the start. */
+        bool stays_saved = err == RT_OK && vms_state(vm) == VMS_ARRIVING && start->ended != NULL &&
+                           vm->service->is_stopping && !start->met_power_off;
+        RT_SOMETIMES(stays_saved, "a host shuts down while it restores a saved VM");
         vms_destroy(vm, instance);
-        vms_follow_mark(vm, false);
+        vms_follow_mark(vm, stays_saved);
         /* `ended` may have been set while vms_run blocked. */
         return is_wanted && start->ended == NULL ? RT_INVALID : RT_CANCELLED;
     }
