@@ -7,7 +7,7 @@
  *
  *  A1. The keys of `map` fill a struct of the action's own, which action_arguments returns.
  *  A2. `check` also runs after errors, when a name may be SIM_NONE and a value QUANTITY_ABSENT.
- *  A3. Everything but word, meaning, map and start is optional. */
+ *  A3. Everything but word, meaning, map and start is optional. An order also needs `effects`. */
 #ifndef ORRERY_LANGUAGE_ACTION_H
 #define ORRERY_LANGUAGE_ACTION_H
 
@@ -17,6 +17,7 @@
 /* How long a reboot waits for its nodes to rejoin their cluster. */
 #define ACTION_REJOIN_NS (300 * SIM_S)
 
+struct order_effects; /* checks/checkup/effects.h */
 struct reading;       /* checks/judge/readings.h */
 struct timeline_item; /* testbed/run/timeline_item.h */
 struct teller;        /* report/teller.h */
@@ -100,6 +101,10 @@ struct action {
     void (*finish)(struct timeline_item *item);
     /* Frees item->state, which is not NULL, at the end of the run. */
     void (*close)(struct timeline_item *item);
+
+    /* ---- the checkup ---- */
+    /* What is true after the order has succeeded or failed, or why there is nothing to compare. */
+    const struct order_effects *effects;
 
     /* ---- the report ---- */
     /* These write the sentences about an item that started: `headline` those that open the

@@ -2,6 +2,7 @@
  * test order, and wait again. */
 #include "checks/checkup/checkup.h"
 
+#include "checks/checkup/ordered.h"
 #include "checks/checkup/requirements.h"
 #include "checks/checkup/steps.h"
 #include "checks/judge/judge_groups.h"
@@ -12,7 +13,6 @@
 #include "language/cpu_table.h"
 #include "language/item.h"
 #include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
 #include "language/scenario_places.h"
 #include "language/scenario_sites.h"
 
@@ -30,6 +30,7 @@ struct test_order {
 struct checkup {
     const struct scenario *scenario;
     const struct judge *judge;
+    struct checkup_survey survey;
     uint32_t item;
     sim_time limit_ns, timer_started_at; /* The time limit, and when it last restarted (K4). */
     uint32_t fewest_pending; /* The lowest number of pending requirements so far (K4). */
@@ -45,12 +46,13 @@ struct checkup {
 };
 
 struct checkup *checkup_new(struct arena *arena, const struct scenario *scenario,
-                            const struct judge *judge, uint32_t item)
+                            const struct judge *judge, struct checkup_survey survey, uint32_t item)
 {
     struct checkup *c = arena_alloc(arena, sizeof *c);
     *c = (struct checkup){
         .scenario = scenario,
         .judge = judge,
+        .survey = survey,
         .item = item,
         .limit_ns = requirements_time_limit(scenario),
         .timer_started_at = judge_action_start(judge, item),
@@ -90,11 +92,13 @@ static void start_vm_if_needed(struct checkup *c, struct requirements *r, uint32
     const struct situation *s = r->situation;
     bool is_late = r->waited_ns >= ATTEMPT_GAP_NS;
     bool awaits_resume = judge_vm(c->judge, vm)->state == JUDGE_VM_PAUSED && is_late &&
-                         (s->health->vms[vm].lacked_room || s->vms[vm].was_ordered);
+                         ordered_allows(s->ordered, (struct subject){ASPECT_VM_PAUSED, vm, 0}, 1);
+    bool awaits_start =
+        judge_vm(c->judge, vm)->instances == 0 &&
+        ordered_allows(s->ordered, (struct subject){ASPECT_POWER, vm, 0}, POWER_IS_OFF);
     enum vm_step start = is_late ? STEP_START_AGAIN : STEP_START;
     uint32_t step = steps_of_vm(c->scenario, c->item, vm, awaits_resume ? STEP_RESUME : start);
-    bool needs_order =
-        s->vms[vm].should_run && (awaits_resume || requirements_need_manual_start(s, vm));
+    bool needs_order = s->vms[vm].should_run && (awaits_resume || awaits_start);
     if (needs_order && is_unused(c, step) && can_run(s, vm)) {
         c->fire(c->context, step);
     }
@@ -142,60 +146,6 @@ static void resume_receiver_if_needed(struct checkup *c, const struct requiremen
 
 /* ---- test orders (K2) ---- */
 
-struct link_search {
-    uint32_t link;
-    bool is_found;
-};
-
-static void match_link(void *context, struct scenario_part part)
-{
-    struct link_search *search = context;
-    if (part.kind == SCENARIO_LINK && part.index == search->link) {
-        search->is_found = true;
-    }
-}
-
-/* Returns whether the item is a bind or unbind order for this use of the link. */
-static bool changes_binding(const struct scenario_item *item, uint32_t link, const char *use)
-{
-    if (item->kind != SCENARIO_BIND && item->kind != SCENARIO_UNBIND) {
-        return false;
-    }
-    struct link_search search = {.link = link};
-    item_each_part(item, match_link, &search);
-    return search.is_found && item_chooses(item, "use", use);
-}
-
-/* Returns whether the latest successful bind or unbind order for this use of the link was an
- * unbind. */
-static bool is_unbound(const struct situation *s, uint32_t link, const char *use)
-{
-    bool last_was_unbind = false;
-    sim_time last_order_at = 0;
-    for (uint32_t i = 0; link != SIM_NONE && i < s->scenario->item_count; i++) {
-        const struct scenario_item *item = &s->scenario->timeline[i];
-        const struct judge_item *observed = judge_item(s->judge, i);
-        bool has_succeeded =
-            observed->ended_at != SIM_NEVER && observed->outcome == OUTCOME_SUCCEEDED;
-        if (has_succeeded && observed->ended_at >= last_order_at &&
-            changes_binding(item, link, use)) {
-            last_was_unbind = item->kind == SCENARIO_UNBIND;
-            last_order_at = observed->ended_at;
-        }
-    }
-    return last_was_unbind;
-}
-
-/* Returns whether the node's link towards the network is still bound for host and migration
- * traffic. */
-static bool may_migrate_over(const struct situation *s, uint32_t node, uint32_t network)
-{
-    uint32_t local_network =
-        scenario_nic_towards(s->scenario, &s->scenario->nodes[node].nics, network);
-    uint32_t link = scenario_link_find(s->scenario, node_part(node), local_network);
-    return !is_unbound(s, link, "host") && !is_unbound(s, link, "migration");
-}
-
 /* Returns whether one of the migration's networks can carry it from the VM's current node. */
 static bool has_migration_network(const struct situation *s, const struct scenario_migrate *move)
 {
@@ -203,7 +153,8 @@ static bool has_migration_network(const struct situation *s, const struct scenar
     for (uint32_t i = 0; i < move->over.count; i++) {
         uint32_t network = move->over.items[i];
         if (spare_connects_over(&s->spare, node_part(from), node_part(move->to), network) &&
-            may_migrate_over(s, from, network) && may_migrate_over(s, move->to, network)) {
+            situation_is_bound(s, from, network, "migration") &&
+            situation_is_bound(s, move->to, network, "migration")) {
             return true;
         }
     }
@@ -405,6 +356,19 @@ static bool precedes_its_fault(const struct checkup *c, sim_time now)
     return false;
 }
 
+/* Checks K8, and returns whether nothing is left to wait for. */
+static bool is_redundancy_settled(struct requirements *r)
+{
+    const struct scenario_end *end = &r->situation->scenario->end;
+    const sim_time ends_at = end->kind == SCENARIO_END_AT ? end->at_ns : end->at_most_ns;
+    redundancy_check(r);
+    if (r->pending_count > 0 && r->situation->now + CHECKUP_POLL_MAX_NS >= ends_at) {
+        r->result->skip_reasons |= 1U << SKIP_HELD_BACK;
+        return true;
+    }
+    return r->pending_count == 0;
+}
+
 /* Checks the requirements and gives the orders that are due. Returns true if the checkup has
  * nothing left to do. A failure is stored in `result` or `c->one_time_result`, whatever is
  * returned. */
@@ -441,9 +405,11 @@ static bool advance(struct checkup *c, const struct situation *s, struct checkup
         c->fewest_pending = UINT32_MAX;
         return false;
     }
+    aspects_compare(&r);
+    const bool may_repair = r.pending_count == 0 && result->failure.length == 0; /* K7 */
     requirements_check_state(&r);
     if (r.pending_count > 0) {
-        for (uint32_t vm = 0; vm < c->scenario->vm_count; vm++) {
+        for (uint32_t vm = 0; vm < c->scenario->vm_count && may_repair; vm++) {
             start_vm_if_needed(c, &r, vm);
             resume_receiver_if_needed(c, &r, vm);
         }
@@ -458,7 +424,8 @@ static bool advance(struct checkup *c, const struct situation *s, struct checkup
     check_bystander_mirrors(c, &one_time);
     check_bystander_vms(c, &one_time);
     bool has_failed = result->failure.length > 0 || c->one_time_result.failure.length > 0;
-    return has_failed || !arguments->gives_test_orders || give_test_orders(c, s);
+    return has_failed ||
+           ((!arguments->gives_test_orders || give_test_orders(c, s)) && is_redundancy_settled(&r));
 }
 
 bool checkup_poll(struct checkup *checkup, sim_time now, void (*fire)(void *context, uint32_t item),
@@ -475,7 +442,17 @@ bool checkup_poll(struct checkup *checkup, sim_time now, void (*fire)(void *cont
             s.vms[i].skip_reason = SKIP_STORAGE_FULL;
         }
     }
+    struct ordered ordered;
+    ordered_open(&ordered, &s);
+    s.ordered = &ordered;
+    s.survey = &c->survey;
+    for (uint32_t i = 0; i < c->scenario->vm_count; i++) {
+        s.vms[i].should_run |=
+            !ordered_allows(&ordered, (struct subject){ASPECT_POWER, i, 0}, POWER_IS_OFF) &&
+            !ordered_allows(&ordered, (struct subject){ASPECT_VM_PAUSED, i, 0}, 1);
+    }
     bool is_over = advance(c, &s, result);
+    ordered_close(&ordered);
     situation_close(&s);
     result->met_count += c->one_time_result.met_count;
     result->skip_reasons |= c->one_time_result.skip_reasons;

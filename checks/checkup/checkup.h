@@ -11,7 +11,8 @@
  *      completed a cycle; and that each mirror is healthy.
  *  K2. Then one VM of each cluster, and one VM outside of clusters, has to migrate. Where no VM
  *      can migrate, a VM is paused and resumed instead. Afterwards K1 has to hold again.
- *  K3. The checkup switches on a VM that nothing else would start, as an administrator would.
+ *  K3. The checkup switches on or resumes a VM that should run, as an administrator would, but
+ *      only if its orders and the faults allow that it is off or paused (ordered.h).
  *      Likewise it resumes a node if a replica stands still at a site with only paused nodes.
  *  K4. The time limit is derived from the scenario's timers. It restarts with each fault, with
  *      each order that does not come from a checkup, and whenever the number of unmet
@@ -20,12 +21,19 @@
  *      to that very requirement.
  *  K6. With `unharmed`, a bystander (a VM that needs no part that is down) must not have stopped
  *      or seen an error since the last fault began or ended, and must not have waited longer
- *      than failure detection takes. */
+ *      than failure detection takes.
+ *  K7. Each subject (effects.h) has a value that the orders and faults allow. The checkup gives no
+ *      order while that is still open.
+ *  K8. Last, redundancy has to be back: a mirror is rebuilt while its pool has room, and each path
+ *      that works is in use. If the run ends too soon for that, this alone is skipped. */
 #ifndef ORRERY_CHECKS_CHECKUP_H
 #define ORRERY_CHECKS_CHECKUP_H
 
 #include "base/report_text.h"
+#include "checks/checkup/effects.h"
 #include "checks/judge/judge.h"
+
+#define CHECKUP_POLL_MAX_NS (INT64_C(4999) * SIM_MS) /* The longest time between two polls. */
 
 /* The arguments of the `checkup` action. */
 struct checkup_arguments {
@@ -39,6 +47,25 @@ struct checkup_result {
     struct report_text failure; /* The failure message; empty unless the checkup has failed. */
 };
 
+/* A way from a node to a LUN, a share or another member of its cluster. */
+struct checkup_path {
+    uint32_t node;
+    struct scenario_part to;
+    uint32_t network; /* The network of the far end. */
+    /* The path's place among the node's paths to a LUN (by controller, then by portal) or to a
+     * share (by portal). */
+    uint32_t number;
+};
+
+/* Reads what nodes know and do not record. */
+struct checkup_survey {
+    /* Returns the subject's value as the node has it, or QUANTITY_ABSENT if it cannot tell. */
+    int64_t (*setting)(void *context, uint32_t node, struct subject subject);
+    /* Returns whether the node would use the path if it did not take it for broken. */
+    bool (*is_path_unused)(void *context, struct checkup_path path);
+    void *context;
+};
+
 struct checkup;
 
 /* Fills in the orders that the checkup `item` may give (timeline_expand.h). */
@@ -50,7 +77,7 @@ uint32_t checkup_step_of_node(const struct scenario *scenario, uint32_t item, ui
 /* Creates the state of the checkup at timeline index `item`. `scenario` must be the scenario
  * that the world was built from. All arguments are borrowed. */
 struct checkup *checkup_new(struct arena *arena, const struct scenario *scenario,
-                            const struct judge *judge, uint32_t item);
+                            const struct judge *judge, struct checkup_survey survey, uint32_t item);
 /* Records that a request of the VM has failed because its storage is full. */
 void checkup_note_storage_full(struct checkup *checkup, uint32_t vm);
 /* Polls the requirements once. Returns true if the checkup is over, with its outcome in

@@ -13,6 +13,7 @@
 #include "checks/spare/spare_waits.h"
 #include "language/action.h"
 #include "language/item.h"
+#include "language/rules/fault_rules.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
@@ -22,10 +23,8 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
-/* The base of the time limit. It exceeds the longest wait in the node software that no setting
- * changes, which is five minutes. */
-#define BASE_LIMIT_NS (360 * SIM_S)
 /* How long to wait for a requirement that has a skip reason, since it may still come to hold.
  * The short time applies if the reason is certain (skip_reasons.h), and the long one otherwise. */
 #define SHORT_GRACE_NS (10 * SIM_S)
@@ -33,15 +32,10 @@
 /* A disk counts as in use if its guest makes a request at least this often. */
 #define REQUEST_GAP_NS   (30 * SIM_S)
 #define UNPACED_PER_HOUR 36000 /* A lower bound on the request rate of an unpaced load. */
-/* The time at each end of a resynchronization window that is_window_open leaves out. */
-#define CLOCK_MARGIN_NS (5 * QUANTITY_HOUR_NS)
 /* How many storage timeouts and replication intervals a time limit allows for. Higher values make
  * a false alarm less likely, and report a hang later. */
 #define STORAGE_TIMEOUTS  2
 #define REPLICA_INTERVALS 3
-/* The checkup waits for a cluster to retry a failed VM only if the retry interval is below this
- * time, so that the retry comes well within the time limit. */
-#define RETRY_LIMIT_NS (BASE_LIMIT_NS / 2)
 /* The sum of the orders' time limits stops growing here, so that it cannot overflow. */
 #define ORDERS_LIMIT_NS (SIM_NEVER / 4)
 #define PERCENT_PPB     (QUANTITY_WHOLE_PPB / 100)
@@ -81,7 +75,7 @@ sim_time requirements_time_limit(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->share_count; i++) {
         request_ns = max_i64(request_ns, scenario->shares[i]->timeout_ns);
     }
-    return BASE_LIMIT_NS + cluster_ns + failover_ns + (STORAGE_TIMEOUTS * request_ns) +
+    return REQUIREMENTS_BASE_LIMIT_NS + cluster_ns + failover_ns + (STORAGE_TIMEOUTS * request_ns) +
            spare_slack(scenario);
 }
 
@@ -373,40 +367,6 @@ static void check_cluster(struct requirements *r, uint32_t index)
 
 /* ---- VMs ---- */
 
-/* Returns whether the volume's settings can turn its VMs off without restarting them. */
-static bool can_leave_vms_off(const struct scenario_volume *volume)
-{
-    return volume->after_limit == SCENARIO_STAYS_OFF ||
-           volume->maintenance == SCENARIO_MAINTENANCE_STOPS;
-}
-
-bool requirements_need_manual_start(const struct situation *s, uint32_t vm)
-{
-    const struct scenario_vm *config = s->vms[vm].at_site;
-    const struct judge_vm_health *health = &s->health->vms[vm];
-    if (judge_vm(s->judge, vm)->instances != 0) {
-        return false;
-    }
-    bool starts_automatically =
-        config->cluster != SIM_NONE && config->failover.priority != PRIORITY_NO_AUTO_START;
-    bool was_stopped = s->vms[vm].stopped_at > s->vms[vm].started_at;
-    bool is_retried = config->failover.retry_ns > 0 && config->failover.retry_ns < RETRY_LIMIT_NS;
-    if (!starts_automatically || was_stopped || (health->has_failed && !is_retried)) {
-        return true;
-    }
-    if (!health->is_left_off) {
-        return false;
-    }
-    const struct scenario_vm_disk *disk;
-    for (uint32_t cursor = 0; (disk = situation_next_disk(s, vm, &cursor)) != NULL;) {
-        if (disk->on.kind == SCENARIO_VOLUME &&
-            can_leave_vms_off(s->scenario->volumes[disk->on.index])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Returns how many bursts of requests the load makes per hour in its slowest phase. With
  * `writes_only`, only writes count. */
 static int64_t lowest_rate_per_hour(const struct scenario_io *io, bool writes_only)
@@ -470,8 +430,7 @@ sim_time requirements_last_disk_answer(const struct situation *s, uint32_t vm, u
     return is_active && judge_disk_is_attached(s->judge, vm, disk) ? answered_at : SIM_NEVER;
 }
 
-/* Requires that the VM still has its disks, and that each disk in use has answered since the
- * last fault or order. */
+/* Requires that each disk in use has answered since the last fault or order. */
 static void check_disks(struct requirements *r, uint32_t vm)
 {
     const struct situation *s = r->situation;
@@ -479,12 +438,6 @@ static void check_disks(struct requirements *r, uint32_t vm)
     sim_time since = answers_count_from(s, vm);
     for (uint32_t i = 0; i < config->disk_count; i++) {
         sim_time answered_at = requirements_last_disk_answer(s, vm, i);
-        bool must_be_attached = config->disks[i].attached && !s->vms[vm].may_lack_disk &&
-                                config->replica.site_count == 0;
-        if (must_be_attached && !judge_disk_is_attached(s->judge, vm, i)) {
-            requirements_note_unmet(r, vm_skip_reason(s, vm), 0, "%s lacks disk %u", config->name,
-                                    i + 1);
-        }
         if (!scenario_disk_is_placed(&config->disks[i]) ||
             !judge_disk_is_attached(s->judge, vm, i)) {
             continue;
@@ -498,14 +451,41 @@ static void check_disks(struct requirements *r, uint32_t vm)
     }
 }
 
-/* Returns whether the time of day is well inside the resynchronization window. The edges of the
- * window do not count, because faults step the clocks. */
-static bool is_window_open(const struct scenario_resync *window, sim_time time_of_day)
+/* Returns by how much the clock faults so far, and its own drift, may have set a node's clock off. */
+static sim_time clock_error(const struct situation *s, uint32_t node)
 {
-    sim_time elapsed_ns =
-        (((time_of_day - window->from_ns) % SCENARIO_DAY_NS) + SCENARIO_DAY_NS) % SCENARIO_DAY_NS;
+    static const enum fault_kind steps[] = {FAULT_CLOCK_STEP, FAULT_CLOCK_OFFSET,
+                                            FAULT_CLOCK_STROBE};
+    const int64_t seconds = (s->now / SIM_S) + 1; /* A drift of 1 ppb is 1 ns in each. */
+    sim_time error_ns = llabs(s->scenario->nodes[node].clock.drift_ppb) * seconds;
+    for (uint32_t i = 0; i < s->scenario->item_count && error_ns < SCENARIO_DAY_NS; i++) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        if (item->kind != SCENARIO_FAULT || judge_action_start(s->judge, i) == SIM_NEVER ||
+            !fault_has_part(&item->action.fault.machines, node_part(node))) {
+            continue;
+        }
+        const int64_t *values = item->action.fault.value;
+        for (size_t k = 0; k < sizeof steps / sizeof steps[0]; k++) {
+            error_ns += values[steps[k]] != QUANTITY_ABSENT ? llabs(values[steps[k]]) : 0;
+        }
+        if (values[FAULT_CLOCK_DRIFT] != QUANTITY_ABSENT) {
+            error_ns += llabs(values[FAULT_CLOCK_DRIFT]) * seconds;
+        }
+    }
+    return error_ns;
+}
+
+/* Returns whether the resynchronization window has been open on the node's clock ever since the
+ * last fault or order. */
+static bool is_window_open(const struct situation *s, const struct scenario_resync *window,
+                           uint32_t node)
+{
+    const sim_time error_ns = clock_error(s, node);
+    const sim_time from = s->disturbed_at + s->scenario->nodes[node].clock.offset_ns - error_ns;
+    const sim_time elapsed_ns =
+        (((from - window->from_ns) % SCENARIO_DAY_NS) + SCENARIO_DAY_NS) % SCENARIO_DAY_NS;
     return window->for_ns >= SCENARIO_DAY_NS ||
-           (elapsed_ns >= CLOCK_MARGIN_NS && elapsed_ns + CLOCK_MARGIN_NS < window->for_ns);
+           elapsed_ns + (s->now - s->disturbed_at) + (2 * error_ns) < window->for_ns;
 }
 
 /* Returns whether an order or a setting explains why the VM's replication is in a state that
@@ -519,15 +499,16 @@ static bool is_replica_held_back(const struct situation *s, uint32_t index,
     switch (state) {
     case REPLICA_STATE_RESYNC_REQUIRED:
         return may_be_halted || config->replica.resync.start == SCENARIO_RESYNC_MANUAL ||
-               !is_window_open(&config->replica.resync,
-                               s->now + s->scenario->nodes[vm->node].clock.offset_ns);
+               !is_window_open(s, &config->replica.resync, vm->node);
     case REPLICA_STATE_WAITING:
         return may_be_halted || config->replica.first_copy.source != NULL;
     case REPLICA_STATE_ERROR:
         return may_be_halted;
+    case REPLICA_STATE_PAUSED:
+    case REPLICA_STATE_RESYNC_PAUSED:
+        return true; /* K7 has compared the pause with the orders. */
     default:
-        return vm->was_ordered &&
-               (state == REPLICA_STATE_PAUSED || state >= REPLICA_STATE_RESYNC_PAUSED);
+        return vm->was_ordered && state > REPLICA_STATE_RESYNC_PAUSED;
     }
 }
 

@@ -1,10 +1,14 @@
-/* checks/checkup/requirements.h - one check of the requirements K1 and K6 of checkup.h.
+/* checks/checkup/requirements.h - one check of the requirements K1 and K6 to K8 of checkup.h.
  * Private to this folder. */
 #ifndef ORRERY_CHECKS_REQUIREMENTS_H
 #define ORRERY_CHECKS_REQUIREMENTS_H
 
 #include "checks/checkup/checkup.h"
 #include "checks/checkup/situation.h"
+
+/* The base of the time limit. It exceeds the longest wait in the node software that no setting
+ * changes, which is five minutes. */
+#define REQUIREMENTS_BASE_LIMIT_NS (360 * SIM_S)
 
 struct requirements {
     const struct situation *situation;
@@ -36,7 +40,14 @@ void requirements_check_bystander(struct requirements *r, uint32_t vm);
 /* Returns when a request to the disk last succeeded, or SIM_NEVER if the disk is not judged
  * because it is idle or detached. */
 sim_time requirements_last_disk_answer(const struct situation *s, uint32_t vm, uint32_t disk);
-/* Returns whether the VM is off and only an administrator can be expected to start it (K3). */
-bool requirements_need_manual_start(const struct situation *s, uint32_t vm);
+
+/* Checks K7 for each subject (aspects.c). */
+void aspects_compare(struct requirements *r);
+
+/* Checks K8 (redundancy.c). */
+void redundancy_check(struct requirements *r);
+/* Returns whether each mirror of the cluster has a coordinator and serves requests. */
+bool redundancy_are_mirrors_online(const struct situation *s,
+                                   const struct scenario_cluster *cluster);
 
 #endif

@@ -13,6 +13,7 @@
 #include "language/fault_parts.h"
 #include "language/item.h"
 #include "language/rules/fault_rules.h"
+#include "language/rules/volume_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
@@ -276,16 +277,10 @@ static bool have_only_nodes_failed(const struct situation *s)
 
 /* ---- which VMs should run ---- */
 
-/* Updates, from one power order, whether the VM should run and when it was last started or
- * stopped. */
+/* Updates from one power order whether the administrator wants the VM to run. */
 static void read_power(struct situation_vm *vm, enum scenario_power_verb verb,
                        const struct judge_item *observed)
 {
-    if (verb == SCENARIO_POWER_ON && observed->outcome == OUTCOME_SUCCEEDED) {
-        vm->started_at = max_i64(vm->started_at, observed->started_at);
-    } else if (verb == SCENARIO_POWER_ON || verb == SCENARIO_POWER_OFF || verb == SCENARIO_REBOOT) {
-        vm->stopped_at = max_i64(vm->stopped_at, observed->started_at + 1);
-    }
     if (verb != SCENARIO_CRASH && observed->started_at >= vm->last_order_at) {
         bool is_resuming = verb == SCENARIO_RESUME || verb == SCENARIO_THAW;
         if (!is_resuming || observed->outcome == OUTCOME_SUCCEEDED) {
@@ -318,16 +313,28 @@ static void mark_membership_changed(void *context, struct scenario_part node)
     }
 }
 
-/* Marks as damaged each VM that may depend on a deleted or renamed file, which includes every VM
- * with a differencing disk. */
-static void mark_file_users_damaged(struct situation *s, const char *path)
+/* Returns whether `file` is `path`, or lies in a folder of that name. */
+static bool lies_at(const char *file, const char *path)
 {
+    const size_t length = strlen(path);
+    return file != NULL && strncmp(file, path, length) == 0 &&
+           (file[length] == '\0' || file[length] == '/');
+}
+
+/* Marks as damaged each VM that depends on the file that an order has deleted or renamed. A parent
+ * from a volume's image may have any other file of that volume as its own parent. */
+static void mark_file_users_damaged(struct situation *s, const struct scenario_item *order)
+{
+    const struct scenario_part volume = {SCENARIO_VOLUME, item_index(order, "volume")};
+    const struct scenario_volume *config = s->scenario->volumes[volume.index];
+    char path[CSV_PATH_BYTES];
+    (void)volume_path_normalise(config, item_text(order, "path"), path);
     for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
         const struct scenario_vm_disk *disk;
         for (uint32_t cursor = 0; (disk = situation_next_disk(s, vm, &cursor)) != NULL;) {
-            bool matches_path = scenario_place_of(s->scenario, disk).holds_files &&
-                                strstr(disk->path, path) != NULL;
-            if (matches_path || disk->parent != NULL) {
+            if (scenario_same_part(disk->on, volume) &&
+                (lies_at(disk->path, path) || lies_at(disk->parent, path) ||
+                 (disk->parent != NULL && config->image != NULL))) {
                 s->vms[vm].skip_reason = SKIP_DAMAGED;
             }
         }
@@ -351,23 +358,15 @@ static void read_order(struct situation *s, const struct scenario_item *item,
     } else if (action_has(item, ACTION_EVICTS) || item->kind == SCENARIO_JOIN) {
         item_each_part(item, mark_membership_changed, s);
     } else if (item->kind == SCENARIO_DELETE_FILE || item->kind == SCENARIO_RENAME_FILE) {
-        mark_file_users_damaged(s, item_text(item, "path"));
+        mark_file_users_damaged(s, item);
     }
     if (index == SIM_NONE || scenario_action_moves_one(item->kind)) {
         return;
     }
     struct situation_vm *vm = &s->vms[index];
     vm->was_ordered = true;
-    if ((item->kind == SCENARIO_REMOVE_DISK && observed->outcome != OUTCOME_FAILED) ||
-        action_has(item, ACTION_REVERTS_DISKS)) {
-        vm->may_lack_disk = true;
-    }
     if (item->kind == SCENARIO_REPLICATE && item_chooses(item, "do", "pause")) {
         vm->was_paused_as_replica = true;
-    }
-    if (action_has(item, ACTION_REVERTS_DISKS) ||
-        (action_has(item, ACTION_OF_REPLICA) && vm->at_site->replica.site_count > 0)) {
-        vm->stopped_at = max_i64(vm->stopped_at, observed->ended_at);
     }
     if (item->kind == SCENARIO_POWER) {
         read_power(vm, item->action.power.verb, observed);

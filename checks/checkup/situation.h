@@ -16,9 +16,6 @@ struct situation_vm {
     uint32_t node; /* The node that hosts the VM, or hosted it last. */
     bool runs, should_run, was_paused_as_replica;
     bool was_ordered;       /* The VM has had an order other than a migration. */
-    bool may_lack_disk;     /* An order may have removed one of its disks. */
-    sim_time started_at;    /* When an order last switched the VM on. */
-    sim_time stopped_at;    /* When an order last may have left the VM off. */
     sim_time last_order_at; /* When the latest power order for the VM began. */
     /* A skip reason from the past of the VM or its disks; never a certain reason. */
     enum skip_reason skip_reason;
@@ -36,6 +33,9 @@ struct situation {
     const struct scenario *scenario;
     const struct judge *judge;
     const struct judge_health *health;
+    /* These two are set only while a checkup polls. */
+    const struct ordered *ordered;
+    const struct checkup_survey *survey;
     struct arena arena;
     struct spare spare;
     struct spare_loss *losses;
@@ -65,6 +65,10 @@ bool situation_is_corrupted(const struct situation *s, struct scenario_part part
 /* Returns whether the node, which must belong to a cluster, is among that cluster's remaining
  * members. */
 bool situation_is_member(const struct situation *s, uint32_t node);
+/* Returns whether the node's link towards the network is surely bound for the host and for this
+ * use, such as "iscsi". It needs `ordered`. */
+bool situation_is_bound(const struct situation *s, uint32_t node, uint32_t network,
+                        const char *use);
 /* Returns the reason why the VM cannot keep running on this node, or SKIP_NONE if it can. */
 enum skip_reason situation_obstacle_on(const struct situation *s, uint32_t vm, uint32_t node);
 /* Returns whether the VM, and all VMs that must move with it, could start on the node. */

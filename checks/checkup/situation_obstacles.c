@@ -2,12 +2,14 @@
  * its replica is reachable. */
 #include "checks/checkup/situation.h"
 
+#include "checks/checkup/ordered.h"
 #include "checks/judge/judge_cluster.h"
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_layouts.h"
 #include "checks/judge/judge_replica.h"
 #include "checks/judge/judge_volumes.h"
 #include "language/scenario_machines.h"
+#include "language/scenario_networks.h"
 #include "language/scenario_places.h"
 #include "language/scenario_shares.h"
 #include "language/scenario_sites.h"
@@ -65,6 +67,21 @@ bool situation_is_member(const struct situation *s, uint32_t node)
     uint32_t cluster = s->scenario->nodes[node].cluster;
     uint32_t member = scenario_member_of(&s->scenario->clusters[cluster], node);
     return (s->clusters[cluster].members >> member & 1U) != 0;
+}
+
+static bool may_be_unbound(const struct situation *s, uint32_t link, const char *use)
+{
+    const struct subject subject = {ASPECT_UNBOUND, link, effects_name_index(use)};
+    return ordered_last_certain(s->ordered, subject) != NULL &&
+           ordered_allows(s->ordered, subject, 1);
+}
+
+bool situation_is_bound(const struct situation *s, uint32_t node, uint32_t network, const char *use)
+{
+    uint32_t local_network =
+        scenario_nic_towards(s->scenario, &s->scenario->nodes[node].nics, network);
+    uint32_t link = scenario_link_find(s->scenario, node_part(node), local_network);
+    return !may_be_unbound(s, link, "host") && !may_be_unbound(s, link, use);
 }
 
 /* Returns the reason why the node cannot host the VM, storage aside, or SKIP_NONE. */

@@ -57,9 +57,40 @@ static void take_runs(void *context, const struct record *record)
  * because a paused instance also resumes just to shut down. */
 static void take_created(void *context, const struct record *record)
 {
-    (void)record;
     struct judge_vm_health *vm = context;
+    vm->placed_at = vm->is_left_off ? record->time : vm->placed_at;
     vm->is_left_off = vm->has_failed = vm->is_handled = false;
+}
+
+static void take_gone(void *context, const struct record *record)
+{
+    const struct state *state = context;
+    const struct vm_gone_fields *said = record_fields(record);
+    struct judge_vm_health *vm = by_origin(context, record);
+    const struct scenario_part host = judge_part_of(state->judge, (uint32_t)said->host);
+    if (vm != NULL && host.kind == SCENARIO_NODE) {
+        vm->gone_at = record->time;
+        vm->lost_host_at = state->health.is_off[host.index] ? record->time : vm->lost_host_at;
+    }
+}
+
+static void take_host_stops(void *context, const struct record *record)
+{
+    ((struct judge_vm_health *)context)->lost_host_at = record->time;
+}
+
+static void take_refusal(void *context, const struct record *record)
+{
+    ((struct judge_vm_health *)context)->start_refused_at = record->time;
+}
+
+static void take_owned(void *context, const struct record *record)
+{
+    const struct group_owned_fields *said = record_fields(record);
+    if (said->reason != REASON_MIGRATED && said->reason != REASON_ADMINISTRATOR &&
+        said->reason != REASON_DRAIN) {
+        ((struct judge_vm_health *)context)->placed_at = record->time;
+    }
 }
 
 static void take_handled(void *context, const struct record *record)
@@ -159,6 +190,14 @@ static void take_machine(void *context, const struct record *record)
     if (state->health.down_since[machine.kind] == NULL) {
         return;
     }
+    if (machine.kind == SCENARIO_NODE) {
+        bool *is_off = &state->health.is_off[machine.index];
+        if (*is_off && power_state_of(record) == POWER_STATE_ON) {
+            state->health.booted_at[machine.index] = record->time;
+            *is_off = false;
+        }
+        *is_off |= power_state_of(record) == POWER_STATE_OFF;
+    }
     sim_time *since = &state->health.down_since[machine.kind][machine.index];
     if (power_state_of(record) == POWER_STATE_OFF || power_state_of(record) == POWER_STATE_FROZEN) {
         state->machines_down += *since == SIM_NEVER;
@@ -225,6 +264,11 @@ static void take_checkup(void *context, const struct record *record)
 static const struct reading readings[] = {
     READS_INTO(vm_record_kinds[VM_RUNS], by_origin, take_runs),
     READS_INTO(vm_record_kinds[VM_CREATED], by_origin, take_created),
+    READS(vm_record_kinds[VM_GONE], take_gone),
+    READS_INTO(vm_record_kinds[VM_REFUSED], by_origin, take_refusal),
+    READS_INTO(vms_record_kinds[VMS_RECORD_LEAVES_OFF], by_text, take_refusal),
+    READS_INTO(vms_record_kinds[VMS_RECORD_STOPS], by_text, take_host_stops),
+    READS_INTO(groups_record_kinds[GROUPS_OWNED], by_text, take_owned),
     READS_INTO(vm_record_kinds[VM_HANDLED], by_origin, take_handled),
     READS_INTO(groups_record_kinds[GROUPS_OFFLINE], by_text, take_offline),
     READS_INTO(io_record_kinds[IO_DONE], by_origin, take_done),
@@ -252,7 +296,13 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     struct state *state = arena_alloc(arena, sizeof *state);
     state->judge = judge;
     state->health.vms = arena_alloc(arena, scenario->vm_count * sizeof *state->health.vms);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        struct judge_vm_health *vm = &state->health.vms[i];
+        vm->gone_at = vm->lost_host_at = vm->start_refused_at = vm->placed_at = JUDGE_NOT_YET;
+    }
     state->health.unbound_at = arena_alloc(arena, scenario->link_count * sizeof(sim_time));
+    state->health.is_off = arena_alloc(arena, scenario->node_count * sizeof(bool));
+    state->health.booted_at = arena_alloc(arena, scenario->node_count * sizeof(sim_time));
     state->health.has_lied = arena_alloc(arena, scenario->disk_count * sizeof(bool));
     for (size_t i = 0; i < sizeof machines / sizeof machines[0]; i++) {
         uint32_t count = scenario_part_count(scenario, machines[i]);

@@ -6,6 +6,8 @@
 #include "checks/judge/judge.h"
 #include "vm/guest/guest_disk.h"
 
+#define JUDGE_NOT_YET (-1) /* The time of an event that has not happened. */
+
 struct judge_vm_health {
     sim_time runs_since;
     /* For each disk load, the start of its last successful request and of its last successful
@@ -19,12 +21,19 @@ struct judge_vm_health {
     /* The longest I/O stall, and whether any I/O failed, since a fault last began or ended. */
     sim_time longest_stall;
     bool saw_error;
+    /* The following times are those of the latest such event, or JUDGE_NOT_YET. */
+    sim_time gone_at;          /* An instance of it ended. */
+    sim_time lost_host_at;     /* A host lost power with an instance of it, or began to stop it. */
+    sim_time start_refused_at; /* A host did not start it for lack of memory, a LUN or its entry. */
+    sim_time placed_at; /* Its cluster chose a node for it, other than for an order to move. */
 };
 
 struct judge_health {
     struct judge_vm_health *vms;
     /* When each machine was turned off or frozen, by kind and index; SIM_NEVER while it runs. */
     sim_time *down_since[SCENARIO_PART_KINDS];
+    bool *is_off;         /* For each node, whether it has no power. */
+    sim_time *booted_at;  /* For each node, when it last got power; 0 if it always had it. */
     bool *has_lied;       /* For each disk, whether it has had a DISK_LIED record. */
     sim_time returned_at; /* when a machine last came back, or a fault ended */
     sim_time fault_at;    /* when a fault last began or ended */

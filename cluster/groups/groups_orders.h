@@ -54,6 +54,8 @@ bool groups_have_lease(const struct groups *groups);
 RT_BLOCKS bool groups_pause(struct groups *groups, uint32_t member, bool paused,
                             const struct db_change with[2]);
 bool groups_is_paused(const struct groups *groups, uint32_t member);
+/* Returns the preferred owners of a VM of the cluster, as this node's database has them. */
+const struct preferred_owners *groups_preferred_owners(const struct groups *groups, const char *vm);
 void groups_record_pause(const struct groups *groups, uint32_t member, bool paused);
 
 /* On the owner: shuts the VM down, with the others on its LUN, and gives it to a member, or for

@@ -62,7 +62,7 @@ enum rt_error pool_commit_change(struct pool_service *service, const struct pool
     struct drive_set added = service->added, resting = service->resting;
     if (change->verb == POOL_ADD_DRIVES) {
         added = drive_set_with(added, &change->drives);
-    } else {
+    } else if (!RT_PLANTED(pool_forgets_maintenance)) {
         resting = change->verb == POOL_BEGIN_MAINTENANCE
                       ? drive_set_with(resting, &change->drives)
                       : drive_set_without(resting, &change->drives);

@@ -184,5 +184,5 @@ enum rt_error pool_tend_plans(struct pool_service *service)
     }
     free_moves(service, all);
     service->idle_plan = has_moves ? service->idle_plan : plan;
-    return has_moves ? commit_plan(service, &plan) : RT_OK;
+    return has_moves && !RT_PLANTED(pool_never_rebuilds) ? commit_plan(service, &plan) : RT_OK;
 }

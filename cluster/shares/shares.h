@@ -62,5 +62,7 @@ struct shares_service;
 struct shares_service *shares_start(struct rt *rt, const struct shares_settings *settings,
                                     struct members *members, struct storage_service *storage,
                                     struct vms_service *vms);
+/* Returns whether the share has open files and a session, but no channel on one of its networks. */
+bool shares_lack_channel(const struct shares_service *service, const char *share, uint32_t network);
 
 #endif

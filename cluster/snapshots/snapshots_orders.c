@@ -280,6 +280,9 @@ RT_BLOCKS static enum rt_error apply(struct keeper *keeper, struct snapshot_orde
 static bool is_to_go(struct manifest *manifest, const struct snapshot_order *order,
                      const struct layer *root, const struct layer *layer)
 {
+    if (RT_PLANTED(deletion_of_all_keeps_first) && order->all && layer == manifest->layers) {
+        return false;
+    }
     return layer->name[0] != 0 && (order->all || (order->subtree && !RT_PLANTED(subtree_ignored))
                                        ? manifest_descends(manifest, layer->number, root->number)
                                        : layer == root);

@@ -20,6 +20,19 @@ struct lun *storage_lun_named(struct storage_service *service, const char *name)
     return NULL;
 }
 
+bool storage_is_path_down(const struct storage_service *service, const char *name, uint32_t path)
+{
+    for (uint32_t i = 0; i < service->settings.lun_count; i++) {
+        const struct lun *lun = service->sources[i].lun;
+        if (lun != NULL && lun->disk != NULL && strcmp(lun->settings->name, name) == 0) {
+            struct iscsi_path_info info;
+            iscsi_disk_path(service->rt, lun->disk, path, &info);
+            return !info.works && info.access <= SCSI_ACTIVE_NON_OPTIMIZED;
+        }
+    }
+    return false;
+}
+
 void fence_set_authority(struct storage_service *service, const struct fence_authority *authority)
 {
     service->host.authority = *authority;

@@ -55,5 +55,7 @@ const char *fence_missing_under(struct storage_service *service, const char *vm,
 /* Returns the LUN with a name such as "array/witness", or NULL if the node does not see it or
  * has no memory. */
 struct lun *storage_lun_named(struct storage_service *service, const char *name);
+/* Returns whether the node has the LUN open, and neither uses this path to it nor has it stand by. */
+bool storage_is_path_down(const struct storage_service *service, const char *name, uint32_t path);
 
 #endif

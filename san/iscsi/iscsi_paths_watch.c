@@ -294,6 +294,10 @@ RT_BLOCKS static void look_after(struct rt *rt, struct path *path)
         }
         return;
     }
+    if (RT_PLANTED(path_not_taken_back) && path->looked_at != 0 &&
+        path->looked_at != iscsi_session_logins(path->session)) {
+        return;
+    }
     if (rt_is_calm(rt) && is_routine(rt, path)) {
         path->pooled->checked_at = rt_now(rt);
     } else if (path->looked_at != iscsi_session_logins(path->session) || path->suspect) {

@@ -13,6 +13,7 @@
 #include "records/run_records.h"
 #include "sim/crc32c.h"
 #include "testbed/actions/backup_target.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/actions/volume_order.h"
 #include "testbed/world/disk_witness.h"
@@ -546,4 +547,5 @@ const struct action action_backup = {
     .common_properties = &order_properties,
     .wake = order_wake,
     .tell = order_tell,
+    .effects = NO_EFFECTS("It changes no setting, and the oracle `disk` compares its copy."),
 };

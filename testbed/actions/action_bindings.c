@@ -4,6 +4,7 @@
 #include "language/scenario_networks.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/world/bindings.h"
 
 #define LINKS_NAMED 3u
@@ -215,6 +216,7 @@ const struct action action_bind = {
     .start = start_bind,
     .subject = name_binding,
     ORDER_ACTION,
+    .effects = &effects_of_binding,
 };
 
 const struct action action_unbind = {
@@ -228,6 +230,7 @@ const struct action action_unbind = {
     .start = start_unbind,
     .subject = name_binding,
     ORDER_ACTION,
+    .effects = &effects_of_binding,
 };
 
 const struct action action_remove_virtual_network = {
@@ -240,4 +243,5 @@ const struct action action_remove_virtual_network = {
     .start = start_removal,
     .subject = name_removal,
     ORDER_ACTION,
+    .effects = NO_EFFECTS("It changes the simulated switch, not what node software keeps."),
 };

@@ -2,6 +2,7 @@
 #include "language/loader.h"
 #include "language/scenario_images.h"
 #include "language/schema_maps.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/workload_run.h"
 
 struct burst {
@@ -74,4 +75,5 @@ const struct action action_burst = {
     .is_only_simulated = true,
     .check = check,
     .start = start,
+    .effects = NO_EFFECTS("It acts inside a guest."),
 };

@@ -1,6 +1,7 @@
 /* testbed/actions/action_cancel.c - `cancel`: cancels a migration, a storage move or a backup. */
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/run/timeline_item.h"
 
 static bool can_cancel(enum scenario_action_kind kind)
@@ -85,4 +86,5 @@ const struct action action_cancel = {
     .wake = order_wake,
     .tell = order_tell_asked,
     .subject = subject,
+    .effects = NO_EFFECTS("What it has achieved is the outcome of the order that it names."),
 };

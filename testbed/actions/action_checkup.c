@@ -8,12 +8,12 @@
 #include "checks/judge/skip_reasons.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/action_placement.h"
+#include "testbed/actions/checkup_survey.h"
 #include "vm/guest/io_records.h"
 
-/* The shortest and the longest polling interval; the interval grows as time passes. Neither is a
+/* The shortest polling interval; it grows up to CHECKUP_POLL_MAX_NS as time passes. Neither is a
  * round number, because paced guests would always be busy at round times. */
 #define POLL_MIN_NS (INT64_C(137) * SIM_MS)
-#define POLL_MAX_NS (INT64_C(4999) * SIM_MS)
 /* The interval grows by the elapsed time divided by this number. A higher value notices recovery
  * sooner, and costs more polls. */
 #define POLL_BACKOFF_DIVISOR 8
@@ -94,7 +94,7 @@ static void poll_checkup(struct timeline_item *item)
         return;
     }
     sim_time interval_ns = POLL_MIN_NS + ((sim_now(sim) - item->fired_at) / POLL_BACKOFF_DIVISOR);
-    sim_event_arm(sim, item->event, sim_now(sim) + min_i64(interval_ns, POLL_MAX_NS));
+    sim_event_arm(sim, item->event, sim_now(sim) + min_i64(interval_ns, CHECKUP_POLL_MAX_NS));
 }
 
 /* Moves the next poll forward so that it is at most POLL_MIN_NS away. */
@@ -109,7 +109,8 @@ static void poll_soon(struct timeline_item *item)
 static void start(struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
-    item->state = checkup_new(&world->arena, world->scenario, item->timeline->judge, item->number);
+    item->state = checkup_new(&world->arena, world->scenario, item->timeline->judge,
+                              checkup_survey_of(world), item->number);
     poll_checkup(item);
 }
 

@@ -7,6 +7,7 @@
 #include "language/scenario_places.h"
 #include "language/schema_maps.h"
 #include "report/teller.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/replica_order.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/world_layouts.h"
@@ -373,6 +374,34 @@ static const struct schema_map add_map = {
                "with `attached: false`. The VM may be running.",
 };
 
+/* Returns the index of the VM's SCSI disk, or EACH_INDEX if it has several. */
+static uint32_t only_scsi_disk(const struct scenario_vm *vm)
+{
+    uint32_t disk = EACH_INDEX, count = 0;
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        if (vm->disks[i].bus == SCENARIO_SCSI) {
+            disk = i;
+            count++;
+        }
+    }
+    return count == 1 ? disk : EACH_INDEX;
+}
+
+/* States that the item's disk is attached or detached. An item that names none may choose any. */
+static void state_plug(const struct effects *order)
+{
+    const struct change *change = action_arguments(order->item);
+    const bool attaches = is_add(order->item->kind);
+    const uint32_t disk = change->disk != QUANTITY_ABSENT
+                              ? (uint32_t)disk_of(order->item) - 1
+                              : only_scsi_disk(&order->scenario->vms[change->vm]);
+    effects_add(
+        order, (struct stated_effect){{ASPECT_DISK_ATTACHED, change->vm, disk},
+                                      disk != EACH_INDEX ? BECOMES(attaches) : MAY_BECOME(attaches),
+                                      STAYS,
+                                      WHILE_IT_RUNS});
+}
+
 const struct action action_add_disk = {
     .word = "add-disk",
     .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE,
@@ -384,6 +413,7 @@ const struct action action_add_disk = {
     .readings = order_change_readings,
     .subject = add_subject,
     ORDER_ACTION,
+    .effects = &(const struct order_effects){.state = state_plug},
 };
 
 /* ---- remove-disk ---- */
@@ -455,6 +485,7 @@ const struct action action_remove_disk = {
     .readings = order_change_readings,
     .subject = remove_subject,
     ORDER_ACTION,
+    .effects = &(const struct order_effects){.state = state_plug},
 };
 
 /* ---- set-controllers ---- */
@@ -511,6 +542,15 @@ static const struct schema_map controllers_map = {
                "controllers that go are empty.",
 };
 
+static void state_controllers(const struct effects *order)
+{
+    const struct change *change = action_arguments(order->item);
+    effects_add(order, (struct stated_effect){{ASPECT_CONTROLLERS, change->vm, 0},
+                                              BECOMES(change->count),
+                                              STAYS,
+                                              WHILE_IT_RUNS});
+}
+
 const struct action action_set_controllers = {
     .word = "set-controllers",
     .meaning = "Change the number of SCSI controllers of a VM that is off.",
@@ -520,6 +560,7 @@ const struct action action_set_controllers = {
     .readings = order_change_readings,
     .subject = controllers_subject,
     ORDER_ACTION,
+    .effects = &(const struct order_effects){.state = state_controllers},
 };
 
 /* ---- move-storage ---- */
@@ -639,6 +680,13 @@ static const struct schema_map move_map = {
                "stay where they were.",
 };
 
+static void state_move(const struct effects *order)
+{
+    const struct scenario_destination to =
+        destination_of(order->scenario, action_arguments(order->item));
+    effects_move_disks(order, &to, false);
+}
+
 const struct action action_move_storage = {
     .word = "move-storage",
     .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE,
@@ -652,6 +700,7 @@ const struct action action_move_storage = {
     .readings = order_change_readings,
     .subject = move_subject,
     ORDER_ACTION,
+    .effects = &(const struct order_effects){.state = state_move},
 };
 
 /* ---- resize-disk ---- */
@@ -819,6 +868,20 @@ static const struct schema_map resize_map = {
                "unless its `online-resize` allows that.",
 };
 
+/* States the size of the disk where the VM runs. A failed resize may have grown the file. */
+static void state_resize(const struct effects *order)
+{
+    const struct change *change = action_arguments(order->item);
+    const int64_t bytes = change->size_bytes - (change->size_bytes % RT_PAGE_BYTES);
+    if (change->side == AT_PRIMARY) {
+        effects_add(order, (struct stated_effect){
+                               {ASPECT_DISK_SIZE, change->vm, (uint32_t)disk_of(order->item) - 1},
+                               BECOMES(bytes),
+                               MAY_BECOME(bytes),
+                               WHILE_IT_RUNS});
+    }
+}
+
 const struct action action_resize_disk = {
     .word = "resize-disk",
     .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE,
@@ -833,4 +896,5 @@ const struct action action_resize_disk = {
     .common_properties = &order_properties,
     .wake = order_wake,
     .tell = resize_tell,
+    .effects = &(const struct order_effects){.state = state_resize},
 };

@@ -13,6 +13,7 @@
 #include "report/teller.h"
 #include "sim/assert.h"
 #include "testbed/actions/migration_order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/run/drain_plan.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_layouts.h"
@@ -685,6 +686,7 @@ const struct action action_drain = {
     .start = start_drain,
     .go_on = go_on,
     .headline = tell_drain,
+    .effects = &effects_of_pause,
 };
 
 const struct action action_return = {
@@ -699,4 +701,5 @@ const struct action action_return = {
     .start = start_drain,
     .go_on = go_on,
     .headline = tell_drain,
+    .effects = &effects_of_resume,
 };

@@ -4,6 +4,7 @@
 #include "language/rules/image_rules.h"
 #include "language/schema_maps.h"
 #include "report/report_services.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/agents/numbers.h"
 #include "testbed/run/timeline_item.h"
 
@@ -195,4 +196,5 @@ const struct action action_exec = {
     .go_on = go_on,
     .close = close_job,
     .tell = tell,
+    .effects = NO_EFFECTS("It acts inside a guest."),
 };

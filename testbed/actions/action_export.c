@@ -7,6 +7,7 @@
 #include "language/scenario_replica.h"
 #include "language/scenario_storage.h"
 #include "testbed/actions/backup_target.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/world/service_snapshots.h"
 #include "testbed/world/world_layouts.h"
@@ -90,6 +91,7 @@ const struct action action_export = {
     .start = start_export,
     .subject = subject_of_export,
     ORDER_ACTION,
+    .effects = NO_EFFECTS("It changes no setting, and the oracle `disk` compares its copy."),
 };
 
 /* ---- import ---- */
@@ -332,6 +334,7 @@ const struct action action_import = {
     .readings = order_change_readings,
     .subject = subject_of_import,
     ORDER_ACTION,
+    .effects = &effects_of_import,
 };
 
 /* ---- restore: the VM is taken out of a backup, and imported ---- */
@@ -436,4 +439,5 @@ const struct action action_restore = {
     .readings = order_change_readings,
     .subject = subject_of_restore,
     ORDER_ACTION,
+    .effects = &effects_of_import,
 };

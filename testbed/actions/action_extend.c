@@ -3,6 +3,7 @@
 #include "language/loader.h"
 #include "language/scenario_places.h"
 #include "language/scenario_storage.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/volume_order.h"
 
 struct extension {
@@ -113,6 +114,7 @@ const struct action action_extend_volume = {
     .start = start_volume,
     .subject = volume_subject,
     CLUSTER_ORDER_ACTION,
+    .effects = &effects_of_extend_volume,
 };
 
 /* ---- add-space ---- */
@@ -178,4 +180,5 @@ const struct action action_add_space = {
     .start = start_space,
     .subject = space_subject,
     ORDER_ACTION,
+    .effects = NO_EFFECTS("It changes the simulated disk, not what node software keeps."),
 };

@@ -12,6 +12,7 @@
 #include "language/schema_maps.h"
 #include "report/teller.h"
 #include "testbed/actions/cluster_order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/replica_order.h"
 
 static const struct schema_choice hows[] = {
@@ -237,4 +238,5 @@ const struct action action_fail_over = {
     .go_on = go_on,
     .headline = headline,
     .tell = tell,
+    .effects = &effects_of_fail_over,
 };

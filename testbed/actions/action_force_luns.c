@@ -7,6 +7,7 @@
 #include "language/scenario_vms.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/dead_host.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/world_layouts.h"
 
@@ -140,4 +141,5 @@ const struct action action_force_luns = {
     .wake = dead_host_wake,
     .common_properties = &order_properties,
     .tell = order_tell,
+    .effects = &effects_of_force_luns,
 };

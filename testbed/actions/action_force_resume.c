@@ -2,6 +2,7 @@
 #include "language/scenario_vms.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/run/timeline_item.h"
 
 static const struct schema_key force_resume_keys[] = {
@@ -68,4 +69,5 @@ const struct action action_force_resume = {
     .wake = order_wake,
     .tell = order_tell_asked,
     .subject = subject,
+    .effects = &effects_of_force_resume,
 };

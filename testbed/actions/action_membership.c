@@ -5,6 +5,7 @@
 #include "language/scenario_clusters.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/cluster_order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_members.h"
 
@@ -115,6 +116,7 @@ const struct action action_evict = {
     .check = check,
     .start = start_evict,
     .subject = name_evict,
+    .effects = &effects_of_membership,
 };
 
 /* ---- join ---- */
@@ -149,6 +151,7 @@ const struct action action_join = {
     .check = check,
     .start = start_join,
     .subject = name_join,
+    .effects = &effects_of_membership,
 };
 
 /* ---- force-quorum ---- */
@@ -222,6 +225,7 @@ const struct action action_force_quorum = {
     .check = check_force,
     .start = start_force,
     .subject = name_force,
+    .effects = NO_EFFECTS("It may undo any order of its cluster, which is skipped as overridden."),
 };
 
 /* ---- prevent-quorum ---- */
@@ -278,4 +282,6 @@ const struct action action_prevent_quorum = {
     .check = check,
     .start = start_prevent,
     .subject = name_prevent,
+    .effects =
+        NO_EFFECTS("It ends at a reboot or a join, and its cluster is skipped as overridden."),
 };

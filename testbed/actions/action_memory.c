@@ -6,6 +6,7 @@
 #include "language/schema_maps.h"
 #include "report/teller.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/run/given_orders.h"
 #include "testbed/world/inventory.h"
 #include "testbed/world/service_groups.h"
@@ -193,6 +194,7 @@ const struct action action_set_memory = {
     .go_on = follow_set,
     .wake = tell_sites,
     .tell = order_tell,
+    .effects = &effects_of_set_memory,
 };
 
 /* ---- demand ---- */
@@ -319,4 +321,5 @@ const struct action action_demand = {
     .start = start_demand,
     .wake = end_demand,
     .tell = tell_demand,
+    .effects = NO_EFFECTS("It changes the guest, and the oracle `assigned` judges the response."),
 };

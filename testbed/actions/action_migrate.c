@@ -16,6 +16,7 @@
 #include "language/schema_maps.h"
 #include "sim/assert.h"
 #include "testbed/actions/migration_order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/world/world_layouts.h"
 
 #include <string.h>
@@ -501,6 +502,7 @@ const struct action action_live_migrate = {
     .properties = &properties,
     .start = migration_order_start,
     .wake = order_wake,
+    .effects = &effects_of_migration,
 };
 
 const struct action action_quick_migrate = {
@@ -513,4 +515,5 @@ const struct action action_quick_migrate = {
     .properties = &properties,
     .start = migration_order_start,
     .wake = order_wake,
+    .effects = &effects_of_migration,
 };

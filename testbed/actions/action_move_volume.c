@@ -1,5 +1,6 @@
 /* testbed/actions/action_move_volume.c - `move-volume`: another node becomes the coordinator. */
 #include "language/loader.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/volume_order.h"
 
 struct move {
@@ -90,4 +91,5 @@ const struct action action_move_volume = {
     .start = start,
     .subject = subject,
     ORDER_ACTION,
+    .effects = &effects_of_move_volume,
 };

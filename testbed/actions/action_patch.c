@@ -11,6 +11,7 @@
 #include "report/name_list.h"
 #include "report/teller.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/run/drain_plan.h"
 #include "testbed/world/service_groups.h"
 
@@ -390,4 +391,5 @@ const struct action action_patch = {
     .go_on = go_on,
     .headline = tell,
     .subject = subject,
+    .effects = &effects_of_patch,
 };

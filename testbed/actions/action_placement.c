@@ -8,6 +8,7 @@
 #include "language/scenario_vms.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/cluster_order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/world/service_groups.h"
 
 #include <string.h>
@@ -75,6 +76,7 @@ const struct action action_pause_node = {
     .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_PAUSES_NODE,
     .meaning = "Keep further VMs off a node of a cluster.",
     .map = &pause_map,
+    .effects = &effects_of_pause,
 };
 
 static const struct schema_map resume_map = {
@@ -92,6 +94,7 @@ const struct action action_resume_node = {
     .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_RESUMES_NODE,
     .meaning = "Let a paused node take VMs again.",
     .map = &resume_map,
+    .effects = &effects_of_resume,
 };
 
 void action_placement_make_resume(struct scenario_item *item, uint32_t node)
@@ -176,6 +179,7 @@ const struct action action_move_vm = {
     .check = check_vm,
     .start = start_move,
     .subject = name_move,
+    .effects = &effects_of_move_vm,
 };
 
 /* Orders the cluster to set the VM's preferred owners. */
@@ -221,4 +225,5 @@ const struct action action_prefer = {
     .check = check_vm,
     .start = start_prefer,
     .subject = name_prefer,
+    .effects = &effects_of_prefer,
 };

@@ -5,6 +5,7 @@
 #include "language/scenario_storage.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/cluster_order.h"
+#include "testbed/actions/order_effects.h"
 
 struct drives_order {
     const struct yaml_node *source;
@@ -123,6 +124,23 @@ static void subject(struct report_text *text, const struct scenario *scenario,
     report_add(text, "%s", adds(item) ? " to the pool" : "");
 }
 
+static void state_effects(const struct effects *effects)
+{
+    const struct scenario *scenario = effects->scenario;
+    const struct drives_order *order = action_arguments(effects->item);
+    const struct pool_layout *layout =
+        scenario->clusters[scenario->nodes[order->node].cluster].pool.layout;
+    const bool is_added = adds(effects->item);
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        if (drive_set_has(&order->drives, i)) {
+            const struct subject drive = {is_added ? ASPECT_DRIVE_ADDED : ASPECT_DRIVE_MAINTENANCE,
+                                          scenario_find(scenario, layout->drives[i].name).index, 0};
+            effects_add(effects, (struct stated_effect){drive, BECOMES(is_added || order->enable),
+                                                        STAYS, WHILE_IT_RUNS});
+        }
+    }
+}
+
 #define POOL_ACTION CLUSTER_ORDER_ACTION, .check = check, .start = start, .subject = subject
 
 const struct action action_add_to_pool = {
@@ -131,6 +149,7 @@ const struct action action_add_to_pool = {
     .meaning = "Add drives to a pool.",
     .map = &add_map,
     POOL_ACTION,
+    .effects = &(const struct order_effects){.state = state_effects},
 };
 
 const struct action action_storage_maintenance = {
@@ -139,4 +158,5 @@ const struct action action_storage_maintenance = {
     .meaning = "Turn the maintenance mode of a pool's drives on or off.",
     .map = &maintenance_map,
     POOL_ACTION,
+    .effects = &(const struct order_effects){.state = state_effects},
 };

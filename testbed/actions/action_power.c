@@ -5,6 +5,7 @@
 #include "language/schema_maps.h"
 #include "report/teller.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/run/shutdown.h"
 #include "testbed/run/vm_orders.h"
 #include "testbed/world/service_groups.h"
@@ -173,4 +174,5 @@ const struct action action_power = {
     .wake = go_on,
     .go_on = go_on,
     .tell = tell_power,
+    .effects = &effects_of_power,
 };

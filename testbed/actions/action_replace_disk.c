@@ -3,6 +3,7 @@
 #include "language/scenario_storage.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/run/delivery.h"
 #include "testbed/world/world_mirrors.h"
 
@@ -95,4 +96,6 @@ const struct action action_replace_disk = {
     .wake = try_to_pull,
     .common_properties = &order_properties,
     .tell = order_tell,
+    .effects =
+        NO_EFFECTS("It changes the simulated drive. The checkup then requires healthy mirrors."),
 };

@@ -2,6 +2,7 @@
 #include "language/loader.h"
 #include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/replica_order.h"
 
 enum side { AT_PRIMARY, AT_REPLICA, AT_EXTENDED };
@@ -153,4 +154,5 @@ const struct action action_replicate = {
     .readings = replica_order_readings,
     .subject = subject,
     ORDER_ACTION,
+    .effects = &effects_of_replicate,
 };

@@ -3,6 +3,7 @@
 #include "language/scenario_vms.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/run/vm_orders.h"
 
 struct restart {
@@ -88,4 +89,5 @@ const struct action action_restart = {
     .go_on = go_on,
     .common_properties = &order_properties,
     .tell = order_tell,
+    .effects = &effects_of_restart,
 };

@@ -2,6 +2,7 @@
 #include "language/cpu_table.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/world/service_migration.h"
 
 struct change {
@@ -88,4 +89,5 @@ const struct action action_set_migration = {
     .start = start,
     .subject = name_change,
     ORDER_ACTION,
+    .effects = NO_EFFECTS("The testbed keeps this setting, not node software."),
 };

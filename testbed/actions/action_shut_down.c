@@ -6,6 +6,7 @@
 #include "language/schema_maps.h"
 #include "records/run_records.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/run/shutdown.h"
 
 struct shut_down {
@@ -96,4 +97,5 @@ const struct action action_shut_down = {
     .go_on = shutdown_go_on,
     .tell = order_tell,
     .subject = subject,
+    .effects = &effects_of_shut_down,
 };

@@ -3,12 +3,14 @@
 #include "checks/judge/judge_snapshots.h"
 #include "cluster/groups/groups_records.h"
 #include "cluster/snapshots/snapshots_records.h"
+#include "language/item.h"
 #include "language/loader.h"
 #include "language/rules/snapshot_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_places.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_snapshots.h"
@@ -159,6 +161,15 @@ static void subject_of_take(struct report_text *text, const struct scenario *sce
     report_add(text, "snapshot '%s' of %s", name_of(item, name), scenario->vms[action->vm].name);
 }
 
+/* States that the snapshot exists. It may also if the order fails after its commit point. */
+static void state_take(const struct effects *order)
+{
+    char name[SNAPSHOT_NAME_BYTES];
+    const struct subject snapshot = {ASPECT_SNAPSHOT, item_named_vm(order->item),
+                                     effects_name_index(name_of(order->item, name))};
+    effects_add(order, (struct stated_effect){snapshot, BECOMES(1), MAY_BECOME(1), WHILE_IT_RUNS});
+}
+
 const struct action action_snapshot = {
     .word = "snapshot",
     .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_TAKES_SPACE | ACTION_CHANGES_SNAPSHOTS,
@@ -170,6 +181,7 @@ const struct action action_snapshot = {
     .readings = order_change_readings,
     .subject = subject_of_take,
     ORDER_ACTION,
+    .effects = &(const struct order_effects){.state = state_take},
 };
 
 /* ---- apply-snapshot ---- */
@@ -267,6 +279,7 @@ const struct action action_apply_snapshot = {
     .readings = order_change_readings,
     .subject = subject_of_apply,
     ORDER_ACTION,
+    .effects = &effects_of_apply_snapshot,
 };
 
 /* ---- delete-snapshot ---- */
@@ -467,6 +480,26 @@ static void subject_of_delete(struct report_text *text, const struct scenario *s
     add_object(text, scenario, action_arguments(item));
 }
 
+/* States which snapshots are gone. They are deleted before the merge, which may fail. Only the
+ * tree shows which is the latest, and which descend from another. */
+static void state_delete(const struct effects *order)
+{
+    const struct scenario_item *item = order->item;
+    const char *name = item_text(item, "name");
+    struct stated_effect effect = {{ASPECT_SNAPSHOT, item_named_vm(item), EACH_INDEX},
+                                   item_flag(item, "all") ? BECOMES(0) : MAY_BECOME(0),
+                                   MAY_BECOME(0),
+                                   WHILE_IT_RUNS};
+    if (name[0] == '\0' || item_flag(item, "all") || item_flag(item, "subtree")) {
+        effects_add(order, effect);
+    }
+    if (name[0] != '\0') {
+        effect.subject.index = effects_name_index(name);
+        effect.success = BECOMES(0);
+        effects_add(order, effect);
+    }
+}
+
 const struct action action_delete_snapshot = {
     .word = "delete-snapshot",
     .traits = ACTION_KEEPS_VMS_RUNNING | ACTION_CHANGES_SNAPSHOTS,
@@ -478,4 +511,5 @@ const struct action action_delete_snapshot = {
     .readings = delete_readings,
     .subject = subject_of_delete,
     ORDER_ACTION,
+    .effects = &(const struct order_effects){.state = state_delete},
 };

@@ -1,4 +1,5 @@
 /* testbed/actions/action_volume_files.c - `put-file`, `delete-file`, `rename-file` on a shared volume. */
+#include "checks/checkup/effects.h"
 #include "checks/judge/judge_item.h"
 #include "language/loader.h"
 #include "language/rules/volume_rules.h"
@@ -146,9 +147,12 @@ static void subject(struct report_text *text, const struct scenario *scenario,
                scenario->volumes[file->volume]->name);
 }
 
+static const struct order_effects effects = {
+    .reason = "No setting changes, and the oracle `orders` follows the files of a volume."};
+
 #define FILE_ACTION                                                                                \
     .check = check, .start = start, .subject = subject, .common_properties = &order_properties,    \
-    .wake = follow, .go_on = follow, .tell = order_tell
+    .wake = follow, .go_on = follow, .tell = order_tell, .effects = &effects
 
 const struct action action_put_file = {.word = "put-file",
                                        .traits = ACTION_TAKES_SPACE | ACTION_CHANGES_FILES,

@@ -1,6 +1,7 @@
 /* testbed/actions/action_volume_modes.c - `redirect` and `maintenance`: modes of a shared volume. */
 #include "language/loader.h"
 #include "testbed/actions/cluster_order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/volume_order.h"
 #include "testbed/run/delivery.h"
 #include "testbed/world/service_groups.h"
@@ -101,6 +102,7 @@ const struct action action_redirect = {
     .meaning = "Turn redirected access to a shared volume on or off.",
     .map = &redirect_map,
     MODE_ACTION,
+    .effects = &effects_of_volume_mode,
 };
 
 const struct action action_maintenance = {
@@ -109,4 +111,5 @@ const struct action action_maintenance = {
     .meaning = "Turn the maintenance mode of a shared volume on or off.",
     .map = &maintenance_map,
     MODE_ACTION,
+    .effects = &effects_of_volume_mode,
 };

@@ -4,6 +4,7 @@
 #include "language/loader.h"
 #include "language/rules/image_rules.h"
 #include "language/schema_maps.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/actions/workload_run.h"
 
 #include <string.h>
@@ -229,4 +230,5 @@ const struct action action_workload = {
     .go_on = workload_go_on,
     .cut_short = workload_cut_short,
     .close = workload_close,
+    .effects = NO_EFFECTS("It acts inside a guest."),
 };

@@ -3,7 +3,10 @@
 #include "checks/oracles/trackers/damage.h"
 #include "language/action.h"
 #include "language/item.h"
+#include "language/rules/volume_rules.h"
 #include "language/scenario_clusters.h"
+#include "language/scenario_layout.h"
+#include "language/scenario_replica.h"
 #include "records/action_end.h"
 
 #include <string.h>
@@ -30,10 +33,12 @@ static struct tracked_file *find_or_add_file(struct postconditions_files *files,
                                              const struct oracle_run *oracle,
                                              const struct scenario_item *order, const char *key)
 {
-    const char *path = item_optional_text(order, key);
+    const char *given = item_optional_text(order, key);
+    char path[CSV_PATH_BYTES];
     uint32_t volume = SIM_NONE;
     item_each_part(order, keep_volume, &volume);
-    if (path[0] == '\0' || volume == SIM_NONE) {
+    if (given[0] == '\0' || volume == SIM_NONE ||
+        !volume_path_normalise(oracle->scenario->volumes[volume], given, path)) {
         return NULL;
     }
     struct tracked_file *file = files->tracked;
@@ -49,28 +54,56 @@ static struct tracked_file *find_or_add_file(struct postconditions_files *files,
     return file;
 }
 
-static bool is_folder_of(const struct tracked_file *folder, const struct tracked_file *file)
+static bool is_folder_of(const char *folder, const char *path)
 {
-    size_t length = strlen(folder->path);
-    return strncmp(folder->path, file->path, length) == 0 && file->path[length] == '/';
+    size_t length = strlen(folder);
+    return strncmp(folder, path, length) == 0 && path[length] == '/';
 }
 
-/* Returns whether the file may also have another path, or may change without an order that names
- * it. */
-static bool is_ambiguous(const struct postconditions_files *files, const struct oracle_run *oracle,
-                         const struct tracked_file *file)
+/* Returns whether the file lies in the folder of this place of a VM, or is that folder. */
+static bool lies_beside(const struct tracked_file *file, const struct scenario_vm_disk *place)
 {
-    const char *path = file->path;
-    if (oracle->scenario->volumes[file->volume]->image != NULL || path[0] == '/' ||
-        strstr(path, "//") != NULL || strstr(path, "./") != NULL || strstr(path, "vhd") != NULL) {
-        return true;
+    if (place->path == NULL ||
+        !scenario_same_part(place->on, (struct scenario_part){SCENARIO_VOLUME, file->volume})) {
+        return false;
     }
-    for (const struct tracked_file *other = files->tracked; other != NULL; other = other->next) {
-        if (is_folder_of(file, other) || is_folder_of(other, file)) {
+    const char *slash = strrchr(place->path, '/');
+    const size_t length = slash != NULL ? (size_t)(slash - place->path) + 1 : 0;
+    return is_folder_of(file->path, place->path) ||
+           (strncmp(place->path, file->path, length) == 0 &&
+            strchr(file->path + length, '/') == NULL);
+}
+
+/* Returns whether node software may create or remove the file for the VM. It does so for disks
+ * that are added or moved, and for snapshots, replicas and saved memory. */
+static bool is_managed_for(const struct scenario_vm *vm, const struct tracked_file *file)
+{
+    const struct scenario_vm_disk *disk;
+    bool do_disks_change =
+        vm->layout != NULL || vm->folder.name != NULL || vm->replica.site_count > 0;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        if (do_disks_change && lies_beside(file, disk)) {
             return true;
         }
     }
-    return false;
+    return lies_beside(file, &vm->folder) || lies_beside(file, &vm->journal) ||
+           (vm->saved.path != NULL && strcmp(vm->saved.path, file->path) == 0);
+}
+
+/* Returns whether the file may change without an order that names it. A volume from an image may
+ * have links, so that a file has several paths. */
+static bool is_ambiguous(const struct postconditions_files *files, const struct scenario *scenario,
+                         const struct tracked_file *file)
+{
+    bool may_change = scenario->volumes[file->volume]->image != NULL;
+    for (uint32_t i = 0; i < scenario->vm_count + scenario->standby_count; i++) {
+        may_change |= is_managed_for(scenario_site_vm(scenario, i), file);
+    }
+    for (const struct tracked_file *other = files->tracked; other != NULL; other = other->next) {
+        may_change |= other->volume == file->volume && (is_folder_of(file->path, other->path) ||
+                                                        is_folder_of(other->path, file->path));
+    }
+    return may_change;
 }
 
 void postconditions_files_start(struct postconditions_files *files, const struct oracle_run *oracle,
@@ -83,7 +116,6 @@ void postconditions_files_start(struct postconditions_files *files, const struct
         if (file != NULL) {
             file->orders++;
             file->has_overlap = file->orders > 1;
-            files->is_unreliable |= is_ambiguous(files, oracle, file);
         }
     }
 }
@@ -115,7 +147,8 @@ void postconditions_files_end(struct postconditions_files *files, struct oracle_
     }
     struct tracked_file *to = find_or_add_file(files, oracle, order, "to");
     bool is_put = order->kind == SCENARIO_PUT_FILE;
-    bool is_known = !file->has_overlap && file->state != FILE_UNKNOWN && !files->is_unreliable;
+    bool is_known = !file->has_overlap && file->state != FILE_UNKNOWN &&
+                    files->forced_quorums == 0 && !is_ambiguous(files, oracle->scenario, file);
     if (!is_put && is_known &&
         !damage_on_place(oracle, (struct scenario_part){SCENARIO_VOLUME, file->volume})) {
         /* For a rename, "not found" may refer to the destination's folder. */

@@ -5,7 +5,8 @@
  *  F2. After a file was deleted or renamed to another path, no later order succeeds in removing
  *      it again.
  *  F3. A path's state is unknown while two orders for it overlap, and permanently once an order
- *      for it has failed. */
+ *      for it has failed.
+ *  F4. A file that node software may create or remove for a VM is not judged. */
 #ifndef ORRERY_CHECKS_POSTCONDITIONS_FILES_H
 #define ORRERY_CHECKS_POSTCONDITIONS_FILES_H
 
@@ -15,7 +16,8 @@
 /* The known states of the files that orders have named. Initialize it with {0}. */
 struct postconditions_files {
     struct tracked_file *tracked;
-    bool is_unreliable; /* The states are no longer reliable, so nothing more is checked. */
+    /* The orders `force-quorum` that were not refused. With any, nothing is checked. */
+    uint32_t forced_quorums;
 };
 
 /* Notes the start of an order. Orders that are not about a file are ignored. */

@@ -5,13 +5,11 @@
  *      the order ends when it is in the database, and the VM may run until its owner has seen
  *      the change.
  *  S2. A node that was resumed, also by a return, is not left paused.
- *  S3. A VM has the snapshots that were taken and not deleted, and no others.
- *  S4. A VM of a cluster runs only on its possible owners.
- *  S5. Files are where their orders have left them (postconditions_files.h). */
+ *  S3. A VM of a cluster runs only on its possible owners.
+ *  S4. Files are where their orders have left them (postconditions_files.h). */
 #include "base/min_max.h"
 #include "checks/oracles/promises/postconditions_files.h"
 #include "checks/oracles/trackers/clusters.h"
-#include "checks/oracles/trackers/damage.h"
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
@@ -24,13 +22,6 @@
 #include "records/run_records.h"
 #include "vm/vm_records.h"
 
-#include <inttypes.h>
-
-/* A bound that no snapshot count reaches. Later orders can add to it without overflow. */
-#define UNBOUNDED (INT64_MAX / 2)
-/* A count of orders that never end. Adding it makes every later order for a VM overlap. */
-#define ENDLESS_ORDERS 2
-
 struct vm_promises {
     /* The order that keeps the VM stopped (S1), or NULL if the VM may run. */
     const struct scenario_item *stopped_by;
@@ -38,7 +29,6 @@ struct vm_promises {
     bool has_overlap;   /* Several such orders have overlapped. */
     bool is_dependency; /* A VM that depends on this VM was switched on, so S1 no longer applies. */
     bool owner_knows;   /* The VM's owner has learned that the VM is to be off. */
-    int64_t snapshots_min, snapshots_max; /* The bounds on the number of snapshots (S3). */
 };
 
 struct node_promises {
@@ -65,12 +55,19 @@ static struct postconditions_files *files_of(const struct oracle_run *oracle)
     return &((struct state *)oracle->state)->files;
 }
 
+/* Returns whether a forced quorum may have undone what a cluster had committed, so that S1, S2
+ * and S4 do not apply. */
+static bool may_be_undone(const struct oracle_run *oracle)
+{
+    return files_of(oracle)->forced_quorums > 0;
+}
+
 static bool is_power_order(const struct scenario_item *item, enum scenario_power_verb verb)
 {
     return item->kind == SCENARIO_POWER && item->action.power.verb == verb;
 }
 
-/* ---- possible owners (S4) ---- */
+/* ---- possible owners (S3) ---- */
 
 /* Checks that a clustered VM runs on one of its possible owners, if it has a list of them. */
 static void judge_owner(struct oracle_run *oracle, const struct instance *instance, sim_time now)
@@ -133,7 +130,7 @@ static void end_for_vm(struct vm_promises *vm, const struct scenario_item *item,
     }
 }
 
-/* Checks S1 and S4 for an instance that begins to run. */
+/* Checks S1 and S3 for an instance that begins to run. */
 static void take_runs(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -154,7 +151,7 @@ static void take_runs(void *context, const struct record *record)
         scenario_vm_on(oracle->scenario, instance->vm, instance->node)->cluster != SIM_NONE) {
         return; /* The owner has yet to stop the VM. */
     }
-    if ((!is_paused || instance->ran) &&
+    if ((!is_paused || instance->ran) && !may_be_undone(oracle) &&
         !oracle_skip_if(oracle, SKIP_OWN_SOFTWARE,
                         impact_is_under_user_service(oracle, instance->vm))) {
         oracle_check(oracle, record->time, false, "%s runs on %s again, although '%s' has %s",
@@ -216,82 +213,9 @@ static void start_for_node(struct node_promises *node, const struct scenario_ite
     }
 }
 
-/* ---- snapshot counts (S3) ---- */
-
-/* Widens the bounds by what the order may do. Its success or refusal narrows them again. */
-static void count_at_start(struct vm_promises *vm, const struct scenario_item *item)
-{
-    bool deletes_many = item->kind == SCENARIO_DELETE_SNAPSHOT &&
-                        (item_flag(item, "all") || item_flag(item, "subtree"));
-    if (item->kind == SCENARIO_SNAPSHOT) {
-        vm->snapshots_max++;
-    } else if (item->kind == SCENARIO_DELETE_SNAPSHOT) {
-        vm->snapshots_min = deletes_many ? -UNBOUNDED : vm->snapshots_min - 1;
-    } else if (action_has(item, ACTION_REPLACES_FILES) || item->kind == SCENARIO_FAIL_OVER) {
-        vm->snapshots_min = -UNBOUNDED;
-        vm->snapshots_max = UNBOUNDED;
-    }
-}
-
-static void count_success(struct vm_promises *vm, const struct scenario_item *item)
-{
-    if (item->kind == SCENARIO_SNAPSHOT) {
-        vm->snapshots_min++;
-    }
-    if (item->kind == SCENARIO_DELETE_SNAPSHOT && !item_flag(item, "all")) {
-        vm->snapshots_max--;
-    }
-}
-
-static void count_refusal(struct vm_promises *vm, const struct scenario_item *item)
-{
-    if (item->kind == SCENARIO_SNAPSHOT) {
-        vm->snapshots_max--;
-    }
-    if (item->kind == SCENARIO_DELETE_SNAPSHOT) {
-        vm->snapshots_min++;
-    }
-}
-
-/* Checks that a VM's number of snapshots is within the range that its orders allow. Skips VMs that
- * have a `from` key or that a fault has damaged. */
-static void take_snapshots(void *context, const struct record *record)
-{
-    struct oracle_run *oracle = context;
-    const struct vm_snapshots_found_fields *fields = record_fields(record);
-    uint32_t index = oracle_index(oracle, record->origin, SCENARIO_VM);
-    const struct vm_promises *vm = vm_promises_of(oracle, index);
-    int64_t count = fields->count;
-    if (oracle->scenario->vms[index].from.source == NULL && !damage_affects_vm(oracle, index)) {
-        oracle_check(oracle, record->time, count >= vm->snapshots_min && count <= vm->snapshots_max,
-                     "%s has %" PRId64 " snapshots, but its orders have left at %s %" PRId64,
-                     oracle_vm_name(oracle, index), count,
-                     count < vm->snapshots_min ? "least" : "most",
-                     count < vm->snapshots_min ? vm->snapshots_min : vm->snapshots_max);
-    }
-}
-
 /* ---- orders ---- */
 
-/* Disables S1, S2 and S5 for the rest of the run, because a forced quorum may undo changes that
- * the cluster had committed. */
-static void disable_checks(const struct oracle_run *oracle)
-{
-    const struct state *state = oracle->state;
-    files_of(oracle)->is_unreliable = true;
-    for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
-        state->vms[i].stopped_by = NULL;
-        state->vms[i].orders += ENDLESS_ORDERS;
-        state->vms[i].has_overlap = true;
-    }
-    for (uint32_t i = 0; i < oracle->scenario->node_count; i++) {
-        state->nodes[i].resumed_by = NULL;
-        state->nodes[i].pausing++;
-    }
-}
-
-/* Lifts the postconditions that a starting order may reverse. Forcing quorum disables the
- * checks. */
+/* Lifts the postconditions that a starting order may reverse. */
 static void take_start(void *context, const struct record *record)
 {
     const struct scenario_item *item = oracle_item(context, record);
@@ -301,13 +225,12 @@ static void take_start(void *context, const struct record *record)
     postconditions_files_start(files_of(context), context, item);
     if (item_named_vm(item) != SIM_NONE) {
         start_for_vm(vm_promises_of(context, item_named_vm(item)), item);
-        count_at_start(vm_promises_of(context, item_named_vm(item)), item);
         if (!action_has(item, ACTION_KEEPS_VMS_RUNNING) &&
             !is_power_order(item, SCENARIO_POWER_OFF)) {
             exempt_dependencies(context, item_named_vm(item));
         }
     } else if (item->kind == SCENARIO_FORCE_QUORUM) {
-        disable_checks(context);
+        files_of(context)->forced_quorums++;
     } else if (node_promises_of(context, item) != NULL) {
         start_for_node(node_promises_of(context, item), item);
     }
@@ -325,17 +248,14 @@ static void take_end(void *context, const struct record *record)
     struct node_promises *node = node_promises_of(context, item);
     if (item_named_vm(item) != SIM_NONE) {
         end_for_vm(vm_promises_of(context, item_named_vm(item)), item, succeeded);
-        if (succeeded) {
-            count_success(vm_promises_of(context, item_named_vm(item)), item);
-        } else if (action_end_is_refusal(record)) {
-            count_refusal(vm_promises_of(context, item_named_vm(item)), item);
-        }
+    } else if (item->kind == SCENARIO_FORCE_QUORUM) {
+        files_of(context)->forced_quorums -= action_end_is_refusal(record);
     } else if (node != NULL && action_has(item, ACTION_RESUMES_NODE)) {
         node->resumed_by = succeeded && node->pausing == 0 && !node->has_overlap ? item : NULL;
         if (node->resuming > 0) {
             node->resuming--;
         }
-    } else if (node != NULL && node->pausing > 0 && item->kind != SCENARIO_FORCE_QUORUM) {
+    } else if (node != NULL && node->pausing > 0) {
         node->pausing--;
     }
 }
@@ -369,7 +289,8 @@ static bool has_pending_effect(const struct oracle_run *oracle)
 
 static bool waits(const struct oracle_run *oracle, sim_time now)
 {
-    return has_pending_effect(oracle) && settling_is_pending(due_at(oracle), now);
+    return !may_be_undone(oracle) && has_pending_effect(oracle) &&
+           settling_is_pending(due_at(oracle), now);
 }
 
 /* Checks S1 and S2 at the end of the run. */
@@ -378,7 +299,7 @@ static void take_totals(void *context, const struct record *record)
     struct oracle_run *oracle = context;
     const struct state *state = oracle->state;
     sim_time due = due_at(oracle);
-    if (settling_of(oracle)->is_over || due >= record->time) {
+    if (settling_of(oracle)->is_over || due >= record->time || may_be_undone(oracle)) {
         return;
     }
     for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
@@ -411,7 +332,6 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_FAULT_STARTS], take_fault),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_fault),
     READS(vm_record_kinds[VM_RUNS], take_runs),
-    READS(vm_record_kinds[VM_SNAPSHOTS_FOUND], take_snapshots),
     READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),
     {0},

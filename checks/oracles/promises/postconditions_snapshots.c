@@ -4,7 +4,8 @@
  *  P1. No order is refused for the lack of a snapshot that was taken and not deleted.
  *  P2. No order succeeds on a snapshot that was deleted.
  *  P3. A VM's tree becomes unknown when two snapshot orders overlap, when such an order fails or
- *      repeats, or when the VM's files are replaced. */
+ *      repeats, or when the VM's files are replaced.
+ *  P4. At the end, a VM's storage has as many snapshots as its orders have left. */
 #include "checks/oracles/trackers/damage.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "language/action.h"
@@ -13,8 +14,13 @@
 #include "language/scenario_vms.h"
 #include "records/action_end.h"
 #include "records/run_records.h"
+#include "vm/vm_records.h"
 
+#include <inttypes.h>
 #include <string.h>
+
+/* A bound that no snapshot count reaches. Later orders can add to it without overflow. */
+#define UNBOUNDED (INT64_MAX / 2)
 
 struct tracked_snapshot {
     struct tracked_snapshot *next, *parent;
@@ -26,12 +32,89 @@ struct snapshot_tree {
     struct tracked_snapshot *snapshots;
     struct tracked_snapshot *current; /* The snapshot that was last taken or applied. */
     bool is_busy, is_unknown;
+    int64_t count_min, count_max; /* The bounds on the number of snapshots (P4). */
+    /* The orders that may yet add or delete snapshots, because they run or are in doubt. */
+    uint32_t open_orders;
+    /* The deletion of all snapshots that has overlapped no other order so far, or NULL. */
+    const struct scenario_item *sole_deletion;
+};
+
+struct state {
+    struct snapshot_tree *trees;
+    uint32_t forced_quorums; /* Those that were not refused. Each may undo a stored order. */
 };
 
 static struct snapshot_tree *tree_of(const struct oracle_run *oracle, uint32_t vm)
 {
-    return (struct snapshot_tree *)oracle->state + vm;
+    return &((const struct state *)oracle->state)->trees[vm];
 }
+
+/* ---- the number of snapshots (P4) ---- */
+
+/* Returns whether the order may give its VM the snapshots of another time or site. */
+static bool replaces_tree(const struct scenario_item *item)
+{
+    return action_has(item, ACTION_REPLACES_FILES) ||
+           (item->kind == SCENARIO_FAIL_OVER &&
+            (item_chooses(item, "how", "planned") || item_chooses(item, "how", "unplanned") ||
+             item_chooses(item, "how", "cancel")));
+}
+
+/* Widens the bounds by what the order may do. Its success or refusal narrows them again. */
+static void count_at_start(struct snapshot_tree *tree, const struct scenario_item *item)
+{
+    const bool deletes = item->kind == SCENARIO_DELETE_SNAPSHOT;
+    const bool deletes_all = deletes && item_flag(item, "all");
+    tree->sole_deletion = deletes_all && tree->open_orders == 0 ? item : NULL;
+    tree->open_orders++;
+    if (item->kind == SCENARIO_SNAPSHOT) {
+        tree->count_max++;
+    } else if (deletes) {
+        tree->count_min =
+            deletes_all || item_flag(item, "subtree") ? -UNBOUNDED : tree->count_min - 1;
+    } else if (replaces_tree(item)) {
+        tree->count_min = -UNBOUNDED;
+        tree->count_max = UNBOUNDED;
+    }
+}
+
+static void count_at_end(struct snapshot_tree *tree, const struct scenario_item *item,
+                         const struct record *end)
+{
+    const bool takes = item->kind == SCENARIO_SNAPSHOT;
+    const bool deletes = item->kind == SCENARIO_DELETE_SNAPSHOT;
+    /* The sites of a VM may undo a failover at any time. */
+    if (action_end_result(end).outcome != OUTCOME_IN_DOUBT && item->kind != SCENARIO_FAIL_OVER) {
+        tree->open_orders--;
+    }
+    if (action_end_is_refusal(end)) {
+        tree->count_max -= takes;
+        tree->count_min += deletes;
+    } else if (action_end_is_success(end) && tree->sole_deletion == item) {
+        tree->count_min = tree->count_max = 0;
+    } else if (action_end_is_success(end)) {
+        tree->count_min += takes;
+        tree->count_max -= deletes && !item_flag(item, "all");
+    }
+}
+
+/* Checks P4, unless the VM comes from a folder or a fault has damaged it. */
+static void take_snapshots(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct vm_snapshots_found_fields *fields = record_fields(record);
+    const uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
+    const struct snapshot_tree *tree = tree_of(oracle, vm);
+    const bool has_too_few = fields->count < tree->count_min;
+    if (oracle->scenario->vms[vm].from.source == NULL && !damage_affects_vm(oracle, vm)) {
+        oracle_check(oracle, record->time, !has_too_few && fields->count <= tree->count_max,
+                     "%s has %" PRId64 " snapshots, but its orders have left at %s %" PRId64,
+                     oracle_vm_name(oracle, vm), fields->count, has_too_few ? "least" : "most",
+                     has_too_few ? tree->count_min : tree->count_max);
+    }
+}
+
+/* ---- the tree (P1 to P3) ---- */
 
 /* Returns the existing snapshot with this name, or the nearest existing ancestor of the VM's
  * state if `name` is empty. Returns NULL if there is none. */
@@ -86,22 +169,24 @@ static bool apply_order(struct snapshot_tree *tree, const struct scenario_item *
     return true;
 }
 
-/* Marks the trees that this order makes unknown (P3). */
+/* Widens the bounds of P4, and marks the trees that this order makes unknown (P3). */
 static void take_start(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
     const struct scenario_item *item = oracle_item(oracle, record);
-    if (item != NULL && action_has(item, ACTION_CHANGES_SNAPSHOTS)) {
+    if (item == NULL) {
+        return;
+    }
+    ((struct state *)oracle->state)->forced_quorums += item->kind == SCENARIO_FORCE_QUORUM;
+    if (action_has(item, ACTION_CHANGES_SNAPSHOTS) || replaces_tree(item)) {
         struct snapshot_tree *tree = tree_of(oracle, item_named_vm(item));
-        tree->is_unknown |= tree->is_busy || item->repetitions > 1;
+        count_at_start(tree, item);
+        tree->is_unknown |= tree->is_busy || item->repetitions > 1 || replaces_tree(item);
         tree->is_busy = true;
-    } else if (item != NULL &&
-               (action_has(item, ACTION_CHANGES_FILES | ACTION_REPLACES_FILES) ||
-                item->kind == SCENARIO_FAIL_OVER || item->kind == SCENARIO_FORCE_QUORUM)) {
-        uint32_t vm = item_named_vm(item);
-        for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
-            tree_of(oracle, i)->is_unknown |= vm == i || vm == SIM_NONE;
-        }
+    }
+    for (uint32_t i = 0; i < oracle->scenario->vm_count && action_has(item, ACTION_CHANGES_FILES);
+         i++) {
+        tree_of(oracle, i)->is_unknown = true;
     }
 }
 
@@ -109,14 +194,20 @@ static void take_start(void *context, const struct record *record)
 static void take_end(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
+    struct state *state = oracle->state;
     const struct scenario_item *item = oracle_item(oracle, record);
-    if (item == NULL || !action_has(item, ACTION_CHANGES_SNAPSHOTS)) {
+    if (item != NULL && item->kind == SCENARIO_FORCE_QUORUM) {
+        state->forced_quorums -= action_end_is_refusal(record);
+    }
+    if (item == NULL || !(action_has(item, ACTION_CHANGES_SNAPSHOTS) || replaces_tree(item))) {
         return;
     }
     struct snapshot_tree *tree = tree_of(oracle, item_named_vm(item));
     bool has_succeeded = action_end_is_success(record);
+    count_at_end(tree, item, record);
     tree->is_busy = false;
-    tree->is_unknown |= damage_affects_vm(oracle, item_named_vm(item)) ||
+    tree->is_unknown |= state->forced_quorums > 0 ||
+                        damage_affects_vm(oracle, item_named_vm(item)) ||
                         (!has_succeeded && !action_end_is_refusal(record));
     if (tree->is_unknown) {
         return;
@@ -143,12 +234,15 @@ static void *open_state(struct oracle_run *oracle)
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         trees[i].is_unknown = has_image || scenario->vms[i].from.source != NULL;
     }
-    return trees;
+    struct state *state = arena_alloc(oracle->arena, sizeof *state);
+    state->trees = trees;
+    return state;
 }
 
 static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_STARTS], take_start),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_end),
+    READS(vm_record_kinds[VM_SNAPSHOTS_FOUND], take_snapshots),
     {0},
 };
 

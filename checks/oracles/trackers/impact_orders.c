@@ -111,7 +111,7 @@ void impact_track_order(const struct oracle_run *oracle, const struct record *re
     } else if (item->kind == SCENARIO_EVICT) {
         item_each_part(item, mark_evicted, &change);
     }
-    if (starts && item->kind == SCENARIO_FORCE_QUORUM) {
+    if (item->kind == SCENARIO_FORCE_QUORUM && (starts || action_end_is_refusal(record))) {
         impact_apply_to_world(&tracker_state(oracle)->networks, change);
     }
 }

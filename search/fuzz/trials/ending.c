@@ -5,6 +5,7 @@
 #include "checks/spare/single_failures.h"
 #include "checks/spare/spare.h"
 #include "language/scenario_clusters.h"
+#include "language/scenario_machines.h"
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
 #include "language/timeline_expand.h"
@@ -25,6 +26,7 @@
 #define POLL_INTERVAL_NS    (SIM_S / 4) /* How often the fork checks whether it can stop. */
 #define CHECKUPS_MAX        (ENDING_FAULTS_MAX + 1) /* One first, and one after each fault. */
 #define TIMED_EVERY         6U /* One plan in this many gets an ending of N4. */
+#define REBOOT_TURN         2U /* So does one of N5, in this turn and in each that N4 cannot use. */
 #define DRIFT_HEARTBEATS    8  /* After this many heartbeats, every member has measured a drift. */
 
 /* The endings of N4. */
@@ -229,9 +231,26 @@ static void choose_timed(struct ending *ending, struct run *run, struct arena *a
     }
 }
 
+/* ---- a reboot of every host (N5) ---- */
+
+/* Makes the ending cut the power of all nodes, if their names fit into one fault. */
+static void choose_reboot(struct ending *ending, const struct scenario *scenario,
+                          struct arena *arena)
+{
+    const char *names = "";
+    for (uint32_t i = 0; i < scenario->node_count && strlen(names) < ENDING_FAULT_BYTES; i++) {
+        names = arena_print(arena, "%s%s'%s'", names, i > 0 ? ", " : "", scenario->nodes[i].name);
+    }
+    const char *cut = arena_print(arena, "machine: [%s], crash: true, for: 1s", names);
+    if (strlen(cut) < ENDING_FAULT_BYTES) {
+        snprintf(ending->faults[0], ENDING_FAULT_BYTES, "%s", cut);
+        ending->is_timed = true;
+    }
+}
+
 /* ---- the ending's timeline items ---- */
 
-/* Adds the faults of an N4 ending and the checkup after them. Returns the name of that checkup. */
+/* Adds the faults of an N4 or N5 ending and the checkup after them. Returns the name of that checkup. */
 static const char *add_timed_items(const struct ending *ending, struct sketch *sketch,
                                    const char *prefix)
 {
@@ -426,6 +445,10 @@ struct ending ending_try(struct run *run, struct scenario *scenario, struct sket
         choose_single_failures(&job.ending, run, &sketch->arena, plan / 2);
     } else if (scenario->vm_count > 0 && plan % TIMED_EVERY == 0) {
         choose_timed(&job.ending, run, &sketch->arena, plan / TIMED_EVERY);
+    }
+    bool is_turn_free = plan % TIMED_EVERY == 0 && !job.ending.is_timed;
+    if (scenario->node_count > 0 && (plan % TIMED_EVERY == REBOOT_TURN || is_turn_free)) {
+        choose_reboot(&job.ending, scenario, &sketch->arena);
     }
     (void)!jobs_run(&(struct jobs_options){.count = 1,
                                            .parallel = 1,

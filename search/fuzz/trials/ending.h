@@ -13,14 +13,16 @@
  *      kind.
  *  N4. Some of the other plans continue with a failure that only a cluster timer resolves: a
  *      guest hangs permanently; all nodes lose power and one of them stays off; a node comes
- *      back just after another has failed; or a node whose clock has become slow is cut off. */
+ *      back just after another has failed; or a node whose clock has become slow is cut off.
+ *  N5. Others cut the power of every host for a second. The checkup after that shows what the hosts
+ *      had only in memory. */
 #ifndef ORRERY_SEARCH_ENDING_H
 #define ORRERY_SEARCH_ENDING_H
 
 #include "search/fuzz/plans/sketch.h"
 
 #define ENDING_FAULTS_MAX  2U
-#define ENDING_FAULT_BYTES 256U
+#define ENDING_FAULT_BYTES 1024U
 
 struct run;
 
@@ -39,7 +41,7 @@ struct ending {
     /* The YAML keys of each fault; "" if unused. */
     char faults[ENDING_FAULTS_MAX][ENDING_FAULT_BYTES];
     bool is_repaired; /* The part that failed first comes back. */
-    /* An ending of N4: its faults have no checkup between them, and may harm any VM. */
+    /* An ending of N4 or N5: its faults have no checkup between them, and may harm any VM. */
     bool is_timed;
 };
 

@@ -63,6 +63,8 @@ static const struct {
      SKIP_NONE},
     {"it starts a lone VM", office, FAULT("machine: shop1, crash: true, for: 1s") CHECKUP,
      SKIP_NONE},
+    {"a memory error ends a lone VM", office, FAULT("machine: shop1, memory-error: true") CHECKUP,
+     SKIP_NONE},
     {"it starts a failed VM", office, AT("10s", "power: {machine: tied, do: crash}") CHECKUP,
      SKIP_NONE},
     {"a fault of the same instant", office,
@@ -100,6 +102,18 @@ static const struct {
          AT("7s", "delete-file: {volume: office/One, path: db/disk1.vhd}")
              AT("9s", "power: {machine: db, do: power-on}") CHECKUP,
      SKIP_DAMAGED},
+    {"another file is deleted beside a differencing disk",
+     "networks: {lan: 1Gbit/s}\n"
+     "sans: {array: {portals: [lan], disks: [1GiB], luns: {vms: 64MiB}}}\n"
+     "nodes: {node1..node3: {memory: 16MiB, nics: [lan]}}\n"
+     "clusters: {office: {nodes: node*, volumes: {One: array/vms}}}\n"
+     "vms: {db: {cluster: office, memory: 1MiB, guest: {io: [{rate: 1/s}]},\n"
+     "           disks: [{size: 2MiB, place: office/One, parent: base.vhd}]}}\n"
+     "timeline:\n",
+     AT("5s", "put-file: {volume: office/One, path: old.vhd, size: 1MiB}")
+         FAULT("machine: db, freeze: true")
+             AT("15s", "delete-file: {volume: office/One, path: old.vhd}") CHECKUP,
+     SKIP_LASTING_FAULT},
     {"no node may form the cluster", office,
      FAULT("machine: node*, crash: true, for: 2s") AT("12001ms", "prevent-quorum: node1")
          AT("12001ms", "prevent-quorum: node2") AT("12001ms", "prevent-quorum: node3") CHECKUP,

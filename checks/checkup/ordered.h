@@ -1,0 +1,50 @@
+/* checks/checkup/ordered.h - the values that each subject may have, after the orders and faults
+ * so far. Private to this folder.
+ *
+ * The initial state, each effect of an order, and each side effect of a fault is a *change* of one
+ * subject within a span of time. A change is *certain* if it has surely taken place.
+ *
+ *  F1. A change is *superseded* by a certain change of its subject that began when it was over,
+ *      or that began later if both are IN_TURN.
+ *  F2. A subject may have the value of any change that is not superseded. So orders that overlap
+ *      may take effect in either order.
+ *      A change that is IF_OVERLAPPED counts only if that of another order overlaps it.
+ *  F3. A subject without a certain change may have any value. */
+#ifndef ORRERY_CHECKS_ORDERED_H
+#define ORRERY_CHECKS_ORDERED_H
+
+#include "checks/checkup/effects.h"
+
+struct situation;
+
+struct change {
+    struct subject subject;
+    struct transition to;
+    sim_time from, until;
+    enum effect_timing timing;
+    uint32_t item; /* The order that makes the change, or SIM_NONE. */
+};
+
+/* The changes of a run, sorted by subject. */
+struct ordered {
+    struct change *changes;
+    uint32_t count, capacity;
+};
+
+/* Collects the changes up to the situation's instant. ordered_close frees them. */
+void ordered_open(struct ordered *ordered, const struct situation *s);
+void ordered_close(struct ordered *ordered);
+void ordered_add(struct ordered *ordered, struct change change);
+
+/* Returns whether the subject may have this value (F2, F3). */
+bool ordered_allows(const struct ordered *ordered, struct subject subject, int64_t value);
+/* Returns the subject's certain change that began last, or NULL. */
+const struct change *ordered_last_certain(const struct ordered *ordered, struct subject subject);
+/* Iterates over the subjects that have a change. `*cursor` starts at 0. Returns NULL at the end. */
+const struct subject *ordered_next_subject(const struct ordered *ordered, uint32_t *cursor);
+
+/* Adds the changes that no order makes: the initial state, and what faults and the cluster's own
+ * decisions may do (unordered.c). */
+void unordered_add_changes(struct ordered *ordered, const struct situation *s);
+
+#endif
