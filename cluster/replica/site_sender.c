@@ -103,7 +103,8 @@ static rt_time until_copy(const struct site *site)
         return is_seeding(site) && wall < vm->first.at ? vm->first.at - wall : 0;
     }
     rt_time into_day = ((wall - vm->resync.opens) % DAY_NS + DAY_NS) % DAY_NS;
-    return into_day < vm->resync.length_ns ? 0 : DAY_NS - into_day;
+    return into_day < vm->resync.length_ns && !RT_PLANTED(resync_misses_window) ? 0
+                                                                                : DAY_NS - into_day;
 }
 
 static bool may_send(const struct site *site)

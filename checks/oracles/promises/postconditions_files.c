@@ -60,11 +60,15 @@ static bool is_folder_of(const char *folder, const char *path)
     return strncmp(folder, path, length) == 0 && path[length] == '/';
 }
 
+static bool shares_volume(const struct tracked_file *file, const struct scenario_vm_disk *place)
+{
+    return scenario_same_part(place->on, (struct scenario_part){SCENARIO_VOLUME, file->volume});
+}
+
 /* Returns whether the file lies in the folder of this place of a VM, or is that folder. */
 static bool lies_beside(const struct tracked_file *file, const struct scenario_vm_disk *place)
 {
-    if (place->path == NULL ||
-        !scenario_same_part(place->on, (struct scenario_part){SCENARIO_VOLUME, file->volume})) {
+    if (!shares_volume(file, place)) {
         return false;
     }
     const char *slash = strrchr(place->path, '/');
@@ -72,6 +76,14 @@ static bool lies_beside(const struct tracked_file *file, const struct scenario_v
     return is_folder_of(file->path, place->path) ||
            (strncmp(place->path, file->path, length) == 0 &&
             strchr(file->path + length, '/') == NULL);
+}
+
+/* Returns whether the file is this file or folder of a VM, holds it, or lies in it. */
+static bool lies_at(const struct tracked_file *file, const struct scenario_vm_disk *place)
+{
+    return shares_volume(file, place) &&
+           (strcmp(place->path, file->path) == 0 || is_folder_of(place->path, file->path) ||
+            is_folder_of(file->path, place->path));
 }
 
 /* Returns whether node software may create or remove the file for the VM. It does so for disks
@@ -86,8 +98,7 @@ static bool is_managed_for(const struct scenario_vm *vm, const struct tracked_fi
             return true;
         }
     }
-    return lies_beside(file, &vm->folder) || lies_beside(file, &vm->journal) ||
-           (vm->saved.path != NULL && strcmp(vm->saved.path, file->path) == 0);
+    return lies_at(file, &vm->folder) || lies_at(file, &vm->journal) || lies_at(file, &vm->saved);
 }
 
 /* Returns whether the file may change without an order that names it. A volume from an image may

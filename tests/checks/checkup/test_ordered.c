@@ -7,6 +7,7 @@
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -124,6 +125,27 @@ Test(ordered, the_effect_of_an_order_is_compared_also_after_a_reboot)
         /* One requirement is that the order has ended. */
         cr_expect_geq(met_in(timelines[i]), without + 2, "%s", timelines[i]);
     }
+}
+
+/* Returns how many checks the oracle `orders` makes of a file that is put and then deleted. */
+static uint64_t checks_of_file(const char *path)
+{
+    struct scenario_run run;
+    struct oracle_verdict verdict;
+    char timeline[256];
+    (void)snprintf(timeline, sizeof timeline,
+                   AT("10s", "put-file: {volume: office/One, path: %s, size: 1MiB}")
+                       AT("20s", "delete-file: {volume: office/One, path: %s}"),
+                   path, path);
+    scenario_run_open(&run, path, office, timeline);
+    oracles_verdict(run_oracles(run.run), ORACLE_ORDERS, &verdict);
+    scenario_run_close(&run);
+    return verdict.judged;
+}
+
+Test(ordered, a_file_is_followed_whatever_its_name)
+{
+    cr_expect_eq(checks_of_file("old.vhd"), checks_of_file("old.txt"));
 }
 
 Test(ordered, a_refused_forced_quorum_leaves_the_bystanders_judged)
