@@ -4,6 +4,7 @@
 #include "language/scenario_networks.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/world/bindings.h"
 
 #define LINKS_NAMED 3u
@@ -217,6 +218,7 @@ const struct action action_bind = {
     .start = start_bind,
     .subject = name_binding,
     ORDER_ACTION,
+    .effects = &effects_of_binding,
 };
 
 const struct action action_unbind = {
@@ -230,6 +232,7 @@ const struct action action_unbind = {
     .start = start_unbind,
     .subject = name_binding,
     ORDER_ACTION,
+    .effects = &effects_of_binding,
 };
 
 const struct action action_remove_virtual_network = {
@@ -242,4 +245,5 @@ const struct action action_remove_virtual_network = {
     .start = start_removal,
     .subject = name_removal,
     ORDER_ACTION,
+    .effects = NO_EFFECTS("It changes the simulated switch, not what node software keeps."),
 };

@@ -16,6 +16,7 @@
 #include "language/schema_maps.h"
 #include "sim/assert.h"
 #include "testbed/actions/migration_order.h"
+#include "testbed/actions/order_effects.h"
 #include "testbed/world/world_layouts.h"
 
 #include <string.h>
@@ -512,6 +513,7 @@ const struct action action_live_migrate = {
     .properties = &properties,
     .start = migration_order_start,
     .wake = order_wake,
+    .effects = &effects_of_migration,
 };
 
 const struct action action_quick_migrate = {
@@ -524,4 +526,5 @@ const struct action action_quick_migrate = {
     .properties = &properties,
     .start = migration_order_start,
     .wake = order_wake,
+    .effects = &effects_of_migration,
 };
