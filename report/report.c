@@ -11,6 +11,7 @@
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "report/differences.h"
+#include "report/exact_run.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
 #include "report/report_validated.h"
@@ -512,12 +513,11 @@ static void print_exact_command(FILE *out, const struct run_result *result)
     for (uint32_t i = 0; i < result->scenario->expect_count && !expectation.is_close; i++) {
         judge_expectation(result->judge, i, &expectation);
     }
-    if (expectation.is_close && result->repeat[0] != '#') { /* an unsaved session has no command */
-        const char *option = strstr(result->repeat, " --scale ");
-        const char *rest = option != NULL ? strchr(option + strlen(" --scale "), ' ') : NULL;
-        fprintf(out, "exact   %.*s%s --scale 1\n",
-                option != NULL ? (int)(option - result->repeat) : (int)strlen(result->repeat),
-                result->repeat, rest != NULL ? rest : "");
+    const bool is_open = expectation.is_close || exact_run_after(result).is_needed;
+    if (is_open && result->repeat[0] != '#') { /* an unsaved session has no command */
+        char *command = exact_run_command(result->repeat);
+        fprintf(out, "exact   %s\n", command);
+        free(command);
     }
 }
 

@@ -4,6 +4,7 @@
 #include "language/action.h"
 #include "records/results.h"
 #include "report/report_private.h"
+#include "report/scale_note.h"
 #include "report/sections.h"
 #include "sim/assert.h"
 
@@ -210,6 +211,7 @@ static const struct report_field sweep_fields[] = {
     {"name", FIELD_TEXT, "the scenario's name", NULL, false},
     {"seed", FIELD_INTEGER, "the random seed", NULL, false},
     SCALED_FIELD,
+    SCALE_NOTE_DECIDER_FIELD,
     {"verdict", FIELD_VERDICT, "of all runs", NULL, false},
     {"run_hash", FIELD_TEXT, "of the points and their run hashes, in order", NULL, false},
     {"sweep", FIELD_OBJECT, "the results", sweep_inner_fields, false},
@@ -232,6 +234,7 @@ static const struct report_field suite_run_fields[] = {
     {"events", FIELD_INTEGER, "events that ran", NULL, true},
     {"simulated_ns", FIELD_INTEGER, "simulated time at the end", NULL, true},
     SCALED_FIELD,
+    SCALE_NOTE_DECIDER_FIELD,
     {"cpu_seconds", FIELD_NUMBER, "CPU time", NULL, false},
     {"wall_seconds", FIELD_NUMBER, "elapsed time", NULL, false},
     {"metrics", FIELD_METRICS, "every property that has a value", NULL, false},

@@ -1,67 +1,28 @@
 #include "report/scale_note.h"
 
 #include "base/min_max.h"
+#include "checks/judge/judge_trust.h"
+#include "language/part_names.h"
 #include "language/scale/scale.h"
 #include "language/scale/scale_error_bounds.h"
-#include "language/scale/scale_uncertainties.h"
 #include "language/scenario_places.h"
 #include "language/scenario_replica.h"
+#include "report/exact_run.h"
+#include "report/report_docs.h"
 #include "report/sections.h"
 
 #include <jansson.h>
-#include <string.h>
 
 struct scale_note scale_note_of(const struct scenario *scenario)
 {
-    const int64_t scale = scale_of(scenario);
-    return (struct scale_note){.divisor = scale,
-                               .uncertainties = scale > 1 ? scale_uncertainties(scenario) : 0};
+    return (struct scale_note){.divisor = scale_of(scenario),
+                               .is_auto =
+                                   scenario->scale == SCALE_AUTO || scenario->estimated_at > 0};
 }
 
 void scale_note_join(struct scale_note *total, struct scale_note note)
 {
     total->divisor = max_i64(total->divisor, note.divisor);
-    total->uncertainties |= note.uncertainties;
-}
-
-/* Stored results have their uncertainties only as these phrases, so scale_note_read must go on
- * recognizing each phrase that was released. */
-static const struct {
-    enum scale_uncertainty cause;
-    const char *phrase;
-} descriptions[] = {
-    {UNCERTAINTY_PATH, "which VMs wait for a dead path"},
-    {UNCERTAINTY_NFS, "what stalls or times out while NFS files are cleared"},
-    {UNCERTAINTY_POOL, "how long each VM waits for a part of a pool"},
-    {UNCERTAINTY_GROWTH, "how long growing disks wait for a new coordinator"},
-    {UNCERTAINTY_REDIRECTED, "how long redirected I/O waits for a broken connection"},
-    {UNCERTAINTY_HOLES, "when quiet VMs on growing disks notice an outage"},
-    {UNCERTAINTY_SCAN, "how long replicas take to read fragmented disks on SMB"},
-    {UNCERTAINTY_SPACE, "when growing disks fill their place"},
-    {UNCERTAINTY_REPAIR, "how much a pool has to repair"},
-};
-
-struct scale_note scale_note_read(int64_t divisor, const char *text)
-{
-    struct scale_note note = {.divisor = divisor};
-    for (size_t i = 0; text != NULL && i < sizeof descriptions / sizeof *descriptions; i++) {
-        if (strstr(text, descriptions[i].phrase) != NULL) {
-            note.uncertainties |= descriptions[i].cause;
-        }
-    }
-    return note;
-}
-
-/* Appends a phrase for each enum scale_uncertainty in `causes`. */
-static void add_uncertainties(struct report_text *text, uint32_t causes)
-{
-    const char *separator = "";
-    for (size_t i = 0; i < sizeof descriptions / sizeof *descriptions; i++) {
-        if ((causes & descriptions[i].cause) != 0) {
-            report_add(text, "%s%s", separator, descriptions[i].phrase);
-            separator = ", or ";
-        }
-    }
 }
 
 /* Appends the label and the error bound of a time, as a percentage plus a duration. */
@@ -76,18 +37,8 @@ static void add_time_bound(struct report_text *text, const char *label,
 static void add_error_bounds(struct report_text *text, const struct scenario *scenario)
 {
     const struct scale_error_bounds bounds = scale_error_bounds(scenario, scale_of(scenario));
-    if (bounds.has_unbounded_transfers) {
-        report_add(
-            text,
-            " With faults of single frames or `zipf` writers, transfers may be off by any amount.");
-    }
-    add_time_bound(
-        text, bounds.has_unbounded_transfers ? " Other margins: durations" : " Margins: durations",
-        bounds.by_figure[FIGURE_MIGRATION]);
+    add_time_bound(text, " Margins: durations", bounds.by_figure[FIGURE_MIGRATION]);
     add_time_bound(text, ", downtimes and latencies of clients", bounds.by_figure[FIGURE_DOWNTIME]);
-    if (bounds.migrates && scale_flush_error_ns(scenario, SIM_NONE) > 0) {
-        report_add(text, " or more");
-    }
     if (bounds.copies || scenario_has_mirrors(scenario)) {
         add_time_bound(text, ", copies on storage", bounds.by_figure[FIGURE_COPY]);
     }
@@ -95,44 +46,39 @@ static void add_error_bounds(struct report_text *text, const struct scenario *sc
         add_time_bound(text, ", cycles of replicas", bounds.by_figure[FIGURE_CYCLE]);
     }
     if (scenario->disk_count > 0) {
-        report_add(text, ", %sstalls %d s, median disk latencies %d%% or more",
-                   bounds.uncertainties != 0 ? "other " : "",
+        report_add(text, ", stalls %d s, median disk latencies %d%% or more",
                    (int)(bounds.by_figure[FIGURE_OUTAGE].absolute / SIM_S),
                    (int)bounds.by_figure[FIGURE_MEDIAN].percent);
     }
-    report_add(text, ". Tails of latencies, saturated queues and counts of frames need --scale 1.");
+    report_add(text, ". A margin holds only for a figure that is trusted.");
+}
+
+/* `is_one_run` is false for a table of runs, which does not show the marks of expectations. */
+static struct report_text first_sentence(struct scale_note note, bool is_one_run)
+{
+    struct report_text text = {0};
+    if (note.divisor > 1) {
+        report_add(&text, "Sizes and rates were divided by %lld%s; %s.", (long long)note.divisor,
+                   note.is_auto ? " (auto)" : "",
+                   is_one_run ? "only unmarked expectations are trusted"
+                              : "the report of each run says what is trusted");
+    }
+    return text;
 }
 
 struct report_text scale_note_text(struct scale_note note, const struct scenario *scenario)
 {
-    struct report_text text = {0};
-    if (note.divisor <= 1) {
-        return text;
-    }
-    report_add(&text,
-               "Memory, data and rates were divided by %lld%s, and the figures multiplied back.",
-               (long long)note.divisor,
-               scenario != NULL && scenario->scale == SCALE_AUTO ? " (auto)" : "");
-    if (note.uncertainties != 0) {
-        report_add(&text, " That cannot tell ");
-        add_uncertainties(&text, note.uncertainties);
-        report_add(&text, ".");
-    }
-    if (scenario != NULL) {
+    struct report_text text = first_sentence(note, scenario != NULL);
+    if (text.length > 0 && scenario != NULL) {
         add_error_bounds(&text, scenario);
-    } else {
-        report_add(&text, " The report of each run has its margins.");
     }
     return text;
 }
 
 void scale_note_print(FILE *out, struct scale_note note, const struct scenario *scenario)
 {
-    static const char label[] = "scaled  ";
-    const struct report_text text = scale_note_text(note, scenario);
-    if (text.length > 0) {
-        fputs(label, out);
-        report_wrap(out, sizeof label - 1, sizeof label - 1, text.bytes);
+    if (note.divisor > 1) {
+        fprintf(out, "scaled  %s\n", first_sentence(note, scenario != NULL).bytes);
     }
 }
 
@@ -146,19 +92,100 @@ void scale_note_json(json_t *document, struct scale_note note, const struct scen
     }
 }
 
-/* Adds a sentence beside the verdict that lists what the scale cannot estimate. */
-static void summarize_uncertainties(const struct teller *teller)
+void scale_note_json_decider(json_t *document, struct scale_note note)
 {
-    const uint32_t causes = scale_note_of(teller->scenario).uncertainties;
-    if (causes != 0) {
+    if (note.divisor > 1 || note.is_auto) {
+        json_object_set_new(document, "decided_by",
+                            json_string(note.divisor > 1 ? "estimate" : "exact"));
+    }
+}
+
+/* ---- the section of the report ---- */
+
+/* Says why `scale: auto` has stopped at an estimate that does not decide. */
+static void tell_exact_cost(const struct teller *teller)
+{
+    const struct exact_run exact = exact_run_after(teller->result);
+    const bool has_script = teller->result->script != NULL; /* A script is never run twice. */
+    if (exact.is_needed && (has_script || exact.cpu_ns > exact.limit_ns)) {
+        char limit[REPORT_FIGURE_BYTES];
         struct report_text text = {0};
-        report_add(&text, "only --scale 1 can tell ");
-        add_uncertainties(&text, causes);
+        report_add(&text, "only the exact run can decide, and it would take ");
+        exact_run_add_cost(&text, exact.cpu_ns);
+        if (has_script) {
+            report_add(&text, "; run the script again with --scale 1");
+        } else {
+            report_add(&text, "; `exact-limit` is %s", report_time(exact.limit_ns, limit));
+        }
         teller_say_as(
             teller, &text,
             (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = SCALE_STALL_BOUND_NS});
     }
 }
 
-const struct report_section report_section_scale = {.title = "Scale",
-                                                    .tell = summarize_uncertainties};
+static void add_estimates(json_t *list, const struct run_result *result, struct scenario_part part)
+{
+    const uint64_t class_bit = property_class(result->scenario, part);
+    for (uint32_t i = 0; i < property_count(); i++) {
+        const struct property_row *row = property_at(i);
+        const struct judge_figure figure = property_belongs(row, class_bit)
+                                               ? judge_figure(result->judge, part, row)
+                                               : (struct judge_figure){.kind = ESTIMATE_OTHER};
+        if (figure.kind == ESTIMATE_OTHER) {
+            continue;
+        }
+        json_t *object =
+            json_pack("{s:o, s:s, s:b}", "metric",
+                      json_sprintf("%s.%s%s", scenario_part_name(result->scenario, part), row->name,
+                                   report_metric_suffix(row)),
+                      "kind", scale_kind_name(figure.kind), "trusted", figure.is_trusted);
+        if (figure.kind != ESTIMATE_LOST_DATA) {
+            json_object_set_new(object, "margin", json_integer(figure.value.margin));
+        }
+        json_array_append_new(list, object);
+    }
+}
+
+static void add_json(json_t *document, const struct run_result *result)
+{
+    const struct scenario *scenario = result->scenario;
+    scale_note_json_decider(document, scale_note_of(scenario));
+    if (scale_of(scenario) == 1) {
+        return;
+    }
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < scenario->name_count; i++) {
+        if (part_names_repetitions(scenario, &scenario->names[i]) == 1) {
+            add_estimates(list, result, scenario->names[i].part);
+        }
+    }
+    json_object_set_new(document, "estimates",
+                        json_pack("{s:b, s:b, s:o}", "covered", scale_evidence_covers(scenario),
+                                  "with_faults", judge_has_had_faults(result->judge), "figures",
+                                  list));
+}
+
+static const struct report_field figure_fields[] = {
+    {"metric", FIELD_TEXT, "its name in `metrics`", NULL, false},
+    {"kind", FIELD_TEXT, "its row in the table of trust", NULL, false},
+    {"trusted", FIELD_FLAG, "it may decide an expectation", NULL, false},
+    {"margin", FIELD_INTEGER, "its error bound, in its own unit; absent for lost data", NULL, true},
+    {0},
+};
+static const struct report_field estimates_fields[] = {
+    {"covered", FIELD_FLAG, "the evidence applies to this scenario; if not, nothing is trusted",
+     NULL, false},
+    {"with_faults", FIELD_FLAG,
+     "the run had a fault, so the evidence from runs with faults applies", NULL, false},
+    {"figures", FIELD_OBJECTS, "a metric that is not listed is not trusted", figure_fields, false},
+    {0},
+};
+static const struct report_field fields[] = {
+    SCALE_NOTE_DECIDER_FIELD,
+    {"estimates", FIELD_OBJECT, "which metrics of a scaled run are trusted", estimates_fields,
+     true},
+    {0},
+};
+
+const struct report_section report_section_scale = {
+    .title = "Scale", .tell = tell_exact_cost, .json = add_json, .fields = fields};

@@ -14,23 +14,28 @@ struct scenario;
  * zero means full size. */
 struct scale_note {
     int64_t divisor; /* For several runs, the largest. */
-    /* A bit set of enum scale_uncertainty (language/scale/scale_uncertainties.h). */
-    uint32_t uncertainties;
+    bool is_auto;    /* `scale: auto` has chosen the scale, or has gone on to the exact run. */
 };
 
 struct scale_note scale_note_of(const struct scenario *scenario);
-/* Returns the note that scale_note_json stored as `by` and `text`. `text` may be NULL. */
-struct scale_note scale_note_read(int64_t divisor, const char *text);
-/* Merges `note` into `total`, which keeps the larger divisor and the uncertainties of both. */
+/* Merges `note` into `total`, which keeps the larger divisor. */
 void scale_note_join(struct scale_note *total, struct scale_note note);
 
 /* Returns the text of the note, which is empty at full size. If all runs share one scenario,
  * pass it to include its error bounds; otherwise pass NULL. */
 struct report_text scale_note_text(struct scale_note note, const struct scenario *scenario);
-/* Prints the text of the note, if any, as a paragraph labelled "scaled". */
+/* Prints the first sentence of the note, if any, as a line labelled "scaled". */
 void scale_note_print(FILE *out, struct scale_note note, const struct scenario *scenario);
 /* Sets the member `scaled` of a JSON document, unless the runs had full size. */
 void scale_note_json(struct json_t *document, struct scale_note note,
                      const struct scenario *scenario);
+/* Sets the member `decided_by` of the document of one verdict, unless no scale was asked for. */
+void scale_note_json_decider(struct json_t *document, struct scale_note note);
+/* The row of that member in the tables of report/report_docs.c. */
+#define SCALE_NOTE_DECIDER_FIELD                                                                   \
+    {                                                                                              \
+        "decided_by", FIELD_TEXT,                                                                  \
+            "with a `scale`: the run that gave the verdict, `estimate` or `exact`", NULL, true     \
+    }
 
 #endif

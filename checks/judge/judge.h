@@ -163,8 +163,6 @@ void judge_free(struct judge *judge);
 void judge_add_items(struct judge *judge, uint32_t first);
 /* The margins of a scaled run depend on its timeline. */
 void judge_renew_margins(struct judge *judge);
-/* False if those of a longer one might have left open what it has judged so far. */
-bool judge_stands_by_past(const struct judge *judge, const struct scenario *longer);
 /* The run stands still at `now`: values that grow with time are those of that instant. */
 void judge_advance(struct judge *judge, sim_time now);
 /* The part that the path of an origin names. */
@@ -232,7 +230,7 @@ struct judge_expectation {
     sim_time
         decided_at; /* when never, always or within was decided; SIM_NEVER for those judged at the end */
     char actual[JUDGE_ACTUAL_BYTES];
-    bool is_close; /* in a scaled run: the margins leave it open, and `actual` says so */
+    bool is_close; /* in a scaled run: no trusted figure settles it, and `actual` says why */
 };
 /* Watches all expectations of the scenario; before the run. */
 void judge_expect(struct judge *judge);

@@ -1,6 +1,4 @@
 /* checks/judge/judge_backups.c - the size and kind of each backup that belongs to a chain. */
-#include "checks/judge/judge_backups.h"
-
 #include "checks/judge/facts.h"
 #include "checks/judge/values.h"
 #include "language/scenario_timeline.h"
@@ -9,7 +7,7 @@
 struct stored {
     const struct stored *next;
     uint32_t item;
-    int64_t bytes, written_bytes;
+    int64_t bytes;
     bool is_incremental;
 };
 
@@ -35,7 +33,7 @@ static void take_stored(void *context, const struct record *record)
     const struct backup_stored_fields *fields = record_fields(record);
     struct stored *stored = arena_alloc(state->arena, sizeof *stored);
     *stored = (struct stored){state->backups, judge_touch(state->judge, record, SCENARIO_ACTION),
-                              fields->copied, fields->written, fields->incremental != 0};
+                              fields->copied, fields->incremental != 0};
     state->backups = stored;
 }
 
@@ -47,12 +45,6 @@ static const struct stored *find_stored(const struct judge *judge, uint32_t item
         stored = stored->next;
     }
     return stored;
-}
-
-int64_t judge_backup_written_percent(const struct judge *judge, uint32_t item)
-{
-    const struct stored *stored = find_stored(judge, item);
-    return stored != NULL && stored->bytes > 0 ? 100 * stored->written_bytes / stored->bytes : 0;
 }
 
 static const char *const kinds[] = {"full", "incremental", NULL};

@@ -1,10 +1,14 @@
 /* Whether expectations hold. */
 #include "checks/judge/judge_private.h"
+#include "checks/judge/judge_trust.h"
 #include "language/scale/scale.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* So much of an actual value leaves room for the mark of a doubt. */
+#define MARKED_BYTES_MAX ((int)JUDGE_ACTUAL_BYTES - 40)
 
 /* ---- expectations ------------------------------------------------------------------------------------------------------------- */
 
@@ -59,42 +63,10 @@ static void on_constant(void *context, enum truth truth)
     }
 }
 
-/* The same in a scaled run, with margins. */
-static void on_estimate(void *context, enum truth truth)
-{
-    struct judge_expect_state *state = context;
-    const struct scenario_expect *expect = &state->judge->scenario->expect[state->index];
-    state->is_clearly_broken |=
-        truth == (expect->kind == SCENARIO_EXPECT_NEVER ? TRUTH_TRUE : TRUTH_FALSE);
-    if (truth == TRUTH_UNKNOWN && !state->is_close) {
-        state->is_close = truth_now(state->judge, expect->holds) != TRUTH_UNKNOWN;
-    }
-}
-
-bool judge_is_near_limit(const struct judge *judge, sim_time began, sim_time limit_ns)
-{
-    const sim_time took_ns = judge->now - began;
-    const bool may_copy = judge_may_include_copy(judge, took_ns);
-    return llabs(took_ns - limit_ns) <
-           scale_error_bound_at(judge->margins.by_figure[may_copy ? FIGURE_COPY : FIGURE_DOWNTIME],
-                                took_ns);
-}
-
-static bool is_near_deadline(const struct judge_expect_state *state)
-{
-    const struct scenario_expect *expect = &state->judge->scenario->expect[state->index];
-    return state->deadline != SIM_NEVER && expect->kind == SCENARIO_EXPECT_WITHIN &&
-           judge_is_near_limit(state->judge, state->deadline - expect->within_ns,
-                               expect->within_ns);
-}
-
 /* within: opens when `after` becomes true, is met when `holds` does. */
 static void on_holds(void *context, enum truth truth)
 {
     struct judge_expect_state *state = context;
-    if (truth == TRUTH_TRUE && state->held != TRUTH_TRUE) {
-        state->is_close |= is_near_deadline(state);
-    }
     if (truth == TRUTH_TRUE && state->deadline != SIM_NEVER &&
         state->judge->now <= state->deadline) {
         judge_decide(state, TRUTH_TRUE);
@@ -131,19 +103,6 @@ void judge_renew_margins(struct judge *judge)
     }
 }
 
-bool judge_stands_by_past(const struct judge *judge, const struct scenario *longer)
-{
-    bool has_watched = false;
-    for (uint32_t i = 0; i < judge->scenario->expect_count; i++) {
-        has_watched |= judge->scenario->expect[i].kind != SCENARIO_EXPECT_THAT;
-    }
-    if (!has_watched || scale_of(judge->scenario) == 1) {
-        return true;
-    }
-    const struct scale_error_bounds margins = scale_error_bounds(longer, scale_of(judge->scenario));
-    return scale_error_bounds_cover(&judge->margins, &margins);
-}
-
 void judge_expect(struct judge *judge)
 {
     judge_renew_margins(judge);
@@ -160,9 +119,6 @@ void judge_expect(struct judge *judge)
         };
         if (expect->kind == SCENARIO_EXPECT_NEVER || expect->kind == SCENARIO_EXPECT_ALWAYS) {
             judge_watch_expected(judge, expect->holds, on_constant, state);
-            if (scale_of(judge->scenario) > 1) {
-                judge_watch_estimates(judge, expect->holds, on_estimate, state);
-            }
         } else if (expect->kind == SCENARIO_EXPECT_WITHIN) {
             if (judge->sim != NULL) {
                 state->event = sim_event_new(judge->sim, judge->origin, on_deadline, state);
@@ -191,48 +147,30 @@ void judge_free_expectations(struct judge *judge)
     }
 }
 
-static struct expression_value resolve_unsaturated(void *judge,
-                                                   const struct expression_reference *reference)
+/* Marks an expectation that the estimate does not settle. With `scale: auto` it becomes unknown.
+ * With a number it does so only if it is about lost data or the latency of saturated storage. */
+static void apply_doubt(struct judge_expect_state *state)
 {
-    struct expression_value value = judge_resolve(judge, reference);
-    value.known = value.known && !judge_is_saturated(judge, reference->part, reference->property);
-    return value;
-}
-
-static struct expression_value resolve_estimated(void *judge,
-                                                 const struct expression_reference *reference)
-{
-    struct expression_value value = judge_estimate(judge, reference);
-    value.known = value.known && value.margin != EXPRESSION_NO_ESTIMATE;
-    value.margin = 0;
-    return value;
-}
-
-/* With `scale: auto`, what the margins leave open is unknown. With a number the estimate decides,
- * unless it is the latency of a saturated resource. */
-static void apply_margins(struct judge_expect_state *state)
-{
-    const struct judge *judge = state->judge;
-    const struct scenario_expect *expect = &judge->scenario->expect[state->index];
-    const bool is_saturated =
-        expect->holds != NULL && judge_evaluate(judge, expect->holds) != TRUTH_UNKNOWN &&
-        judge_evaluate_by(judge, expect->holds, resolve_unsaturated) == TRUTH_UNKNOWN;
-    if (expect->kind == SCENARIO_EXPECT_THAT) {
-        state->is_close = judge_evaluate_by(judge, expect->holds, judge_estimate) == TRUTH_UNKNOWN;
+    static const char *const marks[] = {
+        [DOUBT_TOO_CLOSE] = "too close to call",
+        [DOUBT_NOT_TRUSTED] = "not trusted",
+        [DOUBT_LOST_DATA] = "a scaled run cannot tell what is lost",
+        [DOUBT_SATURATED] = "its storage is saturated",
+    };
+    const struct scenario *scenario = state->judge->scenario;
+    const struct scenario_expect *expect = &scenario->expect[state->index];
+    const enum judge_doubt doubt = judge_doubt(state->judge, expect);
+    if (doubt == DOUBT_NONE) {
+        return;
     }
-    state->is_close |= state->held == TRUTH_FALSE && is_near_deadline(state);
-    state->is_close &= !state->is_clearly_broken;
-    if (state->is_close) {
-        const bool lacks_estimate =
-            expect->holds != NULL && judge_evaluate(judge, expect->holds) != TRUTH_UNKNOWN &&
-            judge_evaluate_by(judge, expect->holds, resolve_estimated) == TRUTH_UNKNOWN;
-        const size_t used = strlen(state->actual);
-        snprintf(state->actual + used, sizeof state->actual - used, ": %s",
-                 is_saturated     ? "its storage is saturated"
-                 : lacks_estimate ? "a scaled run cannot tell"
-                                  : "too close to call");
-        state->held =
-            is_saturated || judge->scenario->scale == SCALE_AUTO ? TRUTH_UNKNOWN : state->held;
+    char actual[JUDGE_ACTUAL_BYTES];
+    const bool never_happened = expect->kind == SCENARIO_EXPECT_NEVER && state->held == TRUTH_TRUE;
+    memcpy(actual, state->actual, sizeof actual);
+    (void)snprintf(state->actual, sizeof state->actual, "%.*s: %s", MARKED_BYTES_MAX,
+                   never_happened ? "never happened" : actual, marks[doubt]);
+    state->is_close = true;
+    if (scenario->scale == SCALE_AUTO || doubt == DOUBT_LOST_DATA || doubt == DOUBT_SATURATED) {
+        state->held = TRUTH_UNKNOWN;
     }
 }
 
@@ -270,7 +208,7 @@ void judge_finish_expectations(struct judge *judge)
     }
     for (uint32_t i = 0; scale_of(judge->scenario) > 1 && i < judge->scenario->expect_count; i++) {
         if (judge->expectations[i].judge != NULL && judge->expectations[i].held != TRUTH_UNKNOWN) {
-            apply_margins(&judge->expectations[i]);
+            apply_doubt(&judge->expectations[i]);
         }
     }
 }

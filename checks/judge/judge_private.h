@@ -41,9 +41,8 @@ struct judge_watch_entry {
     void (*changed)(void *context, enum truth truth);
     void *context;
     enum truth was;
-    bool has_margins; /* it reads estimates */
-    bool due;         /* a part that it reads has changed */
-    uint32_t event;   /* for values that grow with time alone; SIM_NONE: it reads none */
+    bool due;       /* a part that it reads has changed */
+    uint32_t event; /* for values that grow with time alone; SIM_NONE: it reads none */
     /* What is evaluated, and what `memory` is of: `expression`, or its judge_without_idle. */
     const struct expression *meant;
     struct arena arena;    /* of `meant` */
@@ -76,8 +75,7 @@ struct judge_expect_state {
     sim_time deadline; /* within: open until then; SIM_NEVER: not running */
     uint32_t event;
     bool decided;
-    bool is_close;          /* within its margins it could have gone the other way */
-    bool is_clearly_broken; /* never, always: beyond the margins */
+    bool is_close; /* as in judge_expectation */
     char actual[JUDGE_ACTUAL_BYTES];
     /* For judge_onset.c: whether it was ever true, when it last became false, and by what value. */
     bool has_held;
@@ -152,10 +150,6 @@ struct judge_watch_entry *judge_watch_records(struct judge *judge,
                                               void *context);
 /* Says how an expectation came out, the first time that it is asked to. */
 void judge_decide(struct judge_expect_state *state, enum truth held);
-/* Whether so long a time can depend on a copy: of the timeline, or a repair that has begun. */
-bool judge_may_include_copy(const struct judge *judge, sim_time ns);
-/* Whether the time since `began` is within its margin of the limit. Never at full size. */
-bool judge_is_near_limit(const struct judge *judge, sim_time began, sim_time limit_ns);
 void judge_sequence_begin(struct judge_expect_state *state);
 /* The run is over, and the sequence has not been completed. */
 void judge_sequence_finish(struct judge_expect_state *state);
@@ -210,9 +204,6 @@ bool judge_has_spare_moves(const struct judge *judge, const struct expression *e
 /* ---- scaled runs ---- */
 /* judge_resolve, with the margin of the value. */
 expression_resolver judge_estimate;
-/* Whether it is a latency, and more than a quarter of its samples met a saturated resource. */
-bool judge_is_saturated(const struct judge *judge, struct scenario_part part,
-                        const struct property_row *property);
 /* Without the parts of its patterns that have had no occasion for a value so far. */
 const struct expression *judge_without_idle(const struct judge *judge,
                                             const struct expression *expression,
@@ -220,9 +211,6 @@ const struct expression *judge_without_idle(const struct judge *judge,
 /* judge_watch for an expectation, which leaves those parts out. */
 void judge_watch_expected(struct judge *judge, const struct expression *expression,
                           void (*changed)(void *context, enum truth truth), void *context);
-/* The same by judge_estimate. `changed` is called after each evaluation. */
-void judge_watch_estimates(struct judge *judge, const struct expression *expression,
-                           void (*changed)(void *context, enum truth truth), void *context);
 /* judge_evaluate with another resolver. */
 enum truth judge_evaluate_by(const struct judge *judge, const struct expression *expression,
                              expression_resolver *resolver);

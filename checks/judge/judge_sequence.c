@@ -31,8 +31,6 @@ static void reach(struct judge_expect_state *state, uint32_t step)
     if (state->decided || began == SIM_NEVER) {
         return;
     }
-    state->is_close |= step > 0 && expect->within_ns != QUANTITY_ABSENT &&
-                       judge_is_near_limit(state->judge, began, expect->within_ns);
     if (!in_time(expect, began, now)) {
         return;
     }

@@ -1,6 +1,5 @@
 /* Watched conditions: when they are evaluated, and who is told. */
 #include "checks/judge/judge_private.h"
-#include "language/scale/scale.h"
 #include "language/scenario_vms.h"
 #include "sim/assert.h"
 
@@ -80,12 +79,6 @@ static bool reads_time(const struct expression *expression)
     return false;
 }
 
-static bool folds_values(const struct expression_node *node)
-{
-    return node != NULL && ((node->op >= EXPRESSION_MIN && node->op <= EXPRESSION_AVERAGE) ||
-                            folds_values(node->left) || folds_values(node->right));
-}
-
 static uint32_t count_unstarted(const struct judge *judge)
 {
     uint32_t count = 0;
@@ -102,10 +95,7 @@ static void narrow(struct judge_watch_entry *watch)
     arena_init(&watch->arena);
     watch->meant = judge_without_idle(watch->judge, watch->expression, &watch->arena);
     watch->unstarted = count_unstarted(watch->judge);
-    /* A memory keeps truths, but no margins. */
-    watch->memory = watch->has_margins && folds_values(watch->meant->root)
-                        ? NULL
-                        : expression_memory_new(watch->meant);
+    watch->memory = expression_memory_new(watch->meant);
 }
 
 static void forget(const struct judge_reader *reader, struct scenario_part part)
@@ -128,10 +118,9 @@ static void evaluate(struct judge_watch_entry *watch)
         narrow(watch);
     }
     watch->may_have_started = false;
-    enum truth truth = expression_evaluate_again(
-        watch->meant, watch->memory, watch->has_margins ? judge_estimate : judge_resolve,
-        watch->judge);
-    if (truth != watch->was || watch->has_margins) {
+    enum truth truth =
+        expression_evaluate_again(watch->meant, watch->memory, judge_resolve, watch->judge);
+    if (truth != watch->was) {
         watch->was = truth;
         watch->changed(watch->context, truth);
     }
@@ -206,14 +195,6 @@ static void next_instant(const struct judge *judge, const struct expression_node
         if (at > judge->now && at < *next) {
             *next = at;
         }
-    }
-    /* An estimate may enter and leave its margin around that time, without any record. */
-    static const int64_t percents[] = {50, 75, 91, 96, 115, 150, 300};
-    for (size_t i = 0; scale_of(judge->scenario) > 1 && node->value < SIM_NEVER / 8 &&
-                       i < sizeof percents / sizeof *percents;
-         i++) {
-        sim_time at = since + (node->value / 100 * percents[i]);
-        *next = at > judge->now && at < *next ? at : *next;
     }
 }
 
@@ -337,15 +318,6 @@ void judge_watch_expected(struct judge *judge, const struct expression *expressi
 {
     judge_watch(judge, expression, changed, context);
     narrow(judge->watches[judge->watch_count - 1]);
-}
-
-void judge_watch_estimates(struct judge *judge, const struct expression *expression,
-                           void (*changed)(void *context, enum truth truth), void *context)
-{
-    judge_watch(judge, expression, changed, context);
-    struct judge_watch_entry *watch = judge->watches[judge->watch_count - 1];
-    watch->has_margins = true;
-    narrow(watch);
 }
 
 void judge_probe_begin(struct judge *judge, const struct expression *expression,

@@ -18,7 +18,7 @@ uint64_t command_line_count(struct argp_state *state, const char *option, const 
 
 #define COMMAND_LINE_SCALE_HELP                                                                    \
     "divide all memory, data and rates by N, and multiply the figures back: a quick estimate; "    \
-    "auto chooses N"
+    "auto chooses N, and goes on to the exact run if the estimate cannot decide"
 struct command_line_scale {
     int64_t value;       /* 0: not given */
     char assignment[16]; /* "scale=N", as --set takes it */

@@ -5,6 +5,7 @@
 #include "base/terminal.h"
 #include "cli/base/command.h"
 #include "cli/base/shipped_scenario.h"
+#include "testbed/run/run_auto.h"
 #include "tools/debug/doom.h"
 #include "tools/explain/explain_print.h"
 
@@ -100,7 +101,14 @@ static bool tell_doom(const char *path)
         return false;
     }
     putchar('\n');
-    bool is_told = fflush(stdout) == 0 && doom_tell(stdout, &input);
+    struct run_auto exact = {0};
+    struct run_options run = {
+        .scenario = input.scenario, .recording = input.recording, .until = input.until};
+    struct run_input deciding = input;
+    if (input.recording == NULL && run_auto_settle(&exact, &run)) {
+        deciding.scenario = &exact.exact;
+    }
+    bool is_told = fflush(stdout) == 0 && doom_tell(stdout, &deciding);
     run_input_close(&input);
     return is_told;
 }

@@ -33,6 +33,7 @@
 #include "sim/assert.h"
 #include "testbed/run/event_tally.h"
 #include "testbed/run/rerun.h"
+#include "testbed/run/run_auto.h"
 #include "testbed/run/run_input.h"
 #include "testbed/world/world.h"
 
@@ -48,6 +49,7 @@ struct run_arguments {
     uint32_t jobs;          /* of cells and sweeps; 0: as many as processors are there */
     const char *until_text; /* of the command line, or NULL */
     struct run_options run;
+    struct run_auto exact;
     struct run_real real;
     bool quiet, events;
     char point[40]; /* "sweep.point=N", as a value to set, or "" */
@@ -381,13 +383,19 @@ static bool recording_can_be_read(const struct run_arguments *a)
     return good;
 }
 
-/* These would have the frames and files of the small world, and no place to say so. */
+/* Returns an output that would have the frames or files of the small world, with no place to say
+ * so, or NULL if there is none. */
+static const char *unscalable_output(const struct run_arguments *a)
+{
+    return a->run.pcap.directory != NULL ? "--pcap"
+           : a->volume_count > 0         ? "--volume"
+           : a->export_count > 0         ? "--export"
+                                         : NULL;
+}
+
 static bool outputs_fit_scale(const struct run_arguments *a)
 {
-    const char *wrong = a->run.pcap.directory != NULL ? "--pcap"
-                        : a->volume_count > 0         ? "--volume"
-                        : a->export_count > 0         ? "--export"
-                                                      : NULL;
+    const char *wrong = unscalable_output(a);
     if (wrong != NULL && scale_of(a->run.scenario) > 1) {
         fprintf(stderr, "orrery: %s cannot be scaled; it needs a run at full size\n", wrong);
         return false;
@@ -487,51 +495,96 @@ static void check_rerun(const struct run_arguments *a, struct recording *recordi
     }
 }
 
-static int run_scenario(struct run_arguments *a, struct recording *recording)
+/* A finished run. */
+struct played {
+    struct run *run; /* NULL if it could not begin. */
+    struct event_tally *tally;
+    enum run_state state;
+    bool is_written; /* All outputs that belong to the run itself were written. */
+};
+
+static struct played play(struct run_arguments *a)
 {
     char why[1024];
+    sim_assert_repeat_command(a->run.repeat);
+    struct played played = {.run = run_new(&a->run, why, sizeof why), .is_written = true};
+    if (played.run == NULL) {
+        terminal_complain("%s", why);
+        return played;
+    }
+    played.tally = a->events ? event_tally_new(run_world(played.run)->sim) : NULL;
+    interrupted_run = played.run;
+    if (signal_seen != 0) {
+        run_interrupt(played.run);
+    }
+    played.state = run_status_go(played.run, a->run.scenario, a->quiet);
+    interrupted_run = NULL;
+    for (uint32_t i = 0; i < a->volume_count; i++) {
+        played.is_written &= volume_output_write(&a->volumes[i], played.run);
+    }
+    for (uint32_t i = 0; i < a->export_count; i++) {
+        played.is_written &= export_output_write(&a->exports[i], played.run);
+    }
+    if (!run_finish(played.run, why, sizeof why)) {
+        played.is_written = false;
+        terminal_complain("%s", why);
+    }
+    return played;
+}
+
+/* Makes the run that gives the verdict. With `scale: auto`, an estimate may come before it. */
+static struct played play_until_decided(struct run_arguments *a, struct recording *recording)
+{
+    /* A recording is written only once, because a pipe or a window may be reading it. So an
+     * estimate that decides is made a second time for it. */
+    const struct run_options wanted = a->run;
+    const bool defers_recording = wanted.record != NULL && run_auto_is_estimate(&wanted);
+    if (defers_recording) {
+        a->run.record = a->run.record_pages = NULL;
+    }
+    struct played played = play(a);
+    a->run = wanted;
+    if (played.run == NULL) {
+        return played;
+    }
+    if (recording != NULL && played.state != RUN_INTERRUPTED && a->real.arguments.driver == NULL) {
+        check_rerun(a, recording, played.run);
+    }
+    const bool goes_on = run_auto_follow(&a->exact, &a->run, run_result_of(played.run));
+    if (!goes_on && !defers_recording) {
+        return played;
+    }
+    if (goes_on && !a->quiet) {
+        run_status_tell_estimate(run_result_of(played.run), a->exact.cpu_ns);
+    }
+    run_free(played.run);
+    event_tally_free(played.tally);
+    html_output_discard(&a->html);
+    return play(a);
+}
+
+static int run_scenario(struct run_arguments *a, struct recording *recording)
+{
     if (a->real.arguments.driver != NULL && !run_real_prepare(&a->real, &a->run)) {
         return COMMAND_WRONG_INPUT;
     }
     command_line_catch_signals(on_signal);
     html_output_prepare(&a->html, &a->run);
-    struct run *run = run_new(&a->run, why, sizeof why);
-    if (run == NULL) {
-        terminal_complain("%s", why);
+    const struct played played = play_until_decided(a, recording);
+    if (played.run == NULL) {
         run_real_close(&a->real);
         return COMMAND_WRONG_INPUT;
     }
-    struct event_tally *tally = a->events ? event_tally_new(run_world(run)->sim) : NULL;
-    interrupted_run = run;
-    if (signal_seen != 0) {
-        run_interrupt(run);
-    }
-    enum run_state state = run_status_go(run, a->run.scenario, a->quiet);
-    interrupted_run = NULL;
-    bool good = true;
-    for (uint32_t i = 0; i < a->volume_count; i++) {
-        good = volume_output_write(&a->volumes[i], run) && good;
-    }
-    for (uint32_t i = 0; i < a->export_count; i++) {
-        good = export_output_write(&a->exports[i], run) && good;
-    }
-    if (!run_finish(run, why, sizeof why)) {
-        good = false;
-        terminal_complain("%s", why);
-    }
-    if (recording != NULL && state != RUN_INTERRUPTED && a->real.arguments.driver == NULL) {
-        check_rerun(a, recording, run);
-    }
-    const struct run_result *result = run_result_of(run);
-    good = say(a, result) && good;
-    if (tally != NULL) {
-        event_tally_print(tally, result->events, stderr);
+    const struct run_result *result = run_result_of(played.run);
+    const bool good = say(a, result) && played.is_written;
+    if (played.tally != NULL) {
+        event_tally_print(played.tally, result->events, stderr);
     }
     int status = status_of(run_real_status(&a->real, result), good);
-    run_free(run);
-    event_tally_free(tally);
+    run_free(played.run);
+    event_tally_free(played.tally);
     run_real_close(&a->real);
-    return state == RUN_INTERRUPTED ? 128 + signal_seen : status;
+    return played.state == RUN_INTERRUPTED ? 128 + signal_seen : status;
 }
 
 /* A whole sweep has many runs, and an output of one run is of none of them. */
@@ -577,15 +630,6 @@ static int run_input(struct run_arguments *a, struct run_input *input, const cha
         a->run.until_text = input->until_text;
     }
     a->run.consoles = !sweep_command_wanted(input->scenario);
-    if (!outputs_are_good(a) || !images_are_good(a)) {
-        return COMMAND_WRONG_INPUT;
-    }
-    if (input->recording != NULL) {
-        char note[RERUN_NOTE_BYTES];
-        if (rerun_note(input->recording, a->file, ORRERY_VERSION, note)[0] != 0) {
-            terminal_complain("%s", note);
-        }
-    }
     a->command = repeat_command_new(&(struct repeat_options){
         .file = a->file,
         .cell = cell,
@@ -598,10 +642,23 @@ static int run_input(struct run_arguments *a, struct run_input *input, const cha
     });
     sim_assert_repeat_command(a->command);
     a->run.repeat = a->command;
-    int status = sweep_command_wanted(input->scenario) && a->real.arguments.driver == NULL
+    if (run_auto_is_estimate(&a->run) && a->run.consoles &&
+        (unscalable_output(a) != NULL || a->real.arguments.driver != NULL)) {
+        run_auto_go_exact(&a->exact, &a->run);
+    }
+    int status = COMMAND_WRONG_INPUT;
+    if (outputs_are_good(a) && images_are_good(a)) {
+        char note[RERUN_NOTE_BYTES];
+        if (input->recording != NULL &&
+            rerun_note(input->recording, a->file, ORRERY_VERSION, note)[0] != 0) {
+            terminal_complain("%s", note);
+        }
+        status = sweep_command_wanted(input->scenario) && a->real.arguments.driver == NULL
                      ? run_sweep(a)
                      : run_scenario(a, input->recording);
+    }
     sim_assert_repeat_command(NULL);
+    run_auto_close(&a->exact);
     free(a->command);
     return status;
 }

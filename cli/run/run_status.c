@@ -1,12 +1,15 @@
 #include "cli/run/run_status.h"
 
 #include "base/quantity.h"
+#include "base/terminal.h"
 #include "language/load/scale_choice.h"
 #include "language/scale/scale.h"
 #include "language/scenario_images.h"
+#include "report/exact_run.h"
 #include "search/campaign/run_progress.h"
 
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #define ERASE_LINE "\r\033[K"
@@ -14,6 +17,7 @@
  * total it counts as long. */
 #define JUDGED_SECONDS 5.0
 #define LONG_SECONDS   60.0
+#define HEADLINE_BYTES 200
 
 struct status {
     const struct scenario *scenario;
@@ -103,10 +107,35 @@ enum run_state run_status_go(struct run *run, const struct scenario *scenario, b
     if (quiet && !status.terminal) {
         return run_go(run, SIM_NEVER);
     }
-    if (!quiet) {
+    if (scenario->estimated_at > 0) { /* run_status_tell_estimate has said how long it takes. */
+        status.suggested = true;
+        status.next_line = JUDGED_SECONDS;
+    } else if (!quiet) {
         foretell(&status);
     }
     enum run_state state = run_progress_go(run, scenario, look, &status);
     erase(&status);
     return state;
+}
+
+void run_status_tell_estimate(const struct run_result *estimate, sim_time exact_cpu_ns)
+{
+    char headline[HEADLINE_BYTES];
+    struct report_text cost = {0};
+    report_headline(estimate, headline, sizeof headline);
+    terminal_print(stderr, "estimate at the scale %lld:%s\n",
+                   (long long)scale_of(estimate->scenario), strchr(headline, ':') + 1);
+    for (uint32_t i = 0; i < estimate->scenario->expect_count; i++) {
+        struct judge_expectation expectation;
+        judge_expectation(estimate->judge, i, &expectation);
+        terminal_print(stderr, "  %-7s  %s  (%s)\n",
+                       expectation.held == TRUTH_TRUE    ? "pass"
+                       : expectation.held == TRUTH_FALSE ? "fail"
+                                                         : "open",
+                       estimate->scenario->expect[i].text, expectation.actual);
+    }
+    exact_run_add_cost(&cost, exact_cpu_ns);
+    terminal_print(stderr,
+                   "The estimate does not decide, so the exact run follows. It takes %s.\n\n",
+                   cost.bytes);
 }

@@ -2,24 +2,23 @@
 
 #include "language/load/scenario_divided.h"
 #include "language/scale/scale.h"
-#include "language/scale/scale_uncertainties.h"
 #include "language/scenario_load.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
 #include "language/scenario_sites.h"
+#include "language/scenario_timeline.h"
 #include "language/schema_maps.h"
 
 /* A run is not scaled if its estimated processor time is below this limit. */
-#define EXACT_MS     2000
-#define BROKEN_MS    10000 /* The limit if faults break connections. */
-#define UNCERTAIN_MS 60000 /* The limit if a scaled run could not estimate the stalls. */
+#define EXACT_MS  2000
+#define FAULTY_MS 10000 /* The limit with faults, where an estimate decides less. */
 /* The chosen scale reduces the divisible work to this time. In a scaled run, that work then
  * costs twice as much. */
 #define DIVIDED_MS 500
 /* The target if orders copy data; the error bounds of copies grow fastest. */
 #define COPYING_MS 1500
 #define CHOSEN_MIN 8
-#define CHOSEN_MAX 1024 /* The largest scale in the table that compares exact and scaled runs. */
+#define CHOSEN_MAX 1024
 /* The lowest rate of a divided link. At this rate a full frame takes less than TCP's shortest
  * timeout. */
 #define LINK_BPS_MIN 250000
@@ -80,25 +79,24 @@ int64_t scale_at_most(const struct scenario *scenario, int64_t most)
 /* Returns the estimated processor time up to which the scenario runs at full size. */
 static int64_t exact_ms_max(const struct scenario *scenario)
 {
-    if (scale_uncertainties(scenario) != 0) {
-        return UNCERTAIN_MS;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (scenario->timeline[i].kind == SCENARIO_FAULT) {
+            return FAULTY_MS;
+        }
     }
-    return scale_may_break_connections(scenario) ? BROKEN_MS : EXACT_MS;
+    return EXACT_MS;
 }
 
 int64_t scale_choose(const struct scenario *scenario)
 {
+    if (scenario->estimate_scale != QUANTITY_ABSENT) {
+        return scenario->estimate_scale;
+    }
     const struct scale_work work = scale_work(scenario);
     int64_t scale = CHOSEN_MIN;
     while (scale < CHOSEN_MAX &&
            work.divided_ms / scale > (work.copies ? COPYING_MS : DIVIDED_MS)) {
         scale *= 2;
-    }
-    /* A smaller scale is worth its time if only that can estimate the repairs. */
-    const int64_t for_repairs = scale_largest_for_repairs(scenario);
-    if (for_repairs < scale &&
-        work.divided_ms / scale_at_most(scenario, for_repairs) <= UNCERTAIN_MS) {
-        scale = for_repairs;
     }
     return work.divided_ms > exact_ms_max(scenario) ? scale_at_most(scenario, scale) : 1;
 }

@@ -5,8 +5,8 @@
 
 #include "language/scenario.h"
 
-/* Returns the smallest scale at which the run takes only a few seconds, limited to the scales
- * that the scenario tolerates. */
+/* Returns the scenario's `estimate-scale`, or else the smallest scale at which the run takes only a
+ * few seconds, limited to the scales that the scenario tolerates. */
 int64_t scale_choose(const struct scenario *scenario);
 /* Returns the largest scale that the scenario tolerates, or 1 if it cannot be scaled. */
 int64_t scale_largest(const struct scenario *scenario);

@@ -50,6 +50,8 @@ struct scale_room {
     bool can_fill;
 };
 struct scale_room scale_room(const struct scenario *full, struct scenario_part part);
+/* Returns whether the guests may write more to a place during the run than that place holds. */
+bool scale_may_fill_a_place(const struct scenario *scenario);
 /* Enlarges each place of `small` by its scale_room, and aligns the range of each I/O load to its
  * requests. Call it before the loader's rules run. */
 void scale_make_room(struct scenario *small, const struct scenario *full);
@@ -64,16 +66,15 @@ void scale_after_rules(struct scenario *small, const struct scenario *full);
  * and the part that stays fixed. */
 struct scale_work {
     int64_t divided_ms, fixed_ms;
-    int64_t seconds;   /* The simulated duration of the run. */
-    bool copies;       /* The timeline copies data on storage. */
-    bool copies_vms;   /* An order copies data, other than for a repair or a replica. */
-    bool moves_disks;  /* The timeline has a `move-storage`. */
-    bool moves_memory; /* The timeline migrates VMs or has a bulk transfer. */
+    int64_t seconds;  /* The simulated duration of the run. */
+    bool copies;      /* The timeline copies data on storage. */
+    bool copies_vms;  /* An order copies data, other than for a repair or a replica. */
+    bool moves_disks; /* The timeline has a `move-storage`. */
 };
 struct scale_work scale_work(const struct scenario *scenario);
-/* Returns the largest scale at which the sampled writes that a drive misses leave about as many
- * large regions to repair as all writes would. */
-int64_t scale_largest_for_repairs(const struct scenario *scenario);
+/* Predicts the processor time of the exact run in milliseconds, from what an estimate has shown:
+ * the run lasts `seconds`, and its guests make `requests` disk requests. */
+int64_t scale_exact_ms(const struct scenario *scenario, int64_t seconds, int64_t requests);
 /* Returns whether the timeline item copies data on storage. */
 bool scale_item_copies(const struct scenario *scenario, const struct scenario_item *item);
 /* Returns whether the run is scaled and the VM's guest writes to its disks, so that only a

@@ -3,7 +3,7 @@
 #include "base/min_max.h"
 #include "cluster/migration/migration_wire.h"
 #include "language/scale/scale.h"
-#include "language/scale/scale_uncertainties.h"
+#include "language/scale/scale_trust.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
 #include "language/scenario_shares.h"
@@ -12,8 +12,8 @@
 #include "language/schema_maps.h"
 #include "san/disk/disk.h"
 
-/* The error bounds in this file are tuned against exact runs. A wider bound leaves more
- * expectations too close to call, and a narrower one misses more exact figures. */
+/* A change of an error bound needs new evidence (scale_trust.h), from worlds that played no part in
+ * choosing that bound. */
 #define COPY_PERCENT           10
 #define MIRRORED_COPY_PERCENT  30
 #define CACHED_COPY_PERCENT    30
@@ -23,41 +23,27 @@
 /* The assumed processor time for one migrated page, on both hosts together. */
 #define PAGE_PROCESSING_NS (6 * SIM_US)
 
-static bool has_zipf_writers(const struct scenario *scenario)
+/* Returns whether the fault takes down a link, a connection, or a machine other than a VM. */
+static bool breaks_connections(const struct scenario_fault *fault)
 {
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        const struct scenario_guest *guest = &scenario->vms[i].guest;
-        for (uint32_t j = 0; j < guest->writer_count; j++) {
-            if (guest->writers[j].order == SCENARIO_ZIPF) {
-                return true;
-            }
-        }
-    }
-    return false;
+    const bool stops_machine = fault->value[FAULT_CRASH] > 0 || fault->value[FAULT_FREEZE] > 0 ||
+                               fault->value[FAULT_REBOOT] > 0 ||
+                               fault->value[FAULT_PARTITION] > 0 ||
+                               fault->value[FAULT_SERVICE_CRASH] > 0;
+    return fault->target == SCENARIO_FAULT_CONNECTION || fault->value[FAULT_DOWN] > 0 ||
+           fault->value[FAULT_FLAP] > 0 || (stops_machine && fault->machine.kind != SCENARIO_VM);
 }
 
-static bool has_fault(const struct scenario *scenario, enum fault_kind kind)
+static bool may_break_connections(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
-        if (item->kind == SCENARIO_FAULT && item->action.fault.value[kind] != QUANTITY_ABSENT) {
+        if (item->kind == SCENARIO_FAULT && !item->of_checkup &&
+            breaks_connections(&item->action.fault)) {
             return true;
         }
     }
     return false;
-}
-
-static bool has_frame_faults(const struct scenario *scenario)
-{
-    return has_fault(scenario, FAULT_LOSS) || has_fault(scenario, FAULT_BURSTS) ||
-           has_fault(scenario, FAULT_CORRUPT) || has_fault(scenario, FAULT_REORDER) ||
-           has_fault(scenario, FAULT_JITTER);
-}
-
-static bool has_request_faults(const struct scenario *scenario)
-{
-    return has_fault(scenario, FAULT_READ_ERRORS) || has_fault(scenario, FAULT_FLUSH_ERRORS) ||
-           has_fault(scenario, FAULT_WRITE_ERRORS);
 }
 
 /* Returns the lowest rate among the networks that migrations list first in `over`, or
@@ -158,12 +144,14 @@ struct scale_error_bounds scale_error_bounds(const struct scenario *scenario, in
     const sim_time downtime_ns = (4 * page_ns) + last_round_error_ns(scenario, scale);
     const sim_time copy_ns = copy_pieces(scenario, work.moves_disks) * piece_ns;
     const sim_time outage_ns =
-        scale_may_break_connections(scenario) ? SCALE_RETRY_BOUND_NS : SCALE_STALL_BOUND_NS;
+        may_break_connections(scenario) ? SCALE_RETRY_BOUND_NS : SCALE_STALL_BOUND_NS;
     return (struct scale_error_bounds){
         .by_figure = {[FIGURE_MIGRATION] = {.percent = 5, .absolute = 16 * page_ns},
                       [FIGURE_DOWNTIME] = {.percent = 10, .absolute = downtime_ns},
                       [FIGURE_COPY] = {.percent = copy_percent(scenario), .absolute = copy_ns},
                       [FIGURE_CYCLE] = {.percent = 60, .absolute = 16 * piece_ns},
+                      [FIGURE_FAILOVER] = {.percent = 60, .absolute = 16 * piece_ns},
+                      [FIGURE_RESTART] = {.absolute = SCALE_STALL_BOUND_NS},
                       [FIGURE_STALL] = {.absolute = SCALE_STALL_BOUND_NS},
                       [FIGURE_OUTAGE] = {.absolute = outage_ns},
                       [FIGURE_MEDIAN] = {.percent = 10},
@@ -176,31 +164,6 @@ struct scale_error_bounds scale_error_bounds(const struct scenario *scenario, in
                       [FIGURE_ROUNDS] = {.percent = 20, .absolute = 1},
                       [FIGURE_RATE] = {.percent = 10}},
         .copies = work.copies,
-        .migrates = work.moves_memory,
-        .has_large_slabs = work.copies_vms && has_mirrors,
-        .uncertainties = scale_uncertainties(scenario),
-        .has_request_faults = has_request_faults(scenario),
-        .has_unbounded_transfers = has_zipf_writers(scenario) || has_frame_faults(scenario),
+        .has_evidence = scale_evidence_covers(scenario),
     };
-}
-
-static bool implies(bool premise, bool conclusion)
-{
-    return !premise || conclusion;
-}
-
-bool scale_error_bounds_cover(const struct scale_error_bounds *wide,
-                              const struct scale_error_bounds *other)
-{
-    for (uint32_t i = 0; i < SCALE_FIGURE_COUNT; i++) {
-        if (wide->by_figure[i].percent < other->by_figure[i].percent ||
-            wide->by_figure[i].absolute < other->by_figure[i].absolute) {
-            return false;
-        }
-    }
-    return implies(other->copies, wide->copies) && implies(other->migrates, wide->migrates) &&
-           implies(other->has_large_slabs, wide->has_large_slabs) &&
-           implies(other->has_request_faults, wide->has_request_faults) &&
-           implies(other->has_unbounded_transfers, wide->has_unbounded_transfers) &&
-           (other->uncertainties & ~wide->uncertainties) == 0;
 }

@@ -3,7 +3,8 @@
  * An error bound has two parts. A percentage of the figure covers what the scale's model leaves
  * out. An absolute amount covers granularity: a page, a request or a piece of a copy
  * stands for N of its kind, and counts either in full or not at all.
- * tests/scripts/scale-table.sh checks the bounds against exact runs. */
+ * The percentage leaves out time that is only waiting. scale_trust.h says which bounds have proved
+ * reliable. */
 #ifndef ORRERY_LANGUAGE_SCALE_ERROR_BOUNDS_H
 #define ORRERY_LANGUAGE_SCALE_ERROR_BOUNDS_H
 
@@ -15,7 +16,9 @@ enum scale_figure {
     FIGURE_MIGRATION,
     FIGURE_DOWNTIME, /* A downtime, or the latency of a client. */
     FIGURE_COPY,
-    FIGURE_CYCLE, /* The duration of a replication cycle. */
+    FIGURE_CYCLE,    /* The duration of a replication cycle. */
+    FIGURE_FAILOVER, /* The downtime of an unplanned failover to a replica. */
+    FIGURE_RESTART,  /* An outage that ends with a boot, and whose length timers decide. */
     FIGURE_STALL,
     FIGURE_OUTAGE, /* A stall or pause that is longer than the error bound of stalls. */
     FIGURE_MEDIAN,
@@ -48,20 +51,10 @@ static inline int64_t scale_error_bound_at(struct scale_error_bound bound, int64
 
 struct scale_error_bounds {
     struct scale_error_bound by_figure[SCALE_FIGURE_COUNT];
-    bool copies;   /* The timeline copies disks or saves VMs. */
-    bool migrates; /* The timeline migrates VMs. */
-    /* Slabs stay large, so a pool stores its data on other drives than at full size. */
-    bool has_large_slabs;
-    uint32_t uncertainties; /* A bit set of enum scale_uncertainty. */
-    /* A fault fails some requests, and may miss all of the sampled requests. */
-    bool has_request_faults;
-    /* Transfers cannot be estimated, because frames are lost or pages are hot. */
-    bool has_unbounded_transfers;
+    bool copies;       /* The timeline copies disks or saves VMs. */
+    bool has_evidence; /* The result of scale_evidence_covers. */
 };
 /* Returns the error bounds for a run at `scale`. `scenario` is at full size. */
 struct scale_error_bounds scale_error_bounds(const struct scenario *scenario, int64_t scale);
-/* Returns whether the error bounds of `wide` are at least as wide as those of `other`. */
-bool scale_error_bounds_cover(const struct scale_error_bounds *wide,
-                              const struct scale_error_bounds *other);
 
 #endif

@@ -10,7 +10,6 @@
 #include "cluster/pool/pool_layout.h"
 #include "cluster/storage/growing_file.h"
 #include "cluster/vms/saved_vm.h"
-#include "language/scale/scale_uncertainties.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_places.h"
@@ -64,6 +63,64 @@ static int64_t spare_bytes(const struct scenario *full, const struct scenario_vm
     return min_i64(disk->size_bytes / scale_of(full) / MIB * MIB, SPARE_BYTES_MAX);
 }
 
+static int64_t writes_per_hour(const struct scenario_io *io)
+{
+    const int64_t requests_per_hour = io->requests_per_hour != QUANTITY_ABSENT
+                                          ? io->requests_per_hour
+                                          : SCALE_UNPACED_IOPS * 3600;
+    return requests_per_hour * (io->writes_ppb / 1000) / 1000000;
+}
+
+/* Estimates how much a disk of the VM grows in `seconds`. Each random write may allocate a
+ * new block. */
+static int64_t growth_bytes(const struct scenario_vm *vm, uint32_t disk_index, int64_t seconds)
+{
+    const struct scenario_vm_disk *disk = &vm->disks[disk_index];
+    const int64_t block_bytes = scenario_as_is_vhdx(disk->as) ? VHDX_BLOCK_BYTES : VHD_BLOCK_BYTES;
+    int64_t bytes = 0;
+    for (uint32_t i = 0; i < vm->guest.io_count; i++) {
+        const struct scenario_io *io = &vm->guest.io[i];
+        if (io->disk != disk_index + 1) { /* Loads count disks from 1. */
+            continue;
+        }
+        const int64_t bytes_per_write =
+            io->order == SCENARIO_SEQUENTIAL ? io->size_bytes : block_bytes;
+        const int64_t span_bytes = io->span_bytes > 0 ? io->span_bytes : disk->size_bytes;
+        const int64_t writes_per_minute = writes_per_hour(io) / 60;
+        const int64_t writes = writes_per_minute * seconds / 60;
+        bytes += bytes_per_write * min_i64(writes, span_bytes / bytes_per_write);
+    }
+    return bytes;
+}
+
+/* Estimates the space that a disk of the VM occupies after `seconds`. */
+static int64_t final_bytes(const struct scenario_vm *vm, uint32_t disk_index, int64_t seconds)
+{
+    const struct scenario_vm_disk *disk = &vm->disks[disk_index];
+    const int64_t bytes = max_i64(disk->used_bytes, 0) + growth_bytes(vm, disk_index, seconds);
+    return scenario_as_grows(disk->as) ? min_i64(bytes, disk->size_bytes) : disk->size_bytes;
+}
+
+/* Returns whether the guests may write more to the place during the run than the place holds. */
+static bool may_fill(const struct scenario *scenario, struct scenario_part place)
+{
+    const int64_t seconds = scale_work(scenario).seconds;
+    const int64_t size_bytes = scenario_place(scenario, place).size_bytes;
+    int64_t bytes = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        if (scenario_same_part(vm->saved.on, place)) {
+            bytes += scenario_state_file_bytes(scenario, vm);
+        }
+        for (uint32_t k = 0; k < vm->disk_count; k++) {
+            if (scenario_same_part(vm->disks[k].on, place)) {
+                bytes += final_bytes(vm, k, seconds);
+            }
+        }
+    }
+    return size_bytes > 0 && bytes > size_bytes;
+}
+
 struct scale_room scale_room(const struct scenario *full, struct scenario_part part)
 {
     const struct scenario_place place = scenario_place(full, part);
@@ -105,10 +162,23 @@ struct scale_room scale_room(const struct scenario *full, struct scenario_part p
     }
     room.unused_bytes = room.fixed_bytes - used_bytes;
     room.can_fill = provisioned_bytes > place.size_bytes;
-    if (room.can_fill && scale_may_fill(full, part)) {
+    if (room.can_fill && may_fill(full, part)) {
         room.spare_bytes = 0; /* Guests would use the spare room, and so fill the place too late. */
     }
     return room;
+}
+
+bool scale_may_fill_a_place(const struct scenario *scenario)
+{
+    for (uint32_t kinds = scenario_place_kinds(); kinds != 0; kinds &= kinds - 1) {
+        struct scenario_part part = {(enum scenario_part_kind)__builtin_ctz(kinds), 0};
+        for (; part.index < scenario_part_count(scenario, part.kind); part.index++) {
+            if (scale_room(scenario, part).can_fill && may_fill(scenario, part)) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 /* Adds to a size, unless the scenario leaves that size out. */

@@ -33,8 +33,6 @@
 #define PATCH_MOVES_PER_VM    2 /* A VM leaves its node and returns. */
 #define ASSUMED_MIRROR_COPIES 3 /* Stands in for the `copies` of each volume. */
 #define MISSED_WRITES_PER_MIB 2 /* So many missed writes are assumed to leave one MiB to repair. */
-/* So many random writes for each region leave about a seventh of the regions untouched. */
-#define WRITES_PER_REGION 2
 /* The limit of scale_host_bps, and its result if no host with VMs has a network. */
 #define HOST_BPS_MAX INT64_C(400000000000)
 
@@ -46,7 +44,7 @@ struct totals {
     int64_t replicated_mib;    /* The data of VMs that have a replica. */
     int64_t unsent_mib;        /* The data that has yet to be sent to replicas. */
     int64_t requests_us_per_s; /* The processor time for disk requests per simulated second. */
-    int64_t pool_writes_per_s;
+    int64_t requests_per_s, pool_writes_per_s;
 };
 
 /* The duration of one timeline item, and the data that it transfers. */
@@ -127,6 +125,7 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
         const int64_t request_us = REQUEST_US + (io->size_bytes / KIB / REQUEST_KIB_PER_US);
         totals->requests_us_per_s +=
             (requests_per_s + (writes_per_s * extra_requests_per_write)) * request_us;
+        totals->requests_per_s += requests_per_s;
         if (is_pooled) {
             totals->pool_writes_per_s += writes_per_s;
         }
@@ -162,15 +161,12 @@ bool scale_item_copies(const struct scenario *scenario, const struct scenario_it
            item->kind == SCENARIO_MOVE_STORAGE || item->kind == SCENARIO_REPLACE_DISK;
 }
 
-/* What the writes of an outage leave to repair in pools whose regions are repaired as a whole. */
-struct missed_regions {
-    int64_t mib;
-    int64_t scale_max; /* The largest scale at which the sampled writes still touch them. */
-};
-
-static void add_missed_regions(struct missed_regions *missed, const struct scenario *scenario,
-                               const struct scenario_vm *vm, int64_t seconds)
+/* Estimates what the VM's writes of an outage leave to repair, in pools whose regions are repaired as
+ * a whole. */
+static int64_t missed_region_mib(const struct scenario *scenario, const struct scenario_vm *vm,
+                                 int64_t seconds)
 {
+    int64_t mib = 0;
     for (const struct scenario_io *io = vm->guest.io;
          io != NULL && io < vm->guest.io + vm->guest.io_count; io++) {
         if (!is_in_pool(scenario, vm, (uint32_t)io->disk - 1)) {
@@ -186,10 +182,10 @@ static void add_missed_regions(struct missed_regions *missed, const struct scena
         if (region_bytes > POOL_REGION_BYTES_MAX && writes > 0) {
             const int64_t span_bytes = io->span_bytes > 0 ? io->span_bytes : disk->size_bytes;
             const int64_t regions = (span_bytes + region_bytes - 1) / region_bytes;
-            missed->mib += min_i64(writes, regions) * (region_bytes / MIB);
-            missed->scale_max = min_i64(missed->scale_max, writes / (WRITES_PER_REGION * regions));
+            mib += min_i64(writes, regions) * (region_bytes / MIB);
         }
     }
+    return mib;
 }
 
 /* Returns whether the item stops a node or affects a disk. */
@@ -202,26 +198,16 @@ static bool may_take_drives_away(const struct scenario_item *item)
 }
 
 /* Estimates the large regions that one node or drive misses while the item keeps it away. */
-static struct missed_regions missed_regions_of(const struct scenario *scenario,
-                                               const struct scenario_item *item)
+static int64_t missed_mib(const struct scenario *scenario, const struct scenario_item *item)
 {
-    struct missed_regions missed = {.scale_max = INT64_MAX};
+    int64_t mib = 0;
     if (may_take_drives_away(item) && scenario_has_mirrors(scenario)) {
         const int64_t seconds = key_seconds(item, item->kind == SCENARIO_PATCH ? "reboot" : "for");
         for (uint32_t i = 0; seconds > 0 && i < scenario->vm_count; i++) {
-            add_missed_regions(&missed, scenario, &scenario->vms[i], seconds);
+            mib += missed_region_mib(scenario, &scenario->vms[i], seconds);
         }
     }
-    return missed;
-}
-
-int64_t scale_largest_for_repairs(const struct scenario *scenario)
-{
-    int64_t scale = INT64_MAX;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        scale = min_i64(scale, missed_regions_of(scenario, &scenario->timeline[i]).scale_max);
-    }
-    return max_i64(scale, 1);
+    return mib;
 }
 
 /* Estimates the item's duration and how much data it moves, copies and repairs. */
@@ -266,8 +252,7 @@ static struct item_work estimate_item(const struct scenario *scenario, const str
         /* Each missed write leaves one region to repair. */
         work.repaired_mib = work.seconds * all_vms->pool_writes_per_s / MISSED_WRITES_PER_MIB;
         const int64_t copies_away = item->kind == SCENARIO_PATCH ? ASSUMED_MIRROR_COPIES : 1;
-        work.repaired_mib =
-            max_i64(work.repaired_mib, copies_away * missed_regions_of(scenario, item).mib);
+        work.repaired_mib = max_i64(work.repaired_mib, copies_away * missed_mib(scenario, item));
     }
     return work;
 }
@@ -289,13 +274,20 @@ static int64_t run_seconds(const struct scenario_end *end, int64_t needed_s)
     return min_i64(needed_s, 1 + whole_seconds(end->at_most_ns));
 }
 
-struct scale_work scale_work(const struct scenario *scenario)
+static struct totals totals_of_all_vms(const struct scenario *scenario)
 {
     struct totals all_vms = {0};
-    struct scale_work work = {0};
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         add_vm(&all_vms, scenario, &scenario->vms[i]);
     }
+    return all_vms;
+}
+
+/* Estimates the work of a run that ends as `end` says. */
+static struct scale_work work_until(const struct scenario *scenario, struct totals all_vms,
+                                    const struct scenario_end *end)
+{
+    struct scale_work work = {0};
     const int64_t link_mib_per_s = max_i64(scale_host_bps(scenario) / 8 / MIB, 1);
     const int64_t disk_mib_per_s = max_i64(SIM_S / scale_piece_ns(scenario), 1);
     int64_t timed_end_s = 0; /* When the last item without a condition ends. */
@@ -323,11 +315,9 @@ struct scale_work scale_work(const struct scenario *scenario)
         }
         work.copies_vms |=
             item_work.copied_mib > 0 && (action_of(item)->traits & ACTION_OF_REPLICA) == 0;
-        work.moves_memory |= item_work.moved_mib > 0;
         work.moves_disks |= item->kind == SCENARIO_MOVE_STORAGE;
         work.copies |= scale_item_copies(scenario, item);
     }
-    const struct scenario_end *end = &scenario->end;
     const int64_t needed_s =
         1 + timed_end_s + conditional_s + whole_seconds(max_i64(end->then_ns, end->after_last_ns));
     work.seconds = run_seconds(end, needed_s);
@@ -343,4 +333,22 @@ struct scale_work scale_work(const struct scenario *scenario)
         work.fixed_ms = work.seconds * scenario->node_count * HOST_SECOND_US / 1000;
     }
     return work;
+}
+
+struct scale_work scale_work(const struct scenario *scenario)
+{
+    return work_until(scenario, totals_of_all_vms(scenario), &scenario->end);
+}
+
+int64_t scale_exact_ms(const struct scenario *scenario, int64_t seconds, int64_t requests)
+{
+    struct totals all_vms = totals_of_all_vms(scenario);
+    const int64_t request_us = all_vms.requests_per_s > 0
+                                   ? all_vms.requests_us_per_s / all_vms.requests_per_s
+                                   : REQUEST_US;
+    all_vms.requests_us_per_s = 0; /* The counted requests replace the assumed ones. */
+    const struct scale_work work =
+        work_until(scenario, all_vms,
+                   &(struct scenario_end){.kind = SCENARIO_END_AT, .at_ns = seconds * SIM_S});
+    return work.fixed_ms + work.divided_ms + (requests / 1000 * request_us);
 }

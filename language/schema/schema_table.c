@@ -353,7 +353,8 @@ static const struct schema_map best_map = {
 /* ---- the whole ----------------------------------------------------------------------------------------------------- */
 
 static const struct schema_choice scale_choices[] = {
-    {"auto", SCALE_AUTO, "chosen from the file, so that the run takes seconds"}, {0}};
+    {"auto", SCALE_AUTO, "a quick estimate, and then the exact run if the estimate cannot decide"},
+    {0}};
 
 static const struct schema_choice ties_choices[] = {
     {"sorted", SCENARIO_TIES_SORTED,
@@ -391,6 +392,24 @@ static const struct schema_key scenario_keys[] = {
      .derived = "full size",
      .meaning = "Divides all memory, data and rates by this number, and multiplies the figures "
                 "back: a quick estimate. `auto` chooses it. The option `--scale` sets it."},
+    {.name = "exact-limit",
+     AT(scenario, exact_limit_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = INT64_MAX,
+     .derived = "10min",
+     .meaning = "With `scale: auto`, an expectation that the estimate cannot decide gets an exact "
+                "run. If that is predicted to take more CPU time than this, the expectation is "
+                "unknown instead."},
+    {.name = "estimate-scale",
+     AT(scenario, estimate_scale),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 2,
+     .max = SCALE_MAX,
+     .derived = "chosen from the file",
+     .meaning = "With `scale: auto`, the scale of the estimate. Even a short run then begins with "
+                "an estimate."},
     {.name = "sites",
      LIST_AT(scenario, sites, site_count),
      .type = SCHEMA_PARTS,

@@ -4,7 +4,7 @@
 # Change this file until it describes your equipment, and run `orrery validate` on it.
 # The files beside it each extend it with one question; `orrery test .` runs them all.
 name: hyperconverged
-scale: auto                          # a quick estimate; delete this line for exact figures
+scale: auto                          # a quick estimate, and the exact run if that cannot decide
 
 networks:
   lan: {rate: 25Gbit/s, switches: 2, team: 2}

@@ -20,6 +20,12 @@ void html_output_prepare(struct html_output *output, struct run_options *run)
     }
 }
 
+void html_output_discard(struct html_output *output)
+{
+    free(output->memory.bytes);
+    output->memory = (struct recording_memory){0};
+}
+
 struct document {
     const struct run_result *result;
     struct recording *recording;
@@ -48,7 +54,6 @@ bool html_output_write(struct html_output *output, const struct run_result *resu
     } else {
         recording_close(document.recording);
     }
-    free(output->memory.bytes);
-    output->memory = (struct recording_memory){0};
+    html_output_discard(output);
     return good;
 }

@@ -10,6 +10,7 @@
 #include "search/campaign/output_write.h"
 #include "sim/assert.h"
 #include "testbed/run/guest_log.h"
+#include "testbed/run/run_auto.h"
 #include "testbed/world/world.h"
 
 #include <errno.h>
@@ -205,9 +206,42 @@ static bool keep_log(struct kept_log *log, const char *folder)
     return good;
 }
 
+/* Makes the run and finishes it. Returns NULL after a message if it cannot begin. `*good` says
+ * whether its outputs were written. */
+static struct run *play(const struct run_summary_options *options, const struct run_options *wanted,
+                        struct kept_log *log, bool *good)
+{
+    char why[1024];
+    sim_assert_repeat_command(wanted->repeat);
+    struct run *run = options->begun != NULL ? options->begun : run_new(wanted, why, sizeof why);
+    if (run == NULL) {
+        terminal_complain("%s", why);
+        return NULL;
+    }
+    if (options->artifacts != NULL && scenario_boots_images(wanted->scenario)) {
+        log->out = open_memstream(&log->text, &log->length);
+        guest_log_open(run_world(run), SIM_NONE, &log->out);
+    }
+    if (options->watch != NULL && options->begun == NULL) {
+        options->watch(wanted->scenario, run_world(run)->recorder, options->context);
+    }
+    if (options->go != NULL) {
+        options->go(run, options->context);
+    } else if (options->look != NULL) {
+        (void)run_progress_go(run, wanted->scenario, options->look, options->context);
+    } else {
+        (void)run_go(run, SIM_NEVER);
+    }
+    *good = run_finish(run, why, sizeof why);
+    if (!*good) {
+        terminal_complain("%s", why);
+    }
+    return run;
+}
+
 int run_summary_make(const struct run_summary_options *options, FILE *out)
 {
-    char why[1024], recording[PATH_MAX], captures[PATH_MAX], page[PATH_MAX];
+    char recording[PATH_MAX], captures[PATH_MAX], page[PATH_MAX];
     struct run_options wanted = options->run;
     struct html_output html = {.path = options->html};
     if (options->artifacts != NULL) {
@@ -222,31 +256,22 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
         wanted.pcap.bytes_max = RUN_SUMMARY_ARTIFACT_BYTES / (links > 0 ? links : 1);
     }
     html_output_prepare(&html, &wanted);
-    sim_assert_repeat_command(wanted.repeat);
     signal(SIGXFSZ, SIG_IGN);
-    struct run *run = options->begun != NULL ? options->begun : run_new(&wanted, why, sizeof why);
-    if (run == NULL) {
-        terminal_complain("%s", why);
-        return COMMAND_WRONG_INPUT;
+    static struct run_auto exact; /* The process makes one summary, and ends. */
+    if (wanted.record != NULL) {  /* which is written only once */
+        (void)run_auto_settle(&exact, &wanted);
     }
     struct kept_log log = {0};
-    if (options->artifacts != NULL && scenario_boots_images(wanted.scenario)) {
-        log.out = open_memstream(&log.text, &log.length);
-        guest_log_open(run_world(run), SIM_NONE, &log.out);
+    bool good = true;
+    struct run *run = play(options, &wanted, &log, &good);
+    if (run != NULL && options->begun == NULL &&
+        run_auto_follow(&exact, &wanted, run_result_of(run))) {
+        run_free(run);
+        html_output_discard(&html);
+        run = play(options, &wanted, &log, &good);
     }
-    if (options->watch != NULL && options->begun == NULL) {
-        options->watch(wanted.scenario, run_world(run)->recorder, options->context);
-    }
-    if (options->go != NULL) {
-        options->go(run, options->context);
-    } else if (options->look != NULL) {
-        (void)run_progress_go(run, wanted.scenario, options->look, options->context);
-    } else {
-        (void)run_go(run, SIM_NEVER);
-    }
-    bool good = run_finish(run, why, sizeof why);
-    if (!good) {
-        terminal_complain("%s", why);
+    if (run == NULL) {
+        return COMMAND_WRONG_INPUT;
     }
     struct run_result judged = *run_result_of(run);
     const struct run_result *result = &judged;

@@ -3,6 +3,7 @@
 #include "base/json_output.h"
 #include "base/report_text.h"
 #include "base/terminal.h"
+#include "report/exact_run.h"
 #include "report/scale_note.h"
 #include "search/campaign/cell_columns.h"
 #include "search/campaign/command_status.h"
@@ -12,6 +13,7 @@
 #include "search/campaign/sweep.h"
 #include "search/campaign/sweep_shares.h"
 #include "sim/assert.h"
+#include "testbed/run/run_auto.h"
 
 #include <jansson.h>
 #include <limits.h>
@@ -41,6 +43,24 @@ struct table {
 
 /* ---- running ------------------------------------------------------------------------------------------------------------------ */
 
+/* A command whose scale is settled. Each process of a sweep settles it alike. */
+struct settled {
+    struct sweep_command command;
+    struct run_options run;
+    struct run_auto exact;
+};
+
+/* Returns whether `scale: auto` has made the sweep exact. */
+static bool settle(struct settled *settled, const struct sweep_command *command)
+{
+    *settled = (struct settled){.command = *command, .run = *command->run};
+    settled->command.run = &settled->run;
+    settled->run.repeat = command->repeat;
+    const bool is_exact = run_auto_settle(&settled->exact, &settled->run);
+    settled->command.repeat = settled->run.repeat;
+    return is_exact;
+}
+
 static void hand_over(void *context, const struct sweep_outcome *outcome)
 {
     fwrite(outcome, sizeof *outcome, 1, context);
@@ -51,18 +71,21 @@ int sweep_command_share(const struct sweep_command *command, uint32_t share, uin
 {
     char why[512];
     uint64_t points = 0;
+    struct settled settled;
+    (void)settle(&settled, command);
     const struct sweep_options options = {
-        .run = command->run,
+        .run = &settled.run,
         .share = share,
         .shares = shares,
         .outcome = hand_over,
         .context = out,
     };
-    if (!sweep_run(&options, &points, why, sizeof why)) {
+    const bool good = sweep_run(&options, &points, why, sizeof why);
+    if (!good) {
         terminal_complain("%s", why);
-        return COMMAND_WRONG_INPUT;
     }
-    return SWEEP_SHARE_DONE;
+    run_auto_close(&settled.exact);
+    return good ? SWEEP_SHARE_DONE : COMMAND_WRONG_INPUT;
 }
 
 struct workers {
@@ -254,6 +277,11 @@ static bool print_table(const void *context, FILE *out)
     }
     const struct scenario *scenario = table->command->run->scenario;
     scale_note_print(out, scale_note_of(scenario), scenario);
+    if (run_auto_is_estimate(table->command->run) && table->worst == COMMAND_UNKNOWN) {
+        char *command = exact_run_command(table->command->repeat);
+        terminal_print(out, "exact   %s\n", command);
+        free(command);
+    }
     terminal_print(out, "repeat  %s     hash %s\n", table->command->repeat, table->hash);
     return fflush(out) == 0 && ferror(out) == 0;
 }
@@ -302,6 +330,7 @@ static bool print_json(const void *context, FILE *out)
         "groups", groups, "repeat", "command", table->command->repeat);
     SIM_ASSERT(json != NULL);
     scale_note_json(json, scale_note_of(scenario), scenario);
+    scale_note_json_decider(json, scale_note_of(scenario));
     bool good = json_output_dump(json, out, JSON_INDENT(2)) == 0 && fputc('\n', out) != EOF;
     json_decref(json);
     return good;
@@ -324,7 +353,14 @@ static int status_of(const struct table *table)
 
 int sweep_command_run(const struct sweep_command *command)
 {
-    struct table table = {.command = command};
+    struct settled settled;
+    if (settle(&settled, command) && !command->quiet) {
+        struct report_text cost = {0};
+        exact_run_add_cost(&cost, settled.exact.cpu_ns);
+        terminal_complain("an estimate cannot decide a sweep, so it runs exactly, in %s",
+                          cost.bytes);
+    }
+    struct table table = {.command = &settled.command};
     struct sweep_shares shares;
     table.workers = command->jobs > 0 ? command->jobs : jobs_processors();
     sweep_shares_begin(&shares, table.workers);
@@ -348,6 +384,7 @@ int sweep_command_run(const struct sweep_command *command)
         status = written ? status : stronger(status, COMMAND_WRONG_INPUT);
     }
     sweep_shares_free(&shares);
+    run_auto_close(&settled.exact);
     free(table.outcomes);
     free(table.groups);
     return status;
@@ -461,13 +498,16 @@ static void write_summary(const struct table *table, int status, FILE *out)
 int sweep_command_conclude(const struct sweep_command *command, const char *outcomes, size_t length,
                            const char *artifacts, FILE *out)
 {
-    struct table table = {.command = command};
+    struct settled settled;
+    (void)settle(&settled, command);
+    struct table table = {.command = &settled.command};
     sort_out(&table, outcomes, length);
     int status = status_of(&table);
     if (artifacts != NULL && !keep_artifacts(&table, artifacts)) {
         status = stronger(status, COMMAND_WRONG_INPUT);
     }
     write_summary(&table, status, out);
+    run_auto_close(&settled.exact);
     free(table.outcomes);
     free(table.groups);
     return status;

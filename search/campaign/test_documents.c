@@ -165,6 +165,7 @@ static json_t *run_json(const struct test_suite *suite, uint32_t index)
         json_object_set_new(object, "simulated_ns", json_integer(run->simulated_ns));
     }
     scale_note_json(object, run->scale, NULL);
+    scale_note_json_decider(object, run->scale);
     json_object_set_new(object, "cpu_seconds", json_real(run->cpu_seconds));
     json_object_set_new(object, "wall_seconds", json_real(run->wall_seconds));
     json_object_set_new(object, "metrics", test_suite_metrics(suite, index));

@@ -381,8 +381,7 @@ static void merge_subject(struct reader *reader, const json_t *object)
     subject->plans += plans;
     const json_t *scaled = json_object_get(object, "scaled");
     int64_t divisor = scaled != NULL ? (int64_t)read_number(reader, scaled, "by", SCALE_MAX) : 1;
-    scale_note_join(&subject->scale,
-                    scale_note_read(divisor, read_optional_text(reader, scaled, "text")));
+    scale_note_join(&subject->scale, (struct scale_note){.divisor = divisor});
     /* A campaign that ran out of time has no plans, so only its stored status shows what
      * happened. */
     subject->out_of_time =

@@ -2,7 +2,6 @@
 #include "base/min_max.h"
 #include "language/part_labels.h"
 #include "language/scale/scale_error_bounds.h"
-#include "language/scale/scale_uncertainties.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_vms.h"
 #include "search/validate/failures.h"
@@ -280,12 +279,10 @@ static const char *table_note(const struct failures *failures)
     struct report_text note = {0};
     report_add(&note, "A wait is that of the slowest request, and counts from 1 s. ");
     if (scale > 1) {
-        report_add(
-            &note,
-            "At the scale %lld times may be off by %s%s, and more VMs may wait than are counted.",
-            (long long)scale, time_words(v, SCALE_RETRY_BOUND_NS),
-            (scale_uncertainties(scenario) & UNCERTAINTY_NFS) != 0 ? " (on NFS by any amount)"
-                                                                   : "");
+        report_add(&note,
+                   "At the scale %lld times may be off by %s or more, and more VMs may wait than "
+                   "are counted.",
+                   (long long)scale, time_words(v, SCALE_RETRY_BOUND_NS));
     } else {
         report_add(&note, "The trials are at full size; at another instant a failure may hit other "
                           "VMs, and last some seconds longer.");

@@ -419,7 +419,6 @@ static bool can_grow(const struct run *run, const struct scenario *load, uint32_
 {
     return scenario_can_grow(run->options.scenario, load, first_new, growth) &&
            scale_builds_same_world(run->options.scenario, load) &&
-           judge_stands_by_past(run->judge, load) &&
            load->item_count - first_new <= sim_origin_room(run->world->sim);
 }
 

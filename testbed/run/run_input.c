@@ -5,7 +5,9 @@
 #include "base/terminal.h"
 #include "base/text_file.h"
 #include "language/load/cells.h"
+#include "language/scale/scale.h"
 #include "language/scenario_load.h"
+#include "records/run_records.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -20,6 +22,23 @@ bool run_input_is_recording(const char *path)
     size_t read = fread(magic, 1, sizeof magic, file);
     fclose(file);
     return read == sizeof magic && memcmp(magic, "ORRC", sizeof magic) == 0;
+}
+
+/* Gives a scenario with `scale: auto` the scale of its recording, which another version of Orrery
+ * may have chosen differently. */
+static void keep_recorded_scale(struct scenario *scenario, struct recording *recording)
+{
+    const uint32_t kind = recording_kind_find(recording, run_record_kinds[RUN_PART_RUN].name);
+    struct record record;
+    recording_seek(recording, 0);
+    while (kind != SIM_NONE && recording_next(recording, &record) && record.time == 0) {
+        const struct part_run_fields *said = record_fields(&record);
+        if (record.kind == kind && said->scale >= 1 && said->scale <= SCALE_MAX) {
+            scenario->chosen_scale = said->scale;
+            break;
+        }
+    }
+    recording_seek(recording, 0);
 }
 
 static bool open_recording(struct run_input *input, const struct scenario_options *options,
@@ -58,6 +77,9 @@ static bool open_recording(struct run_input *input, const struct scenario_option
     own.directory = own.directory != NULL ? own.directory : directory;
     input->scenario = scenario_load_text(path, text, strlen(text), &own, diagnostics);
     free(directory);
+    if (input->scenario != NULL && input->scenario->scale == SCALE_AUTO && own.set_count == 0) {
+        keep_recorded_scale(input->scenario, input->recording);
+    }
     return input->scenario != NULL;
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests --scale: every output says that it is scaled, verdicts respect the error bounds, and what
-# cannot be scaled is refused.
+# Tests --scale: every output says that it is scaled, figures that are not trusted are marked,
+# and what cannot be scaled is refused.
 . "${0%/*}/../lib/tools/script-test.sh"
 
 data=tests/data/scale
@@ -33,22 +33,18 @@ expect_exit 0 "$orrery" run $data/incast.yaml --scale 256
 expect_said "shared by 15 migrations"
 grep -qE '^lan +25Gbit/s +6[0-9.]+ GiB' "$scratch/out" || fail "what lan carried: $(grep '^lan ' "$scratch/out")"
 
-# `auto` leaves a short run exact. In a long one, a verdict within the error bound is unknown.
-expect_exit 0 "$orrery" run $data/idle.yaml --scale auto --json "$scratch/run.json"
-expect_exit 0 jq -e '.scaled == null' "$scratch/run.json"
+# With a number the estimate decides, and the report marks what no trusted figure settles.
 long=("$data/failover.yaml" --set 'timeline=[]' --set end.at=1h --set 'vms.db.guest.io=[{rate: 200/s}]')
-expect_exit 4 "$orrery" run "${long[@]}" --scale auto --set 'expect=[db.io.done > 700000]'
-expect_said "too close to call" && expect_said "(auto)" && expect_said "--scale 1"
 judged() { # VERDICT WORDS EXPECTATION
-    expect_exit "$1" "$orrery" run "${long[@]}" --set end.at=1min --scale 64 --set "expect=[$3]" "${@:4}"
-    grep -qE "$2" "$scratch/out" || fail "$3: $(grep -A 1 ^expect "$scratch/out")"
+    expect_exit "$1" "$orrery" run "${long[@]}" --set end.at=1min --scale 64 --set "expect=[$3]" "${@:4}" --json "$scratch/run.json"
+    expect_exit 0 jq -e --arg words "$2" '.decided_by == "estimate" and (.expectations[0].actual | test($words))' "$scratch/run.json"
 }
-judged 0 'too close to call' 'db.io.done > 11500'
-judged 1 'too close to call' '2 * sum(db*.io.done) > 25000'
-judged 0 'pass .*\+- [0-9]+$' 'db.io.done > 9000'
-judged 0 'too close to call' '{never: db.io.done > 12100}'
-judged 1 'fail .*, at' '{never: db.io.done > 6000}'
-judged 0 'a scaled run cannot tell' 'db.io.latency.p99 < 1s'
+judged 0 '^running$' 'db.state == running'
+judged 0 '^running$' 'db.state == running or db.io.latency.p99 < 1s'
+judged 0 'not trusted' 'db.io.latency.p99 < 1s'
+judged 1 'not trusted' 'db.io.latency.p99 > 1s'
+judged 0 'never happened: not trusted' '{never: db.io.done > 12100}'
+judged 0 'not trusted' 'db.state == running' --set 'timeline=[{at: 1s, pause-node: node3}]' # which the evidence lacks
 judged 4 'saturated' 'db.io.latency.p50 < 1s' --set sans.array.disks.0.iops=150 --set vms.db.guest.io.0.depth=32
 expect_exit 0 "$orrery" run "${long[@]}" --set end.at=100h --until 1ms
 expect_said "--scale auto gives"
@@ -66,22 +62,9 @@ END
 for scale in 1 256; do
     expect_exit 0 "$orrery" run "$scratch/paths.yaml" --scale $scale
 done
-# Which request takes the dead path is chance, so `auto` stays exact while that is affordable.
-expect_said "only --scale 1 can tell which VMs wait"
-expect_exit 0 "$orrery" test "$scratch/paths.yaml" --scale 256 && expect_said "cannot tell which VMs"
-expect_exit 0 "$orrery" run "$scratch/paths.yaml" --scale auto --set end.at=1h --until 1s --json "$scratch/run.json"
-expect_exit 0 jq -e '.scaled == null' "$scratch/run.json"
-expect_exit 4 "$orrery" run "$scratch/paths.yaml" --scale auto --set end.at=20min --set vms.db.guest.io.0.rate=10000/s
 
-# A time limit gets the error bound of the duration that it measures.
-paused='web.state == paused' running='web.state == running'
-for limit in 38ms 5s; do
-    expect_exit 0 "$orrery" run $data/busy.yaml --scale 16 --json "$scratch/run.json" --set "expect=[
-        {within: $limit, after: $paused, holds: $running}, {sequence: [$paused, $running], within: $limit}]"
-    expect_exit 0 jq -e "all(.expectations[]; (.actual | test(\"too close\")) == (\"$limit\" != \"5s\"))" "$scratch/run.json"
-done
-
-# A failover reports lost writes even if the scaled run has simulated none of them.
+# A failover reports lost writes even if the scaled run has simulated none of them, but only the
+# exact run decides what is lost.
 cat >"$scratch/loss.yaml" <<END
 networks: {lan: 10Gbit/s}
 nodes: {node1..node2: {memory: 16GiB, nics: [lan], disks: [1TiB]}}
@@ -89,9 +72,20 @@ vms: {db: {node: node1, memory: 4GiB, disks: [100GiB], guest: {io: [{rate: 1/s, 
 timeline: [{at: 400s, fault: {machine: node1, crash: true}}, {at: 410s, fail-over: {vm: db, how: unplanned}}]
 expect: [db.replica.lost == 100s +- 5%]
 END
-for scale in 1 1024; do
-    expect_exit 0 "$orrery" run "$scratch/loss.yaml" --scale $scale
+expect_exit 0 "$orrery" run "$scratch/loss.yaml"
+expect_exit 4 "$orrery" run "$scratch/loss.yaml" --scale 1024 --json "$scratch/run.json"
+expect_exit 0 jq -e '.metrics["db.replica.lost_ns"] | . > 95e9 and . < 105e9' "$scratch/run.json"
+for loss in 'db.replica.lost-records == 0' '{never: db.replica.lost > 1h}' 'fail-over1.lost-bytes > 1TiB'; do
+    expect_exit 4 "$orrery" run "$scratch/loss.yaml" --scale 1024 --set "expect=[$loss]" && expect_said 'what is lost'
 done
+
+# The wait for an order and the boot of a guest add nothing to an error bound.
+margin() { # ORDERED BOOT-TIME
+    "$orrery" run "$scratch/loss.yaml" --scale 64 --set "timeline.1.at=$1" --set "vms.db.failover.boot-time=$2" --json - |
+        jq -e '.estimates.figures[] | select(.metric == "fail-over1.downtime_ns") | .margin / 1e8 | round'
+}
+short=$(margin 410s 0s) || fail 'the downtime of a failover has no error bound'
+[[ $(margin 30min 5min) == "$short" ]] || fail 'waiting widens an error bound'
 
 # The depth of a backup limits it, and the report says so.
 slow=("$data/failover.yaml" --scale 16 --set sans.array.disks.0.latency=5ms --set vms.db.disks.0.used=2GiB --set 'vms.db.guest={}')
@@ -201,13 +195,13 @@ expect_exit 1 "$orrery" merge "$scratch/fuzz.json" --html "$scratch/fuzz.html"
 expect_said "at full size: confirmed"
 grep -q "were divided by 4" "$scratch/fuzz.html" || fail "the page of a search does not say that it is scaled"
 
-# Merged and resumed results still say what the scale cannot tell.
+# Merged and resumed results still say that they are scaled.
 search=("$scratch/paths.yaml" --scale 256 --runs 1 --faults clock --oracles-only --artifacts "$scratch/found")
 expect_exit 0 "$orrery" fuzz "${search[@]}" --json "$scratch/first.json"
 expect_exit 0 "$orrery" merge "$scratch/first.json" --json "$scratch/merged.json"
 expect_exit 0 "$orrery" fuzz "${search[@]}" --resume "$scratch/first.json" --json "$scratch/resumed.json"
 for result in first merged resumed; do
-    grep -q "That cannot tell which VMs wait for a dead path\." "$scratch/$result.json" || fail "$result.json lacks the uncertainty"
+    grep -q "were divided by 256" "$scratch/$result.json" || fail "$result.json lacks the scale"
 done
 
 # A search of a world that is too large still ends.
@@ -235,16 +229,6 @@ done
 grep -q 'lun:.*size' "$scratch/plan.yaml" || fail "no plan makes the volume small"
 expect_exit 0 "$orrery" run "$scratch/plan.yaml" --until 1ms
 
-# The error bound of copies does not apply to a pool that has repaired nothing.
-cat >"$scratch/calm-pool.yaml" <<END
-extends: $root/scenarios/templates/hyperconverged.yaml
-timeline: [{at: 1s, fault: {link: hv1/smb1, delay: 1us, for: 60s}, as: slow}]
-end: {at: 90s}
-expect: [{within: 80s, after: slow.start, holds: slow.end}]
-END
-expect_exit 0 "$orrery" run "$scratch/calm-pool.yaml" --scale 128
-! grep -q 'too close' "$scratch/out" || fail '60 s are too close to 80 s'
-
 # An I/O range need not be a multiple of the request size after it is scaled.
 cat >"$scratch/range.yaml" <<END
 nodes: {node1: {memory: 4GiB, disks: [100GiB]}}
@@ -264,7 +248,7 @@ vms: {db: {cluster: c, memory: 1GiB, guest: {io: [{rate: 200/s, writes: 100%}]}}
 end: {at: 1h}
 END
 chosen_scale() { # FIRST-VOLUME SECOND-VOLUME WRITTEN-DISK
-    "$orrery" run "$scratch/mixed.yaml" --scale auto --until 1ms --json - --set "vms.db.guest.io.0.disk=$3" \
+    "$orrery" run "$scratch/mixed.yaml" --scale auto --set exact-limit=0s --until 1ms --json - --set "vms.db.guest.io.0.disk=$3" \
         --set "vms.db.disks=[{size: 8GiB, place: c/$1}, {size: 8GiB, place: c/$2}]" 2>/dev/null | jq .scaled.by
 }
 pooled=$(chosen_scale Pool Lun 1) plain=$(chosen_scale Pool Lun 2)

@@ -8,6 +8,7 @@
 #include "language/scenario_timeline.h"
 #include "report/item_words.h"
 #include "testbed/run/run.h"
+#include "testbed/run/run_auto.h"
 #include "testbed/run/run_input.h"
 
 #include <stdlib.h>
@@ -57,11 +58,13 @@ static void word_orders(struct explained *run)
 static struct recording *record(struct explained *explained, const struct scenario *scenario,
                                 const char *version, char why[WHY_BYTES])
 {
-    const struct run_options options = {.scenario = scenario,
-                                        .record_memory = &explained->memory,
-                                        .until = SIM_NEVER,
-                                        .until_text = "",
-                                        .version = version};
+    struct run_auto exact = {0};
+    struct run_options options = {.scenario = scenario,
+                                  .record_memory = &explained->memory,
+                                  .until = SIM_NEVER,
+                                  .until_text = "",
+                                  .version = version};
+    (void)run_auto_settle(&exact, &options);
     struct run *run = run_new(&options, why, WHY_BYTES);
     if (run == NULL) {
         return NULL;

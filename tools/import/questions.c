@@ -64,9 +64,7 @@ static void print_head(FILE *out, const char *name, const char *question)
             "# yaml-language-server: $schema=orrery.schema.json\n# %s\n" IMPORT_QUESTION_MARK
             "extends: \nname: %s\n",
             question, name);
-    fputs(
-        "scale: auto  # a quick estimate if the run is long; delete this line for exact figures\n",
-        out);
+    fputs("scale: auto  # a quick estimate, and the exact run if that cannot decide\n", out);
     fputs("timeline:\n", out);
 }
 

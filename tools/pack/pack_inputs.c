@@ -4,9 +4,11 @@
 #include "base/terminal.h"
 #include "language/files/image_store.h"
 #include "language/files/replay_files.h"
+#include "language/scale/scale.h"
 #include "language/scenario_load.h"
 #include "sim/assert.h"
 #include "testbed/run/run.h"
+#include "testbed/run/run_auto.h"
 #include "tools/pack/pack_signals.h"
 
 #include <inttypes.h>
@@ -39,11 +41,14 @@ static struct run *open_run(struct arena *arena, const struct scenario *scenario
         out->images =
             arena_print(arena, "%s %s=%s", out->images, scenario->images[i].name, boot.digest);
     }
-    const struct run_options options = {.scenario = scenario,
-                                        .until = recorded != NULL ? recorded->until : SIM_NEVER,
-                                        .until_text = recorded != NULL ? recorded->until_text : "",
-                                        .version = "",
-                                        .repeat = ""};
+    struct run_options options = {.scenario = scenario,
+                                  .until = recorded != NULL ? recorded->until : SIM_NEVER,
+                                  .until_text = recorded != NULL ? recorded->until_text : "",
+                                  .version = ""};
+    if (recorded != NULL &&
+        recorded->scenario->scale != SCALE_AUTO) { /* It may be of the exact run. */
+        (void)run_auto_settle(arena_alloc(arena, sizeof(struct run_auto)), &options);
+    }
     struct run *run = run_new(&options, why, sizeof why);
     if (run == NULL) {
         terminal_complain("%s", why);

@@ -1,6 +1,3 @@
-# migration: move.total-time
-# bytes: move.bytes-sent
-# downtime: move.downtime
 extends: base.yaml
 vms:
   web: {node: node1, memory: 1GiB, nics: [lan], guest: {dirty: {rate: 40MB/s, working-set: 400MiB}}}

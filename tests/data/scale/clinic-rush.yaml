@@ -1,5 +1,3 @@
-# copy: backup.duration move.duration drain.duration
-# other: c/V2.size c/V2.free till.ledger.records
 extends: clinic.yaml
 timeline:
   - {at: 7s, backup: c/V1, as: backup}

@@ -1,7 +1,3 @@
-# other: db.away
-# requests: db.io.done
-# bytes: db.io.written
-# median: db.io.latency.p50
 extends: array.yaml
 clusters:
   office: {nodes: node*, volumes: {Volume1: array/vms}}

@@ -1,6 +1,3 @@
-# migration: move.total-time
-# bytes: move.bytes-sent
-# downtime: move.downtime
 extends: base.yaml
 vms:
   web: {node: node1, memory: 512MiB, nics: [lan], guest: {writers: [{pages: 64MiB, touch: 100000/s}]}}

@@ -1,5 +1,3 @@
-# stall: erp.io.longest-stall
-# doubted: kiosk1.io.longest-stall kiosk3.io.longest-stall
 extends: shop.yaml
 timeline:
   - {at: 33s, replace-disk: p2/disk1}

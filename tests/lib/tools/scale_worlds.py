@@ -1,345 +1,265 @@
-"""Defines the worlds and figures for which scale_table.py compares exact with scaled runs."""
+"""Draws the worlds in which scale_evidence.py compares estimates with exact runs.
 
-import re
-from collections.abc import Iterator
-from dataclasses import dataclass
-from pathlib import Path
+A seed decides the equipment, the VMs, the orders and the scale. Odd seeds also get faults, most of
+which strike during an order. The worlds are small, so that an exact run takes less than a second.
+"""
+
+import random
 from typing import Any
 
 Tree = dict[str, Any]
-DATA = Path(__file__).resolve().parents[2] / "data" / "scale"
+
+DRIVES: list[Tree] = [
+    {"model": "nvme"},
+    {"model": "flash-protected"},
+    {"model": "sas-15k"},
+    {"iops": 200000, "latency": "300us", "throughput": "4GB/s"},
+    {"iops": 50000, "latency": "500us", "throughput": "1GB/s"},
+    {"iops": 20000, "latency": "2ms", "throughput": "200MB/s"},
+    {"iops": 1500, "latency": "1ms", "throughput": "400MB/s"},
+    {"iops": 150, "latency": "5ms", "throughput": "150MB/s"},  # which a busy guest may saturate
+]
+STORAGES = ["local", "volume", "volume", "volume", "pool", "pool", "smb", "nfs"]
+SCALES = [8, 8, 16, 16, 32, 64, 128, 256]
+# The disk requests of all guests in an exact run, which decide most of its cost.
+REQUESTS = 7000
 
 
-@dataclass
 class World:
-    name: str
-    scenario: Tree
-    figures: dict[str, str]  # the kind of each, by its name in expectations
+    def __init__(self, seed: int) -> None:
+        self.random = random.Random(seed)
+        self.has_faults = seed % 2 == 1
+        self.scale: int = self.one(*SCALES)
+        self.storage: str = self.one(*STORAGES)
+        self.hosts = [f"hv{number + 1}" for number in range(self.one(2, 3, 3, 4))]
+        self.vms = [f"vm{number + 1}" for number in range(self.one(3, 4, 5, 6))]
+        self.replicated = self.vms[: self.one(0, 0, 0, 1, 3, 4)]
+        self.places: list[str] = []
+        self.timeline: list[Tree] = []
+        self.orders: list[str] = []
+        self.seconds: int = self.one(40, 60, 120, 300)  # how long the run takes at least
+        self.tree: Tree = {"seed": seed, "timeline": self.timeline}
+        self.add_hosts()
+        self.add_storage()
+        if self.replicated:
+            self.add_replica_site()
+        self.tree["vms"] = {name: self.vm(name) for name in self.vms}
+        if self.chance(15):
+            self.limit_memory()
+        self.add_timeline()
+        self.add_loads()
 
+    def one(self, *choices: Any) -> Any:
+        return self.random.choice(choices)
 
-# Maps each bottleneck of a copy to the disk and the network rate that produce it.
-LIMITS: dict[str, tuple[Tree, str]] = {
-    "latency": ({"iops": 50000, "latency": "5ms", "throughput": "2GB/s"}, "25Gbit/s"),
-    "bandwidth": ({"iops": 50000, "latency": "100us", "throughput": "200MB/s"}, "25Gbit/s"),
-    "iops": ({"iops": 400, "latency": "500us", "throughput": "2GB/s"}, "25Gbit/s"),
-    "link": ({"model": "nvme"}, "1Gbit/s"),
-    "flash": ({"model": "flash"}, "10Gbit/s"),
-    "arm": ({"model": "sas-7200"}, "10Gbit/s"),
-}
-STORAGES = ("local", "lun", "volume", "pool", "smb", "nfs")
-LIGHT = {"size": "16KiB", "rate": "40/s", "writes": "25%", "depth": 4}
+    def chance(self, percent: int) -> bool:
+        return self.random.randrange(100) < percent
 
+    def between(self, least: int, most: int, unit: str) -> str:
+        return f"{self.random.randint(least, most)}{unit}"
 
-def cluster(storage: str, limit: str) -> tuple[Tree, list[str]]:
-    """Returns a world of three hosts on a single network, and two places for disks in it."""
-    figures, rate = LIMITS[limit]
-    disk = {"size": "2TiB", **figures}
-    node: Tree = {"memory": "64GiB", "nics": ["lan"]}
-    world: Tree = {"networks": {"lan": {"rate": rate, "mtu": "9000B"}}, "nodes": {"n1..n3": node}}
-    server: Tree = {"portals": ["lan"], "disks": [disk]}
-    if storage == "local":
-        node["disks"] = [disk, disk]
-        return world, ["n1/disk1", "n1/disk2"]
-    world["clusters"] = {"c": {"nodes": "n*"}}
-    if storage in ("smb", "nfs"):
-        share: Tree = {"size": "500GiB", "protocol": storage, "continuous": storage == "smb"}
-        world["file-servers"] = {"s": {**server, "shares": {"a": share, "b": share}}}
-        return world, ["s/a", "s/b"]
-    if storage == "pool":
-        node["disks"] = [disk]
-        mirror = {"size": "300GiB", "mirror": 2}
-        world["clusters"]["c"] |= {"pool": "n*/disk*", "volumes": {"A": mirror, "B": mirror}}
-        return world, ["c/A", "c/B"]
-    world["sans"] = {"s": {**server, "luns": {"a": "500GiB", "b": "500GiB"}}}
-    if storage == "lun":
-        world["sans"]["s"]["luns"] = {name: {"size": "500GiB", "shared": True} for name in "ab"}
-        return world, ["s/a", "s/b"]
-    world["clusters"]["c"]["volumes"] = {"A": "s/a", "B": "s/b"}
-    return world, ["c/A", "c/B"]
+    # ---- equipment ----
 
+    def add_hosts(self) -> None:
+        lan: Tree = {"rate": self.one("1Gbit/s", "1Gbit/s", "10Gbit/s", "10Gbit/s", "25Gbit/s")}
+        if self.chance(40):
+            lan |= {"switches": 2, "team": 2}
+        if self.chance(25):
+            lan["qos"] = {"vms": 50, "migration": 30, "cluster": 10, "replica": 10}
+        self.fabrics: list[str] = [] if self.storage == "local" else self.one([], ["a"], ["a", "b"], ["a", "b"])
+        fabric = {"rate": self.one("1Gbit/s", "10Gbit/s", "25Gbit/s"), "mtu": self.one("1500B", "9000B", "9000B")}
+        self.tree["networks"] = {"lan": lan, **dict.fromkeys(self.fabrics, fabric)}
+        self.drive = {"size": "2TiB", **self.one(*DRIVES)}
+        host: Tree = {"memory": self.one("6GiB", "16GiB", "64GiB"), "nics": ["lan", *self.fabrics]}
+        if self.chance(20):
+            host["migration"] = {"transport": "smb"}
+        if self.storage in ("local", "pool"):
+            host["disks"] = [self.drive] * 2
+        self.tree["nodes"] = dict.fromkeys(self.hosts, host)
+        self.tree["clients"] = {"desk": {"nics": ["lan"]}}
 
-def vm(world: Tree, place: str, load: Tree, used: str = "4GiB") -> Tree:
-    home = {"cluster": "c"} if "clusters" in world else {}
-    disks = [{"size": "32GiB", "used": used, "place": place}]
-    return {**home, "node": "n1", "memory": "8GiB", "disks": disks, "guest": {"io": [load]}}
-
-
-def harm(name: str) -> dict[str, str]:
-    return {f"{name}.io.longest-stall": "stall", f"{name}.io.failed": "failures"}
-
-
-def orders(storage: str, places: list[str]) -> dict[str, Tree]:
-    """Returns the orders that copy data on this storage, in a sequence in which they can run."""
-    found: dict[str, Tree] = {}
-    if storage in ("volume", "pool"):
-        found["backup"] = {"backup": places[0]}
-        found["restore"] = {"restore": {"vm": "db", "from": "backup"}}
-    found["move"] = {"move-storage": {"vm": "db", "to": places[1]}}
-    found["export"] = {"export": "db"}
-    found["snapshot"] = {"snapshot": "db"}
-    found["apply"] = {"apply-snapshot": "db"}
-    if storage == "local":
-        found["migrate"] = {"live-migrate": {"vm": "db", "to": "n2", "storage": "local"}}
-    else:
-        found["migrate"] = {"quick-migrate": {"vm": "db", "to": "n2"}}
-    found["halt"] = {"power": {"machine": "db", "do": "power-off"}}
-    found["import"] = {"import": {"vm": "db", "from": "export"}}
-    return found
-
-
-def copies(storage: str, limit: str) -> World:
-    world, places = cluster(storage, limit)
-    world["vms"] = {"db": vm(world, places[0], {**LIGHT, "rate": "4/s", "start": "28GiB"})}
-    figures, trigger = harm("db"), {"at": "5s"}
-    world["timeline"] = []
-    for name, order in orders(storage, places).items():
-        world["timeline"].append({**trigger, **order, "as": name})
-        trigger = {"when": f"{name}.end", "delay": "2s"}
-        figures[f"{name}.outcome"] = "outcome"
-        if name != "halt":
-            figures[f"{name}.{'total-time' if name == 'migrate' else 'duration'}"] = "copy"
-    world["end"] = {"when": "import.end", "at-most": "2h"}
-    if storage == "nfs":
-        doubted = ("db.io.longest-stall", "import.outcome", "import.duration")
-        figures |= dict.fromkeys(doubted, "doubted")
-    return World(f"copies-{storage}-{limit}", world, figures)
-
-
-def repair(limit: str) -> World:
-    world, places = cluster("pool", limit)
-    world["vms"] = {"db": vm(world, places[0], {**LIGHT, "start": "24GiB"}, "8GiB")}
-    whole = "c/A.repaired > 1GiB and each(c/*.health == healthy)"
-    world["timeline"] = [
-        {"at": "5s", "replace-disk": "n3/disk1"},
-        {"when": whole, "pause-node": "n3", "as": "whole"},
-    ]
-    world["end"] = {"when": "whole.start", "at-most": "1h"}
-    figures = {"whole.start": "copy", "c/A.repaired": "bytes", **harm("db")}
-    return World(f"repair-pool-{limit}", world, figures)
-
-
-def long_copies(storage: str, limit: str) -> World:
-    world, places = cluster(storage, limit)
-    world["vms"] = {"db": vm(world, places[0], {**LIGHT, "rate": "4/s"}, "32GiB")}
-    name = "backup" if storage == "volume" else "move"
-    world["timeline"] = [{"at": "5s", **orders(storage, places)[name], "as": name}]
-    return World(f"long-{storage}-{limit}", world, {f"{name}.duration": "long", **harm("db")})
-
-
-def merge(storage: str, limit: str) -> World:
-    world, places = cluster(storage, limit)
-    fill = {"size": "1MiB", "rate": "20/s", "writes": "100%", "order": "sequential", "depth": 4}
-    world["vms"] = {"db": vm(world, places[0], {**fill, "phases": [{"at": "200s", "rate": "1/min"}]})}
-    world["timeline"] = [
-        {"at": "1s", "snapshot": {"vm": "db", "memory": False}},
-        {"at": "210s", "delete-snapshot": "db", "as": "merge"},
-    ]
-    return World(f"merge-{storage}-{limit}", world, {"merge.duration": "copy", **harm("db")})
-
-
-def replica(storage: str, limit: str) -> World:
-    world, places = cluster(storage, limit)
-    disks = [{"size": "2TiB", **LIMITS[limit][0]}]
-    world["nodes"]["dr"] = {"memory": "64GiB", "nics": ["lan"], "disks": disks}
-    world["vms"] = {"db": {**vm(world, places[0], LIGHT, "4GiB"), "replica": {"to": "dr", "every": "5min"}}}
-    world["timeline"] = [
-        {"at": "700s", "replicate": "db"},
-        {"at": "850s", "fail-over": {"vm": "db", "how": "planned"}, "as": "over"},
-    ]
-    figures = {"db.replica.first-copy.duration": "copy", "over.duration": "cycle"}
-    return World(f"replica-{storage}-{limit}", world, {**figures, "over.outcome": "outcome"})
-
-
-def load(storage: str, limit: str, saturates: bool) -> World:
-    world, places = cluster(storage, limit)
-    size = "256KiB" if limit in ("bandwidth", "link", "flash") else "16KiB"
-    heavy = {"size": size, "rate": "2000/s", "writes": "25%", "depth": 1 if limit == "latency" else 4}
-    world["vms"] = {"db1..db2": vm(world, places[0], heavy if saturates else LIGHT, "32GiB")}
-    world["end"] = {"at": "2min" if saturates else "4min"}
-    figures = harm("db1") | {
-        "db1.io.done": ("spread" if storage == "pool" else "throughput") if saturates else "requests",
-        "db1.io.latency.p50": "saturated" if saturates else "median",
-    }
-    return World(f"{'heavy' if saturates else 'light'}-{storage}-{limit}", world, figures)
-
-
-def converged(storage: str) -> World:
-    """Returns a world in which a migration and a guest's writes share one link."""
-    world, places = cluster(storage, "link")
-    writes = {"size": "64KiB", "rate": "300/s", "writes": "100%", "depth": 16}
-    world["vms"] = {
-        "db": vm(world, places[0], writes, "32GiB"),
-        "web": {"cluster": "c", "node": "n1", "memory": "8GiB"},
-    }
-    world["timeline"] = [{"at": "5s", "live-migrate": {"vm": "web", "to": "n2"}, "as": "move"}]
-    figures = {"move.total-time": "migration", "db.io.done": "requests", **harm("db")}
-    figures["db.io.latency.p50"] = "saturated"
-    return World(f"converged-{storage}", world, figures)
-
-
-def outages(storage: str) -> Iterator[World]:
-    disk = {"local": "n1/disk1", "pool": "n2/disk1"}.get(storage, "s/disk1")
-    events: dict[str, Tree] = {"stuck": {"fault": {"disk": disk, "stuck": True, "for": "8s"}}}
-    if storage != "local":
-        server = "n2" if storage == "pool" else "s"
-        events["crash"] = {"fault": {"machine": server, "crash": True, "for": "12s"}}
-        events["drain"] = {"drain": "n1"}
-    if storage in ("volume", "pool"):
-        events["freeze"] = {"backup": {"volume": "c/A", "snapshot-time": "7s"}}
-        events["patch"] = {"patch": {"cluster": "c", "reboot": "20s"}}
-    for name, event in events.items():
-        world, places = cluster(storage, "flash")
-        world["vms"] = {
-            "busy": vm(world, places[0], LIGHT, "1GiB"),
-            "quiet": vm(world, places[0], {"rate": "2/s", "writes": "50%"}, "1GiB"),
-        }
-        world |= {"timeline": [{"at": "20s", **event}], "end": {"after-last": "40s"}}
-        figures = harm("busy") | harm("quiet") | {"busy.state": "outcome"}
-        yield World(f"{name}-{storage}", world, figures)
-
-
-def dead_paths(storage: str) -> Iterator[World]:
-    """Yields worlds whose redundant storage loses a switch, a link or a controller."""
-    faults: dict[str, Tree] = {
-        "switch": {"switch": "a", "crash": True},
-        "link": {"link": "n1/a", "down": True, "for": "7s"},
-    }
-    if storage != "pool":
-        faults["controller"] = {"machine": "s/controller1", "crash": True}
-    for name, fault in faults.items():
-        world, places = cluster(storage, "flash")
-        world["networks"] = dict.fromkeys("ab", "10Gbit/s")
-        world["nodes"]["n1..n3"]["nics"] = ["a", "b"]
-        world["clusters"]["c"]["version"] = 2022
-        for server in (world.get("sans") or world.get("file-servers", {})).values():
-            server |= {"portals": ["a", "b"], "controllers": 2}
-        world["vms"] = {
-            "busy": vm(world, places[0], LIGHT, "1GiB"),
-            "quiet1..quiet3": vm(world, places[0], {"rate": "2/s", "writes": "50%"}, "1GiB"),
-        }
-        world |= {"timeline": [{"at": "42s", "fault": fault}], "end": {"at": "100s"}}
-        figures = harm("busy") | harm("quiet1") | harm("quiet2") | harm("quiet3")
-        if name != "controller" and storage in ("volume", "smb"):
-            figures |= {key: "doubted" for key, kind in figures.items() if kind == "stall"}
-        yield World(f"path-{storage}-{name}", world, figures)
-
-
-def grown_file(storage: str) -> World:
-    """Returns a world in which a dynamic disk grows fast, and then another host opens it."""
-    world, places = cluster(storage, "iops")
-    world["vms"] = {"db": vm(world, places[0], LIGHT, "0B")}
-    world["vms"]["db"]["disks"][0] |= {"as": "vhdx", "size": "200GiB"}
-    world["timeline"] = [{"at": "40s", "live-migrate": {"vm": "db", "to": "n2"}}]
-    world["end"] = {"at": "100s"}
-    doubted = {"db.io.longest-stall": "doubted"} if storage == "nfs" else {}
-    return World(f"grown-{storage}", world, harm("db") | doubted)
-
-
-def scattered() -> Iterator[World]:
-    """Yields worlds that copy a disk after random writes have left thousands of fragments.
-
-    The number of fragments then matters more to the copy than their size.
-    """
-    for name in ("move", "merge", "resync"):
-        world, places = cluster("smb", "latency")
-        writes = {"rate": "20/s", "writes": "100%", "depth": 4}
-        db = vm(world, places[0], writes, "1GiB")
-        world["vms"] = {"db": db}
-        figure = "copy.duration"
-        if name == "move":
-            world["timeline"] = [{"at": "5min", **orders("smb", places)[name], "as": "copy"}]
-        elif name == "merge":
-            world["timeline"] = [
-                {"at": "1s", "snapshot": {"vm": "db", "memory": False}},
-                {"at": "5min", "delete-snapshot": "db", "as": "copy"},
-            ]
+    def add_storage(self) -> None:
+        if self.storage == "local":
+            return
+        cluster: Tree = {"nodes": self.hosts, "witness": "desk"}
+        if self.chance(80):
+            cluster["version"] = self.one("2012-r2", 2016, 2019, 2022, 2025, 2025)
+        if self.seconds < 300 or self.chance(30):
+            cluster["isolation"] = self.one("0s", "0s", "15s")
+        self.tree["clusters"] = {"c": cluster}
+        server = {"portals": self.fabrics or ["lan"], "controllers": self.one(1, 2), "disks": [self.drive]}
+        self.places = ["c/A", "c/B"]
+        if self.storage == "pool":
+            mirror = {"size": "400GiB", "mirror": self.one(2, min(3, len(self.hosts)))}
+            cluster |= {"pool": "hv*/disk*", "volumes": {"A": mirror, "B": mirror}}
+        elif self.storage == "volume":
+            self.tree["sans"] = {"s": {**server, "luns": {"a": "800GiB", "b": "800GiB"}}}
+            cluster["volumes"] = {name: {"lun": f"s/{name.lower()}", "coordinator": self.one(*self.hosts)} for name in "AB"}
         else:
-            world["nodes"]["dr"] = {"memory": "64GiB", "nics": ["lan"], "disks": ["2TiB"]}
-            db["replica"] = {"to": "dr", "first-copy": "done"}
-            world["timeline"] = [{"at": "5min", "fault": {"machine": "n1", "crash": True}}]
-            world["end"] = {"at": "30min"}
-            figure = "db.replica.resync.duration"
-        kind = "doubted" if name == "resync" else "scattered"
-        yield World(f"scattered-{name}", world, {figure: kind})
+            share = {"size": "800GiB", "protocol": self.storage, "continuous": self.storage == "smb"}
+            self.tree["file-servers"] = {"s": {**server, "shares": {"a": share, "b": share}}}
+            self.places = ["s/a", "s/b"]
 
+    def add_replica_site(self) -> None:
+        self.tree["networks"]["far"] = "10Gbit/s"
+        rate = self.one("100Mbit/s", "1Gbit/s", "10Gbit/s")
+        self.tree["lines"] = {"wan": {"between": ["lan", "far"], "rate": rate, "delay": self.between(1, 12, "ms")}}
+        self.tree["nodes"]["dr"] = {"memory": "64GiB", "nics": ["far"], "disks": [{"size": "2TiB", **self.one(*DRIVES)}]}
+        servers = [] if self.storage in ("local", "pool") else ["s"]
+        self.tree["sites"] = {"head": [*self.hosts, *servers, "desk"], "branch": ["dr"]}
 
-def lost_array() -> World:
-    """Returns a world that loses its array, which a coordinator without guests notices first.
+    def vm(self, name: str) -> Tree:
+        mib = max(2 * self.scale, 64 * self.random.randint(2, 10))
+        disk = {"size": f"{1024 * self.one(8, 32, 64)}MiB", "used": f"{32 * self.random.randint(2, 12)}MiB",
+                "as": self.one("vhdx", "vhdx", "fixed-vhdx", "fixed-vhdx", "vhd")}
+        vm: Tree = {"node": self.one("hv1", *self.hosts), "memory": f"{mib}MiB", "nics": ["lan"], "disks": [disk],
+                    "failover": {"boot-time": self.between(2, 25, "s")}, "guest": {}}
+        if self.places:
+            vm["cluster"] = "c"
+            disk["place"] = self.one(self.places[0], *self.places)
+        if self.chance(25):
+            vm["dynamic-memory"] = {"minimum": f"{mib}MiB", "maximum": f"{2 * mib}MiB"}
+            peak = {"at": self.between(1, 30, "s"), "for": self.between(5, 60, "s"), "size": f"{mib * 3 // 2}MiB"}
+            vm["guest"] = {"demand": {"size": f"{mib * 3 // 4}MiB", "phases": [peak]},
+                           "dirty": {"rate": self.between(100, 600, "kB/s"), "working-set": "32MiB"}}
+        elif self.chance(85):
+            rate = self.one(1, 2, 5, 10, 20, 40)
+            vm["guest"]["dirty"] = {"rate": f"{rate}MB/s", "working-set": f"{self.random.randint(rate + 24, mib * 3 // 4)}MiB"}
+        if name in self.replicated:
+            vm["replica"] = {"to": "dr", "every": self.one("30s", "30s", "5min"), "nics": {"lan": "far"}}
+            if self.chance(90):
+                vm["replica"]["first-copy"] = "done"
+        return vm
 
-    The storage network's bytes are compared too: test requests and heartbeats must add few.
-    """
-    world, places = cluster("volume", "flash")
-    world["networks"]["a"] = "10Gbit/s"
-    world["nodes"]["n1..n3"]["nics"] = ["lan", "a"]
-    world["sans"]["s"]["portals"] = ["a"]
-    world["vms"] = {
-        "busy": {**vm(world, places[0], LIGHT, "1GiB"), "node": "n3"},
-        "quiet1..quiet7": {**vm(world, places[1], {"rate": "4/s"}, "1GiB"), "node": "n2"},
-    }
-    world["timeline"] = [{"at": "35s", "fault": {"switch": "a", "crash": True, "for": "18s"}}]
-    world["end"] = {"at": "100s"}
-    return World("lost-array", world, harm("busy") | harm("quiet1") | {"a.bytes": "other"})
+    def limit_memory(self) -> None:
+        """Leaves the fullest host little spare memory, so that not every VM may find room."""
+        vms = self.tree["vms"].values()
+        mib = max(sum(int(vm["memory"][:-3]) for vm in vms if vm["node"] == host) for host in self.hosts)
+        self.tree["nodes"]["hv1"]["memory"] = f"{mib + self.random.randint(64, 500)}MiB"  # all hosts share this map
 
+    def add_loads(self) -> None:
+        """Gives most of the requests to one VM, as a database would have them."""
+        busiest = self.one(*self.vms)
+        requests = REQUESTS // (2 if self.storage == "pool" else 1)
+        for name, vm in self.tree["vms"].items():
+            if name != busiest and self.chance(20):
+                continue
+            share = 60 if name == busiest else self.one(2, 5, 10, 20)
+            load: Tree = {"size": self.one("4KiB", "8KiB", "8KiB", "64KiB"), "depth": self.one(1, 1, 4, 16),
+                          "writes": self.one("10%", "30%", "50%", "100%"),
+                          "rate": f"{max(30, requests * share * 60 // 100 // self.seconds)}/min",
+                          "start": "32MiB", "span": self.one("256MiB", "2GiB", "7GiB")}
+            if self.chance(50):  # the data, which lies at the end of the disk
+                size_mib, used_mib = (int(vm["disks"][0][key][:-3]) for key in ("size", "used"))
+                load |= {"start": f"{size_mib - used_mib}MiB", "span": f"{used_mib}MiB"}
+            if self.chance(15):
+                load["order"] = "sequential"
+            vm["guest"]["io"] = [load]
+            if self.chance(15):
+                vm["guest"]["ledgers"] = [{"every": "1s", "batch": 2}]
 
-def ledgers() -> Iterator[World]:
-    """Yields worlds in which a ledger meets faults, most of which hit only one kind of request.
+    # ---- orders ----
 
-    In a pool, for example, only writes wait for a crashed node.
-    """
-    disk = {"disk": "n1/disk1", "for": "20s"}
-    faults: dict[str, Tree] = {
-        "pool": {"machine": "n3", "crash": True},
-        "applied": {**disk, "stuck": True},
-        **{kind: {**disk, f"{kind}-errors": "100%"} for kind in ("read", "write", "flush")},
-    }
-    for name, fault in faults.items():
-        world, places = cluster("pool" if name == "pool" else "local", "flash")
-        till = {**vm(world, places[0], {}), "guest": {"ledgers": [{"every": "1s"}]}}
-        world |= {"vms": {"till": till | {"memory": "2GiB"}}, "end": {"at": "130s"}}
-        world["timeline"] = [{"at": "90s", "fault": fault}]
-        if name == "pool":
-            volumes = {"A": {"size": "300GiB", "mirror": 3}}
-            world["clusters"]["c"] |= {"version": 2016, "volumes": volumes}
-        if name == "applied":
-            world["timeline"] += [
-                {"at": "5s", "snapshot": "till"},
-                {"at": "40s", "apply-snapshot": "till"},
+    def story(self, vm: str, name: str) -> list[Tree]:
+        """Returns orders that follow each other. The first will be called `name`."""
+        home = self.tree["vms"][vm]["node"]
+        other = self.one(*(host for host in self.hosts if host != home))
+        along = {} if self.places else {"storage": "local"}
+        place = self.places[1] if self.places else f"{home}/disk2"
+        stories: list[list[Tree]] = [
+            [{"live-migrate": {"vm": vm, "to": other, **along}}],
+            [{"live-migrate": {"vm": vm, "to": other, **along}}, {"live-migrate": {"vm": vm, "to": home, **along}}],
+            [{"drain": {"node": home, **along}}],
+            [{"move-storage": {"vm": vm, "to": place}}],
+            [{"snapshot": {"vm": vm, "memory": self.chance(30)}}, {"delete-snapshot": vm}],
+            self.one([{"export": vm}], [{"restart": vm}]),
+        ]
+        if self.places:
+            stories += [
+                [{"drain": home}, {"return": {"drain": name}}],
+                [{"drain": home}],
+                [{"patch": {"cluster": "c", "reboot": self.between(5, 20, "s")}}],
+                self.one([{"quick-migrate": {"vm": vm, "to": other}}], [{"fail-over": {"vm": vm, "to": other}}],
+                         [{"move-vm": vm}], [{"shut-down": {"machine": home, "for": "10s"}}]),
             ]
-        yield World(f"ledger-{name}", world, harm("till"))
+        if self.storage in ("volume", "pool"):
+            stories += [[{"backup": "c/A"}], self.one([{"backup": "c/A"}], [{"move-volume": {"volume": "c/A"}}])]
+        if self.storage == "pool":
+            stories.append([{"replace-disk": f"{other}/disk1"}])
+        if vm in self.replicated:
+            planned = {"fail-over": {"vm": vm, "how": "planned"}}
+            stories += [[planned], [planned, planned], [{"replicate": {"vm": vm, "do": self.one("now", "resync")}}]]
+        chosen: list[Tree] = self.one(*stories)
+        return chosen
 
+    def add_orders(self, trigger: Tree, orders: list[Tree]) -> None:
+        for order in orders:
+            name = f"order{len(self.orders) + 1}"
+            self.timeline.append({**trigger, **order, "as": name})
+            self.orders.append(name)
+            trigger = {"when": f"{name}.end", "delay": self.between(1, 8, "s")}
 
-def empty_file() -> World:
-    world, places = cluster("volume", "flash")
-    world["vms"] = {"quiet": vm(world, places[0], {"rate": "1/s", "writes": "5%"}, "0B")}
-    world["vms"]["quiet"]["disks"][0] |= {"as": "vhdx", "size": "8GiB"}
-    world["timeline"] = [{"at": "60s", "fault": {"disk": "s/disk1", "stuck": True, "for": "18s"}}]
-    return World("empty-file", world, {"quiet.io.longest-stall": "doubted"})
+    def add_lost_site(self) -> None:
+        """Loses the first site, fails the replicated VMs over, and may bring one of them back."""
+        lost_s, away_s = self.random.randint(10, 70), self.random.randint(30, 60)
+        fails_back = self.chance(50)
+        fault = {"site": "head", "crash": True, **({"for": f"{away_s}s"} if fails_back else {})}
+        self.timeline.append({"at": f"{lost_s}s", "fault": fault})
+        for vm in self.replicated:
+            self.add_orders({"at": f"{lost_s + self.random.randint(3, 28)}s"}, [{"fail-over": {"vm": vm, "how": "unplanned"}}])
+        self.seconds = lost_s + 70
+        if fails_back:
+            vm = self.replicated[0]
+            self.add_orders({"at": f"{lost_s + away_s + 50}s"},
+                            [{"replicate": {"vm": vm, "do": "reverse"}}])
+            self.add_orders({"when": f"{self.orders[-1]}.end and {vm}.replica.state == replicating"},
+                            [{"fail-over": {"vm": vm, "how": "planned"}}])
+            self.seconds += away_s + 40
 
+    # ---- faults ----
 
-def deep(world: World) -> World:
-    for node in world.scenario["nodes"].values():
-        node["copy-depth"] = 8
-    return World(f"deep-{world.name}", world.scenario, world.figures)
+    def fault(self) -> Tree:
+        host, network = self.one(*self.hosts), self.one("lan", *self.fabrics)
+        lasting = {"for": self.between(2, 25, "s")}
+        has_server = self.storage not in ("local", "pool")
+        drive = "s/disk1" if has_server else f"{host}/disk1"
+        switch = "lan/2" if network == "lan" and "team" in self.tree["networks"]["lan"] else network
+        faults: list[Tree] = 3 * [{"machine": host, "crash": True, **self.one({}, lasting)}] + [
+            {"machine": host, "freeze": True, **lasting},
+            {"link": f"{host}/{network}", "down": True, **lasting},
+            {"switch": switch, "crash": True, **lasting},
+            {"disk": drive, **self.one({"stuck": True}, {"latency": "20ms"}), **lasting},
+            {"link": f"{host}/{network}", **self.one({"rate": "200Mbit/s"}, {"delay": "2ms"}), **lasting},
+        ]
+        if has_server:
+            controllers = (self.tree.get("sans") or self.tree["file-servers"])["s"]["controllers"]
+            faults.append({"machine": "s/controller1" if controllers == 2 else "s", "crash": True, **lasting})
+        if self.storage == "pool":
+            faults.append({"disk": drive, "dead": True})
+        if self.replicated:
+            faults.append({"line": "wan", "down": True, **lasting})
+        chosen: Tree = self.one(*faults)
+        return chosen
 
+    def add_faults(self) -> None:
+        for _ in range(self.one(1, 1, 2)):
+            during = self.orders and self.chance(70)
+            trigger = ({"when": f"{self.one(*self.orders)}.start", "delay": self.between(0, 4000, "ms")} if during
+                       else {"at": self.between(5, self.seconds // 2, "s")})
+            self.timeline.append({**trigger, "fault": self.fault()})
 
-def worlds() -> Iterator[World]:
-    for storage in STORAGES:
-        more = {"volume": ("link", "flash", "arm"), "pool": ("link",)}.get(storage, ())
-        for limit in ("latency", "bandwidth", "iops", *more):
-            yield from (copies(storage, limit), merge(storage, limit), replica(storage, limit))
-            yield from (load(storage, limit, False), load(storage, limit, True))
-            if storage in ("local", "volume", "smb"):
-                yield long_copies(storage, limit)
-        yield from outages(storage)
-    for storage in ("volume", "pool", "smb", "nfs"):
-        yield from (*dead_paths(storage), grown_file(storage))
-    yield from (deep(copies("volume", "latency")), deep(merge("volume", "latency")))
-    yield deep(replica("volume", "latency"))
-    yield from (*scattered(), lost_array(), *ledgers(), empty_file())
-    yield from map(repair, ("latency", "bandwidth", "iops"))
-    yield from map(converged, ("volume", "pool", "smb"))
-    for file in sorted(DATA.glob("*.yaml")):  # these name their figures in comments
-        lines = re.findall(r"^# (\w+): (.*)$", file.read_text(), re.MULTILINE)
-        figures = {name: kind for kind, names in lines for name in names.split()}
-        if figures:
-            yield World(file.stem, {"extends": str(file)}, figures)
+    def add_timeline(self) -> None:
+        if self.has_faults and self.replicated and self.chance(60):
+            self.add_lost_site()
+        else:
+            for _ in range(self.one(0, 1, 1, 2) if self.has_faults else self.one(1, 2, 2, 3)):
+                trigger = {"at": self.between(3, self.seconds // 2, "s")}
+                self.add_orders(trigger, self.story(self.one(*self.vms), f"order{len(self.orders) + 1}"))
+            if self.has_faults:
+                self.add_faults()
+        if self.chance(60):
+            ping = {"from": "desk", "to": self.one(*self.vms), "every": self.one("200ms", "1s"), "count": self.seconds}
+            self.timeline.append({"at": "1s", "ping": ping, "as": "user"})
+        self.timeline.append({"at": f"{self.seconds}s", "ping": {"from": "desk", "to": "hv1", "count": 1}, "as": "last"})
+        ended = " and ".join([*(f"{name}.end" for name in self.orders), "last.start"])
+        self.tree["end"] = {"when": ended, "then": "15s", "at-most": f"{self.seconds + 150}s"}

@@ -1,0 +1,21 @@
+/* checks/judge/judge_error_bounds.h - the error bound of each property in a scaled run. */
+#ifndef ORRERY_CHECKS_JUDGE_ERROR_BOUNDS_H
+#define ORRERY_CHECKS_JUDGE_ERROR_BOUNDS_H
+
+#include "checks/judge/judge.h"
+#include "language/scale/scale_error_bounds.h"
+
+struct judge_bounded {
+    struct expression_value value; /* Its `margin` is the error bound. */
+    enum scale_figure figure;      /* The class of figures whose error bound it has. */
+};
+
+/* Returns the present estimate of a property. The run must be scaled. */
+struct judge_bounded judge_bounded(const struct judge *judge, struct scenario_part part,
+                                   const struct property_row *property);
+/* Returns whether the property is a latency, and more than a quarter of its samples met a saturated
+ * resource. */
+bool judge_is_saturated(const struct judge *judge, struct scenario_part part,
+                        const struct property_row *property);
+
+#endif

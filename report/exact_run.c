@@ -1,0 +1,75 @@
+#include "report/exact_run.h"
+
+#include "base/min_max.h"
+#include "language/scale/scale.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define DEFAULT_LIMIT_NS (600 * SIM_S)
+#define MINUTE_S         INT64_C(60)
+#define HOUR_S           INT64_C(3600)
+
+static bool is_undecided(const struct run_result *result)
+{
+    bool is_open = result->verdict == RUN_UNKNOWN || strcmp(result->failed_by, "oracle") == 0;
+    for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
+        struct judge_expectation expectation;
+        judge_expectation(result->judge, i, &expectation);
+        is_open |= expectation.held == TRUTH_UNKNOWN;
+    }
+    return is_open;
+}
+
+static int64_t count_requests(const struct run_result *result)
+{
+    const struct property_row *done = property_find(PROPERTY_CLASS(SCENARIO_VM), "io.done");
+    int64_t requests = 0;
+    for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
+        const struct expression_value value =
+            judge_value(result->judge, (struct scenario_part){SCENARIO_VM, i}, done);
+        requests += value.known ? value.number : 0;
+    }
+    return requests;
+}
+
+struct exact_run exact_run_after(const struct run_result *estimate)
+{
+    const struct scenario *scenario = estimate->scenario;
+    if (scenario->scale != SCALE_AUTO || scale_of(scenario) == 1 || estimate->interrupted ||
+        !is_undecided(estimate)) {
+        return (struct exact_run){0};
+    }
+    const int64_t ms =
+        scale_exact_ms(scenario, estimate->simulated_ns / SIM_S, count_requests(estimate));
+    return (struct exact_run){
+        .is_needed = true,
+        .cpu_ns = min_i64(max_i64(ms, 1), SIM_NEVER / SIM_MS) * SIM_MS,
+        .limit_ns = scenario->exact_limit_ns != QUANTITY_ABSENT ? scenario->exact_limit_ns
+                                                                : DEFAULT_LIMIT_NS,
+    };
+}
+
+void exact_run_add_cost(struct report_text *text, sim_time cpu_ns)
+{
+    const int64_t seconds = max_i64(cpu_ns / SIM_S, 1);
+    const int64_t unit_s = seconds >= 2 * HOUR_S ? HOUR_S : seconds >= 2 * MINUTE_S ? MINUTE_S : 1;
+    report_add(text, "about %lld %s of CPU time", (long long)((seconds + (unit_s / 2)) / unit_s),
+               unit_s == HOUR_S     ? "h"
+               : unit_s == MINUTE_S ? "min"
+                                    : "s");
+}
+
+char *exact_run_command(const char *repeat)
+{
+    static const char option[] = " --scale ";
+    char *command = NULL;
+    const char *old = strstr(repeat, option);
+    const char *rest = old != NULL ? strchr(old + strlen(option), ' ') : NULL;
+    const int kept = old != NULL ? (int)(old - repeat) : (int)strlen(repeat);
+    const int length =
+        asprintf(&command, "%.*s%s --scale 1", kept, repeat, rest != NULL ? rest : "");
+    SIM_ASSERT(length >= 0);
+    return command;
+}

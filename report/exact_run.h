@@ -1,0 +1,25 @@
+/* report/exact_run.h - whether an estimate of `scale: auto` needs the exact run, and what that costs.
+ *
+ * The cost is predicted from the scenario and the estimate, never from a clock. So the same file
+ * is decided by the same run on every computer. */
+#ifndef ORRERY_REPORT_EXACT_RUN_H
+#define ORRERY_REPORT_EXACT_RUN_H
+
+#include "base/report_text.h"
+#include "report/report.h"
+
+struct exact_run {
+    /* The run is an estimate of `scale: auto`, and has left an expectation unknown or has failed an
+     * oracle, whose evidence is only a sample. If this is false, the other members are 0. */
+    bool is_needed;
+    sim_time cpu_ns;   /* The predicted processor time of the exact run. */
+    sim_time limit_ns; /* The scenario's `exact-limit`, or its default. */
+};
+struct exact_run exact_run_after(const struct run_result *estimate);
+
+/* Appends a predicted processor time, as in "about 3 min of CPU time". */
+void exact_run_add_cost(struct report_text *text, sim_time cpu_ns);
+/* Returns the command `repeat` with `--scale 1` instead of its own scale. The caller frees it. */
+char *exact_run_command(const char *repeat);
+
+#endif

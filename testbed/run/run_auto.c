@@ -1,0 +1,87 @@
+#include "testbed/run/run_auto.h"
+
+#include "language/scale/scale.h"
+#include "report/exact_run.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+
+bool run_auto_is_estimate(const struct run_options *options)
+{
+    return options->scenario->scale == SCALE_AUTO && scale_of(options->scenario) > 1;
+}
+
+void run_auto_go_exact(struct run_auto *state, struct run_options *options)
+{
+    SIM_ASSERT(run_auto_is_estimate(options));
+    state->exact = *options->scenario;
+    state->exact.scale = 1;
+    state->exact.estimated_at = scale_of(options->scenario);
+    options->scenario = &state->exact;
+    if (options->repeat != NULL) {
+        state->repeat = exact_run_command(options->repeat);
+        options->repeat = state->repeat;
+    }
+}
+
+/* Goes on to the exact run if it is needed, and if `runs` of them fit the limit. */
+static bool follow(struct run_auto *state, struct run_options *options,
+                   const struct run_result *result, int64_t runs)
+{
+    const struct exact_run exact = exact_run_after(result);
+    if (!exact.is_needed || exact.cpu_ns > exact.limit_ns / runs) {
+        return false;
+    }
+    state->cpu_ns = exact.cpu_ns * runs;
+    run_auto_go_exact(state, options);
+    return true;
+}
+
+bool run_auto_follow(struct run_auto *state, struct run_options *options,
+                     const struct run_result *result)
+{
+    return follow(state, options, result, 1);
+}
+
+static bool count_point(void *context, uint64_t point, const char *what)
+{
+    (void)what;
+    *(int64_t *)context = (int64_t)point;
+    return false;
+}
+
+bool run_auto_settle(struct run_auto *state, struct run_options *options)
+{
+    if (!run_auto_is_estimate(options)) {
+        return false;
+    }
+    const struct scenario *scenario = options->scenario;
+    char ignored[256]; /* The caller's own run reports the same error. */
+    int64_t points = 0;
+    struct run_options bare = {.scenario = scenario,
+                               .recording = options->recording,
+                               .until = options->until,
+                               .version = options->version};
+    if (scenario->sweep.source != NULL && scenario->sweep.point == QUANTITY_ABSENT) {
+        bare.sweep = (struct sweep_watch){count_point, &points};
+    }
+    struct run *run = run_new(&bare, ignored, sizeof ignored);
+    if (run == NULL) {
+        return false;
+    }
+    (void)run_go(run, SIM_NEVER);
+    (void)!run_finish(run, ignored, sizeof ignored);
+    if (scenario->sweep.kind == SCENARIO_SWEEP_FRAMES) {
+        points *= scale_of(scenario);
+    }
+    /* A point costs the rest of its run, which is half a run on average. */
+    const bool is_exact = follow(state, options, run_result_of(run), 1 + (points / 2));
+    run_free(run);
+    return is_exact;
+}
+
+void run_auto_close(struct run_auto *state)
+{
+    free(state->repeat);
+    state->repeat = NULL;
+}

@@ -1,0 +1,33 @@
+/* testbed/run/run_auto.h - `scale: auto` goes on from an estimate that does not decide to the exact run.
+ *
+ *     options ──► estimate ──► run_auto_follow ──true──► the same options, now exact ──► exact run
+ *
+ * The exact run is an ordinary run at the scale 1, with the outputs of the estimate, which it
+ * replaces. Its recording and its `repeat` command have that scale. report/exact_run.h decides
+ * whether it is needed. */
+#ifndef ORRERY_TESTBED_RUN_AUTO_H
+#define ORRERY_TESTBED_RUN_AUTO_H
+
+#include "testbed/run/run.h"
+
+/* What the options of the exact run point to. Begin with all zero. */
+struct run_auto {
+    struct scenario exact; /* A shallow copy, which borrows from the scenario of the estimate. */
+    char *repeat;
+    sim_time cpu_ns; /* The predicted processor time. */
+};
+
+/* Returns whether these options describe an estimate that the exact run may follow. */
+bool run_auto_is_estimate(const struct run_options *options);
+/* Changes the options of such an estimate to those of the exact run. */
+void run_auto_go_exact(struct run_auto *state, struct run_options *options);
+/* Calls run_auto_go_exact and returns true if the finished run needs the exact run, and that fits
+ * the scenario's `exact-limit`. */
+bool run_auto_follow(struct run_auto *state, struct run_options *options,
+                     const struct run_result *result);
+/* The same for callers that cannot replace their outputs, or that make many runs: it makes the
+ * estimate itself, without outputs. For a whole sweep, the limit applies to all points together. */
+bool run_auto_settle(struct run_auto *state, struct run_options *options);
+void run_auto_close(struct run_auto *state);
+
+#endif
