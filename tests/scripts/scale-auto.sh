@@ -48,15 +48,22 @@ holds run.json '.decided_by == "estimate" and .scaled.by == 256'
 expect_exit 4 "$orrery" run run.orr --json again.json
 holds again.json ".run_hash == $(jq .run_hash run.json)"
 
-# A trusted figure needs no exact run, unless it is too close to its limit. Nor does a short run need an estimate.
-decided_by() { # RUN EXPECTATION
-    sed "s/^expect:.*/expect: [$2]/" loss.yaml >asked.yaml
-    expect_exit 0 "$orrery" run asked.yaml --json run.json
-    holds run.json ".decided_by == \"$1\""
+# The estimate decides if, and only if, it trusts the figure and is far enough from the limit.
+decides() { # EXPECTATION METRIC IS-FAR OPTION...
+    sed "s/^expect:.*/expect: [$1]/" loss.yaml >asked.yaml
+    "$orrery" run asked.yaml --scale 256 --json scaled.json "${@:4}" >/dev/null
+    local trusted
+    trusted=$(jq "any(.estimates.figures[]; .metric == \"$2\" and .trusted)" scaled.json)
+    expect_exit 0 "$orrery" run asked.yaml --json run.json "${@:4}"
+    holds run.json "(.decided_by == \"estimate\") == ($trusted and $3)"
 }
-downtime=$(jq '.metrics["rescue.downtime_ns"]' exact.json)
-decided_by estimate 'rescue.downtime < 1h'
-decided_by exact "rescue.downtime <= ${downtime}ns"
+decides 'db.state == running' db.state true --set 'timeline=[]' --set end.at=1min
+holds run.json '.decided_by == "estimate"'
+decides 'db.state == running' db.state true
+decides 'rescue.downtime < 1h' rescue.downtime_ns true
+decides "rescue.downtime <= $(jq '.metrics["rescue.downtime_ns"]' exact.json)ns" rescue.downtime_ns false
+
+# A short run needs no estimate.
 sed -i '/^estimate-scale/d' asked.yaml
 expect_exit 0 "$orrery" run asked.yaml
 ! grep -q 'estimate at' out || fail 'a short run begins with an estimate'
