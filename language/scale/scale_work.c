@@ -30,6 +30,9 @@
 #define GROWING_EXTRA_REQUESTS 3
 #define REPLICA_EXTRA_REQUESTS 1
 
+/* A request to a disk of the host itself passes no network, and is so many times cheaper. */
+#define LOCAL_REQUEST_DIVISOR 4
+
 #define PATCH_MOVES_PER_VM    2 /* A VM leaves its node and returns. */
 #define ASSUMED_MIRROR_COPIES 3 /* Stands in for the `copies` of each volume. */
 #define MISSED_WRITES_PER_MIB 2 /* So many missed writes are assumed to leave one MiB to repair. */
@@ -44,6 +47,7 @@ struct totals {
     int64_t replicated_mib;    /* The data of VMs that have a replica. */
     int64_t unsent_mib;        /* The data that has yet to be sent to replicas. */
     int64_t requests_us_per_s; /* The processor time for disk requests per simulated second. */
+    int64_t local_us_per_s;    /* The part of that time which is for the disks of hosts. */
     int64_t requests_per_s, pool_writes_per_s;
 };
 
@@ -123,8 +127,12 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
                                            : SCALE_UNPACED_IOPS;
         const int64_t writes_per_s = requests_per_s * (io->writes_ppb / 1000) / 1000000;
         const int64_t request_us = REQUEST_US + (io->size_bytes / KIB / REQUEST_KIB_PER_US);
-        totals->requests_us_per_s +=
+        const int64_t us_per_s =
             (requests_per_s + (writes_per_s * extra_requests_per_write)) * request_us;
+        totals->requests_us_per_s += us_per_s;
+        if (io->disk <= vm->disk_count && vm->disks[io->disk - 1].on.kind == SCENARIO_DISK) {
+            totals->local_us_per_s += us_per_s;
+        }
         totals->requests_per_s += requests_per_s;
         if (is_pooled) {
             totals->pool_writes_per_s += writes_per_s;
@@ -343,9 +351,10 @@ struct scale_work scale_work(const struct scenario *scenario)
 int64_t scale_exact_ms(const struct scenario *scenario, int64_t seconds, int64_t requests)
 {
     struct totals all_vms = totals_of_all_vms(scenario);
-    const int64_t request_us = all_vms.requests_per_s > 0
-                                   ? all_vms.requests_us_per_s / all_vms.requests_per_s
-                                   : REQUEST_US;
+    const int64_t us_per_s = all_vms.requests_us_per_s - all_vms.local_us_per_s +
+                             (all_vms.local_us_per_s / LOCAL_REQUEST_DIVISOR);
+    const int64_t request_us =
+        all_vms.requests_per_s > 0 ? us_per_s / all_vms.requests_per_s : REQUEST_US;
     all_vms.requests_us_per_s = 0; /* The counted requests replace the assumed ones. */
     const struct scale_work work =
         work_until(scenario, all_vms,

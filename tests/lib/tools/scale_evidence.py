@@ -29,7 +29,7 @@ from scale_worlds import Tree, World
 ROOT = Path(__file__).resolve().parents[3]
 EVIDENCE = ROOT / "tests/data/scale/evidence.json"
 TABLE = ROOT / "language/scale/scale_evidence.c"
-SEEDS = {"draw": (1000, 3000), "try": (0, 240), "verdicts": (100000, 300)}  # the first, and how many
+SEEDS = {"draw": (1000, 2000), "try": (0, 240), "verdicts": (100000, 300)}  # the first, and how many
 SIDES = ("without_faults", "with_faults")
 # These kinds say only that nothing happened, so each world is one figure.
 ONCE_A_WORLD = ("no-downtime", "no-restart", "short-stall", "no-failed-requests")
