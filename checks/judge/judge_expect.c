@@ -176,6 +176,7 @@ static void apply_doubt(struct judge_expect_state *state)
 
 void judge_finish_expectations(struct judge *judge)
 {
+    judge_renew_margins(judge); /* A session has moved its end. */
     for (uint32_t i = 0; i < judge->scenario->expect_count; i++) {
         const struct scenario_expect *expect = &judge->scenario->expect[i];
         struct judge_expect_state *state = &judge->expectations[i];

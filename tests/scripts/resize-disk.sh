@@ -26,7 +26,7 @@ expect_text 'a write lies beyond its disk 1; resize that, then resume replicatio
 expect_text 'disk 1 of files still has 100 GiB at branch'
 expect_exit 0 "$orrery" run "$shipped" --record "$scratch/grows.orr"
 expect_exit 0 "$orrery" run "$scratch/grows.orr"
-expect_exit 0 "$orrery" run "$shipped" --scale 4
+expect_exit 4 "$orrery" run "$shipped" --scale 4 # Nothing fails, but an estimate cannot tell what is lost.
 
 while IFS='|' read -r setting action text; do
     expect_exit 2 "$orrery" run tests/cluster/layouts/nodes.yaml --set "${setting:-name=bad}" \
