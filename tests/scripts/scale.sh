@@ -37,6 +37,7 @@ grep -qE '^lan +25Gbit/s +6[0-9.]+ GiB' "$scratch/out" || fail "what lan carried
 long=("$data/failover.yaml" --set 'timeline=[]' --set end.at=1h --set 'vms.db.guest.io=[{rate: 200/s}]')
 judged() { # VERDICT WORDS EXPECTATION
     expect_exit "$1" "$orrery" run "${long[@]}" --set end.at=1min --scale 64 --set "expect=[$3]" "${@:4}" --json "$scratch/run.json"
+    # shellcheck disable=SC2016
     expect_exit 0 jq -e --arg words "$2" '.decided_by == "estimate" and (.expectations[0].actual | test($words))' "$scratch/run.json"
 }
 judged 0 '^running$' 'db.state == running'
