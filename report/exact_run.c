@@ -22,16 +22,18 @@ static bool is_undecided(const struct run_result *result)
     return is_open;
 }
 
-static int64_t count_requests(const struct run_result *result)
+/* Returns the sum of a property over all parts of one kind. */
+static int64_t sum_of(const struct run_result *result, enum scenario_part_kind kind,
+                      const char *name)
 {
-    const struct property_row *done = property_find(PROPERTY_CLASS(SCENARIO_VM), "io.done");
-    int64_t requests = 0;
-    for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
+    const struct property_row *property = property_find(PROPERTY_CLASS(kind), name);
+    int64_t sum = 0;
+    for (uint32_t i = 0; i < scenario_part_count(result->scenario, kind); i++) {
         const struct expression_value value =
-            judge_value(result->judge, (struct scenario_part){SCENARIO_VM, i}, done);
-        requests += value.known ? value.number : 0;
+            judge_value(result->judge, (struct scenario_part){kind, i}, property);
+        sum += value.known ? value.number : 0;
     }
-    return requests;
+    return sum;
 }
 
 struct exact_run exact_run_after(const struct run_result *estimate)
@@ -41,8 +43,12 @@ struct exact_run exact_run_after(const struct run_result *estimate)
         !is_undecided(estimate)) {
         return (struct exact_run){0};
     }
-    const int64_t ms =
-        scale_exact_ms(scenario, estimate->simulated_ns / SIM_S, count_requests(estimate));
+    const struct scale_counts counts = {
+        .seconds = estimate->simulated_ns / SIM_S,
+        .requests = sum_of(estimate, SCENARIO_VM, "io.done"),
+        .repaired_bytes = sum_of(estimate, SCENARIO_VOLUME, "repaired"),
+    };
+    const int64_t ms = scale_exact_ms(scenario, counts);
     return (struct exact_run){
         .is_needed = true,
         .cpu_ns = min_i64(max_i64(ms, 1), SIM_NEVER / SIM_MS) * SIM_MS,

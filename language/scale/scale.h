@@ -72,9 +72,15 @@ struct scale_work {
     bool moves_disks; /* The timeline has a `move-storage`. */
 };
 struct scale_work scale_work(const struct scenario *scenario);
-/* Predicts the processor time of the exact run in milliseconds, from what an estimate has shown:
- * the run lasts `seconds`, and its guests make `requests` disk requests. */
-int64_t scale_exact_ms(const struct scenario *scenario, int64_t seconds, int64_t requests);
+/* What an estimate has shown of the run at full size. */
+struct scale_counts {
+    int64_t seconds;
+    int64_t requests; /* The disk requests of all guests. */
+    int64_t repaired_bytes;
+};
+/* Predicts the processor time of the exact run in milliseconds. The counts replace what scale_work
+ * has to assume. */
+int64_t scale_exact_ms(const struct scenario *scenario, struct scale_counts counts);
 /* Returns whether the timeline item copies data on storage. */
 bool scale_item_copies(const struct scenario *scenario, const struct scenario_item *item);
 /* Returns whether the run is scaled and the VM's guest writes to its disks, so that only a

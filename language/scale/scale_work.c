@@ -293,7 +293,7 @@ static struct totals totals_of_all_vms(const struct scenario *scenario)
 
 /* Estimates the work of a run that ends as `end` says. */
 static struct scale_work work_until(const struct scenario *scenario, struct totals all_vms,
-                                    const struct scenario_end *end)
+                                    bool with_repairs, const struct scenario_end *end)
 {
     struct scale_work work = {0};
     const int64_t link_mib_per_s = max_i64(scale_host_bps(scenario) / 8 / MIB, 1);
@@ -307,7 +307,8 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
         if (item->of_checkup) {
             break;
         }
-        const struct item_work item_work = estimate_item(scenario, &all_vms, item);
+        struct item_work item_work = estimate_item(scenario, &all_vms, item);
+        item_work.repaired_mib = with_repairs ? item_work.repaired_mib : 0;
         const int64_t seconds = item_work.seconds + (item_work.moved_mib / link_mib_per_s) +
                                 ((item_work.copied_mib + item_work.repaired_mib) / disk_mib_per_s);
         if (item->when != NULL) {
@@ -345,10 +346,10 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
 
 struct scale_work scale_work(const struct scenario *scenario)
 {
-    return work_until(scenario, totals_of_all_vms(scenario), &scenario->end);
+    return work_until(scenario, totals_of_all_vms(scenario), true, &scenario->end);
 }
 
-int64_t scale_exact_ms(const struct scenario *scenario, int64_t seconds, int64_t requests)
+int64_t scale_exact_ms(const struct scenario *scenario, struct scale_counts counts)
 {
     struct totals all_vms = totals_of_all_vms(scenario);
     const int64_t us_per_s = all_vms.requests_us_per_s - all_vms.local_us_per_s +
@@ -356,8 +357,9 @@ int64_t scale_exact_ms(const struct scenario *scenario, int64_t seconds, int64_t
     const int64_t request_us =
         all_vms.requests_per_s > 0 ? us_per_s / all_vms.requests_per_s : REQUEST_US;
     all_vms.requests_us_per_s = 0; /* The counted requests replace the assumed ones. */
-    const struct scale_work work =
-        work_until(scenario, all_vms,
-                   &(struct scenario_end){.kind = SCENARIO_END_AT, .at_ns = seconds * SIM_S});
-    return work.fixed_ms + work.divided_ms + (requests / 1000 * request_us);
+    const struct scale_work work = work_until(
+        scenario, all_vms, false,
+        &(struct scenario_end){.kind = SCENARIO_END_AT, .at_ns = counts.seconds * SIM_S});
+    return work.fixed_ms + work.divided_ms + (counts.requests / 1000 * request_us) +
+           (counts.repaired_bytes / MIB * REPAIRED_MIB_US / 1000);
 }
