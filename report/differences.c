@@ -197,8 +197,9 @@ void differences_print(FILE *out)
 {
     fputs("# Differences that a report names\n\n"
           "These [differences from Windows](hyper-v.md) can change a result. The report of a run "
-          "with a `version` prints\n"
-          "those that it met behind the word `windows`. `orrery docs differences` prints this "
+          "with a `version` counts\n"
+          "those that it met, and `--verbose` lists them behind the word `windows`. `orrery docs "
+          "differences` prints this "
           "page.\n\n"
           "| Name | Versions | It matters when | Difference | Direction of the error |\n"
           "|---|---|---|---|---|\n",

@@ -10,10 +10,10 @@
 #include "language/scenario_machines.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
-#include "report/differences.h"
+#include "report/account.h"
+#include "report/caveats.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
-#include "report/report_validated.h"
 #include "report/report_versions.h"
 #include "report/scale_note.h"
 #include "report/sections.h"
@@ -24,13 +24,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The report of a cluster has at most so many lines, besides consoles and long lists of expectations. */
-#define LINES_MAX            50u
-#define EXPECT_LINES_COUNTED 10u
-#define MORE_LINES           2u
-/* It gives up sentences, down to so many, to have these lines for tables. */
-#define SENTENCES_MIN   6u
-#define TABLE_LINES_MIN 8u
 /* Verdicts of expectations stand in one column where the texts are not longer than this. */
 #define EXPECT_COLUMNS 60u
 #define DEFAULTS_TOLD  3u
@@ -65,11 +58,10 @@ static const char *color_of(enum truth truth)
 
 /* ---- what happened ---------------------------------------------------------------------------------------------------------------- */
 
-static void print_sentence(void *context, const char *text)
+static void print_sentence(struct text_page *page, const char *text)
 {
     static const enum truth truths[] = {
         [RUN_PASS] = TRUTH_TRUE, [RUN_FAIL] = TRUTH_FALSE, [RUN_UNKNOWN] = TRUTH_UNKNOWN};
-    struct text_page *page = context;
     if (!page->begun) {
         const char *word = report_verdict_word(page->result->verdict);
         page->begun = true;
@@ -82,41 +74,19 @@ static void print_sentence(void *context, const char *text)
     report_wrap(page->out, page->indent, page->indent + 2, text);
 }
 
-static void keep_first_unmet(void *context, uint32_t index,
-                             const struct judge_expectation *expectation)
+/* The verdict and the account of the run. Returns how many sentences only --verbose has. */
+static uint32_t print_answer(struct text_page page)
 {
-    uint32_t *first = context;
-    *first = *first == SIM_NONE && expectation->held != TRUTH_TRUE ? index : *first;
-}
-
-static void print_unmet(struct text_page *page, uint32_t index)
-{
-    struct judge_expectation expectation;
-    struct report_text text = {0};
-    judge_expectation(page->result->judge, index, &expectation);
-    report_add(&text,
-               expectation.held == TRUTH_FALSE ? "expected `%s`" REPORT_BUT_IT_WAS
-                                               : "`%s` is undecided: ",
-               page->result->scenario->expect[index].text);
-    report_add_actual(&text, page->result, index, &expectation);
-    print_sentence(page, text.bytes);
-}
-
-/* The verdict and `most` sentences, of which the last says what the verdict rests on. Returns how
- * many found no room. */
-static uint32_t print_answer(struct text_page page, uint32_t most)
-{
+    struct account account;
     struct unasked unasked;
-    uint32_t unmet = SIM_NONE;
-    unasked_find(page.result, &unasked);
-    if (strcmp(page.result->failed_by, "oracle") != 0 && !page.result->interrupted) {
-        report_each_expectation(page.result, keep_first_unmet, &unmet);
+    account_open(&account, page.result, !page.result->verbose);
+    for (uint32_t i = 0; i < account.count; i++) {
+        print_sentence(&page, account.lines[i].text);
     }
-    most -= most != SENTENCES_ALL && (unasked.count > 0 || unmet != SIM_NONE);
-    const uint32_t omitted = report_happened(page.result, most, print_sentence, &page);
-    if (unmet != SIM_NONE) {
-        print_unmet(&page, unmet);
-    } else if (unasked.count > 0) {
+    const uint32_t omitted = account.omitted;
+    account_close(&account);
+    unasked_find(page.result, &unasked);
+    if (unasked.count > 0) {
         print_sentence(&page, unasked.sentence.bytes);
     }
     for (uint32_t i = 0; i < unasked.count; i++) { /* indented as in a scenario */
@@ -179,7 +149,7 @@ static void print_each_migration(const struct text_page *page, uint32_t begun)
     }
 }
 
-/* The line `version` then names the settings that decided how long the moves took. */
+/* The paragraph on defaults then names the settings that decided how long the moves took. */
 static bool names_a_version(const struct scenario *scenario)
 {
     bool named = false;
@@ -308,7 +278,7 @@ void report_add_actual(struct report_text *text, const struct run_result *result
         report_add(text, "%s", expectation->actual);
     }
     if (expectation->held == TRUTH_FALSE && expectation->decided_at != SIM_NEVER) {
-        report_add(text, ", at %s", report_moment(expectation->decided_at, figure));
+        report_add(text, ", at %s", report_when(result, expectation->decided_at, figure));
     }
 }
 
@@ -369,28 +339,18 @@ static void print_expectations(const struct text_page *page)
     report_each_expectation(page->result, print_expectation, &all);
 }
 
-/* How far the run can be trusted where nobody has measured it. */
-static void print_validated(const struct text_page *page)
-{
-    struct report_validated validated;
-    struct report_text text = {0};
-    report_validate(page->result, &validated);
-    report_validated_text(&validated, &text);
-    fputs("model   ", page->out);
-    report_wrap(page->out, EXPECT_INDENT, EXPECT_INDENT, text.bytes);
-}
-
-struct version_lines {
+struct default_lines {
     FILE *out;
-    const char *label;
+    bool begun;
 };
 
-static void print_version_line(void *context, const char *text)
+static void print_default(void *context, const char *text)
 {
-    struct version_lines *lines = context;
-    fprintf(lines->out, "%-*s", EXPECT_INDENT, lines->label);
+    struct default_lines *lines = context;
+    fprintf(lines->out, lines->begun ? "%-*s" : "\n%-*s", EXPECT_INDENT,
+            lines->begun ? "" : "default");
     report_wrap(lines->out, EXPECT_INDENT, EXPECT_INDENT + 2, text);
-    lines->label = "";
+    lines->begun = true;
 }
 
 /* The last lines of each machine's console, and how it ended. */
@@ -423,25 +383,18 @@ static void print_consoles(const struct text_page *page)
 
 /* ---- the whole ------------------------------------------------------------------------------------------------------------------------------ */
 
-static void keep_first(void *context, const char *sentence)
-{
-    struct report_text *text = context;
-    if (text->length == 0) {
-        report_add(text, "%s", sentence);
-    }
-}
-
 void report_headline(const struct run_result *result, char *out, size_t capacity)
 {
     static const char more[] = " ...";
-    struct report_text first = {0};
-    report_happened(result, REPORT_SENTENCES, keep_first, &first);
+    struct account account;
+    account_open(&account, result, true);
     size_t room = capacity - strlen(more);
     if ((size_t)snprintf(out, room, "%s%s: %s", report_verdict_word(result->verdict),
                          scale_note_of(result->scenario).divisor > 1 ? " (scaled)" : "",
-                         first.bytes) >= room) {
+                         account_worst(&account)) >= room) {
         memcpy(strrchr(out, ' '), more, sizeof more);
     }
+    account_close(&account);
 }
 
 /* The first moment at which something was wrong for good; SIM_NEVER: only the end. */
@@ -521,34 +474,22 @@ static void print_exact_command(FILE *out, const struct run_result *result)
     }
 }
 
-/* What the result depends on, and how far it can be trusted. */
-static void print_limits(const struct text_page *page)
-{
-    const struct run_result *result = page->result;
-    report_versions_tell(result, result->verbose ? UINT32_MAX : DEFAULTS_TOLD, print_version_line,
-                         &(struct version_lines){page->out, "version"});
-    differences_tell(result, print_version_line, &(struct version_lines){page->out, "windows"});
-    if (result->real != NULL) {
-        fputs("real    ", page->out);
-        report_wrap(page->out, EXPECT_INDENT, EXPECT_INDENT, result->real);
-    } else {
-        print_validated(page);
-    }
-    scale_note_print(page->out, scale_note_of(result->scenario), result->scenario);
-}
-
-static void print_omitted(FILE *out, uint32_t sentences, const struct text_tables *tables)
+/* Says in one line what --verbose adds. */
+static void print_omitted(const struct text_page *page, uint32_t sentences, bool has_caveats)
 {
     static const char lead[] = "more    --verbose adds ";
     struct report_text list = {0};
     char figure[REPORT_FIGURE_BYTES];
-    if (sentences > 0) {
-        report_add(&list, "%s", report_plural(sentences, "sentence", "sentences", figure));
+    if (has_caveats) {
+        report_add(&list, "caveats");
     }
-    text_tables_add_omitted(&list, tables);
+    if (sentences > 0) {
+        report_add(&list, "%s%s", has_caveats ? ", " : "",
+                   report_plural(sentences, "sentence", "sentences", figure));
+    }
+    text_tables_add_omitted(&list, page->result, REPORT_COLUMNS - strlen(lead));
     if (list.length > 0) {
-        fputs(lead, out);
-        report_wrap(out, sizeof lead - 1, EXPECT_INDENT, list.bytes);
+        fprintf(page->out, "%s%s\n", lead, list.bytes);
     }
 }
 
@@ -564,52 +505,15 @@ static void print_commands(const struct text_page *page)
     }
 }
 
-static uint32_t lines_of(const struct run_result *result, void (*print)(const struct text_page *))
-{
-    struct line_counter counter;
-    line_counter_init(&counter);
-    print(&(struct text_page){.out = counter.out, .result = result});
-    return line_counter_close(&counter);
-}
-
-static uint32_t lines_of_answer(const struct run_result *result, uint32_t sentences)
-{
-    struct line_counter counter;
-    line_counter_init(&counter);
-    (void)print_answer((struct text_page){.out = counter.out, .result = result}, sentences);
-    return line_counter_close(&counter);
-}
-
-/* Shortens the tables to LINES_MAX, and returns the number of sentences. */
-static uint32_t fit(const struct run_result *result, struct text_tables *tables)
-{
-    const uint32_t expected = lines_of(result, print_expectations);
-    uint32_t taken = (expected < EXPECT_LINES_COUNTED ? expected : EXPECT_LINES_COUNTED) +
-                     lines_of(result, print_oracles) + lines_of(result, print_limits) + MORE_LINES +
-                     lines_of(result, print_commands);
-    const uint32_t wanted = taken + text_tables_least(tables) + TABLE_LINES_MIN;
-    uint32_t sentences = REPORT_SENTENCES;
-    while (sentences > SENTENCES_MIN && wanted + lines_of_answer(result, sentences) > LINES_MAX) {
-        sentences--;
-    }
-    taken += lines_of_answer(result, sentences) + lines_of(result, print_migrations);
-    text_tables_fit(tables, taken < LINES_MAX ? LINES_MAX - taken : 0);
-    return sentences;
-}
-
 bool report_print(FILE *out, const struct run_result *result, bool color)
 {
     const struct text_page page = {.out = out, .color = color, .result = result};
-    struct text_tables tables;
-    uint32_t sentences = result->verbose ? SENTENCES_ALL : REPORT_SENTENCES;
-    text_tables_init(&tables, result);
-    if (!result->verbose && result->scenario->cluster_count > 0) {
-        sentences = fit(result, &tables);
-    }
-    const uint32_t omitted = print_answer(page, sentences);
-    text_tables_print(out, &tables, true);
+    const uint32_t omitted = print_answer(page);
+    text_tables_print(out, result, true);
+    report_versions_tell(result, result->verbose ? UINT32_MAX : DEFAULTS_TOLD, print_default,
+                         &(struct default_lines){.out = out});
     print_migrations(&page);
-    text_tables_print(out, &tables, false);
+    text_tables_print(out, result, false);
     print_consoles(&page);
     if (result->verbose || !scenario_boots_images(result->scenario)) {
         print_table(&page, report_pcs(result));
@@ -617,8 +521,7 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     }
     print_oracles(&page);
     print_expectations(&page);
-    print_limits(&page);
-    print_omitted(out, omitted, &tables);
+    print_omitted(&page, omitted, caveats_print(out, result));
     print_commands(&page);
     return ferror(out) == 0;
 }

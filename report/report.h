@@ -1,6 +1,6 @@
 /* report/report.h - a run in words, and as JSON: from what judge and oracles made of its records.
  *
- * First what happened, the worst at the top; then who was down; then the rounds of each migration with the pause there would have been; then why; what
+ * First what failed, the orders and all harm (account.h); then who was down; then the rounds of each migration with the pause there would have been; then why; what
  * was expected; and one command that repeats it. */
 #ifndef ORRERY_TESTBED_REPORT_H
 #define ORRERY_TESTBED_REPORT_H

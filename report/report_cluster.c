@@ -17,6 +17,7 @@
 #define LOST_OBJECTS_MAX 6u
 
 struct subject {
+    const struct run_result *result;
     const struct scenario *scenario;
     const struct scenario_cluster *cluster;
     const struct judge_cluster *facts;
@@ -27,8 +28,12 @@ struct subject {
 
 static struct subject subject_of(const struct run_result *result, uint32_t index)
 {
-    return (struct subject){result->scenario, &result->scenario->clusters[index],
-                            judge_cluster(result->judge, index), result->real != NULL, false};
+    return (struct subject){result,
+                            result->scenario,
+                            &result->scenario->clusters[index],
+                            judge_cluster(result->judge, index),
+                            result->real != NULL,
+                            false};
 }
 
 static const char *name_of(const struct subject *subject, int64_t member)
@@ -63,7 +68,7 @@ static void add_instant(struct report_text *text, const struct subject *subject,
 {
     char figure[REPORT_FIGURE_BYTES];
     report_add(text, "%s %s", before,
-               report_moment(subject->is_vague ? at - at % SIM_S : at, figure));
+               report_when(subject->result, subject->is_vague ? at - at % SIM_S : at, figure));
 }
 
 /* Returns the member that an event is about. For an event of the quorum or the witness, returns
@@ -571,8 +576,5 @@ static bool concerns(const struct run_result *result)
     return false;
 }
 
-const struct report_section report_section_cluster = {.title = "Cluster membership",
-                                                      .rank = SECTION_EXPLAINS,
-                                                      .tell = tell,
-                                                      .show = show,
-                                                      .concerns = concerns};
+const struct report_section report_section_cluster = {
+    .title = "Cluster membership", .tell = tell, .show = show, .concerns = concerns};

@@ -1,7 +1,6 @@
 /* What disks did in a run, and what the VMs on them felt: two tables and a sentence, for the report and for the page. */
 #include "checks/judge/judge_disks.h"
 #include "checks/judge/judge_replica.h"
-#include "checks/judge/judge_volumes.h"
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_storage.h"
 #include "language/scenario_vms.h"
@@ -10,6 +9,9 @@
 #include "san/disk/disk_load.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
+
+#define FEW_ROWS 3u
 
 /* "12.3 MiB/s" */
 static void add_rate(struct report_table *table, uint64_t bytes, sim_time time)
@@ -129,53 +131,6 @@ bool report_add_vm_disks(struct report_text *text, const struct run_result *resu
     }
     free(vms);
     return count > 0;
-}
-
-/* Whatever else happened, the headline says who had no disk for seconds. */
-static void tell_stalls(const struct teller *teller)
-{
-    char figure[REPORT_FIGURE_BYTES];
-    const struct judge_disks *worst = NULL;
-    const char *name = NULL;
-    uint32_t stalled = 0, nearly = 0;
-    uint64_t failed = 0;
-    for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
-        const struct judge_disks *disks = judge_disks(teller->judge, i);
-        sim_time stall = disks->stall_until - disks->stall_from;
-        nearly += stall > SIM_S / 2 && stall < SIM_S;
-        /* The wait for an administrator is no part of a stall; the volume's sentence has both. */
-        if (stall < SIM_S ||
-            (teller->scenario->volume_count > 0 && judge_held_vm(teller->judge, i)->left_ns > 0)) {
-            continue;
-        }
-        stalled++;
-        failed += disks->failed;
-        if (worst == NULL || stall > worst->stall_until - worst->stall_from) {
-            worst = disks;
-            name = teller->scenario->vms[i].label.shown;
-        }
-    }
-    if (worst == NULL) {
-        return;
-    }
-    struct report_text text = {0};
-    report_add(&text, "%s had no disk for %s", name,
-               report_time(worst->stall_until - worst->stall_from, figure));
-    report_add(&text, ", from %s%s", report_moment(worst->stall_from, figure),
-               worst->stall_cut_off ? " until it stopped or the run ended" : "");
-    /* A stall of about a second ends just below that for many of its VMs. */
-    nearly = worst->stall_until - worst->stall_from < 2 * SIM_S ? nearly : 0;
-    if (stalled + nearly > 1) {
-        report_add(&text, "; %s stalled for %s",
-                   report_plural(stalled + nearly - 1, "other VM", "other VMs", figure),
-                   nearly > 0 ? "over half a second" : "a second or more");
-    }
-    if (failed > 0) {
-        report_add(&text, "; %s failed", report_plural(failed, "request", "requests", figure));
-    }
-    teller_say_as(teller, &text,
-                  (struct sentence_traits){.harm = HARM_INTERRUPTION,
-                                           .size = worst->stall_until - worst->stall_from});
 }
 
 /* ---- disks --------------------------------------------------------------------------------------------------------- */
@@ -348,14 +303,28 @@ static void tell(const struct teller *teller)
                           (struct sentence_traits){HARM_LOST_DATA, (int64_t)lost, "ledger", name});
         }
     }
-    tell_stalls(teller);
+    report_tell_waits(teller);
+}
+
+/* Returns how many VMs have a row if the disks are not the main matter: those that stalled. */
+static uint32_t rows_beside_story(const struct run_result *result)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
+        const struct judge_disks *disks = judge_disks(result->judge, i);
+        count += disks->stall_until - disks->stall_from >= REPORT_STALL_NS;
+    }
+    return count < FEW_ROWS ? FEW_ROWS : MIN(count, SECTION_ROWS);
 }
 
 static void show(struct report_page *page)
 {
-    page->table(page, report_vm_disks(page->result, page->rows_max));
-    if (page->rows_max >= SECTION_ROWS ||
-        any_expectation_mentions(page->result->scenario, "/disk")) {
+    const bool is_aside = page->rows_max == SECTION_ROWS &&
+                          page->result->scenario->cluster_count > 0 &&
+                          report_has_story(page->result);
+    page->table(page, report_vm_disks(page->result,
+                                      is_aside ? rows_beside_story(page->result) : page->rows_max));
+    if (!is_aside || any_expectation_mentions(page->result->scenario, "/disk")) {
         page->table(page, report_disks(page->result, page->rows_max));
     }
 }
@@ -368,7 +337,6 @@ static void show_ledgers(struct report_page *page)
 }
 
 const struct report_section report_section_disks = {.title = "Disks",
-                                                    .rank = SECTION_EXPLAINS,
                                                     .tell = tell,
                                                     .show = show,
                                                     .concerns = concerns,

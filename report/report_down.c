@@ -20,7 +20,7 @@
 
 #define ROWS_MIN   16U /* Enough rows for the VMs of one host. */
 #define OPEN_ROWS  6U  /* If more VMs never ran again, a long table gives only their names. */
-#define NAMES_TOLD 24U
+#define NAMES_TOLD 96U
 
 struct row {
     const struct outage *outage;
@@ -151,7 +151,7 @@ static void add_row(struct report_table *table, const struct run_result *result,
     const struct outage *outage = row->outage;
     char figure[REPORT_FIGURE_BYTES];
     report_cell(table, "%s", row->name);
-    report_cell(table, "%s", report_moment(outage->began, figure));
+    report_cell(table, "%s", report_when(result, outage->began, figure));
     report_cell(table, "%s", is_open(row) ? "to the end" : report_time(row->length, figure));
     report_cell(table, "%s", nodes[outage->from].label.shown);
     report_cell(table, "%s", outage->to != SIM_NONE ? nodes[outage->to].label.shown : "-");
@@ -165,8 +165,7 @@ static void show_names(struct report_page *page, const char *lead, const char **
     struct report_text text = {0};
     if (count > 0) {
         report_add(&text, "%s", lead);
-        name_list_add(&text, names, count,
-                      page->rows_max < SECTION_ROWS ? page->rows_max : NAMES_TOLD);
+        name_list_add(&text, names, count, NAMES_TOLD);
         report_add(&text, ".");
         page->paragraph(page, &text);
     }
@@ -291,27 +290,45 @@ bool report_is_intended(const struct run_result *result, const struct outage *ou
                                             !follows_fault(result, outage->began);
 }
 
-void report_tell_longest_outage(const struct teller *teller)
+static void tell_longest_outage(const struct teller *teller, const struct outage *outage)
 {
-    struct row longest = {.length = SIM_S - 1};
+    const struct row row = row_of(teller->result, outage);
+    const bool is_down = is_listed(outage);
+    struct report_text text = {0};
     char length[REPORT_FIGURE_BYTES];
     char began[REPORT_FIGURE_BYTES];
+    if (sentences_cover_downtime(teller->sentences, row.name, row.length)) {
+        return;
+    }
+    const char *verb = is_down ? "was down for" : "was paused for";
+    report_add(&text, "%s %s %s from %s", row.name, verb, report_time(row.length, length),
+               report_when(teller->result, outage->began, began));
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){HARM_INTERRUPTION, row.length, verb, row.name});
+    teller_set_gist(teller, row.name, verb,
+                    is_down ? "were down for up to" : "were paused for up to", row.length, "");
+}
+
+void report_tell_longest_outages(const struct teller *teller)
+{
+    const uint32_t count = teller->scenario->vm_count;
+    const struct outage **longest =
+        (const struct outage **)calloc((size_t)count + 1, sizeof(const struct outage *));
+    SIM_ASSERT(longest != NULL);
     for (const struct outage *o = judge_outages(teller->judge); o != NULL; o = o->next) {
-        if (o->ended != SIM_NEVER && o->ended - o->began > longest.length &&
+        const sim_time known =
+            longest[o->vm] != NULL ? outage_length(teller->judge, longest[o->vm]) : SIM_S - 1;
+        if (o->ended != SIM_NEVER && o->ended - o->began > known &&
             !report_is_intended(teller->result, o)) {
-            longest = row_of(teller->result, o);
+            longest[o->vm] = o;
         }
     }
-    if (longest.outage != NULL &&
-        !sentences_mention(teller->sentences, longest.name, longest.length)) {
-        struct report_text text = {0};
-        report_add(&text, "%s was %s for %s from %s", longest.name,
-                   is_listed(longest.outage) ? "down" : "paused",
-                   report_time(longest.length, length),
-                   report_moment(longest.outage->began, began));
-        teller_say_as(teller, &text,
-                      (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = longest.length});
+    for (uint32_t vm = 0; vm < count; vm++) {
+        if (longest[vm] != NULL) {
+            tell_longest_outage(teller, longest[vm]);
+        }
     }
+    free((void *)longest);
 }
 
 static bool is_down_at(const struct judge *judge, uint32_t vm, sim_time at)
@@ -354,4 +371,4 @@ static void tell(const struct teller *teller)
 }
 
 const struct report_section report_section_down = {
-    .title = "Who was down", .rank = SECTION_ANSWERS, .leads = true, .tell = tell, .show = show};
+    .title = "Who was down", .leads = true, .tell = tell, .show = show};

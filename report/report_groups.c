@@ -6,18 +6,23 @@
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
 #include "report/late_lease.h"
+#include "report/name_list.h"
+#include "report/outage_times.h"
 #include "report/report_private.h"
 #include "report/sections.h"
+#include "sim/assert.h"
 
 #include <inttypes.h>
 #include <jansson.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-#define INCIDENTS_MAX  64u
-#define INCIDENTS_TOLD 6u
-#define MOVES_TOLD     4u
-#define NAMES_TOLD     3u
-#define TOGETHER_NS    (2 * SIM_S)
+#define WAITS_TOLD   6u
+#define MOVES_TOLD   4u
+#define NAMES_TOLD   3u
+#define ENTRIES_TOLD 6u
+#define TOGETHER_NS  (2 * SIM_S)
 
 /* A set of distinct names. The first few are kept sorted for printing. */
 struct names {
@@ -38,10 +43,8 @@ struct incident {
 
 struct incidents {
     struct arena arena;
-    struct incident items[INCIDENTS_MAX];
+    struct incident *items;
     uint32_t count;
-    /* The number of all outages, including those that did not fit into `items`. */
-    uint32_t outages;
 };
 
 /* Adds a name to the set, unless the same pointer is in it. The first NAMES_TOLD names are also
@@ -80,6 +83,24 @@ static void add_names(struct report_text *text, const struct names *names, const
                                           : " and ",
                    names->first[i]);
     }
+}
+
+/* Appends the names in brackets, if add_names has only counted them. */
+static void add_name_list(struct report_text *text, const struct names *names)
+{
+    if (names->count <= NAMES_TOLD) {
+        return;
+    }
+    const char **list = (const char **)calloc(names->count, sizeof *list);
+    uint32_t count = 0;
+    SIM_ASSERT(list != NULL);
+    for (const struct seen_name *each = names->seen; each != NULL; each = each->next) {
+        list[count++] = each->name;
+    }
+    report_add(text, " (");
+    name_list_add(text, list, count, ENTRIES_TOLD);
+    report_add(text, ")");
+    free((void *)list);
 }
 
 /* ---- incidents ---- */
@@ -131,19 +152,14 @@ static bool belong_together(const struct scenario *scenario, const struct outage
            same_wait;
 }
 
-/* Adds an outage to the incident that it belongs to, or starts a new one. If that would exceed
- * INCIDENTS_MAX, the outage is only counted. */
+/* Adds an outage to the incident that it belongs to, or starts a new one. */
 static void add_outage(const struct run_result *result, const struct outage *outage,
                        struct incidents *all)
 {
     const struct scenario *scenario = result->scenario;
     uint32_t at = 0;
-    all->outages++;
     while (at < all->count && !belong_together(scenario, all->items[at].longest, outage)) {
         at++;
-    }
-    if (at == INCIDENTS_MAX) {
-        return;
     }
     struct incident *incident = &all->items[at];
     if (at == all->count ||
@@ -163,6 +179,7 @@ static void add_outage(const struct run_result *result, const struct outage *out
 static void gather(const struct run_result *result, struct incidents *all)
 {
     memset(all, 0, sizeof *all);
+    all->items = arena_alloc(&all->arena, (report_outage_count(result) + 1) * sizeof *all->items);
     for (int ended = 0; ended < 2; ended++) {
         for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
             if (is_told(result, o) && (o->ended != SIM_NEVER) == ended) {
@@ -236,15 +253,45 @@ static void add_because(struct report_text *text, struct cause cause, const stru
     }
 }
 
+/* Adds the sentence about an incident. Those that ended can be joined if they had the same kind of
+ * cause and the same outcome. */
+static void say_incident(const struct teller *teller, const struct incident *incident,
+                         const struct report_text *text)
+{
+    const struct outage *outage = incident->longest;
+    const sim_time length = outage_length(teller->judge, outage);
+    const bool many = incident->vms.count > 1;
+    struct report_text names = {0};
+    add_names(&names, &incident->vms, "VMs");
+    if (outage->ended == SIM_NEVER) {
+        teller_say_as(
+            teller, text,
+            (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = incident->vms.count});
+        report_add(&names, " %s still down at the end", many ? "were" : "was");
+        sentences_set_gist(teller->sentences, names.bytes, NULL);
+    } else {
+        struct report_text like = cause_text(cause_of(outage));
+        report_add(&like, ", %s", outcome_of(outage));
+        teller_say_as(teller, text,
+                      (struct sentence_traits){HARM_INTERRUPTION, length, like.bytes, ""});
+        teller_set_gist(teller, names.bytes, many ? "were down for up to" : "was down for",
+                        "were down for up to", length, "");
+    }
+    for (const struct seen_name *vm = incident->vms.seen; vm != NULL; vm = vm->next) {
+        sentences_add_subject(teller->sentences, vm->name);
+    }
+}
+
 static void tell_incident(const struct teller *teller, const struct incident *incident)
 {
     const struct outage *outage = incident->longest;
     struct report_text text = {0};
     char length[REPORT_FIGURE_BYTES], began[REPORT_FIGURE_BYTES];
     bool many = incident->vms.count > 1;
-    report_moment(outage->began, began);
+    report_when(teller->result, outage->began, began);
     add_names(&text, &incident->vms, "VMs");
     if (outage->ended == SIM_NEVER) {
+        add_name_list(&text, &incident->vms);
         report_add(&text, " %s been down since %s", many ? "have" : "has", began);
     } else {
         report_add(&text, " %s %s from %s", many ? "were down for up to" : "was down for",
@@ -267,12 +314,7 @@ static void tell_incident(const struct teller *teller, const struct incident *in
         }
         report_add(&text, "%s", why);
     }
-    struct sentence_traits traits = {HARM_INTERRUPTION, outage_length(teller->judge, outage), NULL,
-                                     NULL};
-    if (outage->ended == SIM_NEVER) {
-        traits = (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = incident->vms.count};
-    }
-    teller_say_as(teller, &text, traits);
+    say_incident(teller, incident, &text);
 }
 
 /* ---- moves ---- */
@@ -296,7 +338,8 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
     const char *verb = move->completed      ? "moved"
                        : move->request == 0 ? "proposed to move"
                                             : "tried to move";
-    report_add(&text, "at %s the cluster %s %s to %s", report_moment(move->began, figure), verb,
+    report_add(&text, "at %s the cluster %s %s to %s",
+               report_when(teller->result, move->began, figure), verb,
                teller->scenario->vms[move->vm].label.shown, teller_node(teller, move->to));
     if (move->reason == REASON_ADMINISTRATOR && judge_patch_has_move(teller->judge, move)) {
         report_add(&text, " because the patch refilled that node");
@@ -311,7 +354,13 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
     } else if (move->reason == REASON_BALANCE) {
         add_loads(&text, teller, move);
     }
-    teller_say(teller, &text);
+    struct sentence_traits traits = teller->traits;
+    if (move->completed) {
+        traits =
+            (struct sentence_traits){HARM_NONE, move->downtime, group_reason_words[move->reason],
+                                     teller->scenario->vms[move->vm].label.shown};
+    }
+    teller_say_as(teller, &text, traits);
 }
 
 static uint32_t count_moves(const struct judge *judge)
@@ -380,7 +429,8 @@ static void tell_second_copies(const struct teller *teller)
     }
     report_add(&text, "%s ran twice, on %s and %s, from %s", scenario->vms[copy->vm].label.shown,
                scenario->nodes[copy->first_node].label.shown,
-               scenario->nodes[copy->node].label.shown, report_moment(copy->began, figure));
+               scenario->nodes[copy->node].label.shown,
+               report_when(teller->result, copy->began, figure));
     if (copy->ended != SIM_NEVER) {
         report_add(
             &text, " for %s; the copy on %s went on",
@@ -400,17 +450,9 @@ static void tell_second_copies(const struct teller *teller)
 static void tell(const struct teller *teller)
 {
     struct incidents all;
-    struct report_text text = {0};
-    char figure[REPORT_FIGURE_BYTES];
     gather(teller->result, &all);
-    for (uint32_t i = 0; i < all.count && i < INCIDENTS_TOLD; i++) {
+    for (uint32_t i = 0; i < all.count; i++) {
         tell_incident(teller, &all.items[i]);
-        all.outages -= all.items[i].vms.count;
-    }
-    if (all.count > INCIDENTS_TOLD) {
-        report_add(&text, "--json lists %s",
-                   report_plural(all.outages, "more outage", "more outages", figure));
-        teller_say(teller, &text);
     }
     arena_close(&all.arena);
     tell_second_copies(teller);
@@ -422,31 +464,55 @@ static void tell(const struct teller *teller)
 static const char *const part_names[OUTAGE_PARTS] = {"detection", "lease", "fencing",
                                                      "placement", "start", "boot"};
 
+static bool has_parts(const struct outage *outage)
+{
+    return outage->restarted && outage->part_ended[OUTAGE_START] != 0;
+}
+
+static void add_part(struct report_table *table, sim_time ns)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    report_cell(table, "%s", ns >= SIM_MS ? report_time(ns, figure) : "-");
+}
+
 /* Returns a table that divides the longest outage of each incident into its phases, for those that
  * ended in a restart. Returns NULL if it would have no rows. */
 static struct report_table *parts_table(const struct report_page *page, const struct incidents *all)
 {
-    struct report_table *table = NULL;
-    char figure[REPORT_FIGURE_BYTES];
-    for (uint32_t i = 0; i < all->count && i < page->rows_max; i++) {
-        const struct outage *outage = all->items[i].longest;
-        if (!outage->restarted || outage->part_ended[OUTAGE_START] == 0) {
+    const struct incident *end = all->items + MIN(all->count, page->rows_max);
+    bool has_rows = false;
+    bool lacked_quorum = false;
+    for (const struct incident *each = all->items; each < end; each++) {
+        has_rows |= has_parts(each->longest);
+        lacked_quorum |= has_parts(each->longest) &&
+                         outage_times_of(page->result, each->longest).no_quorum >= SIM_MS;
+    }
+    if (!has_rows) {
+        return NULL;
+    }
+    struct report_table *table = report_table_new(lacked_quorum ? "lrrrrrrrr" : "lrrrrrrr");
+    report_cell(table, "slowest");
+    report_cell(table, "downtime");
+    if (lacked_quorum) {
+        report_cell(table, "no quorum");
+    }
+    for (uint32_t part = 0; part < OUTAGE_PARTS; part++) {
+        report_cell(table, "%s", part_names[part]);
+    }
+    report_row(table, NULL);
+    for (const struct incident *each = all->items; each < end; each++) {
+        const struct outage *outage = each->longest;
+        if (!has_parts(outage)) {
             continue;
         }
-        if (table == NULL) {
-            table = report_table_new("lrrrrrrr");
-            report_cell(table, "slowest");
-            report_cell(table, "downtime");
-            for (uint32_t part = 0; part < OUTAGE_PARTS; part++) {
-                report_cell(table, "%s", part_names[part]);
-            }
-            report_row(table, NULL);
-        }
+        const struct outage_times times = outage_times_of(page->result, outage);
         report_cell(table, "%s", page->result->scenario->vms[outage->vm].label.shown);
-        report_cell(table, "%s", report_time(outage->ended - outage->began, figure));
+        add_part(table, outage->ended - outage->began);
+        if (lacked_quorum) {
+            add_part(table, times.no_quorum);
+        }
         for (enum outage_part part = 0; part < OUTAGE_PARTS; part++) {
-            sim_time ns = outage_part(outage, part);
-            report_cell(table, "%s", ns >= SIM_MS ? report_time(ns, figure) : "-");
+            add_part(table, times.parts[part]);
         }
         report_row(table, NULL);
     }
@@ -465,7 +531,7 @@ static struct report_table *moves_table(const struct report_page *page)
     }
     report_row(table, NULL);
     for (uint32_t row = 0; move != NULL && row < page->rows_max; move = move->next, row++) {
-        report_cell(table, "%s", report_moment(move->began, figure));
+        report_cell(table, "%s", report_when(page->result, move->began, figure));
         report_cell(table, "%s", scenario->vms[move->vm].label.shown);
         report_cell(table, "%s", scenario->nodes[move->from].label.shown);
         report_cell(table, "%s", scenario->nodes[move->to].label.shown);
@@ -513,7 +579,7 @@ static void show(struct report_page *page)
     struct report_text text = {0};
     gather(page->result, &all);
     page->table(page, parts_table(page, &all));
-    for (uint32_t i = 0; i < all.count && i < INCIDENTS_TOLD; i++) {
+    for (uint32_t i = 0; i < all.count && i < WAITS_TOLD; i++) {
         const struct outage *outage = all.items[i].longest;
         if (outage->restarted && outage->waited != NULL) {
             report_add(&text, "%s%s had to wait (%s).", text.length > 0 ? " " : "",
@@ -525,7 +591,7 @@ static void show(struct report_page *page)
     const uint32_t moves = page->rows_max > SECTION_ROWS
                                ? count_moves(page->result->judge)
                                : count_moves_beside_patches(page->result->judge);
-    if (moves > MOVES_TOLD && page->rows_max >= SECTION_ROWS) {
+    if (moves > MOVES_TOLD) {
         page->table(page, moves_table(page));
     }
 }
@@ -550,6 +616,9 @@ static const struct report_field part_fields[] = {
     {"placement_ns", FIELD_INTEGER, .meaning = "Until the VM had an owner."},
     {"start_ns", FIELD_INTEGER, .meaning = "Until it had disks and memory, and it was its turn."},
     {"boot_ns", FIELD_INTEGER, .meaning = "Until it had booted."},
+    {"no_quorum_ns", FIELD_INTEGER,
+     .meaning = "While its cluster had no power or no quorum. The other parts leave this time out.",
+     .may_miss = true},
     {0},
 };
 
@@ -584,11 +653,12 @@ static json_t *outage_json(const struct run_result *result, const struct outage 
         (json_int_t)outage->began, "downtime_ns", (json_int_t)outage_length(result->judge, outage),
         "cause", cause.bytes, "outcome", outcome_of(outage), "waited", outage->waited);
     if (outage->restarted) {
+        const struct outage_times times = outage_times_of(result, outage);
         json_t *parts = json_object();
         for (enum outage_part part = 0; part < OUTAGE_PARTS; part++) {
-            json_object_set_new(parts, part_fields[part].name,
-                                json_integer(outage_part(outage, part)));
+            json_object_set_new(parts, part_fields[part].name, json_integer(times.parts[part]));
         }
+        json_object_set_new(parts, part_fields[OUTAGE_PARTS].name, json_integer(times.no_quorum));
         json_object_set_new(object, "parts", parts);
     }
     return object;
@@ -611,7 +681,6 @@ static void json(json_t *document, const struct run_result *result)
 
 const struct report_section report_section_groups = {
     .title = "Failovers and moves",
-    .rank = SECTION_ANSWERS,
     .leads = true,
     .tell = tell,
     .show = show,

@@ -77,4 +77,4 @@ static void show(struct report_page *page)
 }
 
 const struct report_section report_section_guest_migrations = {
-    .title = "Migrations in guests", .rank = SECTION_ANSWERS, .tell = tell, .show = show};
+    .title = "Migrations in guests", .tell = tell, .show = show};

@@ -10,6 +10,7 @@
 #include "language/scenario_sites.h"
 #include "language/scenario_vms.h"
 #include "language/schema.h"
+#include "report/item_words.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
 #include "report/sections.h"
@@ -33,18 +34,25 @@ struct expression_value report_value(const struct run_result *result, struct sce
 static void turn_to(const struct teller *teller, uint32_t item)
 {
     const struct scenario_item *own = &teller->scenario->timeline[item];
-    const struct judge_item *seen = judge_item(teller->judge, item);
-    enum sentence_topic topic = TOPIC_FAILED_ORDER;
-    if (own->kind == SCENARIO_FAULT) {
+    enum sentence_topic topic = TOPIC_ORDER;
+    if (item_role_of(own) == ITEM_BREAKS) {
         topic = TOPIC_FAULT;
     } else if (action_of(own)->is_traffic) {
         topic = TOPIC_TRAFFIC;
-    } else if (seen->ended_at != SIM_NEVER &&
+    } else if (own->kind == SCENARIO_POWER &&
+               judge_item(teller->judge, item)->ended_at != SIM_NEVER &&
                judge_result(teller->judge, item).outcome == OUTCOME_SUCCEEDED) {
-        topic = own->kind == SCENARIO_POWER ? TOPIC_OTHER
-                                            : TOPIC_ORDER; /* that has no result to tell */
+        topic = TOPIC_OTHER; /* that has no result to tell */
     }
     teller->sentences->topic = topic;
+    teller->sentences->item = own->name;
+}
+
+/* The next sentences are about no item. */
+static void turn_away(const struct teller *teller, enum sentence_topic topic)
+{
+    teller->sentences->topic = topic;
+    teller->sentences->item = NULL;
 }
 
 /* ---- migrations -------------------------------------------------------------------------------------------------------------- */
@@ -180,8 +188,8 @@ static void tell_failure(const struct teller *teller, uint32_t item)
     const struct scenario_migrate *migrate = &teller->scenario->timeline[item].action.migrate;
     const struct judge_vm *vm = judge_vm(teller->judge, migrate->vm);
     /* By force, for one, it may run at the target after a migration that failed. */
-    bool arrived = next_migration(teller, item) == NULL && vm->state == JUDGE_VM_RUNNING &&
-                   vm->node == m->to_node;
+    bool arrived = !m->made_good && next_migration(teller, item) == NULL &&
+                   vm->state == JUDGE_VM_RUNNING && vm->node == m->to_node;
     add_way(teller, item, arrived ? "was not handed over" : "did not move", &text);
     report_add(&text, ": ");
     report_add_reason(&text, m->how);
@@ -255,11 +263,33 @@ static void tell_open(const struct teller *teller, uint32_t item)
     teller_say(teller, &text);
 }
 
+/* Its drain has moved the VM elsewhere, so no order has failed. A refusal cost the VM nothing, but
+ * a later failure may have paused it. */
+static void tell_retry(const struct teller *teller, uint32_t item)
+{
+    const struct judge_migration *m = judge_migration(teller->judge, item);
+    const sim_time pause = m->paused_known && m->running_known ? m->resumed_at - m->paused_at : 0;
+    struct teller aside = *teller;
+    if (pause >= SIM_S) {
+        aside.traits = (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = pause};
+    } else if (report_last_step(m) == JUDGE_WAITING) {
+        aside.traits.harm = HARM_NO_NEWS;
+    }
+    teller->sentences->topic = TOPIC_OTHER;
+    tell_failure(&aside, item);
+    if (pause >= SIM_S) {
+        teller_set_gist(teller, report_moved_vm(teller->result, item), "was paused for",
+                        "were paused for up to", pause, " in a move that failed");
+    }
+}
+
 static void tell_migration(const struct teller *teller, uint32_t item)
 {
     const struct judge_migration *m = judge_migration(teller->judge, item);
     turn_to(teller, item);
-    if (m->ended && m->completed) {
+    if (m->made_good) {
+        tell_retry(teller, item);
+    } else if (m->ended && m->completed) {
         tell_success(teller, item);
     } else if (m->ended) {
         tell_failure(teller, item);
@@ -290,6 +320,12 @@ static void tell_many(const struct teller *teller, uint32_t begun)
     report_add_moves(&text, completed, begun, last > first ? last - first : 0,
                      longest != SIM_NONE ? report_moved_vm(teller->result, longest) : NULL, away);
     teller_say(teller, &text);
+    for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
+        if (report_is_begun_migration(teller->result, i) &&
+            judge_migration(teller->judge, i)->completed) {
+            sentences_add_subject(teller->sentences, teller->scenario->timeline[i].name);
+        }
+    }
 }
 
 /* Whether one drain began all of them, and has summed them up. */
@@ -313,7 +349,7 @@ static void tell_migrations(const struct teller *teller, uint32_t told)
     uint32_t begun = report_migration_count(teller->result);
     bool many = begun > REPORT_TOLD_MIGRATIONS;
     if (many && !are_of_one_drain(teller)) {
-        teller->sentences->topic = TOPIC_ORDER;
+        turn_away(teller, TOPIC_ORDER);
         tell_many(teller, begun);
     }
     for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
@@ -350,7 +386,7 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
     const struct judge_vm *v = judge_vm(teller->judge, vm);
     const char *name = teller->scenario->vms[vm].label.shown;
     sim_time since = v->still_since != SIM_NEVER ? v->still_since : teller->result->simulated_ns;
-    report_moment(v->gone_at > since ? v->gone_at : since, figure);
+    report_when(teller->result, v->gone_at > since ? v->gone_at : since, figure);
     if (judge_memory_refused(teller->judge, vm)) {
         return; /* report_memory.c tells of it */
     }
@@ -383,7 +419,7 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
         return;
     }
     bool is_harmed =
-        v->node != SIM_NONE && (v->state == JUDGE_VM_LOST || v->state == JUDGE_VM_FROZEN);
+        v->node == SIM_NONE || v->state == JUDGE_VM_LOST || v->state == JUDGE_VM_FROZEN;
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = is_harmed ? HARM_STILL_DOWN : HARM_NONE});
 }
@@ -403,8 +439,12 @@ static void tell_detour(const struct teller *teller, uint32_t vm)
                    report_time(detour->lasted, figure),
                    teller->scenario->networks[detour->network].label.shown,
                    teller_node(teller, detour->node), teller->scenario->vms[vm].label.shown,
-                   report_moment(detour->until, until), teller->scenario->vms[vm].label.shown);
-        teller_say(teller, &text);
+                   report_when(teller->result, detour->until, until),
+                   teller->scenario->vms[vm].label.shown);
+        teller_say_as(
+            teller, &text,
+            (struct sentence_traits){.harm = detour->lasted >= SIM_S ? HARM_WAIT : HARM_NONE,
+                                     .size = detour->lasted});
     }
 }
 
@@ -527,7 +567,8 @@ static void tell_repetitions(const struct teller *teller, uint32_t first)
                    (unsigned)i->repetitions);
     } else {
         report_add(&text, "%s (%s) began %u times in all, the last at %s", i->given,
-                   scenario_action_word(i->kind), (unsigned)begun, report_moment(last, figure));
+                   scenario_action_word(i->kind), (unsigned)begun,
+                   report_when(teller->result, last, figure));
     }
     if (begun > 0 && begun < i->repetitions) {
         report_add(&text, ", and %u times not", (unsigned)(i->repetitions - begun));
@@ -609,7 +650,8 @@ static bool tell_stuck(const struct teller *teller)
             char figure[REPORT_FIGURE_BYTES];
             report_add(&text, "%s (%s) had not ended when the run did, at %s; %s waits for it",
                        items[i].name, scenario_action_word(items[i].kind),
-                       report_moment(teller->result->simulated_ns, figure), items[k].name);
+                       report_when(teller->result, teller->result->simulated_ns, figure),
+                       items[k].name);
             if (items[i].kind != SCENARIO_CONSOLE && !scenario_action_moves_one(items[i].kind) &&
                 !scenario_action_moves_many(items[i].kind)) {
                 teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
@@ -690,7 +732,7 @@ static void tell_all(const struct teller *teller)
     uint32_t told = tell_missed_move(teller);
     tell_headlines(teller, told);
     tell_migrations(teller, told);
-    teller->sentences->topic = TOPIC_OTHER;
+    turn_away(teller, TOPIC_OTHER);
     for (const struct report_section *const *section = report_sections; *section != NULL;
          section++) {
         if ((*section)->tell != NULL) {
@@ -712,7 +754,8 @@ static void tell_all(const struct teller *teller)
             tell_item(teller, i);
         }
     }
-    teller->sentences->topic = TOPIC_OTHER;
+    turn_away(teller, TOPIC_OTHER);
+    report_tell_longest_outages(teller);
     report_tell_copies(teller);
     tell_machines(teller);
 }
@@ -743,31 +786,16 @@ static void tell_interruption(const struct teller *teller)
         struct report_text text = {0};
         char figure[REPORT_FIGURE_BYTES];
         report_add(&text, "the run was interrupted at %s, and this report ends there",
-                   report_moment(teller->result->simulated_ns, figure));
+                   report_when(teller->result, teller->result->simulated_ns, figure));
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_RUN_INTERRUPTED});
     }
 }
 
-/* What a script has to say leaves at least half of the room. */
-static uint32_t room_beside_script(const struct report_script *script, uint32_t most)
+void report_gather(const struct run_result *result, struct sentences *sentences)
 {
-    if (script == NULL || most == SENTENCES_ALL) {
-        return most;
-    }
-    const uint32_t taken = script->need_count + (script->status != 0);
-    return most - (taken < most / 2 ? taken : most / 2);
-}
-
-uint32_t report_happened(const struct run_result *result, uint32_t most,
-                         void (*line)(void *context, const char *text), void *context)
-{
-    struct sentences sentences = {0};
-    const struct teller teller = {result, result->scenario, result->judge, &sentences, {0}};
+    const struct teller teller = {result, result->scenario, result->judge, sentences, {0}};
     tell_all(&teller);
-    if (most != SENTENCES_ALL) { /* a full report has it in a table */
-        report_tell_longest_outage(&teller);
-    }
-    if (sentences.count == 0) {
+    if (sentences->count == 0) {
         struct report_text text = {0};
         if (!report_add_vm_disks(&text, result)) {
             report_add_quiet(&text, result->scenario->node_count, result->scenario->vm_count,
@@ -777,11 +805,16 @@ uint32_t report_happened(const struct run_result *result, uint32_t most,
     }
     tell_failed_oracle(&teller);
     tell_interruption(&teller);
+}
+
+void report_happened(const struct run_result *result, void (*line)(void *context, const char *text),
+                     void *context)
+{
+    struct sentences sentences = {0};
+    report_gather(result, &sentences);
     report_script_tell(result, true, line, context);
-    const uint32_t omitted =
-        sentences_tell(&sentences, room_beside_script(result->script, most), line, context);
+    sentences_tell(&sentences, line, context);
     report_script_tell(result, false, line, context);
-    return omitted;
 }
 
 bool report_has_story(const struct run_result *result)

@@ -5,6 +5,7 @@
 #include "language/scenario_images.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "report/account.h"
 #include "report/differences.h"
 #include "report/report_html_private.h"
 #include "report/report_validated.h"
@@ -55,6 +56,7 @@ void html_text(FILE *out, const char *text)
 
 /* A table with more columns does not fit a phone, which shows each of its rows as a card. */
 #define PHONE_COLUMNS 6u
+#define OTHERS_SHOWN  3u
 #define SCREEN_ROWS   20u
 
 struct table_printer {
@@ -163,27 +165,56 @@ static void print_oracles(const struct html_page *page)
     }
 }
 
-struct told {
-    const struct html_page *page;
-    uint32_t count;
-};
-
-/* The first one is the headline, then comes what failed; the others follow as a list. */
-static void print_sentence(void *context, const char *text)
+static void print_list_item(void *context, const char *text)
 {
-    struct told *sentences = context;
-    const struct html_page *page = sentences->page;
-    uint32_t number = sentences->count++;
-    if (number == 1) {
-        fputs("<ul>\n", page->out);
+    fputs("<li>", context);
+    html_text(context, text);
+    fputs("</li>\n", context);
+}
+
+/* The sentences of one heading, beside its title. */
+static void print_heading(FILE *out, const struct account *account, enum account_heading heading)
+{
+    static const char *const titles[HEADINGS] = {
+        [HEADING_ALARM] = "The run",       [HEADING_CAUSE] = "Cause",
+        [HEADING_PROBLEMS] = "Problems",   [HEADING_ORDERS] = "Orders",
+        [HEADING_LOST_DATA] = "Lost data", [HEADING_LOST_PROTECTION] = "Lost protection",
+        [HEADING_DOWNTIME] = "Downtime",   [HEADING_WAITS] = "Waiting requests",
+        [HEADING_CLIENTS] = "Clients",     [HEADING_FAULTS] = "What broke",
+        [HEADING_OTHER] = "Also"};
+    if (account_count(account, heading) == 0) {
+        return;
     }
-    fputs(number == 0 ? "<p class=\"lead\">" : "<li>", page->out);
-    html_text(page->out, text);
-    fputs(number == 0 ? "</p>\n" : "</li>\n", page->out);
-    if (number == 0) {
-        print_oracles(page);
-        report_each_expectation(page->result, print_failed, (void *)(uintptr_t)page);
+    fprintf(out, "<div class=\"told\"><h3>%s</h3><ul>\n", titles[heading]);
+    for (uint32_t i = 0; i < account->count; i++) {
+        if (account->lines[i].heading == heading) {
+            print_list_item(out, account->lines[i].text);
+        }
     }
+    fputs("</ul></div>\n", out);
+}
+
+/* A few faults stand near the top. What is neither harm nor the result of an order is left to the
+ * folded list if there is much of it, and a failed oracle has its own paragraph. */
+static uint32_t print_account(const struct html_page *page, const struct account *account)
+{
+    const bool faults_lead = account_count(account, HEADING_FAULTS) <= ACCOUNT_FEW_FAULTS;
+    const uint32_t others = account_count(account, HEADING_OTHER);
+    const bool folds_others = others > OTHERS_SHOWN && others < account->count;
+    if (strcmp(page->result->failed_by, "oracle") != 0) {
+        print_heading(page->out, account, HEADING_ALARM);
+    }
+    print_heading(page->out, account, HEADING_CAUSE);
+    if (faults_lead) {
+        print_heading(page->out, account, HEADING_FAULTS);
+    }
+    for (enum account_heading heading = HEADING_PROBLEMS; heading < HEADINGS; heading++) {
+        if (heading == HEADING_FAULTS ? !faults_lead : heading != HEADING_OTHER || !folds_others) {
+            print_heading(page->out, account, heading);
+        }
+    }
+    return account->count - account_count(account, HEADING_EXPECTATION) -
+           (folds_others ? others : 0);
 }
 
 static void print_unasked(FILE *out, const struct unasked *unasked)
@@ -202,27 +233,38 @@ static void print_unasked(FILE *out, const struct unasked *unasked)
  * Returns the number of sentences. */
 static uint32_t print_verdict(const struct html_page *page)
 {
-    struct told sentences = {page, 0};
+    struct account account;
     struct unasked unasked;
     enum truth truth = truth_of(page->result);
     const char *reservation = "";
     unasked_find(page->result, &unasked);
+    account_open(&account, page->result, true);
     if (truth == TRUTH_TRUE && html_count_unmoved(page->result) > 0) {
         reservation = ": no expectation failed, but not every VM moved";
     } else if (unasked.count > 0) {
         reservation = ": no expectation failed, but VMs were harmed";
+    } else if (truth == TRUTH_TRUE && account_has_harm(&account, HARM_STILL_DOWN) &&
+               page->result->scenario->expect_count == 0) {
+        reservation = ": nothing was expected, but not everything runs";
+    } else if (truth == TRUTH_TRUE && account_has_harm(&account, HARM_UNPROTECTED)) {
+        reservation = ": no expectation failed, but protection was lost";
     }
     fprintf(page->out, "<section class=\"verdict %s\">\n<p class=\"word\">%s %s%s</p>\n",
             reservation[0] != '\0' ? "qualified" : class_of(truth), sign_of(truth),
             report_verdict_word(page->result->verdict), reservation);
-    report_happened(page->result, REPORT_SENTENCES - (unasked.count > 0 || truth != TRUTH_TRUE),
-                    print_sentence, &sentences);
-    fputs(sentences.count > 1 ? "</ul>\n" : "", page->out);
+    fputs("<p class=\"lead\">", page->out);
+    const struct report_text headline = account_headline(&account);
+    html_text(page->out, headline.bytes);
+    fputs("</p>\n", page->out);
+    print_oracles(page);
+    report_each_expectation(page->result, print_failed, (void *)(uintptr_t)page);
+    const uint32_t told = print_account(page, &account);
+    account_close(&account);
     if (unasked.count > 0) {
         print_unasked(page->out, &unasked);
     }
     fputs("</section>\n", page->out);
-    return sentences.count;
+    return told;
 }
 
 static void count_sentence(void *context, const char *text)
@@ -231,18 +273,11 @@ static void count_sentence(void *context, const char *text)
     ++*(uint32_t *)context;
 }
 
-static void print_list_item(void *context, const char *text)
-{
-    fputs("<li>", context);
-    html_text(context, text);
-    fputs("</li>\n", context);
-}
-
 /* What a reader can unfold below the verdict, which had `told` sentences. */
 static void print_folded(const struct html_page *page, uint32_t told)
 {
     uint32_t all = 0;
-    report_happened(page->result, SENTENCES_ALL, count_sentence, &all);
+    report_happened(page->result, count_sentence, &all);
     const struct report_text notice =
         scale_note_text(scale_note_of(page->result->scenario), page->result->scenario);
     if (notice.length > 0) {
@@ -257,7 +292,7 @@ static void print_folded(const struct html_page *page, uint32_t told)
             page->out,
             "<details class=\"aside\"><summary>All that happened, in %u sentences</summary><ul>\n",
             all);
-        report_happened(page->result, SENTENCES_ALL, print_list_item, page->out);
+        report_happened(page->result, print_list_item, page->out);
         fputs("</ul></details>\n", page->out);
     }
 }
@@ -353,6 +388,21 @@ static void show_paragraph(struct report_page *page, const struct report_text *t
         html_text(out, text->bytes);
         fputs("</p>\n", out);
     }
+}
+
+static void show_default(void *page, const char *sentence)
+{
+    FILE *out = begin_section(page);
+    fputs("<p>", out);
+    html_text(out, sentence);
+    fputs(".</p>\n", out);
+}
+
+static void print_defaults(const struct html_page *page)
+{
+    struct html_section section = {.out = page->out, .title = "Defaults that decided"};
+    report_versions_tell(page->result, UINT32_MAX, show_default, &section.page);
+    fputs(section.begun ? "</section>\n" : "", page->out);
 }
 
 static void draw_section(struct report_page *page, const struct report_section *section)
@@ -482,13 +532,6 @@ void html_begin(FILE *out, const char *verdict, const char *title)
     fputs("</h1></header>\n<main>\n", out);
 }
 
-static void print_version_line(void *context, const char *text)
-{
-    fputs("<p><b>Version:</b> ", context);
-    html_text(context, text);
-    fputs(".</p>\n", context);
-}
-
 static void print_difference(void *context, const char *text)
 {
     fputs("<p><b>Unlike Windows:</b> ", context);
@@ -512,10 +555,16 @@ static void print_repeat(const struct html_page *page)
     }
     fprintf(page->out, "seed %lld, Orrery ", (long long)result->scenario->seed);
     xml_print(page->out, result->version);
-    fprintf(page->out, ". The run ended at %s: ", report_moment(result->simulated_ns, figure));
+    fprintf(page->out,
+            ". The run ended at %s: ", report_when(result, result->simulated_ns, figure));
     xml_print(page->out, result->ended);
     fputs(".</p>\n", page->out);
-    report_versions_tell(result, UINT32_MAX, print_version_line, page->out);
+    const struct report_text versions = report_versions_text(result);
+    if (versions.length > 0) {
+        fputs("<p><b>Version:</b> ", page->out);
+        html_text(page->out, versions.bytes);
+        fputs(".</p>\n", page->out);
+    }
     differences_tell(result, print_difference, page->out);
     fprintf(page->out, "<p><b>%s:</b> ", result->real != NULL ? "Real" : "Model");
     html_text(page->out, result->real != NULL ? result->real : trust.bytes);
@@ -567,6 +616,7 @@ bool report_html(FILE *out, const struct run_result *result, struct recording *r
     print_folded(&page, told);
     print_pictured(&page, "The hosts in turn", report_picture_patch);
     print_sections(&page, true);
+    print_defaults(&page);
     print_pictured(&page, "The longest interruption", report_picture_hurt);
     print_migrations(&page);
     print_pictured(&page, "Rounds that guests reported", draw_nested_rounds);

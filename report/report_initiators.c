@@ -68,4 +68,4 @@ static void show(struct report_page *page)
 }
 
 const struct report_section report_section_initiators = {
-    .title = "Initiators in guests", .tell = tell, .show = show, .rank = SECTION_EXPLAINS};
+    .title = "Initiators in guests", .tell = tell, .show = show};

@@ -328,7 +328,7 @@ bool report_json(FILE *out, const struct run_result *result)
     set_integer(document, "events", result->events);
     set_integer(document, "draws", result->draws);
     set_text(document, "ended", result->ended != NULL ? result->ended : "");
-    report_happened(result, SENTENCES_ALL, add_line, happened);
+    report_happened(result, add_line, happened);
     set(document, "happened", happened);
     set(document, "metrics", metrics_json(result));
     set(document, "orders", orders_json(result));

@@ -60,7 +60,6 @@ static void json(json_t *document, const struct run_result *result)
 
 const struct report_section report_section_labels = {
     .title = "Labels",
-    .rank = SECTION_BACKGROUND,
     .show = show,
     .json = json,
     .fields = fields,

@@ -148,7 +148,11 @@ static void tell(const struct teller *teller)
                    report_plural(count, "VM", "VMs", vms),
                    count < teller->scenario->vm_count ? " with a known demand" : "",
                    report_size(assigned, has), report_size(demand, needs));
-        teller_say(teller, &text);
+        const bool is_asked = any_expectation_mentions(teller->scenario, "memory");
+        teller_say_as(teller, &text,
+                      (struct sentence_traits){
+                          .harm = is_asked || teller->scenario->cluster_count == 0 ? HARM_NONE
+                                                                                   : HARM_NO_NEWS});
     }
     for (size_t row = 0; row < sizeof problems / sizeof *problems; row++) {
         tell_problem(teller, row);
@@ -265,11 +269,13 @@ static bool concerns(const struct run_result *result)
     bool has_problem = false;
     for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
         for (size_t row = 0; row < sizeof problems / sizeof *problems; row++) {
-            has_problem |= problems[row].how_much(result->judge, of_vm(result->judge, vm)) > 0;
+            /* A guest is short of memory for a moment while it boots, or its demand grows. */
+            const int64_t least = problems[row].how_much == short_ns ? SIM_S : 1;
+            has_problem |= problems[row].how_much(result->judge, of_vm(result->judge, vm)) >= least;
         }
     }
     return has_problem || any_expectation_reads(result->scenario, ANY_PART, "memory.*");
 }
 
 const struct report_section report_section_memory = {
-    .title = "Memory", .rank = SECTION_EXPLAINS, .tell = tell, .show = show, .concerns = concerns};
+    .title = "Memory", .tell = tell, .show = show, .concerns = concerns};

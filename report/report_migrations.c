@@ -151,7 +151,7 @@ static void add_summary(struct report_table *table, const struct run_result *res
     report_cell(table, "%s",
                 m->from_node != SIM_NONE ? scenario->nodes[m->from_node].label.shown : "-");
     report_cell(table, "%s", scenario->nodes[m->to_node].label.shown);
-    report_cell(table, "%s", report_moment(began, figure));
+    report_cell(table, "%s", report_when(result, began, figure));
     if (waits) {
         sim_time waited = waited_for_turn(result, item);
         report_cell(table, "%s", waited >= SIM_MS ? report_time(waited, figure) : "-");
@@ -290,4 +290,4 @@ static void show_migrations(struct report_page *page)
 }
 
 const struct report_section report_section_migrations = {
-    .title = "Migrations", .rank = SECTION_ANSWERS, .leads = true, .show = show_migrations};
+    .title = "Migrations", .leads = true, .show = show_migrations};

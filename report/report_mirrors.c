@@ -60,7 +60,7 @@ static void tell_lack(const struct teller *teller, uint32_t index)
     }
     report_add(&like, "%u of %d copies", mirror->fewest_copies, (int)volume->copies);
     teller_say_as(teller, &text,
-                  (struct sentence_traits){is_still ? HARM_UNPROTECTED : HARM_NONE,
+                  (struct sentence_traits){is_still ? HARM_UNPROTECTED : HARM_AT_RISK,
                                            unhealthy_ns(mirror), like.bytes, volume->label.shown});
 }
 
@@ -150,4 +150,4 @@ static bool concerns(const struct run_result *result)
 }
 
 const struct report_section report_section_mirrors = {
-    .title = "Mirrors", .rank = SECTION_ANSWERS, .tell = tell, .show = show, .concerns = concerns};
+    .title = "Mirrors", .tell = tell, .show = show, .concerns = concerns};

@@ -5,6 +5,7 @@
 #include "language/scenario_sites.h"
 #include "language/scenario_timeline.h"
 #include "nic/frame.h"
+#include "report/report_private.h"
 #include "report/sections.h"
 
 #include <jansson.h>
@@ -138,8 +139,11 @@ static void add_json(json_t *document, const struct run_result *result)
     json_decref(rows);
 }
 
-const struct report_section report_section_networks = {.title = "Networks",
-                                                       .rank = SECTION_BACKGROUND,
-                                                       .show = show,
-                                                       .json = add_json,
-                                                       .fields = fields};
+/* Returns whether the run is about migrations, whose choice of network the table shows. */
+static bool concerns(const struct run_result *result)
+{
+    return report_migration_count(result) > 0 && report_outage_count(result) == 0;
+}
+
+const struct report_section report_section_networks = {
+    .title = "Networks", .show = show, .concerns = concerns, .json = add_json, .fields = fields};

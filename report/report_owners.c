@@ -45,9 +45,11 @@ static void tell_full_disk(const struct teller *teller, uint32_t index)
         return;
     }
     report_add(&text, "%s was paused at %s because a write found no room",
-               teller->scenario->vms[index].label.shown, report_moment(vm->full_at, figure));
+               teller->scenario->vms[index].label.shown,
+               report_when(teller->result, vm->full_at, figure));
     if (vm->room_at != SIM_NEVER) {
-        report_add(&text, "; there was room at %s", report_moment(vm->room_at, figure));
+        report_add(&text, "; there was room at %s",
+                   report_when(teller->result, vm->room_at, figure));
     }
     if (is_paused) {
         report_add(&text, "; it had not been resumed when the run ended");
@@ -74,7 +76,7 @@ static void tell_left_off(const struct teller *teller, uint32_t index)
         why = "what the node had stored of it was damaged";
     }
     report_add(&text, "%s did not start with its node at %s: %s", name,
-               report_moment(vm->left_off_at, figure), why);
+               report_when(teller->result, vm->left_off_at, figure), why);
     teller_say_as(teller, &text, (struct sentence_traits){.like = why, .name = name});
 }
 

@@ -52,4 +52,4 @@ static void show(struct report_page *page)
 }
 
 const struct report_section report_section_patch = {
-    .title = "Patched nodes", .rank = SECTION_ANSWERS, .leads = true, .show = show};
+    .title = "Patched nodes", .leads = true, .show = show};

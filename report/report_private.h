@@ -13,12 +13,11 @@
 
 /* ---- what happened ---------------------------------------------------------------------------------------------------------- */
 
-/* Beside the verdict stand at most so many sentences. */
-#define REPORT_SENTENCES 8u
-
-/* Tells what happened, the worst first, as sentences_tell does. */
-uint32_t report_happened(const struct run_result *result, uint32_t most,
-                         void (*line)(void *context, const char *text), void *context);
+/* Adds all that happened in the run to an empty collection: at least one sentence. */
+void report_gather(const struct run_result *result, struct sentences *sentences);
+/* Tells each of these sentences, the worst first, and what a script has to say. */
+void report_happened(const struct run_result *result, void (*line)(void *context, const char *text),
+                     void *context);
 /* Whether VMs moved, were down or had no disk. If not, whatever else there is is the story. */
 bool report_has_story(const struct run_result *result);
 /* Whether a VM had no disk for a second, or requests failed. */
@@ -36,8 +35,10 @@ struct outage;
 struct teller;
 /* Whether the scenario or the guest meant the VM to stop. */
 bool report_is_intended(const struct run_result *result, const struct outage *outage);
-/* Of those that ended and were not intended, unless a sentence has it already. */
-void report_tell_longest_outage(const struct teller *teller);
+/* Tells each VM's longest outage that ended and was not intended, unless a sentence covers it. */
+void report_tell_longest_outages(const struct teller *teller);
+/* Tells of stalls, slow requests and failed requests (report_waits.c). */
+void report_tell_waits(const struct teller *teller);
 /* What limits the longest copy of each kind. */
 void report_tell_copies(const struct teller *teller);
 /* "node2/migration was down": what a fault of the timeline does, in the past tense. */

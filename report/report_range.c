@@ -357,7 +357,6 @@ static bool concerns(const struct run_result *result)
 }
 
 const struct report_section report_section_range = {.title = "Range of outcomes",
-                                                    .rank = SECTION_EXPLAINS,
                                                     .show = show,
                                                     .concerns = concerns,
                                                     .json = add_json,

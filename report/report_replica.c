@@ -77,38 +77,83 @@ static uint32_t count_ways(const struct run_result *result, enum replica_health 
     return count;
 }
 
-/* Reports the lag and health of the worst replica and, if there are several, how many end in normal
- * health. */
+static void add_lag(struct report_text *text, const struct way *way)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(text, "the %sreplica of %s ", way->number > 0 ? "extended " : "", way->name);
+    if (way->leg->is_usable) {
+        report_add(text, "%s %s behind",
+                   way->status.health == REPLICA_CRITICAL ? "fell" : "was at most",
+                   report_time(way->leg->age_max, figure));
+    } else {
+        report_add(text, "is not usable yet");
+    }
+}
+
+/* Returns how much a leg's VM was, or still is, without the protection of its replica. */
+static enum harm harm_of(const struct way *way)
+{
+    if (way->status.health != REPLICA_NORMAL) {
+        return HARM_UNPROTECTED;
+    }
+    return !way->leg->is_usable || way->leg->missed + way->leg->resyncs > 0 ? HARM_AT_RISK
+                                                                            : HARM_NONE;
+}
+
+/* Reports a leg with harm. Those that are alike in health and its reason can be joined. */
+static void tell_harm(const struct teller *teller, const struct way *way)
+{
+    const char *health = way->status.health == REPLICA_CRITICAL ? "critical" : "with a warning";
+    struct report_text text = {0};
+    struct report_text like = {0};
+    add_lag(&text, way);
+    if (way->status.health != REPLICA_NORMAL) {
+        report_add(&like, "; it ends %s: %s", health, way->status.why);
+    } else if (way->leg->is_usable) {
+        report_add(&like, ", because %s; its health is normal again",
+                   way->leg->resyncs > 0 ? "it had to be resynchronised" : "it missed cycles");
+    }
+    report_add(&text, "%s", like.bytes);
+    report_add(&like, " (leg %u)", way->number);
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){harm_of(way), way->leg->age_max, like.bytes, way->name});
+    if (way->status.health != REPLICA_NORMAL) {
+        struct report_text one = {0};
+        struct report_text many = {0};
+        const bool is_critical = way->status.health == REPLICA_CRITICAL;
+        report_add(&one, "the replica of %s %s", way->name,
+                   is_critical ? "is in critical health" : "needs attention");
+        report_add(&many, "have replicas %s",
+                   is_critical ? "in critical health" : "that need attention");
+        sentences_set_gist(teller->sentences, one.bytes, many.bytes);
+    }
+}
+
+/* Reports each leg with harm. If there is none, reports the longest lag. */
 static void tell(const struct teller *teller)
 {
+    const uint32_t count = count_ways(teller->result, REPLICA_NORMAL);
     struct report_text text = {0};
-    char figure[REPORT_FIGURE_BYTES];
     struct way worst = {0};
-    uint32_t count = count_ways(teller->result, REPLICA_NORMAL);
-    if (!next_way(teller->result, &worst)) {
+    bool has_harm = false;
+    for (uint32_t i = 0; i < 2 * teller->scenario->vm_count; i++) {
+        struct way way;
+        if (way_at(teller->result, i, &way) && harm_of(&way) != HARM_NONE) {
+            tell_harm(teller, &way);
+            has_harm = true;
+        }
+    }
+    if (has_harm || !next_way(teller->result, &worst)) {
         return;
     }
     if (count > 1) {
-        report_add(&text, "%u of %u replicas end in normal health; ",
-                   count - count_ways(teller->result, REPLICA_WARNING), count);
+        report_add(&text, "%u of %u replicas end in normal health; ", count, count);
     }
-    report_add(&text, "the %sreplica of %s ", worst.number > 0 ? "extended " : "", worst.name);
-    if (worst.leg->is_usable) {
-        report_add(&text, "%s %s behind",
-                   worst.status.health == REPLICA_CRITICAL ? "fell" : "was at most",
-                   report_time(worst.leg->age_max, figure));
-    } else {
-        report_add(&text, "is not usable yet");
-    }
-    if (worst.status.health != REPLICA_NORMAL) {
-        report_add(&text, "; %s: %s", replica_health_words[worst.status.health], worst.status.why);
-    }
-    enum harm harm = worst.status.health == REPLICA_CRITICAL ? HARM_UNPROTECTED : HARM_NONE;
-    if (worst.status.health == REPLICA_NORMAL && teller->scenario->cluster_count > 0 &&
-        !any_expectation_mentions(teller->scenario, "replica")) {
-        harm = HARM_NO_NEWS;
-    }
-    teller_say_as(teller, &text, (struct sentence_traits){.harm = harm});
+    add_lag(&text, &worst);
+    const bool is_news = teller->scenario->cluster_count == 0 ||
+                         any_expectation_mentions(teller->scenario, "replica");
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){.harm = is_news ? HARM_NONE : HARM_NO_NEWS});
 }
 
 static void add_row(struct report_table *table, const struct way *way)
@@ -150,7 +195,7 @@ static void add_cycles(struct report_text *text, const struct way *way, sim_time
 }
 
 /* Appends a paragraph on a replica's first copy, cycles, resynchronisations and errors. */
-static void add_story(struct report_text *text, const struct scenario *scenario,
+static void add_story(struct report_text *text, const struct run_result *result,
                       const struct way *way)
 {
     const struct judge_leg *leg = way->leg;
@@ -164,15 +209,16 @@ static void add_story(struct report_text *text, const struct scenario *scenario,
                    leg->is_usable ? " it began in step." : " the first copy is not complete.");
     }
     if (leg->cycles > 0) {
-        add_cycles(text, way,
-                   scenario_site(&scenario->vms[way->vm].replica, way->number + 1)->every_ns);
+        add_cycles(
+            text, way,
+            scenario_site(&result->scenario->vms[way->vm].replica, way->number + 1)->every_ns);
     }
     if (leg->resyncs > 1) {
         report_add(text, " The log was given up %s times, last", report_count(leg->resyncs, a));
     }
     if (leg->resyncs > 0) {
         report_add(text, "%s at %s: %s.", leg->resyncs == 1 ? " The log was given up" : "",
-                   report_moment(leg->log_lost_at, a), leg->log_lost);
+                   report_when(result, leg->log_lost_at, a), leg->log_lost);
     }
     if (leg->resync > 0) {
         report_add(text, " Comparing the disks took %s%s and sent %s.",
@@ -183,7 +229,7 @@ static void add_story(struct report_text *text, const struct scenario *scenario,
         report_add(text, " %s,%s at %s: %s.",
                    report_plural(way->replica->errors, "error", "errors", a),
                    way->replica->errors > 1 ? " the last" : "",
-                   report_moment(way->replica->error_at, b), way->replica->error);
+                   report_when(result, way->replica->error_at, b), way->replica->error);
     }
 }
 
@@ -208,9 +254,6 @@ static void show(struct report_page *page)
         report_row(table, NULL);
     }
     page->table(page, table);
-    if (page->rows_max < SECTION_ROWS) {
-        return;
-    }
     /* Describe the worst legs, and then legs that had to be resynchronised, up to twice as many
      * in all. */
     shown = 0;
@@ -219,7 +262,7 @@ static void show(struct report_page *page)
                                way.leg->cycles > 0 || way.replica->errors > 0;
         if ((shown < PARAGRAPHS_MAX && has_story) || way.leg->resyncs > 0) {
             struct report_text text = {0};
-            add_story(&text, page->result->scenario, &way);
+            add_story(&text, page->result, &way);
             page->paragraph(page, &text);
             shown++;
         }
@@ -234,8 +277,5 @@ static bool concerns(const struct run_result *result)
            (count_ways(result, REPLICA_WARNING) > 0 && report_outage_count(result) == 0);
 }
 
-const struct report_section report_section_replica = {.title = "Replicas",
-                                                      .rank = SECTION_EXPLAINS,
-                                                      .tell = tell,
-                                                      .show = show,
-                                                      .concerns = concerns};
+const struct report_section report_section_replica = {
+    .title = "Replicas", .tell = tell, .show = show, .concerns = concerns};

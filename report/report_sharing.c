@@ -17,7 +17,8 @@ static void tell(const struct teller *teller)
         struct report_text text = {0};
         char figure[REPORT_FIGURE_BYTES];
         report_add(&text, "%s failed over to the rest of its team at %s",
-                   teller->scenario->links[i].name, report_moment(sharing->first_failover, figure));
+                   teller->scenario->links[i].name,
+                   report_when(teller->result, sharing->first_failover, figure));
         if (sharing->failovers > 1) {
             report_add(&text, ", and %s",
                        report_plural(sharing->failovers - 1, "more time", "more times", figure));
@@ -75,4 +76,4 @@ static void show(struct report_page *page)
 }
 
 const struct report_section report_section_sharing = {
-    .title = "Shared NICs", .rank = SECTION_EXPLAINS, .tell = tell, .show = show};
+    .title = "Shared NICs", .tell = tell, .show = show};

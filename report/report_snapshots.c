@@ -14,8 +14,8 @@ static void tell_problems(const struct teller *teller)
         if (vm != NULL && vm->problem[0] != 0) {
             struct report_text text = {0};
             report_add(&text, "%s had a problem with its snapshot files at %s: %s",
-                       teller->scenario->vms[i].label.shown, report_moment(vm->problem_at, at),
-                       vm->problem);
+                       teller->scenario->vms[i].label.shown,
+                       report_when(teller->result, vm->problem_at, at), vm->problem);
             teller_say(teller, &text);
         }
     }
@@ -115,7 +115,6 @@ static void show(struct report_page *page)
 
 const struct report_section report_section_snapshots = {
     .title = "Snapshots",
-    .rank = SECTION_ANSWERS,
     .tell = tell_problems,
     .show = show,
 };

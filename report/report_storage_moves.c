@@ -79,7 +79,6 @@ static void show(struct report_page *page)
 
 const struct report_section report_section_storage_moves = {
     .title = "Storage moves",
-    .rank = SECTION_ANSWERS,
     .tell = tell,
     .show = show,
 };

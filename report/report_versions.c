@@ -13,6 +13,7 @@
 #include "language/scenario_machines.h"
 #include "language/scenario_vms.h"
 #include "language/versions.h"
+#include "report/outage_times.h"
 #include "report/sections.h"
 #include "rt/reason.h"
 
@@ -81,24 +82,6 @@ __attribute__((format(printf, 4, 5))) static void decided(struct decisions *all,
 
 /* ---- outages ---- */
 
-/* Returns for how long between `from` and `until` the cluster had no quorum. */
-static sim_time time_without_quorum(const struct judge_cluster *cluster, sim_time from,
-                                    sim_time until)
-{
-    sim_time sum = 0;
-    sim_time since = from;
-    bool has = true;
-    for (const struct cluster_event *e = cluster->events; e != NULL && e->at < until; e = e->next) {
-        if (e->kind == CLUSTER_QUORUM) {
-            sim_time at = e->at > from ? e->at : from;
-            sum += has ? 0 : at - since;
-            since = at;
-            has = e->said.quorum.has != 0;
-        }
-    }
-    return sum + (has ? 0 : until - since);
-}
-
 /* Records the defaults that decided how long the detection of a failed node took. The cluster
  * gives a node up when its lease ends: after the missed heartbeats and the isolation time. */
 static void explain_detection(struct decisions *all, const struct outage *outage, uint32_t index)
@@ -106,7 +89,8 @@ static void explain_detection(struct decisions *all, const struct outage *outage
     const struct scenario_cluster *cluster = &all->scenario->clusters[index];
     const struct scenario_heartbeat *heartbeat = &cluster->heartbeat;
     const char *name = all->scenario->vms[outage->vm].label.shown;
-    sim_time waited = outage_part(outage, OUTAGE_DETECTION) + outage_part(outage, OUTAGE_EXPIRY);
+    const struct outage_times times = outage_times_of(all->result, outage);
+    sim_time waited = times.parts[OUTAGE_DETECTION] + times.parts[OUTAGE_EXPIRY];
     sim_time silence = cluster_lease_ns(cluster);
     sim_time length = outage_length(all->result->judge, outage);
     const struct scenario_failover *own = &all->scenario->vms[outage->vm].failover;
@@ -120,9 +104,6 @@ static void explain_detection(struct decisions *all, const struct outage *outage
         }
         return;
     }
-    /* A cluster without quorum could not have acted sooner, whatever its settings. */
-    waited -= time_without_quorum(judge_cluster(all->result->judge, index), outage->began,
-                                  outage->began + waited);
     if (period > 0 && waited >= cluster->node_isolation_ns && length >= period && !has_own_period) {
         decided(all, "isolation", index, "%s of %s's downtime is", report_time(period, figure),
                 name);
@@ -503,20 +484,41 @@ static void phrase(const struct decision *decision, struct report_text *text)
     }
 }
 
+struct report_text report_versions_text(const struct run_result *result)
+{
+    const uint32_t set = versions_in(result->scenario);
+    struct report_text text = {0};
+    if (set != 0) {
+        name_versions(set, &text);
+    }
+    return text;
+}
+
+void report_versions_add_list(struct report_text *text, const struct run_result *result)
+{
+    const uint32_t set = versions_in(result->scenario);
+    const char *before = "the defaults of Windows Server ";
+    for (enum scenario_version version = 1; version < SCENARIO_VERSIONS; version++) {
+        if ((set >> version & 1) != 0) {
+            report_add(text, "%s%s", before, version_choices[version].word);
+            before = ", ";
+        }
+    }
+    if ((set & 1U << SCENARIO_VERSION_NONE) != 0) {
+        report_add(text, text->length > 0 ? " and Orrery" : "Orrery's own defaults");
+    }
+}
+
 void report_versions_tell(const struct run_result *result, uint32_t most,
                           void (*line)(void *context, const char *text), void *context)
 {
-    uint32_t set = versions_in(result->scenario);
-    struct report_text text = {0};
     struct decisions all;
-    if (set == 0) {
+    if (versions_in(result->scenario) == 0) {
         return;
     }
-    name_versions(set, &text);
-    line(context, text.bytes);
     gather(result, &all);
     for (uint32_t i = 0; i < all.count && i < most; i++) {
-        text = (struct report_text){0};
+        struct report_text text = {0};
         phrase(&all.items[i], &text);
         line(context, text.bytes);
     }

@@ -7,8 +7,15 @@
 #include "language/scenario_networks.h"
 #include "language/scenario_vms.h"
 #include "records/words/value_words.h"
+#include "report/name_list.h"
 #include "report/report_private.h"
 #include "report/sections.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define PAUSED_TOLD 48U
 
 static const char *reason_words(int64_t reason)
 {
@@ -62,12 +69,15 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
     const struct judge_held_vm *longest = NULL;
     const char *name = NULL;
     uint32_t count = 0, still = 0;
+    const char **names =
+        (const char **)calloc(2 * ((size_t)teller->scenario->vm_count + 1), sizeof *names);
+    SIM_ASSERT(names != NULL);
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         const struct judge_held_vm *vm = judge_held_vm(teller->judge, i);
         if (vm->pauses == 0 || vm->volume != volume) {
             continue;
         }
-        count++;
+        names[count++] = teller->scenario->vms[i].label.shown;
         still += vm->since != SIM_NEVER ||
                  (vm->was_left_paused && judge_vm(teller->judge, i)->state == JUDGE_VM_PAUSED);
         if (longest == NULL ||
@@ -77,6 +87,7 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
         }
     }
     if (longest == NULL) {
+        free((void *)names);
         return;
     }
     struct report_text text = {0};
@@ -96,11 +107,20 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
         report_add(&text, "; %s had not resumed when the run ended",
                    count == 1 ? "it" : report_count(still, figure));
     }
+    if (count > 1) {
+        report_add(&text, "; they are ");
+        memcpy((void *)(names + count), (const void *)names, count * sizeof *names);
+        name_list_add(&text, names + count, count, PAUSED_TOLD);
+    }
     teller_say_as(teller, &text,
                   still > 0 ? (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = still}
                             : (struct sentence_traits){
                                   HARM_INTERRUPTION, paused_ns, reason_words(longest->reason),
                                   teller->scenario->volumes[volume]->label.shown});
+    for (uint32_t i = 0; i < count; i++) {
+        sentences_add_subject(teller->sentences, names[i]);
+    }
+    free((void *)names);
 }
 
 static void tell_delayed_drains(const struct teller *teller, uint32_t volume)
@@ -345,7 +365,6 @@ static void show_warnings(struct report_page *page)
 }
 
 const struct report_section report_section_volumes = {.title = "Shared volumes",
-                                                      .rank = SECTION_EXPLAINS,
                                                       .tell = tell,
                                                       .show = show,
                                                       .concerns = concerns,

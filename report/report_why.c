@@ -9,10 +9,12 @@
 #include "sim/assert.h"
 
 #include "language/rules/fault_rules.h"
+#include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_storage.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "report/disk_waits.h"
 
 #include <string.h>
 
@@ -437,37 +439,39 @@ static void add_faults(const struct why_facts *facts, struct report_text *text)
     }
 }
 
-/* Faults of disks and LUNs leave the paths to them alone. */
-static bool may_lose_paths(const struct scenario *scenario)
-{
-    bool may = false;
-    for (uint32_t i = 0; i < scenario->item_count && !may; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        may = item->kind == SCENARIO_POWER ||
-              (item->kind == SCENARIO_FAULT && item->action.fault.target != SCENARIO_FAULT_DISK &&
-               item->action.fault.target != SCENARIO_FAULT_LUN);
-    }
-    return may;
-}
-
-/* The two time-outs that race when a storage path dies during a migration. */
+/* Says what the disks waited for, on the source or else on the target. If that was one dead path
+ * among several, two time-outs raced, and a shorter one for the path would have helped. */
 static void add_disk_timeouts(const struct why_facts *facts, struct report_text *text)
 {
     const struct scenario *scenario = facts->result->scenario;
+    const sim_time limit = facts->migrate->policy.disk_wait_ns;
+    const struct period wait = {facts->end > limit ? facts->end - limit : 0, facts->end};
+    const uint32_t nodes[] = {facts->m->from_node, facts->m->to_node};
+    struct disk_wait cause = {.volume = SIM_NONE};
     char waits[QUANTITY_TEXT_BYTES], path[QUANTITY_TEXT_BYTES];
+    for (size_t i = 0; i < 2 && cause.paths == STRUCK_NO_PATH && nodes[i] != SIM_NONE; i++) {
+        cause = disk_wait_find(facts->result, facts->migrate->vm, nodes[i], wait);
+    }
     report_add(text, "A migration waits %s for the VM's disks. ",
-               quantity_print(QUANTITY_TIME, facts->migrate->policy.disk_wait_ns, waits));
-    for (uint32_t i = 0; i < scenario->array_count; i++) {
-        const struct scenario_san *san = &scenario->sans[i];
-        if (scenario_path_wait(san) >= facts->migrate->policy.disk_wait_ns &&
-            may_lose_paths(scenario)) {
-            report_add(text,
-                       "A dead %spath to %s is given up only after %s; to fail over in time, set "
-                       "sans.%s.%s below %s, or raise policy.disk-wait. ",
-                       san->link_down_ns != QUANTITY_ABSENT ? "" : "iSCSI ", san->name,
-                       quantity_print(QUANTITY_TIME, scenario_path_wait(san), path), san->name,
-                       scenario_path_wait_key(san), waits);
-        }
+               quantity_print(QUANTITY_TIME, limit, waits));
+    if (cause.volume != SIM_NONE) {
+        report_add(text, "%s had lost its coordinator %s, and had no new one yet. ",
+                   scenario->volumes[cause.volume]->label.shown,
+                   scenario->nodes[cause.coordinator].label.shown);
+    }
+    if (cause.paths == STRUCK_NO_PATH) {
+        return;
+    }
+    const struct scenario_san *san = &scenario->sans[cause.san];
+    if (cause.paths == STRUCK_ALL_PATHS) {
+        report_add(text, "Faults had struck every path to %s. ", san->name);
+    } else if (scenario_path_wait(san) >= limit && cause.volume == SIM_NONE) {
+        report_add(text,
+                   "A dead %spath to %s is given up only after %s; to fail over in time, set "
+                   "sans.%s.%s below %s, or raise policy.disk-wait. ",
+                   san->link_down_ns != QUANTITY_ABSENT ? "" : "iSCSI ", san->name,
+                   quantity_print(QUANTITY_TIME, scenario_path_wait(san), path), san->name,
+                   scenario_path_wait_key(san), waits);
     }
 }
 

@@ -312,7 +312,7 @@ struct report_text report_wrong_answer(const struct run_result *result,
                                           .judge = result->judge,
                                           .sentences = &all};
             tell_wrong_answers(&teller, i, workload);
-            (void)sentences_tell(&all, SENTENCES_ALL, keep_first_clause, &text);
+            sentences_tell(&all, keep_first_clause, &text);
         }
     }
     return text;

@@ -36,12 +36,8 @@ struct report_field {
     bool may_miss;
 };
 
-/* The usual row limit of a table in the text report. A verbose report has more, and a crowded
- * report fewer. */
+/* The row limit of a table in the text report, unless that is verbose. */
 #define SECTION_ROWS 10u
-
-/* The priority of a section when the text report is short of lines, highest first. */
-enum section_rank { SECTION_STAYS, SECTION_ANSWERS, SECTION_EXPLAINS, SECTION_BACKGROUND };
 
 /* Where a section goes: the terminal or the HTML page. */
 struct report_page {
@@ -75,7 +71,6 @@ struct report_section {
     /* Sets members of the JSON document; `fields` describes them and ends with {0}. */
     void (*json)(struct json_t *document, const struct run_result *result);
     const struct report_field *fields;
-    enum section_rank rank; /* The priority of the output of `show`. */
 };
 
 /* All sections, in the order of the report. The list ends with NULL. */

@@ -4,20 +4,15 @@
 #include "report/name_list.h"
 #include "sim/assert.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define NAMES_TOLD 8U
+/* The most entries in a list of names, without harm and with it. A range is one entry. */
+#define NAMES_TOLD  8U
+#define HARMED_TOLD 48U
 
-struct sentence {
-    const char *text;
-    struct sentence_traits traits;
-    uint32_t said; /* The position in the order in which the sentences were added. */
-    enum sentence_topic topic;
-    uint32_t turn;        /* Sentences with the lowest turns are kept (N3). */
-    bool has_own_figures; /* Similar sentences may have other figures. */
-    bool is_joined;
-};
+/* ---- collecting ---- */
 
 void sentences_add(struct sentences *all, const char *text, struct sentence_traits traits)
 {
@@ -38,8 +33,61 @@ void sentences_add(struct sentences *all, const char *text, struct sentence_trai
                                                .traits = traits,
                                                .said = all->count,
                                                .topic = all->topic,
+                                               .item = all->item,
                                                .has_own_figures = has_own_figures};
     all->count++;
+}
+
+void sentences_add_subject(struct sentences *all, const char *name)
+{
+    SIM_ASSERT(all->count > 0);
+    struct sentence *last = &all->items[all->count - 1];
+    struct sentence_subject *subject = arena_alloc(&all->arena, sizeof *subject);
+    *subject = (struct sentence_subject){last->subjects, name};
+    last->subjects = subject;
+}
+
+void sentences_set_gist(struct sentences *all, const char *gist, const char *of_many)
+{
+    SIM_ASSERT(all->count > 0);
+    struct sentence *last = &all->items[all->count - 1];
+    last->gist = arena_print(&all->arena, "%s", gist);
+    last->gist_of_many = of_many != NULL ? arena_print(&all->arena, "%s", of_many) : NULL;
+}
+
+void sentences_close(struct sentences *all)
+{
+    free(all->items);
+    arena_close(&all->arena);
+}
+
+/* ---- questions ---- */
+
+static bool is_of_name(char c)
+{
+    return isalnum((unsigned char)c) || c == '-' || c == '_' || c == '/';
+}
+
+bool text_has_name(const char *text, const char *name)
+{
+    const size_t length = strlen(name);
+    for (const char *at = text; length > 0 && (at = strstr(at, name)) != NULL; at++) {
+        if ((at == text || !is_of_name(at[-1])) && !is_of_name(at[length])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sentence_is_about(const struct sentence *sentence, const char *name)
+{
+    for (const struct sentence_subject *s = sentence->subjects; s != NULL; s = s->next) {
+        if (strcmp(s->name, name) == 0) {
+            return true;
+        }
+    }
+    return (sentence->item != NULL && strcmp(sentence->item, name) == 0) ||
+           text_has_name(sentence->text, name);
 }
 
 static bool are_alike(const struct sentence *a, const struct sentence *b)
@@ -59,29 +107,37 @@ static bool stands_for_its_like(const struct sentences *all, const struct senten
     return true;
 }
 
-bool sentences_mention(const struct sentences *all, const char *vm, sim_time ns)
+bool sentences_cover_downtime(const struct sentences *all, const char *vm, sim_time ns)
 {
+    /* Volumes and fence agents time a pause by records of their own. */
+    const sim_time nearly_ns = ns - (ns / 50);
     char figure[REPORT_FIGURE_BYTES];
     report_time(ns, figure);
-    for (uint32_t i = 0; i < all->count; i++) {
-        const char *text = all->items[i].text;
-        if (strstr(text, figure) != NULL &&
-            (!all->items[i].has_own_figures || stands_for_its_like(all, &all->items[i])) &&
-            (all->items[i].traits.harm > HARM_NONE || strstr(text, vm) != NULL ||
-             strstr(text, "downtime") != NULL)) {
+    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+        const bool is_as_long =
+            each->traits.harm == HARM_INTERRUPTION && each->traits.size >= nearly_ns;
+        const bool has_figure = each->traits.harm != HARM_WAIT && each->topic != TOPIC_FAULT &&
+                                strstr(each->text, figure) != NULL;
+        if ((is_as_long || has_figure) && sentence_is_about(each, vm) &&
+            (is_as_long || !all->will_be_joined || !each->has_own_figures ||
+             stands_for_its_like(all, each))) {
             return true;
         }
     }
     return false;
 }
 
+/* ---- sorting ---- */
+
+/* Returns the rank of a sentence's harm. A wait weighs as much as a downtime of its length. */
 static enum harm rank_of(const struct sentence *sentence)
 {
-    return sentence->traits.harm > HARM_NONE ? sentence->traits.harm : HARM_NONE;
+    if (sentence->traits.harm == HARM_WAIT) {
+        return HARM_INTERRUPTION;
+    }
+    return sentence->traits.harm > HARM_AT_RISK ? sentence->traits.harm : HARM_NONE;
 }
 
-/* Orders sentences by harm and harmful ones then by size, the greatest first. Ties keep the order
- * in which they were added. */
 static int by_harm(const void *first, const void *second)
 {
     const struct sentence *a = first;
@@ -95,147 +151,145 @@ static int by_harm(const void *first, const void *second)
     return a->said < b->said ? -1 : 1;
 }
 
-/* Writes the sentence at `first` to `text`, joined with all later similar sentences, which it
- * marks as joined. */
-static void join(struct sentences *all, uint32_t first, bool is_crowded, const char **names,
-                 struct report_text *text)
+void sentences_sort(struct sentences *all)
 {
-    const struct sentence *greatest = &all->items[first];
-    uint32_t count = 0;
-    bool sizes_differ = false;
-    bool names_differ = false;
-    for (const struct sentence *each = greatest; each < all->items + all->count; each++) {
-        if (each > all->items + first && strcmp(each->text, all->items[first].text) == 0 &&
-            strcmp(each->traits.name, all->items[first].traits.name) == 0) {
-            all->items[each - all->items].is_joined = true; /* An exact duplicate. */
-        } else if (are_alike(each, greatest)) {
-            names[count++] = each->traits.name;
-            names_differ |= strcmp(each->traits.name, names[0]) != 0;
-            sizes_differ |= each->traits.size != greatest->traits.size;
-            greatest = each->traits.size > greatest->traits.size ? each : greatest;
-        }
-    }
-    const bool is_pair =
-        count == 2 && (is_crowded || !greatest->has_own_figures) && strcmp(names[0], names[1]) != 0;
-    if (count < 3 && !is_pair) {
-        report_add(text, "%s", all->items[first].text);
-        return;
-    }
-    for (struct sentence *each = all->items + first; each < all->items + all->count; each++) {
-        each->is_joined |= are_alike(each, greatest);
-    }
-    if (sizes_differ) {
-        report_add(text, "%s; it %s ", greatest->text,
-                   rank_of(greatest) == HARM_LOST_DATA ? "lost the most among"
-                   : rank_of(greatest) != HARM_NONE    ? "is the worst of"
-                                                       : "is the longest of");
-        if (names_differ) {
-            name_list_add(text, names, count, NAMES_TOLD);
-        } else {
-            report_add(text, "%u such events", count);
-        }
-    } else {
-        report_add(text, "%s; likewise ", greatest->text);
-        name_list_add(text, names + 1, count - 1, NAMES_TOLD);
+    if (all->count > 0) {
+        qsort(all->items, all->count, sizeof *all->items, by_harm);
     }
 }
 
-/* Joins similar sentences and drops routine ones (N2). */
-static void join_all(struct sentences *all, bool is_crowded)
+void sentences_tell(struct sentences *all, void (*line)(void *context, const char *text),
+                    void *context)
 {
-    const char **names = (const char **)calloc((size_t)all->count + 1, sizeof *names);
-    bool is_all_routine = true;
+    sentences_sort(all);
+    for (uint32_t i = 0; i < all->count; i++) {
+        line(context, all->items[i].text);
+    }
+    sentences_close(all);
+}
+
+/* ---- joining ---- */
+
+/* Sentences that are alike. */
+struct likes {
+    struct sentence *first, *greatest;
+    uint32_t count;
+    bool sizes_differ;
+    const char **names; /* Their different names, in the order of the sentences. */
+    uint32_t name_count;
+};
+
+static void add_name(struct likes *likes, const char *name)
+{
+    for (uint32_t i = 0; i < likes->name_count; i++) {
+        if (strcmp(likes->names[i], name) == 0) {
+            return;
+        }
+    }
+    likes->names[likes->name_count++] = name;
+}
+
+static bool belongs_to(const struct sentence *each, const struct sentence *first)
+{
+    return each == first || (!each->is_joined && !each->is_cause && are_alike(each, first) &&
+                             (!first->is_cause || each->traits.size <= first->traits.size));
+}
+
+/* Finds the sentences from likes->first on that are like it, and drops its exact duplicates. */
+static void find_likes(struct sentences *all, struct likes *likes)
+{
+    const struct sentence *first = likes->greatest = likes->first;
+    for (struct sentence *each = likes->first; each < all->items + all->count; each++) {
+        if (!belongs_to(each, first)) {
+            continue;
+        }
+        if (each > first && each->subjects == NULL && strcmp(each->text, first->text) == 0 &&
+            strcmp(each->traits.name, first->traits.name) == 0) {
+            each->is_joined = true;
+            continue;
+        }
+        const bool lists_subjects = each->has_own_figures && each->subjects != NULL;
+        for (const struct sentence_subject *s = each->subjects; lists_subjects && s != NULL;
+             s = s->next) {
+            add_name(likes, s->name);
+        }
+        if (!lists_subjects) {
+            add_name(likes, each->traits.name);
+        }
+        likes->count++;
+        likes->sizes_differ |= each->traits.size != first->traits.size;
+        likes->greatest = each->traits.size > likes->greatest->traits.size ? each : likes->greatest;
+    }
+}
+
+static void add_others(struct report_text *text, const struct likes *likes)
+{
+    const enum harm harm = likes->first->traits.harm;
+    const uint32_t most = harm > HARM_NONE ? HARMED_TOLD : NAMES_TOLD;
+    if (likes->name_count == 1 && !likes->sizes_differ) {
+        report_add(text, "; there were %u such events", likes->count);
+    } else if (!likes->sizes_differ && likes->first->subjects == NULL) {
+        report_add(text, "; likewise ");
+        name_list_add(text, likes->names + 1, likes->name_count - 1, most);
+    } else {
+        report_add(text, "; it %s ",
+                   harm == HARM_LOST_DATA ? "lost the most among"
+                   : harm > HARM_NONE     ? "is the worst of"
+                                          : "is the longest of");
+        if (likes->name_count == 1 || likes->first->subjects != NULL) {
+            report_add(text, "%u such events%s", likes->count,
+                       likes->name_count > 1 ? ", of " : "");
+        }
+        if (likes->name_count > 1) {
+            name_list_add(text, likes->names, likes->name_count, most);
+        }
+    }
+}
+
+/* Returns the sentence that stands for likes->first and those like it, and marks them as
+ * joined. */
+static struct sentence join(struct sentences *all, struct likes *likes)
+{
+    find_likes(all, likes);
+    const enum harm harm = likes->first->traits.harm;
+    const bool is_pair = likes->count == 2 && likes->name_count == 2 &&
+                         (!likes->greatest->has_own_figures || harm == HARM_UNPROTECTED ||
+                          harm == HARM_AT_RISK || harm == HARM_WAIT);
+    if (likes->count < 3 && !is_pair) {
+        return *likes->first;
+    }
+    for (struct sentence *each = likes->first + 1; each < all->items + all->count; each++) {
+        each->is_joined |= belongs_to(each, likes->first);
+    }
+    struct sentence joined = *likes->greatest;
+    struct report_text text = {0};
+    report_add(&text, "%s", joined.text);
+    add_others(&text, likes);
+    joined.text = arena_print(&all->arena, "%s", text.bytes);
+    if (joined.gist_of_many != NULL && likes->name_count > 1) {
+        joined.gist = arena_print(&all->arena, "%u VMs %s", likes->name_count, joined.gist_of_many);
+    }
+    return joined;
+}
+
+void sentences_join(struct sentences *all)
+{
+    size_t name_count = all->count;
+    for (uint32_t i = 0; i < all->count; i++) {
+        for (const struct sentence_subject *s = all->items[i].subjects; s != NULL; s = s->next) {
+            name_count++;
+        }
+    }
+    const char **names = (const char **)calloc(name_count + 1, sizeof *names);
     uint32_t kept = 0;
     SIM_ASSERT(names != NULL);
     for (uint32_t i = 0; i < all->count; i++) {
-        is_all_routine &= all->items[i].traits.harm == HARM_ROUTINE;
-    }
-    for (uint32_t i = 0; i < all->count; i++) {
-        const struct sentence *sentence = &all->items[i];
-        if (!sentence->is_joined && (sentence->traits.harm != HARM_ROUTINE || is_all_routine)) {
-            struct report_text text = {0};
-            join(all, i, is_crowded, names, &text);
-            all->items[kept] = *sentence;
-            all->items[kept++].text = arena_print(&all->arena, "%s", text.bytes);
+        if (!all->items[i].is_joined) {
+            const struct sentence joined =
+                join(all, &(struct likes){.first = &all->items[i], .names = names});
+            all->items[kept++] = joined;
         }
     }
     all->count = kept;
     free((void *)names);
-}
-
-static int by_turn(const void *first, const void *second)
-{
-    const struct sentence *a = first;
-    const struct sentence *b = second;
-    if (a->turn != b->turn) {
-        return a->turn < b->turn ? -1 : 1;
-    }
-    return by_harm(a, b);
-}
-
-static int news_first(const void *first, const void *second)
-{
-    const int a = ((const struct sentence *)first)->traits.harm == HARM_NO_NEWS;
-    const int b = ((const struct sentence *)second)->traits.harm == HARM_NO_NEWS;
-    return a != b ? a - b : by_harm(first, second);
-}
-
-/* Keeps at most `most` sentences, picking from the topics in turn (N3). */
-static void choose(struct sentences *all, uint32_t most)
-{
-    static const struct {
-        uint32_t first, every;
-    } turns[TOPICS] = {[TOPIC_HARM] = {0, 2},
-                       [TOPIC_FAILED_ORDER] = {1, 2},
-                       [TOPIC_ORDER] = {2, 3},
-                       [TOPIC_FAULT] = {5, 4},
-                       [TOPIC_TRAFFIC] = {5, 4},
-                       [TOPIC_OTHER] = {6, 2},
-                       [TOPIC_NO_NEWS] = {UINT32_MAX, 0}};
-    uint32_t seen[TOPICS] = {0};
-    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
-        enum sentence_topic topic = each->traits.harm > HARM_NONE ? TOPIC_HARM : each->topic;
-        topic = each->traits.harm == HARM_NO_NEWS ? TOPIC_NO_NEWS : topic;
-        each->turn = turns[topic].first + (turns[topic].every * seen[topic]++);
-    }
-    qsort(all->items, all->count, sizeof *all->items, by_turn);
-    all->count = all->count < most ? all->count : most;
-    qsort(all->items, all->count, sizeof *all->items, news_first);
-}
-
-/* Moves the first sentence about an order directly after the worst harm (N3). */
-static void advance_first_order(struct sentences *all)
-{
-    uint32_t at = 0;
-    while (at < all->count && all->items[at].topic != TOPIC_ORDER &&
-           all->items[at].topic != TOPIC_FAILED_ORDER) {
-        at++;
-    }
-    if (at > 1 && at < all->count && rank_of(all->items) != HARM_NONE) {
-        const struct sentence order = all->items[at];
-        memmove(all->items + 2, all->items + 1, (at - 1) * sizeof order);
-        all->items[1] = order;
-    }
-}
-
-uint32_t sentences_tell(struct sentences *all, uint32_t most,
-                        void (*line)(void *context, const char *text), void *context)
-{
-    uint32_t omitted = 0;
-    if (all->count == 0) {
-        return 0;
-    }
-    qsort(all->items, all->count, sizeof *all->items, by_harm);
-    if (most != SENTENCES_ALL) {
-        join_all(all, all->count > most);
-        omitted = all->count > most ? all->count - most : 0;
-        choose(all, most);
-        advance_first_order(all);
-    }
-    for (uint32_t i = 0; i < all->count; i++) {
-        line(context, all->items[i].text);
-    }
-    free(all->items);
-    arena_close(&all->arena);
-    return omitted;
 }

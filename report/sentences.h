@@ -1,12 +1,10 @@
-/* report/sentences.h - puts the sentences of a report in order, and joins those that are alike.
+/* report/sentences.h - collects the sentences of a report, sorts them, and joins similar ones.
  *
  *  N1. Sentences are sorted by kind of harm, and within a kind by size, the greatest first.
  *      Sentences without harm keep the order in which they were added.
- *  N2. In a brief report, similar sentences are joined into one with a list of names, and
- *      routine sentences are left out. Two sentences that differ in their figures stay separate
- *      if there is room.
- *  N3. If there are still too many sentences, they are picked in turn from harm, orders, faults
- *      and the rest. The first result of an order directly follows the worst harm. */
+ *  N2. Joining keeps the text of the greatest sentence, and adds the names of all. Two sentences
+ *      about orders, downtime or lost data stay separate if they have figures of their own.
+ *  N3. No sentence is dropped for lack of room. */
 #ifndef ORRERY_REPORT_SENTENCES_H
 #define ORRERY_REPORT_SENTENCES_H
 
@@ -17,8 +15,10 @@ enum harm {
     HARM_NO_NEWS = -2, /* Nothing went wrong, or another sentence implies this one. */
     HARM_ROUTINE = -1, /* The sentence only repeats the scenario. */
     HARM_NONE,
-    HARM_UNPROTECTED,  /* a replica's health is critical */
-    HARM_INTERRUPTION, /* A VM was down or had no disk; `size` is the duration. */
+    HARM_AT_RISK,      /* A copy was missing for a while, or is still being made. */
+    HARM_UNPROTECTED,  /* A replica or a mirror is not healthy at the end. */
+    HARM_WAIT,         /* Requests waited for seconds, or failed; `size` is the duration. */
+    HARM_INTERRUPTION, /* A VM was down; `size` is the duration. */
     HARM_MISSED_MOVE,
     HARM_STUCK,      /* a step never ended, and others wait for it */
     HARM_STILL_DOWN, /* VMs are down at the end; `size` is their number. */
@@ -35,36 +35,63 @@ struct sentence_traits {
     const char *like, *name;
 };
 
-enum sentence_topic {
-    TOPIC_OTHER,
-    TOPIC_ORDER,
-    TOPIC_FAILED_ORDER,
-    TOPIC_FAULT,
-    TOPIC_TRAFFIC,
-    TOPIC_HARM,    /* Any sentence with harm, whatever topic it was added under. */
-    TOPIC_NO_NEWS, /* Any sentence with HARM_NO_NEWS, whatever topic it was added under. */
-    TOPICS
+enum sentence_topic { TOPIC_OTHER, TOPIC_ORDER, TOPIC_FAULT, TOPIC_TRAFFIC };
+
+struct sentence_subject {
+    const struct sentence_subject *next;
+    const char *name;
 };
 
-#define SENTENCES_ALL UINT32_MAX
+struct sentence {
+    const char *text;
+    struct sentence_traits traits;
+    enum sentence_topic topic;
+    const char *item; /* The name of the timeline's item that it is about, or NULL. */
+    /* The parts that it is about, if it does not name each. They replace `name` in a list. */
+    const struct sentence_subject *subjects;
+    /* Its short form for a headline, and the predicate of that for several VMs; may be NULL. */
+    const char *gist, *gist_of_many;
+    uint32_t said;        /* The position in the order in which the sentences were added. */
+    bool has_own_figures; /* Similar sentences may have other figures. */
+    bool is_joined;
+    /* Whether it explains a failed expectation, and which. Joining keeps the figures of a cause. */
+    bool is_cause;
+    uint32_t expectation;
+};
 
 /* The sentences of a report. A zeroed struct is an empty collection. */
 struct sentences {
     struct arena arena;
     struct sentence *items;
     uint32_t count, capacity;
-    enum sentence_topic topic; /* The topic of the sentences that are added next. */
+    /* The topic and the item of the sentences that are added next. */
+    enum sentence_topic topic;
+    const char *item;
+    bool will_be_joined;
 };
 
 /* Adds a sentence. The text and the strings in `traits` are copied. */
 void sentences_add(struct sentences *all, const char *text, struct sentence_traits traits);
-/* Returns whether a sentence contains the duration `ns`, and is about `vm`, downtime or harm. A
- * sentence whose figures may disappear in joining does not count. */
-bool sentences_mention(const struct sentences *all, const char *vm, sim_time ns);
-/* Calls `line` for each sentence of a brief report of at most `most` sentences, or for every
- * sentence if `most` is SENTENCES_ALL. Frees the sentences, and returns how many were omitted
- * for lack of room. */
-uint32_t sentences_tell(struct sentences *all, uint32_t most,
-                        void (*line)(void *context, const char *text), void *context);
+/* Adds a part to those that the last sentence is about. `name` is borrowed. */
+void sentences_add_subject(struct sentences *all, const char *name);
+/* Sets the short forms of the last sentence, such as "db lost 4 min of writes" and "lost up to
+ * 4 min of writes". Both are copied; `of_many` may be NULL. */
+void sentences_set_gist(struct sentences *all, const char *gist, const char *of_many);
+
+/* Returns whether `name` stands in `text` as a whole word. */
+bool text_has_name(const char *text, const char *name);
+bool sentence_is_about(const struct sentence *sentence, const char *name);
+/* Returns whether the report says that `vm` was down for `ns` or longer. A figure that may
+ * disappear in joining does not count. */
+bool sentences_cover_downtime(const struct sentences *all, const char *vm, sim_time ns);
+
+/* Sorts the sentences (N1). */
+void sentences_sort(struct sentences *all);
+/* Joins similar ones of the sorted sentences (N2). */
+void sentences_join(struct sentences *all);
+void sentences_close(struct sentences *all);
+/* Calls `line` for each sentence, the worst first, and closes the collection. */
+void sentences_tell(struct sentences *all, void (*line)(void *context, const char *text),
+                    void *context);
 
 #endif

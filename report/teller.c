@@ -16,6 +16,17 @@ void teller_say_as(const struct teller *teller, const struct report_text *text,
     sentences_add(teller->sentences, text->bytes, traits);
 }
 
+void teller_set_gist(const struct teller *teller, const char *name, const char *of_one,
+                     const char *of_many, sim_time ns, const char *after)
+{
+    struct report_text one = {0};
+    struct report_text many = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(&one, "%s %s %s%s", name, of_one, report_time(ns, figure), after);
+    report_add(&many, "%s %s%s", of_many, figure, after);
+    sentences_set_gist(teller->sentences, one.bytes, many.bytes);
+}
+
 uint64_t teller_number(const struct teller *teller, uint32_t item, const char *property)
 {
     struct expression_value value =
@@ -31,4 +42,21 @@ const char *teller_node(const struct teller *teller, uint32_t node)
 const char *teller_part(const struct teller *teller, struct scenario_part part)
 {
     return part_shown(teller->scenario, part);
+}
+
+const char *report_when(const struct run_result *result, sim_time at, char out[REPORT_FIGURE_BYTES])
+{
+    if (result->simulated_ns <= 60 * SIM_S) {
+        return report_moment(at, out);
+    }
+    if (at >= 120 * SIM_S) {
+        return report_moment(at - (at % SIM_S), out);
+    }
+    const unsigned tenths = (unsigned)(at / (SIM_S / 10));
+    if (tenths % 10 == 0) {
+        (void)snprintf(out, REPORT_FIGURE_BYTES, "%u s", tenths / 10);
+    } else {
+        (void)snprintf(out, REPORT_FIGURE_BYTES, "%u.%u s", tenths / 10, tenths % 10);
+    }
+    return out;
 }

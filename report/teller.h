@@ -20,11 +20,21 @@ void teller_say(const struct teller *teller, const struct report_text *text);
  * joined with others. */
 void teller_say_as(const struct teller *teller, const struct report_text *text,
                    struct sentence_traits traits);
+/* Sets the short forms of the last sentence: NAME and `of_one`, or a number of VMs and `of_many`.
+ * Each predicate is followed by the time `ns` and by `after`. */
+void teller_set_gist(const struct teller *teller, const char *name, const char *of_one,
+                     const char *of_many, sim_time ns, const char *after);
 /* Returns a numeric property of an item, or 0 if the property is unknown or negative. */
 uint64_t teller_number(const struct teller *teller, uint32_t item, const char *property);
 /* Returns the display name of a node, or "?" for an invalid index. */
 const char *teller_node(const struct teller *teller, uint32_t node);
 /* Returns the display name of any part. */
 const char *teller_part(const struct teller *teller, struct scenario_part part);
+
+/* Returns an instant of the run, as precise as a reader needs it. A run of up to a minute has
+ * milliseconds. A longer one has tenths of a second for its first two minutes, and then seconds.
+ * Lists of records, which must show the order of events, use report_moment. */
+const char *report_when(const struct run_result *result, sim_time at,
+                        char out[REPORT_FIGURE_BYTES]);
 
 #endif

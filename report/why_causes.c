@@ -101,7 +101,9 @@ static void tell_bandwidth(const struct why_facts *facts, struct report_text *te
     report_add(text, "The bandwidth limit was the bottleneck: %s allows its migrations %s together",
                node->label.shown, report_rate((uint64_t)node->migration.bandwidth_bps, rate));
     add_speed(facts, ", so pages", text);
-    report_add(text, "A higher migration.bandwidth would lift that. ");
+    if (why_speed_matters(facts)) {
+        report_add(text, "A higher migration.bandwidth would lift that. ");
+    }
 }
 
 static bool is_at_cap(const struct why_facts *facts)

@@ -34,6 +34,14 @@ static inline bool is_rule(const struct judge_migration *m, enum migration_decis
     return strcmp(m->rule, migration_decision_text(decision)) == 0;
 }
 
+/* Returns whether more speed could have changed the result. It could not if the migration failed
+ * for another reason than that pre-copy gave up. */
+static inline bool why_speed_matters(const struct why_facts *facts)
+{
+    const struct judge_migration *m = facts->m;
+    return !m->ended || m->completed || (m->rule[0] != '\0' && strstr(m->how, m->rule) != NULL);
+}
+
 /* Returns the limit of the first cause in the table that applies. */
 enum report_limit why_limit(const struct why_facts *facts);
 /* Appends a sentence for each cause that applies, up to the first cause that explains the rate

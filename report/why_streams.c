@@ -166,6 +166,9 @@ static bool could_take_smb(const struct why_facts *facts, uint32_t index)
 void why_add_cpu_remedy(const struct why_facts *facts, struct report_text *text)
 {
     const struct why_streams *streams = &facts->streams;
+    if (!why_speed_matters(facts)) {
+        return;
+    }
     if (streams->limit == MIGRATION_LIMIT_WORKERS) {
         const struct judge_packed *packed = &facts->m->packed[0];
         bool slows = report_percent(facts->goodput_bps, facts->capacity_bps) <
@@ -191,7 +194,7 @@ void why_add_link_remedy(const struct why_facts *facts, struct report_text *text
     const struct scenario *scenario = facts->result->scenario;
     const struct scenario_indices *over = &facts->migrate->over;
     uint32_t links = 0;
-    if (facts->streams.links == 0 || facts->streams.broken > 0) {
+    if (facts->streams.links == 0 || facts->streams.broken > 0 || !why_speed_matters(facts)) {
         return;
     }
     for (uint32_t i = 0; i < over->count; i++) {

@@ -13,6 +13,7 @@ extern const struct facts facts_mirrors;
 struct state {
     struct judge *judge;
     const struct scenario *scenario;
+    struct arena *arena;
     struct judge_mirror *mirrors;     /* by volume */
     struct pool_drive_fields *drives; /* by disk */
     bool *was_retired;                /* by disk */
@@ -61,6 +62,18 @@ static void set_health(struct judge_mirror *mirror, enum pool_health health, sim
     }
 }
 
+static void note_ailment(struct arena *arena, struct judge_mirror *mirror, sim_time now)
+{
+    const bool is_open = mirror->last_ailment != NULL && mirror->last_ailment->until == SIM_NEVER;
+    if (is_open && mirror->health == POOL_HEALTHY) {
+        mirror->last_ailment->until = now;
+    } else if (!is_open && mirror->health != POOL_HEALTHY) {
+        struct judge_ailment *ailment = arena_alloc(arena, sizeof *ailment);
+        *ailment = (struct judge_ailment){mirror->last_ailment, now, SIM_NEVER};
+        mirror->last_ailment = ailment;
+    }
+}
+
 static void take_epoch(void *context, const struct record *record)
 {
     const struct mirror_health_fields *said = record_fields(record);
@@ -75,6 +88,7 @@ static void take_state(void *context, const struct record *record)
     struct judge_mirror *mirror =
         &state->mirrors[judge_touch(state->judge, record, SCENARIO_VOLUME)];
     set_health(mirror, (enum pool_health)said->health, record->time);
+    note_ailment(state->arena, mirror, record->time);
     mirror->copies = (uint32_t)said->copies;
     mirror->fewest_copies =
         mirror->copies < mirror->fewest_copies ? mirror->copies : mirror->fewest_copies;
@@ -187,6 +201,17 @@ const struct judge_mirror *judge_mirror(const struct judge *judge, uint32_t volu
 {
     const struct state *state = judge_facts(judge, &facts_mirrors);
     return &state->mirrors[volume];
+}
+
+sim_time judge_mirror_healthy_after(const struct judge_mirror *mirror, sim_time at)
+{
+    for (const struct judge_ailment *each = mirror->last_ailment; each != NULL && each->until > at;
+         each = each->earlier) {
+        if (each->from - SIM_S <= at) {
+            return each->until;
+        }
+    }
+    return 0;
 }
 
 const char *judge_mirror_health(const struct judge *judge, uint32_t volume)
@@ -305,7 +330,9 @@ static void add_pool(const struct state *state, const struct scenario_cluster *c
 static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
 {
     struct state *state = arena_alloc(arena, sizeof *state);
-    *state = (struct state){judge, scenario,
+    *state = (struct state){judge,
+                            scenario,
+                            arena,
                             arena_alloc(arena, scenario->volume_count * sizeof *state->mirrors),
                             arena_alloc(arena, scenario->disk_count * sizeof *state->drives),
                             arena_alloc(arena, scenario->disk_count * sizeof *state->was_retired)};

@@ -5,10 +5,17 @@
 #include "checks/judge/judge.h"
 #include "cluster/pool/pool_records.h"
 
+/* A period in which a mirror was not healthy. */
+struct judge_ailment {
+    const struct judge_ailment *earlier;
+    sim_time from, until; /* `until` is SIM_NEVER while it lasts. */
+};
+
 struct judge_mirror {
     int64_t epoch; /* 0 until the volume has had a coordinator. */
     enum pool_health health;
     sim_time since;
+    struct judge_ailment *last_ailment; /* NULL if it has always been healthy. */
     /* The time spent in each state; complete only after the run. */
     sim_time spent_ns[POOL_HEALTHS];
     /* The number of up-to-date copies in use, and its minimum during the run. */
@@ -25,6 +32,9 @@ const struct judge_mirror *judge_mirror(const struct judge *judge, uint32_t volu
 /* Returns the total time for which the volume was offline. Like `spent_ns`, it is complete only
  * after the run. */
 sim_time judge_mirror_offline(const struct judge_mirror *mirror);
+/* Returns when a mirror that was not healthy at `at`, or within the next second, was healthy again.
+ * That is SIM_NEVER if it still is not, and 0 if it was healthy then. */
+sim_time judge_mirror_healthy_after(const struct judge_mirror *mirror, sim_time at);
 enum pool_drive_state judge_drive_state(const struct judge *judge, uint32_t disk);
 uint64_t judge_drive_allocated(const struct judge *judge, uint32_t disk);
 /* Returns whether the drive was retired at any time during the run. */

@@ -194,6 +194,16 @@ static void take_opened(void *context, const struct record *record)
     site->consistent_points = (uint32_t)said->consistent_points;
 }
 
+static void note_state(struct entry *entry, struct judge_leg *leg, enum replica_state state,
+                       sim_time now)
+{
+    if (leg->last_change == NULL || leg->last_change->state != state) {
+        struct judge_state_change *change = arena_alloc(entry->state->arena, sizeof *change);
+        *change = (struct judge_state_change){leg->last_change, now, state};
+        leg->last_change = change;
+    }
+}
+
 static void take_status(void *context, const struct record *record)
 {
     struct entry *entry = context;
@@ -207,6 +217,9 @@ static void take_status(void *context, const struct record *record)
                                     .health = (enum replica_health)said->health,
                                     .pending = (uint64_t)said->pending};
     snprintf(status->why, sizeof status->why, "%s", record->text);
+    if (said->extended != 0 || said->site == entry->facts.primary) {
+        note_state(entry, &entry->facts.legs[said->extended], status->state, record->time);
+    }
     RAISE(entry->facts.legs[said->extended].pending_max, status->pending);
     entry->facts.legs[said->extended].missed += (uint64_t)said->missed;
     after_age_changed(entry);

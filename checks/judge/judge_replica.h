@@ -18,6 +18,13 @@ struct judge_status {
     char why[JUDGE_REASON_BYTES];
 };
 
+/* A change of the state that the sender of a leg reported. */
+struct judge_state_change {
+    const struct judge_state_change *earlier;
+    sim_time at;
+    enum replica_state state;
+};
+
 /* The statistics of one replication leg: from the primary to its replica, or from the replica to
  * a third site. */
 struct judge_leg {
@@ -30,6 +37,7 @@ struct judge_leg {
     /* The durations of the first copy and of the longest resync; 0 if none has ended. */
     sim_time first_copy, resync;
     uint64_t first_copy_bytes, resync_bytes;
+    const struct judge_state_change *last_change; /* NULL before the first status. */
     sim_time log_lost_at;
     char log_lost[JUDGE_REASON_BYTES];
 };

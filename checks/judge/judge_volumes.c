@@ -111,6 +111,7 @@ static void vacate(struct state *state, struct judge_volume *volume, sim_time no
     if (volume->coordinator != SIM_NONE) {
         sim_time frozen = state->frozen_since[volume->coordinator];
         judge_changed(state->judge, (struct scenario_part){SCENARIO_NODE, volume->coordinator});
+        volume->former = volume->coordinator;
         volume->coordinator = SIM_NONE;
         volume->vacant_since = frozen != 0 ? frozen : now;
     }
@@ -155,8 +156,9 @@ static void take_mounted(void *context, const struct record *record)
     vacate(state, volume, record->time - said->fence - said->mount);
     if (volume->mounts++ > 0) {
         note_vacancy(volume, record->time);
-        add_event(state, CSV_RECORD_MOUNTED, record)->vacant_ns =
-            record->time - volume->vacant_since;
+        struct volume_event *event = add_event(state, CSV_RECORD_MOUNTED, record);
+        event->vacant_ns = record->time - volume->vacant_since;
+        event->former = volume->former;
     }
     if (volume->was_given_up && record->time - volume->vacant_since <= hand_over_ns(state)) {
         mark_hand_over(volume);

@@ -23,6 +23,7 @@ struct judge_access {
 
 struct judge_volume {
     uint32_t coordinator; /* a node; SIM_NONE while the volume is not mounted */
+    uint32_t former;      /* The coordinator that it lost last, if it has lost one. */
     int64_t epoch;
     uint32_t mounts;
     bool was_given_up; /* The last coordinator unmounted the volume cleanly. */
@@ -46,6 +47,7 @@ struct volume_event {
         struct volume_snapshot_fields snapshot;
     } said;
     sim_time vacant_ns; /* For a mount: how long the volume had no coordinator. */
+    uint32_t former;    /* For a mount: the coordinator before that. */
     /* The event begins or ends a node's short pause during a clean change of coordinator.
      * Windows logs no such events. */
     bool is_of_hand_over;

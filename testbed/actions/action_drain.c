@@ -475,13 +475,14 @@ static void add_drain(const struct teller *teller, const struct judge_drain *dra
                    node, report_time(teller->result->simulated_ns - began, figure),
                    report_plural(drain->moved, "VM", "VMs", all));
     } else if (drain->moved + drain->failed == 0) {
-        report_add(text, "%s had no VM to drain", node);
+        report_add(text, "%s had no running VM to drain", node);
     } else if (drain->failed == 0) {
         report_add(text, "%s was drained in %s: %s moved", node, report_time(ended - began, figure),
                    report_plural(drain->moved, "VM", "VMs", all));
     } else if (drain->moved == 0 && ended == began) {
         report_add(text, "the drain of %s at %s could not begin, so %s stayed", node,
-                   report_moment(began, figure), report_plural(drain->failed, "VM", "VMs", all));
+                   report_when(teller->result, began, figure),
+                   report_plural(drain->failed, "VM", "VMs", all));
     } else {
         report_add(text, "%s was not fully drained: after %s, %u of %s had moved", node,
                    report_time(ended - began, figure), drain->moved,

@@ -109,7 +109,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         text = (struct report_text){0};
         report_add(&text, "%s could not freeze %s at %s, because it was off", i->name,
                    part_shown(teller->scenario, i->action.fault.machines.items[0]),
-                   report_moment(began, figure));
+                   report_when(teller->result, began, figure));
         teller_say(teller, &text);
         return;
     }
@@ -119,7 +119,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     }
     bool of_frame = swept && sweep_point_picks_frames(teller->scenario, item);
     if (!of_frame) { /* A fault on a frame waits from the start, so its start time says nothing. */
-        report_add(&text, "%s at %s", swept ? "," : "", report_moment(began, figure));
+        report_add(&text, "%s at %s", swept ? "," : "", report_when(teller->result, began, figure));
     }
     bool is_cut_short = seen->released > 0 && has_one_kind && i->action.fault.machines.count == 1;
     if (is_cut_short) {
@@ -145,7 +145,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         report_add(&text, "; the freeze of %s ended early",
                    report_plural(seen->released, "machine", "machines", figure));
         report_add(&text, ", %s %s", seen->released > 1 ? "from" : "at",
-                   report_moment(seen->released_at, figure));
+                   report_when(teller->result, seen->released_at, figure));
     }
     report_add_hits(&text, teller->result, item, hits);
     if (judge_command(teller->judge, item) != NULL) {

@@ -303,7 +303,7 @@ static void tell_demand(const struct teller *teller, uint32_t item)
     char size[REPORT_FIGURE_BYTES], time[REPORT_FIGURE_BYTES];
     report_add(&text, "%s demanded %s from %s", teller->scenario->vms[demand->vm].label.shown,
                report_size((uint64_t)demand->size_bytes, size),
-               report_moment(judge_action_start(teller->judge, item), time));
+               report_when(teller->result, judge_action_start(teller->judge, item), time));
     if (demand->for_ns != QUANTITY_ABSENT) {
         report_add(&text, " for %s", report_time(demand->for_ns, time));
     }

@@ -299,7 +299,7 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
     const char *name = teller_node(teller, node->node);
     if (node->step == PATCH_FAILED) {
         report_add(&text, "the patch gave up on %s at %s: %s", name,
-                   report_moment(node->since, figure), node->why);
+                   report_when(teller->result, node->since, figure), node->why);
     } else if (node->step == PATCH_SKIPPED) {
         report_add(&text, "the patch left %s out: %s", name, node->why);
     } else if (node->step == PATCH_WAITS) {

@@ -121,8 +121,9 @@ static void tell_ping(const struct teller *teller, uint32_t item)
         report_add(&text, "lost %s of %s to %s", report_count(p->lost, figure),
                    report_plural(p->sent, "ping", "pings", of), teller_part(teller, ping->to));
     }
-    traffic_add_gap(p, &text);
-    teller_say(teller, &text);
+    traffic_add_gap(teller, p, &text);
+    traffic_say(teller, &text, (struct traffic_way){ping->from, ping->to, ping->over},
+                (struct period){p->gap_from, p->gap_from + (p->lost > 0 ? p->longest_gap : 0)});
 }
 
 const struct action action_ping = {

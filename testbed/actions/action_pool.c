@@ -4,6 +4,7 @@
 #include "language/scenario_machines.h"
 #include "language/scenario_storage.h"
 #include "language/schema_maps.h"
+#include "report/teller.h"
 #include "testbed/actions/cluster_order.h"
 
 struct drives_order {
@@ -123,7 +124,21 @@ static void subject(struct report_text *text, const struct scenario *scenario,
     report_add(text, "%s", adds(item) ? " to the pool" : "");
 }
 
-#define POOL_ACTION CLUSTER_ORDER_ACTION, .check = check, .start = start, .subject = subject
+/* Drives that are added or come back from maintenance let the repair of mirrors begin. */
+static void tell(const struct teller *teller, uint32_t item)
+{
+    const struct scenario_item *own = &teller->scenario->timeline[item];
+    const struct drives_order *order = action_arguments(own);
+    if (adds(own) || !order->enable) {
+        order_tell_repair(teller, item, order->node);
+    } else {
+        order_tell(teller, item);
+    }
+}
+
+#define POOL_ACTION                                                                                \
+    .common_properties = &order_properties, .go_on = given_order_follow_item, .tell = tell,        \
+    .check = check, .start = start, .subject = subject
 
 const struct action action_add_to_pool = {
     .word = "add-to-pool",

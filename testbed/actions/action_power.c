@@ -148,7 +148,7 @@ static void tell_power(const struct teller *teller, uint32_t item)
     const struct judge_item *facts = judge_item(teller->judge, item);
     bool has_ended = facts->ended_at != SIM_NEVER;
     report_add(&text, "%s %s at %s", teller_part(teller, power->machine), verbs[power->verb],
-               report_moment(judge_action_start(teller->judge, item), figure));
+               report_when(teller->result, judge_action_start(teller->judge, item), figure));
     if (result.outcome == OUTCOME_IN_DOUBT) {
         report_add(&text, ", but the result is unknown: %s", result_detail(result));
     } else if (result.outcome == OUTCOME_FAILED) {

@@ -2,6 +2,7 @@
 #include "language/loader.h"
 #include "language/scenario_storage.h"
 #include "language/schema_maps.h"
+#include "report/teller.h"
 #include "testbed/actions/order.h"
 #include "testbed/run/delivery.h"
 #include "testbed/world/world_mirrors.h"
@@ -84,6 +85,12 @@ static void subject(struct report_text *text, const struct scenario *scenario,
     report_add(text, "the replacement of %s", scenario->disks[replacement->disk]->label.shown);
 }
 
+static void tell(const struct teller *teller, uint32_t item)
+{
+    const struct replacement *replacement = action_arguments(&teller->scenario->timeline[item]);
+    order_tell_repair(teller, item, teller->scenario->disks[replacement->disk]->machine.index);
+}
+
 const struct action action_replace_disk = {
     .word = "replace-disk",
     .meaning = "Replace a drive of a pool.",
@@ -94,5 +101,5 @@ const struct action action_replace_disk = {
     .subject = subject,
     .wake = try_to_pull,
     .common_properties = &order_properties,
-    .tell = order_tell,
+    .tell = tell,
 };

@@ -1,7 +1,10 @@
 /* testbed/actions/action_replicate.c - `replicate`: controls the replication of a VM. */
+#include "checks/judge/judge_item.h"
+#include "checks/judge/judge_replica.h"
 #include "language/loader.h"
 #include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "report/teller.h"
 #include "testbed/actions/replica_order.h"
 
 enum side { AT_PRIMARY, AT_REPLICA, AT_EXTENDED };
@@ -129,18 +132,52 @@ static void subject(struct report_text *text, const struct scenario *scenario,
                     const struct scenario_item *item)
 {
     static const char *const phrases[] = {
-        [REPLICA_SEND_NOW] = "sending the changes",
-        [REPLICA_PAUSE] = "pausing the replication",
-        [REPLICA_RESUME] = "resuming the replication",
-        [REPLICA_RESYNC] = "starting a resynchronisation",
-        [REPLICA_REVERSE] = "starting the reverse replication",
-        [REPLICA_REVERT] = "reverting the replica",
+        [REPLICA_SEND_NOW] = "sending the changes",     [REPLICA_PAUSE] = "pausing the replication",
+        [REPLICA_RESUME] = "resuming the replication",  [REPLICA_RESYNC] = "the resynchronisation",
+        [REPLICA_REVERSE] = "the reverse replication",  [REPLICA_REVERT] = "reverting the replica",
         [REPLICA_DAMAGE] = "damaging a recovery point",
     };
     static const char *const places[] = {"", " at the replica", " to the third site"};
     const struct replicate *order = action_arguments(item);
     report_add(text, "%s of %s%s", phrases[order->verb], scenario->vms[order->vm].name,
                places[order->side]);
+}
+
+/* Returns when the copy that an order started had ended: when the leg next replicated normally, or
+ * was paused or failed over. The sender may report its new state just after the order has ended. */
+static struct order_work_end end_of_copy(const struct judge_leg *leg,
+                                         const struct judge_item *order)
+{
+    struct order_work_end end = {SIM_NEVER, false, "the replica was in step"};
+    const struct judge_state_change *c = leg->last_change;
+    const struct judge_state_change *first = NULL;
+    for (; c != NULL && c->at >= order->started_at; c = c->earlier) {
+        const bool stops = c->at > order->ended_at && (c->state == REPLICA_STATE_PAUSED ||
+                                                       c->state == REPLICA_STATE_RESYNC_PAUSED ||
+                                                       c->state >= REPLICA_STATE_PREPARED);
+        first = c;
+        if (c->state == REPLICA_STATE_REPLICATING || stops) {
+            end.at = c->at;
+            end.is_cut_short = stops;
+        }
+    }
+    const bool began_none = c != NULL && c->state == REPLICA_STATE_REPLICATING &&
+                            (first == NULL || first->at > order->ended_at + SIM_S);
+    end.at = began_none ? 0 : end.at;
+    return end;
+}
+
+static void tell(const struct teller *teller, uint32_t item)
+{
+    const struct replicate *order = action_arguments(&teller->scenario->timeline[item]);
+    const struct judge_leg *leg =
+        &judge_replica(teller->judge, order->vm)->legs[order->side == AT_EXTENDED];
+    if (order->verb == REPLICA_REVERSE || order->verb == REPLICA_RESYNC ||
+        order->verb == REPLICA_RESUME) {
+        order_tell_work(teller, item, end_of_copy(leg, judge_item(teller->judge, item)));
+    } else {
+        order_tell(teller, item);
+    }
 }
 
 const struct action action_replicate = {
@@ -152,5 +189,7 @@ const struct action action_replicate = {
     .start = start,
     .readings = replica_order_readings,
     .subject = subject,
-    ORDER_ACTION,
+    .common_properties = &order_properties,
+    .wake = order_wake,
+    .tell = tell,
 };

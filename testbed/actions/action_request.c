@@ -161,13 +161,16 @@ static void tell_request(const struct teller *teller, uint32_t item)
     if (reconnects > 0) {
         report_add(&text, ", reconnected %s", report_plural(reconnects, "time", "times", figure));
     }
-    traffic_add_gap(p, &text);
+    traffic_add_gap(teller, p, &text);
     if (latency->count > 0) {
         report_add(&text, "; latency %s on average",
                    report_time(latency->sum / (sim_time)latency->count, figure));
         report_add(&text, ", %s at most", report_time(latency->max, figure));
     }
-    teller_say(teller, &text);
+    const bool has_waited =
+        p->lost > 0 || p->pending || (latency->count > 0 && latency->max >= SIM_S);
+    traffic_say(teller, &text, (struct traffic_way){request->from, request->to, request->over},
+                (struct period){p->gap_from, p->gap_from + (has_waited ? p->longest_gap : 0)});
 }
 
 const struct action action_request = {

@@ -188,18 +188,21 @@ static void tell_video(const struct teller *teller, uint32_t item)
         report_add(&text, "was left");
     } else if (v->stalls == 1) {
         report_add(&text, "stalled once, for %s", report_time(v->longest_stall, figure));
-        report_add(&text, ", at %s", report_moment(v->longest_from, figure));
+        report_add(&text, ", at %s", report_when(teller->result, v->longest_from, figure));
     } else {
         report_add(&text, "stalled %s, ", report_plural(v->stalls, "time", "times", figure));
         report_add(&text, "%s in all, ", report_time(v->stalled_for, figure));
         report_add(&text, "%s at the longest", report_time(v->longest_stall, figure));
-        report_add(&text, ", at %s", report_moment(v->longest_from, figure));
+        report_add(&text, ", at %s", report_when(teller->result, v->longest_from, figure));
     }
     if (v->reconnects > 0) {
         report_add(&text, "; reconnected %s",
                    report_plural(v->reconnects, "time", "times", figure));
     }
-    teller_say(teller, &text);
+    /* The viewer is the end that waits. */
+    traffic_say(
+        teller, &text, (struct traffic_way){video->to, video->from, video->over},
+        (struct period){v->longest_from, v->longest_from + (v->stalls > 0 ? v->longest_stall : 0)});
 }
 
 const struct action action_video = {

@@ -250,7 +250,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
                    place_name(teller->scenario, order->vm, failover->from, failover->from_node),
                    place_name(teller->scenario, order->vm, failover->to, failover->to_node),
                    failover->how == REPLICA_HOW_PLANNED ? "planned" : "unplanned",
-                   report_moment(failover->started, figure));
+                   report_when(teller->result, failover->started, figure));
         if (failover->downtime > 0) {
             report_add(&text, ", was down for %s", report_time(failover->downtime, figure));
         }
@@ -274,4 +274,10 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
         return;
     }
     teller_say_as(teller, &text, traits);
+    if (traits.harm == HARM_LOST_DATA) {
+        teller_set_gist(teller, vm, "lost", "lost up to", failover->lost, " of writes");
+    } else if (traits.harm == HARM_INTERRUPTION) {
+        teller_set_gist(teller, vm, "failed over with a downtime of",
+                        "failed over with a downtime of up to", failover->downtime, "");
+    }
 }

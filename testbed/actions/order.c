@@ -1,10 +1,14 @@
 /* testbed/actions/order.c - gives orders to nodes, and ends them. */
 #include "testbed/actions/order.h"
 
+#include "base/min_max.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/judge_mirrors.h"
 #include "checks/judge/values.h"
 #include "cluster/base/format.h"
 #include "language/item.h"
+#include "language/scenario_clusters.h"
+#include "language/scenario_machines.h"
 #include "report/teller.h"
 #include "testbed/world/node_services.h"
 
@@ -340,10 +344,10 @@ void order_tell(const struct teller *teller, uint32_t item)
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     add_subject(&text, teller->scenario, item);
-    report_add(&text, ", ordered at %s, ", report_moment(facts->started_at, figure));
+    report_add(&text, ", ordered at %s, ", report_when(teller->result, facts->started_at, figure));
     if (facts->ended_at == SIM_NEVER) {
         report_add(&text, "had not finished when the run ended at %s",
-                   report_moment(teller->result->simulated_ns, figure));
+                   report_when(teller->result, teller->result->simulated_ns, figure));
     } else if (outcome_of(facts) == OUTCOME_REFUSED) {
         report_add(&text, "was refused");
     } else if (outcome_of(facts) == OUTCOME_SUCCEEDED && facts->ended_at == facts->started_at) {
@@ -367,13 +371,55 @@ void order_tell(const struct teller *teller, uint32_t item)
                                            scenario_action_word(own->kind), own->name});
 }
 
+void order_tell_work(const struct teller *teller, uint32_t item, struct order_work_end work)
+{
+    const struct judge_item *facts = judge_item(teller->judge, item);
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    if (work.at <= facts->ended_at || facts->outcome != OUTCOME_SUCCEEDED) {
+        order_tell(teller, item);
+        return;
+    }
+    const sim_time took = min_i64(work.at, teller->result->simulated_ns) - facts->started_at;
+    add_subject(&text, teller->scenario, item);
+    report_add(&text, ", ordered at %s, ", report_when(teller->result, facts->started_at, figure));
+    report_time(took, figure);
+    if (work.at == SIM_NEVER) {
+        report_add(&text, "was accepted, but the run ended %s later, before %s", figure, work.goal);
+    } else if (work.is_cut_short) {
+        report_add(&text, "was accepted, but broken off %s later, before %s", figure, work.goal);
+    } else {
+        report_add(&text, "took %s, until %s", figure, work.goal);
+    }
+    struct report_text like = {0};
+    report_add(&like, "%s, %d, %d", work.goal, work.at == SIM_NEVER, work.is_cut_short);
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){HARM_NONE, took, like.bytes,
+                                           teller->scenario->timeline[item].name});
+}
+
+void order_tell_repair(const struct teller *teller, uint32_t item, uint32_t node)
+{
+    const struct scenario *scenario = teller->scenario;
+    struct order_work_end work = {.goal = "all mirrors were healthy"};
+    for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        const struct judge_mirror *mirror = judge_mirror(teller->judge, i);
+        if (scenario->volumes[i]->cluster == scenario->nodes[node].cluster && mirror->epoch != 0) {
+            work.at = max_i64(work.at, judge_mirror_healthy_after(
+                                           mirror, judge_item(teller->judge, item)->ended_at));
+        }
+    }
+    order_tell_work(teller, item, work);
+}
+
 void order_tell_asked(const struct teller *teller, uint32_t item)
 {
     const struct judge_item *facts = judge_item(teller->judge, item);
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     add_subject(&text, teller->scenario, item);
-    report_add(&text, " was asked for at %s", report_moment(facts->started_at, figure));
+    report_add(&text, " was asked for at %s",
+               report_when(teller->result, facts->started_at, figure));
     if (facts->outcome != OUTCOME_SUCCEEDED) {
         report_add(&text, ": ");
         report_add_reason(&text, facts->how);

@@ -95,6 +95,18 @@ void order_wake(struct timeline_item *item);
  * after 2 s: node1 lost power". */
 void order_tell(const struct teller *teller, uint32_t item);
 
+/* The work that goes on after an order has been accepted. */
+struct order_work_end {
+    sim_time at;       /* SIM_NEVER if the work had not ended when the run did. */
+    bool is_cut_short; /* Something else ended it before it was done. */
+    const char *goal;  /* Such as "the replica was in step". */
+};
+/* Like order_tell, but reports the time until the work had ended, if that is later than the end of
+ * a successful order. */
+void order_tell_work(const struct teller *teller, uint32_t item, struct order_work_end work);
+/* Calls order_tell_work for an order after which the mirrors of the node's cluster are repaired. */
+void order_tell_repair(const struct teller *teller, uint32_t item, uint32_t node);
+
 /* Reports an action that does not wait for its effect, but ends at once with "asked" or with the
  * reason for a refusal. */
 void order_tell_asked(const struct teller *teller, uint32_t item);

@@ -130,13 +130,58 @@ struct expression_value traffic_value(const struct judge *judge, struct scenario
     return value_of_latency(&item->latency, property);
 }
 
-void traffic_add_gap(const struct judge_ping *ping, struct report_text *text)
+void traffic_add_gap(const struct teller *teller, const struct judge_ping *ping,
+                     struct report_text *text)
 {
     char figure[REPORT_FIGURE_BYTES], from[REPORT_FIGURE_BYTES];
     if (ping->longest_gap > 0) {
         report_add(text, "; longest gap %s", report_time(ping->longest_gap, figure));
         if (ping->lost > 0) {
-            report_add(text, ", from %s", report_moment(ping->gap_from, from));
+            report_add(text, ", from %s", report_when(teller->result, ping->gap_from, from));
         }
     }
+}
+
+/* Returns the machine whose links an end used throughout the wait: the end itself, or the node of a
+ * VM that has not moved since the wait began. */
+static struct scenario_part machine_of(const struct judge *judge, struct scenario_part end,
+                                       struct period wait)
+{
+    if (end.kind != SCENARIO_VM) {
+        return end;
+    }
+    const struct judge_vm *vm = judge_vm(judge, end.index);
+    const bool stayed = vm->arrived_at == SIM_NEVER || vm->arrived_at <= wait.from;
+    return stayed ? (struct scenario_part){SCENARIO_NODE, vm->node} : end;
+}
+
+void traffic_say(const struct teller *teller, struct report_text *text, struct traffic_way way,
+                 struct period wait)
+{
+    const struct fault_log log = fault_log_of_judge(teller->judge);
+    const struct scenario_part ends[] = {way.from, way.to};
+    const char *from = teller_part(teller, way.from);
+    struct report_text gist = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    if (wait.until - wait.from < SIM_S) {
+        teller_say(teller, text);
+        return;
+    }
+    report_time(wait.until - wait.from, figure);
+    for (size_t i = 0; i < sizeof ends / sizeof *ends && gist.length == 0; i++) {
+        const struct scenario_part machine = machine_of(teller->judge, ends[i], wait);
+        struct report_text why = {0};
+        if (fault_log_add_cut_off(&why, &log, machine, way.over, wait)) {
+            const char *name = teller_part(teller, machine);
+            report_add(text, "; %s%s was cut off: %s", name, name == from ? " itself" : "",
+                       why.bytes);
+            report_add(&gist, "%s was cut off from the network for %s", name, figure);
+        }
+    }
+    if (gist.length == 0) {
+        report_add(&gist, "%s waited %s for %s", from, figure, teller_part(teller, way.to));
+    }
+    teller_say_as(teller, text,
+                  (struct sentence_traits){.harm = HARM_WAIT, .size = wait.until - wait.from});
+    sentences_set_gist(teller->sentences, gist.bytes, NULL);
 }

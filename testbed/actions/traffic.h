@@ -4,6 +4,8 @@
 
 #include "base/report_text.h"
 #include "language/schema_maps.h"
+#include "report/fault_log.h"
+#include "report/teller.h"
 #include "testbed/run/timeline_item.h"
 #include "vm/traffic/traffic.h"
 
@@ -41,7 +43,18 @@ struct traffic_common traffic_common_of(struct timeline_item *item, struct scena
 /* Returns the value of a property of a `ping` or `request` item. */
 struct expression_value traffic_value(const struct judge *judge, struct scenario_part part,
                                       const struct property_row *property);
+
+/* The two ends of an item's traffic, and its network. */
+struct traffic_way {
+    struct scenario_part from, to;
+    uint32_t over;
+};
 /* Appends the longest gap between replies, as in "; longest gap 1.2 s, from 5.000 s". */
-void traffic_add_gap(const struct judge_ping *ping, struct report_text *text);
+void traffic_add_gap(const struct teller *teller, const struct judge_ping *ping,
+                     struct report_text *text);
+/* Adds the sentence `text` about traffic whose longest wait was `wait`. A wait of a second or more
+ * is harm, and the sentence then says which end had no link, if that is why. */
+void traffic_say(const struct teller *teller, struct report_text *text, struct traffic_way way,
+                 struct period wait);
 
 #endif

@@ -37,7 +37,7 @@ explains() {
 
 # A host dies: each VM has a row, and nothing else needs a table.
 ask '{at: 3min, fault: {machine: hv1, crash: true}}' '{at: 9min}' 'db2.away < 1min'
-leads_with '[0-9]+ VMs were down for up to 4 min 5. s from 3 min because'
+leads_with 'expected .db2.away < 1min., but it was 4 min 5. s [0-9]+ VMs were down for up to 4 min 5. s from 3 min because'
 for vm in $(jq -r '.outages[].vm' s.json); do
     grep -qE "^$vm +3 min +4 min [0-9]+ s +hv1 +hv[23] +its memory" report || fail "$vm has no row"
 done
@@ -58,7 +58,7 @@ expect_said 'hv1 is without power at the end; likewise'
 [[ $(jq '[.happened[] | select(test("without power at the end"))] | length' s.json) -ge 4 ]] || fail 'the JSON lacks sentences'
 
 ask '{at: 10s, fault: {switch: a, crash: true}}' '{at: 1min}' 'max(db*.io.latency.max) < 1s'
-leads_with 'db. had no disk for'
+leads_with 'expected .* \(db.\) db. had no disk for [^;]*, after a fault on a path to array'
 expect_said 'longest stall'
 # shellcheck disable=SC2016 # the backquotes are the story's
 explains '(`path-timeout`)'
@@ -111,7 +111,7 @@ timeline:
   - {at: 6min, power: {machine: a, do: resume}}
 YAML
 "$orrery" run full.yaml | tr -s ' \n' ' ' >"$scratch/out"
-leads_with 'a on c/V was paused for 5 min [0-9]+ s .* waited to be resumed'
+grep -qE 'a on c/V was paused for 5 min [0-9]+ s .* waited to be resumed' "$scratch/out" || fail 'the pause lacks the wait'
 
 # The report tells the reasons of several pauses apart. Only the last was due to a full volume.
 "$orrery" run "$root/scenarios/regress/a-volume-comes-back-full.yaml" | tr -s ' \n' ' ' >"$scratch/out"
@@ -136,7 +136,7 @@ expect_said 'db failed over hv3 -> hv2'
 # A machine that is off does not freeze.
 missed=$root/scenarios/regress/a-freeze-finds-its-node-off.yaml
 "$orrery" run "$missed" | tr -s ' \n' ' ' >"$scratch/out"
-expect_said 'fuzz3 could not freeze node1 at 10.000 s, because it was off'
+expect_said 'fuzz3 could not freeze node1 at 10 s, because it was off'
 expect_said 'db was down for 1.00 ms'
 sed 's/node1, freeze: true, for: 50s/[node1, node2, db], freeze: true, for: 1s/' "$missed" >several.yaml
 "$orrery" run several.yaml | tr -s ' \n' ' ' >"$scratch/out"

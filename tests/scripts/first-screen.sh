@@ -26,7 +26,7 @@ offers() { # STATUS CONDITIONS EXPECTATIONS
 }
 stalls='each(vms/*.io.longest-stall < 5s)'
 offers 0 "db.away < 5s,$stalls" 'db.state == running, web1.away < 1s, each(*.io.failed == 0)'
-grep -E '^(PASS| {4})  [^ ]' out | sed -n 2p | grep -q 'the patch of prod' || fail 'the result of the order is not second'
+head -n 1 out | grep -q '^PASS  the patch of prod' || fail 'the result of the order is not first'
 grep -qE '^hv1 .* 10\.. s .* patched$' out || fail 'the patched node has no row'
 [[ $(grep -c 'lacked a copy' out) == 1 ]] || fail 'the volumes have several sentences'
 offers 0 "$stalls" '{within: 35s, after: crash.start, holds: db.restarts == 1 and db.state == running}'

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests that text, tiles, charts, window and JSON show the same figures, in shipped scenarios and in
-# random worlds with faults. FIRST and WORLDS set the first seed and the number of worlds.
+# random worlds with faults, and that the text leaves out no harm. FIRST and WORLDS set the first seed and the number of worlds.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
@@ -18,7 +18,7 @@ for world in "$scratch"/worlds/*.yaml; do
     "$orrery" fuzz "$world" --plan "${seed%.yaml}" >"$scratch/plans/${world##*/}" 2>/dev/null || fail "${world##*/} has no plan"
 done
 
-expect_exit 0 "$PYTHON" tests/lib/tools/same_figures.py "$orrery" "$scratch" "${files[@]}" "$scratch"/plans/*.yaml
+expect_exit 0 "$PYTHON" tests/lib/tools/same_figures.py "$orrery" "$scratch" "${files[@]}" tests/report/many-harms.yaml "$scratch"/plans/*.yaml
 if has_program "$B/suites/history"; then
     SCENARIOS="$scratch/plans/*.yaml" expect_exit 0 "$B/suites/history" -j1 --filter 'outages/*more_scenarios'
 fi

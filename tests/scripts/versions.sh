@@ -74,7 +74,7 @@ expect_exit 0 "$orrery" run scenarios/versions/maintenance.yaml --cell version=2
 expect_said '`volumes.maintenance: shut-down`'
 expect_exit 0 "$orrery" run scenarios/versions/reserve.yaml --cell version=2008-r2
 expect_said 'node1 keeps 1.38 GiB for itself'
-expect_exit 0 "$orrery" run scenarios/versions/migration.yaml --cell version=2012-r2 \
+expect_exit 0 "$orrery" run scenarios/versions/migration.yaml --cell version=2012-r2 --verbose \
     --set nodes.node1..node2.migration.compress=0 --set 'expect=[$takes > $blackout]'
 expect_said 'covers version: 2012-r2'
 

@@ -50,7 +50,7 @@ void cluster_run_finish(struct scenario_run *run, const struct cluster_case *c)
     const char *missing = c->sentence;
     scenario_run_go(run, c->name);
     const struct run_result *result = run_result_of(run->run);
-    report_happened(result, SENTENCES_ALL, tick_off, (void *)&missing);
+    report_happened(result, tick_off, (void *)&missing);
     if (result->verdict != RUN_PASS || missing != NULL) {
         fputs(scenario_text(c, text), stderr);
         report_print(stderr, result, false);

@@ -99,15 +99,15 @@ static const struct cluster_case membership[] = {
      NULL},
     {"an isolated node returns", 3, "version: 2016",
      CUT("5s", "n3", "n1, n2", ", for: 200s"), "210s",
-     FINALLY("each(n*.quorum) and n3.removals == 0"), "n3 was isolated in c from 15."},
+     FINALLY("each(n*.quorum) and n3.removals == 0"), "n3 was isolated in c from 15 s"},
     {"isolation ends", 3, "version: 2016",
      CRASH("5s", "n3"), "256s",
-     FINALLY("n3.fenced"), "removed n3 at 4 min 15."},
+     FINALLY("n3.fenced"), "removed n3 at 4 min 15 s"},
     {"quarantine ends by itself", 3, "quarantine: {threshold: 3, duration: 1min}",
      FAULT("5s", "machine: n3, crash: true, for: 10s")
      FAULT("25s", "machine: n3, crash: true, for: 10s")
      FAULT("45s", "machine: n3, crash: true, for: 10s"), "115s",
-     FINALLY("each(n*.quorum)"), "n3 was quarantined by c from 50."},
+     FINALLY("each(n*.quorum)"), "n3 was quarantined by c from 50 s"},
     {"join ends a quarantine", 3, "quarantine: 3",
      FAULT("5s", "machine: n3, crash: true, for: 10s")
      FAULT("25s", "machine: n3, crash: true, for: 10s")

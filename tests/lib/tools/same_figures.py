@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Runs scenarios, and compares the figures of each text report and HTML page with the JSON.
+Also checks that the text has every harm of the JSON, and few caveats.
 
 usage: same_figures.py ORRERY SCRATCH SCENARIO...      Prints what differs, and then fails.
 
@@ -26,6 +27,11 @@ def nanoseconds(text):
 def fits(text, ns):
     """Returns whether a printed duration is within 1% of `ns`. Reports round to three digits."""
     return abs(nanoseconds(text) - ns) <= ns / 100
+
+
+def precision(run, at):
+    """Returns by how much a report may round an instant down."""
+    return 1e6 if run.document["simulated_ns"] <= 60e9 else 1e8 if at < 120e9 else 1e9
 
 
 def plain(markup):
@@ -65,15 +71,49 @@ class Run:
 
 
 def check_first_screen(run):
-    run.check("length", len(run.sentences) <= 8, f"{len(run.sentences)} sentences")
     lead = plain(re.search(r'<p class="lead">(.*?)</p>', run.page)[1])
-    run.check("lead", lead == run.sentences[0], lead)
+    run.check("lead", len(lead) <= 100 and lead.endswith(".") and "; " not in lead, lead)
+    if run.document["failed_by"] == "expectation":
+        run.check("order", run.sentences[0].startswith("expected `"), run.sentences[0])
+    caveats = re.findall(r"^(?:version|windows|model  |scaled ) .*\n(?: .*\n)*", run.text, re.M)
+    run.check("caveats", 1 <= "".join(caveats).count("\n") <= 3, caveats)
     run.check("colour", not run.offered or 'class="verdict qualified"' in run.page, "a green PASS")
     if run.offered:
         pasted = run.scratch / "pasted.yaml"
         pasted.write_text(f"extends: {run.scenario.resolve()}\nexpect:\n" + "".join(f"  - {line}\n" for line in run.offered))
         failed = {each["text"] for each in run.run(pasted)[1]["expectations"] if each["verdict"] == "fail"}
         run.check("offer", failed == set(run.offered), f"{run.offered} gives {failed}")
+
+
+def names_in(text):
+    """Returns the words of a text, with each range such as web1..web3 written out."""
+    names = set(re.findall(r"[\w/-]+", text))
+    for stem, first, last in re.findall(r"([\w/-]*?)(\d+)\.\.\1(\d+)", text):
+        names.update(f"{stem}{number:0{len(first)}}" for number in range(int(first), int(last) + 1))
+    return names
+
+
+def check_harms(run):
+    """Checks that the text names each part that the JSON shows as harmed, in a statement of that harm."""
+    blocks = run.text.split("\n\n")[1:]
+    statements = run.sentences + [" ".join(block.split()) for block in blocks if re.match(r"VM +down at|Also down|Down to", block)]
+
+    def expect(kind, parts, words):
+        named = set().union(*(names_in(each) for each in statements if re.search(words, each)))
+        for part in parts:
+            run.check(kind, part in named, f"the text does not say it of {part}")
+
+    def at_least(metric, least):
+        return [part for part, value in run.each(metric).items() if value >= least]
+
+    expect("lost data", at_least("replica.lost_ns", 1) + at_least("replica.lost-records", 1), r"lost the (last|writes)")
+    expect("lost data", at_least("ledger.missing", 1) + at_least("ledger.damaged", 1), "missing or damaged")
+    for health, words in (("critical", "ends critical"), ("warning", "ends with a warning")):
+        expect("lost protection", [vm for vm, value in run.each("replica.health").items() if value == health], words)
+    expect("lost protection", [part for part, value in run.each("health").items() if value != "healthy"], "lacked a copy|was offline")
+    expect("downtime", [each["vm"] for each in run.document.get("outages", [])] + at_least("away_ns", 1e9), "[Dd]own|paused|runs nowhere|lost with|hung|switched off")
+    expect("wait", at_least("io.longest-stall_ns", 1e9) + at_least("io.latency.max_ns", 1e9), "had no disk|request of .* waited|to be resumed")
+    expect("wait", at_least("io.failed", 1), r"requests? of \S+ failed")
 
 
 def check_outages(run):
@@ -83,8 +123,10 @@ def check_outages(run):
         run.check("row", cells in on_page, f"only the text has {cells}")
     outages = [each for each in run.document.get("outages", []) if each["to"] is not None]
     for each in outages:
-        same = (vm == each["vm"] and abs(nanoseconds(at) - each["began_ns"]) <= 1e6 and fits(length, each["downtime_ns"]) for vm, at, length in on_page)
+        same = (vm == each["vm"] and 0 <= each["began_ns"] - nanoseconds(at) + 1 <= precision(run, each["began_ns"]) and fits(length, each["downtime_ns"]) for vm, at, length in on_page)
         run.check("outage", any(same), f"the page lacks {each}")
+    for each in outages:
+        run.check("parts", sum(each.get("parts", {"": each["downtime_ns"]}).values()) == each["downtime_ns"], each)
     if not run.each("replica.state") and len(run.each("owner")) == len(run.vms):
         run.check("outage", len(on_page) == len(outages), f"the page has {len(on_page)} of {len(outages)}")
 
@@ -96,7 +138,7 @@ def check_sentences(run):
         run.check("stall", fits(length, stalls[vm]), f"{vm} {length}")
     for vm, length in re.findall(rf"^(\S+) (?:failed over .*, )?was (?:down|paused) for ({TIME})", said, re.M):
         run.check("downtime", vm not in away or nanoseconds(length) <= away[vm] * 1.01, f"{vm} {length}")
-    for length in re.findall(rf", ordered at {TIME}, (?:took|failed after) ({TIME})", said):
+    for length in re.findall(rf", ordered at {TIME}, (?:took|failed after) ({TIME})(?:$|[:;])", said, re.M):
         run.check("duration", any(fits(length, ns) for ns in run.each("duration_ns").values()), length)
     for order in run.each("outcome"):
         run.check("duration", order in run.each("duration_ns") or order in run.each("bytes-received_bytes"), f"{order} has none")
@@ -139,9 +181,9 @@ def check_charts(run):
 def main():
     for scenario in sys.argv[3:]:
         run = Run(sys.argv[1], Path(sys.argv[2]), Path(scenario))
-        for check in (check_first_screen, check_outages, check_sentences, check_tiles, check_charts):
+        for check in (check_first_screen, check_harms, check_outages, check_sentences, check_tiles, check_charts):
             check(run)
-    problems.extend(f"no {kind} was compared" for kind in ("offer", "row", "outage", "duration", "tile", "chart") if not compared[kind])
+    problems.extend(f"no {kind} was compared" for kind in ("lost data", "lost protection", "downtime", "wait", "offer", "row", "outage", "duration", "tile", "chart") if not compared[kind])
     sys.exit("\n".join(problems) or None)
 
 
