@@ -4,8 +4,15 @@
 #include "cluster/members/members.h"
 #include "cluster/members/members_records.h"
 #include "cluster/replica/replica_records.h"
+#include "language/item.h"
+#include "language/part_labels.h"
+#include "language/scenario_places.h"
 #include "language/scenario_storage.h"
+#include "language/scenario_timeline.h"
+#include "language/scenario_vms.h"
 #include "records/power_state.h"
+#include "report/fault_log.h"
+#include "report/sentences.h"
 #include "sim/assert.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_book.h"
@@ -43,6 +50,78 @@ static int64_t value_of(const struct record_kind *kind, const struct record *rec
 static bool is_kind(const struct record_kind *kind, const char *name)
 {
     return strcmp(kind->name, name) == 0;
+}
+
+/* ---- the faults of the run ---- */
+
+static struct period period_by_history(const void *context, uint32_t item)
+{
+    const struct explained *run = context;
+    const struct history *history = run->history;
+    for (uint32_t i = 0; i < history->action_count; i++) {
+        if (strcmp(history->actions[i].name, run->scenario->timeline[item].name) == 0) {
+            return (struct period){history->actions[i].from, history->actions[i].until};
+        }
+    }
+    return (struct period){SIM_NEVER, SIM_NEVER};
+}
+
+/* The run must have its scenario. */
+static struct fault_log fault_log_of(const struct explained *run)
+{
+    return (struct fault_log){run->scenario, period_by_history, run};
+}
+
+/* Returns whether a fault is the only one, or the run went wrong while it lasted or soon after. A
+ * client takes a while to notice that its requests are lost, and to send them again. */
+static bool led_to_failure(const struct explained *run, struct period fault)
+{
+    const sim_time wrong_at = run->story->wrong_at;
+    const sim_time length = fault.until - fault.from;
+    return length > 0 && fault.from <= wrong_at &&
+           (run->history->fault_count == 1 || wrong_at <= fault.until + length + FELT_NS);
+}
+
+/* Appends a sentence if a fault left the sender of the traffic `item` without a link. Returns
+ * whether one did. */
+static bool add_cut_off(struct report_text *text, const struct explained *run,
+                        const struct scenario_item *item)
+{
+    const struct fault_log log = fault_log_of(run);
+    const struct scenario_part client =
+        item_part(item, item->kind == SCENARIO_VIDEO ? "to" : "from");
+    char length[REPORT_FIGURE_BYTES];
+    char moment[REPORT_FIGURE_BYTES];
+    for (uint32_t i = 0; i < run->history->fault_count; i++) {
+        const struct history_fault *fault = &run->history->faults[i];
+        const struct period period = {fault->from, MIN(fault->until, run->history->end)};
+        struct report_text why = {0};
+        if (client.kind == SCENARIO_CLIENT && led_to_failure(run, period) &&
+            fault_log_add_cut_off(&why, &log, client, item_index(item, "over"), period)) {
+            report_add(text, "%s itself was cut off for %s from %s: %s.",
+                       part_shown(run->scenario, client),
+                       report_time(period.until - period.from, length),
+                       report_moment(period.from, moment), why.bytes);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Appends that a client was cut off, if the failure is about its traffic. */
+static bool add_cut_off_client(struct report_text *text, const struct explained *run)
+{
+    const struct history_mark *failure = run->story->failure;
+    for (uint32_t i = 0; run->scenario != NULL && i < run->scenario->item_count; i++) {
+        const struct scenario_item *item = &run->scenario->timeline[i];
+        const bool is_traffic = item->kind == SCENARIO_PING || item->kind == SCENARIO_REQUEST ||
+                                item->kind == SCENARIO_VIDEO || item->kind == SCENARIO_BULK;
+        if (is_traffic && failure != NULL && !failure->is_oracle &&
+            text_has_name(failure->text, item->name) && add_cut_off(text, run, item)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- the period to explain ---- */
@@ -140,6 +219,8 @@ struct search {
     struct failover failover;
     uint32_t owner; /* the machine that last took the VM */
     sim_time last_fault;
+    /* A volume of the VM that got a coordinator in the second half of the period, or "". */
+    char mounted[WORDS_BYTES];
     bool saw_tcp_timeout; /* A TCP timeout occurred within the period. */
 };
 
@@ -261,6 +342,27 @@ static void end_waits_of_nodes(struct search *search, sim_time at)
     }
 }
 
+/* Returns whether a volume with a disk of the VM was mounted in the second half of the period. */
+static bool is_late_mount(const struct search *search, const struct record *record)
+{
+    const struct incident *incident = &search->incident;
+    const struct scenario *scenario = search->run->scenario;
+    if (scenario == NULL || incident->vm >= scenario->vm_count ||
+        record->time - incident->from < (incident->until - incident->from) / 2) {
+        return false;
+    }
+    const struct scenario_vm *vm = &scenario->vms[incident->vm];
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        const char *place = scenario_place_of(scenario, &vm->disks[i]).name;
+        const char *volume = place != NULL ? strchr(place, '/') : NULL;
+        if (volume != NULL &&
+            (strcmp(place, record->text) == 0 || strcmp(volume + 1, record->text) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Updates the search from one record: the time of the last fault, whether TCP timed out, and the
  * waits that begin or end. */
 static void read_record(struct search *search, const struct record *record)
@@ -272,6 +374,8 @@ static void read_record(struct search *search, const struct record *record)
         search->last_fault = record->time;
     } else if (is_kind(kind, "net.tcp_timeout")) {
         search->saw_tcp_timeout |= record->time >= search->incident.from;
+    } else if (is_kind(kind, "volume.mounted") && is_late_mount(search, record)) {
+        (void)snprintf(search->mounted, sizeof search->mounted, "%s", record->text);
     } else if (is_kind(kind, "replica.life") &&
                value_of(kind, record, "vm") == search->incident.vm &&
                value_of(kind, record, "how") != REPLICA_HOW_TEST) {
@@ -320,9 +424,22 @@ static bool may_have_timed_out(const struct scenario *scenario, const struct inc
     return may;
 }
 
+/* Returns whether a fault struck one of several paths of a node to the array during the period. */
+static bool lost_a_path(const struct search *search, uint32_t san)
+{
+    const struct fault_log log = fault_log_of(search->run);
+    const struct period period = {search->incident.from, search->incident.until};
+    for (uint32_t node = 0; node < log.scenario->node_count; node++) {
+        if (fault_log_paths(&log, node, san, period) == STRUCK_SOME_PATHS) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Infers what a disk waited for, unless a recorded wait covers half of the period. Nodes do not
- * record their storage paths. A request is assumed to have switched paths if it succeeds within
- * a path timeout while TCP retransmits and no fault ends. */
+ * record their storage paths. A request is taken to have switched paths if a fault struck one, TCP
+ * retransmitted, and it succeeded within a path timeout although no fault ended. */
 static void name_disk_wait(struct search *search)
 {
     const struct incident *incident = &search->incident;
@@ -331,13 +448,17 @@ static void name_disk_wait(struct search *search)
     struct wait wait = {0};
     for (uint32_t i = 0; scenario != NULL && search->saw_tcp_timeout && i < scenario->array_count;
          i++) {
-        if (incident->until - incident->from <= scenario_path_wait(&scenario->sans[i]) + FELT_NS) {
+        if (incident->until - incident->from <= scenario_path_wait(&scenario->sans[i]) + FELT_NS &&
+            lost_a_path(search, i)) {
             begin_wait(search, &wait, incident->from, "for a dead path to ", scenario->sans[i].name,
                        scenario->sans[i].link_down_ns != QUANTITY_ABSENT
                            ? " to time out (`link-down-timeout`)"
                            : " to time out (`path-timeout`)");
             break;
         }
+    }
+    if (search->mounted[0] != '\0' && wait.what[0] == '\0') {
+        begin_wait(search, &wait, incident->from, "for a new coordinator of ", search->mounted, "");
     }
     for (const struct history_fault *fault = history->faults;
          fault != history->faults + history->fault_count; fault++) {
@@ -423,7 +544,7 @@ void longest_wait_add(struct report_text *text, const struct explained *run)
     char moment[REPORT_FIGURE_BYTES];
     const struct incident incident = incident_of(run);
     const struct history_mark *failure = run->story->failure;
-    if (incident.kind == INCIDENT_NONE) {
+    if (add_cut_off_client(text, run) || incident.kind == INCIDENT_NONE) {
         return;
     }
     struct wait wait = longest_recorded(run, &incident);

@@ -57,7 +57,8 @@ static void add_story_sentence(struct report_text *text, const struct history_bo
     const struct step_rule *rule = step_rule_of_record(
         book->kinds[record->kind].rules, recording_kind(history->recording, record->kind), record);
     const uint32_t vm = step_vm_of_record(history, record);
-    const char *path = recording_origin(history->recording, record->origin);
+    char name[EVENT_WORDS_BYTES];
+    const char *path = event_part_name(history->recording, record->origin, name);
     const char *label = history_label(history, record->origin);
     char sentence[EVENT_WORDS_BYTES];
     step_sentence(history->recording, record, rule, words,

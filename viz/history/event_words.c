@@ -41,6 +41,16 @@ const char *event_drop_reason(const char *word)
     return word;
 }
 
+const char *event_part_name(const struct recording *recording, uint32_t origin,
+                            char out[EVENT_WORDS_BYTES])
+{
+    const char *path = recording_origin(recording, origin);
+    size_t length = strlen(path);
+    length -= length > 0 && (path[length - 1] == '>' || path[length - 1] == '<');
+    snprintf(out, EVENT_WORDS_BYTES, "%.*s", (int)length, path);
+    return out;
+}
+
 const char *event_value(const struct recording *recording, const struct record *record,
                         uint32_t field, char out[EVENT_VALUE_BYTES])
 {
@@ -120,9 +130,10 @@ static bool add_value(struct words *words, const struct recording *recording,
         add(words, reason.bytes, reason.length);
         return true;
     }
+    char part[EVENT_WORDS_BYTES];
     const char *text = strncmp(name, "text}", 5) == 0 ? record->text
                        : strncmp(name, "part}", 5) == 0
-                           ? recording_origin(recording, record->origin)
+                           ? event_part_name(recording, record->origin, part)
                        : strncmp(name, "guest}", 6) == 0 ? words->guest
                                                          : NULL;
     if (text != NULL) {

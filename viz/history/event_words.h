@@ -10,6 +10,10 @@
 #define EVENT_WORDS_BYTES 512u
 #define EVENT_VALUE_BYTES 96u
 
+/* Returns the name of an origin's part. The origin of one direction of a link or line ends with a
+ * sign for that direction, which is no part of the name. */
+const char *event_part_name(const struct recording *recording, uint32_t origin,
+                            char out[EVENT_WORDS_BYTES]);
 /* A field as its unit wants it: "7,757 pages", "137 ms", "10.1.0.4", "redirected". */
 const char *event_value(const struct recording *recording, const struct record *record,
                         uint32_t field, char out[EVENT_VALUE_BYTES]);

@@ -160,7 +160,8 @@ void step_sentence(const struct recording *recording, const struct record *recor
                    char out[EVENT_WORDS_BYTES])
 {
     const struct record_kind *kind = recording_kind(recording, record->kind);
-    const char *part = recording_origin(recording, record->origin);
+    char name[EVENT_WORDS_BYTES];
+    const char *part = event_part_name(recording, record->origin, name);
     if (rule->sentence != NULL &&
         event_sentence(recording, record, rule->sentence, vm != NULL ? vm : "its target", out)) {
         return;

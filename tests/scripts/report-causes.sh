@@ -1,0 +1,146 @@
+#!/usr/bin/env bash
+# Tests that a report tells harm in its order, and names a cause only if the run had it.
+# shellcheck disable=SC2016 # backquotes are the report's
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+cd "$scratch" || exit 1
+
+ask() { # COMMAND FILE TIMELINE OPTION...
+    "$orrery" "$1" "$2" --set "timeline=[$3]" "${@:4}" 2>&1 | tr -s ' \n' ' ' >out
+}
+explain() { # FILE TIMELINE
+    "$orrery" run "$1" --set "timeline=[$2]" --quiet --record run.orr >/dev/null
+    "$orrery" explain run.orr | tr -s ' \n' ' ' >out
+}
+says() { grep -qE -- "$1" out || fail "does not say '$1' but: $(head -c 700 out)"; }
+denies() { ! grep -qE -- "$1" out || fail "says '$1' in: $(head -c 700 out)"; }
+headline_is() { # PATTERN
+    sed -n 's/&#160;/ /g; s/.*<p class="lead">\(.*\)<\/p>.*/\1/p' page.html >out
+    says "^$1\$"
+}
+
+# ---- the order ----
+"$orrery" run "$root/tests/report/many-harms.yaml" --html page.html | tr -s ' \n' ' ' >out
+says '^FAIL expected `web7.away < 1s`, but it was [0-9.]+ s [0-9]+ VMs were down [^;]* because hv3 lost power'
+says 'lost the last .* ends critical: .* because hv2 lost power.* had no disk for .* requests of scan failed .* model '
+headline_is '[0-9]+ VMs were down for up to [0-9.]+ s\.'
+"$orrery" run "$root/tests/report/many-harms.yaml" --set 'expect=[]' --html page.html | tr -s ' \n' ' ' >out
+says '^PASS mail. failed over .* lost the last'
+headline_is '4 VMs lost up to [0-9.]+ s of writes\.'
+"$orrery" run "$root/tests/report/many-harms.yaml" --set 'expect=[db2.replica.health == normal]' | tr -s ' \n' ' ' >out
+says '^FAIL expected [^;]* critical the replica of db[^;]*; it ends critical: '
+
+# Without expectations, a VM that stays down comes before an order that went well.
+cat >lone.yaml <<'END'
+networks: {lan: 1Gbit/s}
+nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}
+vms: {db: {node: hv1, memory: 1MiB}, web: {node: hv2, memory: 1MiB}, spare: {node: hv3, memory: 1MiB, running: false}}
+end: {at: 10s}
+END
+ask run lone.yaml '{at: 1s, live-migrate: {vm: web, to: hv3}}, {at: 5s, fault: {machine: hv1, crash: true}}'
+says '^PASS db was lost with hv1 at 5.000 s web moved'
+ask run lone.yaml '{at: 1s, drain: hv3}'
+says 'hv3 had no running VM to drain'
+
+# The headline of a failed run does not tell of a success.
+ask run lone.yaml '{at: 1s, drain: hv1, as: empty}' --set 'expect=[db.downtime < 1us]' --html page.html
+headline_is 'db had the longest downtime, [0-9.]+ [mu]s\.'
+ask run lone.yaml '{at: 1s, drain: hv1, as: empty}' --set 'expect=[empty.moved == 2]' --html page.html
+headline_is 'An expectation was not met\.'
+
+# ---- a client that is cut off ----
+cat >desk.yaml <<'END'
+networks: {lan: {rate: 1Gbit/s, switches: 2, team: 2}}
+nodes: {hv1..hv2: {memory: 1GiB, nics: [lan]}}
+clients: {desk: {nics: [lan]}}
+vms: {db: {node: hv1, memory: 1MiB, nics: [lan]}}
+end: {at: 20s}
+expect: [use.longest-gap < 1s]
+END
+for traffic in ping request; do
+    use="{at: 0s, $traffic: {from: desk, to: db, every: 100ms}, as: use}"
+    ask run desk.yaml "$use, {at: 5s, fault: {switch: lan/1, crash: true, for: 5s}}"
+    says 'desk itself was cut off: its only link, desk/lan, is on the switch lan/1'
+    explain desk.yaml "$use, {at: 5s, fault: {switch: lan/1, crash: true, for: 5s}}"
+    says 'desk itself was cut off for 5.00 s' && says 'hv1/lan is no longer used' && denies 'lan[<>]'
+    ask run desk.yaml "$use, {at: 5s, fault: {link: desk/lan, down: true}}"
+    says 'desk itself was cut off: its link desk/lan was down'
+    ask run desk.yaml "$use, {at: 5s, fault: {switch: lan/2, crash: true}}, {at: 5s, fault: {machine: db, freeze: true, for: 5s}}"
+    says '^FAIL' && denies 'cut off'
+    explain desk.yaml "$use, {at: 2s, fault: {link: desk/lan, down: true, for: 200ms}}, {at: 5s, fault: {machine: db, freeze: true, for: 5s}}"
+    says '^FAIL' && denies 'cut off'
+done
+
+# ---- what a disk waited for ----
+cat >volume.yaml <<'END'
+networks: {lan: 1Gbit/s, a: 1Gbit/s, b: 1Gbit/s}
+nodes: {hv1..hv3: {memory: 1GiB, nics: [lan, a, b]}}
+sans: {array: {portals: [a, b], disks: [1TiB], luns: {vms: 500GiB}}}
+clusters: {hq: {nodes: hv*, version: 2025, volumes: {V: {lun: array/vms, coordinator: hv2}}}}
+vms: {db: {cluster: hq, node: hv1, memory: 16MiB, disks: [{size: 100GiB, place: hq/V, as: vhdx}], guest: {io: [{writes: 100%, rate: 50/s}]}}}
+end: {at: 40s}
+expect: [db.io.latency.max < 1s]
+END
+ask run volume.yaml '{at: 10s, fault: {machine: hv2, crash: true}}, {at: 15s, live-migrate: {vm: db, to: hv3}}'
+says 'hq/V had lost its coordinator hv2' && says 'while hq/V waited for a coordinator to replace hv2'
+denies 'path|would lift'
+explain volume.yaml '{at: 10s, fault: {machine: hv2, crash: true}}'
+denies 'path'
+ask run volume.yaml '{at: 8s, live-migrate: {vm: db, to: hv3}}, {at: 10s, fault: {switch: a, crash: true}}'
+says 'set sans.array.path-timeout below 5s' && denies 'coordinator'
+ask run volume.yaml '{at: 8s, live-migrate: {vm: db, to: hv3}}, {at: 10s, fault: {machine: array, freeze: true, for: 15s}}'
+says 'struck every path to array' && denies 'path-timeout'
+ask run volume.yaml '{at: 8s, live-migrate: {vm: db, to: hv3}}, {at: 9s, fault: {link: hv2/a, down: true}}, {at: 10s, fault: {disk: array/disk1, stuck: true, for: 15s}}'
+says 'did not answer in time' && denies 'path'
+
+# ---- time without power or quorum is no detection ----
+cat >office.yaml <<'END'
+networks: {lan: 1Gbit/s}
+nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}
+clusters: {hq: {nodes: hv*}}
+vms: {db: {cluster: hq, node: hv1, memory: 1MiB}}
+end: {at: 6min}
+END
+parts_are() { # MACHINES CONDITION
+    "$orrery" run office.yaml --set "timeline=[{at: 10s, fault: {machine: $1, crash: true, for: 5min}}]" --json run.json >out
+    jq -e ".outages[0].parts | $2" run.json >/dev/null || fail "without $1: $(jq -c '.outages[0].parts' run.json)"
+}
+for machines in 'hv*' '[hv1, hv2]'; do
+    parts_are "$machines" '.detection_ns < 10e9 and .no_quorum_ns > 290e9'
+    says 'downtime +no quorum +detection'
+done
+parts_are hv1 '.detection_ns > 4e9 and .no_quorum_ns < 1e9'
+
+# ---- orders whose work goes on ----
+cat >replica.yaml <<'END'
+networks: {lan: 10Mbit/s}
+nodes: {hv1..hv2: {memory: 1GiB, nics: [lan], disks: [10GiB]}}
+vms:
+  db:
+    node: hv1
+    memory: 1MiB
+    disks: [{size: 64MiB, used: 32MiB}]
+    guest: {io: [{writes: 100%, rate: 50/s}]}
+    replica: {to: hv2, every: 5min, first-copy: done}
+end: {at: 3min}
+END
+took_as_long_as() { # METRIC
+    local told
+    told=$(sed -nE 's/.* took ([0-9.]+) s, until .*/\1/p' out)
+    jq -e "(.metrics[\"$1\"] / 1e9 / ${told:-1e9}) as \$ratio | \$ratio > 0.9 and \$ratio < 1.01" run.json >/dev/null ||
+        fail "the order does not take as long as $1: $(head -c 500 out)"
+}
+away='{at: 20s, fault: {machine: hv1, crash: true, for: 10s}}, {at: 21s, fail-over: {vm: db, how: unplanned}}'
+ask run replica.yaml "$away, {at: 70.55s, replicate: {vm: db, do: reverse}}" --json run.json
+says 'the reverse replication of db, ordered at 70.5 s, took' && took_as_long_as db.replica.resync.duration_ns
+ask run replica.yaml "$away, {at: 179s, replicate: {vm: db, do: reverse}}"
+says 'ordered at 2 min 59 s, was accepted, but the run ended 1.00 s later'
+ask run replica.yaml '{at: 60s, replicate: {vm: db, do: resync}}' --json run.json
+took_as_long_as db.replica.resync.duration_ns
+ask run replica.yaml '{at: 60s, replicate: {vm: db, do: resync}}, {at: 61s, replicate: {vm: db, do: pause}}'
+says 'the resynchronisation of db, ordered at 60 s, was accepted, but broken off'
+ask run replica.yaml '{at: 10s, replicate: {vm: db, do: resume}}, {at: 60s, replicate: {vm: db, do: resync}}'
+denies 'resuming [^;]{0,60} until'
+"$orrery" run "$root/scenarios/pools/replace-a-drive.yaml" | tr -s ' \n' ' ' >out
+says 'the replacement of [^ ]+, ordered at [^,]+, took [^,]+, until all mirrors were healthy'
