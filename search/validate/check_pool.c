@@ -154,8 +154,14 @@ void check_pool(struct validator *v)
         check_rebuilds(v, domains, domain_count);
     }
     const int64_t headroom_bytes = free > reserve ? free - reserve : 0;
-    add_headroom(v, HEADROOM_POOL, name, headroom_bytes,
-                 WORDS(v, "The pool of %s has %s beyond its reserve, for all copies together", name,
-                       headroom_bytes > 0 ? size_words(v, headroom_bytes) : "nothing"));
+    add_headroom(v, (struct headroom){
+                        .kind = HEADROOM_POOL,
+                        .part = name,
+                        .value = headroom_bytes,
+                        .sentence = WORDS(
+                            v, "The pool of %s has %s beyond its reserve, for all copies together",
+                            name, headroom_bytes > 0 ? size_words(v, headroom_bytes) : "nothing"),
+                        .amount = size_words(v, headroom_bytes),
+                        .note = "beyond the reserve, for all copies"});
     check_domains(v, &overall, domains);
 }

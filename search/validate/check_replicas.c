@@ -567,12 +567,22 @@ static void report_bottleneck(struct validator *v, const struct bottleneck *wors
     const char *lead = worst->failed_part != NULL
                            ? WORDS(v, "Without %s, replication", worst->failed_part)
                            : "Replication";
-    add_headroom(v, HEADROOM_REPLICATION, channel->name, max_i64(spare_bps, 0),
-                 spare_bps > 0 ? WORDS(v, "%s traffic can grow from %s by %s before %s is full",
+    add_headroom(
+        v, (struct headroom){
+               .kind = HEADROOM_REPLICATION,
+               .part = channel->name,
+               .value = max_i64(spare_bps, 0),
+               .sentence = spare_bps > 0
+                               ? WORDS(v, "%s traffic can grow from %s by %s before %s is full",
                                        lead, rate_words(v, channel->changes_bps),
                                        rate_words(v, spare_bps), channel->name)
                                : WORDS(v, "%s traffic exceeds what %s carries by %s", lead,
-                                       channel->name, rate_words(v, -spare_bps)));
+                                       channel->name, rate_words(v, -spare_bps)),
+               .amount = spare_bps > 0 ? rate_words(v, spare_bps)
+                                       : WORDS(v, "lacks %s", rate_words(v, -spare_bps)),
+               .note = WORDS(v, "beyond %s%s%s", rate_words(v, channel->changes_bps),
+                             worst->failed_part != NULL ? ", without " : "",
+                             worst->failed_part != NULL ? worst->failed_part : "")});
 }
 
 void check_replica_line(struct validator *v)

@@ -153,9 +153,15 @@ static void report_share_headroom(struct validator *v, const struct scenario_fil
         }
     }
     left = max_i64(left, 0);
-    add_headroom(v, HEADROOM_SPACE, share->name, left,
-                 WORDS(v, "%s has %s of its %s left beside the disks of the VMs", share->name,
-                       size_words(v, left), size_words(v, share->size_bytes)));
+    add_headroom(v, (struct headroom){
+                        .kind = HEADROOM_SPACE,
+                        .part = share->name,
+                        .value = left,
+                        .sentence = WORDS(v, "%s has %s of its %s left beside the disks of the VMs",
+                                          share->name, size_words(v, left),
+                                          size_words(v, share->size_bytes)),
+                        .amount = size_words(v, left),
+                        .note = WORDS(v, "of %s", size_words(v, share->size_bytes))});
 }
 
 void check_shares(struct validator *v)

@@ -170,13 +170,21 @@ static void report_volume_headroom(const struct trial *trial,
                                                                                      : fullest;
     }
     if (fullest.name != NULL) {
-        add_headroom(v, HEADROOM_SPACE, fullest.name, fullest.free_bytes,
-                     WORDS(v, "%s%s has %s of its %s free%s", fullest.name,
-                           cluster->volume_count > 1
-                               ? WORDS(v, ", the fullest volume of %s,", cluster->name)
-                               : "",
-                           size_words(v, fullest.free_bytes), size_words(v, fullest.bytes),
-                           fullest.replica_bytes > 0 ? " beside its replicas" : ""));
+        add_headroom(
+            v,
+            (struct headroom){
+                .kind = HEADROOM_SPACE,
+                .part = fullest.name,
+                .value = fullest.free_bytes,
+                .sentence = WORDS(v, "%s%s has %s of its %s free%s", fullest.name,
+                                  cluster->volume_count > 1
+                                      ? WORDS(v, ", the fullest volume of %s,", cluster->name)
+                                      : "",
+                                  size_words(v, fullest.free_bytes), size_words(v, fullest.bytes),
+                                  fullest.replica_bytes > 0 ? " beside its replicas" : ""),
+                .amount = size_words(v, fullest.free_bytes),
+                .note = WORDS(v, "of %s%s", size_words(v, fullest.bytes),
+                              cluster->volume_count > 1 ? ", on the fullest volume" : "")});
     }
 }
 
@@ -205,9 +213,15 @@ static void report_thin_disk_headroom(struct validator *v)
         used[i] += replicas_space_on(v, name).growing_bytes;
         int64_t left_bytes = space > used[i] ? space - used[i] : 0;
         if (is_used_by_cluster[i] && space != QUANTITY_ABSENT) {
-            add_headroom(v, HEADROOM_SPACE, name, left_bytes,
-                         WORDS(v, "%s is thin, and has room for %s beyond the data of the VMs",
-                               name, size_words(v, left_bytes)));
+            add_headroom(v, (struct headroom){
+                                .kind = HEADROOM_SPACE,
+                                .part = name,
+                                .value = left_bytes,
+                                .sentence = WORDS(
+                                    v, "%s is thin, and has room for %s beyond the data of the VMs",
+                                    name, size_words(v, left_bytes)),
+                                .amount = size_words(v, left_bytes),
+                                .note = "thin; beyond the data of the VMs"});
         }
     }
 }

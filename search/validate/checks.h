@@ -69,9 +69,8 @@ struct finding *add_finding(struct validator *v, enum check_result result, const
  * the same result and remedy are merged, and keep the problem with the greatest `size`. */
 void add_worst_finding(struct validator *v, enum check_result result, const char *part,
                        int64_t size, const char *problem, const char *remedy);
-/* Records a headroom of `part`. `sentence` describes it, without a full stop. */
-void add_headroom(struct validator *v, enum headroom_kind kind, const char *part, int64_t value,
-                  const char *sentence);
+/* Records a headroom. Its `sentence` has no full stop, and its texts must be in the arena. */
+void add_headroom(struct validator *v, struct headroom found);
 /* Marks the running check as skipped, unless it has findings. */
 void check_skip(struct validator *v, const char *why);
 void show_progress(const struct validator *v);

@@ -117,6 +117,16 @@ static const char *crash_clause(const struct search *search, int64_t headroom)
                        member_name(search->v, search->worst));
 }
 
+/* Returns the same for the table, with the memory that replicas would need besides. */
+static const char *crash_note(const struct search *search, int64_t headroom, int64_t replica_bytes)
+{
+    struct validator *v = search->v;
+    return WORDS(
+        v, "if %s fails%s", headroom == search->limit ? "any node" : member_name(v, search->worst),
+        replica_bytes > 0 ? WORDS(v, "; replicas need %s of it", size_words(v, replica_bytes))
+                          : "");
+}
+
 /* Returns a sentence about the memory that replicas would need, or "" if they need none. */
 static const char *replica_words(struct validator *v)
 {
@@ -144,21 +154,36 @@ void find_memory_headroom(struct validator *v)
     search.limit = max_i64(totals.vm_count, ADDED_VMS_MAX);
     int64_t vms = find_headroom(&search, totals.spare_bytes / totals.median_bytes - 1);
     report_size((uint64_t)totals.median_bytes, figure);
-    add_headroom(v, HEADROOM_VMS, cluster, vms,
-                 WORDS(v, "%s has the memory for %s%lld more VM%s of %s %s%s", cluster,
-                       vms == search.limit ? "at least " : "", (long long)vms, vms == 1 ? "" : "s",
-                       figure, crash_clause(&search, vms), replica_words(v)));
+    add_headroom(v, (struct headroom){
+                        .kind = HEADROOM_VMS,
+                        .part = cluster,
+                        .value = vms,
+                        .sentence = WORDS(v, "%s has the memory for %s%lld more VM%s of %s %s%s",
+                                          cluster, vms == search.limit ? "at least " : "",
+                                          (long long)vms, vms == 1 ? "" : "s", figure,
+                                          crash_clause(&search, vms), replica_words(v)),
+                        .amount = WORDS(v, "%s%lld of %s", vms == search.limit ? "at least " : "",
+                                        (long long)vms, figure),
+                        .note = crash_note(&search, vms, replicas_memory(v))});
 
     search.growth.added_vms = 0;
     search.amount = &search.growth.percent;
     search.limit = GROWTH_PERCENT_MAX;
     int64_t percent =
         find_headroom(&search, totals.spare_bytes / (totals.used_bytes / 100 + 1) - 1);
-    add_headroom(v, HEADROOM_MEMORY, cluster, percent,
-                 WORDS(v,
-                       "Instead, the memory of each of its VMs can grow by %s%lld%% (%s in all) "
-                       "and still fit %s",
-                       percent == search.limit ? "at least " : "", (long long)percent,
-                       size_words(v, totals.used_bytes * percent / 100),
-                       crash_clause(&search, percent)));
+    add_headroom(
+        v,
+        (struct headroom){
+            .kind = HEADROOM_MEMORY,
+            .part = cluster,
+            .value = percent,
+            .sentence = WORDS(
+                v,
+                "Instead, the memory of each of its VMs can grow by %s%lld%% (%s in all) "
+                "and still fit %s",
+                percent == search.limit ? "at least " : "", (long long)percent,
+                size_words(v, totals.used_bytes * percent / 100), crash_clause(&search, percent)),
+            .amount = WORDS(v, "%s%lld%% (%s)", percent == search.limit ? "at least " : "",
+                            (long long)percent, size_words(v, totals.used_bytes * percent / 100)),
+            .note = crash_note(&search, percent, 0)});
 }

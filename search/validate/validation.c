@@ -149,19 +149,20 @@ void add_worst_finding(struct validator *v, enum check_result result, const char
     }
 }
 
-void add_headroom(struct validator *v, enum headroom_kind kind, const char *part, int64_t value,
-                  const char *sentence)
+void add_headroom(struct validator *v, struct headroom found)
 {
     struct headroom **at = &v->validation->headrooms;
     if (is_interrupted(v)) {
         return;
     }
-    while (*at != NULL && ((*at)->kind <= kind || (*at)->kind <= HEADROOM_MEMORY)) {
+    while (*at != NULL && ((*at)->kind <= found.kind || (*at)->kind <= HEADROOM_MEMORY)) {
         at = &(*at)->next;
     }
     struct headroom *headroom = arena_alloc(&v->validation->arena, sizeof *headroom);
-    *headroom =
-        (struct headroom){*at, kind, WORDS(v, "%s", part), value, WORDS(v, "%s.", sentence)};
+    *headroom = found;
+    headroom->next = *at;
+    headroom->part = WORDS(v, "%s", found.part);
+    headroom->sentence = WORDS(v, "%s.", found.sentence);
     *at = headroom;
 }
 

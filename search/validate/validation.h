@@ -78,6 +78,8 @@ struct headroom {
     const char *part; /* The cluster, place or line that sets the limit. */
     int64_t value;
     const char *sentence;
+    /* The same for a table: the amount, such as "48 more VMs of 4.00 GiB", and when it holds. */
+    const char *amount, *note;
 };
 
 /* A list of names that grows in the validation's arena. Initialize it with {0}. */

@@ -45,7 +45,7 @@ static const char *verdict_of(const struct validation *validation)
     return validation->result == CHECK_UNKNOWN ? "UNKNOWN" : results[validation->result].label;
 }
 
-static struct report_text headline_of(const struct validation *validation)
+static struct report_text counts_of(const struct validation *validation)
 {
     static const char *const verbs[CHECK_RESULTS] = {"skipped", "passed", "with warnings",
                                                      "could not run", "failed"};
@@ -66,8 +66,27 @@ static struct report_text headline_of(const struct validation *validation)
             separator = ", ";
         }
     }
-    if (validation->failures.lead != NULL) {
-        report_add(&text, ". %s", validation->failures.lead);
+    return text;
+}
+
+/* Returns the worst result in one short sentence, for the top of the page. */
+static struct report_text short_headline_of(const struct validation *validation)
+{
+    static const char *const verbs[CHECK_RESULTS] = {"did not apply", "passed", "warned",
+                                                     "could not run", "failed"};
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    uint32_t count = 0;
+    for (const struct check *check = validation->checks; check != NULL; check = check->next) {
+        count += check->result == validation->result;
+    }
+    if (validation->was_interrupted) {
+        report_add(&text, "The validation was interrupted.");
+    } else if (validation->result <= CHECK_WARNING && validation->failures.critical_parts != NULL) {
+        report_add(&text, "%s", validation->failures.lead);
+    } else {
+        report_add(&text, "%s %s.", report_plural(count, "check", "checks", figure),
+                   verbs[validation->result]);
     }
     return text;
 }
@@ -151,6 +170,37 @@ static void each_table(const struct validation *validation, uint32_t rows_max, F
     }
 }
 
+/* Prints the heading and the table of the headrooms, if there are any. */
+static void print_headrooms(const struct headroom *headroom, FILE *out,
+                            void (*heading)(FILE *, const char *),
+                            void (*print)(FILE *, const struct report_table *))
+{
+    static const char *const headings[] = {"part", "room for", "margin", "note"};
+    static const char *const growths[HEADROOM_KINDS] = {[HEADROOM_VMS] = "more VMs",
+                                                        [HEADROOM_MEMORY] = "or larger VMs",
+                                                        [HEADROOM_SPACE] = "data",
+                                                        [HEADROOM_REPLICATION] = "replication",
+                                                        [HEADROOM_POOL] = "pool data"};
+    if (headroom == NULL) {
+        return;
+    }
+    struct report_table *table = report_table_new("llll");
+    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+        report_cell(table, "%s", headings[i]);
+    }
+    report_row(table, NULL);
+    for (; headroom != NULL; headroom = headroom->next) {
+        report_cell(table, "%s", headroom->part);
+        report_cell(table, "%s", growths[headroom->kind]);
+        report_cell(table, "%s", headroom->amount);
+        report_cell(table, "%s", headroom->note);
+        report_row(table, NULL);
+    }
+    heading(out, "Margins");
+    print(out, table);
+    report_table_free(table);
+}
+
 /* ---- text ---- */
 
 static void print_finding(FILE *out, const struct check *check, const struct finding *finding)
@@ -181,17 +231,6 @@ static void print_table(FILE *out, const struct report_table *table)
     report_table_print(out, table);
 }
 
-static void print_headrooms(FILE *out, const struct headroom *headroom)
-{
-    if (headroom != NULL) {
-        print_heading(out, "Margins");
-        fputc('\n', out);
-    }
-    for (; headroom != NULL; headroom = headroom->next) {
-        report_wrap(out, 0, 2, headroom->sentence);
-    }
-}
-
 static void print_sentence(FILE *out, const char *sentence)
 {
     fprintf(out, "%*s", INDENT, "");
@@ -211,7 +250,10 @@ bool validation_print(const struct validation *validation, enum validation_detai
 {
     const struct failure_report *failures = &validation->failures;
     const bool is_verbose = detail == VALIDATION_VERBOSE;
-    struct report_text headline = headline_of(validation);
+    struct report_text headline = counts_of(validation);
+    if (failures->lead != NULL) {
+        report_add(&headline, ". %s", failures->lead);
+    }
     fprintf(out, "%s  ", verdict_of(validation));
     report_wrap(out, (uint32_t)strlen(verdict_of(validation)) + 2, INDENT, headline.bytes);
     each_sentence(validation, out, print_sentence);
@@ -222,7 +264,7 @@ bool validation_print(const struct validation *validation, enum validation_detai
         fputc('\n', out);
         report_wrap(out, 0, 0, failures->note);
     }
-    print_headrooms(out, validation->headrooms);
+    print_headrooms(validation->headrooms, out, print_heading, print_table);
     if (detail != VALIDATION_SHORT || validation->was_interrupted) {
         each_table(validation, inventory_rows_max(detail), out, print_heading, print_table);
     }
@@ -289,7 +331,7 @@ static void html_sentence(FILE *out, const char *sentence)
 
 bool validation_html(const struct validation *validation, FILE *out)
 {
-    struct report_text headline = headline_of(validation), title = {0};
+    struct report_text counts = counts_of(validation), title = {0};
     report_add(&title, "Validation of %s", validation->file);
     html_begin(out, verdict_of(validation), title.bytes);
     const bool passes_with_critical_parts =
@@ -297,9 +339,16 @@ bool validation_html(const struct validation *validation, FILE *out)
     fprintf(out, "<section><div class=\"verdict %s\"><p class=\"word\">%s</p><p class=\"lead\">",
             results[passes_with_critical_parts ? CHECK_WARNING : validation->result].style,
             verdict_of(validation));
-    xml_print(out, headline.bytes);
+    const struct report_text lead = short_headline_of(validation);
+    xml_print(out, lead.bytes);
     fputs("</p>\n", out);
+    const char *failures = validation->failures.lead;
+    if (failures != NULL && strcmp(failures, lead.bytes) != 0) {
+        html_sentence(out, failures);
+    }
     each_sentence(validation, out, html_sentence);
+    report_add(&counts, ".");
+    html_sentence(out, counts.bytes);
     fputs("</div>\n", out);
     each_finding(validation, out, html_finding);
     if (validation->failures.table != NULL) {
@@ -309,12 +358,7 @@ bool validation_html(const struct validation *validation, FILE *out)
         fputs("</div>\n", out);
         html_sentence(out, validation->failures.note);
     }
-    if (validation->headrooms != NULL) {
-        html_heading(out, "Margins");
-    }
-    for (const struct headroom *entry = validation->headrooms; entry != NULL; entry = entry->next) {
-        html_element(out, "p", entry->sentence);
-    }
+    print_headrooms(validation->headrooms, out, html_heading, html_table);
     each_table(validation, UINT32_MAX, out, html_heading, html_table);
     fputs("</section>\n</main>\n</body>\n</html>\n", out);
     return ferror(out) == 0;

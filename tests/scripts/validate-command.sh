@@ -62,4 +62,4 @@ vms: {web1..web3: {cluster: a, memory: 256MiB}, db1..db2: {cluster: b, node: b1.
 END
 expect_exit 1 "$orrery" validate "$scratch/two.yaml" --only system.spare-memory
 expect_said "erp stayed down after b3 crashed"
-expect_said "a has the memory for 3 more VMs"
+grep -qE '^a +more VMs +3 of ' "$scratch/out" || fail 'the margins lack the room of the sound cluster'
