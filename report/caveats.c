@@ -95,15 +95,6 @@ static void print_scale(FILE *out, const struct run_result *result)
     scale_note_print(out, scale_note_of(result->scenario), result->scenario);
 }
 
-static void print_short_scale(FILE *out, const struct run_result *result)
-{
-    struct report_text text = {0};
-    report_add(&text, "sizes and rates were divided by %lld%s, so figures are estimates",
-               (long long)scale_note_of(result->scenario).divisor,
-               result->scenario->scale == SCALE_AUTO ? " (auto)" : "");
-    print_labelled(out, "scaled", text.bytes);
-}
-
 /* ---- all of them ---- */
 
 typedef void caveat_printer(FILE *out, const struct run_result *result);
@@ -113,7 +104,7 @@ static const struct {
 } caveats[] = {
     {print_version, print_short_version},
     {print_model, print_short_model},
-    {print_scale, print_short_scale},
+    {print_scale, print_scale},
 };
 #define CAVEATS (sizeof caveats / sizeof *caveats)
 _Static_assert(CAVEATS <= CAVEAT_LINES, "each caveat has a line");

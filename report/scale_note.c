@@ -117,9 +117,7 @@ static void tell_exact_cost(const struct teller *teller)
         } else {
             report_add(&text, "; `exact-limit` is %s", report_time(exact.limit_ns, limit));
         }
-        teller_say_as(
-            teller, &text,
-            (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = SCALE_STALL_BOUND_NS});
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
     }
 }
 

@@ -153,10 +153,13 @@ static void end_outage(struct vm_facts *vm, sim_time now)
     judge_changed(vm->state->judge, part_of(vm));
 }
 
-/* Takes back the end of the last outage. */
+/* Takes back the end of the last outage, because the VM has arrived paused. From now on it is down
+ * only for that, whatever has happened to the node that it left. */
 static void continue_outage(struct vm_facts *vm)
 {
     vm->outage = vm->ended;
+    vm->outage->cause = OUTAGE_PAUSE;
+    vm->outage->service_died = vm->outage->was_evicted = false;
     vm->total -= vm->outage->ended - vm->outage->began;
     vm->outage->ended = SIM_NEVER;
     vm->outage->from = node_of(vm);

@@ -449,6 +449,23 @@ static struct judge_site *site_of_host(struct entry *entry, const struct record 
     return &entry->facts.sites[scenario_site_of(entry->state->scenario, entry->part.index, node)];
 }
 
+/* Returns for how long a VM that begins to run at the site `to` has been down. A VM that has never
+ * run was not down (records/downtime.h, D1). */
+static sim_time downtime_before(const struct judge_replica *replica, const struct judge_site *from,
+                                const struct judge_site *to, sim_time now)
+{
+    if (from->has_run) {
+        return from->running != 0 && from != to ? 0 : now - from->stopped;
+    }
+    sim_time shortest = SIM_NEVER;
+    for (const struct judge_site *site = replica->sites; site < replica->sites + REPLICA_SITES_MAX;
+         site++) {
+        const sim_time down = site->running != 0 && site != to ? 0 : now - site->stopped;
+        shortest = site->has_run && down < shortest ? down : shortest;
+    }
+    return shortest != SIM_NEVER ? shortest : 0;
+}
+
 /* Notes that the VM runs at a site. If a failover to that site awaited this start, stores its nodes
  * and downtime. */
 static void take_runs(void *context, const struct record *record)
@@ -465,9 +482,10 @@ static void take_runs(void *context, const struct record *record)
         failover->from_node = from->ran_on;
         failover->to_node = site->ran_on;
         failover->started = record->time;
-        failover->downtime = from->running != 0 && from != site ? 0 : record->time - from->stopped;
+        failover->downtime = downtime_before(&entry->facts, from, site, record->time);
         failover_changed(entry->state, failover);
     }
+    site->has_run = true;
 }
 
 /* Adds to each failover the time in which the VM ran at both of its sites. `stops` is the site

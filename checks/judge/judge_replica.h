@@ -56,6 +56,7 @@ struct judge_site {
     int64_t running; /* the instance that runs there, or 0 */
     uint32_t ran_on; /* The node on which the site's last instance ran. */
     sim_time since, stopped;
+    bool has_run;
 };
 
 /* The facts of a failover item of the timeline. They are set once the failover gets as far as

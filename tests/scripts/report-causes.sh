@@ -144,3 +144,14 @@ ask run replica.yaml '{at: 10s, replicate: {vm: db, do: resume}}, {at: 60s, repl
 denies 'resuming [^;]{0,60} until'
 "$orrery" run "$root/scenarios/pools/replace-a-drive.yaml" | tr -s ' \n' ' ' >out
 says 'the replacement of [^ ]+, ordered at [^,]+, took [^,]+, until all mirrors were healthy'
+
+# A VM that has never run was not down before its failover.
+sed 's/^    node: hv1$/&\n    running: false/' replica.yaml >off.yaml
+ask run off.yaml '{at: 21s, fail-over: {vm: db, how: unplanned}}'
+says 'db failed over'
+denies 'was down for'
+
+# A VM that arrives paused is not down because of the node that it has left.
+"$orrery" run "$root/scenarios/regress/resume-misses-a-vm-in-a-hand-over.yaml" | tr -s ' \n' ' ' >out
+says 'db1 [^;]*paused'
+denies 'node2 lost power'
