@@ -557,6 +557,12 @@ const char *quantity_print_rounded(enum quantity_kind kind, int64_t value,
     uint64_t whole = magnitude / unit->scale;
     uint32_t decimals = whole >= 100 || unit->scale == 1 ? 0 : whole >= 10 ? 1 : 2;
     uint64_t power = decimals == 0 ? 1 : decimals == 1 ? 10 : 100;
+    /* A ratio has no smaller unit. Below 0.1 it gets more decimals, to keep three digits. */
+    if (unit->name[0] == '\0' && magnitude > 0 && magnitude < unit->scale / 10) {
+        for (; magnitude * power < 100 * unit->scale && power < unit->scale; power *= 10) {
+            decimals++;
+        }
+    }
     numeral_wide scaled =
         ((numeral_wide)magnitude * power * 2 + unit->scale) / (2 * (numeral_wide)unit->scale);
     uint64_t rounded = (uint64_t)scaled;

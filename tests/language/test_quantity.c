@@ -135,6 +135,15 @@ Test(quantity, values_are_printed_for_machines_and_for_people)
     }
 }
 
+Test(quantity, small_ratios_keep_three_digits)
+{
+    char text[QUANTITY_TEXT_BYTES];
+    cr_expect_str_eq(quantity_print_rounded(QUANTITY_FACTOR, 12273000, text), "0.0123");
+    cr_expect_str_eq(quantity_print_rounded(QUANTITY_FACTOR, -4000000, text), "-0.00400");
+    cr_expect_str_eq(quantity_print_rounded(QUANTITY_FACTOR, 1, text), "0.000000001");
+    cr_expect_str_eq(quantity_print_rounded(QUANTITY_FACTOR, 0, text), "0.00");
+}
+
 /* Q4: numbers of every size, round and not. */
 Test(quantity, what_is_printed_is_read_back)
 {
