@@ -53,8 +53,10 @@ static void show(struct report_page *page)
     if (count > 1) {
         report_add(&text, " and %s", report_plural(count - 1, "other VM", "other VMs", others));
     }
-    report_add(&text, " found no data on a dynamic disk and did not reach the storage. For the "
-                      "full load, set the `start` of `io` to the disk's `size` less its `used`.");
+    report_add(
+        &text,
+        " found no data on a dynamic disk and did not reach the storage. For the "
+        "full load, give the disk `used` data, and set the `start` of `io` to where they begin.");
     page->paragraph(page, &text);
 }
 
