@@ -120,6 +120,11 @@ struct scenario_workload {
     struct scenario_parts servers, list_from;
     int64_t every_ns, for_ns, timeout_ns, clients, steps_max;
     const char *add, *list, *write, *read, *cas, *run, *final, *user;
+    /* With `open`, the texts of operations are lines for that command. The others may be NULL. */
+    const char *open, *echo, *ok, *ignore;
+    /* `run` and `final` are derived: they are these texts, or with `python` orders to its client. */
+    const char *written_run, *written_final;
+    const char *python;
     int isolation; /* enum txn_isolation */
     enum scenario_servers_checkup checkup;
     int64_t checkup_ns;

@@ -189,7 +189,7 @@ static const struct argp parser = {
         "--vm, the tasks of node "
         "software are shown with what each waits for; a failed assertion stops the run earlier.\n\n"
         "Examples:\n"
-        "  orrery debug redis.yaml --at 3s --vm db --run 'redis-cli dbsize'\n"
+        "  orrery debug redis.yaml --at 1s --vm db --run 'redis-cli dbsize'\n"
         "  gdb -ex 'target remote | orrery debug redis.yaml --vm db --gdb'\n\n"
         "Exit status: 0 shown, or that of the command; 2 wrong input; 4 the run ended before that, "
         "or the VM is off.",

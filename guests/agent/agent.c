@@ -58,10 +58,27 @@ static void say_ended(uint32_t job, uint32_t status)
     channel_send(CHANNEL_ENDED, job, &news, sizeof news);
 }
 
-static void cancel(uint32_t job)
+static void start_job(const struct agent_order *order, const char *texts)
+{
+    const struct process process = {.user = texts,
+                                    .command = text_behind(texts),
+                                    .settings = "",
+                                    .is_fed = order->verb == AGENT_OPEN};
+    if (child_start(CHANNEL_OUTPUT, order->number, &process) == NULL) {
+        say_ended(order->number, NOT_STARTED);
+    }
+}
+
+/* Kills a job, or feeds it. A job whose input has no room for the whole text is killed too, so that
+ * it never joins a part of one text to the next. */
+static void cancel_or_feed(const struct agent_order *order, const char *text)
 {
     for (const struct child *child = children; child < children + CHILDREN_MAX; child++) {
-        if (child->pid != 0 && child->output == CHANNEL_OUTPUT && child->number == job) {
+        if (child->pid == 0 || child->output != CHANNEL_OUTPUT || child->number != order->number) {
+            continue;
+        }
+        if (order->verb == AGENT_CANCEL ||
+            SYSTEM(SYS_WRITE, child->input, text, text_length(text)) != (long)text_length(text)) {
             child_kill(child);
         }
     }
@@ -80,15 +97,13 @@ static void take_orders(void)
             service_add(number, order.texts);
         } else if (order.head.verb == AGENT_HOLD) {
             service_hold(number, order.head.holds);
-        } else if (order.head.verb == AGENT_CANCEL) {
-            cancel(number);
+        } else if (order.head.verb == AGENT_CANCEL || order.head.verb == AGENT_FEED) {
+            cancel_or_feed(&order.head, order.texts);
         } else if (order.head.verb == AGENT_FAULTS) {
             faults_set(order.texts);
             (void)faults_go_on(now_ms());
-        } else if (child_start(CHANNEL_OUTPUT, number,
-                               &(struct process){order.texts, text_behind(order.texts), "", 0}) ==
-                   NULL) {
-            say_ended(number, NOT_STARTED);
+        } else {
+            start_job(&order.head, order.texts);
         }
     }
 }

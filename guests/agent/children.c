@@ -29,11 +29,15 @@ struct child *child_start(enum channel_call output, uint32_t number, const struc
             return NULL;
         }
     }
-    int out[2] = {-1, -1}, errors[2] = {-1, -1};
+    int in[2] = {-1, -1}, out[2] = {-1, -1}, errors[2] = {-1, -1};
     bool has_pipes = SYSTEM(SYS_PIPE2, out, O_CLOEXEC) == 0 &&
-                     (output != CHANNEL_OUTPUT || SYSTEM(SYS_PIPE2, errors, O_CLOEXEC) == 0);
+                     (output != CHANNEL_OUTPUT ||
+                      SYSTEM(SYS_PIPE2, process->is_fed ? in : errors, O_CLOEXEC) == 0);
     int pid = has_pipes ? process_fork(process) : -1;
     if (pid == 0) {
+        if (process->is_fed) {
+            SYSTEM(SYS_DUP2, in[0], 0);
+        }
         SYSTEM(SYS_DUP2, out[1], 1);
         SYSTEM(SYS_DUP2, errors[1] >= 0 ? errors[1] : out[1], 2);
         if (output == CHANNEL_LOG) {
@@ -42,7 +46,9 @@ struct child *child_start(enum channel_call output, uint32_t number, const struc
         text_number(sdk_file + text_length(sdk_file), (uint32_t)(child - children));
         process_run(process, sdk_file);
     }
-    *child = (struct child){pid, {out[0], errors[0]}, output, number};
+    *child = (struct child){pid, {out[0], errors[0]}, in[1], output, number};
+    SYSTEM(SYS_CLOSE, in[0]);
+    SYSTEM(SYS_FCNTL, child->input, F_SETFL, O_NONBLOCK);
     for (uint32_t i = 0; i < 2; i++) {
         SYSTEM(SYS_CLOSE, i == 0 ? out[1] : errors[1]);
         SYSTEM(SYS_FCNTL, child->pipes[i], F_SETFL, O_NONBLOCK);
@@ -77,6 +83,7 @@ void child_close(struct child *child)
         }
         SYSTEM(SYS_CLOSE, child->pipes[pipe]);
     }
+    SYSTEM(SYS_CLOSE, child->input);
     child->pid = 0;
 }
 

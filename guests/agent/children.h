@@ -10,6 +10,7 @@
 struct child {
     int pid;      /* 0: the slot is free */
     int pipes[2]; /* The pipes from the child's standard output and error, each -1 if not open. */
+    int input;    /* The pipe to its standard input, or -1. */
     enum channel_call output; /* CHANNEL_LOG, CHANNEL_PROBE, or CHANNEL_OUTPUT of a job */
     uint32_t number;          /* The number of the child's service or job. */
 };

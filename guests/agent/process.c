@@ -8,6 +8,7 @@
 #define NOT_FOUND  127
 #define WRAPPED    "ORRERY_VARIABLE_"
 #define OWN_TOOLS  ":/.orrery/bin"
+#define OWN_PYTHON "/.orrery/python"
 
 enum { CLONE_NEWNS = 0x20000, CLONE_NEWPID = 0x20000000, ENOENT = 2, ENOEXEC = 8, ENOTDIR = 20 };
 enum { NAME, PASSWORD, UID, GID, COMMENT, HOME, FIELDS, GROUP_ID = 2, MEMBERS = 3 };
@@ -251,6 +252,9 @@ static void become(const struct process *process)
     join_groups(name, gid, group);
     SYSTEM(SYS_FCHOWN, 1, uid, -1); /* so that /dev/stdout can be opened */
     SYSTEM(SYS_FCHOWN, 2, uid, -1);
+    if (process->is_fed) {
+        SYSTEM(SYS_FCHOWN, 0, uid, -1);
+    }
     if (uid < 0 || SYSTEM(SYS_SETUID, uid) != 0) {
         give_up(CANNOT_RUN, "the image has no user ", user);
     }
@@ -351,6 +355,14 @@ int process_fork(const struct process *process)
     return pid;
 }
 
+/* Appends the folder of the module `orrery` to Python's search path. */
+static void offer_python_module(void)
+{
+    static char path[PATH_BYTES];
+    const char *given = *variable_like("PYTHONPATH=");
+    set_variable(given != NULL ? join(path, given, ":", OWN_PYTHON) : "PYTHONPATH=" OWN_PYTHON);
+}
+
 void process_run(const struct process *process, const char *variable)
 {
     char search[PATH_BYTES];
@@ -365,6 +377,9 @@ void process_run(const struct process *process, const char *variable)
     set_variable(join(search, *variable_like("PATH="), OWN_TOOLS, ""));
     set_variable("ANTITHESIS_OUTPUT_DIR=" AGENT_SDK_FOLDER);
     set_variable(variable);
+    if (!is_container(process)) {
+        offer_python_module();
+    }
     if (*process->command != '\0') {
         run_shell(process->command);
     }

@@ -14,7 +14,8 @@ struct process {
     /* The command for sh. If it is empty, the container's program or health check runs. */
     const char *command;
     const char *settings;
-    int checks; /* For a `ready` check, the process ID of the checked service; otherwise 0. */
+    int checks;  /* For a `ready` check, the process ID of the checked service; otherwise 0. */
+    bool is_fed; /* The process is a job of AGENT_OPEN. */
 };
 
 /* Reads the image's settings. `environment` supplies the variables that no setting overrides. */

@@ -76,8 +76,10 @@ static void start(uint32_t number, int64_t now)
     struct service *service = &services[number];
     tell(number, service->is_set_up ? AGENT_STARTED : AGENT_SETS_UP, 0);
     const char *command = service->is_set_up ? service->run : service->setup;
-    service->main = child_start(CHANNEL_LOG, number,
-                                &(struct process){service->user, command, service->settings, 0});
+    service->main =
+        child_start(CHANNEL_LOG, number,
+                    &(struct process){
+                        .user = service->user, .command = command, .settings = service->settings});
     service->started_at = now;
     /* The time of the retry, in case the process could not be started. */
     service->start_at = now + RESTART_MS_MAX;
@@ -154,8 +156,10 @@ static int64_t probe(uint32_t number, int64_t now)
         service->probe_lasts_ms *= 2;
     } else {
         service->probe = child_start(CHANNEL_PROBE, number,
-                                     &(struct process){service->user, service->ready,
-                                                       service->settings, service->main->pid});
+                                     &(struct process){.user = service->user,
+                                                       .command = service->ready,
+                                                       .settings = service->settings,
+                                                       .checks = service->main->pid});
     }
     service->probe_at = now + service->probe_lasts_ms;
     return service->probe_at;

@@ -69,6 +69,9 @@ enum agent_verb {
     AGENT_RUN,  /* Starts a job. The texts are user and command. */
     AGENT_CANCEL, /* Kills a job. */
     AGENT_FAULTS, /* Sets the guest's faults. A struct agent_faults follows instead of texts. */
+    /* Starts a job as AGENT_RUN does, with a pipe as its input. Its errors join its output. */
+    AGENT_OPEN,
+    AGENT_FEED, /* Writes the first text to the input of such a job. */
 };
 
 /* A setting is a text that begins with one of these letters, and an empty text ends a list of

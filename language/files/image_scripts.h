@@ -3,6 +3,6 @@
 #define ORRERY_LANGUAGE_IMAGE_SCRIPTS_H
 
 extern const char debian_sh[], archive_sh[], kernel_sh[], build_sh[], modules_sh[], init_sh[];
-extern const char fence_sh[];
+extern const char fence_sh[], orrery_py[];
 
 #endif

@@ -371,19 +371,24 @@ static struct mapping {
     char path[];
 } * mappings;
 
-/* Appends a file to an archive in cpio's format "newc". See Linux's
+/* Appends a file or a folder to an archive in cpio's format "newc". See Linux's
  * Documentation/driver-api/early-userspace/buffer-format.rst. */
-static void add_member(FILE *out, const char *name, const void *bytes, size_t length)
+static void add_entry(FILE *out, unsigned type, const char *name, const void *bytes, size_t length)
 {
     static const char zeros[4];
-    fprintf(out, "070701%08x%08x%016x%08x%08x%08zx%032x%08zx%08x%s%c", 0, S_IFREG | 0755, 0, 1, 0,
+    fprintf(out, "070701%08x%08x%016x%08x%08x%08zx%032x%08zx%08x%s%c", 0, type | 0755, 0, 1, 0,
             length, 0, strlen(name) + 1, 0, name, 0);
     fwrite(zeros, 1, (size_t)(-ftell(out) & 3), out);
     fwrite(bytes, 1, length, out);
     fwrite(zeros, 1, (size_t)(-ftell(out) & 3), out);
 }
 
-/* Returns a copy of the initrd with the init script, the agent and its library appended. These
+static void add_member(FILE *out, const char *name, const void *bytes, size_t length)
+{
+    add_entry(out, S_IFREG, name, bytes, length);
+}
+
+/* Returns a copy of the initrd with the init script, the agent and its libraries appended. These
  * belong to this version of Orrery, so they are not cached. */
 static struct boot_file with_agent(struct boot_file initrd, bool loads_modules)
 {
@@ -396,6 +401,8 @@ static struct boot_file with_agent(struct boot_file initrd, bool loads_modules)
     add_member(out, "init", init_sh, strlen(init_sh));
     add_member(out, ".orrery/agent", agent.bytes, agent.length);
     add_member(out, ".orrery/libvoidstar.so", library.bytes, library.length);
+    add_entry(out, S_IFDIR, ".orrery/python", "", 0);
+    add_member(out, ".orrery/python/orrery.py", orrery_py, strlen(orrery_py));
     if (loads_modules) {
         add_member(out, ".orrery/first", modules_sh, strlen(modules_sh));
     }

@@ -4,7 +4,7 @@ nodes:
   node1..node4: {memory: 4GiB, nics: [lan], disks: [{size: 20GiB}]}
 images:
   etcd: {debian: [etcd-server, etcd-client]}
-  client: {debian: [python3], files: [{from: ../software/etcd-client.py, to: /etcd-client.py}]}
+  client: {debian: [python3], files: [{from: etcd-client.py, to: /etcd-client.py}]}
 vms:
   etcd1..etcd3:
     node: node1..node3

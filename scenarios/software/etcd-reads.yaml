@@ -22,11 +22,11 @@ vms:
             --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://{name}:2380
             --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://{name}:2379
             --initial-cluster etcd1=http://etcd1:2380,etcd2=http://etcd2:2380,etcd3=http://etcd3:2380
-          ready: etcdctl endpoint health
+          ready: wget -qO- http://localhost:2379/health
   client: {node: node4, memory: 128MiB, nics: [lan], guest: {image: client}}
 timeline:
   - when: each(etcd*.ready) and client.ready
     as: register
-    workload: {vm: client, servers: etcd*, for: 20s, run: "python3 /etcd-client.py $reads {servers}"}
+    workload: {vm: client, servers: etcd*, every: 150ms, for: 5s, timeout: 1s, python: /etcd-client.py $reads}
 end: {when: register.end, at-most: 2min}
 expect: [register.linearizable]

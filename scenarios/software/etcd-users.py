@@ -5,7 +5,6 @@ usage: etcd-users.py fenced|unfenced SERVER    serves a set over HTTP, which it 
 """
 import base64
 import contextlib
-import ctypes
 import http.client
 import http.server
 import itertools
@@ -13,12 +12,13 @@ import json
 import sys
 import time
 
+from orrery import report
+
 KEY, LOCK = (base64.b64encode(name).decode() for name in (b"key", b"lock"))
 LEASE_SECONDS = 2
 FAILURES = (OSError, ValueError, http.client.HTTPException)
 
 mode, server = sys.argv[1:]
-channel = ctypes.CDLL("/usr/lib/libvoidstar.so")
 
 
 def ask(call: str, **fields: object) -> dict:
@@ -55,11 +55,6 @@ class Worker(http.server.BaseHTTPRequestHandler):
                 add(int(self.path[1:]))
             body = read() if self.path == "/" else b""
             self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
-
-
-def report(**fields: object) -> None:
-    message = json.dumps(fields).encode()
-    channel.fuzz_json_data(message, ctypes.c_size_t(len(message)))
 
 
 def compact() -> None:

@@ -2,27 +2,24 @@
 
 usage: mariadb-client.py SERVER
 """
-import ctypes
 import itertools
-import json
 import random
 import sys
 import threading
 import time
 
+import orrery
 import pymysql
 
 PROCESSES = 4
 PAUSE_SECONDS = 0.05  # at most, before each step
 STEPS_PER_KEY = 20  # then a new list comes into use, so that reads stay short
 
-channel = ctypes.CDLL("/usr/lib/libvoidstar.so")
 values = itertools.count(1)
 
 
 def report(process: int, kind: str, steps: list[list]) -> None:
-    message = json.dumps({"process": process, "type": kind, "f": "txn", "value": steps}).encode()
-    channel.fuzz_json_data(message, ctypes.c_size_t(len(message)))
+    orrery.report(process=process, type=kind, f="txn", value=steps)
 
 
 def draw_step() -> list:

@@ -4,11 +4,12 @@ usage: postgres-client.py SERVER
 """
 import ctypes
 import itertools
-import json
 import random
 import sys
 import threading
 import time
+
+import orrery
 
 PROCESSES = 6
 MEAN_PAUSE_SECONDS = 0.02  # before each statement
@@ -20,7 +21,6 @@ class Handle(ctypes.c_void_p):
     """A pointer that ctypes does not turn into a number."""
 
 
-channel = ctypes.CDLL("/usr/lib/libvoidstar.so")
 pq = ctypes.CDLL("/usr/local/lib/libpq.so.5")
 pq.PQconnectdb.restype = pq.PQexec.restype = Handle
 pq.PQgetvalue.restype = ctypes.c_char_p
@@ -28,8 +28,7 @@ values = itertools.count(1)
 
 
 def report(process: int, kind: str, steps: list[list]) -> None:
-    message = json.dumps({"process": process, "type": kind, "f": "txn", "value": steps}).encode()
-    channel.fuzz_json_data(message, ctypes.c_size_t(len(message)))
+    orrery.report(process=process, type=kind, f="txn", value=steps)
 
 
 def execute(connection: Handle, statement: str) -> bytes:

@@ -40,7 +40,8 @@ timeline:
       vm: client
       servers: db
       for: 5s
-      add: psql -h {server} postgres -c 'insert into t values ({value})'
-      list: psql -h {server} postgres -Atc 'select v from t'
+      open: psql -qAt -h {server} postgres
+      add: insert into t values ({value});
+      list: select v from t;
 end: {when: writes.end, at-most: 2min}
 expect: [writes.lost == 0]

@@ -25,7 +25,7 @@ vms:
           run: |
             rm -f /var/lib/postgresql/15/main/postmaster.pid /tmp/.s.PGSQL.*
             exec /usr/lib/postgresql/15/bin/postgres -D /var/lib/postgresql/15/main -k /tmp -h '*' -c fsync=$fsync
-          ready: /usr/lib/postgresql/15/bin/pg_isready -h localhost
+          ready: grep ^ready /var/lib/postgresql/15/main/postmaster.pid
   client: {node: node2, memory: 128MiB, nics: [lan], guest: {image: postgres}}
 timeline:
   - when: db.ready and client.ready
@@ -33,8 +33,10 @@ timeline:
     workload:
       vm: client
       servers: db
-      for: 5s
-      add: /usr/lib/postgresql/15/bin/psql -U postgres -h {server} -c 'insert into t values ({value})'
-      list: /usr/lib/postgresql/15/bin/psql -U postgres -h {server} -Atc 'select v from t'
+      every: 100ms
+      for: 1s
+      open: /usr/lib/postgresql/15/bin/psql -qAt -U postgres -h {server}
+      add: insert into t values ({value});
+      list: select v from t;
 end: {when: writes.end, at-most: 2min}
 expect: [writes.lost == 0]

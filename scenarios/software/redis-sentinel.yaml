@@ -36,7 +36,8 @@ timeline:
       servers: redis*
       for: 8s
       timeout: 1s
-      add: redis-cli -e -h $$(redis-cli -h {server} -p 26379 sentinel get-master-addr-by-name db | head -n 1) sadd s {value}
-      list: redis-cli -e -h $$(redis-cli -h {server} -p 26379 sentinel get-master-addr-by-name db | head -n 1) smembers s
+      open: redis-cli -h $$(redis-cli -h {server} -p 26379 sentinel get-master-addr-by-name db | head -n 1)
+      add: sadd s {value}
+      list: smembers s
 end: {when: writes.end, at-most: 2min}
 expect: [writes.lost == 0]

@@ -17,7 +17,7 @@ vms:
       services:
         redis:
           run: redis-server --dir /data --protected-mode no --appendonly yes --appendfsync $sync
-          ready: redis-cli -e ping
+          ready: echo ping | nc localhost 6379 | grep PONG
   client: {node: node2, memory: 128MiB, nics: [lan], guest: {image: redis}}
 timeline:
   - when: db.ready and client.ready
@@ -25,8 +25,10 @@ timeline:
     workload:
       vm: client
       servers: db
-      for: 5s
-      add: redis-cli -e -h {server} sadd s {value}
-      list: redis-cli -e -h {server} smembers s
+      every: 100ms
+      for: 1s
+      open: redis-cli -h {server}
+      add: sadd s {value}
+      list: smembers s
 end: {when: writes.end, at-most: 2min}
 expect: [writes.lost == 0]

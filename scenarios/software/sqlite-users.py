@@ -6,15 +6,15 @@ import contextlib
 import ctypes
 import importlib
 import itertools
-import json
 import random
 import sys
 import time
 
+import orrery
+
 PREPARED_ROWS = 2000
 PAUSE_SECONDS = 0.02  # at most
 
-channel = ctypes.CDLL("/usr/lib/libvoidstar.so")
 ctypes.CDLL("/usr/local/lib/libsqlite3.so.0")  # before Python loads Debian's
 sqlite3 = importlib.import_module("sqlite3")
 database = sqlite3.connect("/data/db")
@@ -28,8 +28,7 @@ def store(numbers: list[int], added: int) -> None:
 
 def report(kind: str, numbers: list[int]) -> None:
     for process, number in enumerate(numbers):
-        message = json.dumps({"process": process, "type": kind, "f": "add", "value": number}).encode()
-        channel.fuzz_json_data(message, ctypes.c_size_t(len(message)))
+        orrery.report(process=process, type=kind, f="add", value=number)
 
 
 def create() -> None:

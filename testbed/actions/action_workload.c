@@ -1,18 +1,23 @@
 /* testbed/actions/action_workload.c - `workload`: operations on servers, whose history is
  * checked. workload_run.c drives a workload, and report/report_workloads.c reports it. */
+#include "base/min_max.h"
 #include "checks/judge/judge_workloads.h"
 #include "language/loader.h"
 #include "language/rules/image_rules.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/workload_run.h"
+#include "testbed/actions/workload_sessions.h"
 
 #include <string.h>
 
 #define OPERATIONS_MAX 500000
+#define CLIENTS_MAX    64
 /* The checkup's default limit, in command timeouts: enough for four tries, each twice as long as
  * the last. */
 #define CHECKUP_TIMEOUTS 20
 
+#define WRITTEN(member, text)                                                                      \
+    .name = #member, AT(scenario_workload, written_##member), .type = SCHEMA_TEXT, .meaning = (text)
 #define COMMAND(member, text)                                                                      \
     .name = #member, AT(scenario_workload, member), .type = SCHEMA_TEXT, .meaning = (text)
 
@@ -53,9 +58,23 @@ static const struct schema_key workload_keys[] = {
     {COMMAND(write,
              "Writes `{value}`, a new whole number, to a register. Its status is as of `add`."),
      .group = 1},
-    {COMMAND(run, "A client of your own, which reports its operations on the channel. `{servers}` "
+    {WRITTEN(run, "A client of your own, which reports its operations on the channel. `{servers}` "
                   "stands for all servers."),
      .group = 1},
+    {COMMAND(python,
+             "A client of your own that uses the module `orrery`: the path of its script in "
+             "the guest, and arguments."),
+     .group = 1},
+    {COMMAND(open, "A command such as `redis-cli -h {server}` that stays running. `add`, `list`, "
+                   "`write`, `read` and `cas` are then lines for its input.")},
+    {COMMAND(echo, "The line that makes it print `{mark}`, which ends each answer."),
+     .derived = "`select '{mark}';` after an operation that ends with `;`, and else `echo {mark}`",
+     .after = "open"},
+    {COMMAND(ok, "A line that acknowledges a change, as a pattern of the shell."),
+     .derived = "an answer of nothing but whole numbers and `OK` does", .after = "open"},
+    {COMMAND(ignore, "A pattern for lines that belong to no answer, such as a greeting. Any other "
+                     "unexpected line is an error."),
+     .after = "open"},
     {COMMAND(list, "Prints the set, a number on each line. It runs after the operations, when the "
                    "other items of the timeline are over, and again until it succeeds.")},
     {COMMAND(read, "Prints the register, or nothing if it was never written. Beside `run`, the "
@@ -63,7 +82,7 @@ static const struct schema_key workload_keys[] = {
     {COMMAND(cas,
              "Writes `{value}` if the register holds `{old}`, and ends with status 0 only then."),
      .after = "write"},
-    {COMMAND(final, "What the checkup runs for each `{server}`: a client that reports a read if "
+    {WRITTEN(final, "What the checkup runs for each `{server}`: a client that reports a read if "
                     "`{value}` is empty, and else a write of it."),
      .after = "run"},
     {.name = "isolation",
@@ -115,10 +134,10 @@ static const struct schema_key workload_keys[] = {
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_COUNT,
      .min = 1,
-     .max = 64,
+     .max = CLIENTS_MAX,
      .default_text = "8",
-     .meaning =
-         "So many operations are under way at most. One that is due beyond that is left out."},
+     .meaning = "So many operations are under way at most. One that is due beyond that is left "
+                "out. With `open` the default is one for each server."},
     {.name = "timeout",
      AT(scenario_workload, timeout_ns),
      .type = SCHEMA_QUANTITY,
@@ -147,7 +166,7 @@ static const struct schema_map workload_map = {
     GROUPS(workload_groups),
     .meaning = "Runs operations against servers, and checks their history. It ends when they and "
                "the other items of the timeline are over, and its checkup is too "
-               "(docs/guides/testing/servers.md).",
+               "(docs/guides/testing/workloads.md).",
 };
 
 static void check_placeholders(const struct scenario_workload *workload, const char *key,
@@ -164,6 +183,10 @@ static void check_placeholders(const struct scenario_workload *workload, const c
             changes ? "the command needs {value}" : "only a command that writes has a {value}";
     } else if (command == workload->cas && strstr(command, "{old}") == NULL) {
         problem = "the command needs {old}";
+    } else if (command == workload->echo && strstr(command, "{mark}") == NULL) {
+        problem = "the line needs {mark}";
+    } else if (command == workload->python && strstr(command, "{server") != NULL) {
+        problem = "the module passes each server to `connect`";
     } else if (strstr(command, is_own ? "{server}" : "{servers}") != NULL) {
         problem = "'run' has {servers}, and the other commands have a {server}";
     } else if (!has_servers && strstr(command, "{server") != NULL &&
@@ -175,15 +198,44 @@ static void check_placeholders(const struct scenario_workload *workload, const c
     }
 }
 
+/* Reports errors in the keys of clients that stay running, and derives the orders of `python`. */
+static void check_sessions(struct scenario_workload *workload, struct diagnostics *diagnostics)
+{
+    const char *key = "open", *problem = NULL;
+    if (workload->python != NULL &&
+        (workload->open != NULL || workload->list != NULL || workload->read != NULL)) {
+        key = "python";
+        problem = "the client does all reads, so it takes no 'open', 'list' or 'read'";
+    } else if (workload->open != NULL && workload->run != NULL) {
+        problem = "it goes with 'add' or 'write', and not with 'run'";
+    } else if (workload->open != NULL && workload->cas != NULL && workload->ok == NULL) {
+        problem = "'cas' needs 'ok', which tells whether the comparison held";
+    }
+    if (problem != NULL) {
+        diagnostics_error(diagnostics, loader_place(workload->source, key), "%s: %s", key, problem);
+    }
+    if (workload->open != NULL && yaml_tree_get(workload->source, "clients") == NULL) {
+        workload->clients = min_i64(max_i64(workload->servers.count, 1), CLIENTS_MAX);
+    }
+    if (workload->python != NULL) {
+        workload->run = WORKLOAD_PYTHON_RUN;
+        workload->final = WORKLOAD_PYTHON_FINAL;
+    }
+}
+
 /* Reports errors in the workload's commands, their combination and the number of operations. It
  * also sets the checkup time if the scenario gives none. */
 static void check(struct scenario *scenario, struct scenario_item *item,
                   struct diagnostics *diagnostics)
 {
-    static const char *const keys[] = {"add", "list", "write", "read", "run", "cas", "final"};
+    static const char *const keys[] = {"add", "list",  "write",  "read", "run",
+                                       "cas", "final", "python", "open", "echo"};
     struct scenario_workload *workload = (struct scenario_workload *)action_arguments(item);
-    const char *const commands[] = {workload->add, workload->list, workload->write, workload->read,
-                                    workload->run, workload->cas,  workload->final};
+    workload->run = workload->written_run;
+    workload->final = workload->written_final;
+    const char *const commands[] = {
+        workload->add, workload->list,  workload->write,  workload->read, workload->run,
+        workload->cas, workload->final, workload->python, workload->open, workload->echo};
     image_rules_check_vm(scenario, workload->source, workload->vm, diagnostics);
     image_rules_check_command(workload->source, "user", diagnostics);
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
@@ -205,6 +257,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                           loader_place(workload->source, workload->read != NULL ? "read" : "final"),
                           "'list', 'read' and 'final' exclude each other");
     }
+    check_sessions(workload, diagnostics);
     if (workload->checkup_ns == QUANTITY_ABSENT) {
         workload->checkup_ns = workload->timeout_ns > SCENARIO_CHECKUP_NS / CHECKUP_TIMEOUTS
                                    ? CHECKUP_TIMEOUTS * workload->timeout_ns

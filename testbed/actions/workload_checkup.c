@@ -445,7 +445,8 @@ struct workload_checkup *workload_checkup_new(struct timeline_item *item)
         .began_at = -1,
         .is_plain = as->checkup == SCENARIO_CHECKS_NOTHING,
     };
-    c->count = c->from->count > 0 && (c->read == NULL || strstr(c->read, "{server}") != NULL)
+    c->count = c->from->count > 0 && (c->read == NULL || strstr(c->read, "{server}") != NULL ||
+                                      (as->open != NULL && strstr(as->open, "{server}") != NULL))
                    ? c->from->count
                    : 1;
     c->answers = arena_alloc(&world->arena, c->count * sizeof *c->answers);

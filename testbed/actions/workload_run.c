@@ -4,6 +4,7 @@
 #include "checks/judge/judge_workloads.h"
 #include "language/scenario_images.h"
 #include "testbed/actions/workload_checkup.h"
+#include "testbed/actions/workload_sessions.h"
 #include "testbed/agents/numbers.h"
 
 #include <inttypes.h>
@@ -33,6 +34,7 @@ struct workload {
     sim_time burst_every_ns;
     int64_t latest; /* The last value that the register was seen to hold, or 0 if none yet. */
     struct workload_checkup *checkup;
+    struct workload_sessions *sessions;
     bool is_in_checkup, collects;
     enum order_outcome outcome;
     char failure[RECORD_TEXT_MAX + 1]; /* Why the workload cannot continue, or an empty string. */
@@ -41,6 +43,12 @@ struct workload {
 static sim_time now_of(const struct workload *w)
 {
     return sim_now(w->world->sim);
+}
+
+/* Returns whether the commands are fed to programs that stay running. */
+static bool has_sessions(const struct workload *w)
+{
+    return w->as->open != NULL || w->as->python != NULL;
 }
 
 /* Returns the name of the VM whose turn it is, round-robin, or "" if the list is empty. */
@@ -127,7 +135,11 @@ static void on_ended(struct agent_job *job)
  * yet, and is indeterminate otherwise. */
 static void give_up(struct workload *w, struct client *client)
 {
-    agents_cancel(w->world->agents, &client->job);
+    if (has_sessions(w)) {
+        workload_sessions_abandon(w->sessions, &client->job);
+    } else {
+        agents_cancel(w->world->agents, &client->job);
+    }
     if (!client->is_own) {
         complete(w, client, client->job.state == JOB_WAITS ? OPERATION_FAIL : OPERATION_INFO, NULL);
     }
@@ -150,7 +162,11 @@ static void run(struct workload *w, struct client *client, const char *text,
     };
     client->is_busy = true;
     client->deadline = now_of(w) + timeout;
-    agents_run(w->world->agents, &client->job);
+    if (has_sessions(w)) {
+        workload_sessions_ask(w->sessions, &client->job, &client->event);
+    } else {
+        agents_run(w->world->agents, &client->job);
+    }
 }
 
 /* Returns a value that no workload of the run has used before (D2). */
@@ -212,10 +228,11 @@ static void begin_operation(struct workload *w)
     if (f == OPERATION_WRITE && w->as->cas != NULL && w->latest != 0 && turn % 3 != 0) {
         f = OPERATION_CAS;
     }
-    invoke(
-        w, client, f,
-        name_of(w, &w->as->servers, f == OPERATION_ADD ? turn : chance_at(chance, (2 * turn) + 1)),
-        w->as->timeout_ns);
+    const char *server =
+        name_of(w, &w->as->servers, f == OPERATION_ADD ? turn : chance_at(chance, (2 * turn) + 1));
+    if (workload_sessions_admit(w->sessions, server)) {
+        invoke(w, client, f, server, w->as->timeout_ns);
+    }
 }
 
 /* Starts the user's own client, the `run` command, and collects the operations that it reports. */
@@ -286,12 +303,28 @@ static void run_final(struct workload *w, struct workload_order order)
         order.until - now_of(w));
 }
 
+/* Prepares the commands that stay running for the checkup. Returns false if the checkup has to wait
+ * until Python's client has finished its operations. */
+static bool prepare_sessions(struct workload *w)
+{
+    if (w->as->python != NULL && !w->is_in_checkup && w->failure[0] == '\0') {
+        w->is_in_checkup = w->clients->is_own = true;
+        run(w, w->clients, WORKLOAD_PYTHON_STOP, NULL, 2 * w->as->timeout_ns);
+        return false;
+    }
+    workload_sessions_renew(w->sessions, w->item->timeline->judge);
+    return true;
+}
+
 /* Carries out the checkup's next step once all operations have ended. Returns when to poll
  * again. Reported operations are collected until the last read, because a client may have
  * survived being killed, and the values that it adds must not count as invented. */
 static sim_time conclude(struct workload *w)
 {
     const struct scenario_workload *as = w->as;
+    if (has_sessions(w) && !prepare_sessions(w)) {
+        return w->clients->deadline;
+    }
     const struct workload_order order = w->failure[0] != '\0'
                                             ? (struct workload_order){.what = WORKLOAD_ENDS}
                                             : workload_checkup_next(w->checkup);
@@ -301,6 +334,7 @@ static sim_time conclude(struct workload *w)
         stop_collecting(w);
     }
     if (order.what == WORKLOAD_ENDS) {
+        workload_sessions_end(w->sessions);
         timeline_say_end(w->item,
                          result_of(w->outcome, w->failure[0] != '\0' ? w->failure : "done"));
         return SIM_NEVER;
@@ -326,6 +360,7 @@ void workload_go_on(struct timeline_item *item)
     if (item->ended) {
         return;
     }
+    workload_sessions_tidy(w->sessions);
     (void)look_at_clients(w);
     if (now_of(w) >= w->next_at && w->failure[0] == '\0') {
         begin_operation(w);
@@ -348,6 +383,7 @@ void workload_start(struct timeline_item *item)
         .item = item,
         .as = as,
         .checkup = workload_checkup_new(item),
+        .sessions = workload_sessions_new(item),
         .world = world,
         .origin = world->action_origins[item->number],
         .clients = arena_alloc(&world->arena, (size_t)as->clients * sizeof *w->clients),
@@ -406,4 +442,5 @@ void workload_close(struct timeline_item *item)
     for (int64_t i = 0; i < w->as->clients; i++) {
         agents_forget(w->world->agents, &w->clients[i].job);
     }
+    workload_sessions_close(w->sessions);
 }

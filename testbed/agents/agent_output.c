@@ -74,3 +74,9 @@ void agent_log(struct agent *agent, uint32_t origin, int64_t service, struct age
         }
     }
 }
+
+void agents_log_line(struct agents *agents, struct agent_job *job, const char *line)
+{
+    agent_log(agents->of_vm[job->vm], job->origin, -1, &job->lines[1], line, strlen(line));
+    agent_log(agents->of_vm[job->vm], job->origin, -1, &job->lines[1], NULL, 0);
+}

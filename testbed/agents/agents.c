@@ -96,6 +96,15 @@ void agents_run(struct agents *agents, struct agent_job *job)
     agent_ring(agents, job->vm);
 }
 
+void agents_feed(struct agents *agents, struct agent_job *job, char *text)
+{
+    SIM_ASSERT(job->is_fed);
+    SIM_ASSERT(strlen(text) < AGENT_ORDER_BYTES / 2);
+    free(job->input);
+    job->input = text;
+    agent_ring(agents, job->vm);
+}
+
 static void unlink_job(struct agent *agent, const struct agent_job *job)
 {
     struct agent_job **link = &agent->jobs;
@@ -132,6 +141,7 @@ void agents_forget(struct agents *agents, struct agent_job *job)
         unlink_job(agents->of_vm[job->vm], job);
     }
     free(job->command);
+    free(job->input);
     free(job->output);
     *job = (struct agent_job){0};
 }
@@ -144,15 +154,16 @@ bool agents_collect(struct agents *agents, uint32_t vm, uint32_t origin)
     return may;
 }
 
-/* Finds the next order for the guest. Returns false if there is none. For AGENT_RUN, `*job` is
- * the job to run. */
+/* Finds the next order for the guest. Returns false if there is none. `*job` is the job
+ * to start or to feed. */
 static bool next_order(const struct agent *agent, struct agent_order *order, struct agent_job **job)
 {
     uint32_t running = 0, service = 0, count = agent->vm->guest.program_count;
     while (service < count && agent->services[service].is_told) {
         service++;
     }
-    for (*job = agent->jobs; *job != NULL && (*job)->state != JOB_WAITS; *job = (*job)->next) {
+    for (*job = agent->jobs; *job != NULL && (*job)->state != JOB_WAITS && (*job)->input == NULL;
+         *job = (*job)->next) {
         running++;
     }
     if (agent->has_new_faults) {
@@ -166,16 +177,18 @@ static bool next_order(const struct agent *agent, struct agent_order *order, str
     } else if (agent->cancelled_count > 0) {
         *order =
             (struct agent_order){AGENT_CANCEL, agent->cancelled[agent->cancelled_count - 1], 0};
+    } else if (*job != NULL && (*job)->state == JOB_RUNS) {
+        *order = (struct agent_order){AGENT_FEED, (*job)->number, 0};
     } else if (*job != NULL && running < AGENT_JOBS_MAX) {
-        *order = (struct agent_order){AGENT_RUN, (*job)->number, 0};
+        *order = (struct agent_order){(*job)->is_fed ? AGENT_OPEN : AGENT_RUN, (*job)->number, 0};
     } else {
         return false;
     }
     return true;
 }
 
-/* Marks an order as received by the guest, so that it is not sent again. `job` is used only for
- * AGENT_RUN. */
+/* Marks an order as received by the guest, so that it is not sent again. `job` is the job
+ * that it starts or feeds. */
 static void note_taken(struct agent *agent, const struct agent_order *order, struct agent_job *job)
 {
     if (order->verb == AGENT_ADD) {
@@ -187,6 +200,9 @@ static void note_taken(struct agent *agent, const struct agent_order *order, str
         agent->services[order->number].is_told = true;
     } else if (order->verb == AGENT_CANCEL) {
         agent->cancelled_count--;
+    } else if (order->verb == AGENT_FEED) {
+        free(job->input);
+        job->input = NULL;
     } else {
         job->state = JOB_RUNS;
     }
@@ -279,7 +295,10 @@ static int64_t give_order(const struct link_end *end, const struct pc_call *call
         agent_print_service(agent, end->spec, order.number, out);
     } else if (order.verb == AGENT_FAULTS) {
         fwrite(&agent->faults, sizeof agent->faults, 1, out);
-    } else if (order.verb == AGENT_RUN) {
+    } else if (order.verb == AGENT_FEED) {
+        /* The agent of a guest that 0.5.0 has saved takes this for a user and a command. */
+        fprintf(out, "%s%c%c", job->input, '\0', '\0');
+    } else if (order.verb == AGENT_RUN || order.verb == AGENT_OPEN) {
         fprintf(out, "%s%c%s%c", job->user != NULL ? job->user : "", '\0', job->command, '\0');
     }
     size_t length = (size_t)ftell(out);

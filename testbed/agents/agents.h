@@ -86,6 +86,8 @@ struct agent_job {
     const char *user;    /* The user who runs the command; may be NULL. */
     char *command;       /* Owned by the job, and freed by agents_forget. */
     bool logs_output;    /* Whether standard output is recorded as well as standard error. */
+    /* The job reads what agents_feed gives it, and its errors arrive in order with its output. */
+    bool is_fed;
     /* If set, this callback receives everything that the job writes. The output is then neither
      * kept, recorded nor counted (A2). */
     void (*hears)(struct agent_job *job, bool is_error, const char *bytes, size_t length);
@@ -99,6 +101,7 @@ struct agent_job {
     char *output; /* The NUL-terminated standard output, or NULL if there is none. */
     size_t output_length;
     bool is_cut; /* The job wrote more than `output` holds. */
+    char *input; /* What agents_feed has given and the guest has not taken yet, or NULL. */
     /* Private. */
     struct agent_job *next;
     uint32_t number;
@@ -107,6 +110,9 @@ struct agent_job {
 
 /* Queues the job for its guest (A3). */
 void agents_run(struct agents *agents, struct agent_job *job);
+/* Queues a text for the input of a job that `is_fed` and has not ended. It replaces a text that the
+ * guest has not taken yet. The job owns the text from now on. */
+void agents_feed(struct agents *agents, struct agent_job *job, char *text);
 /* Removes the job from the queue and kills it if it is running. `ended` is not called. */
 void agents_cancel(struct agents *agents, struct agent_job *job);
 /* Frees the job's command and output, without notifying the guest or calling `ended`. The job
@@ -118,6 +124,9 @@ void agents_forget(struct agents *agents, struct agent_job *job);
  * result. */
 char *agents_command(const struct agents *agents, uint32_t vm, const char *text,
                      const char *const *more);
+
+/* Records a line of output for a job that has `hears`, within the limit on lines (A2). */
+void agents_log_line(struct agents *agents, struct agent_job *job, const char *line);
 
 /* ---- operations ---- */
 

@@ -9,6 +9,14 @@
 
 #define BLANKS " \t\r"
 
+bool numbers_is_one(const char *line)
+{
+    char *behind = NULL;
+    errno = 0;
+    (void)strtoll(line, &behind, 10);
+    return errno == 0 && behind > line && *behind == '\0';
+}
+
 struct numbers numbers_printed(const struct agent_job *job)
 {
     struct numbers numbers = {.values = calloc((job->output_length / 2) + 1, sizeof(int64_t)),

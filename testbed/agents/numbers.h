@@ -12,6 +12,8 @@ struct numbers {
     char other[RECORD_TEXT_MAX + 1];
 };
 
+/* Returns whether a line without blanks around it is one whole number. */
+bool numbers_is_one(const char *line);
 struct numbers numbers_printed(const struct agent_job *job);
 /* Records a job's exit status and, if the job printed exactly one number, that number. */
 void numbers_say_exit(struct agents *agents, const struct agent_job *job);

@@ -48,7 +48,8 @@ if ! ORRERY_IMAGES=$(realpath -m --relative-to=. "$ORRERY_IMAGES") "$orrery" ima
 fi
 grep -q '^  redis-server ' "$scratch/built" || fail "the version of Redis is not listed: $(<"$scratch/built")"
 
-expect_exit 1 "$orrery" run "$scratch/it.yaml" --cell sync=everysec --verbose
+expect_exit 1 "$orrery" run "$scratch/it.yaml" --cell sync=everysec --verbose \
+    --set timeline.writes.workload.every=500ms --set timeline.writes.workload.for=5s
 [[ $(grep '^expect .*  \(fail\|unknown\)' "$scratch/out") =~ ^'expect  writes.lost == 0 '[^$'\n']*$ ]] ||
     fail "more or less than the lost writes is wrong: $(grep '^expect' "$scratch/out")"
 expect_said 'list from db, without'

@@ -36,7 +36,7 @@ compare() { # MODES FILE OPTION...
 }
 
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
-compare 'on scrambled' scenarios/software/redis.yaml --cell sync=always
-! is_long "x86-64-v3" || compare 'on scrambled' scenarios/software/redis.yaml --cell sync=always \
+compare 'on scrambled' scenarios/bench/servers-redis.yaml
+! is_long "x86-64-v3" || compare 'on scrambled' scenarios/bench/servers-redis.yaml \
     --set nodes.node1..node2.cpu=intel/icelake --set=vms.{db,client}.guest.cpu=intel/icelake-v3
 ! is_long "a JVM" || compare on scenarios/software/migration/jvm.yaml

@@ -1,0 +1,52 @@
+/* testbed/actions/workload_sessions.h - the commands that a workload keeps running and feeds.
+ *
+ *     fed:      sadd s 7 ⏎  echo orrery-12 ⏎
+ *     printed:  1 ⏎         orrery-12 ⏎
+ *
+ * A session is one such command: that of `open` for one server, or Python's client. A request is a
+ * struct agent_job whose `command` is fed to a session. It ends as a job does, with status 0 and the
+ * numbers of the answer as its output if it has succeeded.
+ *
+ *  N1. A request succeeds only when its own mark is printed. No two requests have the same mark.
+ *  N2. A session of `open` has one request at a time. After an unexpected line, or a request without
+ *      an answer, it is killed and never fed again. So no answer counts for a later request.
+ *  N3. Python's client is never killed before the workload ends. It reports its operations itself,
+ *      and all that it prints besides marks is output (packaging/image/orrery.py).
+ *  N4. Starting a command is expensive, and a server that is down would cause one start for each
+ *      operation. So each server has its share of `clients`, and a failed session is replaced only
+ *      after a pause. That does not hold for the checkup. */
+#ifndef ORRERY_TESTBED_WORKLOAD_SESSIONS_H
+#define ORRERY_TESTBED_WORKLOAD_SESSIONS_H
+
+#include "testbed/agents/agents.h"
+#include "testbed/run/timeline_item.h"
+
+/* The orders to Python's client. */
+#define WORKLOAD_PYTHON_RUN   "run {servers}"
+#define WORKLOAD_PYTHON_STOP  "stop"
+#define WORKLOAD_PYTHON_FINAL "final {server}:{value}"
+
+struct workload_sessions;
+
+/* Creates the sessions of a workload in the world's arena. Without `open` and `python`
+ * there are none. */
+struct workload_sessions *workload_sessions_new(struct timeline_item *item);
+/* Returns whether an operation on the server may begin now (N4). */
+bool workload_sessions_admit(const struct workload_sessions *all, const char *server);
+/* Feeds the request to an idle session of the operation's server, and starts one if there is none. */
+void workload_sessions_ask(struct workload_sessions *all, struct agent_job *request,
+                           const struct operation_event *operation);
+/* Gives up a request, without calling `ended`. Its state is then JOB_WAITS if it never reached the
+ * guest, and JOB_RUNS otherwise. */
+void workload_sessions_abandon(struct workload_sessions *all, struct agent_job *request);
+/* Kills the sessions that N2 has ruled out. That cannot be done when their line arrives. */
+void workload_sessions_tidy(struct workload_sessions *all);
+/* Kills the idle sessions of `open` that are older than the last stop of any service, because they
+ * may not have noticed that their connection is gone. */
+void workload_sessions_renew(struct workload_sessions *all, const struct judge *judge);
+/* Kills all sessions. */
+void workload_sessions_end(struct workload_sessions *all);
+/* Frees their memory at the end of the run. */
+void workload_sessions_close(struct workload_sessions *all);
+
+#endif
