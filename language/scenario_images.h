@@ -125,9 +125,29 @@ struct scenario_workload {
     /* `run` and `final` are derived: they are these texts, or with `python` orders to its client. */
     const char *written_run, *written_final;
     const char *python;
+    /* A test template takes the place of all commands, and `vm` may then be SIM_NONE. */
+    const char *template, *first;
+    int64_t setup_ns;
     int isolation; /* enum txn_isolation */
     enum scenario_servers_checkup checkup;
     int64_t checkup_ns;
+};
+
+/* A command of a test template, and when it is due. */
+struct scenario_test_step {
+    const struct yaml_node *source;
+    const char *run;
+    uint32_t vm; /* SIM_NONE: the first that has the command */
+    int64_t after_ns;
+};
+
+/* The arguments of the action `burst`. */
+struct scenario_burst {
+    const struct yaml_node *source;
+    uint32_t workload;
+    int64_t operations, every_ns;
+    struct scenario_test_step *commands;
+    uint32_t command_count;
 };
 
 /* Returns the arguments of a `workload` item, or NULL if the item has another action. */

@@ -79,7 +79,11 @@
     KIND(GUEST_MIGRATION, guest_migration, "guest.migration",                                      \
          FIELD(request, NUMBER) FIELD(resource, ORIGIN) FIELD(to, ORIGIN) FIELD(memory, BYTES),    \
          "A program begins to migrate a resource to another VM. Its steps, rounds and end have "   \
-         "this negative request number, and -1 for a figure that is not known.", .text = "name")
+         "this negative request number, and -1 for a figure that is not known.", .text = "name") \
+    KIND(GUEST_TEST, guest_test, "guest.test",                                                     \
+         FIELD(event, NUMBER) FIELD(vm, NUMBER) FIELD(status, NUMBER),                             \
+         "A workload finds a test template (0) or a command (1), or begins its schedule (2); or "  \
+         "a command begins (3), ends (4) or is killed (5).", .text = "name")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };
@@ -96,6 +100,16 @@ enum guest_checkup {
     GUEST_CHECKUP_FAILED,
     GUEST_CHECKUP_PARTIAL,
     GUEST_CHECKUP_NOT_JUDGED
+};
+
+enum guest_test {
+    GUEST_TEMPLATE_FOUND,
+    GUEST_TEST_FOUND,
+    GUEST_SCHEDULE_BEGINS,
+    GUEST_TEST_BEGINS,
+    GUEST_TEST_ENDS,
+    GUEST_TEST_KILLED,
+    GUEST_TEST_EVENTS
 };
 
 enum fence_action { FENCE_OFF, FENCE_REBOOT, FENCE_ON, FENCE_STATUS, FENCE_MONITOR, FENCE_ACTIONS };

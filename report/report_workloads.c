@@ -7,6 +7,7 @@
 #include "language/scenario_timeline.h"
 #include "report/contradiction.h"
 #include "report/report_services.h"
+#include "report/report_templates.h"
 #include "report/sections.h"
 
 #include <inttypes.h>
@@ -325,7 +326,11 @@ static void tell(const struct teller *teller)
         const struct judge_workload *workload = judge_workload(teller->judge, i);
         if (workload != NULL) {
             tell_wrong_answers(teller, i, workload);
-            tell_course(teller, i, workload);
+            if (scenario_workload_of(&teller->scenario->timeline[i])->template != NULL) {
+                report_tell_template(teller, i);
+            } else {
+                tell_course(teller, i, workload);
+            }
             tell_checkup(teller, teller->scenario->timeline[i].name, workload);
         }
     }

@@ -29,6 +29,7 @@
     ROW(resources) \
     ROW(reported) \
     ROW(fencing) \
+    ROW(templates) \
     ROW(services) \
     ROW(workloads) \
     /* end of the table */

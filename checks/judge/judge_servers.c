@@ -3,6 +3,7 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_fencing.h"
 #include "checks/judge/judge_services.h"
+#include "checks/judge/judge_templates.h"
 #include "language/action.h"
 #include "language/rules/fault_rules.h"
 #include "language/scenario_images.h"
@@ -132,7 +133,9 @@ bool judge_servers_stayed_down(const struct judge *judge, sim_time now, struct r
 {
     struct report_text skip_reason = {0};
     for (uint32_t i = 0; i < judge_scenario(judge)->item_count; i++) {
-        if (scenario_workload_of(&judge_scenario(judge)->timeline[i]) != NULL) {
+        const struct scenario_workload *workload =
+            scenario_workload_of(&judge_scenario(judge)->timeline[i]);
+        if (workload != NULL && (workload->template == NULL || judge_template(judge, i) != NULL)) {
             return false;
         }
     }

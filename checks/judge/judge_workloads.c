@@ -180,6 +180,17 @@ static void take_checkup(void *context, const struct record *record)
     snprintf(workload->checkup.remark, sizeof workload->checkup.remark, "%s", record->text);
 }
 
+/* Counts the commands of a test template as operations. */
+static void take_test(void *context, const struct record *record)
+{
+    const struct guest_test_fields *said = record_fields(record);
+    struct judge_workload *workload = context;
+    bool has_passed = said->event == GUEST_TEST_ENDS && said->status == 0;
+    workload->invoked += said->event == GUEST_TEST_BEGINS;
+    workload->acknowledged += has_passed;
+    workload->unanswered += said->event >= GUEST_TEST_ENDS && !has_passed;
+}
+
 static void take_refused(void *context, const struct record *record)
 {
     (void)record;
@@ -194,6 +205,7 @@ static const struct reading readings[] = {
     READS_INTO(guest_record_kinds[GUEST_STEP], find_workload, take_step),
     READS_INTO(guest_record_kinds[GUEST_CHECKUP_ASKS], find_workload, take_checkup_asks),
     READS_INTO(guest_record_kinds[GUEST_CHECKUP], find_workload, take_checkup),
+    READS_INTO(guest_record_kinds[GUEST_TEST], find_workload, take_test),
     READS_INTO(guest_record_kinds[GUEST_REFUSED], find_workload, take_refused),
     {0},
 };

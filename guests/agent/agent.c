@@ -60,10 +60,14 @@ static void say_ended(uint32_t job, uint32_t status)
 
 static void start_job(const struct agent_order *order, const char *texts)
 {
-    const struct process process = {.user = texts,
-                                    .command = text_behind(texts),
-                                    .settings = "",
-                                    .is_fed = order->verb == AGENT_OPEN};
+    struct process process = {.user = texts,
+                              .command = text_behind(texts),
+                              .settings = "",
+                              .is_job = true,
+                              .is_fed = order->verb == AGENT_OPEN};
+    if (order->holds != 0) {
+        service_lend(order->holds - 1, &process);
+    }
     if (child_start(CHANNEL_OUTPUT, order->number, &process) == NULL) {
         say_ended(order->number, NOT_STARTED);
     }

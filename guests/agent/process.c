@@ -341,7 +341,7 @@ static bool use_namespace_of(int pid)
 
 int process_fork(const struct process *process)
 {
-    if (!is_container(process)) {
+    if (!is_container(process) || process->is_job) {
         return (int)SYSTEM(SYS_FORK);
     }
     bool has_namespace = process->checks != 0 ? use_namespace_of(process->checks)

@@ -15,6 +15,7 @@ struct process {
     const char *command;
     const char *settings;
     int checks;  /* For a `ready` check, the process ID of the checked service; otherwise 0. */
+    bool is_job; /* It never gets a PID namespace, even with the settings of a container. */
     bool is_fed; /* The process is a job of AGENT_OPEN. */
 };
 

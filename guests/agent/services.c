@@ -59,6 +59,12 @@ void service_add(uint32_t number, const char *texts)
     service->restart_ms = RESTART_MS_MIN;
 }
 
+void service_lend(uint32_t number, struct process *job)
+{
+    job->user = *job->user != '\0' ? job->user : services[number].user;
+    job->settings = services[number].settings;
+}
+
 void service_hold(uint32_t number, uint32_t holds)
 {
     struct service *service = &services[number];

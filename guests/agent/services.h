@@ -20,5 +20,7 @@ void service_hear(enum channel_call output, uint32_t number, uint32_t status, in
 int64_t services_go_on(int64_t now);
 /* Prevents any further starts of services. Returns whether any service is still running. */
 bool services_end(void);
+/* Gives a job the settings of a service, and its user unless the job has one. */
+void service_lend(uint32_t number, struct process *job);
 
 #endif

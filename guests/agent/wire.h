@@ -66,7 +66,9 @@ struct agent_news {
 enum agent_verb {
     AGENT_ADD,  /* Adds a service. The texts are user, setup, run, ready, and then the settings. */
     AGENT_HOLD, /* Applies `holds` to a service. */
-    AGENT_RUN,  /* Starts a job. The texts are user and command. */
+    /* Starts a job. The texts are user and command. If `holds` is n + 1, the job has the user and
+     * the settings of service n. */
+    AGENT_RUN,
     AGENT_CANCEL, /* Kills a job. */
     AGENT_FAULTS, /* Sets the guest's faults. A struct agent_faults follows instead of texts. */
     /* Starts a job as AGENT_RUN does, with a pipe as its input. Its errors join its output. */

@@ -46,5 +46,10 @@ const struct record_words guests_rows[] = {
            {"state=7", STEP_ORDINARY, "The service {text} of {part} finishes"},
            {NULL, STEP_MINOR, "The service {text} of {part} starts"})},
     {"guest.step", NULL, ROUTINE},
+    {"guest.test", NULL,
+     STEPS({"event=3", STEP_MINOR, "{part} begins {text}"},
+           {"event=4", STEP_ORDINARY, "The command {text} of {part} ends with status {status}"},
+           {"event=5", STEP_ORDINARY, "The command {text} of {part} is killed"},
+           {NULL, STEP_ROUTINE, NULL})},
     {0},
 };

@@ -3,6 +3,7 @@
 
 #include "checks/judge/judge_data_loss.h"
 #include "report/report_script.h"
+#include "report/report_templates.h"
 #include "report/report_workloads.h"
 
 #include <ctype.h>
@@ -37,8 +38,12 @@ static void set_from_oracles(const struct run_result *result, struct failure *fa
         if (oracle.held == TRUTH_FALSE &&
             (failure->signature[0] == '\0' || oracle.at < failure->at)) {
             failure->at = oracle.at;
-            snprintf(failure->message, sizeof failure->message, "oracle %s: %s", oracle.name,
-                     oracle.what);
+            const char *output = report_template_failure(result->judge, oracle.what);
+            struct report_text text = {0};
+            report_add(&text, "oracle %s: %s%s%s", oracle.name, oracle.what,
+                       output != NULL ? ": " : "", output != NULL ? output : "");
+            snprintf(failure->message, sizeof failure->message, "%.*s",
+                     (int)sizeof failure->message - 1, text.bytes);
             snprintf(failure->signature, sizeof failure->signature, "%s", oracle.name);
             failure_generalize(result->scenario, oracle.what, failure->signature);
         }

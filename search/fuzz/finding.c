@@ -203,7 +203,9 @@ static void write_passing(struct fuzz *fuzz, const struct fuzz_finding *finding,
 /* Returns the sketch's injected items as YAML, one per line. */
 static const char *item_lines(struct arena *arena, const struct sketch *sketch)
 {
-    const char *lines = "";
+    const struct yaml_node *schedule = sketch_schedule(sketch);
+    const char *lines =
+        schedule != NULL ? arena_print(arena, "%s\n", yaml_flow_text(arena, schedule)) : "";
     for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
         lines = arena_print(arena, "%s%s\n", lines, yaml_flow_text(arena, item));
     }

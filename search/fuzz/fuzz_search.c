@@ -8,6 +8,7 @@
 #include "search/fuzz/finding.h"
 #include "search/fuzz/fuzz_evidence.h"
 #include "search/fuzz/plans/schedule.h"
+#include "search/fuzz/plans/server_templates.h"
 #include "search/fuzz/trials/booted.h"
 #include "search/fuzz/trials/guest_tracer.h"
 #include "sim/assert.h"
@@ -303,6 +304,7 @@ static struct trial_verdict measure_window(struct fuzz *fuzz, struct fuzz_subjec
     struct trial_verdict verdict = trial_run(&fuzz->runner, &batch);
     fuzz->runner.recovery_ns = subject->rules.recovery_ns;
     subject->rules.servers = verdict.window;
+    server_templates_name_servers(&subject->sketch, &verdict.window);
     subject->rules.window_ns =
         subject->rules.has_servers ? verdict.window.end : verdict.simulated_ns;
     if (verdict.status == COMMAND_UNKNOWN && verdict.window.obstacle[0] != '\0') {

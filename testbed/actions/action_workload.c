@@ -4,17 +4,25 @@
 #include "checks/judge/judge_workloads.h"
 #include "language/loader.h"
 #include "language/rules/image_rules.h"
+#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/test_template.h"
 #include "testbed/actions/workload_run.h"
 #include "testbed/actions/workload_sessions.h"
+#include "testbed/actions/workload_template.h"
 
 #include <string.h>
 
-#define OPERATIONS_MAX 500000
-#define CLIENTS_MAX    64
+#define OPERATIONS_MAX  500000
+#define TIMEOUT_SECONDS 3 /* The default `timeout`. */
+#define TIMEOUT_TEXT    "3s"
+#define CLIENTS_MAX     64
 /* The checkup's default limit, in command timeouts: enough for four tries, each twice as long as
  * the last. */
 #define CHECKUP_TIMEOUTS 20
+/* The defaults of a test template, whose commands have loops of their own that wait for servers. */
+#define TEMPLATE_CHECKUP_NS (180 * SIM_S)
+#define TEMPLATE_SETUP_NS   (120 * SIM_S)
 
 #define WRITTEN(member, text)                                                                      \
     .name = #member, AT(scenario_workload, written_##member), .type = SCHEMA_TEXT, .meaning = (text)
@@ -44,8 +52,9 @@ static const struct schema_key workload_keys[] = {
      AT(scenario_workload, vm),
      .type = SCHEMA_INDEX,
      .parts = PART(SCENARIO_VM),
-     .required = true,
-     .meaning = "The VM that runs the commands. Its guest has an `image`."},
+     .derived = "for a `template`, all that have its commands",
+     .meaning = "The VM that runs the commands. Its guest has an `image`. It is required without a "
+                "`template`."},
     {.name = "servers",
      AT(scenario_workload, servers),
      .type = SCHEMA_PART_LIST,
@@ -65,6 +74,19 @@ static const struct schema_key workload_keys[] = {
              "A client of your own that uses the module `orrery`: the path of its script in "
              "the guest, and arguments."),
      .group = 1},
+    {COMMAND(template, "The name of a test template of Antithesis, whose commands it runs "
+                       "(docs/guides/testing/test-templates.md). `*` is a wildcard."),
+     .group = 1},
+    {COMMAND(first, "Which of the template's `first` commands runs."),
+     .derived = "the first by its name", .after = "template"},
+    {.name = "setup-timeout",
+     AT(scenario_workload, setup_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = YEAR,
+     .derived = "2min if a guest has a container, and else 0s",
+     .after = "template",
+     .meaning = "How long the template waits for a program to report `setup_complete`."},
     {COMMAND(open, "A command such as `redis-cli -h {server}` that stays running. `add`, `list`, "
                    "`write`, `read` and `cas` are then lines for its input.")},
     {COMMAND(echo, "The line that makes it print `{mark}`, which ends each answer."),
@@ -104,7 +126,7 @@ static const struct schema_key workload_keys[] = {
      .unit = QUANTITY_TIME,
      .min = SIM_S,
      .max = YEAR,
-     .derived = "20 times `timeout`, and at least 1min",
+     .derived = "20 times `timeout`, and at least 1min; 3min for a `template`",
      .meaning = "How long they have for that."},
     {.name = "list-from",
      AT(scenario_workload, list_from),
@@ -144,7 +166,7 @@ static const struct schema_key workload_keys[] = {
      .unit = QUANTITY_TIME,
      .min = SIM_MS,
      .max = 24 * HOURS,
-     .default_text = "3s",
+     .default_text = TIMEOUT_TEXT,
      .meaning = "A command is killed after so long. Each further `list` has twice as long, up to "
                 "eight times this."},
     {COMMAND(user, "Who runs the commands."), .derived = "root"},
@@ -223,6 +245,46 @@ static void check_sessions(struct scenario_workload *workload, struct diagnostic
     }
 }
 
+/* Reports the keys that a test template does not take, and sets its defaults. */
+static void check_template(const struct scenario *scenario, struct scenario_workload *workload,
+                           struct diagnostics *diagnostics)
+{
+    static const char *const keys[] = {"list", "read", "open"};
+    bool has_container = false;
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (yaml_tree_get(workload->source, keys[i]) != NULL) {
+            diagnostics_error(diagnostics, loader_place(workload->source, keys[i]),
+                              "%s: a workload with a 'template' has no such key", keys[i]);
+        }
+    }
+    bool has_image = false;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        has_image |= scenario->vms[i].guest.image_name != NULL;
+        has_container |= scenario_guest_has_container(&scenario->vms[i].guest);
+    }
+    const char *key = "template", *problem = has_image ? NULL : "no guest has an image";
+    if (workload->timeout_ns != TIMEOUT_SECONDS * SIM_S) {
+        key = "timeout";
+        problem = "it does not apply to a 'template', whose commands have 'checkup-timeout'";
+    } else if (workload->first != NULL && test_kind_of(workload->first) != TEST_FIRST) {
+        key = "first";
+        problem = "the name of such a command begins with first_";
+    } else if (workload->every_ns > 0 &&
+               (workload->every_ns < SIM_MS ||
+                workload->for_ns / workload->every_ns > TEST_STEPS_MAX / 2)) {
+        problem = "'every' is at least 1ms, and 'for' at most 512 times as long";
+    }
+    if (problem != NULL) {
+        diagnostics_error(diagnostics, loader_place(workload->source, key), "%s: %s", key, problem);
+    }
+    if (workload->setup_ns == QUANTITY_ABSENT) {
+        workload->setup_ns = has_container ? TEMPLATE_SETUP_NS : 0;
+    }
+    if (workload->checkup_ns == QUANTITY_ABSENT) {
+        workload->checkup_ns = TEMPLATE_CHECKUP_NS;
+    }
+}
+
 /* Reports errors in the workload's commands, their combination and the number of operations. It
  * also sets the checkup time if the scenario gives none. */
 static void check(struct scenario *scenario, struct scenario_item *item,
@@ -258,6 +320,12 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                           "'list', 'read' and 'final' exclude each other");
     }
     check_sessions(workload, diagnostics);
+    if (workload->template != NULL) {
+        check_template(scenario, workload, diagnostics);
+    } else if (yaml_tree_get(workload->source, "vm") == NULL) {
+        diagnostics_error(diagnostics, loader_place(workload->source, "vm"),
+                          "'vm' is missing: which VM runs the commands?");
+    }
     if (workload->checkup_ns == QUANTITY_ABSENT) {
         workload->checkup_ns = workload->timeout_ns > SCENARIO_CHECKUP_NS / CHECKUP_TIMEOUTS
                                    ? CHECKUP_TIMEOUTS * workload->timeout_ns
@@ -270,6 +338,33 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
+/* ---- the run: a test template has a driver of its own ---- */
+
+static bool has_template(const struct timeline_item *item)
+{
+    return scenario_workload_of(timeline_scenario_item(item))->template != NULL;
+}
+
+static void start(struct timeline_item *item)
+{
+    (has_template(item) ? workload_template_start : workload_start)(item);
+}
+
+static void go_on(struct timeline_item *item)
+{
+    (has_template(item) ? workload_template_go_on : workload_go_on)(item);
+}
+
+static bool cut_short(struct timeline_item *item)
+{
+    return !has_template(item) && workload_cut_short(item);
+}
+
+static void close_item(struct timeline_item *item)
+{
+    (has_template(item) ? workload_template_close : workload_close)(item);
+}
+
 const struct action action_workload = {
     .word = "workload",
     .meaning = "Run operations against your software, and check their history.",
@@ -277,9 +372,9 @@ const struct action action_workload = {
     .is_only_simulated = true,
     .check = check,
     .properties = &judge_workload_properties,
-    .start = workload_start,
-    .wake = workload_go_on,
-    .go_on = workload_go_on,
-    .cut_short = workload_cut_short,
-    .close = workload_close,
+    .start = start,
+    .wake = go_on,
+    .go_on = go_on,
+    .cut_short = cut_short,
+    .close = close_item,
 };

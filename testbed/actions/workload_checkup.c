@@ -278,15 +278,14 @@ static void conclude(struct workload_checkup *c)
 
 /* ---- choosing the next command ---- */
 
-/* Returns whether a timeline item other than a workload is still pending. */
-static bool others_go_on(const struct workload_checkup *c)
+bool workload_others_go_on(const struct timeline_item *item)
 {
-    const struct scenario *scenario = c->world->scenario;
+    const struct scenario *scenario = item->timeline->world->scenario;
     bool go_on = false;
-    c->item->timeline->has_looked_ahead = true;
+    item->timeline->has_looked_ahead = true;
     for (uint32_t i = 0; i < scenario->item_count && !go_on; i++) {
         go_on = scenario_workload_of(&scenario->timeline[i]) == NULL &&
-                timeline_is_pending(&c->item->timeline->items[i]);
+                timeline_is_pending(&item->timeline->items[i]);
     }
     return go_on;
 }
@@ -396,7 +395,7 @@ struct workload_order workload_checkup_next(struct workload_checkup *c)
         c->next_at = sim_now(c->world->sim) + SIM_S;
     }
     take_answer(c);
-    if ((!c->is_plain || c->turn == 0) && others_go_on(c)) {
+    if ((!c->is_plain || c->turn == 0) && workload_others_go_on(c->item)) {
         return wait_until(SIM_NEVER);
     }
     set_limit(c);
@@ -412,7 +411,7 @@ bool workload_checkup_needs_client(struct workload_checkup *c)
     if (c->as->checkup != SCENARIO_CHECKS_WRITES || c->as->final != NULL) {
         return false;
     }
-    if (others_go_on(c)) {
+    if (workload_others_go_on(c->item)) {
         return true;
     }
     set_limit(c);

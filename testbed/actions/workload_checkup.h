@@ -32,6 +32,10 @@ struct workload_order {
     sim_time until; /* The end of the wait, or the command's deadline. */
 };
 
+/* Returns whether a timeline item other than a workload is still pending. After this call, no plan
+ * can fork from the run. */
+bool workload_others_go_on(const struct timeline_item *item);
+
 /* Creates the checkup of a workload item in the world's arena. */
 struct workload_checkup *workload_checkup_new(struct timeline_item *item);
 /* Returns whether the user's client must keep running although its time is over, because only

@@ -177,7 +177,8 @@ static int64_t next_value(struct workload *w)
     w->values++;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct workload *other = w->item->timeline->items[i].state;
-        if (other != NULL && scenario_workload_of(&scenario->timeline[i]) != NULL) {
+        const struct scenario_workload *as = scenario_workload_of(&scenario->timeline[i]);
+        if (other != NULL && as != NULL && as->template == NULL) {
             given += other->values;
         }
     }

@@ -58,10 +58,34 @@ static bool is_news(struct agent *agent, const struct guest_assertion_fields *sa
     return (ways & way) == 0;
 }
 
+/* Records the details of the assertion that has just failed. The bytes end with a line break. */
+static void say_detail_lines(struct agents *agents, uint32_t origin, const char *bytes,
+                             size_t length)
+{
+    char text[RECORD_TEXT_MAX + 1];
+    struct agent_line line = {0};
+    enum guest_record kind = GUEST_EVENT;
+    for (const char *at = bytes; length > 1 && agent_next_line(&line, &at, bytes + length, text);) {
+        agents_say(agents, kind, origin, NULL, text);
+        kind = GUEST_DETAILS;
+    }
+}
+
+void agents_say_always(struct agents *agents, uint32_t origin, const char *message, bool is_hit,
+                       const char *failure)
+{
+    char all[DETAILS_BYTES_MAX + 2];
+    agents_say(agents, GUEST_ASSERTION, origin,
+               (const int64_t[]){GUEST_ALWAYS, is_hit, is_hit && failure == NULL}, message);
+    int used =
+        snprintf(all, sizeof all, "%.*s\n", (int)DETAILS_BYTES_MAX, failure != NULL ? failure : "");
+    say_detail_lines(agents, origin, all, (size_t)used);
+}
+
 /* Records the source location and the details of an assertion. */
 static void say_details(struct agent *agent, const json_t *assertion, struct span details)
 {
-    char all[DETAILS_BYTES_MAX + RECORD_TEXT_MAX], text[RECORD_TEXT_MAX + 1];
+    char all[DETAILS_BYTES_MAX + RECORD_TEXT_MAX];
     const json_t *location = json_object_get(assertion, "location");
     int used = 0;
     if (agent_text_of(location, "file")[0] != '\0') {
@@ -75,12 +99,7 @@ static void say_details(struct agent *agent, const json_t *assertion, struct spa
                          is_cut ? "..." : "");
     }
     all[used] = '\n';
-    struct agent_line line = {0};
-    enum guest_record kind = GUEST_EVENT;
-    for (const char *at = all; used > 0 && agent_next_line(&line, &at, all + used + 1, text);) {
-        agents_say(agent->all, kind, agent->origin, NULL, text);
-        kind = GUEST_DETAILS;
-    }
+    say_detail_lines(agent->all, agent->origin, all, (size_t)used + 1);
 }
 
 /* Records an unreadable assertion as failed. Its condition may have been false, so it fails the

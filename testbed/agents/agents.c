@@ -180,7 +180,8 @@ static bool next_order(const struct agent *agent, struct agent_order *order, str
     } else if (*job != NULL && (*job)->state == JOB_RUNS) {
         *order = (struct agent_order){AGENT_FEED, (*job)->number, 0};
     } else if (*job != NULL && running < AGENT_JOBS_MAX) {
-        *order = (struct agent_order){(*job)->is_fed ? AGENT_OPEN : AGENT_RUN, (*job)->number, 0};
+        *order = (struct agent_order){(*job)->is_fed ? AGENT_OPEN : AGENT_RUN, (*job)->number,
+                                      (*job)->like_service};
     } else {
         return false;
     }

@@ -88,6 +88,8 @@ struct agent_job {
     bool logs_output;    /* Whether standard output is recorded as well as standard error. */
     /* The job reads what agents_feed gives it, and its errors arrive in order with its output. */
     bool is_fed;
+    /* If this is n + 1, the job has the user, variables and folder of the VM's service n. */
+    uint32_t like_service;
     /* If set, this callback receives everything that the job writes. The output is then neither
      * kept, recorded nor counted (A2). */
     void (*hears)(struct agent_job *job, bool is_error, const char *bytes, size_t length);
@@ -137,6 +139,10 @@ bool agents_collect(struct agents *agents, uint32_t vm, uint32_t origin);
  * event. */
 void agents_say_operation(struct agents *agents, uint32_t origin,
                           const struct operation_event *event, int64_t *listed, size_t count);
+/* Records an assertion of the kind `always` that the run makes itself. It is only declared unless
+ * `is_hit` is set, and it is false if `failure`, its details, is not NULL. */
+void agents_say_always(struct agents *agents, uint32_t origin, const char *message, bool is_hit,
+                       const char *failure);
 /* Writes a guest record and returns its id. */
 uint64_t agents_say(struct agents *agents, enum guest_record kind, uint32_t origin,
                     const int64_t *values, const char *text);

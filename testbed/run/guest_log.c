@@ -5,6 +5,7 @@
 #include "language/scenario_images.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "language/yaml/name_range.h"
 #include "records/guest_records.h"
 #include "vm/pc/pc_records.h"
 
@@ -69,6 +70,23 @@ static void on_text(void *context, const struct record *record)
     print_line(context, record, -1, ": ", record->text);
 }
 
+static void on_test(void *context, const struct record *record)
+{
+    const struct guest_test_fields *said = record_fields(record);
+    const struct guest_log *log = context;
+    char lead[NAME_BYTES_MAX + 48];
+    if (said->event < GUEST_TEST_BEGINS) {
+        return;
+    }
+    int used = snprintf(lead, sizeof lead, " in %s ", log->world->scenario->vms[said->vm].name);
+    snprintf(lead + used, sizeof lead - (size_t)used,
+             said->event == GUEST_TEST_BEGINS ? "begins: "
+             : said->event == GUEST_TEST_ENDS ? "ends, status %" PRId64 ": "
+                                              : "is killed: ",
+             said->status);
+    print_line(log, record, -1, lead, record->text);
+}
+
 static void on_fault(void *context, const struct record *record)
 {
     print_line(context, record, -1, " begins: ", record->text);
@@ -88,6 +106,7 @@ void guest_log_open(struct world *world, uint32_t vm, FILE *const *out)
         {&guest_record_kinds[GUEST_OUTPUT], on_output},
         {&guest_record_kinds[GUEST_SERVICE], on_service},
         {&guest_record_kinds[GUEST_EVENT], on_text},
+        {&guest_record_kinds[GUEST_TEST], on_test},
         {&pc_record_kinds[PC_LINE], on_text},
         {&run_record_kinds[RUN_FAULT_STARTS], on_fault},
         {&run_record_kinds[RUN_FAULT_STOPS], on_fault_end},

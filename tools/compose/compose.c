@@ -58,16 +58,20 @@ static const char *write_timeline(struct compose_writer *writer, const char *rea
 {
     const char *all_up = compose_new_name(writer, "all-up");
     const char *writes = compose_new_name(writer, "writes");
+    const char *tests = compose_new_name(writer, "tests");
     return arena_print(
         writer->arena,
-        "end: {after-last: 0s, at-most: 2min}\ntimeline:\n"
+        "end: {after-last: 0s, at-most: 10min}\ntimeline:\n"
         "  - {when: %s, as: %s, exec: {vm: \"%.*s\", run: \"true\"}}\n"
+        "  - {when: %s.end, as: %s, workload: {template: \"*\", for: 10s}}   # runs a test "
+        "template, if an image has one\n"
         "  # - when: %s.end\n"
         "  #   as: %s\n"
         "  #   workload: {vm: VM, servers: VM, every: 100ms, for: 3s, add: COMMAND, list: "
         "COMMAND}\n"
         "expect:\n  - %s.end\n  # - %s.lost == 0\n",
-        ready, all_up, (int)strcspn(ready, "."), ready, all_up, writes, all_up, writes);
+        ready, all_up, (int)strcspn(ready, "."), ready, all_up, tests, all_up, writes, all_up,
+        writes);
 }
 
 /* Converts all services of the project, and returns the scenario's YAML text in the writer's
@@ -100,8 +104,8 @@ static const char *write_scenario(struct compose_writer *writer,
     return arena_print(
         writer->arena,
         "# Made of a Compose project. Save the images as the comments say, and build them with\n"
-        "# `orrery image`. Then write the workload at the end "
-        "(docs/guides/testing/containers.md).\n"
+        "# `orrery image`. Unless an image has a test template, write the workload at the end\n"
+        "# (docs/guides/testing/containers.md).\n"
         "# Clocks start at `date`, after the project's last change. Newer certificates need a "
         "later date.\n"
         "%snetworks: {%s: 1Gbit/s}\nnodes:\n%simages:\n%svms:\n%s%s",

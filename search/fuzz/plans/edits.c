@@ -2,6 +2,7 @@
 #include "search/fuzz/plans/edits.h"
 
 #include "base/min_max.h"
+#include "language/test_template.h"
 #include "language/yaml/name_range.h"
 #include "sim/assert.h"
 
@@ -156,6 +157,28 @@ static void add_item_edits(struct edits *edits, struct yaml_node *item, enum edi
     }
 }
 
+/* Adds edits that remove each half of the commands, then each quarter, and at last each single one.
+ * An `eventually` or `finally` command is only removed alone. */
+static void add_command_removals(struct edits *edits, const struct yaml_node *commands)
+{
+    bool has_last = commands->last_child != NULL &&
+                    test_is_last(test_kind_of(yaml_tree_get(commands->last_child, "run")->text));
+    uint32_t count = commands->child_count - has_last, length = count;
+    while (length > 0) {
+        length = (length + 1) / 2;
+        struct yaml_node *node = commands->first_child;
+        for (uint32_t i = 0; i < count; i++, node = node->next) {
+            if (i % length == 0) {
+                uint32_t further = (uint32_t)min_u64(length, count - i) - 1;
+                add_edit(edits,
+                         (struct edit){.kind = EDIT_REMOVE, .node = node, .further = further});
+            }
+        }
+        length = length > 1 ? length : 0;
+    }
+    add_removal(edits, has_last ? commands->last_child : NULL);
+}
+
 /* ---- the world ---- */
 
 /* Adds an edit that narrows the node's range of names to those from `first` to `last`. */
@@ -272,6 +295,8 @@ struct edits edits_list(struct sketch *sketch, enum edit_group group)
         add_world_edits(&edits, group == EDITS_WORLD);
     } else if (group == EDITS_TIMES) {
         add_shifts(&edits, sketch_injected(sketch));
+    } else if (group == EDITS_COMMANDS && sketch_schedule(sketch) != NULL) {
+        add_command_removals(&edits, sketch_scheduled_commands(sketch));
     }
     for (struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
         add_item_edits(&edits, item, group);
@@ -351,6 +376,9 @@ void edit_apply(struct sketch *sketch, const struct edit *edit)
 {
     switch (edit->kind) {
     case EDIT_REMOVE:
+        for (uint32_t i = 0; i < edit->further; i++) {
+            sketch_remove(sketch, edit->node->next);
+        }
         sketch_remove(sketch, edit->node);
         break;
     case EDIT_SET:

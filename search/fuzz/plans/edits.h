@@ -13,6 +13,7 @@ struct edit {
     /* The node's new text. EDIT_SET_TIED also writes it to the equal values of other injected
      * items. EDIT_RENAME writes it to every key and value that equals the node's key. */
     const char *text;
+    uint32_t further;  /* EDIT_REMOVE also removes so many of the node's next siblings. */
     sim_time shift_ns; /* EDIT_SHIFT starts this item and the following items this much earlier. */
 };
 
@@ -22,8 +23,9 @@ enum edit_group {
     EDITS_TIMES,  /* Make the times of injected items rounder and smaller. */
     /* Remove VMs, clients, actions, expectations, and equipment that no cluster needs. */
     EDITS_PARTS,
-    EDITS_WORLD,   /* Remove anything, even if redundancy is lost. */
-    EDITS_SHORTER, /* Shorten the duration of an injected item. */
+    EDITS_WORLD,    /* Remove anything, even if redundancy is lost. */
+    EDITS_COMMANDS, /* Remove commands from the schedule of a test template. */
+    EDITS_SHORTER,  /* Shorten the duration of an injected item. */
 };
 
 struct edits {

@@ -7,6 +7,7 @@
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
 #include "search/fuzz/plans/planner.h"
+#include "search/fuzz/plans/server_templates.h"
 #include "search/fuzz/plans/shortened_timeline.h"
 #include "search/fuzz/plans/stress_settings.h"
 #include "sim/assert.h"
@@ -117,6 +118,7 @@ void planner_add(struct planner *planner, const struct draft *draft)
     if (is_root) {
         planner->plan.window_ns = planner->rules->window_ns;
     }
+    server_templates_add_schedule(planner, draft);
     perform_step(planner, draft);
     if (is_root && planner->rules->has_servers) {
         load_valid_sketch(planner);

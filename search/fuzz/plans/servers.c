@@ -209,7 +209,9 @@ static bool runs_workload(const struct scenario *scenario, uint32_t vm)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
-        if (workload != NULL && workload->vm == vm) {
+        if (workload != NULL &&
+            (workload->vm == vm || (workload->template != NULL && workload->vm == SIM_NONE &&
+                                    scenario->vms[vm].guest.program_count == 0))) {
             return true;
         }
     }
@@ -229,11 +231,26 @@ static bool is_listed_as_server(const struct scenario *scenario, uint32_t vm)
     return false;
 }
 
+/* Returns whether a test template names its `servers`, so that all other VMs are clients. */
+static bool lists_all_servers(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
+        if (workload != NULL && workload->template != NULL && workload->servers.count > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether the VM only runs workloads or set-up jobs. A VM with a disk is no client if it
  * is the only VM or is listed among a workload's `servers`, because a store that is a library
  * uses the disk of its workload's VM. */
 static bool is_client(const struct scenario *scenario, uint32_t vm)
 {
+    if (lists_all_servers(scenario)) {
+        return !is_listed_as_server(scenario, vm);
+    }
     bool may_serve = scenario->vm_count == 1 || is_listed_as_server(scenario, vm);
     if (may_serve && scenario->vms[vm].disk_count > 0) {
         return false;

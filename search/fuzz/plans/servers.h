@@ -19,6 +19,7 @@
 #ifndef ORRERY_SEARCH_SERVERS_H
 #define ORRERY_SEARCH_SERVERS_H
 
+#include "language/test_template.h"
 #include "search/fuzz/plans/catalog.h"
 #include "search/fuzz/plans/sketch.h"
 
@@ -27,9 +28,19 @@
 /* With fewer nodes, a minority of the servers is a single one. */
 #define SERVERS_MINORITY_NODES_MIN 5U
 
+/* What the run without faults shows of a test template (server_templates.h). */
+struct template_window {
+    struct test_commands commands; /* There are none if no template has run. */
+    uint32_t item;
+    sim_time schedule_at;
+    uint32_t server_count; /* 0 if the scenario decides which VMs are servers. */
+    char servers[1024];    /* Their names, as a list in YAML without its brackets. */
+};
+
 /* The fault window and related facts, measured in the run without faults. The struct has no
  * pointers, so it can be sent through a pipe. */
 struct servers_window {
+    struct template_window tests;
     sim_time begin, end, run_end;
     sim_time checkup_ns; /* The time that a plan must leave for the longest checkup. */
     /* An even sample of the times at which changes were acknowledged. A crash at such a time is

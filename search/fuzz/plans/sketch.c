@@ -174,6 +174,43 @@ void sketch_remove_injected(struct sketch *sketch)
     while (sketch->injected > 0) {
         sketch_remove(sketch, sketch_injected(sketch));
     }
+    if (sketch_schedule(sketch) != NULL) {
+        sketch_remove(sketch, sketch_schedule(sketch));
+    }
+}
+
+struct yaml_node *sketch_schedule(const struct sketch *sketch)
+{
+    const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
+    for (struct yaml_node *item = timeline != NULL ? timeline->first_child : NULL; item != NULL;
+         item = item->next) {
+        const struct yaml_node *name = yaml_tree_get(item, "as");
+        if (name != NULL && strcmp(name->text, SKETCH_SCHEDULE) == 0) {
+            return item;
+        }
+    }
+    return NULL;
+}
+
+struct yaml_node *sketch_scheduled_commands(const struct sketch *sketch)
+{
+    return yaml_tree_get(yaml_tree_get(sketch_schedule(sketch), "burst"), "commands");
+}
+
+void sketch_set_schedule(struct sketch *sketch, const char *yaml)
+{
+    if (sketch_schedule(sketch) != NULL) {
+        sketch_remove(sketch, sketch_schedule(sketch));
+    }
+    struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
+    struct yaml_node *item = sketch_parse(sketch, yaml), **link = &timeline->first_child;
+    item->next = sketch_injected(sketch);
+    while (*link != item->next) {
+        link = &(*link)->next;
+    }
+    *link = item;
+    timeline->last_child = item->next != NULL ? timeline->last_child : item;
+    timeline->child_count++;
 }
 
 const char *sketch_text(struct sketch *sketch)

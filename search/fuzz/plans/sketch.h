@@ -15,6 +15,10 @@
  * and the two are only removed together. */
 #define SKETCH_UNDO "-undo"
 
+/* The name of the item that gives a test template the schedule of a plan. It stands just before the
+ * injected items, and is not counted among them. */
+#define SKETCH_SCHEDULE "fuzz-commands"
+
 struct sketch {
     struct arena arena;
     struct yaml_node *root;
@@ -46,7 +50,13 @@ bool sketch_is_undo(const struct yaml_node *item);
 void sketch_copy_plan(struct sketch *sketch, const struct sketch *from);
 /* Removes a node from wherever it is in the tree. */
 void sketch_remove(struct sketch *sketch, const struct yaml_node *node);
+/* Removes the injected items and the schedule. */
 void sketch_remove_injected(struct sketch *sketch);
+/* Adds or replaces the item SKETCH_SCHEDULE. */
+void sketch_set_schedule(struct sketch *sketch, const char *yaml);
+/* Return that item, and the list of its commands; or NULL. */
+struct yaml_node *sketch_schedule(const struct sketch *sketch);
+struct yaml_node *sketch_scheduled_commands(const struct sketch *sketch);
 
 /* Returns the sketch as YAML text, in the sketch's arena. */
 const char *sketch_text(struct sketch *sketch);

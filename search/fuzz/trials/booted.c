@@ -8,6 +8,7 @@
 #include "language/scenario_load.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "search/fuzz/plans/server_templates.h"
 #include "search/fuzz/trials/settle.h"
 #include "search/fuzz/trials/trial_child.h"
 
@@ -85,7 +86,9 @@ static sim_time longest_checkup(const struct scenario *scenario)
     sim_time longest = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
-        longest = MAX(longest, workload != NULL ? workload->checkup_ns : 0);
+        /* A test template waits so long for its drivers, for the services, and for its last command. */
+        sim_time waits = workload == NULL ? 0 : workload->template != NULL ? 3 : 1;
+        longest = MAX(longest, waits > 0 ? waits * workload->checkup_ns : 0);
     }
     return longest > 0 ? longest : SCENARIO_CHECKUP_NS;
 }
@@ -136,6 +139,7 @@ struct servers_window booted_window(const struct run_result *result)
         /* booted_boot stops at this time. */
         window.begin = roundup(window.begin + 1, SLICE_NS) - 1;
     }
+    server_templates_measure(&window, result);
     qsort(window.ack_times, window.ack_count, sizeof *window.ack_times, op_history_compare_values);
     /* Drop the last answer: a workload may request its final list right then, and no plan can
      * branch after that. */
@@ -144,6 +148,7 @@ struct servers_window booted_window(const struct run_result *result)
     }
     window.begin = MIN(window.begin + 1, window.end);
     window.is_replicated = servers_count_nodes(scenario) > 1;
+    window.is_replicated &= window.tests.server_count != 1;
     window.has_initiators = scenario_has_initiators(scenario);
     window.run_end = result->simulated_ns;
     window.checkup_ns = longest_checkup(scenario) + RESTART_NS;

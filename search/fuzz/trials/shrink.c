@@ -3,13 +3,15 @@
 
 #include "search/campaign/command_status.h"
 #include "search/fuzz/plans/edits.h"
+#include "search/fuzz/plans/server_templates.h"
 #include "search/fuzz/trials/booted.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
-#define ROUNDING_RUNS 4U /* The runs spent on rounding times in a world with servers (K3). */
+#define ROUNDING_RUNS 4U  /* The runs spent on rounding times in a world with servers (K3). */
+#define COMMAND_RUNS  40U /* The runs spent on removing the commands of a test template (K4). */
 
 struct shrinker {
     struct trial_runner *runner;
@@ -181,6 +183,29 @@ static void shrink_with_servers(struct shrinker *s, const struct servers_window 
     s->runs_max = runs_max;
 }
 
+/* Shrinks a plan with a test template (K4). */
+static void shrink_with_template(struct shrinker *s, const struct servers_window *window)
+{
+    struct yaml_node *as_found = sketch_save(s->sketch);
+    s->parked_at = window->begin;
+    booted_park(s->runner, s->sketch, s->parked_at);
+    server_templates_spell_out(s->sketch, window);
+    s->found = SIM_NONE;
+    (void)trial_run(s->runner,
+                    &(struct trial_batch){
+                        .sketch = s->sketch, .count = 1, .done = until_same_failure, .context = s});
+    if (s->found == SIM_NONE) {
+        s->sketch->root = as_found;
+    }
+    shrink_to_fixpoint(s, (enum edit_group[]){EDITS_FAULTS}, 1);
+    uint64_t runs_max = s->runs_max;
+    s->runs_max = MIN(runs_max, s->runner->runs + COMMAND_RUNS);
+    shrink_to_fixpoint(s, (enum edit_group[]){EDITS_COMMANDS}, 1);
+    s->runs_max = MIN(runs_max, s->runner->runs + ROUNDING_RUNS);
+    shrink_pass(s, EDITS_TIMES);
+    s->runs_max = runs_max;
+}
+
 /* ---- neighbors ---- */
 
 /* Returns the name of the injected item that is `node`, or whose `for` value is `node`. Returns
@@ -252,6 +277,8 @@ struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
     if (verdict->timed_out || runner->run_script != NULL) {
         /* Each edit costs the whole CPU limit or a run of a script, so only faults are removed. */
         shrink_to_fixpoint(&s, (enum edit_group[]){EDITS_FAULTS}, 1);
+    } else if (rules->servers.tests.commands.count > 0) {
+        shrink_with_template(&s, &rules->servers);
     } else if (rules->has_servers) {
         shrink_with_servers(&s, &rules->servers);
     } else if (verdict->status == COMMAND_FAILED) {

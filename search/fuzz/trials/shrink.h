@@ -9,7 +9,9 @@
  *      world must pass without the faults.
  *  K3. If guests boot images, each change to the world would require new boots. So shrinking
  *      only removes faults, and makes a few attempts to round their times. These runs fork
- *      shortly before the first fault. */
+ *      shortly before the first fault.
+ *  K4. With a test template, the plan first lists all its commands, and a limited number of runs
+ *      then remove some. These runs fork before the first of them. */
 #ifndef ORRERY_SEARCH_SHRINK_H
 #define ORRERY_SEARCH_SHRINK_H
 

@@ -12,6 +12,8 @@ timeline:
   - {when: db.ready, workload: {vm: db, servers: db, every: 50ms, for: 500ms, write: "write {value}", read: read}, as: w}
   - {at: 200ms, burst: {workload: w}}
   - {when: db.ready, workload: {vm: db, for: 100ms, run: hang}}
+  - {when: db.ready, workload: {template: "*", for: 100ms, setup-timeout: 1s}, as: t}
+  - {at: 200ms, burst: {workload: t, commands: [{after: 1ms, run: anytime_a}]}}
   - {when: db.ready, exec: {vm: db, run: print 42}}
   - {at: 300ms, fault: {machine: db, stutter: 5ms, for: 100ms}}
   - {at: 300ms, fault: {machine: db, preempt: 5ms, for: 100ms}}

@@ -1,0 +1,91 @@
+#include "checks/judge/judge_templates.h"
+
+#include "checks/judge/facts.h"
+
+#include <stdio.h>
+#include <string.h>
+
+extern const struct facts facts_templates;
+
+struct state {
+    struct judge *judge;
+    struct arena *arena;
+    struct judge_template **templates; /* by item */
+    bool is_set_up;
+};
+
+const struct judge_template *judge_template(const struct judge *judge, uint32_t item)
+{
+    const struct state *state = judge_facts(judge, &facts_templates);
+    return state->templates[item];
+}
+
+bool judge_setup_is_complete(const struct judge *judge)
+{
+    const struct state *state = judge_facts(judge, &facts_templates);
+    return state->is_set_up;
+}
+
+static void *find_template(void *context, const struct record *record)
+{
+    struct state *state = context;
+    uint32_t item = judge_touch(state->judge, record, SCENARIO_ACTION);
+    if (item != SIM_NONE && state->templates[item] == NULL) {
+        state->templates[item] = arena_alloc(state->arena, sizeof **state->templates);
+    }
+    return item != SIM_NONE ? state->templates[item] : NULL;
+}
+
+static void take_test(void *context, const struct record *record)
+{
+    const struct guest_test_fields *said = record_fields(record);
+    struct judge_template *facts = context;
+    struct test_commands *commands = &facts->commands;
+    enum test_kind kind = test_kind_of(record->text);
+    if (said->event < 0 || said->event >= GUEST_TEST_EVENTS) {
+        return;
+    }
+    facts->counts[said->event]++;
+    facts->failures += said->event == GUEST_TEST_ENDS && said->status != 0;
+    if (said->event == GUEST_TEMPLATE_FOUND) {
+        snprintf(facts->name, sizeof facts->name, "%s", record->text);
+    } else if (said->event == GUEST_TEST_FOUND && commands->count < TEST_COMMANDS_MAX) {
+        struct test_command *command = &commands->items[commands->count++];
+        command->vm = (uint32_t)said->vm;
+        snprintf(command->name, sizeof command->name, "%s", record->text);
+    } else if (said->event == GUEST_SCHEDULE_BEGINS) {
+        facts->schedule_at = record->time;
+    } else if (said->event == GUEST_TEST_BEGINS && test_is_last(kind)) {
+        snprintf(facts->last, sizeof facts->last, "%s", record->text);
+    } else if (said->event >= GUEST_TEST_ENDS && kind != TEST_FIRST && !test_is_last(kind) &&
+               facts->end_count < TEST_STEPS_MAX) {
+        facts->ends[facts->end_count++] = record->time;
+    }
+}
+
+static void take_event(void *context, const struct record *record)
+{
+    ((struct state *)context)->is_set_up |= strstr(record->text, "\"antithesis_setup\"") != NULL;
+}
+
+static const struct reading readings[] = {
+    READS_INTO(guest_record_kinds[GUEST_TEST], find_template, take_test),
+    READS(guest_record_kinds[GUEST_EVENT], take_event),
+    {0},
+};
+
+static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
+{
+    struct state *state = arena_alloc(arena, sizeof *state);
+    *state = (struct state){.judge = judge,
+                            .arena = arena,
+                            .templates = (struct judge_template **)arena_alloc(
+                                arena, scenario_item_capacity(scenario) * sizeof(void *))};
+    return state;
+}
+
+const struct facts facts_templates = {
+    .open = open_state,
+    .readings = readings,
+    .properties = {.rows = (const struct property_row[]){{0}}},
+};

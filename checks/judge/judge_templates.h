@@ -1,0 +1,26 @@
+/* checks/judge/judge_templates.h - what the workloads with a test template have found and run. */
+#ifndef ORRERY_CHECKS_JUDGE_TEMPLATES_H
+#define ORRERY_CHECKS_JUDGE_TEMPLATES_H
+
+#include "checks/judge/judge.h"
+#include "language/test_template.h"
+#include "records/guest_records.h"
+
+struct judge_template {
+    char name[RECORD_TEXT_MAX + 1];
+    struct test_commands commands;
+    uint32_t counts[GUEST_TEST_EVENTS]; /* How often each event has happened to a command. */
+    uint32_t failures;                  /* The commands that ended with a status other than 0. */
+    sim_time schedule_at;               /* When the schedule began, or 0. */
+    /* When each command of the schedule ended or was killed, but for the last command. */
+    sim_time ends[TEST_STEPS_MAX];
+    uint32_t end_count;
+    char last[RECORD_TEXT_MAX + 1]; /* The `eventually` or `finally` command that began, or "". */
+};
+
+/* Returns the item's facts, or NULL unless it is a workload that has found a template. */
+const struct judge_template *judge_template(const struct judge *judge, uint32_t item);
+/* Returns whether a program has reported `setup_complete`. */
+bool judge_setup_is_complete(const struct judge *judge);
+
+#endif

@@ -1,0 +1,63 @@
+#include "report/report_templates.h"
+
+#include "checks/judge/judge_item.h"
+#include "checks/judge/judge_templates.h"
+#include "language/scenario_timeline.h"
+#include "report/report_services.h"
+
+#include <string.h>
+
+static void add_commands(struct report_text *text, const struct judge_template *facts)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    uint32_t killed = facts->counts[GUEST_TEST_KILLED];
+    report_add(text, "began %s of the test template %s",
+               report_plural(facts->counts[GUEST_TEST_BEGINS], "command", "commands", figure),
+               facts->name);
+    if (facts->last[0] != '\0') {
+        report_add(text, ", the last of them %s", facts->last);
+    }
+    report_add(text, "; %s failed",
+               facts->failures > 0 ? report_count(facts->failures, figure) : "none");
+    if (killed > 0) {
+        report_add(text, ", and %s %s killed", report_count(killed, figure),
+                   killed == 1 ? "was" : "were");
+    }
+}
+
+void report_tell_template(const struct teller *teller, uint32_t item)
+{
+    const struct judge_template *facts = judge_template(teller->judge, item);
+    const struct judge_command *command = judge_command(teller->judge, item);
+    struct report_text text = {0};
+    const char *how = "";
+    bool has_ended = judge_action_end(teller->judge, item, &how) != SIM_NEVER;
+    bool is_stuck = !has_ended || judge_result(teller->judge, item).outcome != OUTCOME_SUCCEEDED;
+    report_add(&text, "%s ", teller->scenario->timeline[item].name);
+    if (facts != NULL) {
+        add_commands(&text, facts);
+    } else {
+        report_add(&text, is_stuck ? "ran no command" : "found no test template, and ran nothing");
+    }
+    if (is_stuck) {
+        report_add(&text, "; it %s", has_ended ? how : "had not ended when the run did");
+    }
+    if (is_stuck && command != NULL) {
+        report_add_last_lines(&text, &command->output);
+    }
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){.harm = is_stuck ? HARM_STUCK : HARM_NONE});
+}
+
+const char *report_template_failure(const struct judge *judge, const char *message)
+{
+    for (const struct judge_assertion *each = judge_assertions(judge); each != NULL;
+         each = each->next) {
+        if (each->has_failed && strstr(message, each->message) != NULL &&
+            (strstr(each->message, TEST_STATUS_CLAIM) != NULL ||
+             strcmp(each->message, TEST_RUNS_CLAIM) == 0)) {
+            return each->details;
+        }
+    }
+    return NULL;
+}

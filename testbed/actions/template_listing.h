@@ -1,0 +1,32 @@
+/* testbed/actions/template_listing.h - finds the commands of a test template in the guests. */
+#ifndef ORRERY_TESTBED_TEMPLATE_LISTING_H
+#define ORRERY_TESTBED_TEMPLATE_LISTING_H
+
+#include "base/report_text.h"
+#include "language/test_template.h"
+#include "testbed/agents/agents.h"
+#include "testbed/run/timeline_item.h"
+
+struct template_listing {
+    struct timeline_item *item;
+    struct agent_job *jobs; /* One for each VM; it has a command if the VM is asked. */
+    /* The results. */
+    char name[TEST_NAME_BYTES]; /* The template's name, or "" if none matches. */
+    struct test_commands commands;
+    struct report_text others;   /* The names of the other templates. */
+    struct report_text unusable; /* The files that are named as commands and cannot be run. */
+};
+
+/* Returns a job of the workload for a VM. It runs with the user, variables and folder of the VM's
+ * first container, if there is one. It takes ownership of `command`. */
+struct agent_job template_job(struct timeline_item *item, uint32_t vm, char *command);
+
+/* Asks the guests for their templates. Each answer arms the item's event. */
+void template_listing_begin(struct template_listing *listing, struct timeline_item *item);
+/* Returns a VM that has not answered, or SIM_NONE. A VM that has booted again is asked again. */
+uint32_t template_listing_awaited(struct template_listing *listing);
+/* Sets the results from the answers. */
+void template_listing_read(struct template_listing *listing);
+void template_listing_close(struct template_listing *listing);
+
+#endif
