@@ -120,9 +120,34 @@ struct scenario_workload {
     struct scenario_parts servers, list_from;
     int64_t every_ns, for_ns, timeout_ns, clients, steps_max;
     const char *add, *list, *write, *read, *cas, *run, *final, *user;
+    /* With `open`, the texts of operations are lines for that command. The others may be NULL. */
+    const char *open, *echo, *ok, *ignore;
+    /* `run` and `final` are derived: they are these texts, or with `python` orders to its client. */
+    const char *written_run, *written_final;
+    const char *python;
+    /* A test template takes the place of all commands, and `vm` may then be SIM_NONE. */
+    const char *template, *first;
+    int64_t setup_ns;
     int isolation; /* enum txn_isolation */
     enum scenario_servers_checkup checkup;
     int64_t checkup_ns;
+};
+
+/* A command of a test template, and when it is due. */
+struct scenario_test_step {
+    const struct yaml_node *source;
+    const char *run;
+    uint32_t vm; /* SIM_NONE: the first that has the command */
+    int64_t after_ns;
+};
+
+/* The arguments of the action `burst`. */
+struct scenario_burst {
+    const struct yaml_node *source;
+    uint32_t workload;
+    int64_t operations, every_ns;
+    struct scenario_test_step *commands;
+    uint32_t command_count;
 };
 
 /* Returns the arguments of a `workload` item, or NULL if the item has another action. */

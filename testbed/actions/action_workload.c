@@ -1,19 +1,32 @@
 /* testbed/actions/action_workload.c - `workload`: operations on servers, whose history is
  * checked. workload_run.c drives a workload, and report/report_workloads.c reports it. */
+#include "base/min_max.h"
 #include "checks/judge/judge_workloads.h"
 #include "language/loader.h"
 #include "language/rules/image_rules.h"
+#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/test_template.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/workload_run.h"
+#include "testbed/actions/workload_sessions.h"
+#include "testbed/actions/workload_template.h"
 
 #include <string.h>
 
-#define OPERATIONS_MAX 500000
+#define OPERATIONS_MAX  500000
+#define TIMEOUT_SECONDS 3 /* The default `timeout`. */
+#define TIMEOUT_TEXT    "3s"
+#define CLIENTS_MAX     64
 /* The checkup's default limit, in command timeouts: enough for four tries, each twice as long as
  * the last. */
 #define CHECKUP_TIMEOUTS 20
+/* The defaults of a test template, whose commands have loops of their own that wait for servers. */
+#define TEMPLATE_CHECKUP_NS (180 * SIM_S)
+#define TEMPLATE_SETUP_NS   (120 * SIM_S)
 
+#define WRITTEN(member, text)                                                                      \
+    .name = #member, AT(scenario_workload, written_##member), .type = SCHEMA_TEXT, .meaning = (text)
 #define COMMAND(member, text)                                                                      \
     .name = #member, AT(scenario_workload, member), .type = SCHEMA_TEXT, .meaning = (text)
 
@@ -40,8 +53,9 @@ static const struct schema_key workload_keys[] = {
      AT(scenario_workload, vm),
      .type = SCHEMA_INDEX,
      .parts = PART(SCENARIO_VM),
-     .required = true,
-     .meaning = "The VM that runs the commands. Its guest has an `image`."},
+     .derived = "for a `template`, all that have its commands",
+     .meaning = "The VM that runs the commands. Its guest has an `image`. It is required without a "
+                "`template`."},
     {.name = "servers",
      AT(scenario_workload, servers),
      .type = SCHEMA_PART_LIST,
@@ -54,9 +68,36 @@ static const struct schema_key workload_keys[] = {
     {COMMAND(write,
              "Writes `{value}`, a new whole number, to a register. Its status is as of `add`."),
      .group = 1},
-    {COMMAND(run, "A client of your own, which reports its operations on the channel. `{servers}` "
+    {WRITTEN(run, "A client of your own, which reports its operations on the channel. `{servers}` "
                   "stands for all servers."),
      .group = 1},
+    {COMMAND(python,
+             "A client of your own that uses the module `orrery`: the path of its script in "
+             "the guest, and arguments."),
+     .group = 1},
+    {COMMAND(template, "The name of a test template of Antithesis, whose commands it runs "
+                       "(docs/guides/testing/test-templates.md). `*` is a wildcard."),
+     .group = 1},
+    {COMMAND(first, "Which of the template's `first` commands runs."),
+     .derived = "the first by its name", .after = "template"},
+    {.name = "setup-timeout",
+     AT(scenario_workload, setup_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = YEAR,
+     .derived = "2min if a guest has a container, and else 0s",
+     .after = "template",
+     .meaning = "How long the template waits for a program to report `setup_complete`."},
+    {COMMAND(open, "A command such as `redis-cli -h {server}` that stays running. `add`, `list`, "
+                   "`write`, `read` and `cas` are then lines for its input.")},
+    {COMMAND(echo, "The line that makes it print `{mark}`, which ends each answer."),
+     .derived = "`select '{mark}';` after an operation that ends with `;`, and else `echo {mark}`",
+     .after = "open"},
+    {COMMAND(ok, "A line that acknowledges a change, as a pattern of the shell."),
+     .derived = "an answer of nothing but whole numbers and `OK` does", .after = "open"},
+    {COMMAND(ignore, "A pattern for lines that belong to no answer, such as a greeting. Any other "
+                     "unexpected line is an error."),
+     .after = "open"},
     {COMMAND(list, "Prints the set, a number on each line. It runs after the operations, when the "
                    "other items of the timeline are over, and again until it succeeds.")},
     {COMMAND(read, "Prints the register, or nothing if it was never written. Beside `run`, the "
@@ -64,7 +105,7 @@ static const struct schema_key workload_keys[] = {
     {COMMAND(cas,
              "Writes `{value}` if the register holds `{old}`, and ends with status 0 only then."),
      .after = "write"},
-    {COMMAND(final, "What the checkup runs for each `{server}`: a client that reports a read if "
+    {WRITTEN(final, "What the checkup runs for each `{server}`: a client that reports a read if "
                     "`{value}` is empty, and else a write of it."),
      .after = "run"},
     {.name = "isolation",
@@ -86,7 +127,7 @@ static const struct schema_key workload_keys[] = {
      .unit = QUANTITY_TIME,
      .min = SIM_S,
      .max = YEAR,
-     .derived = "20 times `timeout`, and at least 1min",
+     .derived = "20 times `timeout`, and at least 1min; 3min for a `template`",
      .meaning = "How long they have for that."},
     {.name = "list-from",
      AT(scenario_workload, list_from),
@@ -116,17 +157,17 @@ static const struct schema_key workload_keys[] = {
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_COUNT,
      .min = 1,
-     .max = 64,
+     .max = CLIENTS_MAX,
      .default_text = "8",
-     .meaning =
-         "So many operations are under way at most. One that is due beyond that is left out."},
+     .meaning = "So many operations are under way at most. One that is due beyond that is left "
+                "out. With `open` the default is one for each server."},
     {.name = "timeout",
      AT(scenario_workload, timeout_ns),
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_TIME,
      .min = SIM_MS,
      .max = 24 * HOURS,
-     .default_text = "3s",
+     .default_text = TIMEOUT_TEXT,
      .meaning = "A command is killed after so long. Each further `list` has twice as long, up to "
                 "eight times this."},
     {COMMAND(user, "Who runs the commands."), .derived = "root"},
@@ -149,7 +190,7 @@ static const struct schema_map workload_map = {
     GROUPS(workload_groups),
     .meaning = "Runs operations against servers, and checks their history. It ends when they and "
                "the other items of the timeline are over, and its checkup is too "
-               "(docs/guides/testing/servers.md).",
+               "(docs/guides/testing/workloads.md).",
 };
 
 static void check_placeholders(const struct scenario_workload *workload, const char *key,
@@ -166,6 +207,10 @@ static void check_placeholders(const struct scenario_workload *workload, const c
             changes ? "the command needs {value}" : "only a command that writes has a {value}";
     } else if (command == workload->cas && strstr(command, "{old}") == NULL) {
         problem = "the command needs {old}";
+    } else if (command == workload->echo && strstr(command, "{mark}") == NULL) {
+        problem = "the line needs {mark}";
+    } else if (command == workload->python && strstr(command, "{server") != NULL) {
+        problem = "the module passes each server to `connect`";
     } else if (strstr(command, is_own ? "{server}" : "{servers}") != NULL) {
         problem = "'run' has {servers}, and the other commands have a {server}";
     } else if (!has_servers && strstr(command, "{server") != NULL &&
@@ -177,15 +222,84 @@ static void check_placeholders(const struct scenario_workload *workload, const c
     }
 }
 
+/* Reports errors in the keys of clients that stay running, and derives the orders of `python`. */
+static void check_sessions(struct scenario_workload *workload, struct diagnostics *diagnostics)
+{
+    const char *key = "open", *problem = NULL;
+    if (workload->python != NULL &&
+        (workload->open != NULL || workload->list != NULL || workload->read != NULL)) {
+        key = "python";
+        problem = "the client does all reads, so it takes no 'open', 'list' or 'read'";
+    } else if (workload->open != NULL && workload->run != NULL) {
+        problem = "it goes with 'add' or 'write', and not with 'run'";
+    } else if (workload->open != NULL && workload->cas != NULL && workload->ok == NULL) {
+        problem = "'cas' needs 'ok', which tells whether the comparison held";
+    }
+    if (problem != NULL) {
+        diagnostics_error(diagnostics, loader_place(workload->source, key), "%s: %s", key, problem);
+    }
+    if (workload->open != NULL && yaml_tree_get(workload->source, "clients") == NULL) {
+        workload->clients = min_i64(max_i64(workload->servers.count, 1), CLIENTS_MAX);
+    }
+    if (workload->python != NULL) {
+        workload->run = WORKLOAD_PYTHON_RUN;
+        workload->final = WORKLOAD_PYTHON_FINAL;
+    }
+}
+
+/* Reports the keys that a test template does not take, and sets its defaults. */
+static void check_template(const struct scenario *scenario, struct scenario_workload *workload,
+                           struct diagnostics *diagnostics)
+{
+    static const char *const keys[] = {"list", "read", "open"};
+    bool has_container = false;
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (yaml_tree_get(workload->source, keys[i]) != NULL) {
+            diagnostics_error(diagnostics, loader_place(workload->source, keys[i]),
+                              "%s: a workload with a 'template' has no such key", keys[i]);
+        }
+    }
+    bool has_image = false;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        has_image |= scenario->vms[i].guest.image_name != NULL;
+        has_container |= scenario_guest_has_container(&scenario->vms[i].guest);
+    }
+    const char *key = "template", *problem = has_image ? NULL : "no guest has an image";
+    if (workload->timeout_ns != TIMEOUT_SECONDS * SIM_S) {
+        key = "timeout";
+        problem = "it does not apply to a 'template', whose commands have 'checkup-timeout'";
+    } else if (workload->first != NULL && test_kind_of(workload->first) != TEST_FIRST) {
+        key = "first";
+        problem = "the name of such a command begins with first_";
+    } else if (workload->every_ns > 0 &&
+               (workload->every_ns < SIM_MS ||
+                workload->for_ns / workload->every_ns > TEST_STEPS_MAX / 2)) {
+        problem = "'every' is at least 1ms, and 'for' at most 512 times as long";
+    }
+    if (problem != NULL) {
+        diagnostics_error(diagnostics, loader_place(workload->source, key), "%s: %s", key, problem);
+    }
+    if (workload->setup_ns == QUANTITY_ABSENT) {
+        workload->setup_ns = has_container ? TEMPLATE_SETUP_NS : 0;
+    }
+    if (workload->checkup_ns == QUANTITY_ABSENT) {
+        workload->checkup_ns = TEMPLATE_CHECKUP_NS;
+    }
+}
+
 /* Reports errors in the workload's commands, their combination and the number of operations. It
  * also sets the checkup time if the scenario gives none. */
 static void check(struct scenario *scenario, struct scenario_item *item,
                   struct diagnostics *diagnostics)
 {
-    static const char *const keys[] = {"add", "list", "write", "read", "run", "cas", "final"};
+    static const char *const keys[] = {"add", "list",  "write",  "read", "run",
+                                       "cas", "final", "python", "open", "echo"};
     struct scenario_workload *workload = (struct scenario_workload *)action_arguments(item);
-    const char *const commands[] = {workload->add, workload->list, workload->write, workload->read,
-                                    workload->run, workload->cas,  workload->final};
+    workload->run = workload->written_run;
+    workload->final = workload->written_final;
+    const char *const commands[] = {
+        workload->add, workload->list,  workload->write,  workload->read, workload->run,
+        workload->cas, workload->final, workload->python, workload->open, workload->echo};
     image_rules_check_vm(scenario, workload->source, workload->vm, diagnostics);
     image_rules_check_command(workload->source, "user", diagnostics);
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
@@ -207,6 +321,13 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                           loader_place(workload->source, workload->read != NULL ? "read" : "final"),
                           "'list', 'read' and 'final' exclude each other");
     }
+    check_sessions(workload, diagnostics);
+    if (workload->template != NULL) {
+        check_template(scenario, workload, diagnostics);
+    } else if (yaml_tree_get(workload->source, "vm") == NULL) {
+        diagnostics_error(diagnostics, loader_place(workload->source, "vm"),
+                          "'vm' is missing: which VM runs the commands?");
+    }
     if (workload->checkup_ns == QUANTITY_ABSENT) {
         workload->checkup_ns = workload->timeout_ns > SCENARIO_CHECKUP_NS / CHECKUP_TIMEOUTS
                                    ? CHECKUP_TIMEOUTS * workload->timeout_ns
@@ -219,6 +340,33 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     }
 }
 
+/* ---- the run: a test template has a driver of its own ---- */
+
+static bool has_template(const struct timeline_item *item)
+{
+    return scenario_workload_of(timeline_scenario_item(item))->template != NULL;
+}
+
+static void start(struct timeline_item *item)
+{
+    (has_template(item) ? workload_template_start : workload_start)(item);
+}
+
+static void go_on(struct timeline_item *item)
+{
+    (has_template(item) ? workload_template_go_on : workload_go_on)(item);
+}
+
+static bool cut_short(struct timeline_item *item)
+{
+    return !has_template(item) && workload_cut_short(item);
+}
+
+static void close_item(struct timeline_item *item)
+{
+    (has_template(item) ? workload_template_close : workload_close)(item);
+}
+
 const struct action action_workload = {
     .word = "workload",
     .meaning = "Run operations against your software, and check their history.",
@@ -226,10 +374,10 @@ const struct action action_workload = {
     .is_only_simulated = true,
     .check = check,
     .properties = &judge_workload_properties,
-    .start = workload_start,
-    .wake = workload_go_on,
-    .go_on = workload_go_on,
-    .cut_short = workload_cut_short,
-    .close = workload_close,
     .effects = NO_EFFECTS("It acts inside a guest."),
+    .start = start,
+    .wake = go_on,
+    .go_on = go_on,
+    .cut_short = cut_short,
+    .close = close_item,
 };
