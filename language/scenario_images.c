@@ -15,6 +15,28 @@ const struct scenario_exec *scenario_exec_of(const struct scenario_item *item)
     return item->kind == SCENARIO_EXEC ? action_arguments(item) : NULL;
 }
 
+bool scenario_exec_only_syncs(const struct scenario_exec *exec)
+{
+    return strcmp(exec->run, "sync") == 0;
+}
+
+uint32_t scenario_exec_writer(const struct scenario *scenario, const struct scenario_exec *exec,
+                              const char **line)
+{
+    if (exec->vms.count == 1) {
+        return exec->vms.items[0].index;
+    }
+    for (uint32_t i = 0; i < exec->vms.count; i++) {
+        const char *name = scenario_part_name(scenario, exec->vms.items[i]);
+        const size_t length = strlen(name);
+        if (strncmp(*line, name, length) == 0 && strncmp(*line + length, ": ", 2) == 0) {
+            *line += length + 2;
+            return exec->vms.items[i].index;
+        }
+    }
+    return SIM_NONE;
+}
+
 bool scenario_has_channels(const struct scenario *scenario)
 {
     bool has = false;

@@ -86,6 +86,13 @@ struct scenario_dependency {
 
 enum scenario_service_restart { SCENARIO_RESTARTS_ALWAYS, SCENARIO_RESTARTS_ON_FAILURE };
 
+/* A command that a search may run in the VM of a service. `undo` and `user` may be NULL. */
+struct scenario_offer {
+    const struct yaml_node *source;
+    const char *run, *undo, *user;
+    int64_t timeout_ns;
+};
+
 /* A service of a guest with an image. Its texts may be NULL. Without `run` it is a container. */
 struct scenario_program {
     const struct yaml_node *source;
@@ -94,16 +101,19 @@ struct scenario_program {
     const struct yaml_node *env; /* a map, or NULL */
     struct scenario_word *entrypoint, *command;
     struct scenario_dependency *dependencies;
-    uint32_t entrypoint_count, command_count, dependency_count;
+    struct scenario_offer *offers;
+    uint32_t entrypoint_count, command_count, dependency_count, offer_count;
+    int64_t start_limit; /* QUANTITY_ABSENT if not given. */
     enum scenario_service_restart restart;
     bool may_crash;
 };
 
 struct scenario_exec {
     const struct yaml_node *source;
-    uint32_t vm;
+    struct scenario_parts vms;
     const char *run, *user;
     int64_t timeout_ns; /* QUANTITY_ABSENT if not given. */
+    bool repairs;
 };
 
 enum scenario_servers_checkup {
@@ -129,6 +139,12 @@ struct scenario_workload {
 const struct scenario_workload *scenario_workload_of(const struct scenario_item *item);
 /* Returns the arguments of an `exec` item, or NULL if the item has another action. */
 const struct scenario_exec *scenario_exec_of(const struct scenario_item *item);
+/* Returns whether the command is `sync`, which cannot disturb a server. */
+bool scenario_exec_only_syncs(const struct scenario_exec *exec);
+/* Returns the VM that wrote this line of the command's output, or SIM_NONE. With several VMs, a line
+ * begins with the VM's name and ": ", and `*line` is advanced past them. */
+uint32_t scenario_exec_writer(const struct scenario *scenario, const struct scenario_exec *exec,
+                              const char **line);
 /* Returns whether any guest has a channel (vm/pc/pc_channel.h). Every PC with ACPI has one. */
 bool scenario_has_channels(const struct scenario *scenario);
 /* Returns whether any guest has an image. */

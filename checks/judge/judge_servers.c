@@ -24,9 +24,10 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
         const struct scenario_item *item = &scenario->timeline[i];
         const char *how = NULL;
         sim_time start = judge_action_start(judge, i), end = judge_action_end(judge, i, &how);
+        const struct scenario_exec *exec = scenario_exec_of(item);
         if (start != SIM_NEVER && !action_of(item)->is_traffic &&
             scenario_workload_of(item) == NULL &&
-            (scenario_exec_of(item) == NULL || start >= work_at)) {
+            (exec == NULL || (start >= work_at && !scenario_exec_only_syncs(exec)))) {
             end = end != SIM_NEVER ? end : start;
             all.first = start < all.first ? start : all.first;
             all.last = end > all.last ? end : all.last;
@@ -57,6 +58,13 @@ bool judge_servers_are_hindered(const struct judge *judge, struct report_text *w
             judge_action_end(judge, i, &how) == SIM_NEVER &&
             !fault_is_instant(&item->action.fault)) {
             report_add(why, "the fault %s has no end", item->name);
+            return true;
+        }
+        const struct judge_command *command = judge_command(judge, i);
+        if (scenario_exec_of(item) != NULL && scenario_exec_of(item)->repairs &&
+            judge_action_start(judge, i) != SIM_NEVER &&
+            (command == NULL || !command->has_exited)) {
+            report_add(why, "the repair %s has not succeeded", item->name);
             return true;
         }
     }

@@ -13,8 +13,8 @@ struct judge_disturbances {
 struct judge_disturbances judge_servers_disturbances(const struct judge *judge);
 
 /* Each of the following functions appends the reason to `why` if it returns true. */
-/* Returns whether a fault is still active, or a VM with services has stopped and nothing will
- * start it again. */
+/* Returns whether a fault is still active, an `exec` that repairs has not succeeded, or a VM with
+ * services has stopped and nothing will start it again. */
 bool judge_servers_are_hindered(const struct judge *judge, struct report_text *why);
 /* Returns whether a guest that had booted is now down, or a service that had been ready is no
  * longer ready. */

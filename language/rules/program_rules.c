@@ -100,6 +100,13 @@ static void check_program(const struct scenario *scenario, const struct scenario
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
         image_rules_check_command(program->source, commands[i], diagnostics);
     }
+    for (uint32_t i = 0; i < program->offer_count; i++) {
+        image_rules_check_command(program->offers[i].source, "run", diagnostics);
+        if (program->offers[i].undo != NULL || program->offers[i].user != NULL) {
+            image_rules_check_command(program->offers[i].source, "undo", diagnostics);
+            image_rules_check_command(program->offers[i].source, "user", diagnostics);
+        }
+    }
     size_t bytes = check_variables(program, diagnostics);
     bytes += check_words(program, "entrypoint", program->entrypoint, program->entrypoint_count,
                          diagnostics);

@@ -245,6 +245,42 @@ static const struct schema_choice restarts[] = {
      "after status 0 it counts as ready, and no boot starts it again"},
     {0},
 };
+static const struct schema_key offer_keys[] = {
+    {.name = "run",
+     AT(scenario_offer, run),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "The command. It may fail, or be interrupted by a fault."},
+    {.name = "undo",
+     AT(scenario_offer, undo),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .meaning = "A command that follows some time later, and is repeated until it succeeds. It has "
+                "to succeed also if `run` has had no effect."},
+    {.name = "user",
+     AT(scenario_offer, user),
+     .type = SCHEMA_TEXT,
+     .derived = "root",
+     .meaning = "Who runs both."},
+    {.name = "timeout",
+     AT(scenario_offer, timeout_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_MS,
+     .max = 24 * HOURS,
+     .default_text = "30s",
+     .meaning = "How long `run` may take. `undo` is repeated for 90 s longer, so that it outlasts "
+                "faults."},
+};
+static const struct schema_map offer_map = {
+    .name = "guest.services.NAME.offers",
+    .bytes = sizeof(struct scenario_offer),
+    KEYS(offer_keys),
+    .shorthand = "run",
+    .meaning = "A command that `orrery fuzz` may add to a plan, as an `exec` in the service's VM. "
+               "The servers have to survive it at any moment.",
+};
+
 static const struct schema_key program_keys[] = {
     {.name = "run",
      AT(scenario_program, run),
@@ -308,6 +344,21 @@ static const struct schema_key program_keys[] = {
      .default_text = "false",
      .meaning =
          "It may die of a signal that no fault sent. Otherwise that fails the oracle `services`."},
+    {.name = "start-limit",
+     AT(scenario_program, start_limit),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 2,
+     .max = 1000000,
+     .derived = "none; `orrery fuzz` sets 3",
+     .meaning =
+         "If it ends in the same way so many times in a row after the last fault, the oracle "
+         "`services` fails and the run ends (docs/internals/servers.md)."},
+    {.name = "offers",
+     LIST_AT(scenario_program, offers, offer_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &offer_map,
+     .meaning = "Commands for a search to run, such as a compaction or a change of membership."},
 };
 const struct schema_map schema_program = {
     .name = "guest.services.NAME",

@@ -1,4 +1,5 @@
-/* testbed/actions/action_exec.c - `exec`: runs a command in a guest with an image. */
+/* testbed/actions/action_exec.c - `exec`: runs a command in guests with an image. */
+#include "base/min_max.h"
 #include "checks/judge/judge_services.h"
 #include "checks/judge/values.h"
 #include "language/rules/image_rules.h"
@@ -8,15 +9,19 @@
 #include "testbed/run/timeline_item.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
+#include <string.h>
+
+#define RETRY_NS SIM_S /* The pause before a command that repairs is tried again. */
 
 static const struct schema_key exec_keys[] = {
     {.name = "vm",
-     AT(scenario_exec, vm),
-     .type = SCHEMA_INDEX,
+     AT(scenario_exec, vms),
+     .type = SCHEMA_PART_LIST,
      .parts = PART(SCENARIO_VM),
      .required = true,
-     .meaning = "The VM, whose guest has an `image`."},
+     .meaning =
+         "The VM, whose guest has an `image`; or several, in which it runs at the same time. "
+         "`*` is a wildcard."},
     {.name = "run",
      AT(scenario_exec, run),
      .type = SCHEMA_TEXT,
@@ -35,6 +40,13 @@ static const struct schema_key exec_keys[] = {
      .max = YEAR,
      .derived = "none",
      .meaning = "It is killed so long after the item's start."},
+    {.name = "repairs",
+     AT(scenario_exec, repairs),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .after = "timeout",
+     .meaning = "The servers need it in order to work again. It is repeated each second until its "
+                "status is 0. If its timeout comes first, they get no checkup."},
 };
 
 static const struct schema_map exec_map = {
@@ -49,79 +61,192 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                   struct diagnostics *diagnostics)
 {
     const struct scenario_exec *exec = action_arguments(item);
-    image_rules_check_vm(scenario, exec->source, exec->vm, diagnostics);
+    for (uint32_t i = 0; i < exec->vms.count; i++) {
+        image_rules_check_vm(scenario, exec->source, exec->vms.items[i].index, diagnostics);
+    }
     image_rules_check_command(exec->source, "run", diagnostics);
     image_rules_check_command(exec->source, "user", diagnostics);
 }
 
-/* ---- the run: the item's state is its agent job ---- */
+/* ---- the run ---- */
+
+struct execution {
+    struct agent_job *jobs; /* One for each VM. */
+    uint32_t count;
+    sim_time deadline, retry_at; /* Either may be SIM_NEVER. */
+};
+
+static bool is_over(const struct agent_job *job)
+{
+    return job->state == JOB_EXITED || job->state == JOB_LOST;
+}
+
+/* Returns whether the job is over and has to be run again. */
+static bool needs_retry(const struct scenario_exec *exec, const struct agent_job *job)
+{
+    return exec->repairs && is_over(job) && (job->state == JOB_LOST || job->status != 0);
+}
+
+/* Returns the first job that has not exited for good, or NULL. */
+static const struct agent_job *first_unfinished(const struct timeline_item *item)
+{
+    const struct execution *execution = item->state;
+    for (uint32_t i = 0; i < execution->count; i++) {
+        const struct agent_job *job = &execution->jobs[i];
+        if (job->state != JOB_EXITED || needs_retry(timeline_arguments(item), job)) {
+            return job;
+        }
+    }
+    return NULL;
+}
 
 static void on_ended(struct agent_job *job)
 {
     struct timeline_item *item = job->context;
+    const struct execution *execution = item->state;
     struct world *world = item->timeline->world;
-    if (job->state == JOB_EXITED) {
-        numbers_say_exit(world->agents, job);
+    if (first_unfinished(item) == NULL) {
+        numbers_say_exit(world->agents, execution->jobs, execution->count);
     }
     sim_event_arm(world->sim, item->event, sim_now(world->sim));
 }
 
-/* Hands the command to the guest's agent, and schedules its timeout if it has one. */
+/* Hands the command to the agent of the item's VM with this index. */
+static void run_job(struct timeline_item *item, uint32_t index)
+{
+    const struct scenario_exec *exec = timeline_arguments(item);
+    struct world *world = item->timeline->world;
+    struct agent_job *job = &((struct execution *)item->state)->jobs[index];
+    const uint32_t vm = exec->vms.items[index].index;
+    agents_forget(world->agents, job);
+    *job = (struct agent_job){.vm = vm,
+                              .origin = world->action_origins[item->number],
+                              .user = exec->user,
+                              .command = agents_command(world->agents, vm, exec->run, NULL),
+                              .logs_output = true,
+                              .names_vm = exec->vms.count > 1,
+                              .ended = on_ended,
+                              .context = item};
+    agents_run(world->agents, job);
+}
+
+static void arm_next_wake(struct timeline_item *item)
+{
+    const struct execution *execution = item->state;
+    const sim_time at = min_i64(execution->deadline, execution->retry_at);
+    if (at != SIM_NEVER) {
+        sim_event_arm(item->timeline->world->sim, item->event, at);
+    }
+}
+
 static void start(struct timeline_item *item)
 {
     const struct scenario_exec *exec = timeline_arguments(item);
     struct world *world = item->timeline->world;
-    struct agent_job *job = item->state = arena_alloc(&world->arena, sizeof *job);
-    *job = (struct agent_job){.vm = exec->vm,
-                              .origin = world->action_origins[item->number],
-                              .user = exec->user,
-                              .command = agents_command(world->agents, exec->vm, exec->run, NULL),
-                              .logs_output = true,
-                              .ended = on_ended,
-                              .context = item};
-    agents_run(world->agents, job);
-    if (exec->timeout_ns != QUANTITY_ABSENT) {
-        sim_event_arm(world->sim, item->event, sim_now(world->sim) + exec->timeout_ns);
+    struct execution *execution = item->state = arena_alloc(&world->arena, sizeof *execution);
+    *execution = (struct execution){
+        .jobs = arena_alloc(&world->arena, exec->vms.count * sizeof *execution->jobs),
+        .count = exec->vms.count,
+        .deadline = exec->timeout_ns != QUANTITY_ABSENT ? sim_now(world->sim) + exec->timeout_ns
+                                                        : SIM_NEVER,
+        .retry_at = SIM_NEVER};
+    for (uint32_t i = 0; i < execution->count; i++) {
+        run_job(item, i);
     }
+    arm_next_wake(item);
 }
 
-/* Cancels the timeout and the agent's job, and ends the item. The item fails if `how` carries a
- * cause, as given with REASON. */
-static void end(struct timeline_item *item, const char *how)
+/* Returns how the item ends if it ends now. It succeeds if the command has exited in each VM, with
+ * whatever status. */
+static struct result result_now(const struct timeline_item *item)
 {
+    const struct execution *execution = item->state;
+    const struct scenario_exec *exec = timeline_arguments(item);
+    const struct agent_job *job = first_unfinished(item);
+    struct world *world = item->timeline->world;
+    if (job != NULL) {
+        return result_of(OUTCOME_FAILED,
+                         job->state == JOB_EXITED
+                             ? REASON(TIME_LIMIT, "failed: it had not succeeded by its timeout")
+                         : job->state == JOB_LOST ? REASON(VM_LOST, "failed: the VM went off")
+                         : job->state == JOB_RUNS
+                             ? REASON(TIME_LIMIT, "failed: it was killed at its timeout")
+                             : REASON(GUEST, "failed: the guest had not taken it by its timeout"));
+    }
+    for (uint32_t i = 0; i < execution->count && execution->count > 1; i++) {
+        if (execution->jobs[i].status != 0) {
+            return result_of(OUTCOME_SUCCEEDED,
+                             arena_print(&world->arena, "the status is that of %s",
+                                         scenario_part_name(world->scenario, exec->vms.items[i])));
+        }
+    }
+    return result_of(OUTCOME_SUCCEEDED, "done");
+}
+
+/* Cancels the timeout and the jobs, and ends the item. */
+static void end(struct timeline_item *item)
+{
+    const struct execution *execution = item->state;
+    const struct result result = result_now(item);
     struct world *world = item->timeline->world;
     sim_event_cancel(world->sim, item->event);
-    agents_cancel(world->agents, item->state);
-    agents_forget(world->agents, item->state);
-    timeline_say_end(
-        item, result_of(reason_cause(how) == CAUSE_NONE ? OUTCOME_SUCCEEDED : OUTCOME_FAILED, how));
+    for (uint32_t i = 0; i < execution->count; i++) {
+        agents_cancel(world->agents, &execution->jobs[i]);
+        agents_forget(world->agents, &execution->jobs[i]);
+    }
+    timeline_say_end(item, result);
 }
 
-/* Ends the item when its job has ended or timed out. It succeeds if the command has exited, with
- * whatever status. */
+/* Ends the item when its jobs are over or its timeout has come, and repeats the jobs that are
+ * due. */
 static void wake(struct timeline_item *item)
 {
-    const struct agent_job *job = item->state;
-    end(item, job->state == JOB_EXITED ? "done"
-              : job->state == JOB_LOST ? REASON(VM_LOST, "failed: the VM went off")
-              : job->state == JOB_RUNS
-                  ? REASON(TIME_LIMIT, "failed: it was killed at its timeout")
-                  : REASON(GUEST, "failed: the guest had not taken it by its timeout"));
-}
-
-/* Fails the item if its VM is lost or turned off while the command runs. */
-static void go_on(struct timeline_item *item)
-{
-    const struct agent_job *job = item->state;
-    const struct judge_vm *vm = judge_vm(item->timeline->judge, job->vm);
-    if (job->state == JOB_RUNS && (vm->state == JUDGE_VM_LOST || vm->asked_off)) {
-        end(item, REASON(VM_LOST, "failed: the VM went off"));
+    struct execution *execution = item->state;
+    const sim_time now = sim_now(item->timeline->world->sim);
+    const bool retries = now >= execution->retry_at && now < execution->deadline;
+    bool goes_on = false;
+    execution->retry_at = retries ? SIM_NEVER : execution->retry_at;
+    for (uint32_t i = 0; i < execution->count; i++) {
+        const bool has_failed = needs_retry(timeline_arguments(item), &execution->jobs[i]);
+        if (has_failed && retries) {
+            run_job(item, i);
+        } else if (has_failed) {
+            execution->retry_at = min_i64(execution->retry_at, now + RETRY_NS);
+        }
+        goes_on |= has_failed || !is_over(&execution->jobs[i]);
+    }
+    if (goes_on && now < execution->deadline) {
+        arm_next_wake(item);
+    } else {
+        end(item);
     }
 }
 
-static void close_job(struct timeline_item *item)
+/* Gives up each job whose VM is lost or turned off while the command runs. */
+static void go_on(struct timeline_item *item)
 {
-    agents_forget(item->timeline->world->agents, item->state);
+    const struct execution *execution = item->state;
+    bool has_lost_job = false;
+    for (uint32_t i = 0; i < execution->count; i++) {
+        struct agent_job *job = &execution->jobs[i];
+        const struct judge_vm *vm = judge_vm(item->timeline->judge, job->vm);
+        if (job->state == JOB_RUNS && (vm->state == JUDGE_VM_LOST || vm->asked_off)) {
+            agents_cancel(item->timeline->world->agents, job);
+            job->state = JOB_LOST;
+            has_lost_job = true;
+        }
+    }
+    if (has_lost_job) {
+        wake(item);
+    }
+}
+
+static void close_jobs(struct timeline_item *item)
+{
+    const struct execution *execution = item->state;
+    for (uint32_t i = 0; i < execution->count; i++) {
+        agents_forget(item->timeline->world->agents, &execution->jobs[i]);
+    }
 }
 
 /* ---- properties and report ---- */
@@ -129,10 +254,12 @@ static void close_job(struct timeline_item *item)
 static const struct property_row rows[] = {
     {.name = "status",
      IN_UNIT(QUANTITY_COUNT),
-     .meaning = "Its exit status; 128 and the number of a signal that ended it."},
+     .meaning = "Its exit status; 128 and the number of a signal that ended it. With several "
+                "VMs, the first status that is not 0."},
     {.name = "value",
      IN_UNIT(QUANTITY_COUNT),
-     .meaning = "The whole number that it printed, if it printed one and nothing else."},
+     .meaning = "The whole number that it printed, if it printed one and nothing else, and the "
+                "same in each VM."},
     {.name = "duration",
      IN_UNIT(QUANTITY_TIME),
      .yields = true,
@@ -168,11 +295,21 @@ static void tell(const struct teller *teller, uint32_t index)
     char at[REPORT_FIGURE_BYTES];
     const char *how = "";
     bool has_ended = judge_action_end(teller->judge, index, &how) != SIM_NEVER;
-    report_add(&text, "%s began in %s at %s and ", item->name,
-               teller_part(teller, (struct scenario_part){SCENARIO_VM, scenario_exec_of(item)->vm}),
-               report_moment(judge_action_start(teller->judge, index), at));
+    const struct scenario_parts *vms = &scenario_exec_of(item)->vms;
+    report_add(&text, "%s began in ", item->name);
+    for (uint32_t i = 0; i < vms->count; i++) {
+        report_add(&text, "%s%s",
+                   i == 0               ? ""
+                   : i + 1 < vms->count ? ", "
+                                        : " and ",
+                   teller_part(teller, vms->items[i]));
+    }
+    report_add(&text, " at %s and ", report_moment(judge_action_start(teller->judge, index), at));
     if (command != NULL && command->has_exited) {
         report_add(&text, "ended with status %" PRId64, command->exit.status);
+        if (has_ended && strcmp(how, "done") != 0) {
+            report_add(&text, "; %s", how);
+        }
     } else {
         report_add(&text, "%s", has_ended ? how : "had not ended when the run did");
     }
@@ -185,7 +322,7 @@ static void tell(const struct teller *teller, uint32_t index)
 
 const struct action action_exec = {
     .word = "exec",
-    .meaning = "Run a command in a guest with an image.",
+    .meaning = "Run a command in guests with an image.",
     .map = &exec_map,
     .is_only_simulated = true,
     .check = check,
@@ -193,6 +330,6 @@ const struct action action_exec = {
     .start = start,
     .wake = wake,
     .go_on = go_on,
-    .close = close_job,
+    .close = close_jobs,
     .tell = tell,
 };

@@ -12,6 +12,8 @@
 #define PAUSE_NS       (500 * SIM_MS)
 #define DOUBLINGS      3U /* How often the pause and the timeout are doubled, once per round. */
 #define STANDBY_ROUNDS 2U /* After this many rounds, a silent server is assumed to be a standby. */
+/* A full checkup waits for this part of its time for a server that may still be rejoining. */
+#define REJOIN_DIVISOR 4
 
 struct workload_checkup {
     struct timeline_item *item;
@@ -118,6 +120,49 @@ static const char *silent_server(const struct workload_checkup *c)
         }
     }
     return NULL;
+}
+
+/* What the history shows of a server. */
+enum role { NEVER_ASKED, STANDBY, MEMBER };
+
+/* A server is a standby if operations at it have ended before the first fault, and all have failed. */
+static enum role role_of(const struct workload_checkup *c, const char *server)
+{
+    enum role role = NEVER_ASKED;
+    for (uint32_t i = 0; i < c->history->count; i++) {
+        const struct operation *each = &c->history->operations[i];
+        if (strcmp(each->is.server, server) != 0) {
+            continue;
+        }
+        const bool is_early =
+            each->completed != HISTORY_NEVER && each->completed_at < c->faults.first;
+        if (is_early && each->is.type == OPERATION_OK) {
+            return MEMBER;
+        }
+        role = is_early || role == STANDBY ? STANDBY : MEMBER;
+    }
+    return role;
+}
+
+/* Returns whether a full checkup still waits for a server that has not answered since the faults.
+ * Such a server may be rejoining, unless one was a standby before: the two may have swapped roles.
+ * The user's client has to have asked the server at some time. */
+static bool awaits_rejoin(const struct workload_checkup *c)
+{
+    const sim_time until = c->began_at + ((c->limit - c->began_at) / REJOIN_DIVISOR);
+    uint32_t silent = 0, standbys = 0;
+    if (c->as->checkup != SCENARIO_CHECKS_WRITES || c->faults.first == SIM_NEVER ||
+        sim_now(c->world->sim) >= until) {
+        return false;
+    }
+    for (uint32_t i = 0; i < c->count && c->count > 1; i++) {
+        const char *name = name_of(c, c->from, i);
+        const enum role role = role_of(c, name);
+        standbys += role == STANDBY;
+        silent += c->read != NULL ? c->answers[i] == HISTORY_NEVER
+                                  : role != NEVER_ASKED && !has_answered(c, name);
+    }
+    return silent > standbys;
 }
 
 struct lists {
@@ -381,8 +426,9 @@ static struct workload_order next_judged(struct workload_checkup *c)
         give_up_judging(c, &text);
         return next_plain(c);
     }
-    if (now < c->limit && (falls_short(c, &text) || compare_lists(c).differ ||
-                           (silent_server(c) != NULL && c->round < STANDBY_ROUNDS))) {
+    if (now < c->limit &&
+        (falls_short(c, &text) || compare_lists(c).differ ||
+         (silent_server(c) != NULL && (c->round < STANDBY_ROUNDS || awaits_rejoin(c))))) {
         return wait_until(c->next_at);
     }
     conclude(c);
@@ -419,7 +465,7 @@ bool workload_checkup_needs_client(struct workload_checkup *c)
     const char *missing = missing_server(c);
     bool awaits = c->read == NULL &&
                   ((lacks_read(c) && op_history_tally(c->history, 0, SIM_NEVER, NULL).reads > 0) ||
-                   (missing != NULL && has_any(shown(c, false, missing))));
+                   (missing != NULL && has_any(shown(c, false, missing))) || awaits_rejoin(c));
     /* The last quarter of the time is left for the checkup's own reads. */
     return (awaits || lacks_write(c)) && c->faults.first != SIM_NEVER &&
            sim_now(c->world->sim) < c->limit - ((c->limit - c->began_at) / 4) &&

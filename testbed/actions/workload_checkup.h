@@ -17,7 +17,9 @@
  *  U4. The checkup ends before the run does. If that leaves it less than half of its time, it
  *      cannot fail.
  *  U5. The first `list` is repeated at once. If the repetition is empty, `list` is assumed to
- *      drain a queue, and only the first result counts. */
+ *      drain a queue, and only the first result counts.
+ *  U6. A full checkup waits a quarter of its time for a server that has not answered since the
+ *      faults, and keeps the user's client running for that. */
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 

@@ -111,7 +111,7 @@ static void on_ended(struct agent_job *job)
     bool succeeded = job->state == JOB_EXITED && job->status == 0;
     if (client->is_own) {
         if (job->state == JOB_EXITED && !w->is_in_checkup) {
-            numbers_say_exit(w->world->agents, job);
+            numbers_say_exit(w->world->agents, job, 1);
         }
     } else if (succeeded &&
                (client->event.f == OPERATION_READ || client->event.f == OPERATION_LIST)) {

@@ -66,6 +66,11 @@ void agent_log(struct agent *agent, uint32_t origin, int64_t service, struct age
     }
     const char *end = bytes + length;
     while (agent->lines <= AGENTS_LINES_MAX && agent_next_line(line, &bytes, end, text)) {
+        if (line->writer != NULL) {
+            char named[2 * sizeof text];
+            snprintf(named, sizeof named, "%.*s: %s", RECORD_TEXT_MAX / 2, line->writer, text);
+            agent_clean(named, strlen(named), text);
+        }
         if (agent->lines++ < AGENTS_LINES_MAX) {
             agents_say(agent->all, GUEST_OUTPUT, origin, &service, text);
         } else {

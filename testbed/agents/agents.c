@@ -92,6 +92,7 @@ void agents_run(struct agents *agents, struct agent_job *job)
         link = &(*link)->next;
     }
     *link = job;
+    job->lines[0].writer = job->lines[1].writer = job->names_vm ? agent->vm->name : NULL;
     job->number = agent->next_job++ % JOB_NUMBERS;
     agent_ring(agents, job->vm);
 }

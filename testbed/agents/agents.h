@@ -75,6 +75,7 @@ void agents_answer_fence(struct agents *agents, uint32_t vm, const char *id,
 /* ---- jobs ---- */
 
 struct agent_line {
+    const char *writer; /* A name to record before each line, or NULL. */
     char bytes[AGENTS_LINE_BYTES];
     uint32_t length;
 };
@@ -86,6 +87,7 @@ struct agent_job {
     const char *user;    /* The user who runs the command; may be NULL. */
     char *command;       /* Owned by the job, and freed by agents_forget. */
     bool logs_output;    /* Whether standard output is recorded as well as standard error. */
+    bool names_vm;       /* Each recorded line begins with the VM's name and ": ". */
     /* If set, this callback receives everything that the job writes. The output is then neither
      * kept, recorded nor counted (A2). */
     void (*hears)(struct agent_job *job, bool is_error, const char *bytes, size_t length);

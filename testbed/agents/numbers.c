@@ -32,11 +32,17 @@ struct numbers numbers_printed(const struct agent_job *job)
     return numbers;
 }
 
-void numbers_say_exit(struct agents *agents, const struct agent_job *job)
+void numbers_say_exit(struct agents *agents, const struct agent_job *jobs, uint32_t count)
 {
-    struct numbers numbers = numbers_printed(job);
-    bool has_value = numbers.are_all && numbers.count == 1;
-    const int64_t values[] = {job->status, has_value, has_value ? numbers.values[0] : 0};
-    agents_say(agents, GUEST_EXIT, job->origin, values, "");
-    free(numbers.values);
+    int64_t status = 0, value = 0;
+    bool has_value = true;
+    for (uint32_t i = 0; i < count; i++) {
+        struct numbers numbers = numbers_printed(&jobs[i]);
+        has_value &= numbers.are_all && numbers.count == 1 && (i == 0 || *numbers.values == value);
+        value = has_value ? *numbers.values : 0;
+        status = status != 0 ? status : jobs[i].status;
+        free(numbers.values);
+    }
+    const int64_t values[] = {status, has_value, value};
+    agents_say(agents, GUEST_EXIT, jobs->origin, values, "");
 }

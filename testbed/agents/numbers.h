@@ -13,7 +13,8 @@ struct numbers {
 };
 
 struct numbers numbers_printed(const struct agent_job *job);
-/* Records a job's exit status and, if the job printed exactly one number, that number. */
-void numbers_say_exit(struct agents *agents, const struct agent_job *job);
+/* Records one exit for jobs with the same origin: the first status that is not 0 and, if each job
+ * printed exactly one number and all the same, that number. */
+void numbers_say_exit(struct agents *agents, const struct agent_job *jobs, uint32_t count);
 
 #endif

@@ -16,9 +16,10 @@ struct guest_log {
     FILE *const *out;
 };
 
-/* Returns the VM in which an `exec` or `workload` item runs its commands, or SIM_NONE for any
- * other part. */
-static uint32_t vm_of_command(const struct scenario *scenario, struct scenario_part part)
+/* Returns the VM in which an `exec` or `workload` item wrote the line, or SIM_NONE for any other
+ * part. */
+static uint32_t vm_of_command(const struct scenario *scenario, struct scenario_part part,
+                              const char *line)
 {
     if (part.kind != SCENARIO_ACTION) {
         return SIM_NONE;
@@ -26,7 +27,10 @@ static uint32_t vm_of_command(const struct scenario *scenario, struct scenario_p
     const struct scenario_exec *exec = scenario_exec_of(&scenario->timeline[part.index]);
     const struct scenario_workload *workload =
         scenario_workload_of(&scenario->timeline[part.index]);
-    return exec != NULL ? exec->vm : workload != NULL ? workload->vm : SIM_NONE;
+    if (exec != NULL) {
+        return scenario_exec_writer(scenario, exec, &line);
+    }
+    return workload != NULL ? workload->vm : SIM_NONE;
 }
 
 /* Prints one log line, unless it is filtered out. `service` is -1 if the line is not from a
@@ -39,7 +43,7 @@ static void print_line(const struct guest_log *log, const struct record *record,
     bool of_service = service >= 0 && part.kind == SCENARIO_VM;
     if (*log->out == NULL ||
         (log->vm != SIM_NONE &&
-         (of_service ? part.index : vm_of_command(log->world->scenario, part)) != log->vm)) {
+         (of_service ? part.index : vm_of_command(log->world->scenario, part, text)) != log->vm)) {
         return;
     }
     terminal_print(*log->out, "%4" PRId64 ".%06" PRId64 " %s%s%s%s%s\n", record->time / SIM_S,

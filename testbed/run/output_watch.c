@@ -22,14 +22,15 @@ static void take_line(const struct watch *watch, const struct record *record, in
     struct scenario_part writer = judge_part_of(watch->world->timeline->judge, record->origin);
     const struct scenario_exec *exec =
         writer.kind == SCENARIO_ACTION ? scenario_exec_of(&scenario->timeline[writer.index]) : NULL;
+    const char *line = record->text;
     if (exec != NULL) {
-        writer = (struct scenario_part){SCENARIO_VM, exec->vm};
+        writer = (struct scenario_part){SCENARIO_VM, scenario_exec_writer(scenario, exec, &line)};
     }
     if (!fault_has_part(&watch->pattern.vms, writer)) {
         return;
     }
     const char *name = service >= 0 ? scenario->vms[writer.index].guest.programs[service].name : "";
-    if (output_pattern_matches(&watch->pattern, name, record->text)) {
+    if (output_pattern_matches(&watch->pattern, name, line)) {
         watch->listener(watch->context, record);
     }
 }

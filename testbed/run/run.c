@@ -26,6 +26,7 @@
 #include "testbed/run/run_parts.h"
 #include "testbed/run/run_samples.h"
 #include "testbed/run/run_scale.h"
+#include "testbed/run/start_limit.h"
 #include "testbed/run/timeline.h"
 #include "testbed/run/timeline_branch.h"
 #include "testbed/run/timeline_calls.h"
@@ -52,6 +53,7 @@ struct run {
     struct judge *judge;
     struct oracles *oracles;
     struct timeline *timeline;
+    struct start_limit *start_limit;
     struct recording_writer *writer;
     struct run_samples *samples; /* NULL without a recording */
     struct move_samples *moves;
@@ -340,6 +342,7 @@ struct run *run_new(const struct run_options *options, char *why, size_t why_cap
                            run->world->control_origin);
     run->oracles = oracles_new(simulated(run), run->world->recorder);
     run->timeline = timeline_new(run->world, run->judge, &run->options.sweep);
+    run->start_limit = start_limit_watch(run->timeline);
     if (run->driven != NULL) {
         options->driver->attach(run->driven, run->timeline, run->oracles);
     } else {
@@ -590,11 +593,18 @@ static void describe_end(void *context, char *out, size_t capacity)
              now / (uint64_t)SIM_S, now % (uint64_t)SIM_S, (long long)run->options.scenario->seed);
 }
 
-static void check_services(const struct run *run)
+/* Fails the oracle `services` if a service has reached its start limit, or has stayed down. */
+static void check_services(struct run *run)
 {
     const struct world *world = run->world;
+    const char *failure = start_limit_failure(run->start_limit);
     struct report_text why = {0};
-    if (world->agents != NULL && judge_servers_stayed_down(run->judge, sim_now(world->sim), &why)) {
+    if (failure != NULL) {
+        run->ended = "a service reached its start-limit";
+        report_add(&why, "%.*s", (int)RECORD_TEXT_MAX, failure);
+    }
+    if (failure != NULL || (world->agents != NULL &&
+                            judge_servers_stayed_down(run->judge, sim_now(world->sim), &why))) {
         agents_say(world->agents, GUEST_CHECKUP, world->control_origin,
                    (const int64_t[]){GUEST_CHECKUP_FAILED, HISTORY_NEVER}, why.bytes);
     }

@@ -21,32 +21,34 @@ static struct guest *guest_of(const struct oracle_run *oracle, uint32_t vm)
     return vm != SIM_NONE ? (struct guest *)oracle->state + vm : NULL;
 }
 
-/* Returns the guest in which the record's `exec` runs, or NULL if the record is not from an
- * `exec`. */
-static void *find_exec(void *context, const struct record *record)
+/* Counts the record's `exec`, if it is one, as running in its guests or as ended. */
+static void count_exec(const struct oracle_run *oracle, const struct record *record, bool starts)
 {
-    const struct oracle_run *oracle = context;
     uint32_t item = oracle_index(oracle, record->origin, SCENARIO_ACTION);
     const struct scenario_exec *exec =
         item != SIM_NONE ? scenario_exec_of(&oracle->scenario->timeline[item]) : NULL;
-    return exec != NULL ? guest_of(oracle, exec->vm) : NULL;
-}
-
-static void take_exec_start(void *context, const struct record *record)
-{
-    struct guest *guest = context;
-    (void)record;
-    guest->exec_count++;
-    guest->overlapped_exec = UINT32_MAX;
-}
-
-static void take_exec_end(void *context, const struct record *record)
-{
-    struct guest *guest = context;
-    (void)record;
-    if (guest->exec_count > 0) {
-        guest->exec_count--;
+    if (exec == NULL || scenario_exec_only_syncs(exec)) {
+        return;
     }
+    for (uint32_t i = 0; i < exec->vms.count; i++) {
+        struct guest *guest = guest_of(oracle, exec->vms.items[i].index);
+        if (starts) {
+            guest->exec_count++;
+            guest->overlapped_exec = UINT32_MAX;
+        } else if (guest->exec_count > 0) {
+            guest->exec_count--;
+        }
+    }
+}
+
+static void take_action_start(void *context, const struct record *record)
+{
+    count_exec(context, record, true);
+}
+
+static void take_action_end(void *context, const struct record *record)
+{
+    count_exec(context, record, false);
 }
 
 static void take_disk_trouble(void *context, const struct record *record)
@@ -100,8 +102,8 @@ static void take_checkup(void *context, const struct record *record)
 }
 
 static const struct reading readings[] = {
-    READS_INTO(run_record_kinds[RUN_ACTION_STARTS], find_exec, take_exec_start),
-    READS_INTO(run_record_kinds[RUN_ACTION_ENDS], find_exec, take_exec_end),
+    READS(run_record_kinds[RUN_ACTION_STARTS], take_action_start),
+    READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
     READS(guest_record_kinds[GUEST_DISK_TROUBLE], take_disk_trouble),
     READS(guest_record_kinds[GUEST_SERVICE], take_service),
     READS(guest_record_kinds[GUEST_CHECKUP], take_checkup),
