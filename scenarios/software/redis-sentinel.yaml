@@ -21,6 +21,9 @@ vms:
             printf '%s\n' 'protected-mode no' 'appendonly yes' 'appendfsync always' 'repl-diskless-sync-delay 0' >redis.conf
             [ {name} = redis1 ] || echo 'replicaof redis1 6379' >>redis.conf
           run: redis-server /data/redis.conf
+          offers:
+            - redis-cli bgrewriteaof
+            - {run: redis-cli client pause 60000 write, undo: redis-cli -e client unpause}
         sentinel:
           setup: >
             printf 'sentinel %s\n' 'resolve-hostnames yes' 'monitor db redis1 6379 $quorum'

@@ -319,6 +319,10 @@ static double look_at_limits(struct jobs *jobs)
 {
     double now = wall_clock_seconds(), next = -1;
     double deadline = jobs->options->deadline;
+    if (jobs->options->time_left != NULL) {
+        double asked = now + jobs->options->time_left(jobs->options->context);
+        deadline = deadline > 0 && deadline < asked ? deadline : asked;
+    }
     if (now < deadline) {
         next = deadline - now;
     }

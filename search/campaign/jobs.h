@@ -36,6 +36,8 @@ struct jobs_options {
     double cpu_limit;  /* the same in CPU seconds of the job's own process */
     double deadline;   /* of wall_clock_seconds, when all are ended as in J3; 0: none */
     bool any_order;    /* `done` is called as soon as a job has ended */
+    /* In the parent: the seconds after which to ask again, or 0 to end all as at the deadline. May be NULL. */
+    double (*time_left)(void *context);
     /* In the parent, at least once a second while jobs run. May be NULL. */
     void (*tick)(void *context);
     /* In the child: does job `index`, writes its result to `out`, returns its exit status. */

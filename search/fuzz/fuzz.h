@@ -76,8 +76,9 @@ struct fuzz_subject {
     uint64_t checked, fully_checked;
     const char *unjudged_folder; /* The folder of plans not fully judged; NULL if none was kept. */
     uint64_t injected[CATALOG_ROWS_MAX];
-    uint64_t judged[ORACLES]; /* The number of plans that each oracle judged. */
-    double cpu_limit;         /* The CPU seconds allowed for each run. */
+    uint64_t judged[ORACLES];  /* The number of plans that each oracle judged. */
+    double cpu_limit;          /* The CPU seconds allowed for each run. */
+    double fault_free_seconds; /* The CPU time of the scenario's run as it is written. */
     double wall_seconds;
     struct scale_note scale;
     bool is_expensive; /* The run without faults predicts slow plans. */

@@ -39,7 +39,7 @@ const char *fuzz_output_type(int status)
 static const char *unknown_reason(const struct fuzz_subject *subject)
 {
     if (subject->out_of_time) {
-        return "the time of --for was over before a plan had ended";
+        return "the time of --for or --cpu-time was over before a plan had ended";
     }
     if (subject->unsupported > 0) {
         return "the script needs what is not simulated";

@@ -8,6 +8,7 @@
 #include "search/fuzz/finding.h"
 #include "search/fuzz/fuzz_evidence.h"
 #include "search/fuzz/plans/schedule.h"
+#include "search/fuzz/plans/server_repeats.h"
 #include "search/fuzz/trials/booted.h"
 #include "search/fuzz/trials/guest_tracer.h"
 #include "sim/assert.h"
@@ -16,7 +17,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <time.h>
 
 /* The bounds on the size of a generation of mutated plans. Generations start small for early
  * feedback, and then grow to keep many processors busy. */
@@ -30,6 +30,8 @@
 #define HANG_MIN_SECONDS        10.0
 /* When the time of --for is over, runs in progress may take this much longer. */
 #define GRACE_SECONDS 3.0
+/* With --cpu-time, plans of servers may exceed it by this share, or by one ordinary plan. */
+#define GRACE_SHARE 0.05
 
 /* A job is sized to take at most 1/JOB_TIME_DIVISOR of the remaining time, which limits the work lost
  * when --for ends the job. */
@@ -56,7 +58,8 @@ struct search {
     struct fuzz_subject *subject;
     struct schedule *schedule;
     uint64_t next;  /* The index, in the subject's series, of the next plan to put into a batch. */
-    uint64_t count; /* The number of plans to run. */
+    uint64_t count; /* The number of plans to run, plus those that have been left out. */
+    struct server_repeats repeats;
     /* The current generation of mutated plans, as series indices from `generation_begin` up to but
      * excluding `generation_end`. */
     uint64_t generation_begin, generation_end;
@@ -70,6 +73,7 @@ struct search {
      * depends on their results. */
     uint64_t plan_to_print;
     double deadline;
+    double grace_seconds; /* The share GRACE_SHARE of the subject's time. */
     /* The runner's totals before the subject's first plan. */
     uint64_t runs_before;
     double cpu_before;
@@ -79,8 +83,7 @@ struct search {
 /* Returns the seconds on the clock that limits the campaign: CPU time or wall time. */
 static double campaign_seconds(const struct fuzz *fuzz)
 {
-    return fuzz->options.counts_cpu ? fuzz->runner.cpu_seconds + ((double)clock() / CLOCKS_PER_SEC)
-                                    : wall_clock_seconds();
+    return fuzz->options.counts_cpu ? trial_cpu_seconds(&fuzz->runner) : wall_clock_seconds();
 }
 
 /* Saves the results so far (Z5). The search goes on after a failure, for a later save may
@@ -200,9 +203,10 @@ static void record_coverage(struct search *search, const struct draft *draft,
 {
     struct fuzz_subject *subject = search->subject;
     /* A plan with a targeted fault cannot be a parent, because a stored parent cannot hold a
-     * call trigger. */
+     * call trigger. Nor can it hold a settled start. */
     bool can_be_parent = search->fuzz->options.mutates && trial->plan.count > 0 &&
-                         draft->step != DRAFT_TARGETED_FAULT && !trial_failed(&trial->verdict);
+                         draft->step != DRAFT_TARGETED_FAULT && !trial->plan.starts_settled &&
+                         !trial_failed(&trial->verdict);
     if (trial->plan.has_targeted_fault && !trial->verdict.missed_call) {
         point_feature(subject, &draft->point)->plans++;
     }
@@ -242,13 +246,34 @@ static void conclude_coverage(struct fuzz *fuzz, struct fuzz_subject *subject)
     }
 }
 
+static void add_remark(struct fuzz_subject *subject, const char *text, uint64_t plans)
+{
+    if (plans > 0) {
+        coverage_feature(&subject->coverage, FEATURE_REMARK, text)->plans += plans;
+    }
+}
+
+/* Extends the subject's series up to the plan with this number, and counts the plans that were left
+ * out before it. */
+static void extend_series(struct fuzz_subject *subject, uint64_t number)
+{
+    struct fuzz_series *series = subject->tried;
+    const uint64_t index = (number - series->after - 1) / series->shard_count;
+    add_remark(subject, "the faults kept giving a known finding, so the plan was left out",
+               index - series->count);
+    series->count = index + 1;
+}
+
 /* Adds a finished plan to the subject's counters, and records a finding if the plan failed. */
 static void count_plan(struct search *search, uint32_t index, const struct trial *trial)
 {
     struct fuzz_subject *subject = search->subject;
     bool failed = trial_failed(&trial->verdict);
     subject->plans++;
-    subject->tried->count++;
+    extend_series(subject, search->drafts[index]->number);
+    add_remark(subject, "the start was settled: the servers had synced before the faults",
+               trial->plan.starts_settled);
+    add_remark(subject, "a partition was aimed at the server that leads", trial->plan.parts_leader);
     subject->mutated += search->draft_parents[index] != NULL;
     subject->failed += failed;
     subject->ended_early += trial->verdict.ended_early;
@@ -273,17 +298,41 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     search->is_over = finding != NULL && !finding->known && search->fuzz->options.fail_fast;
 }
 
+/* Sets the CPU time at which the plans of servers are interrupted. An ordinary plan costs as much as
+ * the run without faults, or as the plans so far if they are cheaper. */
+static void set_cpu_deadline(const struct search *search)
+{
+    const struct fuzz_subject *subject = search->subject;
+    struct trial_runner *runner = &search->fuzz->runner;
+    if (search->deadline == 0 || !search->fuzz->options.counts_cpu || !subject->rules.has_servers) {
+        return;
+    }
+    double ordinary = subject->fault_free_seconds;
+    if (subject->plans > 0) {
+        ordinary =
+            MIN(ordinary, (runner->cpu_seconds - search->cpu_before) / (double)subject->plans);
+    }
+    runner->cpu_deadline = search->deadline + MAX(search->grace_seconds, ordinary);
+}
+
 /* Handles the result of one plan, and passes the injection points of a tracing run to the
  * schedule. Returns whether the search continues. */
 static bool on_plan_done(void *context, uint32_t index, const struct trial *trial)
 {
     struct search *search = context;
     const struct draft *draft = search->drafts[index];
+    if (draft->measures_window && !trial_failed(&trial->verdict)) {
+        schedule_set_settled_window(search->schedule, &trial->verdict.window);
+    }
     if (draft->traces_calls && !trial_failed(&trial->verdict)) {
         schedule_add_points(search->schedule, draft, trial->points, trial->point_count);
     }
     if (is_in_shard(search, draft->number)) {
         record_coverage(search, draft, trial);
+    }
+    if (is_in_shard(search, draft->number) && search->subject->rules.has_servers) {
+        server_repeats_note(&search->repeats, draft, &trial->plan,
+                            trial->verdict.failure.signature);
     }
     if (is_in_shard(search, draft->number) && search->plan_to_print == 0) {
         count_plan(search, index, trial);
@@ -292,6 +341,7 @@ static bool on_plan_done(void *context, uint32_t index, const struct trial *tria
         campaign_seconds(search->fuzz) >= search->deadline) {
         search->is_over = true;
     }
+    set_cpu_deadline(search);
     return !search->is_over;
 }
 
@@ -299,8 +349,11 @@ static bool on_plan_done(void *context, uint32_t index, const struct trial *tria
  * Returns the run's verdict. */
 static struct trial_verdict measure_window(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
-    struct trial_batch batch = {.sketch = &subject->sketch, .count = 1};
+    struct trial_batch batch = {
+        .sketch = &subject->sketch, .count = 1, .finds_leader = subject->rules.has_servers};
+    const double cpu_before = fuzz->runner.cpu_seconds;
     struct trial_verdict verdict = trial_run(&fuzz->runner, &batch);
+    subject->fault_free_seconds = fuzz->runner.cpu_seconds - cpu_before;
     fuzz->runner.recovery_ns = subject->rules.recovery_ns;
     subject->rules.servers = verdict.window;
     subject->rules.window_ns =
@@ -399,7 +452,7 @@ static bool may_continue(const struct search *search)
 }
 
 /* Returns the parent to mutate in place of this draft, or NULL if the draft runs unchanged. Only
- * random plans are replaced. It starts a new generation when necessary. */
+ * random plans other than partitions are replaced. It starts a new generation when necessary. */
 static const struct plan_parent *mutation_parent(struct search *search, const struct draft *draft)
 {
     if (!search->fuzz->options.mutates || !is_in_shard(search, draft->number)) {
@@ -410,24 +463,45 @@ static const struct plan_parent *mutation_parent(struct search *search, const st
         search->generation_end += begin_generation(search);
     }
     const struct plan_parent *parent = &search->parents[search->next - search->generation_begin];
-    bool is_random = draft->step == DRAFT_FAULTS && !draft->traces_calls;
+    bool is_random = draft->step == DRAFT_FAULTS && !draft->traces_calls && !draft->parts_servers;
     return is_random && parent->plan.count > 0 ? parent : NULL;
+}
+
+/* Turns a sketch of the subject into the draft's plan, or into a mutation of `parent` unless that is
+ * NULL. */
+static struct plan write_plan(const struct fuzz_subject *subject, struct sketch *sketch,
+                              const struct draft *draft, const struct plan_parent *parent)
+{
+    if (parent != NULL) {
+        return plan_write(sketch, &subject->worlds, &subject->rules, draft->number, parent);
+    }
+    struct scenario *scenario = NULL;
+    const struct plan plan =
+        planner_finish(planner_new(sketch, &subject->worlds, &subject->rules, draft), &scenario);
+    scenario_free(scenario);
+    return plan;
 }
 
 /* Writes the plan that --plan asks for into the subject's sketch, and ends the search. */
 static void write_requested_plan(struct search *search, const struct draft *draft)
 {
-    struct fuzz_subject *subject = search->subject;
-    const struct plan_parent *parent = mutation_parent(search, draft);
-    struct scenario *scenario = NULL;
-    if (parent != NULL) {
-        plan_write(&subject->sketch, &subject->worlds, &subject->rules, draft->number, parent);
-    } else {
-        planner_finish(planner_new(&subject->sketch, &subject->worlds, &subject->rules, draft),
-                       &scenario);
-    }
-    scenario_free(scenario);
+    (void)write_plan(search->subject, &search->subject->sketch, draft,
+                     mutation_parent(search, draft));
     search->is_over = true;
+}
+
+/* Returns whether the plan is left out because it would probably repeat a finding. */
+static bool is_left_out(const struct search *search, const struct draft *draft,
+                        const struct plan_parent *parent)
+{
+    if (!search->repeats.has_repeats || draft_informs_schedule(draft) || draft->text != NULL) {
+        return false;
+    }
+    struct sketch copy = {.root = search->subject->sketch.root};
+    copy.root = sketch_save(&copy);
+    const struct plan plan = write_plan(search->subject, &copy, draft, parent);
+    sketch_close(&copy);
+    return server_repeats_leave_out(&search->repeats, search->subject->rules.seed, draft, &plan);
 }
 
 /* Runs drafts up to the end of the round or of the generation. Returns the number of drafts
@@ -445,10 +519,14 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
         if (draft->number == search->plan_to_print || (starts_generation && size > 0)) {
             break;
         }
-        if (in_shard || (draft->traces_calls && search->fuzz->runner.run_script == NULL)) {
-            search->draft_parents[size] = mutation_parent(search, draft);
+        const struct plan_parent *parent = mutation_parent(search, draft);
+        search->next += in_shard;
+        if (in_shard && is_left_out(search, draft, parent)) {
+            search->count += search->count < UINT64_MAX;
+        } else if (in_shard ||
+                   (draft_informs_schedule(draft) && search->fuzz->runner.run_script == NULL)) {
+            search->draft_parents[size] = parent;
             search->drafts[size++] = draft;
-            search->next += in_shard;
             first_fork = draft->text != NULL ? MIN(first_fork, draft->from) : first_fork;
         }
     }
@@ -494,6 +572,7 @@ static void run_plans(struct search *search)
     SIM_ASSERT(search->drafts != NULL && search->draft_parents != NULL);
     const struct draft *const *drafts = search->fuzz->options.given_drafts;
     uint32_t left = drafts != NULL ? (uint32_t)search->count : 0;
+    set_cpu_deadline(search);
     while (search->next < search->count && may_continue(search)) {
         if (left == 0) {
             drafts = schedule_round(search->schedule, &left);
@@ -503,6 +582,7 @@ static void run_plans(struct search *search)
         left -= consumed;
     }
     schedule_free(search->schedule);
+    server_repeats_close(&search->repeats);
     free((void *)search->drafts);
     free((void *)search->draft_parents);
     free(search->parents);
@@ -521,7 +601,7 @@ static uint64_t shard_plan_count(const struct fuzz_options *options)
 static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
     double began = campaign_seconds(fuzz);
-    fuzz->runner.deadline = 0;
+    fuzz->runner.deadline = fuzz->runner.cpu_deadline = 0;
     for (struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         save(fuzz); /* Shrinking may boot guests in this process. */
         fuzz->line.stage = FUZZ_SHRINKING;
@@ -582,6 +662,7 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
                                    .subject = subject,
                                    .count = shard_plan_count(&fuzz->options),
                                    .deadline = has_time_limit ? subject_deadline : 0,
+                                   .grace_seconds = GRACE_SHARE * (subject_deadline - now),
                                    .runs_before = fuzz->runner.runs,
                                    .cpu_before = fuzz->runner.cpu_seconds});
         subject->out_of_time = subject->plans == 0 && trial_is_overdue(&fuzz->runner);

@@ -217,7 +217,7 @@ nodes: {node1..node2: {memory: 1GiB, nics: [lan]}}
 timeline: [{at: 0s, tcp-bulk: {from: node1, to: node2, bytes: 10TiB}}]
 END
 expect_exit 4 "$orrery" fuzz "$scratch/large.yaml" --for 100ms --artifacts "$scratch/found"
-expect_said "the time of --for was over"
+expect_said "the time of --for or --cpu-time was over"
 
 # A plan that makes a volume small gives its size unscaled, and so the disks still fit.
 cat >"$scratch/many.yaml" <<'END'

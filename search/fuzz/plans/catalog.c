@@ -421,6 +421,10 @@ const struct catalog_row catalog[] = {
      "fault: {between: $E, and: $T, partition: true, one-way: true, for: $D}"},
     {"servers-minority", FAMILY_NETWORK, SCENARIO_NODE, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {between: [$T, $N], and: $E, partition: true, for: $D}"},
+    /* Only server_offers.c draws the next two rows. */
+    {"command", FAMILY_ADMIN, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0, "exec: {vm: $T, $Y}"},
+    {"command-and-undo", FAMILY_ADMIN, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "exec: {vm: $T, $Y}; exec: {vm: $T, $Z, repairs: true}"},
     /* Only initiator_faults.c draws the next two rows. */
     {"path-lost", FAMILY_ARRAY, SCENARIO_LINK, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 1,
      "fault: {link: $T, loss: 100%, frames: tcp port 3260<||, direction: to>, for: $D}"},

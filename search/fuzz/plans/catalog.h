@@ -71,6 +71,7 @@ struct catalog_row {
      *     $H  the node of the target, a VM              $B  what restarts its software: kill or reboot
      *     $Q  all servers or most of them, or their nodes   $X  all servers
      *     $J  the connection of the segment at which the item starts
+     *     $Y  the keys of the command that the target offers as number `details`   $Z  those of its undo
      *     $A  the action of the target, an item of the timeline
      *     $G  a disk of the target, and a larger size; the same all through the pattern */
     const char *pattern;

@@ -111,8 +111,25 @@ struct draft {
     bool only_preempts; /* The step preempts threads instead of adding random faults. */
     bool parts_servers; /* The random faults begin with a partition between servers. */
     bool fails_storage; /* They begin with an outage between a guest and its LUN. */
+    /* Only for a draft without a parent: the servers sync their disks when the window begins
+     * (servers.h, V9), and the plan's run measures the window that follows. */
+    bool starts_settled, measures_window;
     /* A YAML map with `timeline` and `end` that replaces the random faults, or NULL. */
     const char *text;
 };
+
+static inline bool draft_starts_settled(const struct draft *draft)
+{
+    while (draft->parent != NULL) {
+        draft = draft->parent;
+    }
+    return draft->starts_settled;
+}
+
+/* Returns whether later plans depend on the run of this one, so that every shard needs it. */
+static inline bool draft_informs_schedule(const struct draft *draft)
+{
+    return draft->traces_calls || draft->measures_window;
+}
 
 #endif

@@ -129,6 +129,16 @@ static bool has_pool(const struct scenario *scenario)
     return false;
 }
 
+static bool has_offers(const struct scenario *scenario)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (servers_offer_count(scenario, vm) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether the scenario has what the row's traits require. */
 static bool supports_traits(const struct scenario *scenario, const struct catalog_row *row)
 {
@@ -163,6 +173,9 @@ static bool supports_variables(const struct scenario *scenario, const struct cat
         return false;
     }
     if (scenario->controller_count == 0 && catalog_uses(row, 'C')) {
+        return false;
+    }
+    if (catalog_uses(row, 'Y') && !has_offers(scenario)) {
         return false;
     }
     return !catalog_uses(row, 'Q') || servers_count_with_data(scenario) > 1;
@@ -349,6 +362,41 @@ static const char *repeated_action(const struct scenario_item *item, struct aren
                : NULL;
 }
 
+/* Returns the text in double quotes, escaped for YAML and for the variables of `vary`. */
+static const char *quoted(struct arena *arena, const char *text)
+{
+    char *out = arena_alloc(arena, (strlen(text) * strlen("\\x00")) + sizeof "\"\""), *end = out;
+    *end++ = '"';
+    for (; *text != '\0'; text++) {
+        if (*text == '\n') {
+            end = stpcpy(end, "\\n");
+        } else if ((unsigned char)*text < ' ') {
+            end += sprintf(end, "\\x%02x", (unsigned)*text);
+        } else {
+            end = stpcpy(end, *text == '$' ? "$" : *text == '"' || *text == '\\' ? "\\" : "");
+            *end++ = *text;
+        }
+    }
+    *end = '"';
+    return out;
+}
+
+/* Returns $Y, or $Z if `undoes` is set. Returns NULL if the target offers no such command. */
+static const char *offer_keys(struct writer *w, bool undoes)
+{
+    struct arena *arena = &w->sketch->arena;
+    const struct scenario_offer *offer = servers_offer(
+        w->scenario, injection_target(w->injection, w->scenario).index, w->injection->details);
+    if (offer == NULL || (offer->undo != NULL) != catalog_uses(&catalog[w->injection->row], 'Z')) {
+        return NULL;
+    }
+    return arena_print(
+        arena, "run: %s%s%s, timeout: %s", quoted(arena, undoes ? offer->undo : offer->run),
+        offer->user != NULL ? ", user: " : "",
+        offer->user != NULL ? quoted(arena, offer->user) : "",
+        sketch_time(w->sketch, undoes ? servers_undo_timeout(offer) : offer->timeout_ns));
+}
+
 /* Returns the text for the pattern variable with this letter (see catalog.h). */
 static const char *expand_variable(struct writer *w, char letter)
 {
@@ -388,6 +436,9 @@ static const char *expand_variable(struct writer *w, char letter)
     case 'W':
     case 'E':
         return guest_list(w, target.kind, target.index);
+    case 'Y':
+    case 'Z':
+        return offer_keys(w, letter == 'Z');
     case 'X':
         return all_servers(w);
     case 'Q':
@@ -522,6 +573,7 @@ const char *injection_text(const struct injection *injection, const struct scena
     const char *action = catalog[injection->row].pattern;
     if ((catalog_uses(&catalog[injection->row], 'A') && expand_variable(&w, 'A') == NULL) ||
         (catalog_uses(&catalog[injection->row], 'J') && expand_variable(&w, 'J') == NULL) ||
+        (catalog_uses(&catalog[injection->row], 'Y') && expand_variable(&w, 'Y') == NULL) ||
         needs_missing_disk(injection, scenario)) {
         return NULL;
     }

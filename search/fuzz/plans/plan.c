@@ -72,6 +72,18 @@ static void load_valid_sketch(struct planner *p)
     SIM_ASSERT(is_loaded);
 }
 
+/* Gives the plan a settled start. Returns false if the loader rejects that, as in a world whose ranges
+ * leave no server a disk. */
+static bool add_sync(struct planner *p)
+{
+    const struct yaml_node *item = servers_add_sync(p->sketch, p->scenario, &p->rules->servers);
+    const bool is_loaded = planner_try_load(p);
+    if (!is_loaded) {
+        sketch_remove(p->sketch, item);
+    }
+    return is_loaded;
+}
+
 /* Returns the key for the random draws of the draft's step. */
 static struct chance step_chance(uint64_t seed, const struct draft *draft)
 {
@@ -121,6 +133,7 @@ void planner_add(struct planner *planner, const struct draft *draft)
     if (is_root && planner->rules->has_servers) {
         load_valid_sketch(planner);
         planner->original_end = planner->scenario->end;
+        planner->plan.starts_settled = draft->starts_settled && add_sync(planner);
     }
     planner->plan.healed_at = planner_healed_at(planner);
     planner_set_end(planner);

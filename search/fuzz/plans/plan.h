@@ -61,6 +61,8 @@ struct plan {
     sim_time changed_at, healed_at; /* When the last step begins, and when all faults are over. */
     /* The last step is a targeted fault at the draft's injection point. */
     bool has_targeted_fault;
+    bool starts_settled;   /* The timeline has the sync of servers.h, V9. */
+    bool parts_leader;     /* A partition is aimed at the server that leads. */
     uint32_t ending_items; /* The number of items of the ending, which follow the injections. */
     uint32_t count;
     struct injection injections[PLAN_FAULTS_MAX]; /* In the order in which they were drawn. */

@@ -7,6 +7,7 @@
 #include "language/scenario_load.h"
 #include "language/scenario_timeline.h"
 #include "search/fuzz/plans/budget.h"
+#include "search/fuzz/plans/server_effects.h"
 #include "search/fuzz/plans/stress_settings.h"
 
 #include <string.h>
@@ -53,7 +54,8 @@ void planner_set_end(struct planner *p)
 {
     if (p->rules->has_servers) {
         servers_set_end(p->sketch, &p->original_end, p->plan.window_ns,
-                        planner_healed_at(p) - p->plan.window_ns, p->rules->recovery_ns,
+                        planner_healed_at(p) + planner_offers_ns(p) - p->plan.window_ns,
+                        p->rules->recovery_ns,
                         p->plan.count > 0 ? p->rules->servers.checkup_ns : 0);
         return;
     }
@@ -171,7 +173,8 @@ static bool is_allowed(const struct planner *p, const struct injection *next)
     if (!planner_allows_row(p, &catalog[next->row]) || !is_within_budget(p, next)) {
         return false;
     }
-    return !exhausts_restarts(p, next) && !affects_only_client(p, next) && !is_duplicate(p, next);
+    return !exhausts_restarts(p, next) && !affects_only_client(p, next) && !is_duplicate(p, next) &&
+           !planner_has_second_undo(p, next);
 }
 
 /* ---- adding a fault ---- */
@@ -181,9 +184,24 @@ const char *planner_part_name(struct planner *p, struct scenario_part part)
     return arena_print(&p->sketch->arena, "%s", scenario_part_name(p->scenario, part));
 }
 
+/* Returns whether, in a world with servers, one of the injected items can have no effect. */
+static bool has_futile_item(const struct planner *p, const struct scenario *loaded)
+{
+    if (!p->rules->has_servers || p->sketch->injected == 0) {
+        return false;
+    }
+    const char *first = yaml_tree_get(sketch_injected(p->sketch), "as")->text;
+    return !server_effects_are_possible(loaded, scenario_find(loaded, first).index,
+                                        p->rules->servers.end);
+}
+
 bool planner_try_load(struct planner *p)
 {
     struct scenario *loaded = sketch_load_tree(p->sketch);
+    if (loaded != NULL && has_futile_item(p, loaded)) {
+        scenario_free(loaded);
+        return false;
+    }
     if (loaded != NULL) {
         scenario_free(p->scenario);
         p->scenario = loaded;

@@ -73,7 +73,7 @@ sim_time planner_healed_at(const struct planner *p);
 /* Moves the sketch's end so that the recovery time follows the last fault (P4). */
 void planner_set_end(struct planner *p);
 /* Reloads `p->scenario` from the sketch. Returns false, and keeps the old scenario, if the
- * loader rejects the sketch. */
+ * loader rejects the sketch or a fault can have no effect on servers (server_effects.h). */
 bool planner_try_load(struct planner *p);
 /* Returns a copy of the part's name, which stays valid when the scenario is reloaded. */
 const char *planner_part_name(struct planner *p, struct scenario_part part);
@@ -123,6 +123,18 @@ bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_
 /* ---- server_partitions.c ---- */
 /* Adds a partition between servers, and often a follow-up fault. Returns whether it added anything. */
 bool planner_add_partition(struct planner *p);
+
+/* ---- server_offers.c ---- */
+/* In a third of the calls for a scenario with `offers`, adds one of these commands, and mostly faults
+ * that follow it. Returns whether it added anything. */
+bool planner_maybe_begin_with_offer(struct planner *p);
+/* Sometimes adds offered commands near the plan's faults, and always if it has none. */
+void planner_maybe_add_offers(struct planner *p);
+/* Returns whether `next` would be the plan's second command with an undo. Two such commands together
+ * might remove most members. */
+bool planner_has_second_undo(const struct planner *p, const struct injection *next);
+/* Returns how long the plan's commands may take. */
+sim_time planner_offers_ns(const struct planner *p);
 
 /* ---- overlaps.c ---- */
 /* Adds a sequence of overlapping faults (P15) to up to a third of the plans. Returns whether it

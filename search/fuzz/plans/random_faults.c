@@ -174,6 +174,9 @@ static bool maybe_add_pattern(struct planner *p, uint32_t count_max)
     if (may_overlap && planner_add_overlap(p)) {
         return true;
     }
+    if (planner_maybe_begin_with_offer(p)) {
+        return true;
+    }
     if (count_max > 1 && planner_maybe_add_fencing_faults(p)) {
         return true;
     }
@@ -264,6 +267,7 @@ void planner_add_random_faults(struct planner *p, const struct draft *draft)
     if (p->is_dense && p->plan.count < count_max) {
         planner_add_faults(p, count_max - p->plan.count);
     }
+    planner_maybe_add_offers(p);
     if (p->rules->has_servers && p->parent == NULL && one_in(p, 2)) {
         add_stutter(p);
     }

@@ -616,6 +616,11 @@ static void add_lanes(struct schedule *s, bool may_trace)
     }
 }
 
+void schedule_set_settled_window(struct schedule *schedule, const struct servers_window *window)
+{
+    server_rounds_set_settled_window(schedule->servers, window);
+}
+
 static void add_server_plans(struct schedule *s)
 {
     uint32_t count = 0;

@@ -40,6 +40,8 @@ const struct draft *const *schedule_round(struct schedule *schedule, uint32_t *c
  * their numbers. */
 void schedule_add_points(struct schedule *schedule, const struct draft *tracing_run,
                          const char *points, size_t count);
+/* Receives the window that a draft with `measures_window` has found, before its points. */
+void schedule_set_settled_window(struct schedule *schedule, const struct servers_window *window);
 void schedule_free(struct schedule *schedule);
 
 #endif

@@ -29,8 +29,9 @@ static uint32_t draw_server_node(struct planner *p, uint32_t except)
     return chosen;
 }
 
-/* Draws a partition. The row `partition` parts two members, between which the others are a bridge. */
-static struct injection draw_partition(struct planner *p)
+/* Draws a partition of the member on `node`. The row `partition` parts two members, between which
+ * the others are a bridge. */
+static struct injection draw_partition(struct planner *p, uint32_t node)
 {
     static const char *const shapes[] = {"server-isolated", "server-isolated", "server-cut-off",
                                          "server-deaf",     "partition",       "servers-minority"};
@@ -40,7 +41,7 @@ static struct injection draw_partition(struct planner *p)
     }
     struct injection next = {.row = catalog_named(shapes[draw(p, count)]), .start.at = p->from};
     next.duration = draw_outage(p);
-    next.target = draw_server_node(p, SIM_NONE);
+    next.target = node;
     next.details = draw_details(p);
     /* Make $N another server's node. */
     next.details += draw_server_node(p, next.target) - (next.details % p->scenario->node_count);
@@ -59,10 +60,18 @@ static void add_power_cut(struct planner *p, const struct injection *partition)
                               .duration = overlap + draw_outage(p)});
 }
 
+/* Repeats the partition. Half of the repetitions part another member, which may have taken over; they
+ * wait until the budget counts the previous member as back. */
 static void add_repetitions(struct planner *p, struct injection partition)
 {
     for (uint32_t left = 1 + draw(p, REPETITIONS_MAX); left > 0; left--) {
-        partition.start.at += partition.duration + planner_draw_duration(p);
+        const sim_time healed_at = partition.start.at + partition.duration;
+        if (one_in(p, 2)) {
+            partition = draw_partition(p, draw_server_node(p, partition.target));
+            partition.start.at = healed_at + REJOIN_NS;
+        } else {
+            partition.start.at = healed_at + planner_draw_duration(p);
+        }
         partition.duration = planner_draw_duration(p);
         planner_try_injection(p, partition);
     }
@@ -71,13 +80,19 @@ static void add_repetitions(struct planner *p, struct injection partition)
 bool planner_add_partition(struct planner *p)
 {
     enum { ALONE, POWER_CUT, REPEATED, OTHER_FAULT, FOLLOW_UPS };
+    const struct servers_window *window = &p->rules->servers;
+    /* With ranges, the leader of the first world may be on a node that this world lacks. */
+    const bool aims =
+        window->has_leader && servers_run_on(p->scenario, window->leader_node) && one_in(p, 2);
     uint32_t before = p->plan.count;
     for (uint32_t i = 0; i < ATTEMPTS_PER_FAULT && p->plan.count == before; i++) {
-        planner_try_injection(p, draw_partition(p));
+        const uint32_t node = aims ? window->leader_node : draw_server_node(p, SIM_NONE);
+        planner_try_injection(p, draw_partition(p, node));
     }
     if (p->plan.count == before) {
         return false;
     }
+    p->plan.parts_leader = aims;
     uint32_t follow_up = draw(p, FOLLOW_UPS);
     if (follow_up == POWER_CUT) {
         add_power_cut(p, &p->plan.injections[before]);

@@ -19,6 +19,10 @@
  * far (R1). */
 #define RANDOM_PLANS_MIN  4U
 #define ROUND_GROWS_EVERY 3U
+#define RANDOM_PLANS_MAX  128U
+/* The most plans in a round: random plans, as many targeted faults and storage outages, two runs
+ * without faults, and half as many partitions as all those. */
+#define ROUND_MAX ((((3 * RANDOM_PLANS_MAX) + 2) * 3 / 2) + 1)
 
 /* In a rank, a try at the same kind of point has this weight, on top of 1 for its family (R2). */
 #define RANK_TRIES_WEIGHT 2U
@@ -47,8 +51,11 @@ struct server_rounds {
     uint64_t draws;
     struct point_kind *kinds;
     struct segment_targets *segments;
+    /* The windows and this round's worlds, by `starts_settled`. A window is NULL until it is known. */
+    const struct servers_window *windows[2];
+    const struct draft *worlds[2];
     uint32_t kind_count, round, count;
-    struct draft drafts[SERVER_ROUND_MAX];
+    struct draft drafts[ROUND_MAX];
 };
 
 /* The priority of each fault kind at a call with each effect. Lower is sooner, and 0 means that
@@ -93,9 +100,23 @@ static struct point_kind *find_or_add_kind(struct server_rounds *r,
     return *link;
 }
 
+void server_rounds_set_settled_window(struct server_rounds *rounds,
+                                      const struct servers_window *window)
+{
+    if (window->begin < window->end) {
+        struct servers_window *copy = arena_alloc(rounds->arena, sizeof *copy);
+        *copy = *window;
+        rounds->windows[true] = copy;
+    }
+}
+
 void server_rounds_add_point(struct server_rounds *rounds, const struct draft *tracing_run,
                              const struct injection_point *point)
 {
+    const struct servers_window *window = rounds->windows[draft_starts_settled(tracing_run)];
+    if (window == NULL || point->at < window->begin) {
+        return;
+    }
     segment_targets_add_point(rounds->segments, tracing_run, point);
     if (point_is_segment(point)) {
         return;
@@ -165,10 +186,13 @@ static bool choose_targeted_fault(struct server_rounds *r, bool is_recovery, str
 
 /* ---- rounds ---- */
 
-/* Returns whether `a` comes before `b` in a round, which is in order of fork time (R1). With
- * ranges, each parent draft boots separately, so the plans of one parent stay together. */
+/* Returns whether `a` comes before `b` in a round, which is in order of start and of fork time (R1).
+ * With ranges, each parent draft boots separately, so the plans of one parent stay together. */
 static bool runs_before(const struct server_rounds *r, const struct draft *a, const struct draft *b)
 {
+    if (draft_starts_settled(a) != draft_starts_settled(b)) {
+        return draft_starts_settled(a);
+    }
     if (r->has_ranges && a->parent != b->parent) {
         return a->parent->number > b->parent->number;
     }
@@ -201,51 +225,39 @@ static sim_time fork_time(const struct servers_window *window, uint64_t slot)
     return roundup(window->begin, SIM_MS) + ((sim_time)slot * SIM_MS);
 }
 
+/* Returns whether a random plan has a settled start: it has one in each even turn, once that start is
+ * known (R5). */
+static bool is_settled_turn(const struct server_rounds *r, uint64_t turn)
+{
+    return r->windows[true] != NULL && turn % 2 == 0;
+}
+
 /* Adds `count` random plans whose forks are spread over the window, where possible just after
  * acknowledged changes. Some plans only vary the scheduling of threads. */
-static void add_random_plans(struct server_rounds *r, uint64_t first, uint64_t count,
-                             bool may_trace)
+static void add_random_plans(struct server_rounds *r, uint64_t count, bool may_trace)
 {
-    const struct servers_window *window = &r->rules->servers;
-    uint64_t span = fork_slots(window);
-    struct draft *world = arena_alloc(r->arena, sizeof *world);
-    *world = (struct draft){.step = DRAFT_WORLD, .number = first};
     for (uint64_t i = 0; i < count; i++) {
-        uint64_t slot = ((i * span) + draw(r, span)) / count;
-        add_draft(r, (struct draft){.parent = world,
+        const bool is_settled = is_settled_turn(r, i);
+        const uint64_t span = fork_slots(r->windows[is_settled]);
+        const uint64_t slot = ((i * span) + draw(r, span)) / count;
+        add_draft(r, (struct draft){.parent = r->worlds[is_settled],
                                     .step = DRAFT_FAULTS,
-                                    .from = fork_time(window, slot),
+                                    .from = fork_time(r->windows[is_settled], slot),
                                     .only_preempts = i % PREEMPT_EVERY == 1,
                                     .traces_calls = may_trace && i == TRACED_RANDOM_PLAN});
     }
 }
 
-/* Adds `count` plans that part the servers. They fork in the first half of the window, so that the
- * workload goes on during the partition. */
-static void add_partitions(struct server_rounds *r, uint64_t first, uint64_t count)
+/* Adds `count` plans like `model`, which fork in the first of `parts` equal parts of the window. */
+static void add_outages(struct server_rounds *r, uint64_t count, struct draft model, uint64_t parts)
 {
-    const struct servers_window *window = &r->rules->servers;
-    struct draft *world = arena_alloc(r->arena, sizeof *world);
-    *world = (struct draft){.step = DRAFT_WORLD, .number = first};
     for (uint64_t i = 0; i < count; i++) {
-        add_draft(r, (struct draft){.parent = world,
-                                    .step = DRAFT_FAULTS,
-                                    .from = fork_time(window, draw(r, fork_slots(window) / 2)),
-                                    .parts_servers = true});
-    }
-}
-
-/* Adds `count` plans that begin with an outage between a guest and its LUN. */
-static void add_storage_outages(struct server_rounds *r, uint64_t first, uint64_t count)
-{
-    const struct servers_window *window = &r->rules->servers;
-    struct draft *world = arena_alloc(r->arena, sizeof *world);
-    *world = (struct draft){.step = DRAFT_WORLD, .number = first};
-    for (uint64_t i = 0; i < count; i++) {
-        add_draft(r, (struct draft){.parent = world,
-                                    .step = DRAFT_FAULTS,
-                                    .from = fork_time(window, draw(r, fork_slots(window))),
-                                    .fails_storage = true});
+        const bool is_settled = is_settled_turn(r, i);
+        const struct servers_window *window = r->windows[is_settled];
+        model.parent = r->worlds[is_settled];
+        model.step = DRAFT_FAULTS;
+        model.from = fork_time(window, draw(r, fork_slots(window) / parts));
+        add_draft(r, model);
     }
 }
 
@@ -273,26 +285,65 @@ static void add_targeted_faults(struct server_rounds *r, uint64_t count, uint32_
     }
 }
 
+/* Returns whether the rules allow a fault that discards what a server has not synced. */
+static bool may_lose_unsynced_data(const struct plan_rules *rules)
+{
+    return plan_rules_allow(rules, FAMILY_MACHINE) || plan_rules_allow(rules, FAMILY_CALLS) ||
+           plan_rules_allow(rules, FAMILY_DISK);
+}
+
+/* Writes the round's runs without faults to `out`, and returns their number (R3, R5). */
+static uint32_t list_runs_without_faults(const struct server_rounds *r, bool may_trace,
+                                         struct draft out[2])
+{
+    const struct draft run = {
+        .step = DRAFT_WORLD, .from = r->rules->servers.begin, .traces_calls = may_trace};
+    uint32_t count = 0;
+    if (may_trace && (r->round == 0 || r->has_ranges)) {
+        out[count] = run;
+        out[count++].starts_settled = is_settled_turn(r, r->round);
+    }
+    if (r->round == 0 && r->rules->servers.may_settle && may_lose_unsynced_data(r->rules)) {
+        out[count] = run;
+        out[count].step = DRAFT_AS_WRITTEN;
+        out[count].starts_settled = out[count].measures_window = true;
+        count++;
+    }
+    return count;
+}
+
+static void begin_round(struct server_rounds *r, uint64_t first)
+{
+    r->chance = (struct chance){chance_at(chance_key(r->rules->seed, "fuzz.fork", ""), first)};
+    r->draws = r->count = 0;
+    for (uint32_t i = 0; i < 2; i++) {
+        struct draft *world = arena_alloc(r->arena, sizeof *world);
+        *world = (struct draft){.step = DRAFT_WORLD, .number = first, .starts_settled = i == 1};
+        r->worlds[i] = world;
+    }
+}
+
 const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t first,
                                        uint32_t *count)
 {
     struct server_rounds *r = rounds;
-    uint64_t size = MIN(RANDOM_PLANS_MIN + (first / ROUND_GROWS_EVERY), SERVER_ROUND_MAX / 3);
-    bool may_trace = (r->rules->families >> FAMILY_CALLS & 1U) != 0 && r->round < TRACING_ROUNDS;
+    uint64_t size = MIN(RANDOM_PLANS_MIN + (first / ROUND_GROWS_EVERY), RANDOM_PLANS_MAX);
+    bool may_trace = plan_rules_allow(r->rules, FAMILY_CALLS) && r->round < TRACING_ROUNDS;
     bool traces_recoveries = may_trace && r->round > 0 && r->rules->faults_max > 1;
-    r->chance = (struct chance){chance_at(chance_key(r->rules->seed, "fuzz.fork", ""), first)};
-    r->draws = r->count = 0;
-    add_random_plans(r, first, size, traces_recoveries);
+    struct draft last[2];
+    const uint32_t last_count = list_runs_without_faults(r, may_trace, last);
+    begin_round(r, first);
+    add_random_plans(r, size, traces_recoveries);
     add_targeted_faults(r, size, traces_recoveries ? TRACED_FAULTS : 0);
-    if (r->rules->servers.is_replicated && plan_rules_allow(r->rules, FAMILY_NETWORK)) {
-        add_partitions(r, first, MIN((r->count / 2) + 1, SERVER_ROUND_MAX - 1 - r->count));
-    }
     if (r->rules->servers.has_initiators && plan_rules_allow(r->rules, FAMILY_ARRAY)) {
-        add_storage_outages(r, first, MIN(size, SERVER_ROUND_MAX - 1 - r->count));
+        add_outages(r, size, (struct draft){.fails_storage = true}, 1);
     }
-    if (may_trace && (r->round == 0 || r->has_ranges)) {
-        r->drafts[r->count++] = (struct draft){
-            .step = DRAFT_WORLD, .from = r->rules->servers.begin, .traces_calls = true};
+    if (r->rules->servers.is_replicated && plan_rules_allow(r->rules, FAMILY_NETWORK)) {
+        /* They fork in the first half of the window, so that the workload goes on meanwhile. */
+        add_outages(r, ((r->count + last_count) / 2) + 1, (struct draft){.parts_servers = true}, 2);
+    }
+    for (uint32_t i = 0; i < last_count; i++) {
+        r->drafts[r->count++] = last[i];
     }
     r->round++;
     *count = r->count;
@@ -305,6 +356,7 @@ struct server_rounds *server_rounds_new(struct arena *arena, const struct plan_r
     struct server_rounds *rounds = arena_alloc(arena, sizeof *rounds);
     rounds->arena = arena;
     rounds->rules = rules;
+    rounds->windows[false] = &rules->servers;
     rounds->segments = segment_targets_new(arena, rules->seed);
     rounds->has_ranges = worlds->range_count > 0;
     return rounds;

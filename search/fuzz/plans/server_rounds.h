@@ -2,21 +2,21 @@
  *
  *  R1. A round has random plans, and equally many targeted faults at the injection
  *      points that tracing runs have found. Rounds start small, so that a short
- *      campaign covers the whole window. Plans are ordered by their fork times.
+ *      campaign covers the whole window. Plans are ordered by their starts and fork times.
  *  R2. Plans are expensive, so injection points are kept from round to round. Each targeted
  *      fault uses the least-tried pair of fault kind and point kind; faults tried at
  *      the same call and object count too.
  *  R3. The first tracing run has no faults. A few plans of the next rounds are traced too, and
  *      one targeted fault in four goes to a kind of point that only these plans have seen, which
  *      belongs to a recovery.
- *  R4. If the servers run on several nodes, a third of each round parts their network. */
+ *  R4. If the servers run on several nodes, at least a third of each round parts their network.
+ *  R5. The first round has fresh starts, and ends with a run without faults that measures and traces
+ *      the settled start (servers.h, V9). After that, half of the random plans have each start, and a
+ *      targeted fault has that of the run which found its point. */
 #ifndef ORRERY_SEARCH_SERVER_ROUNDS_H
 #define ORRERY_SEARCH_SERVER_ROUNDS_H
 
 #include "search/fuzz/plans/plan.h"
-
-/* The most plans in a round: 128 random plans, 128 targeted faults, 129 partitions and one tracing run. */
-#define SERVER_ROUND_MAX 386U
 
 struct server_rounds;
 
@@ -27,6 +27,9 @@ struct server_rounds *server_rounds_new(struct arena *arena, const struct plan_r
  * valid until the next call. */
 const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t first,
                                        uint32_t *count);
+/* Records the window of the settled start. Call it before adding the points of that run. */
+void server_rounds_set_settled_window(struct server_rounds *rounds,
+                                      const struct servers_window *window);
 /* Records one injection point that the tracing run has found. */
 void server_rounds_add_point(struct server_rounds *rounds, const struct draft *tracing_run,
                              const struct injection_point *point);

@@ -10,11 +10,16 @@
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
+#include "sim/assert.h"
 
 #include <string.h>
 #include <sys/param.h>
 
 #define ERROR_BYTES 256U
+/* The `start-limit` of a service that has none. */
+#define START_LIMIT "3"
+/* An undo is repeated for this long beyond its own timeout, so that it outlasts a long partition. */
+#define UNDO_OVERTIME_NS (90 * SIM_S)
 
 /* ---- editing the scenario ---- */
 
@@ -88,11 +93,40 @@ static void add_full_checkups(struct sketch *sketch)
     }
 }
 
+/* Gives a start limit to each service of the guest that has none (V10). */
+static void limit_starts(struct sketch *sketch, const struct yaml_node *guest)
+{
+    struct yaml_node *services = yaml_tree_get(guest, "services");
+    if (services == NULL || services->kind != YAML_NODE_MAPPING) {
+        return;
+    }
+    for (struct yaml_node *service = services->first_child; service != NULL;
+         service = service->next) {
+        if (service->kind == YAML_NODE_SCALAR) { /* The shorthand for `run`. */
+            struct yaml_node *run = arena_alloc(&sketch->arena, sizeof *run);
+            struct yaml_node map = *sketch_parse(sketch, "{}");
+            *run = *service;
+            run->next = NULL;
+            map.key = service->key;
+            map.next = service->next;
+            *service = map;
+            yaml_tree_put(service, "run", (struct source_place){0}, run);
+        }
+        if (yaml_tree_get(service, "start-limit") == NULL) {
+            put_yaml(sketch, service, "start-limit", START_LIMIT);
+        }
+    }
+}
+
 void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
 {
     pin_images(sketch, scenario);
     start_vms_with_nodes(sketch);
     add_full_checkups(sketch);
+    for (const struct yaml_node *vm = first_child_at(sketch->root, "vms"); vm != NULL;
+         vm = vm->next) {
+        limit_starts(sketch, yaml_tree_get(vm, "guest"));
+    }
     for (struct yaml_node *node = first_child_at(sketch->root, "nodes"); node != NULL;
          node = node->next) {
         make_caches_volatile(sketch, node);
@@ -103,6 +137,24 @@ void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
         yaml_tree_get(sketch->root, "name")->text =
             arena_print(&sketch->arena, "%s", scenario->name);
     }
+}
+
+const struct yaml_node *servers_add_sync(struct sketch *sketch, const struct scenario *scenario,
+                                         const struct servers_window *fresh)
+{
+    const char *vms = "";
+    SIM_ASSERT(sketch->injected == 0);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (servers_keeps_data(scenario, vm)) {
+            vms = arena_print(&sketch->arena, "%s'%s', ", vms, scenario->vms[vm].name);
+        }
+    }
+    const struct yaml_node *item = sketch_inject(
+        sketch, arena_print(&sketch->arena,
+                            "{at: %s, exec: {vm: [%s], run: sync}, as: " SERVERS_SYNC_ITEM "}",
+                            sketch_time(sketch, roundup(fresh->begin, SIM_US)), vms));
+    sketch->injected = 0;
+    return item;
 }
 
 static bool expectation_needs_recovery(const struct scenario_expect *expect)
@@ -317,4 +369,35 @@ bool servers_is_exempt(const struct scenario *scenario, struct scenario_part par
         machine = scenario->disks[part.index]->machine;
     }
     return machine.kind == SCENARIO_NODE && hosts_only_clients(scenario, machine.index);
+}
+
+/* ---- offers ---- */
+
+uint32_t servers_offer_count(const struct scenario *scenario, uint32_t vm)
+{
+    const struct scenario_guest *guest = &scenario->vms[vm].guest;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        count += guest->programs[i].offer_count;
+    }
+    return count;
+}
+
+const struct scenario_offer *servers_offer(const struct scenario *scenario, uint32_t vm,
+                                           uint32_t index)
+{
+    const uint32_t count = servers_offer_count(scenario, vm);
+    if (count == 0) {
+        return NULL;
+    }
+    const struct scenario_program *program = scenario->vms[vm].guest.programs;
+    for (index %= count; index >= program->offer_count; program++) {
+        index -= program->offer_count;
+    }
+    return &program->offers[index];
+}
+
+sim_time servers_undo_timeout(const struct scenario_offer *offer)
+{
+    return offer->timeout_ns + UNDO_OVERTIME_NS;
 }

@@ -15,7 +15,10 @@
  *      are expensive to simulate.
  *  V7. Each workload ends with a full checkup, unless the scenario says otherwise.
  *  V8. A node's disk that is specified by its size alone may lose any subset of its unflushed
- *      writes. */
+ *      writes.
+ *  V9. A plan has a fresh or a settled start. In a settled one, all servers run `sync` at `begin`,
+ *      and the faults come after that. The item counts as part of the scenario, and not as injected.
+ * V10. Each service has a `start-limit`, unless the scenario says otherwise. */
 #ifndef ORRERY_SEARCH_SERVERS_H
 #define ORRERY_SEARCH_SERVERS_H
 
@@ -24,6 +27,7 @@
 
 #define SERVERS_ACKS_MAX       64U /* The size of the sample of acknowledged changes. */
 #define SERVERS_OBSTACLE_BYTES 160U
+#define SERVERS_SYNC_ITEM      "fuzz-sync" /* The name of the item of V9. */
 /* With fewer nodes, a minority of the servers is a single one. */
 #define SERVERS_MINORITY_NODES_MIN 5U
 
@@ -36,14 +40,20 @@ struct servers_window {
      * the most likely to lose data. */
     sim_time ack_times[SERVERS_ACKS_MAX];
     uint32_t ack_count;
-    bool is_replicated;                    /* The servers run on several nodes. */
-    bool has_initiators;                   /* A LUN is presented to guests. */
+    uint32_t leader_node; /* The node of the server that leads, if `has_leader` is set. */
+    bool has_leader;
+    bool may_settle;     /* A server has a disk, and the run had no settled start. */
+    bool is_replicated;  /* The servers run on several nodes. */
+    bool has_initiators; /* A LUN is presented to guests. */
     char obstacle[SERVERS_OBSTACLE_BYTES]; /* What did not work even without faults, or "". */
 };
 
 /* Edits the scenario's sketch: VMs start with their nodes (V4), images get digests (V5),
- * workloads get full checkups (V7), and disks get volatile caches (V8). */
+ * workloads get full checkups (V7), disks get volatile caches (V8), and services get limits (V10). */
 void servers_prepare(struct sketch *sketch, const struct scenario *scenario);
+/* Gives the scenario's sketch, which has no injected items, a settled start (V9). Returns the item. */
+const struct yaml_node *servers_add_sync(struct sketch *sketch, const struct scenario *scenario,
+                                         const struct servers_window *fresh);
 /* Returns whether an expectation needs recovery time after the faults. Expectations that refer
  * only to actions do not, because they are judged as soon as the actions end. */
 bool servers_need_recovery(const struct scenario *scenario);
@@ -70,5 +80,14 @@ bool servers_may_embed_store(const struct scenario *scenario, uint32_t vm);
 bool servers_keeps_data(const struct scenario *scenario, uint32_t vm);
 /* Returns the number of servers with a disk. A fault may stop all of them at once. */
 uint32_t servers_count_with_data(const struct scenario *scenario);
+
+struct scenario_offer;
+/* Returns how many commands the VM's services offer. */
+uint32_t servers_offer_count(const struct scenario *scenario, uint32_t vm);
+/* Returns the VM's offer with this index, modulo their number, or NULL if it has none. */
+const struct scenario_offer *servers_offer(const struct scenario *scenario, uint32_t vm,
+                                           uint32_t index);
+/* Returns for how long the offer's `undo` is repeated. */
+sim_time servers_undo_timeout(const struct scenario_offer *offer);
 
 #endif

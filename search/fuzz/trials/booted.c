@@ -107,9 +107,30 @@ static sim_time start_of_waiting_timeline(const struct run_result *result)
     return has_waited ? first : 0;
 }
 
+/* Lets the window of a run with a settled start begin when the servers have synced. */
+static void skip_sync(struct servers_window *window, const struct run_result *result)
+{
+    const struct scenario_part sync = scenario_find(result->scenario, SERVERS_SYNC_ITEM);
+    const char *how = NULL;
+    window->may_settle =
+        sync.kind == SCENARIO_NO_PART && servers_count_with_data(result->scenario) > 0;
+    if (sync.kind != SCENARIO_ACTION) {
+        return;
+    }
+    const sim_time synced_at = judge_action_end(result->judge, sync.index, &how);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < window->ack_count; i++) {
+        if (window->ack_times[i] > synced_at) {
+            window->ack_times[kept++] = window->ack_times[i];
+        }
+    }
+    window->ack_count = kept;
+    window->begin = MIN(MAX(window->begin, synced_at), window->end);
+}
+
 /* Without operations, the window begins when the guests are ready, the resources are held, and the
  * first item has stopped waiting. */
-struct servers_window booted_window(const struct run_result *result)
+struct servers_window booted_window(const struct run_result *result, uint32_t leader)
 {
     const struct scenario *scenario = result->scenario;
     struct servers_window window = {.begin = SIM_NEVER};
@@ -142,7 +163,10 @@ struct servers_window booted_window(const struct run_result *result)
     if (window.ack_count > 1 && window.ack_times[window.ack_count - 1] == window.end) {
         window.ack_count--;
     }
+    skip_sync(&window, result);
     window.begin = MIN(window.begin + 1, window.end);
+    window.has_leader = leader != SIM_NONE;
+    window.leader_node = window.has_leader ? scenario->vms[leader].node : 0;
     window.is_replicated = servers_count_nodes(scenario) > 1;
     window.has_initiators = scenario_has_initiators(scenario);
     window.run_end = result->simulated_ns;
@@ -151,18 +175,48 @@ struct servers_window booted_window(const struct run_result *result)
     return window;
 }
 
+/* Returns the scenario of the sketch without its injected items. The caller frees it. */
+static struct scenario *load_fault_free(struct sketch *sketch)
+{
+    struct sketch fault_free;
+    sketch_from_text(&fault_free, sketch_text(sketch), sketch->injected);
+    sketch_remove_injected(&fault_free);
+    struct scenario *scenario = sketch_load(&fault_free, NULL);
+    sketch_close(&fault_free);
+    return scenario;
+}
+
 /* Builds the runner's booted run from the sketch without its injected items, unless the runner
  * already has such a run or a `run_script` callback. */
 static void open_fault_free_run(struct trial_runner *runner, struct sketch *sketch)
 {
     if (runner->booted.run == NULL && runner->run_script == NULL) {
-        struct sketch fault_free;
-        sketch_from_text(&fault_free, sketch_text(sketch), sketch->injected);
-        sketch_remove_injected(&fault_free);
-        runner->booted = checkpoint_open(sketch_load(&fault_free, NULL),
+        runner->booted = checkpoint_open(load_fault_free(sketch),
                                          trial_child_run_options(&(struct trial_batch){0}));
-        sketch_close(&fault_free);
     }
+}
+
+/* Gives the booted run the items that the sketch has without its injected ones, and that the run
+ * lacks. Returns false if the run is past their start, or has items that the sketch lacks. */
+static bool catch_up(const struct checkpoint *booted, struct sketch *sketch)
+{
+    struct scenario *longer = load_fault_free(sketch);
+    const bool is_same = longer != NULL && longer->item_count == booted->scenario->item_count;
+    if (!is_same && longer != NULL && checkpoint_branch(booted, longer) != NULL) {
+        return true;
+    }
+    scenario_free(longer);
+    return is_same;
+}
+
+void booted_settle(const struct checkpoint *booted, struct sketch *sketch,
+                   const struct servers_window *fresh)
+{
+    struct sketch settled;
+    sketch_from_text(&settled, sketch_text(sketch), 0);
+    (void)servers_add_sync(&settled, booted->scenario, fresh);
+    (void)catch_up(booted, &settled); /* If it fails, the plans start at time 0 (B1). */
+    sketch_close(&settled);
 }
 
 static bool may_advance(const struct trial_runner *runner)
@@ -205,7 +259,7 @@ double booted_boot(struct trial_runner *runner, struct sketch *sketch)
 void booted_park(struct trial_runner *runner, struct sketch *sketch, sim_time time)
 {
     struct checkpoint *booted = &runner->booted;
-    if (booted->run != NULL && run_now(booted->run) >= time) {
+    if (booted->run != NULL && (run_now(booted->run) >= time || !catch_up(booted, sketch))) {
         booted_close(runner);
     }
     open_fault_free_run(runner, sketch);

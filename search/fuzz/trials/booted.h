@@ -5,7 +5,7 @@
  * already passed in a child process.
  *
  *  B1. While a runner has a booted run, all its variants must be the same sketch, differing only
- *      in their injected items and their end. A variant that cannot branch from the booted run
+ *      in their start (servers.h, V9), their injected items and their end. A variant that cannot branch from the booted run
  *      starts at time 0. */
 #ifndef ORRERY_SEARCH_BOOTED_H
 #define ORRERY_SEARCH_BOOTED_H
@@ -13,8 +13,8 @@
 #include "search/fuzz/trials/trial.h"
 
 /* Derives the fault window from the result of a run without faults. It is called in the child
- * process. */
-struct servers_window booted_window(const struct run_result *result);
+ * process. `leader` is the VM that leads, or SIM_NONE. */
+struct servers_window booted_window(const struct run_result *result, uint32_t leader);
 
 /* Runs the sketch until its guests are ready or its first item has begun, and parks the run
  * there. A scenario with a user's own node software is not parked. The call blocks, and returns
@@ -24,6 +24,9 @@ double booted_boot(struct trial_runner *runner, struct sketch *sketch);
  * booted run must come from the same sketch, and is continued if it has not reached `time`. The
  * call blocks. */
 void booted_park(struct trial_runner *runner, struct sketch *sketch, sim_time time);
+/* In a job's process, gives its copy of the booted run a settled start. `sketch` is the fresh one. */
+void booted_settle(const struct checkpoint *booted, struct sketch *sketch,
+                   const struct servers_window *fresh);
 void booted_close(struct trial_runner *runner);
 
 #endif

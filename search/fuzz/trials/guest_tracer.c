@@ -2,12 +2,12 @@
 
 #include "language/scenario_timeline.h"
 #include "search/fuzz/plans/servers.h"
+#include "search/fuzz/trials/path_pattern.h"
 #include "search/fuzz/trials/point_samples.h"
 #include "search/fuzz/trials/segment_tracer.h"
 #include "testbed/agents/guest_calls.h"
 #include "testbed/world/world.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -15,7 +15,6 @@
 #define RECENT_MAX    256U /* The most calls traced per guest and millisecond. */
 #define PROCESS_SLOTS 64U  /* Processes whose ids are equal modulo this share their context. */
 #define REQUESTS_MAX  5U   /* How many disk requests after a sync count as different kinds. */
-#define PATTERN_BYTES 100U /* Leaves room for the service in POINT_KIND_BYTES. */
 
 struct traced_guest {
     struct traced_guest *next;
@@ -40,41 +39,6 @@ struct guest_tracer {
     struct traced_guest *guests;
     struct segment_tracer *segments;
 };
-
-/* Returns the number of letters and digits at the start of the text. */
-static size_t word_length(const char *text)
-{
-    size_t length = 0;
-    while (isalnum((unsigned char)text[length])) {
-        length++;
-    }
-    return length;
-}
-
-/* Turns an object's name into a glob pattern. A `*` replaces each word with a digit, each
- * character that would need escaping, and the start of a long path. */
-static void make_glob(const char *object, char out[PATTERN_BYTES])
-{
-    const size_t length_max = PATTERN_BYTES - sizeof "*";
-    size_t used = 0, length = strlen(object);
-    if (length > length_max) {
-        object += length - length_max;
-        out[used++] = '*';
-    }
-    for (; *object != '\0'; object += length) {
-        length = word_length(object);
-        bool is_plain =
-            length > 0 ? strcspn(object, "0123456789") >= length : strchr("/._-", *object) != NULL;
-        length = MAX(length, 1);
-        if (is_plain) {
-            memcpy(out + used, object, length);
-            used += length;
-        } else if (used == 0 || out[used - 1] != '*') {
-            out[used++] = '*';
-        }
-    }
-    out[used] = '\0';
-}
 
 static bool is_pseudo_file(const char *path)
 {
@@ -138,7 +102,7 @@ static const char *append_key(char kind[POINT_KIND_BYTES], const char *key, cons
 static bool on_call(void *context, const struct guest_call *call)
 {
     struct traced_guest *guest = context;
-    char object[PATTERN_BYTES];
+    char object[PATH_PATTERN_BYTES];
     struct injection_point point = {.guest_call = call->name,
                                     .effect = call->effect,
                                     .machine = guest->vm,
@@ -154,7 +118,7 @@ static bool on_call(void *context, const struct guest_call *call)
     if (!is_injection_point(guest, call)) {
         return false;
     }
-    make_glob(call->object, object);
+    path_pattern(call->object, object);
     struct scenario_call pattern = {.name = call->name};
     pattern.service = append_key(point.kind, "service", call->service);
     pattern.object = append_key(point.kind, "object", object);

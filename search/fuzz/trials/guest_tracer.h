@@ -2,7 +2,7 @@
  * the servers of one run. It changes nothing in the run.
  *
  * Only calls with an effect are injection points. A point's kind consists of the call, its
- * service, its object without numbers, and its context. The context is the process's previous
+ * service, the pattern of its object (path_pattern.h), and its context. The context is the process's previous
  * such call or, for a disk request, the guest's last sync and the number of requests since. The
  * tracer keeps a few random points of each kind in each guest, and adds those of
  * segment_tracer.h. */

@@ -11,8 +11,11 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <time.h>
+#include <unistd.h>
 
 #define SHARING_PLANS_MAX 64U /* The most plans in a job that shares a booted run (T3). */
+/* The least time between two looks at the CPU time of running trials. */
+#define CPU_LOOK_SECONDS 0.02
 
 /* The state of one call of trial_run. */
 struct trials {
@@ -58,9 +61,11 @@ struct plan_job {
 
 static int run_in_fork(void *context, uint32_t index, FILE *out)
 {
+    struct trial_child *child = &((struct plan_job *)context)->child;
     (void)index;
+    child->shared->workers[child->index].fork_pid = getpid();
     large_pages_begin_heap();
-    return trial_child_run(&((struct plan_job *)context)->child, out);
+    return trial_child_run(child, out);
 }
 
 /* Receives the result of a plan's fork, and forwards it to the parent. It sets `needs_rerun`
@@ -70,7 +75,10 @@ static bool forward_result(void *context, uint32_t index, const struct job_end *
 {
     (void)index;
     struct plan_job *job = context;
+    struct trial_worker *worker = &job->child.shared->workers[job->child.index];
     double job_seconds = (double)clock() / CLOCKS_PER_SEC;
+    worker->fork_pid = 0;
+    worker->counted_us = (uint64_t)(1e6 * job_seconds);
     job->child.shared->cpu_us +=
         (uint64_t)(1e6 * (end->cpu_seconds + job_seconds - job->counted_seconds));
     const struct trial_verdict verdict = trial_child_read(end).verdict;
@@ -113,17 +121,20 @@ static int run_plan(const struct trials *trials, struct plan_job *job, uint32_t 
                                          .work = run_in_fork,
                                          .done = forward_result,
                                          .context = job};
+    struct trial_worker *worker = &trials->shared->workers[index];
+    int signal_number = 0;
     job->child.index = index;
-    for (bool is_due = true; is_due && !trials->shared->is_stopped; is_due = job->needs_rerun) {
+    worker->counted_us = (uint64_t)(1e6 * job->counted_seconds);
+    worker->job_pid = getpid();
+    for (bool is_due = true; is_due && !trials->shared->is_stopped && signal_number == 0;
+         is_due = job->needs_rerun) {
         if (parent_draft(trials, index) != NULL) {
             checkpoint_advance(&job->child.checkpoint, trials->batch->plans->drafts[index]->from);
         }
-        int signal_number = jobs_run(&options);
-        if (signal_number != 0) {
-            return COMMAND_SIGNAL_BASE + signal_number;
-        }
+        signal_number = jobs_run(&options);
     }
-    return COMMAND_HELD;
+    worker->job_pid = 0;
+    return signal_number != 0 ? COMMAND_SIGNAL_BASE + signal_number : COMMAND_HELD;
 }
 
 /* Runs the job's plans in order of fork time, but writes their results in the order of the plans
@@ -204,13 +215,48 @@ static int run_job(void *context, uint32_t job, FILE *out)
 
 /* ---- in the parent ---- */
 
+double trial_cpu_seconds(const struct trial_runner *runner)
+{
+    return runner->cpu_seconds + ((double)clock() / CLOCKS_PER_SEC);
+}
+
+/* Returns the CPU time of a process, or 0 if `pid` is 0 or the process is gone. */
+static double process_seconds(pid_t pid)
+{
+    clockid_t id;
+    struct timespec time;
+    if (pid == 0 || clock_getcpuclockid(pid, &id) != 0 || clock_gettime(id, &time) != 0) {
+        return 0;
+    }
+    return (double)time.tv_sec + (1e-9 * (double)time.tv_nsec);
+}
+
 /* Updates the runner's CPU time. A job of plans may run for minutes, so its time is counted
- * before it ends. */
+ * before it ends. With a CPU deadline, so is that of the plans in progress. */
 static void update_cpu_time(const struct trials *trials)
 {
+    double seconds = 1e-6 * (double)trials->shared->cpu_us;
+    for (uint32_t i = trials->next; i < trials->batch->count && trials->runner->cpu_deadline > 0;
+         i++) {
+        const struct trial_worker *worker = &trials->shared->workers[i];
+        seconds +=
+            process_seconds(worker->fork_pid) +
+            max_double(process_seconds(worker->job_pid) - (1e-6 * (double)worker->counted_us), 0);
+    }
     trials->runner->cpu_seconds =
-        trials->initial_cpu_seconds +
-        max_double(trials->ended_cpu_seconds, 1e-6 * (double)trials->shared->cpu_us);
+        max_double(trials->runner->cpu_seconds,
+                   trials->initial_cpu_seconds + max_double(trials->ended_cpu_seconds, seconds));
+}
+
+/* Returns the wall time within which the jobs cannot pass the CPU deadline, or 0 if they have. */
+static double time_to_cpu_deadline(void *context)
+{
+    const struct trials *trials = context;
+    const struct trial_runner *runner = trials->runner;
+    update_cpu_time(trials);
+    const double left = runner->cpu_deadline - trial_cpu_seconds(runner);
+    const uint32_t parallel = runner->parallel > 0 ? runner->parallel : jobs_processors();
+    return left > 0 ? max_double(left / parallel, CPU_LOOK_SECONDS) : 0;
 }
 
 /* Caches the result of a completed run in a world with servers (T4). */
@@ -309,6 +355,9 @@ static bool may_join_job(const struct trials *trials, uint32_t first, uint32_t i
         return false;
     }
     const struct draft *const *drafts = trials->batch->plans->drafts;
+    if (draft_starts_settled(drafts[index]) != draft_starts_settled(drafts[first])) {
+        return false;
+    }
     if (shares_booted_run(trials)) {
         return index - first < SHARING_PLANS_MAX;
     }
@@ -347,6 +396,7 @@ static void run_jobs(struct trials *trials)
             .parallel = runner->parallel,
             .cpu_limit = runner->cpu_limit,
             .deadline = runner->deadline,
+            .time_left = runner->cpu_deadline > 0 ? time_to_cpu_deadline : NULL,
             .tick = runner->on_progress != NULL ? report_progress : NULL,
             .work = run_job,
             .hear = forks_each_variant(trials) ? on_job_output : NULL,
@@ -369,12 +419,14 @@ struct trial_verdict trial_run(struct trial_runner *runner, const struct trial_b
     if (*runner->signal != 0 || batch->count == 0 || trial_is_overdue(runner)) {
         return trials.last;
     }
-    trials.shared = mmap(NULL, sizeof *trials.shared, PROT_READ | PROT_WRITE,
-                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    const size_t shared_bytes =
+        sizeof *trials.shared + (batch->count * sizeof(struct trial_worker));
+    trials.shared =
+        mmap(NULL, shared_bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     trials.job_starts = calloc(batch->count + 1, sizeof *trials.job_starts);
     SIM_ASSERT(trials.shared != MAP_FAILED && trials.job_starts != NULL);
     run_jobs(&trials);
     free(trials.job_starts);
-    munmap(trials.shared, sizeof *trials.shared);
+    munmap(trials.shared, shared_bytes);
     return trials.last;
 }

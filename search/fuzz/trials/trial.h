@@ -12,7 +12,7 @@
  *      order of fork time, so that the run between the forks is simulated only once. Verdicts
  *      then have to wait for their turn, so this is done only for batches that will not be
  *      stopped early. In other batches, a new job begins wherever a plan forks earlier than its
- *      predecessor.
+ *      predecessor. All plans of a job have the same start, fresh or settled.
  *  T4. In a world with servers, a variant whose text has run before gets the cached result,
  *      unless the variant is a plan or is to be recorded. */
 #ifndef ORRERY_SEARCH_TRIAL_H
@@ -74,6 +74,7 @@ struct trial_runner {
     double cpu_limit;
     /* The wall_clock_seconds() at which trials end without a verdict; 0 for never. */
     double deadline;
+    double cpu_deadline; /* The same for trial_cpu_seconds(). */
     /* A progress callback, or NULL. The parent calls it after each trial and at least once a
      * second, with the progress of the oldest running trial. */
     run_progress_look *on_progress;
@@ -117,7 +118,8 @@ struct trial_batch {
      * number of jobs. */
     bool (*done)(void *context, uint32_t index, const struct trial *trial);
     void *context;
-    const char *record;    /* a file for the recording alone, or NULL */
+    bool finds_leader;  /* The variant has no faults, and its window names the server that leads. */
+    const char *record; /* a file for the recording alone, or NULL */
     const char *artifacts; /* a folder for the recording and the reports, or NULL */
     const char *repeat;    /* The command to reproduce the run, as shown in the reports. */
 };
@@ -126,9 +128,13 @@ struct trial_batch {
  * delivered, or a verdict with COMMAND_UNKNOWN if there was none. */
 struct trial_verdict trial_run(struct trial_runner *runner, const struct trial_batch *batch);
 
+/* Returns the CPU time of this process and of the runner's trials. Call it only in the parent. */
+double trial_cpu_seconds(const struct trial_runner *runner);
+
 static inline bool trial_is_overdue(const struct trial_runner *runner)
 {
-    return runner->deadline > 0 && wall_clock_seconds() >= runner->deadline;
+    return (runner->deadline > 0 && wall_clock_seconds() >= runner->deadline) ||
+           (runner->cpu_deadline > 0 && trial_cpu_seconds(runner) >= runner->cpu_deadline);
 }
 
 static inline bool trial_failed(const struct trial_verdict *verdict)

@@ -23,6 +23,7 @@
 #include "records/run_records.h"
 #include "search/campaign/command_status.h"
 #include "search/fuzz/trials/booted.h"
+#include "search/fuzz/trials/leader_watch.h"
 #include "search/fuzz/trials/settle.h"
 #include "search/fuzz/trials/tracer.h"
 #include "sim/assert.h"
@@ -45,6 +46,7 @@ struct variant {
     struct plan plan;
     struct tracer *tracer;
     struct guest_tracer *guest_tracer;
+    struct leader_watch *leader_watch;
     struct scenario *scenario; /* The scenario that the run uses. */
     struct ending ending;
     bool forked, ended_early;
@@ -291,7 +293,7 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
     judge_injected(result, child->batch->sketch,
                    variant->ended_early ? 0 : child->runner->recovery_ns, &verdict);
     if (child->batch->sketch->injected == 0 && scenario_boots_images(result->scenario)) {
-        verdict.window = booted_window(result);
+        verdict.window = booted_window(result, leader_watch_result(variant->leader_watch, result));
     }
     for (uint32_t i = 0; i < ORACLES; i++) {
         struct oracle_verdict oracle;
@@ -328,11 +330,11 @@ static void run_with_ending(struct run *run, struct variant *variant, bool may_e
     }
 }
 
-/* Returns whether the draft is a tracing run without a parent. In a world with servers, such a
+/* Returns whether the draft traces or measures a run without faults. In a world with servers, such a
  * run covers the whole fault window. */
 static bool traces_whole_window(const struct draft *draft)
 {
-    return draft->traces_calls && draft->parent == NULL;
+    return draft_informs_schedule(draft) && draft->parent == NULL;
 }
 
 /* Starts tracing the calls of the servers or, if the world has none, of the node software. */
@@ -376,6 +378,14 @@ static void drive_run(struct run *run, void *context)
     }
 }
 
+/* Drives a run without faults to its end, and watches which server leads. */
+static void drive_watching_leader(struct run *run, void *context)
+{
+    struct variant *variant = context;
+    variant->leader_watch = leader_watch_new(run);
+    (void)run_progress_go(run, variant->scenario, post_progress, variant);
+}
+
 struct run_options trial_child_run_options(const struct trial_batch *batch)
 {
     return (struct run_options){.record = batch->record,
@@ -399,6 +409,9 @@ void trial_child_open_prefix(struct trial_child *child, bool counts_calls)
             scenario_make_room(prefix, ending_items_max(prefix));
         }
         child->checkpoint = checkpoint_open(prefix, trial_child_run_options(batch));
+    } else if (plans->parents[child->index] == NULL &&
+               draft_starts_settled(plans->drafts[child->index])) {
+        booted_settle(&child->checkpoint, batch->sketch, &plans->rules->servers);
     }
     struct run *run = child->checkpoint.run;
     if (run != NULL) {
@@ -511,6 +524,9 @@ int trial_child_run(struct trial_child *child, FILE *out)
     variant.scenario = variant.forked ? child->checkpoint.scenario : scenario;
     if (options.go != NULL && !variant.forked) {
         scenario_make_room(scenario, ending_items_max(scenario));
+    }
+    if (batch->finds_leader && runner->run_script == NULL) {
+        options.go = drive_watching_leader;
     }
     if (runner->run_script != NULL) {
         return runner->run_script(runner->script_context, &options, batch->sketch, out);

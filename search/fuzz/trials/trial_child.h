@@ -15,6 +15,11 @@ struct trial_shared {
     uint32_t oldest; /* The oldest unfinished trial, which alone may write `progress`. */
     struct run_progress progress;
     bool is_stopped; /* No more trials are wanted. */
+    /* For each variant, the processes that work on it now: its job and its fork. */
+    struct trial_worker {
+        _Atomic int job_pid, fork_pid; /* 0 for none. */
+        _Atomic uint64_t counted_us;   /* The job's CPU time that is already in `cpu_us`. */
+    } workers[];
 };
 
 struct trial_child {

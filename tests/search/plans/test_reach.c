@@ -267,7 +267,7 @@ Test(reach, every_action)
 {
     static const char left_out[] =
         " ping request tcp-bulk stop video console add-space "
-        "set-migration remove-virtual-network set-controllers checkup exec workload ";
+        "set-migration remove-virtual-network set-controllers checkup workload ";
     for (uint32_t action = 1; action < action_count; action++) {
         char word[64];
         bool has_row = false;

@@ -1,0 +1,205 @@
+#include "search/fuzz/plans/server_effects.h"
+
+#include "language/rules/fault_rules.h"
+#include "language/scenario_networks.h"
+#include "language/scenario_places.h"
+#include "language/scenario_storage.h"
+#include "language/scenario_timeline.h"
+#include "language/scenario_vms.h"
+
+struct span {
+    sim_time from, until;
+};
+
+/* The item whose effect is in question, among the plan's items. */
+struct question {
+    const struct scenario *scenario;
+    uint32_t first, item;
+    struct span span; /* The time in which it needs its target. */
+    bool vms_move;
+};
+
+static bool has_kind(const struct scenario_item *item, enum fault_kind kind)
+{
+    return item->kind == SCENARIO_FAULT && item->action.fault.value[kind] != QUANTITY_ABSENT;
+}
+
+static bool crashes_vm(const struct scenario_item *item)
+{
+    return item->kind == SCENARIO_POWER && item->action.power.verb == SCENARIO_CRASH;
+}
+
+/* Returns when the item is expected to start, or SIM_NEVER if it waits for a condition. */
+static sim_time start_of(const struct scenario_item *item)
+{
+    switch (item->trigger) {
+    case SCENARIO_AT:
+        return item->at_ns;
+    case SCENARIO_CALL:
+        return item->call.from_ns + item->delay_ns;
+    case SCENARIO_SEGMENT:
+        return item->segment.since_ns + item->delay_ns;
+    default:
+        return SIM_NEVER;
+    }
+}
+
+/* Returns the time in which the item acts. An order lasts until the next item undoes it. */
+static struct span span_of(const struct scenario *scenario, uint32_t index)
+{
+    const struct scenario_item *item = &scenario->timeline[index];
+    const sim_time from = start_of(item);
+    sim_time length = 0;
+    if (item->kind == SCENARIO_FAULT) {
+        length = item->action.fault.for_ns;
+    } else if (index + 1 < scenario->item_count && item[1].trigger == SCENARIO_WHEN) {
+        length = item[1].delay_ns;
+    }
+    return (struct span){from, from == SIM_NEVER || length == QUANTITY_ABSENT ? SIM_NEVER
+                                                                              : from + length};
+}
+
+/* Returns whether another item keeps the machine off, or with FAULT_KILL its services, for the whole
+ * span. */
+static bool is_stopped(const struct question *q, struct scenario_part machine, enum fault_kind kind)
+{
+    for (uint32_t i = q->first; i < q->scenario->item_count; i++) {
+        const struct scenario_item *other = &q->scenario->timeline[i];
+        const struct span span = span_of(q->scenario, i);
+        const bool stops =
+            crashes_vm(other)
+                ? scenario_same_part(other->action.power.machine, machine)
+                : has_kind(other, kind) && fault_has_part(&other->action.fault.machines, machine);
+        if (i != q->item && stops && span.from <= q->span.from && q->span.until <= span.until) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool vm_runs(const struct question *q, uint32_t vm)
+{
+    const struct scenario_part node = {SCENARIO_NODE, q->scenario->vms[vm].node};
+    return !is_stopped(q, (struct scenario_part){SCENARIO_VM, vm}, FAULT_CRASH) &&
+           (q->vms_move || !is_stopped(q, node, FAULT_CRASH));
+}
+
+enum need { NEEDS_VM, NEEDS_DISK, NEEDS_NIC };
+
+/* Returns whether the node is on, and has a VM with what a fault needs. */
+static bool node_serves(const struct question *q, uint32_t node, enum need need)
+{
+    if (is_stopped(q, (struct scenario_part){SCENARIO_NODE, node}, FAULT_CRASH)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < q->scenario->vm_count && !q->vms_move; i++) {
+        const struct scenario_vm *vm = &q->scenario->vms[i];
+        /* The node reaches the VM's disks on an array over its own NICs. */
+        const bool has_traffic = vm->nics.count > 0 || q->scenario->san_count > 0;
+        if (vm->node == node &&
+            (need == NEEDS_VM || (need == NEEDS_DISK ? vm->disk_count > 0 : has_traffic))) {
+            return true;
+        }
+    }
+    return q->vms_move;
+}
+
+static bool any_communicates(const struct question *q, const struct scenario_parts *machines)
+{
+    for (uint32_t i = 0; i < machines->count; i++) {
+        const struct scenario_part machine = machines->items[i];
+        if (machine.kind != SCENARIO_NODE || node_serves(q, machine.index, NEEDS_NIC)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether at least two machines may exchange frames. */
+static bool has_traffic(const struct question *q)
+{
+    uint32_t count = q->scenario->san_count + q->scenario->client_count;
+    for (uint32_t node = 0; node < q->scenario->node_count; node++) {
+        count += node_serves(q, node, NEEDS_NIC);
+    }
+    return count > 1;
+}
+
+static bool affects_machine(const struct question *q, struct scenario_part machine)
+{
+    const struct scenario_item *item = &q->scenario->timeline[q->item];
+    if (machine.kind != SCENARIO_VM) {
+        return machine.kind != SCENARIO_NODE || node_serves(q, machine.index, NEEDS_VM);
+    }
+    if (has_kind(item, FAULT_KILL) || has_kind(item, FAULT_PAUSE)) {
+        return vm_runs(q, machine.index) && !is_stopped(q, machine, FAULT_KILL);
+    }
+    return vm_runs(q, machine.index);
+}
+
+static bool fault_has_effect(const struct question *q, const struct scenario_fault *fault)
+{
+    struct scenario_part machine;
+    switch (fault->target) {
+    case SCENARIO_FAULT_MACHINE:
+        for (uint32_t i = 0; i < fault->machines.count; i++) {
+            if (affects_machine(q, fault->machines.items[i])) {
+                return true;
+            }
+        }
+        return false;
+    case SCENARIO_FAULT_LINK:
+        if (fault->link.kind != SCENARIO_LINK) {
+            return has_traffic(q);
+        }
+        machine = q->scenario->links[fault->link.index].machine;
+        return has_traffic(q) && any_communicates(q, &(struct scenario_parts){&machine, 1});
+    case SCENARIO_FAULT_SWITCH:
+        return has_traffic(q);
+    case SCENARIO_FAULT_PAIR:
+        return any_communicates(q, &fault->between) && any_communicates(q, &fault->others);
+    case SCENARIO_FAULT_DISK:
+        machine = q->scenario->disks[fault->disks.items[0].index]->machine;
+        return machine.kind != SCENARIO_NODE || node_serves(q, machine.index, NEEDS_DISK);
+    default:
+        return true;
+    }
+}
+
+static bool item_has_effect(struct question *q, sim_time window_end)
+{
+    const struct scenario_item *item = &q->scenario->timeline[q->item];
+    q->span = span_of(q->scenario, q->item);
+    if (q->span.from == SIM_NEVER) {
+        return true;
+    }
+    if (crashes_vm(item) || has_kind(item, FAULT_CRASH) || has_kind(item, FAULT_KILL)) {
+        q->span.until = q->span.from + 1; /* F3 */
+    }
+    switch (item->kind) {
+    case SCENARIO_FAULT:
+        return fault_has_effect(q, &item->action.fault);
+    case SCENARIO_POWER:
+        return affects_machine(q, item->action.power.machine);
+    case SCENARIO_BURST:
+        return q->span.from < window_end;
+    default:
+        return true;
+    }
+}
+
+bool server_effects_are_possible(const struct scenario *scenario, uint32_t first,
+                                 sim_time window_end)
+{
+    struct question q = {
+        .scenario = scenario, .first = first, .vms_move = scenario->cluster_count > 0};
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        q.vms_move |= scenario_action_moves_one(scenario->timeline[i].kind);
+    }
+    for (q.item = first; q.item < scenario->item_count; q.item++) {
+        if (!item_has_effect(&q, window_end)) {
+            return false;
+        }
+    }
+    return true;
+}
