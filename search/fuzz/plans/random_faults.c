@@ -100,6 +100,12 @@ static bool add_fault_at_parent_moment(struct planner *p)
 
 /* ---- patterns ---- */
 
+static uint32_t power_cut_row(uint64_t turn)
+{
+    (void)turn;
+    return catalog_named("node-crash");
+}
+
 /* Adds a fault that stalls requests, and tries to add an interruption during the stall (P8).
  * Returns whether anything was added. */
 static bool add_stall_and_interruption(struct planner *p)
@@ -109,10 +115,14 @@ static bool add_stall_and_interruption(struct planner *p)
         return false;
     }
     const struct injection *stall = &p->plan.injections[p->plan.count - 1];
-    const char *machine =
-        one_in(p, 2) ? planner_part_name(p, injection_target(stall, p->scenario)) : "";
+    /* Only a power cut of its own node loses the requests that wait at a server's slow disk. */
+    const bool cuts_power = p->rules->has_servers && catalog[stall->row].target == SCENARIO_DISK;
+    const char *machine = cuts_power || one_in(p, 2)
+                              ? planner_part_name(p, injection_target(stall, p->scenario))
+                              : "";
     start.at += draw_time(p, stall->duration / 2);
-    (void)planner_add_one_of(p, catalog_interruption, draw(p, UINT32_MAX), start, machine);
+    (void)planner_add_one_of(p, cuts_power ? power_cut_row : catalog_interruption,
+                             draw(p, UINT32_MAX), start, machine);
     return true;
 }
 
