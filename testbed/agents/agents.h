@@ -75,6 +75,7 @@ void agents_answer_fence(struct agents *agents, uint32_t vm, const char *id,
 /* ---- jobs ---- */
 
 struct agent_line {
+    const char *writer; /* A name to record before each line, or NULL. */
     char bytes[AGENTS_LINE_BYTES];
     uint32_t length;
     char previous[RECORD_TEXT_MAX + 1]; /* The last recorded line that was not empty. */
@@ -91,6 +92,7 @@ struct agent_job {
     bool is_fed;
     /* If this is n + 1, the job has the user, variables and folder of the VM's service n. */
     uint32_t like_service;
+    bool names_vm; /* Each recorded line begins with the VM's name and ": ". */
     /* If set, this callback receives everything that the job writes. The output is then neither
      * kept, recorded nor counted (A2). */
     void (*hears)(struct agent_job *job, bool is_error, const char *bytes, size_t length);
