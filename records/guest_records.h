@@ -99,8 +99,8 @@
          "this negative request number, and -1 for a figure that is not known.", .text = "name") \
     KIND(GUEST_TEST, guest_test, "guest.test",                                                     \
          FIELD(event, NUMBER) FIELD(vm, NUMBER) FIELD(status, NUMBER),                             \
-         "A workload finds a test template (0) or a command (1), or begins its schedule (2); or "  \
-         "a command begins (3), ends (4) or is killed (5).", .text = "name")
+         "A workload finds a test template or one of its commands, or begins its schedule; or "    \
+         "a command begins, ends or is killed.", .text = "name")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };

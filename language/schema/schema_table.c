@@ -402,6 +402,7 @@ static const struct schema_key scenario_keys[] = {
      .unit = QUANTITY_TIME,
      .max = INT64_MAX,
      .derived = "10min",
+     .undrawn = UNDRAWN_HARNESS,
      .meaning = "With `scale: auto`, an expectation that the estimate cannot decide gets an exact "
                 "run. If that is predicted to take more CPU time than this, the expectation is "
                 "unknown instead."},
@@ -412,6 +413,7 @@ static const struct schema_key scenario_keys[] = {
      .min = 2,
      .max = SCALE_MAX,
      .derived = "chosen from the file",
+     .undrawn = UNDRAWN_HARNESS,
      .meaning = "With `scale: auto`, the scale of the estimate. Even a short run then begins with "
                 "an estimate."},
     {.name = "sites",

@@ -77,6 +77,8 @@ static const struct value_words rows[] = {
     {"guest.service", "state",
      WORDS("is being set up", "could not be set up", "started", "", "is ready", "ended by itself",
            "was killed", "has finished")},
+    {"guest.test", "event",
+     WORDS("template found", "command found", "schedule begins", "begins", "ends", "is killed")},
     {"memory.vm", "driver", balloon_words},
     {"mirror.drive", "state", drive_words},
     {"mirror.health", "health", health_words},
