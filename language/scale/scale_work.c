@@ -25,6 +25,12 @@
 #define REPAIRED_MIB_US    500
 #define HOST_SECOND_US     30
 
+/* The same in nanoseconds, for a guest's touch of a page and for the event of each tick that has
+ * touches (vm/guest/guest.h, U2). */
+#define TOUCH_NS        10
+#define TICK_EVENT_NS   70
+#define TICKS_PER_S_MAX 100000
+
 /* The cost of a guest's write beyond its own request, in requests. */
 #define POOL_EXTRA_REQUESTS    4
 #define GROWING_EXTRA_REQUESTS 3
@@ -48,6 +54,7 @@ struct totals {
     int64_t unsent_mib;        /* The data that has yet to be sent to replicas. */
     int64_t requests_us_per_s; /* The processor time for disk requests per simulated second. */
     int64_t local_us_per_s;    /* The part of that time which is for the disks of hosts. */
+    int64_t touches_us_per_s;  /* The processor time for the memory traffic of guests. */
     int64_t requests_per_s, pool_writes_per_s;
 };
 
@@ -95,6 +102,31 @@ static bool is_in_pool(const struct scenario *scenario, const struct scenario_vm
            scenario_place_is_mirror(scenario_place_of(scenario, &vm->disks[disk]));
 }
 
+/* Returns the touches per second of all these loads. One with phases counts with the mean of its
+ * usual and its highest rate. */
+static int64_t touches_per_s(const struct scenario_load *loads, uint32_t count)
+{
+    int64_t sum = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const int64_t usual = max_i64(loads[i].touch_per_hour, 0);
+        sum += ((usual / 3600) + (phases_peak(&loads[i].phases.decided, usual) / 3600)) / 2;
+    }
+    return sum;
+}
+
+/* Returns the processor time for a guest's memory traffic per simulated second. A single writer
+ * without phases costs none (vm/guest/guest.h, U8). */
+static int64_t touches_us_per_s(const struct scenario_guest *guest)
+{
+    if (guest->read_count == 0 && guest->all_writer_count == 1 &&
+        guest->all_writers[0].phases.decided.count == 0) {
+        return 0;
+    }
+    const int64_t touches = touches_per_s(guest->all_writers, guest->all_writer_count) +
+                            touches_per_s(guest->reads, guest->read_count);
+    return ((touches * TOUCH_NS) + (min_i64(touches, TICKS_PER_S_MAX) * TICK_EVENT_NS)) / 1000;
+}
+
 /* Adds a VM's memory, its disk data and the estimated cost of its disk requests to the totals. */
 static void add_vm(struct totals *totals, const struct scenario *scenario,
                    const struct scenario_vm *vm)
@@ -102,6 +134,7 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
     const bool is_replicated = vm->replica.site_count > 0;
     bool has_growing_disk = false;
     totals->memory_mib += vm->startup_bytes / MIB;
+    totals->touches_us_per_s += touches_us_per_s(&vm->guest);
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const int64_t mib = max_i64(vm->disks[i].used_bytes, 0) / MIB;
         has_growing_disk |= scenario_as_grows(vm->disks[i].as);
@@ -336,8 +369,9 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
     const int64_t sent_mib = min_i64(all_vms.unsent_mib, work.seconds * disk_mib_per_s);
     const int64_t replication_ms = sent_mib * COPIED_MIB_US / 1000;
     /* The division by 1000 has two steps, which keeps the product small. */
-    const int64_t requests_ms = all_vms.requests_us_per_s / 100 * work.seconds / 10;
-    work.divided_ms = timeline_ms + replication_ms + requests_ms;
+    const int64_t guests_ms =
+        (all_vms.requests_us_per_s + all_vms.touches_us_per_s) / 100 * work.seconds / 10;
+    work.divided_ms = timeline_ms + replication_ms + guests_ms;
     if (scenario->cluster_count > 0) {
         work.fixed_ms = work.seconds * scenario->node_count * HOST_SECOND_US / 1000;
     }

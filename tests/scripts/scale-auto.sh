@@ -93,3 +93,22 @@ holds run.json "$is_exact"
 expect_exit 0 "$orrery" test sweep.yaml --json suite.json
 holds suite.json ".runs[0] | $is_exact"
 expect_exit 4 "$orrery" run sweep.yaml --set exact-limit=0s && expect_said '--scale 1'
+
+# Auto counts the page writes that are events, and only those.
+cat >pages.yaml <<'END'
+scale: auto
+nodes: {hv: {memory: 64GiB}}
+vms:
+  app1..app4:
+    node: hv
+    memory: 8GiB
+    dynamic-memory: {minimum: 2GiB}
+    guest: {demand: 6GiB, dirty: {rate: 40MB/s, working-set: 1GiB}}
+end: {at: 2h}
+END
+expect_exit 0 "$orrery" run pages.yaml --events --json run.json
+holds run.json '.scaled == null'
+grep -qE '^events  [0-9]{1,5} ran' out || fail "guests with dynamic memory cost events: $(grep '^events' out)"
+sed -i 's/working-set: 1GiB/&, phases: [{at: 1h, for: 1h, rate: 80MB\/s}]/' pages.yaml
+"$orrery" run pages.yaml --set exact-limit=0s --json run.json >out 2>&1
+holds run.json '.scaled.by > 1'

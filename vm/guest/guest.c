@@ -323,8 +323,7 @@ static void wake(struct guest *guest)
 static bool may_coast(const struct guest *guest)
 {
     return guest->cpu.cores->allow_coasting && guest->simple && !guest->phased &&
-           vm_memory_can_post(guest->memory) &&
-           machine_drift(guest->machine) == 0;
+           vm_memory_can_post(guest->memory) && machine_drift(guest->machine) == 0;
 }
 
 static void coast(struct guest *guest)
