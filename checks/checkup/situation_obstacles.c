@@ -14,6 +14,8 @@
 #include "language/scenario_shares.h"
 #include "language/scenario_sites.h"
 
+#include <string.h>
+
 /* A primary that has not said where it sends may send to either of the first two sites. */
 #define CHECKED_SITES 2U
 
@@ -69,11 +71,14 @@ bool situation_is_member(const struct situation *s, uint32_t node)
     return (s->clusters[cluster].members >> member & 1U) != 0;
 }
 
-static bool may_be_unbound(const struct situation *s, uint32_t link, const char *use)
+/* Returns whether the link may be unbound for a use. `begins_unbound` holds until the first order. */
+static bool may_be_unbound(const struct situation *s, uint32_t link, const char *use,
+                           bool begins_unbound)
 {
     const struct subject subject = {ASPECT_UNBOUND, link, effects_name_index(use)};
-    return ordered_last_certain(s->ordered, subject) != NULL &&
-           ordered_allows(s->ordered, subject, 1);
+    return ordered_last_certain(s->ordered, subject) != NULL
+               ? ordered_allows(s->ordered, subject, 1)
+               : begins_unbound;
 }
 
 bool situation_is_bound(const struct situation *s, uint32_t node, uint32_t network, const char *use)
@@ -81,7 +86,11 @@ bool situation_is_bound(const struct situation *s, uint32_t node, uint32_t netwo
     uint32_t local_network =
         scenario_nic_towards(s->scenario, &s->scenario->nodes[node].nics, network);
     uint32_t link = scenario_link_find(s->scenario, node_part(node), local_network);
-    return !may_be_unbound(s, link, "host") && !may_be_unbound(s, link, use);
+    /* A member uses a network without a role only after an order has bound its own link. */
+    const uint32_t cluster = s->scenario->nodes[node].cluster;
+    bool lacks_role = cluster != SIM_NONE && strcmp(use, "cluster") == 0 &&
+                      !spare_carries_heartbeats(&s->scenario->clusters[cluster], local_network);
+    return !may_be_unbound(s, link, "host", false) && !may_be_unbound(s, link, use, lacks_role);
 }
 
 /* Returns the reason why the node cannot host the VM, storage aside, or SKIP_NONE. */
