@@ -8,10 +8,10 @@ while read -r bug world sign; do
     expect_exit 0 env B="$B" "$PYTHON" scripts/fuzz-blind.py "tests/data/blind/$bug" --world "$world"
     expect_said "$sign"
 done <<'END'
-7/availability/failed-removal-keeps-disk-away hot-plug      lacks disk 1
+7/availability/failed-removal-keeps-disk-away hot-plug      lacks a disk
 7/availability/hung-guest-not-doomed          timers        does not run
 7/availability/start-wait-never-ends          timers        does not run while the node
-7/safety/pause-not-stored                     replica-pause has paused that
+7/safety/pause-not-stored                     replica-pause is being replicated, against the order
 7/safety/restarts-not-counted                 restarts      more often than
 7/safety/removed-disk-not-flushed             hot-plug      after its removal
 7/safety/way-change-not-counted               rare-flushes  oracle
