@@ -235,10 +235,13 @@ static void handle_order_end(struct checkup *c, struct requirements *r, struct t
         c->fire(c->context, order->step);
         return;
     }
+    /* A pause and its resume are one test, because a crash between them leaves nothing to resume. */
+    bool is_resume = step->kind == SCENARIO_POWER && !is_pause;
+    sim_time started_at = judge_action_start(c->judge, is_resume ? order->step - 1 : order->step);
     order->step = 0;
     order->is_over = has_succeeded;
     order->retry_at = r->situation->now + ATTEMPT_GAP_NS;
-    if (has_succeeded || had_interference(r->situation, vm, observed->started_at)) {
+    if (has_succeeded || had_interference(r->situation, vm, started_at)) {
         return;
     }
     order->failures++;
