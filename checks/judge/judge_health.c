@@ -182,6 +182,20 @@ static void take_replica_error(void *context, const struct record *record)
 
 /* ---- machines, faults and checkups ---- */
 
+/* Notes the loss of a host for its VMs that have no instance. An order may have destroyed one in
+ * order to boot the VM anew. */
+static void note_lost_host(struct state *state, uint32_t node, sim_time at)
+{
+    const struct scenario *scenario = judge_scenario(state->judge);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct judge_vm *vm = judge_vm(state->judge, i);
+        if (vm->instances == 0 &&
+            (vm->node != SIM_NONE ? vm->node : scenario->vms[i].node) == node) {
+            state->health.vms[i].lost_host_at = at;
+        }
+    }
+}
+
 /* Tracks since when each machine has been off or frozen, and when one last came back. */
 static void take_machine(void *context, const struct record *record)
 {
@@ -196,7 +210,10 @@ static void take_machine(void *context, const struct record *record)
             state->health.booted_at[machine.index] = record->time;
             *is_off = false;
         }
-        *is_off |= power_state_of(record) == POWER_STATE_OFF;
+        if (!*is_off && power_state_of(record) == POWER_STATE_OFF) {
+            note_lost_host(state, machine.index, record->time);
+            *is_off = true;
+        }
     }
     sim_time *since = &state->health.down_since[machine.kind][machine.index];
     if (power_state_of(record) == POWER_STATE_OFF || power_state_of(record) == POWER_STATE_FROZEN) {
