@@ -7,6 +7,7 @@
 #include "cluster/shares/shares_records.h"
 #include "cluster/vms/vms_records.h"
 #include "cluster/volumes/csv_records.h"
+#include "language/scenario_vms.h"
 #include "nic/link/nic.h"
 #include "nic/net_records.h"
 #include "records/power_state.h"
