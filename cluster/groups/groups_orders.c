@@ -116,8 +116,15 @@ RT_BLOCKS static struct group *own_group(struct groups *groups, const char *vm,
 bool groups_move(struct groups *groups, const char *vm, uint32_t member,
                  char why[PLACEMENT_WHY_BYTES])
 {
+    const struct group *known = groups_find(groups, vm);
+    const uint64_t epoch = known != NULL ? known->entry.epoch : 0;
     struct group *group = own_group(groups, vm, why);
     if (group == NULL) {
+        return false;
+    }
+    if (group->entry.epoch != epoch) { /* An owner in between may have ended the order. */
+        RT_REACHED("a VM leaves and returns while its failover waits");
+        format_text(why, PLACEMENT_WHY_BYTES, REASON(OVERTAKEN, "the VM has moved meanwhile"));
         return false;
     }
     member = bundle_choose(group, member == MEMBER_NONE ? 0 : ~(1u << member), false, why);
