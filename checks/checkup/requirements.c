@@ -19,6 +19,7 @@
 #include "language/scenario_places.h"
 #include "language/scenario_shares.h"
 #include "language/scenario_storage.h"
+#include "sim/assert.h"
 #include "sim/pages/page.h"
 
 #include <stdarg.h>
@@ -176,6 +177,34 @@ static bool awaits_dependency(const struct situation *s, uint32_t vm)
     return false;
 }
 
+/* Returns whether the VM's node has booted while a part was down that cuts it off from all domain
+ * controllers. Such a node keeps its VMs and starts none. */
+static bool awaits_domain(const struct situation *s, uint32_t vm)
+{
+    const uint32_t cluster = s->vms[vm].at_site->cluster, node = s->vms[vm].node;
+    if (cluster == SIM_NONE || !situation_is_member(s, node)) {
+        return false;
+    }
+    struct spare at_boot = s->spare;
+    struct spare_loss *losses = calloc(s->spare.count + 1, sizeof *losses);
+    SIM_ASSERT(losses != NULL);
+    at_boot.losses = losses;
+    at_boot.count = 0;
+    for (uint32_t i = 0; i < s->spare.count; i++) {
+        if (s->losses[i].at <= s->health->booted_at[node]) {
+            losses[at_boot.count++] = s->losses[i];
+        }
+    }
+    const struct scenario_parts *all = &s->scenario->clusters[cluster].placement.domain_controllers;
+    bool is_cut_off = all->count > 0;
+    for (uint32_t i = 0; i < all->count; i++) {
+        is_cut_off = is_cut_off && all->items[i].kind != SCENARIO_VM &&
+                     !spare_connects(&at_boot, node_part(node), all->items[i]);
+    }
+    free(losses);
+    return is_cut_off;
+}
+
 /* Returns whether a VM of the same LUN group is on another node. */
 static bool is_lun_group_split(const struct situation *s, uint32_t vm)
 {
@@ -197,7 +226,7 @@ static enum skip_reason vm_skip_reason(const struct situation *s, uint32_t vm)
     if (s->vms[vm].at_site->cluster == SIM_NONE && is_lun_group_split(s, vm)) {
         return SKIP_NO_STORAGE;
     }
-    if (awaits_dependency(s, vm)) {
+    if (awaits_dependency(s, vm) || awaits_domain(s, vm)) {
         return SKIP_HELD_BACK;
     }
     return awaits_peer(s, vm) ? SKIP_NO_PEER : s->vms[vm].skip_reason;

@@ -125,7 +125,7 @@ static void state_migration(const struct effects *order)
     const struct scenario_migrate *move = &order->item->action.migrate;
     const struct judge_migration *observed = judge_migration(order->judge, order->number);
     const uint32_t to = order->item->of_drain ? observed->to_node : move->to;
-    const bool is_committed = observed->handover_given > 0;
+    const bool is_committed = observed->handover_given + observed->handover_owned > 0;
     if (to == SIM_NONE) {
         return;
     }
