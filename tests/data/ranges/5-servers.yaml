@@ -4,7 +4,7 @@ nodes: {node1: {memory: 1GiB, nics: [lan]}}
 images: {plain: {folder: root, files: [{from: root/file, to: /added}, {program: checker, to: /checker}]}}
 resources: {lock: {holders: 1}}
 vms:
-  db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves}, then: {run: serves, waits-for: [{vm: db, service: store}]}}}}
+  db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves, offers: [{run: print 1, timeout: 1s}]}, then: {run: serves, waits-for: [{vm: db, service: store}]}}}}
   peer: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, fence-agent: {delay: 1s}}}
 timeline:
   - {at: 300ms, fault: {machine: db, fence-delay: 1s, for: 100ms}}
@@ -14,7 +14,8 @@ timeline:
   - {when: db.ready, workload: {vm: db, for: 100ms, run: hang}}
   - {when: db.ready, workload: {template: "*", for: 100ms, setup-timeout: 1s}, as: t}
   - {at: 200ms, burst: {workload: t, commands: [{after: 1ms, run: anytime_a}]}}
-  - {when: db.ready, exec: {vm: db, run: print 42}}
+  - {when: db.ready, exec: {vm: db, run: print 42}, as: e}
+  - {when: e.end, exec: {vm: db, run: print 1, timeout: 1s, repairs: true}}
   - {at: 300ms, fault: {machine: db, stutter: 5ms, for: 100ms}}
   - {at: 300ms, fault: {machine: db, preempt: 5ms, for: 100ms}}
   - {call: {machine: db, name: fsync, from: 1ms}, fault: {machine: db, kill: true}}
