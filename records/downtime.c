@@ -37,12 +37,13 @@ enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
     if (doubles) {
         vm->first = vm->last;
     }
+    vm->is_frozen = vm->is_frozen && instance.number == vm->last.number; /* D9 */
     vm->last = instance;
     vm->runs_since = now;
     vm->has_arrived = is_elsewhere && vm->is_down;
-    vm->is_stopped = vm->is_frozen = false;
+    vm->is_stopped = false;
     vm->host_hangs = vm->host_hangs && !is_elsewhere;
-    return doubles ? DOWNTIME_DOUBLED : come_up(vm);
+    return doubles ? DOWNTIME_DOUBLED : vm->is_frozen ? DOWNTIME_SAME : come_up(vm);
 }
 
 enum downtime_change downtime_paused(struct downtime *vm, sim_time now, int64_t instance)

@@ -17,7 +17,8 @@
  *  D7. If the VM is handed over without such a pause, it was paused already, and the downtime
  *      begins with that step.
  *  D8. A VM that arrives paused has `vm.runs` and `vm.paused` in one instant. That ends the
- *      migration's downtime, but the VM's outage goes on. */
+ *      migration's downtime, but the VM's outage goes on.
+ *  D9. A guest that hangs stays down when its instance is paused and resumed. */
 #ifndef ORRERY_RECORDS_DOWNTIME_H
 #define ORRERY_RECORDS_DOWNTIME_H
 

@@ -436,6 +436,20 @@ static enum skip_reason health_skip_reason(const struct situation *s, uint32_t v
     return s->health->vms[vm].is_handled ? SKIP_OWN_SOFTWARE : SKIP_NONE;
 }
 
+/* Returns whether a `power` item has frozen the VM's guest. That lasts as a fault without `for`
+ * does. */
+static bool is_frozen_by_order(const struct situation *s, uint32_t vm)
+{
+    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        if (item->kind == SCENARIO_POWER && item->action.power.verb == SCENARIO_FREEZE &&
+            item_named_vm(item) == vm && judge_action_start(s->judge, i) != SIM_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Fills in the VM's site, node, state, skip reason and memory use from the judge's facts. */
 static void read_vm(struct situation *s, uint32_t index)
 {
@@ -452,6 +466,10 @@ static void read_vm(struct situation *s, uint32_t index)
     vm->runs = observed->state == JUDGE_VM_RUNNING;
     vm->should_run = observed->node != SIM_NONE || (config->running && !config->awaits_import);
     vm->skip_reason = health_skip_reason(s, index);
+    if (vm->skip_reason == SKIP_NONE && observed->hangs && is_frozen_by_order(s, index) &&
+        !spare_is_guest_monitored(vm->at_site)) {
+        vm->skip_reason = SKIP_LASTING_FAULT;
+    }
     bool has_memory =
         vm->runs || observed->state == JUDGE_VM_PAUSED || observed->state == JUDGE_VM_FROZEN;
     /* A cluster keeps the memory of a VM that waits for room on its storage. */

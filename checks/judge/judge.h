@@ -133,6 +133,8 @@ struct judge_vm {
     uint32_t lost_with; /* that node; or the target that it was handed to, and that never ran it */
     uint32_t instances;
     int64_t loaded; /* the last instance that began with the memory of another */
+    int64_t ran;    /* the last instance that ran */
+    bool hangs;     /* The guest of that instance is frozen, whether or not it is paused too. */
     sim_time still_since, longest_pause;
     sim_time still_before; /* Its `still_since` before the last `vm.runs`. */
     sim_time gone_at;      /* the last time that it was switched off or lost */

@@ -383,6 +383,7 @@ void judge_take_vm_machine(struct judge *judge, struct scenario_part part,
 {
     struct judge_vm *v = &judge->vms[part.index];
     v->asked_off = power_state_of(record) == POWER_STATE_OFF;
+    v->hangs = power_state_of(record) == POWER_STATE_FROZEN;
     if (power_state_of(record) == POWER_STATE_FROZEN && v->state == JUDGE_VM_RUNNING) {
         v->state = JUDGE_VM_FROZEN;
         stands_still(judge, part.index, record->time);
@@ -442,9 +443,13 @@ static void take_vm_runs(void *context, const struct record *record)
     uint32_t node = judge_part_of(judge, (uint32_t)said->host).index;
     bool was_running = v->state == JUDGE_VM_RUNNING;
     v->still_before = v->still_since;
-    moves_again(judge, part, record->time);
+    v->hangs = v->hangs && said->instance == v->ran; /* records/downtime.h D9 */
+    v->ran = said->instance;
+    if (!v->hangs) {
+        moves_again(judge, part, record->time);
+    }
     v->asked_off &= v->state != JUDGE_VM_PAUSED;
-    v->state = JUDGE_VM_RUNNING;
+    v->state = v->hangs ? JUDGE_VM_FROZEN : JUDGE_VM_RUNNING;
     if (v->node != SIM_NONE && v->node != node) {
         const struct scenario_node *nodes = judge->scenario->nodes;
         v->runs_twice = was_running && nodes[node].cluster == nodes[v->node].cluster &&
