@@ -147,6 +147,13 @@ def move_to(target: str) -> Callable[[str], Map]:
     return make
 
 
+def scaled_migration(kind: str) -> Map:
+    """Returns the migration without the question about lost records, which no estimate decides."""
+    world = migration(kind)
+    world["expect"] = [each.partition(" and db.ledger")[0] for each in world["expect"]]
+    return world
+
+
 # Maps each feature to the function that makes its scenario, and the command that runs it.
 FEATURES: dict[str, tuple[Callable[[str], Map], str]] = {
     "migration": (migration, "run"),
@@ -161,7 +168,7 @@ FEATURES: dict[str, tuple[Callable[[str], Map], str]] = {
         "run",
     ),
     "PC guest": (pc, "run"),
-    "--scale": (migration, "run --scale 2"),
+    "--scale": (scaled_migration, "run --scale 2"),
     "--real": (migration, "run --real"),
     "--html": (migration, "run --html page.html"),
     "window": (migration, "run --record run.orr"),
