@@ -204,10 +204,10 @@ static void record_coverage(struct search *search, const struct draft *draft,
 {
     struct fuzz_subject *subject = search->subject;
     /* A plan with a targeted fault cannot be a parent, because a stored parent cannot hold a
-     * call trigger. Nor can it hold a settled start. */
+     * call trigger. Nor can it hold a settled start, or a fault before the window. */
     bool can_be_parent = search->fuzz->options.mutates && trial->plan.count > 0 &&
                          draft->step != DRAFT_TARGETED_FAULT && !trial->plan.starts_settled &&
-                         !trial_failed(&trial->verdict);
+                         !draft->cuts_early && !trial_failed(&trial->verdict);
     if (trial->plan.has_targeted_fault && !trial->verdict.missed_call) {
         point_feature(subject, &draft->point)->plans++;
     }
@@ -274,6 +274,8 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     extend_series(subject, search->drafts[index]->number);
     add_remark(subject, "the start was settled: the servers had synced before the faults",
                trial->plan.starts_settled);
+    add_remark(subject, "the power was cut early, in a pause of the timeline",
+               search->drafts[index]->cuts_early);
     add_remark(subject, "a partition was aimed at the server that leads", trial->plan.parts_leader);
     subject->mutated += search->draft_parents[index] != NULL;
     subject->failed += failed;
@@ -454,7 +456,7 @@ static bool may_continue(const struct search *search)
 }
 
 /* Returns the parent to mutate in place of this draft, or NULL if the draft runs unchanged. Only
- * random plans other than partitions are replaced. It starts a new generation when necessary. */
+ * random plans other than partitions and early power cuts are replaced. It starts a new generation when necessary. */
 static const struct plan_parent *mutation_parent(struct search *search, const struct draft *draft)
 {
     if (!search->fuzz->options.mutates || !is_in_shard(search, draft->number)) {
@@ -465,7 +467,8 @@ static const struct plan_parent *mutation_parent(struct search *search, const st
         search->generation_end += begin_generation(search);
     }
     const struct plan_parent *parent = &search->parents[search->next - search->generation_begin];
-    bool is_random = draft->step == DRAFT_FAULTS && !draft->traces_calls && !draft->parts_servers;
+    bool is_random = draft->step == DRAFT_FAULTS && !draft->traces_calls && !draft->parts_servers &&
+                     !draft->cuts_early;
     return is_random && parent->plan.count > 0 ? parent : NULL;
 }
 

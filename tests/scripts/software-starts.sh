@@ -38,6 +38,18 @@ expect_said 'ended 3 times'
 sed -i 's/^timeline:/&\n- {when: db.ready, exec: {vm: db, run: sync}}/' findings/*/plan.yaml
 expect_exit 0 "$orrery" run findings/*/plan.yaml
 
+# Linux writes the key while the workload waits. A power cut early in that pause still loses it, also in the shrunk file.
+write "[ -e key ] || { echo k >key; dd if=/dev/null of=other conv=fsync; }; $keyed" "$durable"
+sed -i 's/as: w,/delay: 50s, &/' it.yaml
+rm -rf findings
+expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 10 --faults machine --fail-fast
+expect_said 'the power was cut early'
+expect_said '/data/key'
+expect_exit 5 "$orrery" run findings/*/minimal.yaml
+# No such cut comes before a step of the set-up, which it could break.
+sed -i 's/^timeline:/&\n  - {at: 49s, exec: {vm: db, run: "true"}}/' it.yaml
+expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 5 --faults machine
+
 # Folders with pieces of a hash are as few kinds of points as numbered ones.
 kinds() { # FORMAT
     write "$serve" "d=\$\$(printf $1 \$\$((170 + {value} % 6))); mkdir -p o/\$\$d && echo {value} >o/\$\$d/{value} && sync"

@@ -109,6 +109,7 @@ struct draft {
     enum segment_fault_kind segment_fault_kind; /* Used instead at a segment. */
     enum guest_fault_kind guest_fault_kind;     /* Used instead in a world with servers. */
     bool only_preempts; /* The step preempts threads instead of adding random faults. */
+    bool cuts_early;    /* The step cuts the power before the window instead (servers.h, V11). */
     bool parts_servers; /* The random faults begin with a partition between servers. */
     bool fails_storage; /* They begin with an outage between a guest and its LUN. */
     /* Only for a draft without a parent: the servers sync their disks when the window begins

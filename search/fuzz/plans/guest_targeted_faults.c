@@ -152,3 +152,22 @@ void planner_add_preemption(struct planner *p)
         planner_try_injection(p, next);
     }
 }
+
+void planner_add_early_power_cut(struct planner *p)
+{
+    struct injection cut = {.start.at = p->from, .duration = SERVERS_EARLY_OUTAGE_NS};
+    for (uint32_t vm = 0, seen = 0; vm < p->scenario->vm_count; vm++) {
+        if (servers_keeps_data(p->scenario, vm) && one_in(p, ++seen)) {
+            cut.target = p->scenario->vms[vm].node;
+        }
+    }
+    cut.details = draw_details(p);
+    if (one_in(p, 2)) {
+        cut.row = catalog_named("servers-power-cut");
+        planner_try_injection(p, cut);
+    }
+    if (p->plan.count == 0) {
+        cut.row = catalog_named("node-crash");
+        planner_try_injection(p, cut);
+    }
+}

@@ -98,7 +98,7 @@ static struct chance step_chance(uint64_t seed, const struct draft *draft)
 }
 
 /* Adds to the plan what one step of a draft stands for: the world, added actions, a preemption,
- * random faults, or a targeted fault with a possible follow-up. */
+ * an early power cut, random faults, or a targeted fault with a possible follow-up. */
 static void perform_step(struct planner *p, const struct draft *draft)
 {
     if (draft->step == DRAFT_WORLD) {
@@ -107,6 +107,8 @@ static void perform_step(struct planner *p, const struct draft *draft)
         planner_add_actions(p);
     } else if (draft->only_preempts) {
         planner_add_preemption(p);
+    } else if (draft->cuts_early) {
+        planner_add_early_power_cut(p);
     } else if (draft->step == DRAFT_TARGETED_FAULT && p->rules->has_servers) {
         planner_add_guest_call_fault(p, draft);
     } else if (draft->step == DRAFT_FAULTS) {

@@ -168,6 +168,8 @@ void planner_maybe_add_follow_up(struct planner *p, const struct draft *draft);
 void planner_add_guest_call_fault(struct planner *p, const struct draft *draft);
 /* Adds a fault that preempts the threads of all servers at random. */
 void planner_add_preemption(struct planner *p);
+/* Adds a short power cut of one or several servers with a disk, at `p->from` (servers.h, V11). */
+void planner_add_early_power_cut(struct planner *p);
 
 /* ---- initiator_faults.c ---- */
 

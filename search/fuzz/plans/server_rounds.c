@@ -21,8 +21,8 @@
 #define ROUND_GROWS_EVERY 3U
 #define RANDOM_PLANS_MAX  128U
 /* The most plans in a round: random plans, as many targeted faults and storage outages, two runs
- * without faults, and half as many partitions as all those. */
-#define ROUND_MAX ((((3 * RANDOM_PLANS_MAX) + 2) * 3 / 2) + 1)
+ * without faults, an early power cut, and half as many partitions as all those. */
+#define ROUND_MAX ((((3 * RANDOM_PLANS_MAX) + 3) * 3 / 2) + 1)
 
 /* In a rank, a try at the same kind of point has this weight, on top of 1 for its family (R2). */
 #define RANK_TRIES_WEIGHT 2U
@@ -261,6 +261,20 @@ static void add_outages(struct server_rounds *r, uint64_t count, struct draft mo
     }
 }
 
+/* Adds the round's early power cut, if it has one (R6). */
+static void add_early_power_cut(struct server_rounds *r)
+{
+    const struct servers_window *window = &r->rules->servers;
+    if (window->early_end == 0 || r->has_ranges || !plan_rules_allow(r->rules, FAMILY_MACHINE)) {
+        return;
+    }
+    const uint64_t slot = draw(r, (uint64_t)((window->early_end - window->early_begin) / SIM_MS));
+    add_draft(r, (struct draft){.parent = r->worlds[false],
+                                .step = DRAFT_FAULTS,
+                                .from = window->early_begin + ((sim_time)slot * SIM_MS),
+                                .cuts_early = true});
+}
+
 /* Adds up to `count` targeted faults, of which at most `traced_max` are also tracing runs (R3). */
 static void add_targeted_faults(struct server_rounds *r, uint64_t count, uint32_t traced_max)
 {
@@ -335,6 +349,7 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
     begin_round(r, first);
     add_random_plans(r, size, traces_recoveries);
     add_targeted_faults(r, size, traces_recoveries ? TRACED_FAULTS : 0);
+    add_early_power_cut(r);
     if (r->rules->servers.has_initiators && plan_rules_allow(r->rules, FAMILY_ARRAY)) {
         add_outages(r, size, (struct draft){.fails_storage = true}, 1);
     }

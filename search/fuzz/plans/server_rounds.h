@@ -12,7 +12,9 @@
  *  R4. If the servers run on several nodes, at least a third of each round parts their network.
  *  R5. The first round has fresh starts, and ends with a run without faults that measures and traces
  *      the settled start (servers.h, V9). After that, half of the random plans have each start, and a
- *      targeted fault has that of the run which found its point. */
+ *      targeted fault has that of the run which found its point.
+ *  R6. If the timeline pauses before the window, each round has one early power cut (servers.h, V11).
+ *      With ranges it has none, because the pause is known only for the first world. */
 #ifndef ORRERY_SEARCH_SERVER_ROUNDS_H
 #define ORRERY_SEARCH_SERVER_ROUNDS_H
 

@@ -18,7 +18,9 @@
  *      writes.
  *  V9. A plan has a fresh or a settled start. In a settled one, all servers run `sync` at `begin`,
  *      and the faults come after that. The item counts as part of the scenario, and not as injected.
- * V10. Each service has a `start-limit`, unless the scenario says otherwise. */
+ * V10. Each service has a `start-limit`, unless the scenario says otherwise.
+ * V11. If the timeline pauses before `begin`, the kernel meanwhile writes what the first start has not
+ *      synced. Some plans therefore cut the power early in that pause, and run from time 0. */
 #ifndef ORRERY_SEARCH_SERVERS_H
 #define ORRERY_SEARCH_SERVERS_H
 
@@ -26,9 +28,10 @@
 #include "search/fuzz/plans/catalog.h"
 #include "search/fuzz/plans/sketch.h"
 
-#define SERVERS_ACKS_MAX       64U /* The size of the sample of acknowledged changes. */
-#define SERVERS_OBSTACLE_BYTES 160U
-#define SERVERS_SYNC_ITEM      "fuzz-sync" /* The name of the item of V9. */
+#define SERVERS_ACKS_MAX        64U /* The size of the sample of acknowledged changes. */
+#define SERVERS_OBSTACLE_BYTES  160U
+#define SERVERS_SYNC_ITEM       "fuzz-sync" /* The name of the item of V9. */
+#define SERVERS_EARLY_OUTAGE_NS SIM_S       /* The length of the power cut of V11. */
 /* With fewer nodes, a minority of the servers is a single one. */
 #define SERVERS_MINORITY_NODES_MIN 5U
 
@@ -46,7 +49,8 @@ struct template_window {
 struct servers_window {
     struct template_window tests;
     sim_time begin, end, run_end;
-    sim_time checkup_ns; /* The time that a plan must leave for the longest checkup. */
+    sim_time early_begin, early_end; /* When the power cut of V11 may begin; both 0 for never. */
+    sim_time checkup_ns;             /* The time that a plan must leave for the longest checkup. */
     /* An even sample of the times at which changes were acknowledged. A crash at such a time is
      * the most likely to lose data. */
     sim_time ack_times[SERVERS_ACKS_MAX];

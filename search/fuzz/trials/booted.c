@@ -22,6 +22,10 @@
 #define BOOT_MAX_SECONDS 20.0
 /* The time allowed before the checkup for the step that undoes a fault. */
 #define RESTART_NS (10 * SIM_S)
+/* A shorter pause hardly delays the window, and is not worth a run from time 0. */
+#define PAUSE_MIN_NS (5 * SIM_S)
+/* A guest writes changed pages and commits its journal by itself after this long. */
+#define WRITEBACK_NS (30 * SIM_S)
 
 static bool is_acknowledged_change(const struct operation *operation)
 {
@@ -131,6 +135,39 @@ static void skip_sync(struct servers_window *window, const struct run_result *re
     window->begin = MIN(MAX(window->begin, synced_at), window->end);
 }
 
+/* Sets the times of an early power cut (servers.h, V11), if the timeline pauses between the end of its
+ * set-up and its first workload. An earlier cut could make the set-up fail. A client may expect its first
+ * connection to succeed, so the servers get twice the time of their first start to come back. */
+static void find_early_pause(struct servers_window *window, const struct run_result *result)
+{
+    const struct scenario *scenario = result->scenario;
+    sim_time ready_at = 0;
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (scenario->vms[vm].guest.image != NULL) {
+            ready_at = MAX(ready_at, judge_inside(result->judge, vm)->first_ready_at);
+        }
+    }
+    sim_time from = ready_at, until = window->begin;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const sim_time start = judge_action_start(result->judge, i);
+        const char *how = NULL;
+        if (scenario_workload_of(&scenario->timeline[i]) != NULL) {
+            until = MIN(until, start);
+        } else if (start < window->begin) {
+            from = MAX(from, judge_action_end(result->judge, i, &how));
+        }
+    }
+    if (from > until - PAUSE_MIN_NS) {
+        return;
+    }
+    from = roundup(from + 1, SIM_MS);
+    const sim_time spare = until - from - SERVERS_EARLY_OUTAGE_NS - (2 * ready_at);
+    if (spare >= 0) {
+        window->early_begin = from;
+        window->early_end = from + MIN(spare, MAX(WRITEBACK_NS - from, SIM_S));
+    }
+}
+
 /* Without operations, the window begins when the guests are ready, the resources are held, and the
  * first item has stopped waiting. */
 struct servers_window booted_window(const struct run_result *result, uint32_t leader)
@@ -169,6 +206,9 @@ struct servers_window booted_window(const struct run_result *result, uint32_t le
     }
     skip_sync(&window, result);
     window.begin = MIN(window.begin + 1, window.end);
+    if (window.may_settle && window.tests.commands.count == 0) {
+        find_early_pause(&window, result);
+    }
     window.has_leader = leader != SIM_NONE;
     window.leader_node = window.has_leader ? scenario->vms[leader].node : 0;
     window.is_replicated = servers_count_nodes(scenario) > 1;

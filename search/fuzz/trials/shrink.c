@@ -166,7 +166,9 @@ static void shrink_ranges(struct shrinker *s, const struct worlds *worlds, struc
  * can still be rounded down. */
 static void park_before_faults(struct shrinker *s, const struct servers_window *window)
 {
-    s->parked_at = MAX(edits_first_start(s->sketch) / SIM_S * SIM_S, window->begin);
+    const sim_time first = edits_first_start(s->sketch);
+    const bool is_early = window->early_end > 0 && first < window->begin;
+    s->parked_at = MAX(first / SIM_S * SIM_S, is_early ? window->early_begin : window->begin);
     booted_park(s->runner, s->sketch, s->parked_at);
 }
 
