@@ -224,6 +224,21 @@ static void add_error(struct report_text *text, const struct scenario *scenario,
     }
 }
 
+/* Says how often the service has ended, if its start limit may be why the run waited no longer. */
+static void add_start_limit(struct report_text *text, const struct run_result *result,
+                            const struct suspect *suspect)
+{
+    const struct scenario_program *program =
+        &result->scenario->vms[suspect->vm].guest.programs[suspect->service];
+    const struct judge_service *service =
+        &judge_inside(result->judge, suspect->vm)->services[suspect->service];
+    if (program->start_limit != QUANTITY_ABSENT && service->state != AGENT_READY &&
+        service->ends > 1 && service->ends >= program->start_limit) {
+        report_add(text, "; it has ended %" PRIu32 " times, and its `start-limit` is %" PRId64,
+                   service->ends, program->start_limit);
+    }
+}
+
 static void add_failures(struct report_text *text, const struct judge_failures *failures)
 {
     static const char *const ends[] = {[GUEST_OPERATION_TIMED_OUT] = "timed out",
@@ -321,6 +336,7 @@ void server_cause_tell(const struct run_result *result, const struct server_caus
     }
     if (cause->suspect.suspicion != SUSPICION_NONE) {
         add_error(&text, result->scenario, &cause->suspect);
+        add_start_limit(&text, result, &cause->suspect);
         say(context, CAUSE_OF_ERROR, text.bytes);
     }
     for (uint32_t i = 0; i < cause->files.count; i++) {

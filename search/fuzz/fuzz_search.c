@@ -609,7 +609,7 @@ static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
     fuzz->runner.deadline = fuzz->runner.cpu_deadline = 0;
     for (struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         save(fuzz); /* Shrinking may boot guests in this process. */
-        fuzz->line.stage = FUZZ_SHRINKING;
+        fuzz->line.stage = fuzz->options.no_shrink ? FUZZ_RECORDING : FUZZ_SHRINKING;
         finding_conclude(fuzz, subject, each);
         if (fuzz->options.confirm && subject->scale.divisor > 1) {
             fuzz->line.stage = FUZZ_CONFIRMING;

@@ -63,6 +63,7 @@ static void print_stage(const struct fuzz_status_line *line, const struct run_pr
         [FUZZ_AS_WRITTEN] = "running it as it is written",
         [FUZZ_WITHOUT_FAULTS] = "running it without faults",
         [FUZZ_SHRINKING] = "shrinking a finding",
+        [FUZZ_RECORDING] = "recording a finding",
         [FUZZ_CONFIRMING] = "confirming a finding at full size",
     };
     const struct fuzz_subject *subject = line->subject;

@@ -15,6 +15,7 @@ enum fuzz_stage {
     FUZZ_WITHOUT_FAULTS,
     FUZZ_PLANS,
     FUZZ_SHRINKING,
+    FUZZ_RECORDING, /* instead, with --no-shrink */
     FUZZ_CONFIRMING
 };
 

@@ -33,6 +33,7 @@ build_images it.yaml
 expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 10 --faults machine --no-shrink
 expect_said 'the start was settled'
 expect_said '1 finding'
+expect_said 'it has ended 3 times'
 expect_exit 5 "$orrery" run findings/*/plan.yaml
 expect_said 'ended 3 times'
 sed -i 's/^timeline:/&\n- {when: db.ready, exec: {vm: db, run: sync}}/' findings/*/plan.yaml
