@@ -3,6 +3,7 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
+#include "language/scenario_vms.h"
 #include "language/schema.h"
 
 #include <inttypes.h>
