@@ -3,6 +3,7 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
+#include "language/scenario_vms.h"
 #include "language/schema.h"
 
 #include <inttypes.h>
@@ -150,5 +151,24 @@ void planner_add_preemption(struct planner *p)
     for (uint32_t i = 0; i < ATTEMPTS_PER_FAULT && p->plan.count == before + 1;
          i++, next.target++) {
         planner_try_injection(p, next);
+    }
+}
+
+void planner_add_early_power_cut(struct planner *p)
+{
+    struct injection cut = {.start.at = p->from, .duration = SERVERS_EARLY_OUTAGE_NS};
+    for (uint32_t vm = 0, seen = 0; vm < p->scenario->vm_count; vm++) {
+        if (servers_keeps_data(p->scenario, vm) && one_in(p, ++seen)) {
+            cut.target = p->scenario->vms[vm].node;
+        }
+    }
+    cut.details = draw_details(p);
+    if (one_in(p, 2)) {
+        cut.row = catalog_named("servers-power-cut");
+        planner_try_injection(p, cut);
+    }
+    if (p->plan.count == 0) {
+        cut.row = catalog_named("node-crash");
+        planner_try_injection(p, cut);
     }
 }
