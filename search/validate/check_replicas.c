@@ -144,8 +144,8 @@ static int64_t changed_bytes(int64_t per_hour, int64_t seconds, int64_t span_byt
 static int64_t guest_changed_bytes(const struct scenario_vm *vm, int64_t seconds, bool compressed)
 {
     int64_t bytes = 0;
-    for (const struct scenario_io *io = vm->guest.io; io < vm->guest.io + vm->guest.io_count;
-         io++) {
+    for (uint32_t i = 0; i < vm->guest.io_count; i++) {
+        const struct scenario_io *io = &vm->guest.io[i];
         const struct scenario_vm_disk *disk = &vm->disks[io->disk - 1];
         int64_t span = io->span_bytes != QUANTITY_ABSENT
                            ? io->span_bytes
