@@ -134,11 +134,14 @@ static void state_migration(const struct effects *order)
     if (order->item->of_drain && order->scenario->vms[move->vm].layout != NULL) {
         leave_open(order, ASPECT_DISK_PLACE, move->vm, WHILE_IT_RUNS);
     } else if (move->storage != NULL) {
+        /* A cluster's VM goes on to its new disks before its memory moves, and keeps them. */
+        const bool moves_disks_first = order->scenario->nodes[to].cluster != SIM_NONE &&
+                                       observed->step_at[JUDGE_STORAGE] != SIM_NEVER;
         effects_move_disks(
             order,
             &(struct scenario_destination){
                 .vm = move->vm, .disk = SIM_NONE, .place = move->storage, .node = to},
-            is_committed);
+            is_committed || moves_disks_first);
     }
 }
 
