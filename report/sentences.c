@@ -229,7 +229,8 @@ static void add_others(struct report_text *text, const struct likes *likes)
     if (likes->name_count == 1 && !likes->sizes_differ) {
         report_add(text, "; there were %u such events", likes->count);
     } else if (!likes->sizes_differ && likes->first->subjects == NULL) {
-        report_add(text, "; likewise ");
+        /* Equal losses may come with other downtimes and other numbers of bytes. */
+        report_add(text, "; %s ", harm == HARM_LOST_DATA ? "data were also lost by" : "likewise");
         name_list_add(text, likes->names + 1, likes->name_count - 1, most);
     } else {
         report_add(text, "; it %s ",

@@ -155,3 +155,10 @@ denies 'was down for'
 "$orrery" run "$root/scenarios/regress/resume-misses-a-vm-in-a-hand-over.yaml" | tr -s ' \n' ' ' >out
 says 'db1 [^;]*paused'
 denies 'node2 lost power'
+
+# Failovers that lose the same span of writes are joined without a claim on their other figures.
+sed 's/^  db:$/  db1..db3:/; s/, used: 32MiB//' replica.yaml >three.yaml
+ask run three.yaml '{at: 20s, fault: {machine: hv1, crash: true}}, {at: 21s, fail-over: {vm: db1, how: unplanned}},
+  {at: 50s, fail-over: {vm: db2, how: unplanned}}, {at: 90s, fail-over: {vm: db3, how: unplanned}}'
+says 'data were also lost by'
+denies 'of writes [^;]*; likewise'
