@@ -4,7 +4,7 @@
 #include "cpu/board/board_processors.h"
 #include "cpu/board/board_snapshot.h"
 #include "cpu/board/watchdog.h"
-#include "cpu/x86/x86_model.h"
+#include "vm/pc/saved_boot.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -367,31 +367,12 @@ struct board *front_board(struct board_front *front)
 static uint64_t digest_of_making(const struct board_front *front, sim_time born_at)
 {
     const struct board_options *o = &front->options;
-    const uint64_t numbers[] = {o->kind,
-                                o->processors,
-                                o->model->features,
-                                o->clock_hz,
-                                o->nic_count,
-                                o->disk_count,
-                                o->has_watchdog,
-                                (uint64_t)o->wall_clock_s,
-                                o->entropy.key,
-                                vm_memory_page_count(o->memory),
-                                front->boot->saved != NULL,
-                                (uint64_t)born_at};
-    const char *const texts[] = {o->model->name, front->boot->digest, front->boot->command_line};
+    const uint64_t numbers[] = {saved_boot_key(o, front->boot), front->boot->saved != NULL,
+                                (uint64_t)o->wall_clock_s, o->entropy.key, (uint64_t)born_at};
     struct state_writer all = {0};
     state_put_bytes(&all, numbers, sizeof numbers);
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
-        state_put_bytes(&all, texts[i], (uint32_t)strlen(texts[i]));
-    }
     for (uint32_t i = 0; i < o->nic_count; i++) {
-        state_put_u32(&all, o->nics[i].kind);
-        state_put_u32(&all, o->nics[i].mtu);
         state_put_bytes(&all, o->nics[i].mac, sizeof o->nics[i].mac);
-    }
-    for (uint32_t i = 0; i < o->disk_count; i++) {
-        state_put_u64(&all, o->disks[i].sectors);
     }
     const uint64_t digest = page_digest(all.bytes, all.length);
     state_writer_close(&all);

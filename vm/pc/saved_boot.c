@@ -197,9 +197,7 @@ static void make(const void *context, struct state_writer *out)
     chance_count(draws - chance_draws()); /* A run counts no draw of a boot that it makes (S1). */
 }
 
-/* Returns a digest of all inputs of `make`. The store accounts for the program itself, and for
- * the files that the program adds to an image. */
-static uint64_t key_of(const struct board_options *o, const struct boot_options *boot)
+uint64_t saved_boot_key(const struct board_options *o, const struct boot_options *boot)
 {
     const uint64_t numbers[] = {o->kind,       o->processors,  o->model->features,
                                 o->clock_hz,   o->paging,      o->nic_count,
@@ -255,7 +253,7 @@ bool saved_boot_resume(struct board *board, const struct board_options *options,
         return false;
     }
     const struct boot_file saved =
-        boot->saved(key_of(options, boot), make, &(struct order){options, boot});
+        boot->saved(saved_boot_key(options, boot), make, &(struct order){options, boot});
     if (saved.length == 0) {
         return false;
     }
