@@ -538,6 +538,18 @@ static bool has_observed_quorum(const struct situation *s, uint32_t cluster)
     return members != 0;
 }
 
+/* Returns the bit set of the cluster's nodes that stay members during their quarantine. */
+static uint32_t members_in_quarantine(const struct situation *s, uint32_t cluster)
+{
+    uint32_t set = 0;
+    for (uint32_t i = 0; i < s->scenario->clusters[cluster].nodes.count; i++) {
+        if (judge_cluster(s->judge, cluster)->members[i].up_in_quarantine) {
+            set |= 1U << i;
+        }
+    }
+    return set;
+}
+
 /* Returns whether a volume or the witness of the cluster has silently lost or changed data. */
 static bool has_corrupted_storage(const struct situation *s, const struct scenario_cluster *cluster)
 {
@@ -562,8 +574,8 @@ static void read_cluster(struct situation *s, uint32_t index, bool is_hypothetic
     bool are_votes_committed =
         !status->membership_changed || s->spare.count == 0 ||
         (s->spare.had_recovered && (is_hypothetical || s->health->whole_at > 0));
-    status->keeps_quorum =
-        can_start && are_votes_committed && spare_keeps_quorum(&s->spare, cluster);
+    status->keeps_quorum = can_start && are_votes_committed &&
+                           spare_keeps_quorum(&s->spare, cluster, members_in_quarantine(s, index));
     status->works =
         status->keeps_quorum || (can_start && !is_hypothetical && has_observed_quorum(s, index));
     if (has_corrupted_storage(s, cluster)) {

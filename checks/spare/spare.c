@@ -478,16 +478,21 @@ static sim_time next_loss_time(const struct spare *spare, sim_time after)
     return next;
 }
 
-bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster *cluster)
+bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster *cluster,
+                        uint32_t quarantined)
 {
+    const bool has_fixed_votes =
+        cluster->quorum == SCENARIO_QUORUM_STATIC || cluster->quorum == SCENARIO_QUORUM_DISK_ONLY;
     struct votes votes = {all_nodes(cluster) & ~node_set(cluster, &cluster->no_vote),
                           cluster->witness.kind != SCENARIO_NO_PART};
     if (spare_members(spare, cluster) == all_nodes(cluster) &&
         (!votes.has_witness || nodes_reaching_witness(spare, cluster) == all_nodes(cluster))) {
         return true;
     }
-    if (cluster->quorum == SCENARIO_QUORUM_STATIC || cluster->quorum == SCENARIO_QUORUM_DISK_ONLY ||
-        relies_on_witness(spare, cluster)) {
+    if (!has_fixed_votes && !cluster->quarantine.keeps_vote) {
+        votes.nodes &= ~quarantined;
+    }
+    if (has_fixed_votes || relies_on_witness(spare, cluster)) {
         return has_majority(spare, cluster, votes);
     }
     if (!spare->had_recovered || spare->count == 0 || spare->count > LOSSES_MAX) {

@@ -78,8 +78,10 @@ bool spare_share_a_lun(const struct scenario *scenario, uint32_t a, uint32_t b);
 /* Returns the cluster's remaining members (P2) as a bit set over `cluster->nodes`, or 0 if the
  * membership is ambiguous. */
 uint32_t spare_members(const struct spare *spare, const struct scenario_cluster *cluster);
-/* Returns whether the cluster is guaranteed to have quorum despite the losses (P3). */
-bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster *cluster);
+/* Returns whether the cluster is guaranteed to have quorum despite the losses (P3). `quarantined`
+ * is the bit set of the nodes that are members but in quarantine, which may cost them their votes. */
+bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster *cluster,
+                        uint32_t quarantined);
 /* Returns whether the cluster's VMs keep their memory while the cluster elects a new leader. */
 bool spare_outlasts_election(const struct scenario_cluster *cluster);
 /* Returns the longest time that the cluster takes to remove a failed node and recount its votes. */

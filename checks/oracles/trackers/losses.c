@@ -124,7 +124,8 @@ static void finish_loss_event(struct state *state)
             state->shortest_gap_ns >= spare_removal_time(cluster) - cluster->isolation_ns;
         bool has_all_members = members == (1U << cluster->nodes.count) - 1;
         bool is_certain = are_far_apart || has_all_members;
-        state->members[i] = is_certain && spare_keeps_quorum(&state->spare, cluster) ? members : 0;
+        state->members[i] =
+            is_certain && spare_keeps_quorum(&state->spare, cluster, 0) ? members : 0;
     }
 }
 

@@ -369,7 +369,7 @@ static uint32_t spare_nodes(uint32_t nodes, const char *keys, sim_time gap)
                       "networks: {lan: 1Gbit/s}\nclients: {w: {nics: [lan]}}\nend: {at: 1ms}\n",
                       text);
     struct spare spare = {run.scenario, losses, .had_recovered = true};
-    while (spare_keeps_quorum(&spare, run.scenario->clusters)) {
+    while (spare_keeps_quorum(&spare, run.scenario->clusters, 0)) {
         losses[spare.count] = (struct spare_loss){{SCENARIO_NODE, spare.count}, spare.count * gap};
         spare.count++;
     }
@@ -387,5 +387,34 @@ Test(checkup, votes_follow_the_table_of_the_manual)
         cr_expect_eq(spare_nodes(n, "quorum: dynamic, witness: w", hour), n - 1);
         cr_expect_eq(spare_nodes(n, "quorum: dynamic", 0), (n - 1) / 2);
         cr_expect_eq(spare_nodes(n, "quorum: dynamic, witness: w", 0), n / 2);
+    }
+}
+
+Test(checkup, a_quarantine_may_cost_a_member_its_vote)
+{
+    static const struct {
+        const char *keys;
+        uint32_t quarantined, lost;
+        bool keeps_quorum;
+    } rows[] = {
+        {"quorum: dynamic, quarantine: {threshold: 1, keeps-vote: false}", 0, 1, true},
+        {"quorum: dynamic, quarantine: {threshold: 1, keeps-vote: false}", 1, 0, true},
+        {"quorum: dynamic, quarantine: {threshold: 1, keeps-vote: false}", 1, 1, false},
+        {"quorum: dynamic, quarantine: {threshold: 1, keeps-vote: true}", 1, 1, true},
+        {"quorum: static, quarantine: {threshold: 1, keeps-vote: false}", 1, 1, true},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        char text[256];
+        struct scenario_run run;
+        (void)snprintf(text, sizeof text, "clusters: {c: {nodes: n*, %s}}\n", rows[i].keys);
+        scenario_run_open(&run, rows[i].keys,
+                          "networks: {lan: 1Gbit/s}\nend: {at: 1ms}\n"
+                          "nodes: {n1..n3: {memory: 8MiB, nics: [lan]}}\n",
+                          text);
+        const struct spare_loss loss = {{SCENARIO_NODE, rows[i].lost}, 0};
+        const struct spare spare = {run.scenario, &loss, 1, .had_recovered = true};
+        cr_expect_eq(spare_keeps_quorum(&spare, run.scenario->clusters, rows[i].quarantined),
+                     rows[i].keeps_quorum, "row %zu", i);
+        scenario_run_close(&run);
     }
 }
