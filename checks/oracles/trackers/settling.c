@@ -192,12 +192,33 @@ static bool has_short_timeouts(const struct scenario *scenario, const struct sce
            cluster_lease_ns(cluster) - cluster->heartbeat.interval_ns < 2 * LONG_ROUND_TRIP_NS;
 }
 
-/* Returns whether a short frame needs `long_ns` to cross some line and come back. */
+/* Returns how many heartbeats cross the line in one direction in each round. */
+static uint32_t count_heartbeats(const struct scenario *scenario, uint32_t line)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        const struct scenario_parts *nodes = &scenario->clusters[i].nodes;
+        for (uint32_t a = 0; a < nodes->count; a++) {
+            for (uint32_t b = 0; b < a; b++) {
+                const uint64_t lines =
+                    spare_lines_to(scenario, nodes->items[a].index, nodes->items[b]);
+                if ((lines >> line & 1U) != 0) {
+                    count++;
+                }
+            }
+        }
+    }
+    return count;
+}
+
+/* Returns whether a short frame needs `long_ns` to cross some line and come back, if it is the last
+ * of a round of heartbeats. */
 static bool has_slow_line(const struct scenario *scenario, sim_time long_ns)
 {
     for (uint32_t i = 0; i < scenario->line_count; i++) {
+        const int64_t frames = max_i64(count_heartbeats(scenario, i), 1);
         const sim_time sending_ns =
-            SHORT_FRAME_BITS * SIM_S / (scenario->lines[i].rate_bps * scenario->divisor);
+            frames * SHORT_FRAME_BITS * SIM_S / (scenario->lines[i].rate_bps * scenario->divisor);
         if (2 * (scenario->lines[i].delay_ns + sending_ns) >= long_ns) {
             return true;
         }
