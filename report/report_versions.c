@@ -163,6 +163,18 @@ static void explain_wait(struct decisions *all, const struct outage *outage, uin
     }
 }
 
+/* Records the default that decided about the memory of a VM whose node has lost its lease. A pause
+ * decides nothing if the VM boots anew all the same. */
+static void explain_lost_lease(struct decisions *all, const struct outage *outage, uint32_t cluster)
+{
+    const char *name = all->scenario->vms[outage->vm].label.shown;
+    if (all->scenario->clusters[cluster].without_quorum != WITHOUT_QUORUM_PAUSE) {
+        decided(all, "without-quorum", cluster, "%s lost its memory because of", name);
+    } else if (!outage->restarted) {
+        decided(all, "without-quorum", cluster, "%s kept its memory because of", name);
+    }
+}
+
 /* Records the defaults that decided the course of a clustered VM's outage. */
 static void explain_outage(struct decisions *all, const struct outage *outage)
 {
@@ -176,9 +188,7 @@ static void explain_outage(struct decisions *all, const struct outage *outage)
     if (outage->cause == OUTAGE_STOPPED) {
         explain_stop(all, outage, cluster);
     } else if (outage->cause == OUTAGE_LEASE && outage->part_ended[OUTAGE_DETECTION] == 0) {
-        bool pauses = all->scenario->clusters[cluster].without_quorum == WITHOUT_QUORUM_PAUSE;
-        decided(all, "without-quorum", cluster, "%s %s its memory because of", vm->label.shown,
-                pauses ? "kept" : "lost");
+        explain_lost_lease(all, outage, cluster);
     } else if (outage->cause != OUTAGE_PAUSE && outage->cause != OUTAGE_GUEST &&
                outage->cause != OUTAGE_SNAPSHOT && outage->cause != OUTAGE_IMPORT) {
         explain_detection(all, outage, cluster);

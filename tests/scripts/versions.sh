@@ -45,6 +45,8 @@ expect_exit 0 "$orrery" run scenarios/versions/isolation.yaml --cell version=202
 expect_exit 0 "$orrery" run scenarios/versions/without-quorum.yaml --cell version=none
 expect_said "Orrery's own defaults applied"
 expect_said 'db kept its memory because of `without-quorum: pause`'
+expect_exit 0 "$orrery" run scenarios/regress/a-line-too-slow-for-heartbeats.yaml
+! grep -q 'kept its memory' "$scratch/out" || fail "a VM that has booted anew is said to have kept its memory"
 
 expect_exit 0 "$orrery" run scenarios/versions/migration.yaml --cell version=none
 expect_said 'real hosts took 2.6 to 2.9 s more'
