@@ -73,8 +73,9 @@ mv orrery/usr/share/zsh/{site-functions,vendor-completions}
 rm -r orrery/usr/share/orrery/scenarios/guests # source code; the program holds what is built from it
 mkdir -p orrery/usr/share/lintian/overrides
 cat >orrery/usr/share/lintian/overrides/orrery <<'END'
-# This script runs in guests.
+# These scripts run in guests.
 orrery: unusual-interpreter /sbin/busybox [usr/share/orrery/linux/init]
+orrery: python3-script-but-no-python3-dep * [usr/share/orrery/scenarios/software/etcd-template/*]
 # It reads the database of a guest's image, not that of this system.
 orrery: uses-dpkg-database-directly [usr/bin/orrery]
 END
