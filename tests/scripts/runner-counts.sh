@@ -24,7 +24,7 @@ test-strict*) scripts/run-tests.sh --strict || { echo "make: *** [Makefile:9: te
 test*) scripts/run-tests.sh || { echo "make: *** [Makefile:9: test] Error 1" >&2; exit 2; } ;;
 *) [[ ! -e broken-${1##*/} ]] || { echo "x.c:1:1: error: wrong"; exit 2; } ;;
 esac'
-unset ORRERY_TEST_LONG
+unset ORRERY_TEST_LONG RESUME
 export PATH=$scratch/bin:$PATH TEST_LIMIT=600
 for script in matrix golden plants gross-bugs fuzz fuzz-worlds docs screenshots lint; do
     put "$tree/scripts/$script.sh" 'echo 0 passed, 0 failed'

@@ -107,7 +107,10 @@ def check_harms(run):
         return [part for part, value in run.each(metric).items() if value >= least]
 
     expect("lost data", at_least("replica.lost_ns", 1) + at_least("replica.lost-records", 1), r"lost the (last|writes)")
-    expect("lost data", at_least("ledger.missing", 1) + at_least("ledger.damaged", 1), "missing or damaged")
+    # `ledger.missing` includes the records that a failover has lost.
+    lost_by_failover = run.each("replica.lost-records")
+    missing = [vm for vm, count in run.each("ledger.missing").items() if count > lost_by_failover.get(vm, 0)]
+    expect("lost data", missing + at_least("ledger.damaged", 1), "missing or damaged")
     for health, words in (("critical", "ends critical"), ("warning", "ends with a warning")):
         expect("lost protection", [vm for vm, value in run.each("replica.health").items() if value == health], words)
     expect("lost protection", [part for part, value in run.each("health").items() if value != "healthy"], "lacked a copy|was offline")

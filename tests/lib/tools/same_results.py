@@ -93,7 +93,8 @@ def main():
             print(f"FAIL {file}: the mark of a cause is in the report")
         other_status, others = run(orrery, scratch, file, "other_sentences")
         reworded += [each["orders"] for each in others] != [each["orders"] for each in runs]
-        if other_status != status or judged(others) != judged(runs):
+        expects_a_sentence = re.search(r"\btext:", Path(file).read_text())
+        if not expects_a_sentence and (other_status != status or judged(others) != judged(runs)):
             print(f"FAIL {file}: other sentences change its results")
         compare_names(orrery, scratch, file, runs[0])
     if not count or reworded < count * 0.8:
