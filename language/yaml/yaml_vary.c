@@ -467,12 +467,19 @@ const struct yaml_vary_value *yaml_vary_value(const struct yaml_vary *vary, uint
     return &vary->names[name].values[vary->in_step ? in_step : index % count];
 }
 
+/* A directory of the original tree, and its copy in the arena. */
+struct copied_directory {
+    const char *original, *copy;
+    const struct copied_directory *next;
+};
+
 struct applying {
     struct arena *arena;
     struct diagnostics *diagnostics;
     const struct yaml_vary *vary;
     uint32_t cell;
     uint32_t source_offset;
+    const struct copied_directory *directories;
     uint32_t nodes;
     size_t bytes;   /* of texts and keys */
     bool too_large; /* A4: said, and no further copy is made */
@@ -570,6 +577,26 @@ static struct source_place shifted(const struct applying *applying, struct sourc
     return place;
 }
 
+/* Returns a copy of the directory of a node. All nodes of one file share that copy. */
+static const char *copy_directory(struct applying *applying, const char *directory)
+{
+    if (directory == NULL) {
+        return NULL;
+    }
+    for (const struct copied_directory *each = applying->directories; each != NULL;
+         each = each->next) {
+        if (each->original == directory) {
+            return each->copy;
+        }
+    }
+    struct copied_directory *added = arena_alloc(applying->arena, sizeof *added);
+    *added = (struct copied_directory){directory,
+                                       arena_copy(applying->arena, directory, strlen(directory)),
+                                       applying->directories};
+    applying->directories = added;
+    return added->copy;
+}
+
 static struct yaml_node *apply_node(struct applying *applying, const struct yaml_node *node);
 
 static void apply_text(struct applying *applying, struct yaml_node *copy)
@@ -624,6 +651,7 @@ static struct yaml_node *apply_node(struct applying *applying, const struct yaml
     const struct yaml_node *from = value != NULL ? value : node;
     struct yaml_node *copy = arena_alloc(applying->arena, sizeof(*copy));
     *copy = *from;
+    copy->directory = copy_directory(applying, from->directory);
     copy->key = NULL;
     copy->first_child = NULL;
     copy->last_child = NULL;

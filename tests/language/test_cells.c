@@ -1,10 +1,12 @@
 /* Files laid over files, and scenarios that vary: what the cells are. */
 #include <criterion/criterion.h>
+#include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "language/load/portable.h"
 #include "language/load/resolved.h"
 #include "language/scenario_load.h"
 #include "tests/language/helpers.h"
@@ -94,9 +96,14 @@ static char *resolved_of(const char *path, const struct scenario_options *option
     }
     struct scenario *scenario = scenario_cell_load(cells, 0, diagnostics);
     cr_assert_not_null(scenario);
+    /* A scenario outlives its cells, also in the paths that it has from other files. */
+    struct arena *arena = &scenario->arena;
+    const char *portable = portable_text(arena, portable_tree(arena, scenario, NULL));
+    (void)mallopt(M_PERTURB, 'x');
+    scenario_cells_free(cells);
+    cr_expect_str_eq(portable_text(arena, portable_tree(arena, scenario, NULL)), portable);
     char *text = resolved_text(scenario, NULL);
     scenario_free(scenario);
-    scenario_cells_free(cells);
     diagnostics_free(diagnostics);
     return text;
 }
