@@ -164,13 +164,13 @@ static void explain_wait(struct decisions *all, const struct outage *outage, uin
 }
 
 /* Records the default that decided about the memory of a VM whose node has lost its lease. A pause
- * decides nothing if the VM boots anew all the same. */
+ * has saved the memory only if the VM then resumes. */
 static void explain_lost_lease(struct decisions *all, const struct outage *outage, uint32_t cluster)
 {
     const char *name = all->scenario->vms[outage->vm].label.shown;
     if (all->scenario->clusters[cluster].without_quorum != WITHOUT_QUORUM_PAUSE) {
         decided(all, "without-quorum", cluster, "%s lost its memory because of", name);
-    } else if (!outage->restarted) {
+    } else if (outage->ended != SIM_NEVER && !outage->restarted) {
         decided(all, "without-quorum", cluster, "%s kept its memory because of", name);
     }
 }

@@ -47,6 +47,10 @@ expect_said "Orrery's own defaults applied"
 expect_said 'db kept its memory because of `without-quorum: pause`'
 expect_exit 0 "$orrery" run scenarios/regress/a-line-too-slow-for-heartbeats.yaml
 ! grep -q 'kept its memory' "$scratch/out" || fail "a VM that has booted anew is said to have kept its memory"
+expect_exit 0 "$orrery" run scenarios/regress/a-line-too-slow-for-heartbeats.yaml --set 'expect=[web.state != running]' \
+    --set lines.wan.rate=1Gbit/s --set 'timeline=[{at: 10s, fault: {machine: node1..node3, crash: true}},
+    {at: 40s, fault: {machine: node4, crash: true}}]'
+! grep -q 'kept its memory' "$scratch/out" || fail "a VM that has not resumed is said to have kept its memory"
 
 expect_exit 0 "$orrery" run scenarios/versions/migration.yaml --cell version=none
 expect_said 'real hosts took 2.6 to 2.9 s more'
