@@ -669,6 +669,7 @@ static struct yaml_node *apply_node(struct applying *applying, const struct yaml
     if (copy->kind == YAML_NODE_SCALAR) {
         apply_text(applying, copy);
     } else {
+        copy->text = "";
         apply_children(applying, from, copy);
     }
     return copy;
