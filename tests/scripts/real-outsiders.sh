@@ -108,6 +108,6 @@ extends: volume.yaml
 timeline: [{when: db.ledger.records > 0, fault: {machine: node2, crash: true}, as: crash}]
 end: {when: crash.start, then: 30s}
 END
-"$orrery" run "$scratch/crash.yaml" --real --tgt >"$scratch/out" 2>&1
+"$orrery" run "$scratch/crash.yaml" --real --tgt --verbose >"$scratch/out" 2>&1
 tr -s ' \n' ' ' <"$scratch/out" | grep -q 'refuses PREEMPT AND ABORT' || fail "tgt's refusal is not told"
 expect_said 'db has been down since'
