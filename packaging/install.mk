@@ -35,7 +35,6 @@ install-program: $(ORRERY)
 	$Qcp -R tools/powershell "$(datadir)"
 	$Qcp -R scenarios/. guests "$(datadir)/scenarios"
 	$Qrm -r "$(datadir)/scenarios/guests/images"
-	$Qfind "$(datadir)/scenarios" -name .gitignore -delete
 	$Qinstall -d "$(datadir)/linux"
 	$Qcp -R packaging/linux/. "$(datadir)/linux"
 	$Qln -sf ../share/orrery/linux/orrery-linux "$(root)/bin/orrery-linux"

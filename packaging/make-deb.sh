@@ -71,6 +71,7 @@ mkdir debian # dpkg-shlibdeps wants to find a source package
 echo 'Source: orrery' >debian/control
 mv orrery/usr/share/zsh/{site-functions,vendor-completions}
 rm -r orrery/usr/share/orrery/scenarios/guests # source code; the program holds what is built from it
+find orrery/usr/share/orrery/scenarios -name .gitignore -delete # Debian allows no files of version control
 mkdir -p orrery/usr/share/lintian/overrides
 cat >orrery/usr/share/lintian/overrides/orrery <<'END'
 # These scripts run in guests.
