@@ -7,19 +7,19 @@
 
 #include "checks/judge/judge.h"
 #include "checks/oracles/oracles.h"
+#include "checks/verdict/verdict.h"
 
 #include <stdio.h>
 
 struct json_t;
 struct report_script; /* report_script.h */
 
-enum run_verdict { RUN_PASS, RUN_FAIL, RUN_UNKNOWN };
-
 struct run_result {
     const struct scenario *scenario;
     const struct judge *judge;
     const struct oracles *oracles;
-    enum run_verdict verdict;
+    struct verdict_list results; /* The run owns them. */
+    enum run_verdict verdict;    /* verdict_of(&results) */
     const char *failed_by; /* "", "expectation", "oracle", "script" */
     const char *ended;     /* why the run ended, in words */
     bool interrupted;      /* by a signal */

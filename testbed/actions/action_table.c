@@ -1,12 +1,12 @@
 /* testbed/actions/action_table.c - the table of the actions that language/action_list.h lists. */
 #include "language/action.h"
 
-#define DECLARE(name, kind) extern const struct action action_##name;
+#define DECLARE(name, kind, result) extern const struct action action_##name;
 ACTIONS(DECLARE)
 
 static const struct action unset = {.word = "item"};
 
-#define ADDRESS(name, kind) [kind] = &action_##name,
+#define ADDRESS(name, kind, result) [kind] = &action_##name,
 const struct action *const action_table[] = {&unset, ACTIONS(ADDRESS)};
 const uint32_t action_count = sizeof action_table / sizeof action_table[0];
 
