@@ -311,7 +311,7 @@ static bool done(void *context, uint32_t index, const struct job_end *end)
 
 /* ---- the table ----------------------------------------------------------------------------------------------------------------------- */
 
-static const char *verdict_of(const struct cell *cell)
+static const char *verdict_word_of(const struct cell *cell)
 {
     if (!cell->done) {
         return "not run";
@@ -421,7 +421,7 @@ static void print_table(const struct table *table, FILE *out)
             const struct cell_value *value = value_in(table, cell, i);
             report_cell(text, "%s", value != NULL ? value->text : "-");
         }
-        report_cell(text, "%s", verdict_of(cell));
+        report_cell(text, "%s", verdict_word_of(cell));
         report_row(text, NULL);
     }
     report_table_print(out, text);
@@ -460,7 +460,7 @@ static bool print_all(const void *context, FILE *out)
         const struct cell *cell = &table->cells[row];
         if (cell->message != NULL) {
             fputs(any ? "" : "\n", out);
-            terminal_print(out, "%-7s %s: %s\n", verdict_of(cell), text_of(table, row),
+            terminal_print(out, "%-7s %s: %s\n", verdict_word_of(cell), text_of(table, row),
                            cell->message);
             any = true;
         }
@@ -508,7 +508,7 @@ static bool print_csv(const void *context, FILE *out)
             bool word = value != NULL && value->is_word;
             put_field(out, word ? value->text : number, names == 0 && i == 0);
         }
-        put_field(out, verdict_of(cell), false);
+        put_field(out, verdict_word_of(cell), false);
         put_field(out, row == table->best ? "best" : "", false);
         put_field(out, cell->has_hash ? cell->hash : "", false);
         put_field(out, repeat, false);
@@ -545,7 +545,7 @@ static json_t *cell_json(const struct table *table, uint32_t row)
     }
     put(object, "cell", json_output_text(text_of(table, row)));
     put(object, "values", values);
-    put(object, "verdict", json_output_text(verdict_of(cell)));
+    put(object, "verdict", json_output_text(verdict_word_of(cell)));
     put(object, "status", json_integer(cell->status));
     put(object, "message", json_output_text(cell->message != NULL ? cell->message : ""));
     put(object, "repeat", json_pack("{s:s}", "command", repeat));

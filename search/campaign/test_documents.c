@@ -130,7 +130,7 @@ bool test_document_junit(const struct test_document *document, const char *path)
 
 /* ---- JSON ---------------------------------------------------------------------------------------------------------------------- */
 
-static const char *verdict_of(enum test_outcome outcome)
+static const char *verdict_word_of(enum test_outcome outcome)
 {
     static const char *const words[] = {
         [TEST_PASSED] = "pass", [TEST_FAILED] = "fail",   [TEST_UNKNOWN] = "unknown",
@@ -153,7 +153,7 @@ static json_t *run_json(const struct test_suite *suite, uint32_t index)
     if (run->has_hash || run->has_seed) {
         json_object_set_new(object, "seed", json_integer(run->seed));
     }
-    json_object_set_new(object, "verdict", json_string(verdict_of(run->outcome)));
+    json_object_set_new(object, "verdict", json_string(verdict_word_of(run->outcome)));
     json_object_set_new(object, "status", json_integer(run->status));
     json_object_set_new(object, "failed_by", json_string(run->failed_by));
     json_object_set_new(object, "message",

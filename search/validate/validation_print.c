@@ -37,7 +37,7 @@ void finding_add_sentence(struct report_text *text, const struct finding *findin
     report_add(text, "%s%s.", count > 0 ? " " : "", finding->problem);
 }
 
-static const char *verdict_of(const struct validation *validation)
+static const char *verdict_word_of(const struct validation *validation)
 {
     if (validation->result == CHECK_PASS) {
         return "PASS";
@@ -254,8 +254,8 @@ bool validation_print(const struct validation *validation, enum validation_detai
     if (failures->lead != NULL) {
         report_add(&headline, ". %s", failures->lead);
     }
-    fprintf(out, "%s  ", verdict_of(validation));
-    report_wrap(out, (uint32_t)strlen(verdict_of(validation)) + 2, INDENT, headline.bytes);
+    fprintf(out, "%s  ", verdict_word_of(validation));
+    report_wrap(out, (uint32_t)strlen(verdict_word_of(validation)) + 2, INDENT, headline.bytes);
     each_sentence(validation, out, print_sentence);
     each_finding(validation, out, print_finding);
     if (failures->table != NULL) {
@@ -333,12 +333,12 @@ bool validation_html(const struct validation *validation, FILE *out)
 {
     struct report_text counts = counts_of(validation), title = {0};
     report_add(&title, "Validation of %s", validation->file);
-    html_begin(out, verdict_of(validation), title.bytes);
+    html_begin(out, verdict_word_of(validation), title.bytes);
     const bool passes_with_critical_parts =
         validation->result == CHECK_PASS && validation->failures.critical_parts != NULL;
     fprintf(out, "<section><div class=\"verdict %s\"><p class=\"word\">%s</p><p class=\"lead\">",
             results[passes_with_critical_parts ? CHECK_WARNING : validation->result].style,
-            verdict_of(validation));
+            verdict_word_of(validation));
     const struct report_text lead = short_headline_of(validation);
     xml_print(out, lead.bytes);
     fputs("</p>\n", out);

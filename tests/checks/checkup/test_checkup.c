@@ -128,7 +128,7 @@ static const struct {
      CHECKUP, SKIP_STORAGE_FULL},
 };
 
-static struct oracle_verdict verdict_of(const struct scenario_run *run, enum oracle oracle)
+static struct oracle_verdict verdict_word_of(const struct scenario_run *run, enum oracle oracle)
 {
     struct oracle_verdict verdict;
     oracles_verdict(run_oracles(run->run), oracle, &verdict);
@@ -147,7 +147,7 @@ Test(checkup, needs_exactly_the_skip_reason_of_its_case)
         const struct judge_health *health = judge_health(run_judge(run.run));
         cr_expect(health->checkups > 0 && run_result_of(run.run)->verdict == RUN_PASS, "%s: %s",
                   cases[i].name, health->wrong);
-        cr_expect_eq(verdict_of(&run, ORACLE_RECOVERY).excuses, wanted, "%s: excuses %x",
+        cr_expect_eq(verdict_word_of(&run, ORACLE_RECOVERY).excuses, wanted, "%s: excuses %x",
                      cases[i].name, health->skip_reasons);
         seen |= wanted;
         scenario_run_close(&run);
@@ -168,7 +168,7 @@ Test(checkup, load_skips_only_the_vm_that_waits_for_it)
         "{io: [{depth: 32}]}}\n"
         "  calm: {node: node1, memory: 1MiB, disks: [1MiB], guest: {io: [{rate: 1/s}]}}\n",
         "end: {at: 100s}\n");
-    const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+    const struct oracle_verdict verdict = verdict_word_of(&run, ORACLE_BYSTANDER);
     cr_expect_eq(verdict.held, TRUTH_TRUE);
     cr_expect_eq(verdict.excuses, 1U << SKIP_OVERLOAD);
     cr_expect(verdict.judged_ms == 100000 && verdict.due_ms == 200000);
@@ -206,7 +206,7 @@ Test(checkup, a_bystander_is_judged_while_it_can_spare_what_has_failed)
     for (size_t i = 0; i < sizeof losses / sizeof losses[0]; i++) {
         struct scenario_run run;
         scenario_run_open(&run, "loss", world, losses[i].timeline);
-        const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+        const struct oracle_verdict verdict = verdict_word_of(&run, ORACLE_BYSTANDER);
         cr_expect_neq(verdict.held, TRUTH_FALSE, "%s", losses[i].timeline);
         cr_expect_eq((verdict.judged_ms + 500) / 1000, losses[i].judged_s, "%s",
                      losses[i].timeline);
@@ -221,7 +221,7 @@ Test(checkup, load_skips_checks_only_while_it_lasts)
                       LONE(", disk-timeout: 1s", ", iops: 10", "256MiB",
                            "rate: 1/s, depth: 32, phases: [{at: 100s, for: 60s, rate: 50/s}]"),
                       CHECKUP "end: {at: 1000s}\n");
-    const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+    const struct oracle_verdict verdict = verdict_word_of(&run, ORACLE_BYSTANDER);
     cr_expect_eq(verdict.held, TRUTH_TRUE);
     cr_expect_eq(verdict.excuses, 1U << SKIP_OVERLOAD);
     cr_expect(verdict.judged_ms > 700000 && verdict.judged_ms < 940000);
@@ -240,7 +240,7 @@ Test(checkup, a_full_network_skips_checks_only_while_it_is_full)
         "  guest: {io: [{size: 32KiB, rate: 10/min, depth: 32, phases:\n"
         "    [{at: 100s, for: 60s, rate: 50/s}, {at: 800s, for: 60s, rate: 50/s}]}]}}}\n",
         "end: {at: 1000s}\n");
-    const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+    const struct oracle_verdict verdict = verdict_word_of(&run, ORACLE_BYSTANDER);
     cr_expect_eq(verdict.held, TRUTH_TRUE, "%s", verdict.what);
     cr_expect_eq(verdict.excuses, 1U << SKIP_OVERLOAD);
     cr_expect(verdict.judged_ms > 600000 && verdict.judged_ms < 880000, "%u ms",
@@ -253,7 +253,7 @@ static struct oracle_verdict verdict_in(const char *world, const char *rest, enu
 {
     struct scenario_run run;
     scenario_run_open(&run, rest, world, rest);
-    const struct oracle_verdict verdict = verdict_of(&run, oracle);
+    const struct oracle_verdict verdict = verdict_word_of(&run, oracle);
     cr_expect_neq(verdict.held, TRUTH_FALSE, "%s", verdict.what);
     scenario_run_close(&run);
     return verdict;
@@ -311,8 +311,8 @@ Test(checkup, a_disk_that_lies_skips_only_its_own_vms)
         scenario_run_open(&run, "lies", world,
                           both ? FAULT("disk: node*/disk1, phantom-writes: 50%, for: 5s")
                                : FAULT("disk: node1/disk1, phantom-writes: 50%, for: 5s"));
-        cr_expect_eq(verdict_of(&run, ORACLE_BLOCKS).held, both ? TRUTH_UNKNOWN : TRUTH_TRUE);
-        cr_expect_eq(verdict_of(&run, ORACLE_SNAPSHOTS).held, both ? TRUTH_UNKNOWN : TRUTH_TRUE);
+        cr_expect_eq(verdict_word_of(&run, ORACLE_BLOCKS).held, both ? TRUTH_UNKNOWN : TRUTH_TRUE);
+        cr_expect_eq(verdict_word_of(&run, ORACLE_SNAPSHOTS).held, both ? TRUTH_UNKNOWN : TRUTH_TRUE);
         scenario_run_close(&run);
     }
 }
@@ -339,7 +339,7 @@ Test(checkup, a_bystander_is_judged_while_its_mirror_has_a_copy)
     for (size_t i = 0; i < sizeof timelines / sizeof timelines[0]; i++) {
         struct scenario_run run;
         scenario_run_open(&run, "loss", world, timelines[i]);
-        const struct oracle_verdict verdict = verdict_of(&run, ORACLE_BYSTANDER);
+        const struct oracle_verdict verdict = verdict_word_of(&run, ORACLE_BYSTANDER);
         cr_expect_eq(verdict.held, TRUTH_TRUE, "%s", timelines[i]);
         cr_expect_gt(verdict.judged_ms, verdict.due_ms / 10 * 8, "%s", timelines[i]);
         scenario_run_close(&run);
