@@ -2,6 +2,7 @@
 #include "checks/judge/judge_replica.h"
 
 #include "checks/judge/facts.h"
+#include "cluster/members/members_records.h"
 #include "language/scale/scale.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
@@ -14,6 +15,9 @@
 
 #include <stdio.h>
 #include <string.h>
+
+/* A node that cannot open a journal records the error again within this time. */
+#define RETRY_NS (120 * SIM_S)
 
 #define RAISE(most, value) ((most) = (value) > (most) ? (value) : (most))
 
@@ -43,6 +47,7 @@ struct state {
     struct arena *arena;
     struct entry **vms; /* By VM; NULL if the VM is not replicated. */
     struct judge_failover *failovers;
+    bool *lacks_quorum; /* By node. */
 };
 
 const struct judge_replica *judge_replica(const struct judge *judge, uint32_t vm)
@@ -67,17 +72,19 @@ bool judge_replica_is_outdated(struct judge *judge, const struct record *record)
            scenario_site_of(judge_scenario(judge), vm, node) != replica->primary;
 }
 
+static const struct judge_site *sender_of(const struct judge_replica *replica, uint32_t leg)
+{
+    return &replica->sites[leg == 0 ? replica->primary : 1];
+}
+
 /* Returns the status that the leg's sender last reported, with critical health if the sender is
  * down. */
 static struct judge_status last_said(const struct judge_replica *replica, uint32_t leg)
 {
-    const struct judge_site *site = &replica->sites[leg == 0 ? replica->primary : 1];
+    const struct judge_site *site = sender_of(replica, leg);
     struct judge_status status = site->status[leg];
     status.known = status.known && (leg == 0 || replica->primary == 0);
-    if (site->is_off) {
-        status.health = REPLICA_CRITICAL;
-        snprintf(status.why, sizeof status.why, "the sending host is down");
-    }
+    status.health = site->is_off ? REPLICA_CRITICAL : status.health;
     return status;
 }
 
@@ -100,10 +107,35 @@ sim_time judge_replica_overdue_at(const struct judge_replica *replica, uint32_t 
     return latest + 2 * (every_ns + (leg == 1 ? replica->sites[1].every_ns : 0));
 }
 
+/* Returns why the leg's sender has stopped reporting, or NULL if its last report still holds. A
+ * working sender reports once in each interval. */
+static const char *why_silent(const struct judge_replica *replica, uint32_t leg, sim_time now)
+{
+    const struct judge_site *site = sender_of(replica, leg);
+    const struct judge_status *said = &site->status[leg];
+    if (site->is_off && !site->is_back) {
+        return "the sending host is down";
+    }
+    if (site->lacks_quorum && site->running == 0) {
+        return "the sending host has no quorum";
+    }
+    if (!site->is_off && (!said->known || said->to == REPLICA_NO_SITE ||
+                          now - said->at <= 2 * replica->sites[said->to].every_ns)) {
+        return NULL;
+    }
+    bool is_retrying = site->error_at > said->at && site->error_at > site->off_since &&
+                       now - site->error_at <= RETRY_NS;
+    return is_retrying ? site->error : "no host is replicating the VM";
+}
+
 struct judge_status judge_replica_status(const struct judge_replica *replica, uint32_t leg,
                                          sim_time now)
 {
     struct judge_status status = last_said(replica, leg);
+    const char *silence = status.health == REPLICA_CRITICAL ? why_silent(replica, leg, now) : NULL;
+    if (silence != NULL) {
+        snprintf(status.why, sizeof status.why, "%s", silence);
+    }
     if (status.health == REPLICA_NORMAL && now >= judge_replica_overdue_at(replica, leg)) {
         status.health = REPLICA_WARNING;
         snprintf(status.why, sizeof status.why, "a cycle is overdue");
@@ -190,6 +222,7 @@ static void take_opened(void *context, const struct record *record)
     struct judge_site *site = site_of(entry, record);
     take_received(entry, record);
     site->node = judge_part_of(entry->state->judge, record->origin).index;
+    site->lacks_quorum = entry->state->lacks_quorum[site->node];
     site->points = (uint32_t)said->points;
     site->consistent_points = (uint32_t)said->consistent_points;
 }
@@ -212,6 +245,7 @@ static void take_status(void *context, const struct record *record)
     before_age_changes(entry, record->time);
     site_of(entry, record)->is_off = false;
     *status = (struct judge_status){.known = true,
+                                    .at = record->time,
                                     .to = (uint32_t)said->to,
                                     .state = (enum replica_state)said->state,
                                     .health = (enum replica_health)said->health,
@@ -284,30 +318,62 @@ static void take_log_lost(void *context, const struct record *record)
 static void take_error(void *context, const struct record *record)
 {
     struct entry *entry = context;
+    struct judge_site *site = site_of(entry, record);
+    site->error_at = record->time;
+    snprintf(site->error, sizeof site->error, "%s", record->text);
     entry->facts.errors++;
     entry->facts.error_at = record->time;
     snprintf(entry->facts.error, sizeof entry->facts.error, "%s", record->text);
 }
 
 /* Marks the sites on a node as off when it is switched off or frozen, and as on when it thaws.
- * Switching it on changes nothing. */
+ * After a boot they stay off until they report. */
 static void take_machine(void *context, const struct record *record)
 {
     const struct state *state = context;
     struct scenario_part part = judge_part_of(state->judge, record->origin);
-    if (part.kind != SCENARIO_NODE || power_state_of(record) == POWER_STATE_ON) {
+    if (part.kind != SCENARIO_NODE) {
         return;
     }
+    const enum power_state power = power_state_of(record);
     for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
         struct entry *entry = state->vms[i];
         for (uint32_t site = 0; entry != NULL && site < REPLICA_SITES_MAX; site++) {
-            if (entry->facts.sites[site].node == part.index) {
-                entry->facts.sites[site].is_off = power_state_of(record) != POWER_STATE_THAWED;
-                entry->facts.sites[site].off_since = record->time;
+            struct judge_site *own = &entry->facts.sites[site];
+            own->is_back = own->node == part.index ? power_state_runs(power) : own->is_back;
+            if (own->node == part.index && power != POWER_STATE_ON) {
+                own->is_off = power != POWER_STATE_THAWED;
+                own->off_since = record->time;
                 judge_changed(state->judge, entry->part);
             }
         }
     }
+}
+
+/* Notes whether the node that wrote the record has quorum, also for the sites on it. */
+static void note_quorum(const struct state *state, const struct record *record, bool has_quorum)
+{
+    const uint32_t node = judge_part_of(state->judge, record->origin).index;
+    state->lacks_quorum[node] = !has_quorum;
+    for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
+        struct entry *entry = state->vms[i];
+        for (uint32_t site = 0; entry != NULL && site < REPLICA_SITES_MAX; site++) {
+            if (entry->facts.sites[site].node == node) {
+                entry->facts.sites[site].lacks_quorum = !has_quorum;
+            }
+        }
+    }
+}
+
+static void take_cluster_start(void *context, const struct record *record)
+{
+    note_quorum(context, record, false);
+}
+
+static void take_quorum(void *context, const struct record *record)
+{
+    const struct cluster_quorum_fields *said = record_fields(record);
+    note_quorum(context, record, said->has != 0);
 }
 
 /* ---- failovers ---- */
@@ -582,6 +648,8 @@ static const struct reading readings[] = {
     READS_INTO(vm_record_kinds[VM_GONE], by_origin, take_stops),
     READS(io_record_kinds[LEDGER_READ], take_test_ledger),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
+    READS(members_record_kinds[CLUSTER_STARTED], take_cluster_start),
+    READS(members_record_kinds[CLUSTER_QUORUM], take_quorum),
     {0},
 };
 
@@ -590,6 +658,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     struct state *state = arena_alloc(arena, sizeof *state);
     *state = (struct state){.judge = judge, .scenario = scenario, .arena = arena};
     state->vms = arena_alloc(arena, scenario->vm_count * sizeof(struct entry *));
+    state->lacks_quorum = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->failovers =
         arena_alloc(arena, scenario_item_capacity(scenario) * sizeof *state->failovers);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {

@@ -11,6 +11,7 @@
 /* The replication status that a sending site last reported. */
 struct judge_status {
     bool known;
+    sim_time at; /* When it was reported. */
     uint32_t to;
     enum replica_state state;
     enum replica_health health;
@@ -45,7 +46,11 @@ struct judge_leg {
 struct judge_site {
     uint32_t node;
     sim_time every_ns; /* The interval at which the site receives changes. */
-    bool is_off;
+    bool is_off;  /* Its node has lost power or hangs, and no status has been reported since. */
+    bool is_back; /* That node is on again. */
+    bool lacks_quorum; /* Its node has no quorum. */
+    sim_time error_at; /* When it last recorded an error, such as one of its journal. */
+    char error[JUDGE_REASON_BYTES];
     sim_time off_since; /* when its node last lost power, or began to hang */
     /* The last failover to this site; NULL if none, or if it was cancelled. */
     struct judge_failover *failover;

@@ -146,6 +146,7 @@ struct site {
         char trouble[REPLICA_REASON_BYTES];
         char halt[REPLICA_REASON_BYTES]; /* Why the sender waits to be resumed (R11), or empty. */
         uint32_t said;                   /* state and health, as last recorded */
+        char said_why[REPLICA_REASON_BYTES]; /* The reason that was recorded with them. */
     } sender;
     uint64_t position;    /* The progress of the incoming transfer, ahead of state.in.position. */
     const void *receiver; /* The connection whose chunks are accepted. It is never dereferenced. */

@@ -1,6 +1,10 @@
 /* cluster/replica/site_health.c - the intervals, and the state and health that follow from them. */
 #include "cluster/replica/site.h"
 
+#include "cluster/base/format.h"
+
+#include <string.h>
+
 /* The monitoring period over which missed cycles are counted. */
 #define PERIOD_NS          (12 * SITE_HOUR)
 #define MISSED_PERCENT_MAX 20u
@@ -80,8 +84,8 @@ static const char *why_warning(const struct site *site, enum replica_state state
                : NULL;
 }
 
-/* Records the state and health of replication if they have changed, or if `always`. Records nothing
- * for a replica that sends to no site, or if this node may not act for the site. */
+/* Records the state and health of replication if they or their reason have changed, or if `always`.
+ * Records nothing for a replica that sends to no site, or if this node may not act for the site. */
 static void report(struct site *site, bool always, bool missed)
 {
     const struct site_state *own = &site->state;
@@ -101,11 +105,12 @@ static void report(struct site *site, bool always, bool missed)
     const char *why = critical != NULL ? critical : warning != NULL ? warning : "";
     uint32_t summary = 1U | (uint32_t)extended << 1 | own->out.to << 2 | (uint32_t)health << 4 |
                        (uint32_t)state << 6;
-    if (always || summary != site->sender.said) {
+    if (always || summary != site->sender.said || strcmp(why, site->sender.said_why) != 0) {
         SITE_SAY(site, REPLICA_STATUS, why, own->out.to, extended, state, health,
                  site_log_bytes(site), missed);
     }
     site->sender.said = summary;
+    format_text(site->sender.said_why, sizeof site->sender.said_why, "%s", why);
 }
 
 void site_report(struct site *site)

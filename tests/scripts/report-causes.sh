@@ -162,3 +162,27 @@ ask run three.yaml '{at: 20s, fault: {machine: hv1, crash: true}}, {at: 21s, fai
   {at: 50s, fail-over: {vm: db2, how: unplanned}}, {at: 90s, fail-over: {vm: db3, how: unplanned}}'
 says 'data were also lost by'
 denies 'of writes [^;]*; likewise'
+
+# ---- the reason for a critical replica is one that holds at the end ----
+cat >pair.yaml <<'END'
+networks: {lan: 1Gbit/s, store: 1Gbit/s}
+sans: {array: {portals: [store], disks: [1GiB], luns: {vms: {size: 256MiB, shared: true}}}}
+nodes:
+  hv1..hv2: {memory: 64MiB, nics: [lan, store]}
+  far: {memory: 64MiB, nics: [lan], disks: [1GiB]}
+clusters: {c: {nodes: hv*, quorum: static}}
+vms:
+  db: {cluster: c, node: hv1, memory: 1MiB, disks: [{size: 4MiB, place: array/vms}], replica: {to: far, every: 30s, first-copy: done}}
+end: {at: 4min}
+END
+far_is_away='{at: 10s, fault: {machine: far, crash: true, for: 80s}}'
+ask run pair.yaml '{at: 10s, fault: {machine: far, crash: true}}'
+says 'ends critical: far does not answer'
+ask run pair.yaml "$far_is_away, {at: 60s, fault: {machine: hv2, crash: true}}"
+says 'ends critical: the sending host has no quorum'
+ask run pair.yaml '{at: 10s, fault: {machine: hv*, crash: true}}'
+says 'ends critical: the sending host is down'
+ask run pair.yaml '{at: 10s, fault: {machine: hv1, crash: true, for: 5s}}, {at: 10s, fault: {machine: hv2, crash: true}}'
+says 'ends critical: the sending host has no quorum'
+ask run pair.yaml "$far_is_away, {at: 60s, fault: {machine: array, crash: true}}" --set 'end.at=8min'
+says 'ends critical' && denies 'ends critical: far does not answer'
