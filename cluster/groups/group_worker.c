@@ -320,7 +320,7 @@ RT_BLOCKS static void take_disks(struct group *group)
         return;
     }
     group->cannot_start = true;
-    group_record_wait(group, REASON(INCOMPATIBLE, "the owner cannot reach the LUN"));
+    group_record_wait(group, REASON(STORAGE_OFFLINE, "the owner cannot reach the LUN"));
     groups_sleep(group->groups, GROUPS_S);
     if (group_is_mine(group)) {
         bundle_leave(group, MEMBER_NONE, REASON_STORAGE_LOST);

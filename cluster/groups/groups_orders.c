@@ -144,8 +144,8 @@ static void describe_peer(const struct groups *groups, uint32_t member, struct m
     format_text(out->name, sizeof out->name, "%s", groups_member(groups, member).name);
 }
 
-static void order_migration(const struct group *group, uint32_t to, enum group_reason reason,
-                            bool quick, const struct evacuation_terms *terms)
+static void order_migration(struct group *group, uint32_t to, enum group_reason reason, bool quick,
+                            const struct evacuation_terms *terms)
 {
     struct groups *groups = group->groups;
     struct migration_order order = {
@@ -158,6 +158,7 @@ static void order_migration(const struct group *group, uint32_t to, enum group_r
         .quick = quick || group->settings->migrates_only_quick,
         .queue_when_busy = true,
         .announcement = group->settings->announcement,
+        .cause = &group->move_cause,
     };
     const int64_t values[] = {group->settings->number, to, reason, (int64_t)order.request};
     format_text(order.vm, sizeof order.vm, "%s", group->settings->name);
@@ -180,6 +181,7 @@ RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reaso
 {
     uint32_t running = 0;
     rt_time deadline = rt_now(first->groups->rt) + STOP_NS;
+    first->move_cause = CAUSE_NONE;
     while (bundle_arrives(first)) {
         if (!groups_wait(first->groups, deadline) || !group_is_mine(first)) {
             return false;
@@ -192,7 +194,7 @@ RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reaso
         bundle_leave(first, to, reason);
         return true;
     }
-    for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
+    for (struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         if (group->vm != NULL) {
             order_migration(group, to, reason, quick || running > 1, terms);
         }
@@ -203,18 +205,25 @@ RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reaso
     return !group_is_mine(first);
 }
 
+/* Returns the cause for which the last attempt to migrate the VM failed. */
+static uint32_t cause_of_failed_move(const struct group *group)
+{
+    return group->move_cause != CAUSE_NONE ? group->move_cause : CAUSE_STALLED;
+}
+
 /* Migrates the bundle to `to`, and after a failure to the next best member, for as long as the VM
  * runs here. Returns whether it has left; if not, `why` names the last target. */
 RT_BLOCKS static bool migrate_to_any(struct group *group, uint32_t to,
                                      char why[PLACEMENT_WHY_BYTES])
 {
-    char obstacles[PLACEMENT_WHY_BYTES];
+    char obstacles[PLACEMENT_WHY_BYTES], sentence[PLACEMENT_WHY_BYTES];
     for (uint32_t tried = 0; to != MEMBER_NONE; to = bundle_choose(group, tried, true, obstacles)) {
-        format_text(why, PLACEMENT_WHY_BYTES, REASON(STALLED, "the VM did not get to %s"),
-                    groups_member(group->groups, to).name);
         if (bundle_migrate(group, to, REASON_ADMINISTRATOR)) {
             return true;
         }
+        format_text(sentence, sizeof sentence, "the VM did not get to %s",
+                    groups_member(group->groups, to).name);
+        format_reason(why, PLACEMENT_WHY_BYTES, cause_of_failed_move(group), sentence);
         if (!group_vm_is_current(group) || group->leave.wanted ||
             !groups_have_lease(group->groups)) {
             return false;
@@ -369,6 +378,20 @@ bool groups_evacuate(struct groups *groups, uint32_t excluded, const struct evac
         is_empty = !group_is_mine(&groups->all[i]) || !vms_has(groups->all[i].record, VMS_REVERT);
     }
     return is_empty;
+}
+
+uint32_t groups_cause_of_stay(const struct groups *groups)
+{
+    for (uint32_t i = 0; i < groups->settings->count; i++) {
+        const struct group *group = &groups->all[i];
+        if (group_is_mine(group) && vms_has(group->record, VMS_REVERT)) {
+            return CAUSE_BUSY;
+        }
+        if (group_is_mine(group) && group->vm != NULL && group->move_cause != CAUSE_NONE) {
+            return group->move_cause;
+        }
+    }
+    return CAUSE_NO_TARGET;
 }
 
 /* ---- shutdown ---- */

@@ -84,6 +84,8 @@ struct evacuation_terms {
  * the next member if one fails. Returns whether none is left. `terms` may be NULL. */
 RT_BLOCKS bool groups_evacuate(struct groups *groups, uint32_t excluded,
                                const struct evacuation_terms *terms);
+/* After groups_evacuate has returned false, returns the cause (rt/reason.h) for which a VM stayed. */
+uint32_t groups_cause_of_stay(const struct groups *groups);
 
 /* Moves or stops the node's VMs before it loses its power.
  * False if that could not be done in order, as without quorum. */

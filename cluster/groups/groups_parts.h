@@ -109,6 +109,7 @@ struct group {
     rt_time orphan_since; /* since when the leader has seen the group orphaned, or 0 */
     struct group *next_orphan;
     rt_time move_not_before;
+    uint32_t move_cause;  /* why the cluster's last migration of the VM from here failed, or 0 */
     rt_time astray_since; /* since when the VM has been outside its volume's site, or 0 */
     rt_time owned_since;
     rt_time busy_ns;       /* the VM's busy time at the start of the balancing period */

@@ -644,6 +644,9 @@ void migration_source_end(struct rt *rt, struct migration_source *m)
     const int64_t values[] = {(int64_t)m->order.request, m->outcome == OUTCOME_SUCCEEDED,
                               (int64_t)m->id, m->outcome, reason_cause(m->why)};
     rt_record(rt, &migration_record_kinds[MIGRATION_ENDED], values, m->why);
+    if (m->order.cause != NULL) {
+        *m->order.cause = reason_cause(m->why);
+    }
     migration_source_free(rt, m);
 }
 

@@ -73,6 +73,8 @@ struct migration_order {
     /* For layout_relocate, if the disks move too; else NULL. Borrowed until the order has ended. */
     const uint16_t *locations;
     struct rt_announcement announcement; /* of the VM, at the target */
+    /* Receives the cause of the result (rt/reason.h). May be NULL; borrowed until the order has ended. */
+    uint32_t *cause;
 };
 
 /* Starts the service: settles journal entries on tasks of its own, listens. NULL where the node has no memory for it. */

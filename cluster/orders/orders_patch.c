@@ -9,6 +9,7 @@
  * entry: the host does what only it can do, and the leader does the rest. */
 #include "cluster/orders/orders_parts.h"
 
+#include "cluster/base/format.h"
 #include "cluster/groups/groups_orders.h"
 #include "cluster/members/spare.h"
 #include "rt/reason.h"
@@ -95,6 +96,7 @@ RT_BLOCKS static void fail_host(struct job *job, const char *why)
 {
     struct patch_state *patch = &job->order.patch;
     uint32_t at = patch->at;
+    patch->cause = patch->failed == 0 ? (uint8_t)reason_cause(why) : patch->cause;
     patch->failed |= (uint16_t)(1U << at);
     if (patch->phase == PATCH_BEFORE_DRAIN ? next_host(job) : begin_moves(job, PATCH_REFILLING)) {
         record_step(job, at, PATCH_FAILED, why);
@@ -110,7 +112,7 @@ static const char *obstacle(const struct job *job, bool *is_mending)
     struct member_info info;
     members_info(orders->with.members, member_of(job), &info);
     if (info.state != MEMBER_IN || !info.in_view) {
-        return REASON(NODE_DOWN, "it is down");
+        return REASON(NODE_DOWN, "it is down or cut off");
     }
     if (!members_can_spare(orders->with.members, member_of(job))) {
         return REASON(NO_REDUNDANCY, "the cluster would lose its quorum without it");
@@ -157,6 +159,22 @@ RT_BLOCKS static void before_drain(struct job *job)
     }
 }
 
+/* Fails a host that still has VMs after its drain. The cause is that a VM fits nowhere, or else
+ * that of its failed migration. The leader gets here only if the host is overdue. */
+RT_BLOCKS static void fail_drain(struct job *job)
+{
+    const struct orders *orders = job->orders;
+    char why[PLACEMENT_WHY_BYTES];
+    if (!job_explain_rest(job, why, sizeof why)) {
+        format_reason(why, sizeof why,
+                      job->order.host == orders->settings->self
+                          ? groups_cause_of_stay(orders->with.groups)
+                          : CAUSE_STALLED,
+                      "not all its VMs could move away");
+    }
+    fail_host(job, why);
+}
+
 /* Advances the moves of the drain. When they are over, evacuates any remaining VMs and volumes,
  * and enters PATCH_BEFORE_REBOOT, or fails the host. */
 RT_BLOCKS static void draining(struct job *job)
@@ -168,9 +186,7 @@ RT_BLOCKS static void draining(struct job *job)
         fail_host(job, REASON(NODE_DOWN, "it left the cluster while it was being drained"));
     } else if (job->order.host != job->orders->settings->self ||
                !groups_evacuate(job->orders->with.groups, 0, NULL)) {
-        char why[PLACEMENT_WHY_BYTES];
-        bool is_known = job_explain_rest(job, why, sizeof why);
-        fail_host(job, is_known ? why : REASON(NO_TARGET, "not all its VMs could move away"));
+        fail_drain(job);
     } else if (job_drain_volumes(job) != NULL) {
         fail_host(job, job->why);
     } else {
@@ -280,7 +296,11 @@ RT_BLOCKS static void end_patch(struct job *job)
             record_step(job, at, PATCH_SKIPPED, NO_MEMBER);
         }
     }
-    failure = patch->failed != 0 ? REASON(NODE_DOWN, "not all nodes were patched") : failure;
+    if (patch->failed != 0) { /* An order in the older format has no cause. */
+        failure = format_reason(job->why, sizeof job->why,
+                                patch->cause != CAUSE_NONE ? patch->cause : CAUSE_UNSPECIFIED,
+                                "not all nodes were patched");
+    }
     job_end_in_cluster(job, failure != NULL ? OUTCOME_FAILED : OUTCOME_SUCCEEDED,
                        failure != NULL ? failure : "");
 }

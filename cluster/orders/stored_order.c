@@ -1,10 +1,12 @@
 /* cluster/orders/stored_order.c - encodes and decodes orders. The first byte is the format's
- * version. */
+ * version. An order is written in the oldest format that can hold it. */
 #include "cluster/orders/stored_order.h"
 
 #include "cluster/groups/groups_orders.h"
+#include "rt/reason.h"
 
-#define FORMAT 2U
+#define FORMAT       2U
+#define FORMAT_CAUSE 3U /* adds the cause of a patch's failure */
 
 enum { FLAG_REFILLS = 1, FLAG_HEEDLESS = 2 }; /* the flags of a patch */
 
@@ -24,9 +26,12 @@ static void encode_patch(const struct patch_state *patch, struct encoder *out)
     encode_u8(out, patch->was_paused);
     encode_u16(out, patch->patched);
     encode_u16(out, patch->failed);
+    if (patch->cause != CAUSE_NONE) {
+        encode_u8(out, patch->cause);
+    }
 }
 
-static void decode_patch(struct decoder *in, struct patch_state *out)
+static void decode_patch(struct decoder *in, uint8_t format, struct patch_state *out)
 {
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         out->hosts[i] = decode_u16(in);
@@ -44,6 +49,7 @@ static void decode_patch(struct decoder *in, struct patch_state *out)
     out->was_paused = decode_below(in, 2) != 0;
     out->patched = decode_u16(in);
     out->failed = decode_u16(in);
+    out->cause = format == FORMAT_CAUSE ? (uint8_t)decode_below(in, CAUSES) : CAUSE_NONE;
 }
 
 static void encode_change(const struct stored_change *change, struct encoder *out)
@@ -107,9 +113,14 @@ static bool hands_over(const struct stored_order *order)
     return order->kind == ORDER_FAIL_OVER || order->kind == ORDER_MOVE_VM;
 }
 
+static uint8_t format_of(const struct stored_order *order)
+{
+    return order->kind == ORDER_PATCH && order->patch.cause != CAUSE_NONE ? FORMAT_CAUSE : FORMAT;
+}
+
 void stored_order_encode(const struct stored_order *order, struct encoder *out)
 {
-    encode_u8(out, FORMAT);
+    encode_u8(out, format_of(order));
     encode_u64(out, order->id);
     encode_u8(out, (uint8_t)order->kind);
     encode_u16(out, order->host);
@@ -175,7 +186,7 @@ bool stored_order_decode(struct decoder *in, struct stored_order *out)
     }
     out->limit_ns = (rt_time)decode_u64(in);
     if (out->kind == ORDER_PATCH) {
-        decode_patch(in, &out->patch);
+        decode_patch(in, format, &out->patch);
     } else if (out->kind == ORDER_VM_CHANGE) {
         out->vm = decode_u16(in);
         decode_change(in, &out->change);
@@ -195,7 +206,7 @@ bool stored_order_decode(struct decoder *in, struct stored_order *out)
         out->pool.drives = drive_set_decode(in);
     }
     out->move_count = decode_u32(in);
-    return format == FORMAT && !in->failed &&
+    return format == format_of(out) && !in->failed &&
            in->length - in->at == (uint64_t)out->move_count * ORDER_MOVE_BYTES;
 }
 

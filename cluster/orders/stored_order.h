@@ -81,6 +81,7 @@ struct patch_state {
     enum patch_phase phase;
     bool was_paused;          /* the current host was paused before its turn, and stays paused */
     uint16_t patched, failed; /* a bit for each index in `hosts` */
+    uint8_t cause;            /* why the first of the failed hosts failed (rt/reason.h) */
 };
 
 struct stored_change {

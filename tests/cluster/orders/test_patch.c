@@ -21,15 +21,18 @@ static const struct {
     {"a paused node stays paused", "", "  - {at: 3s, pause-node: n3}\n" PATCH(""),
      "it.outcome == succeeded and it.patched == 3 and n3.paused"},
     {"the window closes", "", PATCH(", stop-after: 5s"),
-     "it.outcome == failed and it.patched == 1 and it.skipped == 2 and a.node == n1"},
+     "it.outcome == failed and it.patched == 1 and it.skipped == 2 and a.node == n1 and "
+     "it.cause == time-limit"},
     {"it stops at a failure", ", quorum: dynamic", DOWN("n2") PATCH(", wait: 20s"),
-     "it.outcome == failed and it.patched == 1 and it.failed == 1 and it.skipped == 1"},
+     "it.outcome == failed and it.patched == 1 and it.failed == 1 and it.skipped == 1 and "
+     "it.cause == node-down"},
     {"it goes on after a failure", ", quorum: dynamic",
      DOWN("n2") PATCH(", wait: 20s, max-failed: 1"),
      "it.outcome == failed and it.patched == 2 and it.failed == 1 and a.restarts == 0"},
     {"it never costs the quorum", ", quorum: static",
      DOWN("n3") PATCH(", wait: 20s, max-failed: 3"),
-     "it.patched == 0 and it.failed == 3 and a.restarts + b.restarts == 0"},
+     "it.patched == 0 and it.failed == 3 and a.restarts + b.restarts == 0 and "
+     "it.cause == no-redundancy"},
     {"it waits for a node that is down", ", quorum: static",
      "  - {at: 1s, fault: {machine: n3, crash: true, for: 40s}}\n" PATCH(""),
      "it.outcome == succeeded and it.duration > 65s and a.restarts + b.restarts == 0"},
@@ -38,7 +41,13 @@ static const struct {
      "it.failed == 1 and it.skipped == 2 and it.duration < 35s and a.restarts == 0"},
     {"its VMs have nowhere to go", "",
      "  - {at: 3s, pause-node: n2}\n  - {at: 3s, pause-node: n3}\n" PATCH(""),
-     "it.failed == 1 and a.node == n1 and a.restarts == 0 and not n1.paused"},
+     "it.failed == 1 and a.node == n1 and a.restarts == 0 and not n1.paused and "
+     "it.cause == no-target"},
+    {"the cause outlives the member that met it", "",
+     "  - {at: 3s, pause-node: n2}\n  - {at: 3s, pause-node: n3}\n" PATCH(
+         ", nodes: [n1, n3], max-failed: 1") "  - {at: 9s, fault: {machine: n*, crash: true, for: "
+                                             "5s}}\n",
+     "it.failed == 1 and it.patched == 1 and it.cause == no-target"},
     {"an evicted node is left out", ", quorum: dynamic", "  - {at: 2s, evict: n3}\n" PATCH(""),
      "it.outcome == succeeded and it.patched == 2 and it.skipped == 1"},
     {"a crash does not count as the reboot", "",

@@ -1,6 +1,7 @@
 /* Tests that a stored order decodes as it was encoded, and that an order naming unknown hosts or
  * VMs is refused. */
 #include "cluster/orders/stored_order.h"
+#include "rt/reason.h"
 
 #include <criterion/criterion.h>
 
@@ -49,5 +50,27 @@ Test(stored_order, only_valid_bytes_are_accepted_and_they_encode_the_same)
                       read.target < HOSTS);
         }
         bytes[i / 256] = before;
+    }
+}
+
+/* The order without a cause is in format 2, which is all that earlier releases wrote and read. */
+Test(stored_order, only_a_patch_with_a_cause_needs_the_newer_format)
+{
+    struct order_move move = {.state = MOVE_SKIPPED};
+    struct stored_order patch = {.id = 9,
+                                 .kind = ORDER_PATCH,
+                                 .patch = {.count = 2, .at = 1, .failed = 1},
+                                 .move_count = 1,
+                                 .moves = &move};
+    for (uint32_t cause = CAUSE_NONE; cause <= CAUSES; cause++) {
+        uint8_t bytes[512];
+        struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
+        struct stored_order order;
+        struct order_move read;
+        patch.patch.cause = (uint8_t)cause;
+        stored_order_encode(&patch, &out);
+        cr_assert_eq(bytes[0], cause == CAUSE_NONE ? 2 : 3);
+        cr_assert_eq(decode(bytes, out.length, &order, &read), cause < CAUSES);
+        cr_assert(cause == CAUSES || (order.patch.cause == cause && order.patch.failed == 1));
     }
 }
