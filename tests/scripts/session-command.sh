@@ -7,7 +7,7 @@ command -v jq >/dev/null || skip "there is no jq"
 world=$root/tests/tools/session/world.yaml
 cd "$scratch" || exit 1
 session=
-trap '[[ -z $session ]] || kill "$session" 2>/dev/null; rm -rf "$scratch"' EXIT
+trap '[[ -z $session ]] || kill "$session" 2>/dev/null' EXIT
 
 request() { # METHOD [PARAMS]
     jq -nc --arg method "$1" --argjson params "${2:-null}" '{jsonrpc: "2.0", id: $method, method: $method, params: ($params // {})}'

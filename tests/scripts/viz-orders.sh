@@ -5,7 +5,7 @@
 . tests/lib/tools/window.sh
 [[ -x $B/orrery-viz ]] || skip "there is no orrery-viz (VIZ=0)"
 cd "$scratch" || exit 1
-trap 'stop_display; rm -rf "$scratch"' EXIT
+trap 'stop_display' EXIT
 export ASAN_OPTIONS=detect_leaks=0 # libraries that SDL loads keep some memory
 start_display 1000x700 || skip "Xvfb and xdotool are needed"
 cat >pair.yaml <<'YAML'

@@ -6,7 +6,7 @@
 [[ -x $B/orrery-viz ]] || skip "there is no orrery-viz (VIZ=0)"
 viz=$(cd "$B" && pwd)/orrery-viz
 cd "$scratch" || exit 1
-trap 'stop_display; rm -rf "$scratch"' EXIT
+trap 'stop_display' EXIT
 export ASAN_OPTIONS=detect_leaks=0 # libraries that SDL loads keep some memory
 start_display 1400x900 || skip "Xvfb and xdotool are needed"
 # Several VMs that move, and a fault.

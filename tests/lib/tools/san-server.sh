@@ -32,4 +32,4 @@ san_stop() {
     [[ -z $san_pid ]] || { kill -"${1:-TERM}" "$san_pid"; wait "$san_pid" || san_code=$?; }
     san_pid=
 }
-trap 'san_stop 2>/dev/null; rm -rf "$scratch"' EXIT
+trap 'san_stop 2>/dev/null' EXIT

@@ -1,7 +1,8 @@
 # What the tests in tests/scripts/ share; they source it first:  . "${0%/*}/../lib/tools/script-test.sh"
 #
 # A script test prints nothing when all holds, a line "FAIL ..." for what does not, and a line "SKIP ..." when what it needs is
-# not there. It starts in the root of the tree, with
+# not there. It exits with 1 if it has called `fail`, printed such a FAIL line or written to standard error, from whichever process.
+# It starts in the root of the tree, with
 #   $B         the build directory
 #   $scratch   a directory of its own, taken away at the end
 #   $orrery    the program, or nothing while there is none
@@ -11,15 +12,89 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../.." || exit 1
 B=${B:-build}
 root=$PWD
 scratch=$(mktemp -d) || exit 1
-trap 'rm -rf "$scratch"' EXIT
+test_state=$(mktemp -d) || exit 1
+test_folders=("$scratch" "$test_state") test_exit_trap=
 orrery=
 [[ ! -x $B/orrery ]] || orrery=$(cd "$B" && pwd)/orrery
 PYTHON=${PYTHON:-/usr/bin/python3}
 # What the caller's environment says about asking and installing must not decide here, nor may made-up runs be kept as real ones.
 unset CI YES NO_INSTALL GOLDEN_JSON MAKEFLAGS MAKELEVEL MFLAGS
 
+# ---- the exit status: subshells and other programs report through files in $test_state ----
+
+# Passes the lines of one output on, and notes those that begin with PREFIX. It ends with the line that end_test writes.
+watch_output() { # NAME PREFIX
+    { set +x; } 2>/dev/null
+    local line LC_ALL=C
+    builtin trap '' HUP INT PIPE TERM
+    while IFS= read -r line || [[ -n $line ]]; do
+        [[ $line == "$test_state" || $line != "$2"* ]] || : >"$test_state/failed"
+        [[ $line == "$test_state" ]] || printf '%s\n' "${line%"$test_state"}"
+        [[ $line != *"$test_state" ]] || break
+    done
+    : >"$test_state/$1.ended"
+}
+
+end_test() { # STATUS
+    local status=$1 limit=$((SECONDS + 600)) name
+    for name in out err; do
+        echo "$test_state" 1<>"$test_state/$name"
+        until [[ -e $test_state/$name.ended ]] || ((SECONDS > limit)); do
+            sleep 0.01
+        done
+    done
+    [[ $status != 0 || ! -e $test_state/failed ]] || status=1
+    rm -rf "${test_folders[@]}"
+    builtin exit "$status"
+}
+
+on_exit() {
+    local status=$?
+    # shellcheck disable=SC2317 # The script's own trap may call it.
+    exit() {
+        ((BASHPID == $$)) || builtin exit "$@"
+        end_test "${1:-$status}"
+    }
+    eval "(builtin exit $status) && :; $test_exit_trap"
+    end_test "$status"
+}
+
+# Works like the builtin, but a script's own trap for EXIT runs within on_exit instead of replacing it.
+trap() {
+    local signal
+    [[ ${1:-} != -- ]] || shift
+    [[ $# != 1 || $1 == -* ]] || set -- - "$1"
+    if ((BASHPID != $$ || $# < 2)) || [[ $1 == -[lp] ]]; then
+        builtin trap "$@"
+        return
+    fi
+    for signal in "${@:2}"; do
+        if [[ ${signal^^} != @(EXIT|0) ]]; then
+            # shellcheck disable=SC2064 # The caller has quoted it.
+            builtin trap -- "$1" "$signal" || return
+        elif [[ $1 == - ]]; then
+            test_exit_trap=
+        else
+            test_exit_trap=$1
+        fi
+    done
+}
+
+mkfifo "$test_state"/{out,err} || exit 1
+(watch_output out FAIL <"$test_state/out" 2>/dev/null &)
+(watch_output err '' <"$test_state/err" >&2 2>/dev/null &)
+if [[ $- == *x* ]]; then # A trace is no failure.
+    exec {BASH_XTRACEFD}>&2
+fi
+exec >"$test_state/out" 2>"$test_state/err"
+builtin trap on_exit EXIT
+
+# ---- checks ----
+
+# The line also reaches the user if the caller has redirected its output.
 fail() { # WHAT, in words
-    echo "FAIL ${0##*/}: $*"
+    : >"$test_state/failed"
+    echo "FAIL ${0##*/}: $*" 1<>"$test_state/out"
 }
 
 skip() { # WHY; ends the test
