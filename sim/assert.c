@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #define ASSERT_EXIT_STATUS     3
@@ -16,6 +17,18 @@ static void *assert_describe_context;
 static const char *assert_repeat_command;
 static void (*assert_hook)(const char *condition, const char *file, int line);
 static bool assert_failing;
+
+/* Only a fuzz target defines this function. */
+__attribute__((weak)) int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+/* Ends the process with a status, or a fuzz target with SIGABRT: libFuzzer saves its input on a signal, but not on _exit. */
+static _Noreturn void assert_end(int status)
+{
+    if (LLVMFuzzerTestOneInput != NULL) {
+        abort();
+    }
+    _exit(status);
+}
 
 void sim_assert_describer(void (*describe)(void *context, char *out, size_t capacity),
                           void *context)
@@ -45,7 +58,7 @@ _Noreturn void sim_out_of_memory(const char *purpose)
             "orrery: not enough memory or address space for %s; raise the limit (ulimit -v, ulimit "
             "-d, vm.overcommit_memory, vm.max_map_count), or make the input smaller\n",
             purpose);
-    _exit(NO_MEMORY_EXIT_STATUS);
+    assert_end(NO_MEMORY_EXIT_STATUS);
 }
 
 _Noreturn void sim_assert_failed(const char *condition, const char *file, int line)
@@ -72,5 +85,5 @@ _Noreturn void sim_assert_failed(const char *condition, const char *file, int li
         }
     }
     /* Not exit: handlers that tidy up would walk the state that was just found to be wrong. */
-    _exit(ASSERT_EXIT_STATUS);
+    assert_end(ASSERT_EXIT_STATUS);
 }

@@ -12,21 +12,11 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* An assertion must end in a signal: only then does the fuzzer keep the input. */
-static void abort_in_assertion(void *context, char *out, size_t capacity)
-{
-    (void)context;
-    (void)out;
-    (void)capacity;
-    abort();
-}
-
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct import_file files[FILES_MAX];
     uint32_t count = 0;
     const char *at = (const char *)data, *end = at + size;
-    sim_assert_describer(abort_in_assertion, NULL);
     do {
         const char *next = memmem(at, (size_t)(end - at), BETWEEN, strlen(BETWEEN));
         next = next != NULL ? next + 1 : end;

@@ -19,14 +19,6 @@ struct part {
     size_t length, offset;
 };
 
-/* An assertion must end in a signal: only then does the fuzzer keep the input. */
-static void abort_in_assertion(void *context, char *out, size_t capacity)
-{
-    (void)context;
-    memset(out, 0, capacity);
-    abort();
-}
-
 static void put(FILE *out, uint64_t value, uint32_t count)
 {
     for (; count > 0; count--, value >>= 8) {
@@ -84,7 +76,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     char *archive = NULL;
     size_t length = 0;
     FILE *out = open_memstream(&archive, &length);
-    sim_assert_describer(abort_in_assertion, NULL);
     SIM_ASSERT(out != NULL);
     if (size >= 2 && memcmp(data, "PK", 2) == 0) {
         fwrite(data, 1, size, out);

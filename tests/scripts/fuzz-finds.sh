@@ -30,3 +30,11 @@ failed=(build/fuzz/failed-trap-*)
 [[ -e ${failed[0]} ]] || fail "the input that failed was not kept"
 expect_exit 0 make fuzz FUZZ_SECONDS=1 FUZZ_NAMES=calm
 expect_said '1 passed, 0 failed'
+
+# A failed assertion leaves its input too, also if it is taken for a lack of memory.
+for errno in 0 ENOMEM; do
+    fuzzer asserts "errno = $errno; SIM_ASSERT(length == 0)"
+    expect_exit 0 clang -I"$root" -fsanitize=fuzzer -include errno.h -include sim/assert.h -o asserts tests/fuzz/fuzz_asserts.c "$root/sim/assert.c"
+    ./asserts -runs=0 "-exact_artifact_path=input-$errno" tests/fuzz/corpus/trap >said 2>&1
+    cmp -s "input-$errno" tests/fuzz/corpus/trap/once-failed || fail "an assertion with errno $errno leaves no input: $(tail -n 3 said)"
+done
