@@ -14,6 +14,7 @@
 
 #include "base/diagnostics.h"
 #include "base/program.h"
+#include "base/shell_word.h"
 #include "base/terminal.h"
 #include "cli/base/command.h"
 #include "cli/base/shipped_scenario.h"
@@ -236,7 +237,7 @@ static bool is_one_run(const struct viewing *viewing, const char *file)
             stderr,
             "orrery viz: %s: these are %u runs, and one can be shown; choose it, as in --cell "
             "%s\n",
-            file, chosen, scenario_cell_text(cells, first));
+            file, chosen, shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
     }
     scenario_cells_free(cells);
     diagnostics_free(diagnostics);

@@ -23,7 +23,5 @@ struct repeat_options {
 
 /* What changes a run, and none of its outputs. Every word is quoted where a shell would read it otherwise. The caller frees it. */
 char *repeat_command_new(const struct repeat_options *options);
-/* One word, quoted in the same way. */
-void repeat_command_put_word(FILE *out, const char *word);
 
 #endif

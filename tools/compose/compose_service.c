@@ -1,4 +1,5 @@
 /* tools/compose/compose_service.c - a service of Compose becomes VMs that each run one container. */
+#include "base/shell_word.h"
 #include "tools/compose/compose_writer.h"
 
 #include <ctype.h>
@@ -370,8 +371,8 @@ static void print_image(struct compose_writer *writer, const char *name, json_t 
     fprintf(writer->images.out, "  \"%s\":\n    oci: \"%s.tar\"", writer->vm,
             first[0] != '\0' ? first : own);
     if (first[0] == '\0') {
-        fprintf(writer->images.out, "   # docker save -o %s.tar %s", own,
-                compose_quoted(writer, image));
+        fprintf(writer->images.out, "   # docker save -o %s.tar ", own);
+        shell_word_put(writer->images.out, image);
         json_object_set_new(writer->archives, image, json_string(own));
     }
     fputc('\n', writer->images.out);

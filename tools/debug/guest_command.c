@@ -1,7 +1,7 @@
 #include "tools/debug/guest_command.h"
 
+#include "base/shell_word.h"
 #include "language/scenario_vms.h"
-#include "search/campaign/repeat_command.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
 #include "testbed/run/timeline_branch.h"
@@ -119,7 +119,7 @@ int guest_command_fetch(struct run *run, struct guest_command command, const cha
     FILE *out = open_memstream(&text, &length);
     SIM_ASSERT(out != NULL);
     (void)fputs("exec /.orrery/busybox cat -- ", out);
-    repeat_command_put_word(out, path);
+    shell_word_put(out, path);
     int closed = fclose(out), status = -1;
     SIM_ASSERT(closed == 0);
     command.text = text;

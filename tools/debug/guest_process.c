@@ -1,7 +1,7 @@
 #include "tools/debug/guest_process.h"
 
+#include "base/shell_word.h"
 #include "search/campaign/jobs.h"
-#include "search/campaign/repeat_command.h"
 #include "sim/assert.h"
 #include "testbed/run/state_cache.h"
 #include "tools/debug/guest_command.h"
@@ -170,7 +170,7 @@ static int ask_process(const struct question *question, FILE *out)
          *output = open_memstream(&said, &said_length);
     SIM_ASSERT(script != NULL && output != NULL);
     (void)fputs("p=", script);
-    repeat_command_put_word(script, question->text);
+    shell_word_put(script, question->text);
     (void)fputs(questions, script);
     if (fclose(script) != 0 || text_length > GUEST_COMMAND_BYTES_MAX) {
         return -1;
