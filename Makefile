@@ -204,6 +204,9 @@ endef
 ifeq ($(PCH),1)
 $(foreach name,$(PRECOMPILED_SETS),$(eval $(call PRECOMPILE,$(name),$(READERS_$(name)))))
 endif
+# Every byte of an image goes through this file. The precompiled headers fit only the level of cold files.
+$B/language/files/blake2b.o: LEVEL = -O$O
+$B/language/files/blake2b.o: private PRECOMPILED :=
 $B/headers/%.h.gch: $B/options.stamp
 	@mkdir -p $(@D); printf '#include <%s>\n' string.h $(if $(filter-out cluster,$*),inttypes.h stdio.h stdlib.h) $(wildcard $(HEADERS_$*)) >$(basename $@)
 	$Q$(CC) $(CFLAGS) -O$(COLD_O) -x c-header -c -o $@ $(basename $@)

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define OPEN_FOLDERS_MAX 16
 
@@ -53,6 +54,15 @@ const char **host_folder_paths(struct arena *arena, const char *folder, const ch
     }
     free((void *)entries);
     return paths;
+}
+
+uint64_t host_folder_bytes(const char **paths)
+{
+    uint64_t bytes = 0;
+    for (struct stat file; *paths != NULL; paths++) {
+        bytes += lstat(*paths, &file) == 0 ? (uint64_t)file.st_blocks * S_BLKSIZE : 0;
+    }
+    return bytes;
 }
 
 static int remove_entry(const char *path, const struct stat *status, int kind, struct FTW *walk)

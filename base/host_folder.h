@@ -13,6 +13,8 @@ const char *host_folder_within(const char *folder, const char *path);
 /* Returns the sorted paths of the folder's entries that match an extended pattern of fnmatch(3).
  * The list ends with NULL. */
 const char **host_folder_paths(struct arena *arena, const char *folder, const char *pattern);
+/* Returns the disk space that the entries of such a list take, without following links. */
+uint64_t host_folder_bytes(const char **paths);
 /* Removes a folder and all its content, without following links or entering other file systems.
  * Returns false and sets errno on failure. */
 bool host_folder_remove(const char *folder);

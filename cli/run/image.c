@@ -1,12 +1,12 @@
 /* cli/run/image.c - `orrery image`: builds the images of scenarios, and lists what they hold. */
-#include "base/program.h"
 #include "base/report_text.h"
 #include "base/terminal.h"
 #include "cli/base/command.h"
 #include "cli/base/scenario_arguments.h"
 #include "cli/base/shipped_scenario.h"
+#include "cli/run/image_script.h"
+#include "language/files/derived_store.h"
 #include "language/files/image_cache.h"
-#include "language/files/image_scripts.h"
 #include "language/files/image_store.h"
 #include "language/load/cells.h"
 #include "language/scenario_load.h"
@@ -14,12 +14,9 @@
 #include "sim/assert.h"
 
 #include <errno.h>
-#include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 
 #define WHY_BYTES  1024U
 #define DAY_S      86400
@@ -91,7 +88,8 @@ static const struct argp parser = {
     .args_doc = "FILE...\n--list\n--prune [FILE...]",
     .children = (const struct argp_child[]){{&scenario_arguments_parser, 0, NULL, 0}, {0}},
     .doc = "Build the images that scenarios name, and list their packages' versions.\vWhat has "
-           "been built is kept in $ORRERY_IMAGES, or else in ~/.cache/orrery/images. Debian's "
+           "been built is kept in $ORRERY_IMAGES, or else in ~/.cache/orrery/images. A damaged "
+           "part is built again. Debian's "
            "kernel and packages come from the mirror that apt uses. It needs root or user "
            "namespaces, and mmdebstrap, umoci, jq, lz4, cpio and e2fsprogs.\n\n"
            "Example:\n"
@@ -106,30 +104,6 @@ static bool is_new(struct builder *builder, const char *name)
     bool is = strstr(builder->done, entry) == NULL;
     builder->done = is ? arena_print(&builder->arena, "%s%s", builder->done, entry) : builder->done;
     return is;
-}
-
-/* Runs the embedded build script with these arguments, and returns whether it succeeded. The
- * script prints its own errors. */
-static bool run_script(struct arena *arena, const char *const *arguments)
-{
-    size_t count = 0;
-    while (arguments[count] != NULL) {
-        count++;
-    }
-    const char *first[] = {
-        "bash", "-c",
-        arena_print(arena, "%s%s%s%s%s", debian_sh, archive_sh, kernel_sh, packages_sh, build_sh),
-        program_name()};
-    char **words = (char **)arena_alloc(arena, sizeof first + ((count + 1) * sizeof *words));
-    memcpy((void *)words, (const void *)first, sizeof first);
-    memcpy((char *)words + sizeof first, (const void *)arguments, count * sizeof *words);
-    pid_t child = 0;
-    int status = 0, error = posix_spawnp(&child, "bash", NULL, NULL, words, environ);
-    if (error != 0) {
-        terminal_complain("cannot run bash: %s", strerror(error));
-        return false;
-    }
-    return waitpid(child, &status, 0) == child && status == 0;
 }
 
 /* Returns whether the package is the kernel, or is listed in the image's definition. */
@@ -204,15 +178,53 @@ static void list_image(struct builder *builder, const struct scenario_image *ima
     }
 }
 
-/* Returns whether a part is missing or is to be updated, at most once for each part. */
-static bool is_due(struct builder *builder, const struct image_part *part)
+/* Checks the part behind a name, and removes it if it is damaged. Says so, or why that fails. */
+static enum part_state check_part(struct builder *builder, const struct image_part *part,
+                                  const char *link, const char *words)
 {
-    return part->name != NULL && part->arguments != NULL && is_new(builder, part->name) &&
-           (access(part->link, F_OK) != 0 || (builder->updates && part->is_fetched));
+    char why[WHY_BYTES];
+    const enum part_state state =
+        image_cache_remove_damaged(&builder->arena, link, part->main_file, why, sizeof why);
+    fflush(stdout);
+    if (state == PART_DAMAGED) {
+        terminal_print(stderr, "removed a damaged part: %s\n", words);
+    } else if (state == PART_UNREADABLE) {
+        terminal_complain("%s", why);
+    }
+    return state;
 }
 
-/* Builds the parts of an image that are missing or are to be updated, and lists the image.
- * Prints a message and returns false on failure. */
+/* Builds a part if it is missing, damaged or to be updated, at most once for each part. `words`
+ * name it for the user. Prints a message and returns false on failure. */
+static bool provide_part(struct builder *builder, const struct image_part *part, const char *words)
+{
+    if (part->name == NULL || part->arguments == NULL || !is_new(builder, part->name)) {
+        return true;
+    }
+    if (part->older_link != NULL &&
+        check_part(builder, part, part->older_link, words) == PART_UNREADABLE) {
+        return false;
+    }
+    enum part_state state = check_part(builder, part, part->link, words);
+    if (state == PART_SOUND && builder->updates && part->is_fetched) {
+        state = PART_MISSING;
+    }
+    /* A build keeps a folder that already has the name of its result. If that one is damaged, it
+     * takes a second build. */
+    for (int build = 0; build < 2 && (state == PART_MISSING || state == PART_DAMAGED); build++) {
+        terminal_print(stderr, "building %s ...\n", words);
+        if ((part->made_from != NULL &&
+             !provide_part(builder, part->made_from, "Debian's whole kernel")) ||
+            !image_script_run(&builder->arena, part->arguments)) {
+            return false;
+        }
+        state = check_part(builder, part, part->link, words);
+    }
+    return state != PART_UNREADABLE;
+}
+
+/* Provides the parts of an image, and lists the image. Prints a message and returns false on
+ * failure. */
 static bool build_image(struct builder *builder, const struct scenario *scenario,
                         const struct scenario_image *image)
 {
@@ -223,15 +235,8 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
     bool good = image_store_parts(&builder->arena, scenario, image, parts, why, sizeof why);
     /* The reverse order lets a part that needs no download fail first. */
     for (uint32_t i = IMAGE_PARTS; good && i-- > 0;) {
-        if (!is_due(builder, &parts[i])) {
-            continue;
-        }
-        fflush(stdout);
-        terminal_print(stderr, "building %s of %s ...\n", part_words[i], image->name);
-        const struct image_part *first = parts[i].made_from;
-        if ((first != NULL && is_due(builder, first) &&
-             !run_script(&builder->arena, first->arguments)) ||
-            !run_script(&builder->arena, parts[i].arguments)) {
+        if (!provide_part(builder, &parts[i],
+                          arena_print(&builder->arena, "%s of %s", part_words[i], image->name))) {
             return false;
         }
     }
@@ -331,8 +336,7 @@ static bool tend_cache(struct builder *builder)
         }
     }
     terminal_print(stdout, "%s holds %s of images and %s of saved boots and states\n", cache,
-                   report_size(bytes, size),
-                   report_size(image_cache_boot_bytes(&builder->arena), boots));
+                   report_size(bytes, size), report_size(derived_store_bytes(), boots));
     return true;
 }
 

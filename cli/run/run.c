@@ -11,6 +11,7 @@
 
 #include "base/diagnostics.h"
 #include "base/quantity.h"
+#include "base/shell_word.h"
 #include "base/terminal.h"
 #include "cli/base/command.h"
 #include "cli/base/command_line.h"
@@ -22,6 +23,7 @@
 #include "cli/run/run_real.h"
 #include "cli/run/run_status.h"
 #include "cli/run/run_volumes.h"
+#include "language/files/image_store.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
 #include "language/scenario_vms.h"
@@ -498,7 +500,7 @@ static void check_rerun(const struct run_arguments *a, struct recording *recordi
 
 /* A finished run. */
 struct played {
-    struct run *run; /* NULL if it could not begin. */
+    struct run *run; /* NULL if it could not begin, or its image has changed. */
     struct event_tally *tally;
     enum run_state state;
     bool is_written; /* All outputs that belong to the run itself were written. */
@@ -532,6 +534,13 @@ static struct played play(struct run_arguments *a)
     if (!run_finish(played.run, why, sizeof why)) {
         played.is_written = false;
         terminal_complain("%s", why);
+    }
+    if (!played.is_written && !image_store_is_intact(why, sizeof why)) {
+        /* Its verdict would mean nothing, so there is no report. */
+        run_free(played.run);
+        event_tally_free(played.tally);
+        html_output_discard(&a->html);
+        return (struct played){0};
     }
     return played;
 }
@@ -765,7 +774,7 @@ static bool outputs_fit_cells(struct run_arguments *a, const struct scenario_cel
     if (good && a->volume_count + a->export_count > 0) {
         terminal_complain("%s is for one run; choose a cell, as in --cell %s",
                           a->volume_count > 0 ? "--volume" : "--export",
-                          scenario_cell_text(cells, first));
+                          shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
         good = false;
     }
     if (good && (a->run.formula || a->events || a->real.arguments.driver != NULL)) {
@@ -773,7 +782,7 @@ static bool outputs_fit_cells(struct run_arguments *a, const struct scenario_cel
                           a->real.arguments.driver != NULL ? "--real"
                           : a->events                      ? "--events"
                                                            : "--formula",
-                          scenario_cell_text(cells, first));
+                          shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
         good = false;
     }
     a->run.scenario = NULL;

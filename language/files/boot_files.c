@@ -3,7 +3,7 @@
 #include "base/min_max.h"
 #include "cpu/boot/symbols.h"
 #include "cpu/x86/x86_model.h"
-#include "language/files/boot_store.h"
+#include "language/files/derived_store.h"
 #include "language/files/image_format.h"
 #include "language/files/image_store.h"
 #include "language/files/vm_folder.h"
@@ -158,8 +158,8 @@ static bool get_image(const struct scenario *scenario, const struct scenario_vm 
     }
     out->command_line = vm->guest.boot.cmdline;
     out->saved = !vm->guest.image->resumes                  ? NULL
-                 : vm->guest.image->kind == SCENARIO_PACKED ? boot_store_get_packed
-                                                            : boot_store_get;
+                 : vm->guest.image->kind == SCENARIO_PACKED ? derived_store_packed_boot
+                                                            : derived_store_boot;
     bool loads = try_out(vm, out, reason);
     if (!loads) {
         snprintf(why, why_capacity, "%s cannot boot its image: %s", vm->name, reason);

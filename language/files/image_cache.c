@@ -1,12 +1,16 @@
 #include "language/files/image_cache.h"
 
 #include "base/host_folder.h"
-#include "language/files/boot_store.h"
+#include "language/files/derived_store.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -20,15 +24,6 @@ static const char **paths_in(struct arena *arena, const char *folder, const char
     const char *cache = image_store_folder(arena);
     return host_folder_paths(arena, cache != NULL ? arena_print(arena, "%s/%s", cache, folder) : "",
                              pattern);
-}
-
-static uint64_t bytes_of(const char **paths)
-{
-    uint64_t bytes = 0;
-    for (struct stat file; *paths != NULL; paths++) {
-        bytes += lstat(*paths, &file) == 0 ? (uint64_t)file.st_blocks * S_BLKSIZE : 0;
-    }
-    return bytes;
 }
 
 const char *image_cache_note(struct arena *arena, const char *folder, const char *name)
@@ -69,7 +64,7 @@ const struct image_cache_part *image_cache_list(struct arena *arena)
         *part = (struct image_cache_part){
             .folder = *path,
             .source = source_of(arena, *path, folder.st_ino, names),
-            .bytes = bytes_of(host_folder_paths(arena, *path, "*")),
+            .bytes = host_folder_bytes(host_folder_paths(arena, *path, "*")),
             .used_at = folder.st_mtime,
             .is_kernel = access(arena_print(arena, "%s/vmlinux", *path), F_OK) == 0,
         };
@@ -77,12 +72,6 @@ const struct image_cache_part *image_cache_list(struct arena *arena)
         end = &part->next;
     }
     return first;
-}
-
-uint64_t image_cache_boot_bytes(struct arena *arena)
-{
-    return bytes_of(paths_in(arena, "boots", BOOT_STORE_NAMES)) +
-           bytes_of(paths_in(arena, "states", BOOT_STORE_NAMES));
 }
 
 /* Searches `all` for parts to fill `folders` from `index` on, so that they match the image's
@@ -110,23 +99,73 @@ bool image_cache_find(struct arena *arena, const struct scenario_image *image,
     return image->digest != NULL && combine(image_cache_list(arena), image, folders, IMAGE_KERNEL);
 }
 
-bool image_cache_remove(struct arena *arena, const struct image_cache_part *part)
+/* Removes a folder of the cache atomically (K2), or a link without what it leads to. */
+static bool remove_whole(struct arena *arena, const char *path)
 {
     const char *aside =
-        arena_print(arena, "%s/building.%.6s", image_store_folder(arena), basename(part->folder));
+        arena_print(arena, "%s/building.%.6s", image_store_folder(arena), basename(path));
     (void)host_folder_remove(aside);
-    return rename(part->folder, aside) == 0 && host_folder_remove(aside);
+    return rename(path, aside) == 0 && host_folder_remove(aside);
+}
+
+bool image_cache_remove(struct arena *arena, const struct image_cache_part *part)
+{
+    return remove_whole(arena, part->folder);
+}
+
+/* Does the work of image_cache_remove_damaged, which holds the lock. */
+static enum part_state remove_if_damaged(struct arena *arena, const char *link,
+                                         enum part_file needed, char *why, size_t capacity)
+{
+    char folder[PATH_MAX], behind_own[PATH_MAX];
+    const struct part_files *files = NULL;
+    if (realpath(link, folder) == NULL) {
+        return PART_MISSING;
+    }
+    const enum part_state state = part_files_open(folder, false, &files);
+    if (state == PART_UNREADABLE) {
+        snprintf(why, capacity, "cannot read %s: %s", folder, strerror(errno));
+    }
+    if (state != PART_DAMAGED && (state != PART_SOUND || files->of[needed].length > 0)) {
+        return state;
+    }
+    const char *own =
+        arena_print(arena, "%s/parts/%s", image_store_folder(arena), basename(folder));
+    const bool removes_part = state == PART_DAMAGED &&
+                              fnmatch(HEX_16 HEX_16, basename(folder), 0) == 0 &&
+                              realpath(own, behind_own) != NULL && strcmp(behind_own, folder) == 0;
+    if (state == PART_DAMAGED) {
+        derived_store_forget(folder);
+    }
+    if (!remove_whole(arena, removes_part ? own : link)) {
+        snprintf(why, capacity, "%s is damaged, and cannot be replaced: %s", folder,
+                 strerror(errno));
+        return PART_UNREADABLE;
+    }
+    return PART_DAMAGED;
+}
+
+enum part_state image_cache_remove_damaged(struct arena *arena, const char *link,
+                                           enum part_file needed, char *why, size_t capacity)
+{
+    /* Without the lock, this could remove the sound part with which another process has just
+     * replaced the damaged one. */
+    const int lock = open(arena_print(arena, "%s/parts", image_store_folder(arena)),
+                          O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (lock >= 0) {
+        (void)flock(lock, LOCK_EX);
+    }
+    const enum part_state state = remove_if_damaged(arena, link, needed, why, capacity);
+    if (lock >= 0) {
+        close(lock);
+    }
+    return state;
 }
 
 void image_cache_tidy(struct arena *arena)
 {
     struct stat file;
-    for (const char **path = paths_in(arena, "boots", BOOT_STORE_NAMES); *path != NULL; path++) {
-        (void)unlink(*path);
-    }
-    for (const char **path = paths_in(arena, "states", BOOT_STORE_NAMES); *path != NULL; path++) {
-        (void)unlink(*path);
-    }
+    derived_store_clear();
     for (const char **path = paths_in(arena, "names", NAMES); *path != NULL; path++) {
         if (stat(*path, &file) != 0 && errno == ENOENT) {
             (void)unlink(*path);

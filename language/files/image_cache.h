@@ -22,7 +22,6 @@ struct image_cache_part {
 
 /* Returns the parts in the cache, sorted by name. The list is allocated in `arena`. */
 const struct image_cache_part *image_cache_list(struct arena *arena);
-uint64_t image_cache_boot_bytes(struct arena *arena);
 /* Returns the first line of the file `name` in a part's folder, or "" if it is unreadable. */
 const char *image_cache_note(struct arena *arena, const char *folder, const char *name);
 /* Finds the cached parts that together have the image's `digest`, even if their sources have
@@ -32,6 +31,12 @@ bool image_cache_find(struct arena *arena, const struct scenario_image *image,
 
 /* Removes a part from the cache. Returns false and sets errno on failure. */
 SIM_CHECKED bool image_cache_remove(struct arena *arena, const struct image_cache_part *part);
+/* Checks the part that the name `link` leads to, which has to have the file `needed`. Returns
+ * PART_DAMAGED if it has removed that part, with the boots and states derived from it. If the part
+ * is of another cache or another kind, only the name is removed. Returns PART_UNREADABLE and a
+ * message in `why` if the part cannot be read or removed. */
+enum part_state image_cache_remove_damaged(struct arena *arena, const char *link,
+                                           enum part_file needed, char *why, size_t capacity);
 /* Removes all saved boots and states, names that lead to no part, and leftovers of builds that are more
  * than a day old. */
 void image_cache_tidy(struct arena *arena);

@@ -1,19 +1,19 @@
 #include "language/files/image_store.h"
 
 #include "base/program.h"
+#include "base/shell_word.h"
 #include "language/files/image_content.h"
+#include "language/files/image_packed.h"
 #include "language/files/image_scripts.h"
 #include "sim/assert.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <fts.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -82,7 +82,7 @@ static struct image_part new_part(struct arena *arena, const char *kind, uint32_
     arguments[ARGUMENT_CACHE] = image_store_folder(arena);
     arguments[ARGUMENT_TAG] = "";
     arguments[ARGUMENT_KIND] = kind;
-    return (struct image_part){.arguments = arguments};
+    return (struct image_part){.arguments = arguments, .main_file = PART_DISK};
 }
 
 static void set_name(struct arena *arena, struct image_part *part, const char *name)
@@ -128,6 +128,7 @@ static struct image_part kernel_part(struct arena *arena, const struct scenario_
     struct image_part *whole = arena_alloc(arena, sizeof *whole);
     *whole = new_part(arena, "linux", 1);
     whole->arguments[ARGUMENT_SOURCES] = kernel;
+    whole->main_file = PART_FILES_TAR;
     set_name(arena, whole,
              arena_print(arena, "linux-1-%s", kernel)); /* kernel.sh knows this name. */
 
@@ -144,29 +145,6 @@ static struct image_part kernel_part(struct arena *arena, const struct scenario_
     part.made_from = whole;
     part.is_fetched = whole->is_fetched = true;
     return part;
-}
-
-static bool has_modules(const char *kernel_folder)
-{
-    char path[PATH_MAX + NAME_MAX];
-    snprintf(path, sizeof path, "%s/modules", kernel_folder);
-    return access(path, F_OK) == 0;
-}
-
-/* Returns whether a built kernel is the one that the image asks for. Its file `modules` lists
- * paths that contain the kernel's release. */
-static bool is_kernel_of(const char *kernel_folder, const struct scenario_image *image)
-{
-    char path[PATH_MAX + NAME_MAX], first[PATH_MAX];
-    snprintf(path, sizeof path, "%s/modules", kernel_folder);
-    FILE *list = fopen(path, "re");
-    if (list == NULL) {
-        return !scenario_image_has_modules(image);
-    }
-    bool is_cloud = fgets(first, sizeof first, list) != NULL && strstr(first, "-cloud-") != NULL;
-    fclose(list);
-    return scenario_image_has_modules(image) &&
-           is_cloud == (image->kernel == SCENARIO_CLOUD_KERNEL);
 }
 
 /* Names a part after the current state of its source files, and replaces the sources, given as
@@ -196,47 +174,19 @@ static bool name_files(struct arena *arena, const struct scenario *scenario,
     return true;
 }
 
-/* Reads the list of parts of a packed image. */
-static bool packed_parts(struct arena *arena, const struct scenario *scenario,
-                         const struct scenario_image *image, struct image_part parts[IMAGE_PARTS],
-                         char *why, size_t capacity)
-{
-    char path[PATH_MAX], name[64];
-    uint32_t count = 0;
-    FILE *list =
-        scenario_path(scenario, image->packed, path, sizeof path) ? fopen(path, "re") : NULL;
-    if (list == NULL) {
-        snprintf(why, capacity, "%s: %s", image->packed, strerror(errno));
-        return false;
-    }
-    parts[IMAGE_FILES] = (struct image_part){0};
-    while (count < IMAGE_PARTS && fscanf(list, "%63[a-z0-9-] ", name) == 1) {
-        const char *link = arena_print(arena, "%.*s%s", (int)(basename(path) - path), path, name);
-        parts[count++] = (struct image_part){.name = link, .link = link};
-    }
-    fclose(list);
-    if (count > 0 && access(parts[IMAGE_KERNEL].link, F_OK) == 0 &&
-        !is_kernel_of(parts[IMAGE_KERNEL].link, image)) {
-        snprintf(why, capacity, "%s was packed with another `kernel` or other `modules`",
-                 image->packed);
-        return false;
-    }
-    snprintf(why, capacity, "%s is no packed image with these `files`", image->packed);
-    return count == (scenario_image_stored_files(image) > 0 ? IMAGE_PARTS : IMAGE_FILES);
-}
-
 bool image_store_parts(struct arena *arena, const struct scenario *scenario,
                        const struct scenario_image *image, struct image_part parts[IMAGE_PARTS],
                        char *why, size_t capacity)
 {
+    if (image->kind == SCENARIO_PACKED) {
+        return image_packed_parts(arena, scenario, image, parts, why, capacity);
+    }
     if (image_store_folder(arena) == NULL) {
         snprintf(why, capacity, "there is no place for images; set ORRERY_IMAGES to a folder");
         return false;
     }
-    if (image->kind == SCENARIO_PACKED) {
-        return packed_parts(arena, scenario, image, parts, why, capacity);
-    }
     parts[IMAGE_KERNEL] = kernel_part(arena, image);
+    parts[IMAGE_KERNEL].main_file = PART_VMLINUX;
     parts[IMAGE_FILES] = new_part(arena, "files", image->file_count);
     uint32_t stored = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
@@ -301,22 +251,30 @@ static const char *folder_by_content(struct arena *arena, const struct image_par
                        : NULL;
 }
 
+/* Returns the command that builds the images of a scenario. */
+static const char *build_command(struct arena *arena, const struct scenario *scenario)
+{
+    char program[SHELL_WORD_BYTES], file[SHELL_WORD_BYTES];
+    return arena_print(arena, "%s image %s", shell_word(program_name(), program),
+                       shell_word_of_path(scenario->file, file));
+}
+
 /* Writes the message for an image that is not built, and returns false. */
-static bool say_unbuilt(const struct scenario *scenario, const struct scenario_image *image,
-                        char *why, size_t capacity)
+static bool say_unbuilt(struct arena *arena, const struct scenario *scenario,
+                        const struct scenario_image *image, char *why, size_t capacity)
 {
     if (image->kind == SCENARIO_PACKED) {
         snprintf(why, capacity, "a part of the image '%s' is missing; unpack it again",
                  image->name);
     } else {
-        snprintf(why, capacity, "the image '%s' has not been built%s; build it with: %s image %s",
+        snprintf(why, capacity, "the image '%s' has not been built%s; build it with: %s",
                  image->name,
                  scenario_image_has_modules(image) ? " with its present kernel, modules and files"
                  : image->kind != SCENARIO_DEBIAN || image->file_count > 0
                      ? " from its files as they are now"
                  : image->needs_xfs ? " with XFS"
                                     : "",
-                 program_name(), scenario->file);
+                 build_command(arena, scenario));
     }
     return false;
 }
@@ -349,7 +307,7 @@ bool image_store_locate(struct arena *arena, const struct scenario *scenario,
         }
         folders[i] = folder_by_content(arena, &parts[i]);
         if (folders[i] == NULL) {
-            return say_unbuilt(scenario, image, why, capacity);
+            return say_unbuilt(arena, scenario, image, why, capacity);
         }
         /* The new name spares later runs the reading, unless the sources have changed meanwhile. */
         struct image_part now[IMAGE_PARTS];
@@ -363,13 +321,13 @@ bool image_store_locate(struct arena *arena, const struct scenario *scenario,
 
 /* ---- bytes ---- */
 
-/* The files that are mapped so far. Parts never change (I1), so all runs of a process, and its
- * children, share the mappings. */
-static struct mapping {
-    struct mapping *next;
+/* The initrds of the kernels that are open, each with the agent. All runs of a process, and its
+ * children, share them. */
+static struct initrd {
+    struct initrd *next;
+    const struct part_files *kernel;
     struct boot_file file;
-    char path[];
-} * mappings;
+} * initrds;
 
 /* Appends a file or a folder to an archive in cpio's format "newc". See Linux's
  * Documentation/driver-api/early-userspace/buffer-format.rst. */
@@ -414,56 +372,48 @@ static struct boot_file with_agent(struct boot_file initrd, bool loads_modules)
     return (struct boot_file){(const uint8_t *)bytes, length};
 }
 
-bool image_store_map(const char *path, struct boot_file *out)
+static struct boot_file initrd_of(const struct part_files *kernel)
 {
-    struct stat file = {0};
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) {
-        return false;
-    }
-    void *bytes = fstat(fd, &file) == 0
-                      ? mmap(NULL, (size_t)file.st_size, PROT_READ, MAP_PRIVATE, fd, 0)
-                      : MAP_FAILED;
-    close(fd);
-    if (bytes == MAP_FAILED) {
-        return false;
-    }
-    *out = (struct boot_file){bytes, (uint64_t)file.st_size};
-    return true;
-}
-
-/* Maps a file of the image store into memory, once per process, and appends the agent if it is the
- * initrd. Returns false if it cannot be mapped. */
-static bool map_file(const char *folder, const char *name, struct boot_file *out)
-{
-    char path[PATH_MAX + NAME_MAX];
-    snprintf(path, sizeof path, "%s/%s", folder, name);
-    for (const struct mapping *each = mappings; each != NULL; each = each->next) {
-        if (strcmp(each->path, path) == 0) {
-            *out = each->file;
-            return true;
+    for (const struct initrd *each = initrds; each != NULL; each = each->next) {
+        if (each->kernel == kernel) {
+            return each->file;
         }
     }
-    if (!image_store_map(path, out)) {
-        return false;
-    }
-    (void)utimensat(AT_FDCWD, folder, NULL, 0); /* Records the use (I1). */
-    *out = strcmp(name, "initrd") == 0 ? with_agent(*out, has_modules(folder)) : *out;
-    struct mapping *mapping = malloc(sizeof *mapping + strlen(path) + 1);
-    SIM_ASSERT(mapping != NULL);
-    *mapping = (struct mapping){mappings, *out};
-    memcpy(mapping->path, path, strlen(path) + 1);
-    mappings = mapping;
-    return true;
+    struct initrd *added = malloc(sizeof *added);
+    SIM_ASSERT(added != NULL);
+    *added = (struct initrd){
+        initrds, kernel, with_agent(kernel->of[PART_INITRD], kernel->of[PART_MODULES].length > 0)};
+    initrds = added;
+    return added->file;
 }
 
-static bool map_parts(const char *const folders[IMAGE_PARTS], struct boot_options *out)
+/* Maps and checks the parts in `folders`. Returns false and a message if one cannot be used. */
+static bool open_parts(struct arena *arena, const struct scenario *scenario,
+                       const struct scenario_image *image, const char *const folders[IMAGE_PARTS],
+                       const struct part_files *files[IMAGE_PARTS], char *why, size_t capacity)
 {
-    return map_file(folders[IMAGE_KERNEL], "vmlinux", &out->image) &&
-           map_file(folders[IMAGE_KERNEL], "initrd", &out->initrd) &&
-           map_file(folders[IMAGE_ROOT], "disk", &out->read_only[0]) &&
-           (folders[IMAGE_FILES] == NULL ||
-            map_file(folders[IMAGE_FILES], "disk", &out->read_only[1]));
+    const bool is_packed = image->kind == SCENARIO_PACKED;
+    for (uint32_t i = 0; i < IMAGE_PARTS && (i < IMAGE_FILES || folders[i] != NULL); i++) {
+        const enum part_state state = part_files_open(folders[i], is_packed, &files[i]);
+        if (state == PART_MISSING) {
+            return say_unbuilt(arena, scenario, image, why, capacity);
+        }
+        if (state == PART_UNREADABLE) {
+            snprintf(why, capacity, "cannot read the image '%s' in %s: %s", image->name, folders[i],
+                     strerror(errno));
+            return false;
+        }
+        if (state == PART_DAMAGED ||
+            files[i]->of[i == IMAGE_KERNEL ? PART_VMLINUX : PART_DISK].length == 0) {
+            snprintf(why, capacity,
+                     "the image '%s' is damaged: %s does not have the files that were built; %s%s",
+                     image->name, folders[i], is_packed ? "unpack it again" : "build it with: ",
+                     is_packed ? "" : build_command(arena, scenario));
+            return false;
+        }
+    }
+    return !is_packed ||
+           image_packed_fits(arena, scenario, image, files[IMAGE_KERNEL], why, capacity);
 }
 
 bool image_store_boot(const struct scenario *scenario, const struct scenario_image *image,
@@ -471,13 +421,29 @@ bool image_store_boot(const struct scenario *scenario, const struct scenario_ima
 {
     struct arena arena;
     const char *folders[IMAGE_PARTS];
+    const struct part_files *files[IMAGE_PARTS] = {0};
     arena_init(&arena);
     *out = (struct boot_options){.kind = BOOT_LINUX};
     bool is_built = image_store_locate(&arena, scenario, image, folders, why, capacity) &&
-                    (map_parts(folders, out) || say_unbuilt(scenario, image, why, capacity));
+                    open_parts(&arena, scenario, image, folders, files, why, capacity) &&
+                    image_store_is_intact(why, capacity);
     if (is_built) {
+        out->image = files[IMAGE_KERNEL]->of[PART_VMLINUX];
+        out->initrd = initrd_of(files[IMAGE_KERNEL]);
+        for (uint32_t i = IMAGE_ROOT; i < IMAGE_PARTS && files[i] != NULL; i++) {
+            out->read_only[i - IMAGE_ROOT] = files[i]->of[PART_DISK];
+        }
         snprintf(out->digest, sizeof out->digest, "%016" PRIx64, digest_of(image, folders));
     }
     arena_close(&arena);
     return is_built;
+}
+
+bool image_store_is_intact(char *why, size_t capacity)
+{
+    const char *folder = part_files_changed();
+    if (folder != NULL) {
+        snprintf(why, capacity, "a part of an image was changed while it was in use: %s", folder);
+    }
+    return folder == NULL;
 }

@@ -5,11 +5,12 @@
  *
  *     CACHE/parts/DIGEST/   `vmlinux` and `initrd`, or `disk` with ext4; `versions`, and for people `source` and `user`
  *     CACHE/names/NAME      a link to one of those
- *     CACHE/boots/KEY       boot_store.h
- *     CACHE/states/KEY      state_store.h
+ *     CACHE/checked/KEY     part_files.h
+ *     CACHE/boots/KEY       derived_store.h
+ *     CACHE/states/KEY      derived_store.h
  *
- *  I1. A part is named by the digest of its bytes, and never changes. The modification time of
- *      its folder is the time of its last use.
+ *  I1. A part is named by the digest of its bytes, and is used only while it has them (part_files.h).
+ *      The modification time of its folder is the time of its last use.
  *  I2. A name stands for a list of packages, or for files with their present sizes and times. So a
  *      run finds its image without reading the sources, and never finds a stale one. If no name has
  *      those times, the run reads the sources and finds the part by their content.
@@ -20,12 +21,12 @@
  *
  * Likewise, Debian's packages are installed on a part with the base system (packaging/image/packages.sh).
  *
- * A `packed` image is a file with a line for each of its parts. The folders of the parts are
- * next to that file. */
+ * A `packed` image has its parts outside the cache (image_packed.h). */
 #ifndef ORRERY_LANGUAGE_IMAGE_STORE_H
 #define ORRERY_LANGUAGE_IMAGE_STORE_H
 
 #include "cpu/boot/boot.h"
+#include "language/files/part_files.h"
 #include "language/scenario_images.h"
 
 enum { IMAGE_KERNEL, IMAGE_ROOT, IMAGE_FILES, IMAGE_PARTS };
@@ -39,13 +40,12 @@ struct image_part {
     /* The path of the part in an earlier format that is still usable, or NULL. */
     const char *older_link;
     const struct image_part *made_from; /* A part that has to be built first, or NULL. */
+    enum part_file main_file;           /* A file that every part of this kind has. */
     bool is_fetched;                    /* Building the part downloads from Debian's mirror. */
 };
 
 /* Returns the CACHE folder, or NULL if the environment names none. */
 const char *image_store_folder(struct arena *arena);
-/* Maps a whole file for reading. */
-SIM_CHECKED bool image_store_map(const char *path, struct boot_file *out);
 
 /* Works out the names, cache paths and build arguments of an image's parts. All texts are
  * allocated in `arena`. Returns false and a message in `why` if a source cannot be read, or
@@ -63,10 +63,13 @@ SIM_CHECKED bool image_store_locate(struct arena *arena, const struct scenario *
 bool image_store_matches(const struct scenario_image *image, const char *const folders[IMAGE_PARTS],
                          const char *digest);
 /* Fills in the image's boot options, except the command line. The bytes stay mapped until the
- * process ends. If the image is not in the cache, returns false and a message that names the
- * command to build it. */
+ * process ends. If the image is not in the cache or is damaged, returns false and a message that
+ * names the command to build it. */
 SIM_CHECKED bool image_store_boot(const struct scenario *scenario,
                                   const struct scenario_image *image, struct boot_options *out,
                                   char *why, size_t capacity);
+/* Returns false and a message in `why` if a part has changed since this process checked it. The
+ * results of its runs then mean nothing. */
+SIM_CHECKED bool image_store_is_intact(char *why, size_t capacity);
 
 #endif

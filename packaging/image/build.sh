@@ -2,14 +2,20 @@
 # Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh, archive.sh, kernel.sh
 # and packages.sh. language/files/image_store.h describes the cache.
 #
-# usage: CACHE NAME TAG kernel [xfs] | linux KERNEL | modules KERNEL FILE-SYSTEM MODULE...
-#        CACHE NAME TAG debian PACKAGE... | oci ARCHIVE | folder FOLDER | files PATH...
+# usage: build ID CACHE NAME TAG kernel [xfs] | linux KERNEL | modules KERNEL FILE-SYSTEM MODULE...
+#        build ID CACHE NAME TAG debian PACKAGE... | oci ARCHIVE | folder FOLDER | files PATH...
+#        clean ID ...
+#
+# The six letters of ID name the temporary folders of a build. `clean` removes those, however the build has ended
+# (cli/run/image_script.h).
 set -u -o pipefail
 export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin SOURCE_DATE_EPOCH=1700000000
 export E2FSPROGS_FAKE_TIME=$SOURCE_DATE_EPOCH
 umask 022
-cache=$(realpath -ms -- "$1") name=$2 tag=$3 source=$4
-shift 4
+task=$1 cache=$(realpath -ms -- "$3") name=$4 tag=$5 source=$6
+work=$cache/building.$2 temporary=$(realpath -ms -- "${TMPDIR:-/tmp}")/orrery-image.$2
+out=$work/out began=$(($(date +%s) - 1)) content=$name
+shift 6
 
 need() { # PROGRAM PACKAGE
     type -P "$1" >/dev/null || fail "there is no $1; install Debian's package $2"
@@ -89,9 +95,11 @@ as_root() { # FUNCTION ARGUMENT...
     unshare -r "${map[@]}" bash -c "set -u -o pipefail; $(declare -f && declare -p work out tag source began rootless); \"\$@\"" "$0" "$@"
 }
 
-remove_work() {
-    chmod -R u+rwX "$work" 2>/dev/null
-    rm -rf "$work" 2>/dev/null || as_root rm -rf "$work"
+remove_folder() { # FOLDER
+    [[ -d $1 && ! -L $1 && -O $1 ]] || return 0
+    rm -rf --one-file-system "$1" 2>/dev/null && return
+    find "$1" -xdev -type d ! -perm -700 -exec chmod u+rwx {} \; 2>/dev/null
+    rm -rf --one-file-system "$1" 2>/dev/null || as_root rm -rf --one-file-system "$1"
 }
 
 # ---- the cache ----
@@ -108,6 +116,7 @@ name_part() { # NAME DIGEST
     ln -sfn "../parts/$2" "$work/link" && mv -T "$work/link" "$cache/names/$1"
 }
 
+# language/files/part_files.c checks a part against this digest.
 digest_of() { # FOLDER
     find "$1" -type f ! -name source -print0 | sort -z | xargs -0 cat -- | b2sum -l 128 | cut -c 1-32
 }
@@ -122,12 +131,17 @@ store_part() { # FOLDER DESCRIPTION NAME...
     done
 }
 
-work=$(mkdir -p "$cache"/{names,parts} && mktemp -d "$cache/building.XXXXXX") || fail "cannot write to $cache"
-trap remove_work EXIT
-out=$work/out began=$(($(date +%s) - 1)) content=$name
-mkdir "$out" || exit 1
+if [[ $task == clean ]]; then
+    remove_folder "$work"
+    remove_folder "$temporary"
+    exit
+fi
+{ mkdir -p "$cache"/{names,parts} && mkdir -m 700 "$work" && mkdir "$out"; } || fail "cannot write to $cache"
 if [[ $source == @(kernel|linux|debian) ]]; then
     [[ ${ORRERY_OFFLINE:-0} != 1 ]] || fail "ORRERY_OFFLINE=1 forbids to fetch Debian's packages"
+    # apt and mmdebstrap write there as other users, who may not be able to reach the cache.
+    mkdir -m 1777 "$temporary" || fail "cannot write to ${temporary%/*}"
+    export TMPDIR=$temporary
 elif [[ $source != modules ]]; then
     chmod 700 "$out" # the user's files may be private
     content=${name%-*}-$(content_of "$@") || fail "cannot read $*"

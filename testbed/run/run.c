@@ -6,6 +6,7 @@
 #include "checks/judge/judge_servers.h"
 #include "checks/oracles/oracles.h"
 #include "language/files/boot_files.h"
+#include "language/files/image_store.h"
 #include "language/files/replay_files.h"
 #include "language/load/resolved.h"
 #include "language/load/scenario_divided.h"
@@ -675,7 +676,7 @@ bool run_finish(struct run *run, char *why, size_t why_capacity)
         run_parts_judged(world, &run->result);
     }
     sim_assert_describer(NULL, NULL);
-    return close_outputs(run, why, why_capacity);
+    return close_outputs(run, why, why_capacity) && image_store_is_intact(why, why_capacity);
 }
 
 const struct run_result *run_result_of(const struct run *run)

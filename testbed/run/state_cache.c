@@ -1,7 +1,8 @@
 #include "testbed/run/state_cache.h"
 
 #include "base/terminal.h"
-#include "language/files/state_store.h"
+#include "language/files/derived_store.h"
+#include "language/files/sealed_store.h"
 #include "language/load/resolved.h"
 #include "testbed/agents/agents.h"
 #include "testbed/world/world.h"
@@ -60,9 +61,10 @@ void state_cache_use(struct run *run, bool is_examined)
         return;
     }
     struct memo_store *store = arena_alloc(&world->arena, sizeof *store);
-    *store = (struct memo_store){state_store_get, state_store_release, state_store_put,
-                                 .keeps = is_examined ? MEMO_KEEPS_ALL : MEMO_KEEPS_STARTS,
-                                 .counts = chosen == STATE_CACHE_VERBOSE};
+    *store =
+        (struct memo_store){derived_store_get_state, sealed_store_release, derived_store_put_state,
+                            .keeps = is_examined ? MEMO_KEEPS_ALL : MEMO_KEEPS_STARTS,
+                            .counts = chosen == STATE_CACHE_VERBOSE};
     find_keys(world->scenario, store);
     *agents_memo_store(world->agents) = store;
 }

@@ -46,6 +46,8 @@ expect_exit 0 env ORRERY_IMAGES=empty "$orrery" run sent/it.yaml
 expect_said "$hash"
 expect_exit 2 "$orrery" run sent/it.yaml --set images.it.kernel=cloud --set 'images.it.modules=[]'
 expect_said 'was packed with another'
+expect_exit 2 "$orrery" run sent/it.yaml --set 'images.it.modules=[btrfs]'
+expect_said "without 'btrfs'"
 
 # Further kernels are made from the cached package.
 expect_refusal 'folder: root, kernel: generic, modules: [ocfs]' "has no module 'ocfs' (similar names: ocfs2 "

@@ -4,7 +4,7 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 # shellcheck source=tests/lib/tools/stand-in.sh
 . tests/lib/tools/stand-in.sh
-mv images/parts/stand-in "images/parts/$(printf %032d 0)" && ln -sfn "../parts/$(printf %032d 0)" images/names/kernel-1
+name_kernel_by_digest
 
 mkdir there && echo own >own.conf && cp "$root/guests/images/dirtier" kernel
 cat >it.yaml <<'END'

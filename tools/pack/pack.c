@@ -3,9 +3,11 @@
 #include "base/file_name.h"
 #include "base/finding_files.h"
 #include "base/host_folder.h"
+#include "base/shell_word.h"
 #include "base/terminal.h"
 #include "base/text_file.h"
 #include "language/files/image_cache.h"
+#include "language/files/image_packed.h"
 #include "language/files/vm_folder.h"
 #include "language/load/portable.h"
 #include "language/scenario_vms.h"
@@ -127,7 +129,6 @@ static bool add_image(struct packer *packer, const struct scenario *scenario,
 {
     static const char *const sources[] = {"debian", "oci", "tag", "folder"};
     struct arena *arena = packer->arena;
-    const char *list = "";
     char why[WHY_BYTES];
     bool is_current = image_store_locate(arena, scenario, image, folders, why, sizeof why) &&
                       (image->digest == NULL || image_store_matches(image, folders, image->digest));
@@ -141,10 +142,10 @@ static bool add_image(struct packer *packer, const struct scenario *scenario,
         return false;
     }
     for (uint32_t i = 0; i < IMAGE_PARTS && folders[i] != NULL; i++) {
-        add_folder(packer, folders[i], "@(vmlinux|initrd|disk|modules|versions)",
+        add_folder(packer, folders[i], "@(vmlinux|initrd|disk|modules|user|versions)",
                    arena_print(arena, "images/%s", basename(folders[i])));
-        list = arena_print(arena, "%s%s\n", list, basename(folders[i]));
     }
+    const char *list = image_packed_list(arena, image, folders);
     const char *name = arena_print(arena, "images/%s-%08" PRIx32, image->name,
                                    (uint32_t)recording_digest(list, strlen(list)));
     add(packer, (struct pack_member){.name = name, .text = list});
@@ -259,7 +260,7 @@ static bool can_rerun(const struct packer *packer)
             "warning: only images and files are compared with the recorded run, because %s", why);
     } else if (recorded->until_text[0] != '\0') {
         terminal_complain("warning: the pack repeats the recorded run only with --until %s",
-                          recorded->until_text);
+                          shell_word(recorded->until_text, (char[SHELL_WORD_BYTES]){0}));
     }
     return why == NULL;
 }

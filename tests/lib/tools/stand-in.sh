@@ -21,6 +21,13 @@ vms:
   other: {node: node2, memory: 96MiB, nics: [lan], guest: {image: plain}}
 END
 
+# Names the kernel's folder by its digest, as a build does. Only such a part is checked, listed and pruned.
+name_kernel_by_digest() {
+    local digest
+    digest=$(cat "$ORRERY_IMAGES"/parts/stand-in/* | b2sum -l 128 | cut -c 1-32)
+    mv "$ORRERY_IMAGES"/parts/{stand-in,"$digest"} && ln -sfn "../parts/$digest" "$ORRERY_IMAGES/names/kernel-1"
+}
+
 # Runs the world with this timeline and these expectations. Line breaks of the report become blanks.
 expect_run() { # STATUS TIMELINE EXPECTATIONS [OPTION...]
     printf 'extends: world.yaml\ntimeline: [%s]\nend: {after-last: 100ms, at-most: 20s}\nexpect: [%s]\n' "$2" "$3" >it.yaml

@@ -1,0 +1,198 @@
+#include "cli/run/image_script.h"
+
+#include "base/host_folder.h"
+#include "base/program.h"
+#include "base/terminal.h"
+#include "language/files/image_scripts.h"
+
+#include <errno.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/random.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define ID_LETTERS 6U
+/* The keeper gets this signal when the build is to stop. */
+#define STOP_SIGNAL SIGUSR1
+
+/* The words of bash's command line, up to the arguments of the part. */
+enum { WORD_BASH, WORD_OPTION, WORD_TEXT, WORD_NAME, WORD_TASK, WORD_ID, WORD_ARGUMENTS };
+
+struct build {
+    const char **words;
+    sigset_t awaited;    /* SIGCHLD, and the signals that stop the build. They are blocked. */
+    sigset_t usual_mask; /* The mask from before that. */
+};
+
+static const char **command_line(struct arena *arena, const char *const *arguments, const char *id)
+{
+    size_t count = 0;
+    while (arguments[count] != NULL) {
+        count++;
+    }
+    const char **words =
+        (const char **)arena_alloc(arena, (WORD_ARGUMENTS + count + 1) * sizeof *words);
+    words[WORD_BASH] = "bash";
+    words[WORD_OPTION] = "-c";
+    words[WORD_TEXT] =
+        arena_print(arena, "%s%s%s%s%s", debian_sh, archive_sh, kernel_sh, packages_sh, build_sh);
+    words[WORD_NAME] = program_name();
+    words[WORD_ID] = id;
+    memcpy((void *)&words[WORD_ARGUMENTS], (const void *)arguments, count * sizeof *words);
+    return words;
+}
+
+static pid_t fork_or_complain(void)
+{
+    const pid_t child = fork();
+    if (child < 0) {
+        terminal_complain("cannot start a process: %s", strerror(errno));
+    }
+    return child;
+}
+
+static _Noreturn void become_script(const struct build *build, const char *task)
+{
+    build->words[WORD_TASK] = task;
+    execvp(build->words[WORD_BASH], (char *const *)build->words);
+    terminal_complain("cannot run bash: %s", strerror(errno));
+    _exit(EXIT_FAILURE);
+}
+
+/* Waits until `child` ends, and returns 0 with its status. Returns earlier with the number of a
+ * signal that stops the build. Other children that end are reaped. */
+static int await_child(const struct build *build, pid_t child, int *status)
+{
+    for (;;) {
+        const int number = sigwaitinfo(&build->awaited, NULL);
+        if (number > 0 && number != SIGCHLD) {
+            return number;
+        }
+        for (pid_t ended; (ended = waitpid(-1, status, WNOHANG)) > 0;) {
+            if (ended == child) {
+                return 0;
+            }
+        }
+    }
+}
+
+/* ---- the keeper ---- */
+
+/* Kills the children of this process, and returns whether it had any that it may kill. The ID of a
+ * child that has not been reaped cannot be another process's. */
+static bool kill_children(void)
+{
+    struct arena arena;
+    bool has_killed = false;
+    arena_init(&arena);
+    for (const char **folder = host_folder_paths(&arena, "/proc", "+([0-9])"); *folder != NULL;
+         folder++) {
+        const pid_t process = (pid_t)strtol(basename(*folder), NULL, 10);
+        siginfo_t ignored;
+        if (waitid(P_PID, (id_t)process, &ignored, WEXITED | WNOHANG | WNOWAIT) ==
+            0) { /* It is a child. */
+            has_killed |= kill(process, SIGKILL) == 0;
+        }
+    }
+    arena_close(&arena);
+    return has_killed;
+}
+
+/* Kills the children, and then the orphans that they leave to this process, until none is left. */
+static void kill_descendants(void)
+{
+    while (kill_children() && wait(NULL) > 0) {
+    }
+}
+
+/* Runs the script in a child, and cleans up after it (B1). Exits with 0 if the script has. */
+static _Noreturn void keep(struct build *build, pid_t command)
+{
+    const pid_t keeper = getpid(), group = getpgrp();
+    int status = EXIT_FAILURE;
+    sigaddset(&build->awaited, STOP_SIGNAL);
+    (void)prctl(PR_SET_NAME, "image-keeper");
+    (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
+    (void)prctl(PR_SET_PDEATHSIG, STOP_SIGNAL);
+    (void)setpgid(0, 0);
+    const pid_t script = getppid() == command ? fork_or_complain() : -1;
+    if (script < 0) {
+        _exit(EXIT_FAILURE);
+    }
+    if (script == 0) {
+        (void)setpgid(0, group); /* There it may use the terminal, and Ctrl-Z stops it. */
+        if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() != keeper) {
+            _exit(EXIT_FAILURE);
+        }
+        /* Where this is refused, mmdebstrap mounts nothing, or does so in a user namespace (B3). */
+        if (unshare(CLONE_NEWNS) == 0) {
+            (void)mount("none", "/", NULL, MS_REC | MS_SLAVE, NULL);
+        }
+        sigprocmask(SIG_SETMASK, &build->usual_mask, NULL);
+        become_script(build, "build");
+    }
+    const bool is_built = await_child(build, script, &status) == 0 && status == 0;
+    kill_descendants();
+    const pid_t cleaner = fork_or_complain();
+    if (cleaner == 0) {
+        become_script(build, "clean");
+    }
+    (void)waitpid(cleaner, NULL, 0);
+    _exit(is_built ? EXIT_SUCCESS : EXIT_FAILURE);
+}
+
+/* ---- the command ---- */
+
+/* Blocks the signals that the command and the keeper wait for. An ignored signal stays ignored. */
+static void block_signals(struct build *build)
+{
+    static const int stopping[] = {SIGINT, SIGTERM, SIGHUP};
+    signal(SIGCHLD, SIG_DFL);
+    sigemptyset(&build->awaited);
+    sigaddset(&build->awaited, SIGCHLD);
+    for (size_t i = 0; i < sizeof stopping / sizeof *stopping; i++) {
+        struct sigaction action;
+        if (sigaction(stopping[i], NULL, &action) == 0 && action.sa_handler != SIG_IGN) {
+            sigaddset(&build->awaited, stopping[i]);
+        }
+    }
+    sigset_t blocked = build->awaited;
+    sigaddset(&blocked, STOP_SIGNAL);
+    sigaddset(&blocked, SIGTTOU); /* The keeper is in the background, and may print an error. */
+    sigprocmask(SIG_BLOCK, &blocked, &build->usual_mask);
+}
+
+bool image_script_run(struct arena *arena, const char *const *arguments)
+{
+    static const char letters[] = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+    char id[ID_LETTERS + 1] = "";
+    if (getrandom(id, ID_LETTERS, 0) != ID_LETTERS) {
+        terminal_complain("cannot name a temporary folder: %s", strerror(errno));
+        return false;
+    }
+    for (size_t i = 0; i < ID_LETTERS; i++) {
+        id[i] = letters[(uint8_t)id[i] % strlen(letters)];
+    }
+    struct build build = {.words = command_line(arena, arguments, id)};
+    int status = EXIT_FAILURE;
+    block_signals(&build);
+    fflush(NULL);
+    const pid_t command = getpid(), keeper = fork_or_complain();
+    if (keeper == 0) {
+        keep(&build, command);
+    }
+    const int number = keeper > 0 ? await_child(&build, keeper, &status) : 0;
+    if (number != 0) {
+        kill(keeper, STOP_SIGNAL);
+        (void)waitpid(keeper, NULL, 0);
+        raise(number);
+    }
+    sigprocmask(SIG_SETMASK, &build.usual_mask, NULL);
+    return number == 0 && status == 0;
+}

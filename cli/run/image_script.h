@@ -1,0 +1,19 @@
+/* cli/run/image_script.h - runs packaging/image/build.sh so that nothing of it outlives `orrery image`.
+ *
+ *     orrery image ──► keeper ──► bash ──► mmdebstrap, apt, dpkg, ...
+ *
+ *  B1. The keeper adopts every orphan of the script. When the script or `orrery image` ends, even by
+ *      SIGKILL, it kills them all and removes the temporary folders.
+ *  B2. The keeper has a process group of its own, so a signal to the command's group spares it.
+ *  B3. A script that may mount has a mount namespace of its own. So the host never sees its mounts,
+ *      and they end with its last process. */
+#ifndef ORRERY_CLI_IMAGE_SCRIPT_H
+#define ORRERY_CLI_IMAGE_SCRIPT_H
+
+#include "base/arena.h"
+
+/* Builds a part with the `arguments` of struct image_part, and returns whether that succeeded.
+ * Errors are printed. SIGINT, SIGTERM and SIGHUP end this process only after the keeper is done. */
+bool image_script_run(struct arena *arena, const char *const *arguments);
+
+#endif

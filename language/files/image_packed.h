@@ -1,0 +1,26 @@
+/* language/files/image_packed.h - the list of a `packed` image, and whether its kernel is the scenario's.
+ *
+ * The list has a line with the name of each part, whose folder lies beside it. A last line
+ * "# modules: NAME..." says which `modules` were packed; older lists lack it. */
+#ifndef ORRERY_LANGUAGE_IMAGE_PACKED_H
+#define ORRERY_LANGUAGE_IMAGE_PACKED_H
+
+#include "language/files/image_store.h"
+#include "language/files/part_files.h"
+
+/* Returns the text of the list for an image with these parts. */
+const char *image_packed_list(struct arena *arena, const struct scenario_image *image,
+                              const char *const folders[IMAGE_PARTS]);
+/* Reads the parts of a packed image from its list. Returns false and a message in `why` if the
+ * list cannot be read, or has too few or too many parts. */
+SIM_CHECKED bool image_packed_parts(struct arena *arena, const struct scenario *scenario,
+                                    const struct scenario_image *image,
+                                    struct image_part parts[IMAGE_PARTS], char *why,
+                                    size_t capacity);
+/* Returns whether the packed kernel has the flavour, the modules and the file systems that the
+ * scenario asks for. If not, `why` names a difference. */
+SIM_CHECKED bool image_packed_fits(struct arena *arena, const struct scenario *scenario,
+                                   const struct scenario_image *image,
+                                   const struct part_files *kernel, char *why, size_t capacity);
+
+#endif

@@ -1,0 +1,333 @@
+#include "language/files/part_files.h"
+
+#include "base/min_max.h"
+#include "language/files/blake2b.h"
+#include "language/files/sealed_store.h"
+#include "sim/assert.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#define CHUNK_BYTES        (UINT64_C(4) << 20)
+#define EXT4_BLOCK_BYTES   4096U
+#define SETTINGS_BYTES_MAX 1000000U
+/* How long a file system may give all writes the same time: with fractions of seconds, and without. */
+#define FINE_TICK_NS   (20 * SIM_MS)
+#define COARSE_TICK_NS (2 * SIM_S)
+
+static const char *const file_names[PART_FILE_COUNT] = {
+    "disk", "files.tar", "initrd", "linux", "modules", "user", "versions", "vmlinux"};
+
+/* It has an empty file for each stamp that was found sound (F2). */
+static const struct sealed_store checked = {"checked", .files_max = 256, .bytes_max = UINT64_MAX};
+
+struct part {
+    struct part *next;
+    struct part_files files;
+    struct stat status[PART_FILE_COUNT]; /* When it was mapped. It is zero for a missing file. */
+    uint64_t stamp;
+    uint64_t harmless_stamp; /* The latest stamp at which the mapped bytes were sound. */
+    bool is_packed, has_changed;
+    char folder[];
+};
+
+static struct part *open_parts;
+static uint64_t *open_ids, unnamed_stamps;
+static size_t open_count;
+
+uint64_t part_files_id(const char *folder)
+{
+    return page_digest(basename(folder), strlen(basename(folder)));
+}
+
+static bool is_named_by_digest(const struct part *part)
+{
+    const char *name = basename(part->folder);
+    return strlen(name) == BLAKE2B_DIGITS && strspn(name, "0123456789abcdef") == BLAKE2B_DIGITS;
+}
+
+/* ---- stamps ---- */
+
+static uint64_t nanoseconds(struct timespec time)
+{
+    return ((uint64_t)time.tv_sec * SIM_S) + (uint64_t)time.tv_nsec;
+}
+
+static uint64_t stamp_of(const char *folder, const struct stat status[PART_FILE_COUNT])
+{
+    uint64_t stamp = part_files_id(folder);
+    for (const struct stat *file = status; file < status + PART_FILE_COUNT; file++) {
+        const uint64_t numbers[] = {stamp,
+                                    file->st_dev,
+                                    file->st_ino,
+                                    (uint64_t)file->st_size,
+                                    nanoseconds(file->st_mtim),
+                                    nanoseconds(file->st_ctim)};
+        stamp = page_digest(numbers, sizeof numbers);
+    }
+    return stamp;
+}
+
+/* Describes the files that the folder has now, and returns their stamp. */
+static uint64_t present_stamp(const char *folder, struct stat status[PART_FILE_COUNT])
+{
+    for (size_t i = 0; i < PART_FILE_COUNT; i++) {
+        char path[PATH_MAX + NAME_MAX];
+        snprintf(path, sizeof path, "%s/%s", folder, file_names[i]);
+        if (stat(path, &status[i]) != 0) {
+            status[i] = (struct stat){0};
+        }
+    }
+    return stamp_of(folder, status);
+}
+
+/* Returns whether the files are old enough that any further write gives them another stamp. */
+static bool has_settled(const struct part *part)
+{
+    struct timespec now;
+    bool has = clock_gettime(CLOCK_REALTIME, &now) == 0;
+    for (const struct stat *file = part->status; file < part->status + PART_FILE_COUNT; file++) {
+        const uint64_t tick_ns = file->st_ctim.tv_nsec != 0 ? FINE_TICK_NS : COARSE_TICK_NS;
+        has = has && nanoseconds(file->st_ctim) + tick_ns < nanoseconds(now);
+    }
+    return has;
+}
+
+/* ---- digests ---- */
+
+/* Adds a mapped file to a hash, without keeping its pages in the process. Returns false if the
+ * file has shrunk or its medium fails, where a plain read of the mapping would raise SIGBUS. */
+static bool add_file(struct blake2b *hash, struct boot_file file)
+{
+    for (uint64_t at = 0; at < file.length; at += CHUNK_BYTES) {
+        void *chunk = (void *)(file.bytes + at);
+        const size_t length = min_u64(CHUNK_BYTES, file.length - at);
+        if (madvise(chunk, length, MADV_POPULATE_READ) != 0 && errno == EFAULT) {
+            return false;
+        }
+        blake2b_add(hash, chunk, length);
+        (void)madvise(chunk, length, MADV_DONTNEED);
+    }
+    return true;
+}
+
+/* Adds the files from `first` on to a hash. Returns whether its digest is then the part's name. */
+static bool ends_as_named(const struct part *part, struct blake2b hash, enum part_file first)
+{
+    char digits[BLAKE2B_DIGITS + 1];
+    for (size_t i = first; i < PART_FILE_COUNT; i++) {
+        if (!add_file(&hash, part->files.of[i])) {
+            return false;
+        }
+    }
+    blake2b_end(&hash, digits);
+    return strcmp(digits, basename(part->folder)) == 0;
+}
+
+/* Returns the user of the settings that begin at this offset of a disk, or NULL if none begin there.
+ * They are strings with a letter in front (write_settings in packaging/image/archive.sh). */
+static const char *user_in_settings(struct boot_file disk, uint64_t at)
+{
+    while (at < disk.length && disk.bytes[at] != '\0' && strchr("VEADU", disk.bytes[at]) != NULL) {
+        const uint8_t *end =
+            memchr(disk.bytes + at, '\0', min_u64(disk.length - at, SETTINGS_BYTES_MAX));
+        if (end == NULL) {
+            break;
+        }
+        if (disk.bytes[at] == 'U') {
+            return (const char *)disk.bytes + at + 1;
+        }
+        at = (uint64_t)(end + 1 - disk.bytes);
+    }
+    return NULL;
+}
+
+/* Returns whether the part has its name once the file `user` is added, which older packs
+ * leave out. That file is a line with the user of the settings on the disk. */
+static bool lacks_only_user(const struct part *part, const struct blake2b *after_disk)
+{
+    const struct boot_file disk = part->files.of[PART_DISK];
+    for (uint64_t at = 0; at < disk.length; at += EXT4_BLOCK_BYTES) {
+        const char *user = user_in_settings(disk, at);
+        if (user == NULL) {
+            continue;
+        }
+        struct blake2b hash = *after_disk;
+        blake2b_add(&hash, user, strlen(user));
+        blake2b_add(&hash, "\n", 1);
+        if (ends_as_named(part, hash, PART_VERSIONS)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Reads all mapped bytes, and returns whether they are those that the part's name stands for. */
+static bool matches_name(const struct part *part)
+{
+    struct blake2b hash;
+    blake2b_init(&hash);
+    return add_file(&hash, part->files.of[PART_DISK]) &&
+           (ends_as_named(part, hash, PART_DISK + 1) ||
+            (part->is_packed && part->status[PART_USER].st_mode == 0 &&
+             lacks_only_user(part, &hash)));
+}
+
+/* Returns whether the part has the files of a disk, a kernel or a whole kernel package. The digest
+ * alone does not show that: it stays the same if a file changes places with an empty neighbour. */
+static bool is_complete(const struct part_files *files)
+{
+    return files->of[PART_DISK].length > 0 ||
+           (files->of[PART_VMLINUX].length > 0 && files->of[PART_INITRD].length > 0) ||
+           (files->of[PART_LINUX].length > 0 && files->of[PART_FILES_TAR].length > 0);
+}
+
+static bool is_sound(const struct part *part)
+{
+    struct boot_file empty;
+    if (!is_complete(&part->files)) {
+        return false;
+    }
+    if (!is_named_by_digest(part)) {
+        return true;
+    }
+    if (sealed_store_get(&checked, part->stamp, &empty)) {
+        sealed_store_release(empty);
+        return true;
+    }
+    const bool can_remember = has_settled(part), matches = matches_name(part);
+    if (matches && can_remember) {
+        sealed_store_put(&checked, part->stamp, &(struct sealed_content){0});
+    }
+    return matches;
+}
+
+/* ---- opening ---- */
+
+/* Maps one file of the part, if it has it. Returns 0 or an errno. */
+static int map_file(struct part *part, enum part_file which)
+{
+    char path[PATH_MAX + NAME_MAX];
+    struct stat *status = &part->status[which];
+    snprintf(path, sizeof path, "%s/%s", part->folder, file_names[which]);
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0) {
+        return errno == ENOENT || errno == ENOTDIR || errno == ELOOP ? 0 : errno;
+    }
+    int error = fstat(fd, status) == 0 ? 0 : errno;
+    if (error == 0 && S_ISREG(status->st_mode) && status->st_size > 0) {
+        void *bytes = mmap(NULL, (size_t)status->st_size, PROT_READ, MAP_PRIVATE, fd, 0);
+        if (bytes != MAP_FAILED) {
+            part->files.of[which] = (struct boot_file){bytes, (uint64_t)status->st_size};
+        } else {
+            error = errno;
+        }
+    }
+    close(fd);
+    return error;
+}
+
+static void free_part(struct part *part)
+{
+    for (const struct boot_file *file = part->files.of; file < part->files.of + PART_FILE_COUNT;
+         file++) {
+        if (file->length > 0) {
+            munmap((void *)file->bytes, file->length);
+        }
+    }
+    free(part);
+}
+
+static void keep_open(struct part *part)
+{
+    uint64_t *ids = realloc(open_ids, (open_count + 1) * sizeof *ids);
+    SIM_ASSERT(ids != NULL);
+    open_ids = ids;
+    open_ids[open_count++] = part_files_id(part->folder);
+    unnamed_stamps += is_named_by_digest(part) ? 0 : part->stamp;
+    part->next = open_parts;
+    open_parts = part;
+    (void)utimensat(AT_FDCWD, part->folder, NULL, 0); /* Records the use (I1 of image_store.h). */
+}
+
+enum part_state part_files_open(const char *folder, bool is_packed, const struct part_files **out)
+{
+    struct stat status[PART_FILE_COUNT];
+    const uint64_t stamp = present_stamp(folder, status);
+    for (const struct part *each = open_parts; each != NULL; each = each->next) {
+        if (each->stamp == stamp && strcmp(each->folder, folder) == 0) {
+            *out = &each->files;
+            return PART_SOUND;
+        }
+    }
+    struct part *part = calloc(1, sizeof *part + strlen(folder) + 1);
+    SIM_ASSERT(part != NULL);
+    memcpy(part->folder, folder, strlen(folder) + 1);
+    part->is_packed = is_packed;
+    int error = 0;
+    for (enum part_file i = 0; i < PART_FILE_COUNT && error == 0; i++) {
+        error = map_file(part, i);
+    }
+    part->stamp = part->harmless_stamp = stamp_of(folder, part->status);
+    if (error == 0 && is_sound(part)) {
+        keep_open(part);
+        *out = &part->files;
+        return PART_SOUND;
+    }
+    free_part(part);
+    if (error != 0) {
+        errno = error;
+        return PART_UNREADABLE;
+    }
+    return access(folder, F_OK) == 0 ? PART_DAMAGED : PART_MISSING;
+}
+
+/* Returns whether the mapped bytes may have differed at any time from those that were checked. A
+ * link, a new mode or a removal also changes the stamp, and then the bytes are read again. */
+static bool has_changed(struct part *part)
+{
+    struct stat now[PART_FILE_COUNT];
+    const uint64_t stamp = present_stamp(part->folder, now);
+    if (part->has_changed || stamp == part->harmless_stamp) {
+        return part->has_changed;
+    }
+    for (size_t i = 0; i < PART_FILE_COUNT; i++) {
+        const struct stat *then = &part->status[i];
+        part->has_changed |= part->files.of[i].length > 0 && now[i].st_dev == then->st_dev &&
+                             now[i].st_ino == then->st_ino &&
+                             (now[i].st_size != then->st_size ||
+                              nanoseconds(now[i].st_mtim) != nanoseconds(then->st_mtim));
+    }
+    part->has_changed = part->has_changed || (is_named_by_digest(part) && !matches_name(part));
+    part->harmless_stamp = stamp;
+    return part->has_changed;
+}
+
+const char *part_files_changed(void)
+{
+    for (struct part *part = open_parts; part != NULL; part = part->next) {
+        if (has_changed(part)) {
+            return part->folder;
+        }
+    }
+    return NULL;
+}
+
+const uint64_t *part_files_open_ids(size_t *count)
+{
+    *count = open_count;
+    return open_ids;
+}
+
+uint64_t part_files_unnamed_stamps(void)
+{
+    return unnamed_stamps;
+}

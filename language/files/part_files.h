@@ -1,0 +1,51 @@
+/* language/files/part_files.h - maps the files of a part of an image (image_store.h), and checks them against its name.
+ *
+ * A part's name is the BLAKE2b digest of its files, in the order of their names and without `source`.
+ * The *stamp* of a part is a hash of the inodes, sizes and times of those files.
+ *
+ *  F1. The files are handed out only if they have the digest that the folder's name says.
+ *  F2. They are read once for each stamp. CACHE/checked remembers the stamps that were found sound;
+ *      where that cannot be written, each process reads them once.
+ *  F3. A folder whose name is no digest was not made by Orrery, and only has to have its files.
+ *  F4. A mapping shows later writes to its file. So whoever publishes a result first asks
+ *      part_files_changed. */
+#ifndef ORRERY_LANGUAGE_PART_FILES_H
+#define ORRERY_LANGUAGE_PART_FILES_H
+
+#include "cpu/boot/boot.h"
+
+/* The files that a part can have, in the order of their names. */
+enum part_file {
+    PART_DISK,
+    PART_FILES_TAR,
+    PART_INITRD,
+    PART_LINUX,
+    PART_MODULES,
+    PART_USER,
+    PART_VERSIONS,
+    PART_VMLINUX,
+    PART_FILE_COUNT
+};
+
+enum part_state { PART_SOUND, PART_MISSING, PART_DAMAGED, PART_UNREADABLE };
+
+struct part_files {
+    struct boot_file of[PART_FILE_COUNT]; /* A file that the part lacks has the length 0. */
+};
+
+/* Maps and checks the part in `folder`, and sets `*out` if it is sound. The files stay mapped until
+ * the process ends, and its children share them. PART_UNREADABLE sets errno, and says nothing about
+ * the bytes. */
+enum part_state part_files_open(const char *folder, bool is_packed, const struct part_files **out);
+/* Returns the folder of an open part whose bytes may have changed since they were checked, or NULL.
+ * A part that was only removed or replaced has not changed. */
+const char *part_files_changed(void);
+
+/* Returns the number that stands for the part in `folder`, whichever cache it is in. */
+uint64_t part_files_id(const char *folder);
+/* Returns the IDs of all open parts. They are valid until the next part is opened. */
+const uint64_t *part_files_open_ids(size_t *count);
+/* Returns a hash of the stamps of the open parts whose names say nothing of their bytes (F3), or 0. */
+uint64_t part_files_unnamed_stamps(void);
+
+#endif
