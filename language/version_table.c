@@ -76,6 +76,9 @@ static const struct version_source sites = {"Van Hoye on sites",
 static const struct version_source repair_jobs = {
     "Server maintenance",
     "https://docs.microsoft.com/en-us/windows-server/storage/storage-spaces/maintain-servers"};
+static const struct version_source finer_repair = {
+    "Storage in 2022", "https://techcommunity.microsoft.com/t5/storage-at-microsoft/"
+                       "storage-innovations-in-windows-server-2022/bc-p/2734342"};
 static const struct version_source retirement = {
     "Errors on physical disks",
     "https://social.technet.microsoft.com/wiki/contents/articles/"
@@ -251,9 +254,11 @@ const struct version_row version_rows[] = {
     {"clusters",
      "pool.region",
      NULL,
-     {NULL, "256MiB", "256MiB", "256MiB", "256MiB", "256MiB", "256MiB", "256MiB"},
+     {NULL, "256MiB", "256MiB", "256MiB", "256MiB", "256MiB", NULL, NULL},
      .source = &repair_jobs,
-     .ours = "to infer it from jobs of 2016, two of whose three totals are whole slabs",
+     .also = &finer_repair,
+     .ours = "to infer it from jobs of 2016, two of whose three totals are whole slabs, and the "
+             "size of the finer regions of 2022",
      .test = "repair"},
     {"clusters",
      "volumes.pause-after",

@@ -169,7 +169,7 @@ static void limit_reserve(struct scenario_node *node)
 static void fit_region(struct scenario_cluster *cluster)
 {
     struct scenario_pool *pool = &cluster->pool;
-    if (cluster->version != SCENARIO_VERSION_NONE && pool->source != NULL &&
+    if (version_row_of("pool.region")->defaults[cluster->version] != NULL && pool->source != NULL &&
         yaml_tree_get(pool->source, "region") == NULL && pool->slab_bytes > 0 &&
         pool->region_bytes > 0 && pool->slab_bytes % pool->region_bytes != 0) {
         pool->region_bytes = pool->slab_bytes;

@@ -14,14 +14,14 @@ clusters:
     nodes: hv*
     version: 2022
     witness: share
-    pool: {disks: hv*/disk*, repair-rate: 20MB/s}
+    pool: {disks: hv*/disk*, repair-rate: 1MB/s}
     volumes: {Two: {size: 100GiB, mirror: 2}, Three: {size: 100GiB, mirror: 3}}
 vms:
   a1..a2:
     cluster: prod
     memory: 64MiB
     disks: [{size: 8GiB, used: 2GiB, place: prod/Two}]
-    guest: {io: [{start: 16MiB, span: 512MiB, size: 64KiB, rate: 1/s, writes: 100%}], ledgers: [{every: 5s}]}
+    guest: {io: [{start: 16MiB, size: 64KiB, rate: 1/s, writes: 100%}], ledgers: [{every: 5s}]}
   b1:
     cluster: prod
     memory: 64MiB
