@@ -65,13 +65,8 @@ static bool expect_kind(struct loader *loader, const struct schema_key *key,
         yaml_report_missing_space(node->text, node->length, node->place, loader->diagnostics)) {
         return false;
     }
-    const bool lists_switches =
-        node->kind == YAML_NODE_SEQUENCE && strcmp(key->name, "switch") == 0;
-    LOADER_ERROR(loader, node->place, "%s: found %s; expected %s%s", key->name, found[node->kind],
-                 schema_expected(key, expected, sizeof(expected)),
-                 lists_switches ? "; for a switch that carries several networks write an item for "
-                                  "each, with the same `at`"
-                                : "");
+    LOADER_ERROR(loader, node->place, "%s: found %s; expected %s", key->name, found[node->kind],
+                 schema_expected(key, expected, sizeof(expected)));
     return false;
 }
 
@@ -180,7 +175,8 @@ static void fill_map_list(struct loader *loader, const struct schema_key *key,
     for (const struct yaml_node *child = node->first_child; child != NULL; child = child->next) {
         loader->turn = loader_first_turn(loader, map, child, &turns);
         for (uint32_t i = 0; i < turns && count_value(loader, child->place); i++) {
-            fill_map(loader, map, child, items + count++ * map->bytes);
+            fill_map(loader, map, loader_deal_lists(loader, map, child, turns),
+                     items + count++ * map->bytes);
             loader->turn.index++;
         }
         loader->turn = before;

@@ -3,7 +3,7 @@
  *     loader.c          a map of the tree fills a struct: lists, parts, ranges, defaults
  *     loader_keys.c     which keys a map has: unknown ones, missing ones, alternatives
  *     loader_values.c   single values: quantities, words, paths, conditions, and names to be looked up
- *     loader_ranges.c   ranges as values: which name is whose, and how many items they make
+ *     loader_ranges.c   ranges and lists as values: which name is whose, and how many items they make
  *     loader_names.c    the names that were read, once all are known; links
  *
  * For those files alone. */
@@ -37,6 +37,7 @@ struct loader_turn {
     uint32_t index;               /* which of them, from 0 */
     const struct yaml_node *name; /* of an item: its one name, where it is not in a range; ... */
     uint32_t names;               /* ... as many would be needed */
+    bool has_lists;               /* The item has a list where a key takes one name. */
 };
 
 struct loader {
@@ -90,9 +91,13 @@ struct loader_reference *loader_add_reference(struct loader *loader, const struc
 const char *loader_deal(struct loader *loader, const struct schema_key *key,
                         const struct yaml_node *node);
 /* Whose turn it is in an element of a list of `map`, the first of `*count`. Elements that bear a name (`as`) are as many as that has, where
- * it is a range; those without one as many as the longest range within. All others are one, and leave the turn as it is. */
+ * it is a range; those without one as many as the longest range or list within. All others are one, and leave the turn as it is. */
 struct loader_turn loader_first_turn(const struct loader *loader, const struct schema_map *map,
                                      const struct yaml_node *node, uint32_t *count);
+/* Returns the element as it is meant for the one of its `count` items whose turn it is: each list
+ * that stands for one name is replaced by that item's name. */
+const struct yaml_node *loader_deal_lists(struct loader *loader, const struct schema_map *map,
+                                          const struct yaml_node *node, uint32_t count);
 
 /* ---- loader_names.c ------------------------------------------------------------------------------------------------ */
 

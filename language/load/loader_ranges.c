@@ -111,6 +111,129 @@ static uint32_t names_in(const char *text)
     return longest;
 }
 
+/* ---- lists in place of one name ------------------------------------------------------------------------------------ */
+
+/* Returns whether `node` is a list of names, and `key` or its shorthand takes one name. */
+static bool is_dealt_list(const struct schema_key *key, const struct yaml_node *node)
+{
+    if (node->kind != YAML_NODE_SEQUENCE || node->child_count == 0) {
+        return false;
+    }
+    if (key->type == SCHEMA_MAP && key->map->shorthand != NULL) {
+        key = schema_key_find(key->map, key->map->shorthand);
+    }
+    bool is_dealt = key->type == SCHEMA_INDEX || key->type == SCHEMA_PART ||
+                    (key->type == SCHEMA_TEXT && key->parts != 0);
+    for (const struct yaml_node *child = node->first_child; child != NULL; child = child->next) {
+        is_dealt &= child->kind == YAML_NODE_SCALAR && !yaml_tree_is_null(child);
+    }
+    return is_dealt;
+}
+
+/* Returns how many names an element of a list stands for, which is several for a range. */
+static uint32_t names_of_element(const struct yaml_node *element)
+{
+    return larger(names_in(element->text), 1);
+}
+
+static uint32_t names_of_list(const struct yaml_node *list)
+{
+    uint32_t count = 0;
+    for (const struct yaml_node *child = list->first_child; child != NULL; child = child->next) {
+        count += names_of_element(child);
+    }
+    return count;
+}
+
+/* Returns the key under which `value` stands, or NULL if the map has no such key. */
+static const struct schema_key *key_of(const struct schema_map *map, const struct yaml_node *value)
+{
+    return value->key != NULL ? schema_key_find(map, value->key) : NULL;
+}
+
+/* Returns the number of names in the longest list that the map deals out, or 0 if it has none. */
+static uint32_t longest_list_in(const struct schema_map *map, const struct yaml_node *node)
+{
+    uint32_t longest = 0;
+    for (const struct yaml_node *child = node->first_child; child != NULL; child = child->next) {
+        const struct schema_key *key = key_of(map, child);
+        if (key != NULL && is_dealt_list(key, child)) {
+            longest = larger(longest, names_of_list(child));
+        } else if (key != NULL && key->type == SCHEMA_MAP) {
+            longest = larger(longest, longest_list_in(key->map, child));
+        }
+    }
+    return longest;
+}
+
+/* Reports wrong ranges in a list, and names that no item would get. */
+static void check_list(struct loader *loader, const struct schema_key *key,
+                       const struct yaml_node *list, uint32_t item_count)
+{
+    const unsigned count = names_of_list(list);
+    const struct yaml_node *name = loader->turn.name;
+    if (count > item_count && name != NULL) {
+        LOADER_ERROR(loader, list->place,
+                     "%s: the list makes %u items, and '%s' names one; expected a range there, as "
+                     "in %s1..%s%u",
+                     key->name, count, name->text, name->text, name->text, count);
+    } else if (count > item_count) {
+        LOADER_ERROR(loader, list->place, "%s: the list makes %u items, and `as` names only %u",
+                     key->name, count, (unsigned)item_count);
+    } else {
+        for (const struct yaml_node *each = list->first_child; each != NULL; each = each->next) {
+            (void)loader_deal(loader, key, each);
+        }
+    }
+}
+
+/* Replaces a list by the name whose turn it is. */
+static void deal_list(struct loader *loader, const struct schema_key *key, struct yaml_node *list)
+{
+    const uint32_t turn = loader->turn.index;
+    const struct yaml_node *element = list->first_child;
+    uint32_t index = turn % names_of_list(list);
+    for (; index >= names_of_element(element); element = element->next) {
+        index -= names_of_element(element);
+    }
+    loader->turn.index = index;
+    const char *name = names_in(element->text) > 0 ? loader_deal(loader, key, element) : NULL;
+    loader->turn.index = turn;
+    struct yaml_node dealt = *element;
+    dealt.text = name != NULL ? name : element->text;
+    dealt.length = (uint32_t)strlen(dealt.text);
+    dealt.key = list->key;
+    dealt.key_place = list->key_place;
+    dealt.next = list->next;
+    *list = dealt;
+}
+
+/* Returns a copy of the map in which each list is dealt. It shares all other values with `node`. */
+static struct yaml_node dealt_map(struct loader *loader, const struct schema_map *map,
+                                  const struct yaml_node *node, uint32_t item_count)
+{
+    struct yaml_node copy = *node;
+    struct yaml_node **link = &copy.first_child;
+    for (const struct yaml_node *child = node->first_child; child != NULL; child = child->next) {
+        const struct schema_key *key = key_of(map, child);
+        struct yaml_node *own = arena_alloc(&loader->scenario->arena, sizeof *own);
+        *own = *child;
+        if (key != NULL && is_dealt_list(key, child)) {
+            if (loader->turn.index == 0) {
+                check_list(loader, key, child, item_count);
+            }
+            deal_list(loader, key, own);
+        } else if (key != NULL && key->type == SCHEMA_MAP) {
+            *own = dealt_map(loader, key->map, child, item_count);
+        }
+        *link = copy.last_child = own;
+        link = &own->next;
+    }
+    return copy;
+}
+
+/* ---- the items of an element --------------------------------------------------------------------------------------- */
+
 /* The names of the longest range that is dealt out in a value of `key`; 0 where there is none. */
 static uint32_t longest_in(const struct schema_key *key, const struct yaml_node *node)
 {
@@ -169,11 +292,24 @@ struct loader_turn loader_first_turn(const struct loader *loader, const struct s
     }
     const struct yaml_node *name = yaml_tree_get(node, naming->name);
     bool named = name != NULL && name->kind == YAML_NODE_SCALAR && !yaml_tree_is_null(name);
+    const uint32_t listed = longest_list_in(map, node);
+    const uint32_t longest = larger(listed, longest_in(&element, node));
     if (named && strstr(name->text, "..") == NULL) {
-        return (struct loader_turn){.name = name, .names = longest_in(&element, node)};
+        return (struct loader_turn){.name = name, .names = longest, .has_lists = listed > 0};
     }
     uint32_t names = named ? names_in(name->text) : 0;
-    names = names > 0 ? names : longest_in(&element, node);
+    names = names > 0 ? names : longest;
     *count = names > 0 ? names : 1;
-    return (struct loader_turn){.in_range = names > 0};
+    return (struct loader_turn){.in_range = names > 0, .has_lists = listed > 0};
+}
+
+const struct yaml_node *loader_deal_lists(struct loader *loader, const struct schema_map *map,
+                                          const struct yaml_node *node, uint32_t count)
+{
+    if (!loader->turn.has_lists || naming_key(map) == NULL) {
+        return node;
+    }
+    struct yaml_node *dealt = arena_alloc(&loader->scenario->arena, sizeof *dealt);
+    *dealt = dealt_map(loader, map, node, count);
+    return dealt;
 }

@@ -217,10 +217,20 @@ static json_t *value_schema(const struct schema_key *key)
 
 /* ---- maps ---------------------------------------------------------------------------------------------------------- */
 
-/* Draft-07 ignores what stands beside a $ref, so no value is a reference alone. */
-static json_t *described(const struct schema_key *key)
+/* In an action of the timeline, a list may stand for one name, and makes several items. */
+static json_t *value_schema_in(const struct schema_map *map, const struct schema_key *key)
 {
-    json_t *schema = value_schema(key);
+    const bool takes_one_name = key->type == SCHEMA_INDEX || key->type == SCHEMA_PART ||
+                                (key->type == SCHEMA_TEXT && key->parts != 0);
+    return takes_one_name && strncmp(map->name, "timeline", strlen("timeline")) == 0
+               ? any_of(value_schema(key), list_of(value_schema(key)))
+               : value_schema(key);
+}
+
+/* Draft-07 ignores what stands beside a $ref, so no value is a reference alone. */
+static json_t *described(const struct schema_map *map, const struct schema_key *key)
+{
+    json_t *schema = value_schema_in(map, key);
     if (!takes_any_text(key)) {
         schema = or_varied(schema);
     }
@@ -289,7 +299,8 @@ static json_t *map_schema(const struct schema_map *map)
             continue;
         }
         json_t *twin = json_incref(json_object_get(properties, key->name));
-        put(properties, key->name, twin != NULL ? any_of(twin, described(key)) : described(key));
+        put(properties, key->name,
+            twin != NULL ? any_of(twin, described(map, key)) : described(map, key));
         if (key->required) {
             append(required, json_string(key->name));
         }
@@ -319,7 +330,7 @@ static json_t *map_schema(const struct schema_map *map)
     }
     const struct schema_key *shorthand =
         map->shorthand == NULL ? NULL : schema_key_find(map, map->shorthand);
-    return shorthand == NULL ? schema : any_of(value_schema(shorthand), schema);
+    return shorthand == NULL ? schema : any_of(value_schema_in(map, shorthand), schema);
 }
 
 static void add_definition(void *context, const struct schema_map *map)

@@ -32,7 +32,6 @@ clusters.prod.pool.cache=hv1/disk1|has no cache
 clusters.prod.pool={disks: hv*/disk*, region: 1GiB}|larger than a `slab`
 clusters.prod.pool.fault-domain=rack|give it a `rack`
 timeline=[{at: 1s, add-to-pool: hv1}]|no drive under `added-later`
-timeline=[{at: 1s, fault: {switch: [lan, smb1], crash: true}}]|an item for each
 timeline=[{at: 1s, fail-over: {vm: db*}}]|write a range
 expect=[time > 5s]|NAME.start
 sites={prod: [hv*]}|add `-site`
