@@ -59,6 +59,7 @@ RT_CHECKED RT_BLOCKS enum rt_error ext4_check(struct ext4 *fs, rt_time deadline)
 struct ext4_info {
     uint32_t block_bytes;
     uint64_t bytes, free_bytes;
+    uint64_t file_bytes_max; /* A larger file gets NO_SPACE, however much is free. */
     bool read_only;
     bool failed; /* a write has failed, and a new mount is needed (E1) */
     uint8_t uuid[16];

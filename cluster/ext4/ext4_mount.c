@@ -105,6 +105,7 @@ void ext4_info(const struct ext4 *fs, struct ext4_info *out)
         .bytes = blocks * fs->block_bytes,
         .free_bytes =
             ext4_min(ext4_get(fs->committed_super, SUPER_FREE_BLOCKS), blocks) * fs->block_bytes,
+        .file_bytes_max = (uint64_t)FILE_BLOCKS_MAX * fs->block_bytes,
         .read_only = fs->read_only,
         .failed = fs->failed};
     memcpy(out->uuid, fs->super + SUPER_UUID_AT, UUID_BYTES);

@@ -1,6 +1,7 @@
 /* language/images/volume_image.c - formats, opens and fills a volume in memory. */
 #include "language/images/volume_image.h"
 
+#include "base/quantity.h"
 #include "rt/wire_bytes.h"
 #include "san/scsi/scsi_device.h"
 #include "san/vhd/vhd_file.h"
@@ -169,9 +170,27 @@ bool volume_image_check_zeroes(struct volume_image *image, const char *path)
 
 struct file {
     struct volume_image *image;
-    struct ext4_file entry;
+    struct ext4_file entry; /* After a failed resize, its size is the one that was asked for. */
     struct vhd *vhd;
 };
+
+/* Returns false, for a file that could not be made. If it would be larger than any file can be,
+ * that becomes the reason in the image's `why`, because a larger volume would not help. */
+static bool explain_size(const struct file *file, const char *path)
+{
+    struct ext4_info info;
+    char limit[QUANTITY_TEXT_BYTES];
+    ext4_info(file->image->fs, &info);
+    if (file->entry.bytes > info.file_bytes_max) {
+        snprintf(file->image->why, sizeof file->image->why,
+                 "%s: a file on a volume or share must be smaller than %s, its own metadata "
+                 "included; split the disk, or put it on a LUN",
+                 path,
+                 quantity_print(QUANTITY_SIZE, (int64_t)(info.file_bytes_max + info.block_bytes),
+                                limit));
+    }
+    return false;
+}
 
 /* Executes the next piece of a request and advances `*done`. A piece is at most a page, within
  * one extent or one hole. Only files without holes may be written. */
@@ -466,15 +485,18 @@ static enum rt_error add_spare_room(struct file *file, uint64_t bytes)
 bool volume_image_add_file(struct volume_image *image, const char *path, uint64_t bytes)
 {
     struct file file = {.image = image};
-    return succeeded(image, create_file(&file, path), path) &&
-           succeeded(image, resize_file(&image->node.rt, &file, bytes, RT_FOREVER), path);
+    return (succeeded(image, create_file(&file, path), path) &&
+            succeeded(image, resize_file(&image->node.rt, &file, bytes, RT_FOREVER), path)) ||
+           explain_size(&file, path);
 }
 
 bool volume_image_add_vhd(struct volume_image *image, const struct volume_vhd *vhd)
 {
     struct file file = {.image = image};
-    return succeeded(image, create_file(&file, vhd->path), vhd->path) && create_vhd(&file, vhd) &&
-           (first_content_is_empty(&vhd->content) || write_content(&file, vhd)) &&
-           (vhd->kind == VHD_FIXED ||
-            succeeded(image, add_spare_room(&file, vhd->spare_bytes), vhd->path));
+    const bool is_made = succeeded(image, create_file(&file, vhd->path), vhd->path) &&
+                         create_vhd(&file, vhd) &&
+                         (first_content_is_empty(&vhd->content) || write_content(&file, vhd)) &&
+                         (vhd->kind == VHD_FIXED ||
+                          succeeded(image, add_spare_room(&file, vhd->spare_bytes), vhd->path));
+    return is_made || explain_size(&file, vhd->path);
 }

@@ -1,9 +1,14 @@
-/* language/rules/intent_rules.c - items that never happen, and loads that overwrite a ledger. */
+/* language/rules/intent_rules.c - items that never happen, loads that overwrite a ledger, and disks
+ * that no file can hold. */
 #include "language/rules/intent_rules.h"
 
 #include "language/loader.h"
+#include "language/scenario_places.h"
 #include "language/scenario_vms.h"
 #include "sim/pages/page.h"
+
+/* A file of ext4 has fewer than 2^32 blocks, and a block has at most a page. */
+#define FILE_LIMIT_BYTES ((int64_t)PAGE_BYTES << 32)
 
 static void warn_of_late_items(const struct scenario *scenario, struct diagnostics *diagnostics)
 {
@@ -77,10 +82,29 @@ static void warn_of_overwritten_ledgers(const struct scenario_guest *guest,
     }
 }
 
+static void warn_of_large_files(const struct scenario *scenario, const struct scenario_vm *vm,
+                                struct diagnostics *diagnostics)
+{
+    char size[QUANTITY_TEXT_BYTES], limit[QUANTITY_TEXT_BYTES];
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        const struct scenario_vm_disk *disk = &vm->disks[i];
+        if (scenario_disk_largest(disk) >= FILE_LIMIT_BYTES &&
+            scenario_place_of(scenario, disk).holds_files) {
+            diagnostics_warning(diagnostics, loader_place(disk->source, "size"),
+                                "this disk is to have %s, but a file on %s must be smaller than "
+                                "%s, however much is free",
+                                quantity_print(QUANTITY_SIZE, scenario_disk_largest(disk), size),
+                                scenario_part_name(scenario, disk->on),
+                                quantity_print(QUANTITY_SIZE, FILE_LIMIT_BYTES, limit));
+        }
+    }
+}
+
 void intent_rules_warn(const struct scenario *scenario, struct diagnostics *diagnostics)
 {
     warn_of_late_items(scenario, diagnostics);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         warn_of_overwritten_ledgers(&scenario->vms[i].guest, diagnostics);
+        warn_of_large_files(scenario, &scenario->vms[i], diagnostics);
     }
 }

@@ -4,8 +4,8 @@
 
 #include "language/scenario.h"
 
-/* Warns of items that never happen, and of loads that overwrite a ledger. The scenario must have
- * passed all other rules. */
+/* Warns of items that never happen, of loads that overwrite a ledger, and of disks that no file can
+ * hold. The scenario must have passed all other rules. */
 void intent_rules_warn(const struct scenario *scenario, struct diagnostics *diagnostics);
 
 #endif

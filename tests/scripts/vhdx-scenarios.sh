@@ -55,3 +55,16 @@ YAML
 expect_exit 0 "$orrery" run pc.yaml
 "$orrery" boot --disk disk.img >/dev/null 2>&1 </dev/null
 expect_exit $? "$orrery" boot --disk boot.avhdx
+
+# A file of a volume has a largest size, which the messages name.
+cat >huge.yaml <<'END'
+networks: {lan: 10Gbit/s}
+sans: {array: {portals: [lan], disks: [64TiB], luns: {big: 40TiB}}}
+nodes: {n1: {memory: 1GiB, nics: [lan]}}
+clusters: {c: {nodes: n1, volumes: {V: array/big}}}
+vms: {archive: {cluster: c, memory: 1MiB, disks: [{size: 16TiB, place: c/V, as: fixed-vhdx}]}}
+end: {at: 1ms}
+END
+expect_exit 2 "$orrery" run huge.yaml
+expect_said 'huge.yaml:5:'
+expect_said 'a file on a volume or share must be smaller than 16TiB'
