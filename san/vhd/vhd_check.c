@@ -422,9 +422,11 @@ static enum rt_error check_blocks(struct check *check)
     vhd->block_bytes = get_be32(vhd->header + VHD_HEADER_BLOCK_BYTES);
     vhd->bitmap_bytes = vhd_bitmap_bytes(vhd->block_bytes);
     vhd->block_count = (uint32_t)vhd_blocks_of(vhd->bytes, vhd->block_bytes);
-    /* Where the footer is missing, blocks may reach to the end of the file. */
+    /* Where the footer is missing, the table and the blocks may reach to the end of the last whole sector. */
     uint64_t bytes = vhd->file.bytes;
-    vhd->file.bytes += vhd_is_good_footer(check->last) ? 0 : VHD_FOOTER_BYTES;
+    if (!vhd_is_good_footer(check->last)) {
+        vhd->file.bytes = bytes - bytes % VHD_SECTOR_BYTES + VHD_FOOTER_BYTES;
+    }
     err = vhd_load_table(check->rt, vhd, &check->findings, check->deadline);
     vhd->file.bytes = bytes;
     if (err != RT_OK) {

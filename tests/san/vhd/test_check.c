@@ -340,6 +340,37 @@ Test(check, each_damage_is_named)
     cr_assert(fake.live_memory == 0 && fake.live_pages == 0);
 }
 
+/* Wherever a file is cut, the check ends and names a damage. It reads nothing beyond the file, which the medium would refuse. */
+Test(check, a_file_cut_at_any_length_is_damaged)
+{
+    static const enum vhd_format formats[] = {VHD_FORMAT_VHD, VHD_FORMAT_VHDX};
+    struct fake_rt fake;
+    struct rt *rt = &fake.rt;
+    uint8_t sector[512] = {1};
+    fake_rt_init(&fake, "node1");
+    for (uint32_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
+        struct file file;
+        struct report report;
+        file_init(&file, FILE_BYTES);
+        struct vhd *vhd = disk_create(rt, &file,
+                                      &(struct vhd_create_options){.format = formats[i],
+                                                                   .kind = VHD_DYNAMIC,
+                                                                   .bytes = 3u << 20,
+                                                                   .block_bytes = 1u << 20});
+        disk_write(rt, vhd, 0, sector, sizeof sector);
+        vhd_close(rt, vhd);
+        /* Every length among the structures of a VHD, and beyond them a step that is no multiple of a sector. */
+        while (file.length > 0) {
+            file.length -= file.length <= 8192 ? 1 : 4093;
+            file_check(rt, &file, false, &report);
+            cr_assert(report.count > 0, "format %u, %llu bytes", i,
+                      (unsigned long long)file.length);
+        }
+        file_free(&file);
+    }
+    cr_assert(fake.live_memory == 0 && fake.live_pages == 0);
+}
+
 /* The medium fails at any request: an error comes back, nothing is lost of the program, and the disk is as good as after a crash. */
 Test(check, medium_that_fails)
 {
