@@ -5,6 +5,7 @@
 #include "checks/oracles/oracle.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
+#include "checks/spare/spare_waits.h"
 #include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/migration/migration_wire.h"
@@ -41,19 +42,42 @@ struct node_history {
     bool may_be_reading;
 };
 
+/* The facts about a VM that tell whether a copy that has not run yet is being read from storage. */
+struct vm_history {
+    sim_time live_migrated_at; /* The last activity of a live migration, or SETTLING_LONG_AGO. */
+    /* The quick migration that has given the VM to a target which does not own it yet, or
+     * SIM_NONE. */
+    uint32_t given_by;
+};
+
+struct histories {
+    struct node_history *nodes;
+    struct vm_history *vms;
+};
+
 static void *open_state(struct oracle_run *oracle)
 {
-    struct node_history *nodes =
-        arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof *nodes);
-    for (uint32_t i = 0; i < oracle->scenario->node_count; i++) {
-        nodes[i].migrated_at = SETTLING_LONG_AGO;
+    const struct scenario *scenario = oracle->scenario;
+    struct histories *all = arena_alloc(oracle->arena, sizeof *all);
+    all->nodes = arena_alloc(oracle->arena, scenario->node_count * sizeof *all->nodes);
+    all->vms = arena_alloc(oracle->arena, scenario->vm_count * sizeof *all->vms);
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        all->nodes[i].migrated_at = SETTLING_LONG_AGO;
     }
-    return nodes;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        all->vms[i] = (struct vm_history){SETTLING_LONG_AGO, SIM_NONE};
+    }
+    return all;
 }
 
 static struct node_history *nodes_of(struct oracle_run *oracle)
 {
-    return oracle->state;
+    return ((struct histories *)oracle->state)->nodes;
+}
+
+static struct vm_history *vms_of(struct oracle_run *oracle)
+{
+    return ((struct histories *)oracle->state)->vms;
 }
 
 static void note_migration_activity(struct oracle_run *oracle, uint32_t node, sim_time now)
@@ -71,8 +95,33 @@ static void take_migration(void *context, const struct record *record)
     uint32_t item = oracle_migration(oracle, fields->request);
     note_migration_activity(oracle, oracle_index(oracle, record->origin, SCENARIO_NODE),
                             record->time);
-    if (item != SIM_NONE) {
-        note_migration_activity(oracle, instances_target(oracle, item), record->time);
+    if (item == SIM_NONE) {
+        return;
+    }
+    note_migration_activity(oracle, instances_target(oracle, item), record->time);
+    const struct scenario_item *migration = &oracle->scenario->timeline[item];
+    if (migration->kind != SCENARIO_QUICK_MIGRATE) {
+        vms_of(oracle)[migration->action.migrate.vm].live_migrated_at = record->time;
+    }
+}
+
+/* Notes whether the target of a quick migration has to read the VM's saved memory. */
+static void take_handover(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct migration_handover_fields *fields = record_fields(record);
+    uint32_t item = oracle_migration(oracle, fields->request);
+    take_migration(oracle, record);
+    if (item == SIM_NONE || oracle->scenario->timeline[item].kind != SCENARIO_QUICK_MIGRATE) {
+        return;
+    }
+    struct vm_history *vm = &vms_of(oracle)[oracle->scenario->timeline[item].action.migrate.vm];
+    if (record_says(record, HANDOVER_GIVEN)) {
+        vm->given_by = item;
+    } else if (vm->given_by == item &&
+               (record_says(record, HANDOVER_OWNED) || record_says(record, HANDOVER_DISCARDED) ||
+                record_says(record, HANDOVER_TAKEN_BACK))) {
+        vm->given_by = SIM_NONE;
     }
 }
 
@@ -146,13 +195,41 @@ static sim_time quiet_since(struct oracle_run *oracle, uint32_t node)
                : SETTLING_LONG_AGO;
 }
 
-/* Returns whether the instance may be a VM that is still being restored from its saved state. */
+/* Returns whether a node that began at `since` may still be reading saved memory for this copy. The
+ * other copies that wait on the node count too, because they are read at the same time, and VMs
+ * that share a LUN resume only together. */
+static bool may_be_reading_memory(struct oracle_run *oracle, const struct instance *instance,
+                                  sim_time since, sim_time now)
+{
+    int64_t kib = 0;
+    for (uint32_t vm = 0; vm < oracle->scenario->vm_count; vm++) {
+        for (uint32_t i = 0; i < instances_of(oracle, vm)->count; i++) {
+            const struct instance *each = &instances_of(oracle, vm)->items[i];
+            if (each->node == instance->node && !each->ran) {
+                kib += oracle->scenario->vms[vm].memory_bytes / 1024;
+            }
+        }
+    }
+    const sim_time due =
+        since + UNUSED_COPY_LIMIT_NS + spare_time_to_write(oracle->scenario, kib, QUANTITY_ABSENT);
+    return now < due || settling_load_explains_delay(oracle, instance->vm, since, due, now);
+}
+
+/* Returns whether the instance may be a VM that is still being restored from its saved state. The
+ * copy that a live migration has made reads none. */
 static bool may_be_restored(struct oracle_run *oracle, const struct instance *instance,
                             sim_time now)
 {
-    return !instance->discarded && !instance->prepared &&
-           (now - instance->created_at < UNUSED_COPY_LIMIT_NS ||
-            !settling_has_healed(settling_of(oracle)));
+    if (instance->discarded || instance->prepared) {
+        return false;
+    }
+    const struct settling *settling = settling_of(oracle);
+    if (now - instance->created_at < UNUSED_COPY_LIMIT_NS || !settling_has_healed(settling)) {
+        return true;
+    }
+    return instance->created_at > vms_of(oracle)[instance->vm].live_migrated_at &&
+           may_be_reading_memory(oracle, instance,
+                                 max_i64(instance->created_at, settling->faulted_at), now);
 }
 
 /* Checks that a node without an open migration keeps no copy of a VM that was never used or has
@@ -175,7 +252,7 @@ static void judge_copies(struct oracle_run *oracle, uint32_t node, sim_time now)
 }
 
 /* Checks that no prepared copy still waits for its source's decision when nothing prevents the
- * node from asking. */
+ * node from asking. A copy that a quick migration has given away stays prepared while it is read. */
 static void judge_prepared(struct oracle_run *oracle, uint32_t node, sim_time now)
 {
     if (!settling_has_healed(settling_of(oracle)) || nodes_of(oracle)[node].lacks_quorum ||
@@ -186,7 +263,11 @@ static void judge_prepared(struct oracle_run *oracle, uint32_t node, sim_time no
         for (uint32_t i = 0; i < instances_of(oracle, vm)->count; i++) {
             const struct instance *instance = &instances_of(oracle, vm)->items[i];
             if (instance->node == node && instance->prepared) {
-                oracle_check(oracle, now, instance->ran,
+                const bool is_used =
+                    instance->ran ||
+                    (vms_of(oracle)[vm].given_by != SIM_NONE &&
+                     may_be_reading_memory(oracle, instance, quiet_since(oracle, node), now));
+                oracle_check(oracle, now, is_used,
                              "%s keeps a prepared copy of %s and does not ask what became of it",
                              oracle_node_name(oracle, node), oracle_vm_name(oracle, vm));
             }
@@ -249,7 +330,7 @@ static const struct reading readings[] = {
     READS(migration_record_kinds[MIGRATION_ORDERED], take_migration),
     READS(migration_record_kinds[MIGRATION_STEP], take_migration),
     READS(migration_record_kinds[MIGRATION_ROUND], take_migration),
-    READS(migration_record_kinds[MIGRATION_HANDOVER], take_migration),
+    READS(migration_record_kinds[MIGRATION_HANDOVER], take_handover),
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     READS(net_record_kinds[NET_TCP_OPENED], take_opened),
     READS(members_record_kinds[CLUSTER_QUORUM], take_quorum),
