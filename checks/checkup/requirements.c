@@ -2,6 +2,7 @@
 #include "checks/checkup/requirements.h"
 
 #include "base/min_max.h"
+#include "base/share.h"
 #include "checks/judge/judge_cluster.h"
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
@@ -39,7 +40,6 @@
 #define REPLICA_INTERVALS 3
 /* The sum of the orders' time limits stops growing here, so that it cannot overflow. */
 #define ORDERS_LIMIT_NS (SIM_NEVER / 4)
-#define PERCENT_PPB     (QUANTITY_WHOLE_PPB / 100)
 
 /* Returns the time that a failover of the VM may take: detection, isolation, remounting its
  * storage, and booting. */
@@ -406,7 +406,7 @@ static int64_t lowest_rate_per_hour(const struct scenario_io *io, bool writes_on
     }
     int64_t bursts =
         requests == QUANTITY_ABSENT ? UNPACED_PER_HOUR : requests / max_i64(io->burst, 1);
-    return writes_only ? bursts * (io->writes_ppb / PERCENT_PPB) / 100 : bursts;
+    return writes_only ? share_of(bursts, io->writes_ppb, QUANTITY_WHOLE_PPB) : bursts;
 }
 
 /* Returns whether the guest uses the disk so steadily that an answer can be required. With

@@ -65,10 +65,10 @@ static void say_long(struct status *status, const char *basis, double seconds, i
     fputc('\n', stderr);
 }
 
-/* Estimates the run's duration before it starts, and warns if it will be long. */
-static void foretell(struct status *status)
+/* Estimates how long the run takes to its end or to `until`, and warns if that will be long. */
+static void foretell(struct status *status, sim_time until)
 {
-    const struct scale_work work = scale_work(status->scenario);
+    const struct scale_work work = scale_work_until(status->scenario, until);
     const int64_t scale = scale_of(status->scenario);
     const int64_t seconds = (work.fixed_ms + (work.divided_ms / scale)) / 1000;
     if ((double)seconds > LONG_SECONDS) {
@@ -111,7 +111,7 @@ enum run_state run_status_go(struct run *run, const struct scenario *scenario, b
         status.suggested = true;
         status.next_line = JUDGED_SECONDS;
     } else if (!quiet) {
-        foretell(&status);
+        foretell(&status, run_end_at_most(run));
     }
     enum run_state state = run_progress_go(run, scenario, look, &status);
     erase(&status);

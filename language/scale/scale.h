@@ -72,6 +72,8 @@ struct scale_work {
     bool moves_disks; /* The timeline has a `move-storage`. */
 };
 struct scale_work scale_work(const struct scenario *scenario);
+/* The same for a run that is stopped at `until`. */
+struct scale_work scale_work_until(const struct scenario *scenario, sim_time until);
 /* What an estimate has shown of the run at full size. */
 struct scale_counts {
     int64_t seconds;

@@ -6,6 +6,7 @@
 #include "language/scale/scale.h"
 
 #include "base/min_max.h"
+#include "base/share.h"
 #include "cluster/ext4/ext4.h"
 #include "cluster/pool/pool_layout.h"
 #include "cluster/storage/growing_file.h"
@@ -68,7 +69,7 @@ static int64_t writes_per_hour(const struct scenario_io *io)
     const int64_t requests_per_hour = io->requests_per_hour != QUANTITY_ABSENT
                                           ? io->requests_per_hour
                                           : SCALE_UNPACED_IOPS * 3600;
-    return requests_per_hour * (io->writes_ppb / 1000) / 1000000;
+    return share_of(requests_per_hour, io->writes_ppb, QUANTITY_WHOLE_PPB);
 }
 
 /* Estimates how much a disk of the VM grows in `seconds`. Each random write may allocate a

@@ -6,6 +6,7 @@
 #include "language/scale/scale.h"
 
 #include "base/min_max.h"
+#include "base/share.h"
 #include "cluster/pool/pool_layout.h"
 #include "cluster/replica/replica.h"
 #include "language/action.h"
@@ -158,7 +159,7 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
         const int64_t requests_per_s = io->requests_per_hour != QUANTITY_ABSENT
                                            ? io->requests_per_hour / 3600
                                            : SCALE_UNPACED_IOPS;
-        const int64_t writes_per_s = requests_per_s * (io->writes_ppb / 1000) / 1000000;
+        const int64_t writes_per_s = share_of(requests_per_s, io->writes_ppb, QUANTITY_WHOLE_PPB);
         const int64_t request_us = REQUEST_US + (io->size_bytes / KIB / REQUEST_KIB_PER_US);
         const int64_t us_per_s =
             (requests_per_s + (writes_per_s * extra_requests_per_write)) * request_us;
@@ -219,7 +220,8 @@ static int64_t missed_region_mib(const struct scenario *scenario, const struct s
         const int64_t per_hour = io->requests_per_hour != QUANTITY_ABSENT
                                      ? io->requests_per_hour
                                      : SCALE_UNPACED_IOPS * INT64_C(3600);
-        const int64_t writes = per_hour * (io->writes_ppb / 1000) / 1000000 * seconds / 3600;
+        const int64_t writes =
+            share_of(share_of(per_hour, seconds, 1), io->writes_ppb, QUANTITY_WHOLE_PPB * 3600);
         if (region_bytes > POOL_REGION_BYTES_MAX && writes > 0) {
             const int64_t span_bytes = io->span_bytes > 0 ? io->span_bytes : disk->size_bytes;
             const int64_t regions = (span_bytes + region_bytes - 1) / region_bytes;
@@ -271,7 +273,7 @@ static struct item_work estimate_item(const struct scenario *scenario, const str
         work.copied_mib = all_vms->data_mib / max_i64(scenario->volume_count, 1);
         const int64_t changed_ppb = item_quantity(item, "changed");
         if (changed_ppb != QUANTITY_ABSENT) {
-            work.copied_mib = 1 + (work.copied_mib * (changed_ppb / 1000) / 1000000);
+            work.copied_mib = 1 + share_of(work.copied_mib, changed_ppb, QUANTITY_WHOLE_PPB);
         }
     } else if (item->kind == SCENARIO_REPLACE_DISK) {
         work.repaired_mib = ASSUMED_MIRROR_COPIES * all_vms->pooled_mib / scenario->disk_count;
@@ -324,9 +326,10 @@ static struct totals totals_of_all_vms(const struct scenario *scenario)
     return all_vms;
 }
 
-/* Estimates the work of a run that ends as `end` says. */
+/* Estimates the work of a run that ends as `end` says, and at `until` at the latest. */
 static struct scale_work work_until(const struct scenario *scenario, struct totals all_vms,
-                                    bool with_repairs, const struct scenario_end *end)
+                                    bool with_repairs, const struct scenario_end *end,
+                                    sim_time until)
 {
     struct scale_work work = {0};
     const int64_t link_mib_per_s = max_i64(scale_host_bps(scenario) / 8 / MIB, 1);
@@ -339,6 +342,9 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
         const struct scenario_item *item = &scenario->timeline[i];
         if (item->of_checkup) {
             break;
+        }
+        if (item->when == NULL && item->at_ns > until) {
+            continue;
         }
         struct item_work item_work = estimate_item(scenario, &all_vms, item);
         item_work.repaired_mib = with_repairs ? item_work.repaired_mib : 0;
@@ -362,7 +368,7 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
     }
     const int64_t needed_s =
         1 + timed_end_s + conditional_s + whole_seconds(max_i64(end->then_ns, end->after_last_ns));
-    work.seconds = run_seconds(end, needed_s);
+    work.seconds = min_i64(run_seconds(end, needed_s), 1 + whole_seconds(until));
 
     /* A run that ends before its timeline does only a part of the timeline's work. */
     const int64_t timeline_ms = data_ms / max_i64(needed_s / work.seconds, 1);
@@ -380,7 +386,12 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
 
 struct scale_work scale_work(const struct scenario *scenario)
 {
-    return work_until(scenario, totals_of_all_vms(scenario), true, &scenario->end);
+    return scale_work_until(scenario, SIM_NEVER);
+}
+
+struct scale_work scale_work_until(const struct scenario *scenario, sim_time until)
+{
+    return work_until(scenario, totals_of_all_vms(scenario), true, &scenario->end, until);
 }
 
 int64_t scale_exact_ms(const struct scenario *scenario, struct scale_counts counts)
@@ -391,9 +402,10 @@ int64_t scale_exact_ms(const struct scenario *scenario, struct scale_counts coun
     const int64_t request_us =
         all_vms.requests_per_s > 0 ? us_per_s / all_vms.requests_per_s : REQUEST_US;
     all_vms.requests_us_per_s = 0; /* The counted requests replace the assumed ones. */
-    const struct scale_work work = work_until(
-        scenario, all_vms, false,
-        &(struct scenario_end){.kind = SCENARIO_END_AT, .at_ns = counts.seconds * SIM_S});
+    const struct scale_work work =
+        work_until(scenario, all_vms, false,
+                   &(struct scenario_end){.kind = SCENARIO_END_AT, .at_ns = counts.seconds * SIM_S},
+                   SIM_NEVER);
     return work.fixed_ms + work.divided_ms + (counts.requests / 1000 * request_us) +
            (counts.repaired_bytes / MIB * REPAIRED_MIB_US / 1000);
 }

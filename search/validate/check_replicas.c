@@ -2,6 +2,7 @@
  * space and the line capacity to take over. These checks calculate their results, because a
  * trial would have to last hours. */
 #include "base/min_max.h"
+#include "base/share.h"
 #include "cluster/groups/placement.h"
 #include "cluster/replica/replica.h"
 #include "language/rules/replica_rules.h"
@@ -130,17 +131,20 @@ int64_t replicas_memory(const struct validator *v)
 
 /* ---- how much changes ---- */
 
-/* Returns how many bytes change when `per_hour` bytes an hour are written for `seconds`. The
- * result is at most `span_bytes`, because a page that is written twice counts once. */
-static int64_t changed_bytes(int64_t per_hour, int64_t seconds, int64_t span_bytes)
+/* Returns how many bytes a load writes in `seconds` at its highest rate, or INT64_MAX if it has no
+ * rate. */
+static int64_t written_bytes(const struct scenario_io *io, int64_t seconds)
 {
-    return per_hour / HOUR_S > span_bytes / seconds
-               ? span_bytes
-               : min_i64(per_hour * seconds / HOUR_S, span_bytes);
+    const int64_t per_hour = phases_peak(&io->phases.decided, io->requests_per_hour);
+    if (per_hour == QUANTITY_ABSENT) {
+        return INT64_MAX;
+    }
+    return share_of(share_of(per_hour, io->size_bytes, 1), io->writes_ppb * seconds,
+                    QUANTITY_WHOLE_PPB * HOUR_S);
 }
 
 /* Returns an upper bound on the bytes that a guest changes on its replicated disks in `seconds`.
- * A load without a rate may change its whole range. */
+ * A page that is written twice counts once, and a load without a rate may change its whole range. */
 static int64_t guest_changed_bytes(const struct scenario_vm *vm, int64_t seconds, bool compressed)
 {
     int64_t bytes = 0;
@@ -150,13 +154,7 @@ static int64_t guest_changed_bytes(const struct scenario_vm *vm, int64_t seconds
         int64_t span = io->span_bytes != QUANTITY_ABSENT
                            ? io->span_bytes
                            : scenario_disk_largest(disk) - io->start_bytes;
-        int64_t requests = min_i64(phases_peak(&io->phases.decided, io->requests_per_hour),
-                                   INT64_MAX / io->size_bytes);
-        const int64_t writes_per_mille = io->writes_ppb / (QUANTITY_WHOLE_PPB / 1000);
-        int64_t changed =
-            requests == QUANTITY_ABSENT
-                ? span
-                : changed_bytes(requests * io->size_bytes / 1000 * writes_per_mille, seconds, span);
+        int64_t changed = min_i64(written_bytes(io, seconds), span);
         bool is_compressed = compressed && io->page_class == SCENARIO_PAGES_COMPRESSIBLE;
         if (disk->replicate && io->writes_ppb > 0) {
             bytes += is_compressed ? changed / COMPRESSION_RATIO : changed;
@@ -164,9 +162,9 @@ static int64_t guest_changed_bytes(const struct scenario_vm *vm, int64_t seconds
     }
     for (uint32_t i = 0; i < vm->guest.ledger_count; i++) {
         const struct scenario_ledger *ledger = &vm->guest.ledgers[i];
-        int64_t batches = HOUR_S * SIM_S / max_i64(ledger->every_ns, SIM_US);
-        int64_t changed = changed_bytes(batches * ledger->batch * RT_PAGE_BYTES, seconds,
-                                        ledger->records * RT_PAGE_BYTES);
+        int64_t written = share_of(ledger->batch * RT_PAGE_BYTES, seconds * SIM_S,
+                                   max_i64(ledger->every_ns, SIM_US));
+        int64_t changed = min_i64(written, ledger->records * RT_PAGE_BYTES);
         bytes += vm->disks[ledger->disk - 1].replicate ? changed : 0;
     }
     return bytes;
@@ -363,7 +361,7 @@ static void add_traffic(struct channel *channel, const char *name, int64_t rate_
                         const struct channel *vm)
 {
     channel->name = name;
-    channel->rate_bps = rate_bps / 100 * PAYLOAD_PERCENT;
+    channel->rate_bps = share_of(rate_bps, PAYLOAD_PERCENT, 100);
     channel->changes_bps += vm->changes_bps;
     channel->data_bytes += vm->data_bytes;
 }
@@ -395,7 +393,7 @@ static struct channel traffic_of(const struct scenario *scenario, const struct s
 static void check_channel(struct validator *v, const struct channel *channel, const char *vm)
 {
     bool falls_behind = channel->changes_bps >= channel->rate_bps;
-    if (falls_behind || channel->changes_bps > channel->rate_bps / 100 * BUSY_PERCENT) {
+    if (falls_behind || channel->changes_bps > share_of(channel->rate_bps, BUSY_PERCENT, 100)) {
         add_finding(v, falls_behind ? CHECK_FAIL : CHECK_WARNING, vm,
                     WORDS(v, "%s changes of %s, and %s carries %s: %s",
                           vm != NULL ? "would send" : "The replicas would send",

@@ -47,8 +47,13 @@ judged 1 'not trusted' 'db.io.latency.p99 > 1s'
 judged 0 'never happened: not trusted' '{never: db.io.done > 12100}'
 judged 0 'not trusted' 'db.state == running' --set 'timeline=[{at: 1s, pause-node: node3}]' # which the evidence lacks
 judged 4 'saturated' 'db.io.latency.p50 < 1s' --set sans.array.disks.0.iops=150 --set vms.db.guest.io.0.depth=32
+
+# The forecast is for the run that was asked for.
 expect_exit 0 "$orrery" run "${long[@]}" --set end.at=100h --until 1ms
-expect_said "--scale auto gives"
+! grep -q 'will take' "$scratch/out" || fail 'the forecast ignores --until'
+"$orrery" run "${long[@]}" --set end.at=100h >"$scratch/forecast" 2>&1 &
+await grep -qs -e '--scale auto gives' "$scratch/forecast"
+kill $! && wait $!
 
 # One request that hangs on a dead path is no stall of a guest whose others take another path.
 cat >"$scratch/paths.yaml" <<END

@@ -63,3 +63,13 @@ END
 expect_exit 1 "$orrery" validate "$scratch/two.yaml" --only system.spare-memory
 expect_said "erp stayed down after b3 crashed"
 grep -qE '^a +more VMs +3 of ' "$scratch/out" || fail 'the margins lack the room of the sound cluster'
+
+# A small share of writes counts in full.
+cat >"$scratch/rare.yaml" <<END
+networks: {lan: 10Gbit/s, far: 1Gbit/s}
+lines: {wan: {between: [lan, far], rate: 512kbit/s}}
+nodes: {hq: {memory: 1GiB, nics: [lan], disks: [1TiB]}, dr: {memory: 1GiB, nics: [far], disks: [1TiB]}}
+vms: {db: {node: hq, memory: 16MiB, disks: [8GiB], guest: {io: [{rate: 10000/s, size: 128KiB, writes: 0.01%}]}, replica: {to: dr, first-copy: done}}}
+END
+expect_exit 1 "$orrery" validate "$scratch/rare.yaml" --only replica.line --jobs 1
+expect_said 'changes of 1.05 Mbit/s'
