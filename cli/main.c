@@ -44,6 +44,7 @@ static const struct command commands[] = {
     {"walk", cmd_walk, "show how an address of a VM is translated, reference by reference"},
     {"vhd", cmd_vhd, "make, check, convert and compare virtual hard disks"},
     {"new", cmd_new, "write a commented scenario to start from"},
+    {"import", cmd_import, "write a scenario from a real cluster's inventory or a Compose file"},
     {"serve", cmd_serve, "serve disks by iSCSI, or a folder by SMB or NFS"},
     {"node", cmd_node, "run node software of your own on this host"},
     {"boot", cmd_boot, "boot one x86 guest, its console on the terminal"},

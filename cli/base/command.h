@@ -26,6 +26,7 @@ int cmd_export(int argc, char **argv);
 int cmd_node(int argc, char **argv);
 int cmd_fuzz(int argc, char **argv);
 int cmd_image(int argc, char **argv);
+int cmd_import(int argc, char **argv);
 int cmd_pack(int argc, char **argv);
 int cmd_unpack(int argc, char **argv);
 int cmd_merge(int argc, char **argv);

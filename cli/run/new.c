@@ -11,7 +11,6 @@
 #include "base/terminal.h"
 #include "base/whole_file.h"
 #include "cli/base/command.h"
-#include "cli/base/shipped_scenario.h"
 #include "cli/run/new_from.h"
 #include "cli/run/question_file.h"
 #include "cli/run/templates.h"
@@ -24,52 +23,15 @@ struct new_arguments {
     struct new_from from;
 };
 
-enum {
-    OPTION_OUTPUT = 'o',
-    OPTION_FORCE = 'f',
-    OPTION_FROM = 256,
-    OPTION_CLUSTER,
-    OPTION_ENV_FILE,
-    OPTION_PROFILE
-};
+enum { OPTION_OUTPUT = 'o', OPTION_FORCE = 'f', OPTION_FROM = 256 };
 
 static const struct argp_option options[] = {
     {"output", OPTION_OUTPUT, "FILE", 0,
      "write it there instead of to TEMPLATE.yaml; - for standard output", 0},
     {"force", OPTION_FORCE, NULL, 0, "overwrite an existing file", 0},
     {"from", OPTION_FROM, "FILE", 0,
-     "describe a real cluster, from what Export-OrreryInventory.ps1, 'Get-VM | Export-Csv' or "
-     "RVTools wrote, as .xlsx or CSV; more files may follow, and a folder stands for its CSV "
-     "files. "
-     "Or a VM for each service of a Compose file, which further ones override",
-     0},
-    {"cluster", OPTION_CLUSTER, "NAME", 0, "with --from: import only this cluster", 0},
-    {"env-file", OPTION_ENV_FILE, "FILE", 0, "with a Compose file: read this instead of .env", 0},
-    {"profile", OPTION_PROFILE, "NAME", 0, "with a Compose file: also the services of this profile",
-     0},
+     "do what 'orrery import' does, with this file and those that follow", 0},
     {0}};
-
-static void add_source(struct argp_state *state, char *path)
-{
-    struct new_from *from = &((struct new_arguments *)state->input)->from;
-    if (from->count == NEW_FROM_FILES_MAX) {
-        argp_error(state, "--from takes at most %u files", NEW_FROM_FILES_MAX);
-        return;
-    }
-    from->paths[from->count++] = shipped_example(path);
-}
-
-static void add_word(struct argp_state *state, const char **words, const char *word)
-{
-    if (words[NEW_FROM_FILES_MAX - 1] != NULL) {
-        argp_error(state, "an option can be given at most %u times", NEW_FROM_FILES_MAX);
-        return;
-    }
-    while (*words != NULL) {
-        words++;
-    }
-    *words = word;
-}
 
 static error_t parse_option(int key, char *arg, struct argp_state *state)
 {
@@ -81,19 +43,15 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     case OPTION_FORCE:
         a->force = true;
         return 0;
-    case OPTION_CLUSTER:
-        a->from.cluster = arg;
-        return 0;
-    case OPTION_ENV_FILE:
-    case OPTION_PROFILE:
-        add_word(state, key == OPTION_PROFILE ? a->from.profiles : a->from.env_files, arg);
+    case ARGP_KEY_INIT:
+        state->child_inputs[0] = &a->from;
         return 0;
     case OPTION_FROM:
-        add_source(state, arg);
+        new_from_add_path(&a->from, state, arg);
         return 0;
     case ARGP_KEY_ARG:
         if (a->from.count > 0) {
-            add_source(state, arg);
+            new_from_add_path(&a->from, state, arg);
             return 0;
         }
         if (a->name != NULL) {
@@ -120,6 +78,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
 static const struct argp parser = {
     .options = options,
     .parser = parse_option,
+    .children = (const struct argp_child[]){{&new_from_parser, 0, NULL, 0}, {0}},
     .args_doc = "[TEMPLATE]\n--from FILE...",
     .doc = "Write a commented scenario to start from; without a name, list the templates.\vEvery "
            "template passes 'orrery check' and runs as it is. Some come with questions, which are "

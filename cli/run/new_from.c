@@ -14,6 +14,7 @@
 #include "base/text_file.h"
 #include "base/whole_file.h"
 #include "cli/base/command.h"
+#include "cli/base/shipped_scenario.h"
 #include "cli/run/question_file.h"
 #include "tools/compose/compose.h"
 #include "tools/import/import.h"
@@ -21,6 +22,58 @@
 #define TOTAL_BYTES_MAX    ((size_t)256 << 20)
 #define WARNINGS_SHOWN     10u
 #define QUESTION_BYTES_MAX ((size_t)4 << 20)
+
+/* ---- options ---- */
+
+enum { OPTION_CLUSTER = 512, OPTION_ENV_FILE, OPTION_PROFILE };
+
+static const struct argp_option options[] = {
+    {"cluster", OPTION_CLUSTER, "NAME", 0, "with an inventory: import only this cluster", 0},
+    {"env-file", OPTION_ENV_FILE, "FILE", 0, "with a Compose file: read this instead of .env", 0},
+    {"profile", OPTION_PROFILE, "NAME", 0, "with a Compose file: also the services of this profile",
+     0},
+    {0}};
+
+void new_from_add_path(struct new_from *from, struct argp_state *state, char *path)
+{
+    if (from->count == NEW_FROM_FILES_MAX) {
+        argp_error(state, "an import takes at most %u files", NEW_FROM_FILES_MAX);
+        return;
+    }
+    from->paths[from->count++] = shipped_example(path);
+}
+
+static void add_word(struct argp_state *state, const char **words, const char *word)
+{
+    if (words[NEW_FROM_FILES_MAX - 1] != NULL) {
+        argp_error(state, "an option can be given at most %u times", NEW_FROM_FILES_MAX);
+        return;
+    }
+    while (*words != NULL) {
+        words++;
+    }
+    *words = word;
+}
+
+static error_t parse_option(int key, char *arg, struct argp_state *state)
+{
+    struct new_from *from = state->input;
+    switch (key) {
+    case OPTION_CLUSTER:
+        from->cluster = arg;
+        return 0;
+    case OPTION_ENV_FILE:
+    case OPTION_PROFILE:
+        add_word(state, key == OPTION_PROFILE ? from->profiles : from->env_files, arg);
+        return 0;
+    default:
+        return ARGP_ERR_UNKNOWN;
+    }
+}
+
+const struct argp new_from_parser = {.options = options, .parser = parse_option};
+
+/* ---- the import ---- */
 
 struct inputs {
     struct arena arena;
@@ -186,6 +239,16 @@ static bool write_files(const struct import_result *result, const char *output, 
     return true;
 }
 
+/* Prints a text of several lines on standard error. */
+static void print_lines(const char *text)
+{
+    while (*text != '\0') {
+        const size_t length = strcspn(text, "\n");
+        terminal_print(stderr, "%.*s\n", (int)length, text);
+        text += length + (text[length] == '\n');
+    }
+}
+
 /* Imports Compose files and writes the scenario. */
 static bool write_composed(struct inputs *inputs, const struct new_from *from, bool force)
 {
@@ -199,7 +262,7 @@ static bool write_composed(struct inputs *inputs, const struct new_from *from, b
     }
     int error = whole_file_write(output, force, print_scenario, result.scenario);
     if (error == 0) {
-        terminal_print(stderr, "%s", result.warnings);
+        print_lines(result.warnings);
     }
     if (error == 0 && strcmp(output, "-") != 0) {
         terminal_print(stdout, "wrote %s with %u VM%s; it marks %u thing%s as left out\n", output,

@@ -1,8 +1,11 @@
-/* cli/run/new_from.h - `orrery new --from`: a scenario from the inventory of a real cluster. */
+/* cli/run/new_from.h - `orrery import` and `orrery new --from`: a scenario from the inventory of a
+ * real cluster, or from a Compose project. */
 #ifndef ORRERY_CLI_NEW_FROM_H
 #define ORRERY_CLI_NEW_FROM_H
 
 #include "sim/types.h"
+
+#include <argp.h>
 
 #define NEW_FROM_FILES_MAX 256u
 
@@ -16,6 +19,10 @@ struct new_from {
     const char *cluster; /* The cluster to import, or NULL for all clusters. */
 };
 
+/* An argp child parser for the options that both commands have. Its input is a struct new_from. */
+extern const struct argp new_from_parser;
+/* Adds an argument to the paths. Ends the program, as argp_error does, if there are too many. */
+void new_from_add_path(struct new_from *from, struct argp_state *state, char *path);
 /* Imports the files, writes the scenario, and returns the exit status. Without `output`, the
  * scenario is named after the first path. */
 int new_from_write(const struct new_from *from, const char *output, bool force);

@@ -103,3 +103,12 @@ expect_exit 2 "$orrery" new --from "$table"
 expect_said 'get-vm.yaml: already exists'
 expect_exit 2 "$orrery" new --from odd.csv -o odd.csv --force
 expect_said 'would replace its own inventory'
+
+# `orrery import` is the same command, and each warning about a Compose file has a line of its own.
+cmp -s <("$orrery" import "$root/scenarios/import/rvtools" --cluster lab -o - 2>&1) \
+    <("$orrery" new --from "$root/scenarios/import/rvtools" --cluster lab -o - 2>&1) || fail 'import differs from new --from'
+expect_exit 2 "$orrery" import
+echo 'services: {a: &s {image: x, volumes: ["v:/v", "w:/w"]}, b: *s}
+volumes: {v: {}, w: {}}' >shared.yaml
+expect_exit 0 "$orrery" import shared.yaml
+[[ $(grep -c '^warning: ' out) -ge 2 && $(grep -c '^wrote shared-orrery.yaml' out) -eq 1 ]] || fail "the warnings share a line: $(cat out)"
