@@ -36,6 +36,23 @@ static int64_t sum_of(const struct run_result *result, enum scenario_part_kind k
     return sum;
 }
 
+sim_time exact_run_cpu_ns(const struct run_result *estimate)
+{
+    const struct scale_counts counts = {
+        .seconds = estimate->simulated_ns / SIM_S,
+        .requests = sum_of(estimate, SCENARIO_VM, "io.done"),
+        .repaired_bytes = sum_of(estimate, SCENARIO_VOLUME, "repaired"),
+    };
+    const int64_t ms = scale_exact_ms(estimate->scenario, counts);
+    return min_i64(max_i64(ms, 1), SIM_NEVER / SIM_MS) * SIM_MS;
+}
+
+sim_time exact_run_limit_ns(const struct scenario *scenario)
+{
+    return scenario->exact_limit_ns != QUANTITY_ABSENT ? scenario->exact_limit_ns
+                                                       : DEFAULT_LIMIT_NS;
+}
+
 struct exact_run exact_run_after(const struct run_result *estimate)
 {
     const struct scenario *scenario = estimate->scenario;
@@ -43,18 +60,9 @@ struct exact_run exact_run_after(const struct run_result *estimate)
         !is_undecided(estimate)) {
         return (struct exact_run){0};
     }
-    const struct scale_counts counts = {
-        .seconds = estimate->simulated_ns / SIM_S,
-        .requests = sum_of(estimate, SCENARIO_VM, "io.done"),
-        .repaired_bytes = sum_of(estimate, SCENARIO_VOLUME, "repaired"),
-    };
-    const int64_t ms = scale_exact_ms(scenario, counts);
-    return (struct exact_run){
-        .is_needed = true,
-        .cpu_ns = min_i64(max_i64(ms, 1), SIM_NEVER / SIM_MS) * SIM_MS,
-        .limit_ns = scenario->exact_limit_ns != QUANTITY_ABSENT ? scenario->exact_limit_ns
-                                                                : DEFAULT_LIMIT_NS,
-    };
+    return (struct exact_run){.is_needed = true,
+                              .cpu_ns = exact_run_cpu_ns(estimate),
+                              .limit_ns = exact_run_limit_ns(scenario)};
 }
 
 void exact_run_add_cost(struct report_text *text, sim_time cpu_ns)

@@ -16,6 +16,10 @@ struct exact_run {
     sim_time limit_ns; /* The scenario's `exact-limit`, or its default. */
 };
 struct exact_run exact_run_after(const struct run_result *estimate);
+/* Predicts the processor time of the exact run from any estimate, also one that has decided. */
+sim_time exact_run_cpu_ns(const struct run_result *estimate);
+/* Returns the scenario's `exact-limit`, or its default. */
+sim_time exact_run_limit_ns(const struct scenario *scenario);
 
 /* Appends a predicted processor time, as in "about 3 min of CPU time". */
 void exact_run_add_cost(struct report_text *text, sim_time cpu_ns);

@@ -16,9 +16,15 @@ uint64_t command_line_size(struct argp_state *state, const char *option, const c
 /* The same for a whole number. */
 uint64_t command_line_count(struct argp_state *state, const char *option, const char *text);
 
-#define COMMAND_LINE_SCALE_HELP                                                                    \
+/* The help of --scale, for a command in which `auto` does what the argument says. */
+#define COMMAND_LINE_SCALE_HELP_WITH(auto_does)                                                    \
     "divide all memory, data and rates by N, and multiply the figures back: a quick estimate; "    \
-    "auto chooses N, and goes on to the exact run if the estimate cannot decide"
+    "auto " auto_does
+#define COMMAND_LINE_SCALE_HELP                                                                    \
+    COMMAND_LINE_SCALE_HELP_WITH(                                                                  \
+        "chooses N, and goes on to the exact run if the estimate cannot decide")
+#define COMMAND_LINE_KEPT_SCALE_HELP                                                               \
+    COMMAND_LINE_SCALE_HELP_WITH("chooses N, and no exact run follows")
 struct command_line_scale {
     int64_t value;       /* 0: not given */
     char assignment[16]; /* "scale=N", as --set takes it */

@@ -7,13 +7,14 @@
 
 enum { OPTION_SEED = 256, OPTION_SET, OPTION_SCALE };
 
-static const struct argp_option options[] = {
-    {"seed", OPTION_SEED, "N", 0, "use this random seed instead of the scenario's", 1},
-    {"set", OPTION_SET, "PATH=VALUE", 0,
-     "override one value, as in vms.web.memory=2GiB; may be repeated", 1},
-    {"scale", OPTION_SCALE, "N", 0, COMMAND_LINE_SCALE_HELP, 1},
-    {0},
-};
+/* The options differ between commands only in what --scale auto does. */
+#define OPTIONS(scale_help)                                                                        \
+    ((const struct argp_option[]){                                                                 \
+        {"seed", OPTION_SEED, "N", 0, "use this random seed instead of the scenario's", 1},        \
+        {"set", OPTION_SET, "PATH=VALUE", 0,                                                       \
+         "override one value, as in vms.web.memory=2GiB; may be repeated", 1},                     \
+        {"scale", OPTION_SCALE, "N", 0, (scale_help), 1},                                          \
+        {0}})
 
 void scenario_arguments_add(struct scenario_arguments *arguments, const char *assignment)
 {
@@ -49,7 +50,12 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     }
 }
 
-const struct argp scenario_arguments_parser = {.options = options, .parser = parse_option};
+const struct argp scenario_arguments_parser = {.options = OPTIONS(COMMAND_LINE_SCALE_HELP),
+                                               .parser = parse_option};
+const struct argp scenario_arguments_session_parser = {
+    .options = OPTIONS(COMMAND_LINE_SCALE_HELP_WITH(
+        "runs exactly from the start if that fits the scenario's exact-limit, and else chooses N")),
+    .parser = parse_option};
 
 void scenario_arguments_close(struct scenario_arguments *arguments)
 {

@@ -15,6 +15,8 @@ struct scenario_arguments {
 
 /* An argp child parser whose input is a struct scenario_arguments. Its options are in group 1. */
 extern const struct argp scenario_arguments_parser;
+/* The same, with the help of sessions and scripts. */
+extern const struct argp scenario_arguments_session_parser;
 
 /* Appends a "PATH=VALUE" assignment to `set`. The string is borrowed. */
 void scenario_arguments_add(struct scenario_arguments *arguments, const char *assignment);

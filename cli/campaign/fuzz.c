@@ -90,7 +90,7 @@ static const struct argp_option options[] = {
     {"oracles-only", OPTION_ORACLES_ONLY, NULL, 0, "ignore the scenario's expectations", 0},
     {"set", OPTION_SET, "PATH=VALUE", 0, "change a value of the scenario, as 'orrery run' does", 0},
     {"cell", OPTION_CELL, "NAME=VALUE,...", 0, "with `vary`: only these cells", 0},
-    {"scale", OPTION_SCALE, "N", 0, COMMAND_LINE_SCALE_HELP, 0},
+    {"scale", OPTION_SCALE, "N", 0, COMMAND_LINE_KEPT_SCALE_HELP, 0},
     {NULL, 0, NULL, 0, "Output:", 3},
     {"artifacts", OPTION_ARTIFACTS, "DIR", 0,
      "write a folder for each finding below DIR; default: findings", 0},

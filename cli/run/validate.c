@@ -44,7 +44,7 @@ static const struct argp_option options[] = {
      "test these nodes as a future cluster; * stands for any letters", 0},
     {"only", OPTION_ONLY, "CHECK", 0, "run one check (network.mtu) or one group (storage)", 0},
     {"set", OPTION_SET, "PATH=VALUE", 0, "override one value; may be repeated", 0},
-    {"scale", OPTION_SCALE, "N", 0, COMMAND_LINE_SCALE_HELP, 0},
+    {"scale", OPTION_SCALE, "N", 0, COMMAND_LINE_KEPT_SCALE_HELP, 0},
     {"cell", OPTION_CELL, "NAME=VALUE,...", 0, "with `vary`: the cell to test (default: the first)",
      0},
     {"json", OPTION_JSON, "OUT", 0, "write the report as JSON; - is standard output", 0},

@@ -7,7 +7,9 @@
 #include "cli/base/shipped_scenario.h"
 #include "cli/session/connections.h"
 #include "cli/session/local_socket.h"
+#include "language/scale/scale.h"
 #include "language/scenario_load.h"
+#include "report/exact_run.h"
 #include "testbed/run/run_input.h"
 #include "tools/session/draft.h"
 
@@ -75,7 +77,7 @@ static error_t parse_shared_option(int key, char *arg, struct argp_state *state)
 const struct argp session_parser = {
     .options = shared_options,
     .parser = parse_shared_option,
-    .children = (const struct argp_child[]){{&scenario_arguments_parser, 0, NULL, 0},
+    .children = (const struct argp_child[]){{&scenario_arguments_session_parser, 0, NULL, 0},
                                             {&real_arguments_parser, 0, NULL, 0},
                                             {0}},
 };
@@ -108,6 +110,18 @@ static bool outputs_are_good(const struct session_arguments *a, const struct sce
     return true;
 }
 
+/* Says so if `scale: auto` has made the session an estimate, while the user can still stop it. */
+static void tell_estimate(const struct session *session)
+{
+    struct report_text cost = {0};
+    if (session_exact_cpu_ns(session) > 0) {
+        exact_run_add_cost(&cost, session_exact_cpu_ns(session));
+        terminal_complain("this is an estimate at the scale %lld, which may not decide. The exact "
+                          "run would take %s, more than `exact-limit`; --scale 1 makes it",
+                          (long long)scale_of(session_scenario(session)), cost.bytes);
+    }
+}
+
 /* Loads the scenario, serves the session, and stores the exit status in `*status`. Returns false
  * if the session could not start. */
 static bool serve(const struct session_arguments *a, int listener, int *status)
@@ -131,6 +145,7 @@ static bool serve(const struct session_arguments *a, int listener, int *status)
     struct report_text why = {0};
     bool is_open = rpc_open(&server, session, &why);
     if (is_open) {
+        tell_estimate(server.session);
         *status = connections_serve(&server, listener, a->socket);
         rpc_close(&server);
     } else {

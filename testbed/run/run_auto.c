@@ -1,10 +1,14 @@
 #include "testbed/run/run_auto.h"
 
+#include "base/min_max.h"
 #include "language/scale/scale.h"
 #include "report/exact_run.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
+
+/* The assumed length of a run whose scenario has neither a timeline nor an end. */
+#define OPEN_RUN_NS (3600 * SIM_S)
 
 bool run_auto_is_estimate(const struct run_options *options)
 {
@@ -78,6 +82,31 @@ bool run_auto_settle(struct run_auto *state, struct run_options *options)
     const bool is_exact = follow(state, options, run_result_of(run), 1 + (points / 2));
     run_free(run);
     return is_exact;
+}
+
+sim_time run_auto_exact_cpu_ns(const struct run_options *options)
+{
+    struct scenario scenario = *options->scenario;
+    const bool is_open = scenario.item_count == 0 && scenario.end.source == NULL;
+    if (is_open) {
+        scenario.end = (struct scenario_end){.kind = SCENARIO_END_AT, .at_ns = OPEN_RUN_NS};
+    }
+    const struct scale_work work = scale_work(&scenario);
+    const int64_t ms = min_i64(max_i64(work.fixed_ms + work.divided_ms, 1), SIM_NEVER / SIM_MS);
+    sim_time cpu_ns = ms * SIM_MS;
+    const sim_time limit_ns = exact_run_limit_ns(&scenario);
+    if (cpu_ns <= limit_ns || limit_ns == 0 || is_open || !run_auto_is_estimate(options)) {
+        return cpu_ns;
+    }
+    char ignored[256]; /* The caller's own run reports the same error. */
+    struct run *run = run_new(options, ignored, sizeof ignored);
+    if (run != NULL) {
+        (void)run_go(run, SIM_NEVER);
+        (void)!run_finish(run, ignored, sizeof ignored);
+        cpu_ns = exact_run_cpu_ns(run_result_of(run));
+        run_free(run);
+    }
+    return cpu_ns;
 }
 
 void run_auto_close(struct run_auto *state)

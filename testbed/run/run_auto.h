@@ -28,6 +28,10 @@ bool run_auto_follow(struct run_auto *state, struct run_options *options,
 /* The same for callers that cannot replace their outputs, or that make many runs: it makes the
  * estimate itself, without outputs. For a whole sweep, the limit applies to all points together. */
 bool run_auto_settle(struct run_auto *state, struct run_options *options);
+/* Predicts the processor time of an exact run that has to be chosen before it begins, because it
+ * cannot be repeated. The prediction is for the scenario's own timeline and end, or for an hour if
+ * it has neither. It makes an estimate only if the file alone predicts more than `exact-limit`. */
+sim_time run_auto_exact_cpu_ns(const struct run_options *options);
 void run_auto_close(struct run_auto *state);
 
 #endif

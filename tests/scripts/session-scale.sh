@@ -17,7 +17,7 @@ END
 expect_repeats() { # ANSWER PARAMS OPTION...
     printf '{"jsonrpc": "2.0", "id": 1, "method": "%s", "params": %s}\n' \
         run '{"for": "5s"}' "do" "$2" run '{"for": "10s"}' finish '{}' |
-        "$orrery" session pool.yaml --save saved.yaml --json session.json "${@:3}" >answers ||
+        "$orrery" session pool.yaml --save saved.yaml --json session.json "${@:3}" >answers 2>errors ||
         fail "the session fails: ${*:2}"
     grep -qF "$1" answers || fail "$2 is not answered with '$1'"
     expect_exit 0 "$orrery" run saved.yaml --json saved.json
@@ -25,10 +25,18 @@ expect_repeats() { # ANSWER PARAMS OPTION...
 }
 
 # `auto` would leave the saved 15 seconds at full size.
-expect_repeats in-place '{"item": {"drain": "node3"}}' --scale auto --record session.orr
+expect_repeats in-place '{"item": {"drain": "node3"}}' --scale auto --set exact-limit=0s --record session.orr
 expect_exit 0 "$orrery" run session.orr
-expect_repeats replayed '{"item": {"drain": "node3"}}' --scale auto --replay
+expect_repeats replayed '{"item": {"drain": "node3"}}' --scale auto --set exact-limit=0s --replay
 grep -qF '(auto)' session.json || fail "a replay forgets that the scale is auto"
+
+# A session whose file fits `exact-limit` is exact from the start, also after a replay.
+expect_repeats replayed '{"item": {"drain": "node3"}}' --scale auto --replay
+jq -e '.decided_by == "exact" and .scaled == null' session.json >/dev/null || fail "the session is an estimate"
+finish() { "$orrery" session pool.yaml --scale auto --json session.json "$@" <<<'{"jsonrpc": "2.0", "id": 1, "method": "finish"}'; }
+expect_exit 0 finish --set exact-limit=1ms
+expect_said '--scale 1 makes it'
+jq -e '.decided_by == "estimate"' session.json >/dev/null || fail "the session ignores exact-limit"
 
 # The first backup gives the pool large slabs from time 0, and a second one changes nothing.
 backup='"item": {"backup": {"volume": "c/V"}}'

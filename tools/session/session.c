@@ -3,7 +3,9 @@
 #include "language/load/scenario_growth.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
+#include "report/exact_run.h"
 #include "sim/assert.h"
+#include "testbed/run/run_auto.h"
 #include "testbed/world/world.h"
 #include "tools/session/draft.h"
 
@@ -36,6 +38,7 @@ struct session {
     struct take take;
     uint32_t first_order;
     sim_time own_end;
+    sim_time exact_cpu_ns; /* See session_exact_cpu_ns. */
     sim_time now;
     uint64_t records_left;
     uint64_t items_loaded;
@@ -134,6 +137,25 @@ static void adopt(struct session *session, struct take take)
     judge_advance(run_judge(take.run), session->now);
 }
 
+/* Lets a scenario with `scale: auto` run exactly if that fits its `exact-limit` (S7). */
+static void choose_scale(struct session *session, struct scenario *scenario)
+{
+    const struct session_options *options = &session->options;
+    if (scenario->scale != SCALE_AUTO || scale_of(scenario) == 1) {
+        return;
+    }
+    const struct run_options own = {.scenario = options->scenario,
+                                    .recording = options->recording,
+                                    .until = SIM_NEVER,
+                                    .version = options->version};
+    const sim_time cpu_ns = options->driver == NULL ? run_auto_exact_cpu_ns(&own) : 0;
+    if (cpu_ns <= exact_run_limit_ns(scenario)) {
+        scenario->chosen_scale = 1;
+    } else {
+        session->exact_cpu_ns = cpu_ns;
+    }
+}
+
 struct session *session_new(const struct session_options *options, struct report_text *why)
 {
     struct session *session = calloc(1, sizeof *session);
@@ -144,6 +166,7 @@ struct session *session_new(const struct session_options *options, struct report
         session->draft != NULL ? draft_scenario(session->draft, SESSION_LAST_NS + 1, why) : NULL;
     if (scenario != NULL) {
         scenario_make_room(scenario, ITEM_ROOM);
+        choose_scale(session, scenario);
     }
     struct take take;
     if (scenario == NULL || !take_open(&take, session, scenario, NULL, why)) {
@@ -202,6 +225,11 @@ uint32_t session_first_order(const struct session *session)
 sim_time session_own_end(const struct session *session)
 {
     return session->own_end;
+}
+
+sim_time session_exact_cpu_ns(const struct session *session)
+{
+    return session->exact_cpu_ns;
 }
 
 uint64_t session_items_loaded(const struct session *session)

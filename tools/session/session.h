@@ -11,7 +11,9 @@
  *  S5. With a driver the run is real. Its time passes between calls too, it has no hash, and it
  *      takes only the orders that need no replay.
  *  S6. The cost of an order that needs no replay does not grow with the number of earlier
- *      orders. */
+ *      orders.
+ *  S7. A session cannot be repeated exactly after an estimate. So with `scale: auto` it is exact
+ *      from the start if the scenario's own run fits `exact-limit`, and always if it is real. */
 #ifndef ORRERY_TOOLS_SESSION_H
 #define ORRERY_TOOLS_SESSION_H
 
@@ -56,6 +58,9 @@ struct world *session_world(const struct session *session);
 uint32_t session_first_order(const struct session *session);
 /* Returns the fixed end that the scenario's file gives, or 0 if it gives none. */
 sim_time session_own_end(const struct session *session);
+/* If `scale: auto` has made the session an estimate, returns the predicted processor time that
+ * exceeds `exact-limit` (S7). Returns 0 otherwise. */
+sim_time session_exact_cpu_ns(const struct session *session);
 /* Returns how many items the loader has read for the session's orders, as a measure of their
  * cost. */
 uint64_t session_items_loaded(const struct session *session);
