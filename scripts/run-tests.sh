@@ -7,7 +7,7 @@
 #   (none)    make test: every suite, script and example, but for those of tests/data/more-steps.txt
 #   --more    make test-more: those, which need large tools or take long
 #   --strict  make test-strict: the linter, and a build with sanitizers and invariant checks
-#   --long    make test-long: all three, the array of builds, large goldens, fuzzing, and full sweeps (ORRERY_TEST_LONG=1);
+#   --long    make test-long: all three, the array of builds, large goldens, released scenarios, fuzzing, and full sweeps (ORRERY_TEST_LONG=1);
 #             with RESUME=1 it leaves out the steps that have passed since the last change of any file
 #
 # Steps run side by side, TEST_JOBS at a time (default: one for each core).
@@ -100,7 +100,7 @@ count_step() { # NAME PASSED FAILED SKIPPED
     # The check of the JSON reads what the other steps of the same call wrote, so it is never done for good.
     [[ $1 == JSON* ]] || printf '%s\t%s\n' "$1" "$bad" >>"$outcomes"
     print_row "$1" "$ok" "$bad" "$4"
-    grep -a '^SKIP' "$log" | uniq | sed 's/^/    /'
+    grep -aE '^(SKIP|DIFFERS)' "$log" | uniq | sed 's/^/    /'
     if [[ $bad -gt 0 ]]; then
         grep -aE '^FAIL|^\[(----|FAIL)\]|(error|Error|ERROR)[: ]|runtime error' "$log" | head -n 15 | cut -c 1-300 | sed 's/^/    /'
         echo "    (all of it: $log)"
@@ -366,7 +366,7 @@ usual_steps() {
 
 more_steps() {
     usual_steps
-    echo "SKIP but for make test-long: other compilers and settings, large goldens, fuzzing of parsers, and sweeps at full size"
+    echo "SKIP but for make test-long: other compilers and settings, large goldens, released scenarios, fuzzing of parsers, and sweeps at full size"
 }
 
 # shellcheck disable=SC2046,SC2086 # one argument for each name
@@ -394,6 +394,7 @@ long_steps() {
     usual_steps
     strict_steps
     run_alone counting_step "covering array" scripts/matrix.sh
+    run_alone counting_step "released scenarios" scripts/released-scenarios.py --with minutes
     run_alone counting_step "large goldens" scripts/golden.sh large
     is_wanted fuzzing && run_alone build_step "build for fuzzing" make B=build/fuzz CC=clang SAN=1 O=1 FUZZ=1 fuzzers &&
         run_alone counting_step "fuzzing, $FUZZ_SECONDS s each" scripts/fuzz.sh build/fuzz $(make list-fuzzers)
