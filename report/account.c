@@ -241,7 +241,7 @@ void account_open(struct account *account, const struct run_result *result, bool
             leave_out(account, HARM_NO_NEWS);
         }
     }
-    const size_t of_script = result->script != NULL ? (size_t)result->script->need_count + 1 : 0;
+    const size_t of_script = report_script_sentence_count(result->script);
     account->lines =
         arena_alloc(&all->arena, (all->count + unmet.count + of_script) * sizeof *account->lines);
     arrange(account, &unmet);

@@ -132,7 +132,7 @@ static struct plan_files name_files(struct script_fuzz *fuzz, const char *folder
 }
 
 /* Returns the path of the file in which trials list the unsupported features that the script
- * used. */
+ * used, and its notes. */
 static const char *needs_path(struct script_fuzz *fuzz)
 {
     return arena_print(&fuzz->arena, "%s/needs", fuzz->scratch);
@@ -195,25 +195,19 @@ static void pass_on_complaints(const char *path)
 }
 
 /* Reads how the script ended from the result's JSON. Also appends the unsupported features that
- * it used to a file for the parent process. */
+ * it used, and its notes, to a file for the parent process. */
 static struct report_script read_ending(struct script_fuzz *fuzz, const json_t *ending)
 {
-    const json_t *list = json_object_get(ending, "needs");
-    size_t count = json_array_size(list);
-    const char **needs = (const char **)arena_alloc(&fuzz->arena, (count + 1) * sizeof *needs);
+    const struct report_script script = report_script_read(&fuzz->arena, fuzz->script.name, ending);
     int file = open(needs_path(fuzz), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-    for (size_t i = 0; i < count; i++) {
-        needs[i] = json_string_value(json_array_get(list, i));
-        dprintf(file, "%s\n", needs[i]);
+    for (uint32_t i = 0; i < script.need_count; i++) {
+        dprintf(file, "%s\n", script.needs[i]);
+    }
+    for (uint32_t i = 0; i < script.notes.count; i++) {
+        dprintf(file, "%s\n", script.notes.items[i]);
     }
     close(file);
-    return (struct report_script){
-        .name = fuzz->script.name,
-        .status = (int)json_integer_value(json_object_get(ending, "status")),
-        .error = json_string_value(json_object_get(ending, "error")),
-        .needs = needs,
-        .need_count = (uint32_t)count,
-    };
+    return script;
 }
 
 /* Runs the script, and then runs the scenario with the script's orders to write the trial's
@@ -284,7 +278,7 @@ bool script_fuzz_open(struct script_fuzz *fuzz, struct trial_runner *runner)
     return fuzz->scratch != NULL;
 }
 
-/* Prints each unsupported feature that the trials have listed, once. */
+/* Prints each unsupported feature and note that the trials have listed, once. */
 static void tell_needs(struct script_fuzz *fuzz)
 {
     char *line = NULL;

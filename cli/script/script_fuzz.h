@@ -27,7 +27,7 @@ int script_fuzz_take_arguments(struct script_fuzz *fuzz, int argc, char **argv);
 /* Makes the script, if one was given, drive the runner's trials. Prints a message and returns
  * false on failure. */
 SIM_CHECKED bool script_fuzz_open(struct script_fuzz *fuzz, struct trial_runner *runner);
-/* Prints each unsupported feature that the script used, once, and frees the state. */
+/* Prints each unsupported feature that the script used and each note, once, and frees the state. */
 void script_fuzz_close(struct script_fuzz *fuzz);
 
 #endif

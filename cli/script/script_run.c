@@ -151,8 +151,24 @@ static void add_need(struct attempt *attempt, const char *what, const char *deta
                                                        attempt->script->name, what, detail)));
 }
 
-/* Adds the script's exit status and notes to `attempt->ending`. Each line of the notes is "need
- * TEXT" or "error TEXT". */
+/* Adds a line of the notes to `attempt->ending`. Its first word is the member of the ending that
+ * takes the rest: a list, or the text `error`, which counts only if the script has failed. */
+static void take_note(struct attempt *attempt, char *line, int status)
+{
+    char *text = strchr(line, ' ');
+    if (text == NULL) {
+        return;
+    }
+    *text++ = '\0';
+    json_t *list = json_object_get(attempt->ending, line);
+    if (json_is_array(list)) {
+        json_array_append_new(list, json_output_text(text));
+    } else if (strcmp(line, "error") == 0 && status != 0) {
+        json_object_set_new(attempt->ending, "error", json_output_text(text));
+    }
+}
+
+/* Adds the script's exit status and notes to `attempt->ending`. */
 static void read_notes(struct attempt *attempt, int status)
 {
     char *line = NULL;
@@ -164,15 +180,16 @@ static void read_notes(struct attempt *attempt, int status)
     }
     while (getline(&line, &capacity, notes) > 0) {
         line[strcspn(line, "\n")] = '\0';
-        if (strncmp(line, "need ", strlen("need ")) == 0) {
-            json_array_append_new(attempt->needs, json_output_text(line + strlen("need ")));
-        } else if (strncmp(line, "error ", strlen("error ")) == 0 && status != 0) {
-            json_object_set_new(attempt->ending, "error",
-                                json_output_text(line + strlen("error ")));
-        }
+        take_note(attempt, line, status);
     }
     free(line);
     fclose(notes);
+    /* The error of the last command was listed when it was printed, but the script did not go on. */
+    json_t *errors = json_object_get(attempt->ending, "errors");
+    const size_t last = json_array_size(errors) - 1;
+    if (json_equal(json_array_get(errors, last), json_object_get(attempt->ending, "error"))) {
+        json_array_remove(errors, last);
+    }
 }
 
 /* Prints the unsupported features, and the script's exit status unless it is 0. */
@@ -289,8 +306,8 @@ int script_run(const struct script_options *script, const struct session_argumen
     struct attempt attempt = {.script = script, .session = session, .needs = json_array()};
     int status = COMMAND_WRONG_INPUT;
     arena_init(&attempt.arena);
-    attempt.ending =
-        json_pack("{soso}", "script", json_output_text(script->name), "needs", attempt.needs);
+    attempt.ending = json_pack("{sosos[]s[]}", "script", json_output_text(script->name), "needs",
+                               attempt.needs, "errors", "notes");
     children_catch_signals();
     attempt.scratch = scratch_new(&attempt.arena);
     if (attempt.scratch != NULL) {

@@ -4,8 +4,8 @@
  *                  └── pwsh ─────────────┘ then ours, for the aftermath and the report
  *
  * The modules in tools/powershell/ get their settings from the variables ORRERY_SCRIPT_*. They write
- * the unsupported features that the script used, and the error that ended it, to a file of
- * notes. */
+ * the unsupported features that the script used, its errors, and the differences from Windows that
+ * it met to a file of notes. */
 #ifndef ORRERY_CLI_SCRIPT_RUN_H
 #define ORRERY_CLI_SCRIPT_RUN_H
 

@@ -26,7 +26,7 @@ ask run '{"to":"10s"}'
 ask do '{"item":{"pause-node":"hv3"}}'
 ask run '{"until":"hv1.membership == down or hv2.membership == down or hv3.membership == down","limit":"60s"}'
 [[ $answer != *'"limit"'* || $5 == -Broken ]] || exit 0
-[[ $5 != -Needy ]] || { echo 'need check.ps1:2: this is not simulated' >>"$ORRERY_SCRIPT_NOTES"; exit 0; }
+[[ $5 != -Needy ]] || { echo 'needs check.ps1:2: this is not simulated' >>"$ORRERY_SCRIPT_NOTES"; exit 0; }
 echo 'error check.ps1:3: a node is down' >>"$ORRERY_SCRIPT_NOTES"
 exit 3
 END

@@ -29,7 +29,7 @@ while IFS=: read -r line text; do
     expect_said "Test-Parameters.ps1:$line: ${text#* # note: }"
 done < <(grep -n ' # note: ' "$data/Test-Parameters.ps1")
 diff <(grep -n ' # note: Windows rejects' "$data/Test-Parameters.ps1" | cut -d: -f1) \
-    <(sed -n 's/.*Test-Parameters.ps1:\([0-9]*\): Windows rejects.*/\1/p' "$scratch/out") >changes ||
+    <(sed -n 's/^orrery: Test-Parameters.ps1:\([0-9]*\): Windows rejects.*/\1/p' "$scratch/out") >changes ||
     fail "other calls are rejected: $(cat changes)"
 expect_said 'a row by name'
 expect_said 'a piped row'

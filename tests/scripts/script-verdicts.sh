@@ -43,6 +43,38 @@ expect_said '23:30'
 expect_said 'FAIL  throws.ps1 ended with exit status 1: throws.ps1:1: the check has failed'
 grep -q '<failure message="throws.ps1 ended' out.xml || fail "the failure is not in the JUnit file"
 
+# The outputs name the errors that the script has survived, and its parameters without effect.
+cat >survives.ps1 <<'END'
+Get-VM nobody
+$null = 1 / 0; "after a division: $?"
+try { Get-VM caught -ErrorAction Stop } catch { $_ }
+Get-VM redirected 2>$null
+Invoke-CauRun prod -MaxRetriesPerNode 2 -WhatIf
+Get-VM silenced -ErrorAction SilentlyContinue
+END
+expect_exit 0 "$orrery" script c.yaml survives.ps1 --json out.json --junit out.xml
+expect_said 'after a division: False'
+expect_said 'went on after an error at survives.ps1:1: '
+jq -e '.script | (.errors | map(split(":")[1])) == ["1", "2"] and (.notes[0] | test("^survives.ps1:5: .*-MaxRetriesPerNode"))' \
+    out.json >/dev/null || fail "wrong errors or notes: $(jq -c .script out.json)"
+grep -q 'survives.ps1:2: ' out.xml || fail "the JUnit file lacks the errors"
+grep -q MaxRetriesPerNode out.xml || fail "the JUnit file lacks the notes"
+
+# A script fails if its last command does, unless it chooses its own status.
+while IFS='|' read -r status text; do
+    echo "$text" >last.ps1
+    expect_exit "$status" "$orrery" script c.yaml last.ps1 --json out.json </dev/null
+    jq -e --argjson failed "$status" '.script | (.error | test("^last.ps1:1: ")) == ($failed == 1) and (.errors | length) == 1 - $failed' \
+        out.json >/dev/null || fail "$text: $(jq -c .script out.json)"
+done <<'END'
+1|$null = Get-VM nobody
+1|function Main { if ($true) { Get-VM nobody } }; Main
+1|foreach ($name in 'web1', 'nobody') { Get-VM $name -ComputerName hv1 }
+0|foreach ($name in 'nobody', 'web1') { Get-VM $name -ComputerName hv1 }
+0|function Try-It { Get-VM nobody }; Try-It; 'done'
+0|Get-VM nobody; exit 0
+END
+
 # These need no PowerShell.
 expect_exit 2 "$orrery" script c.yaml throws.ps1 --start 'hv9.paused'
 expect_said "--start: 'hv9.paused'"

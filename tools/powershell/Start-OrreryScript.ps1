@@ -5,7 +5,7 @@ $OrreryNamedArguments, $OrreryOtherArguments = & $PSScriptRoot/Modules/Orrery/Sp
 $args = $null # An advanced script has no $args, and would see the runner's.
 try { Enter-OrreryComputer } catch { [Orrery.Session]::Stop("cannot prepare the simulated computer: $_") }
 $global:LASTEXITCODE = 0
-& $env:ORRERY_SCRIPT_FILE @OrreryNamedArguments @OrreryOtherArguments | Out-OrreryHost
-if ($?) { exit 0 }
+& $env:ORRERY_SCRIPT_FILE @OrreryNamedArguments @OrreryOtherArguments 2>&1 | Out-OrreryHost
+if ($?) { exit ([Orrery.Errors]::BlameLastCommand() ? 1 : 0) }
 if ($LASTEXITCODE) { [Orrery.Needs]::EndWithoutError() }
 exit ($LASTEXITCODE ? $LASTEXITCODE : 1)

@@ -362,25 +362,19 @@ static enum rpc_error call_save(struct method_call *call)
  * report. */
 static enum rpc_error call_finish(struct method_call *call)
 {
-    const json_t *given = param(call, "needs");
     json_int_t status = json_integer_value(param(call, "status"));
     if (json_object_size(call->params) > 0 && param(call, "script") == NULL) {
-        return invalid(call, "'status', 'error' and 'needs' go with 'script'");
+        return invalid(call, "'status', 'error', 'needs', 'errors' and 'notes' go with 'script'");
     }
     if (status < 0 || status > UINT8_MAX) {
         return invalid(call, "status: expected 0 to 255");
     }
-    const char **needs = (const char **)calloc(json_array_size(given) + 1, sizeof *needs);
-    SIM_ASSERT(needs != NULL);
-    for (size_t i = 0; i < json_array_size(given); i++) {
-        needs[i] = json_string_value(json_array_get(given, i));
-    }
-    const char *error = text_param(call, "error");
-    const struct report_script script = {text_param(call, "script"), (int)status,
-                                         error != NULL ? error : "", needs,
-                                         (uint32_t)json_array_size(given)};
+    struct arena arena;
+    arena_init(&arena);
+    const struct report_script script =
+        report_script_read(&arena, text_param(call, "script"), call->params);
     struct outcome outcome = rpc_finish(call->server, script.name != NULL ? &script : NULL);
-    free((void *)needs);
+    arena_close(&arena);
     json_object_update_new(call->result,
                            json_pack("{sissso}", "status", outcome.status, "hash", outcome.hash,
                                      "report", json_output_text(outcome.report)));
@@ -485,7 +479,11 @@ const struct method methods[] = {
          FIELD("script", TEXT, "The name of the script that has driven the session."),
          FIELD("status", INTEGER, "Its exit status. Any but 0 makes a run fail that would pass."),
          FIELD("error", TEXT, "The error that has ended it."),
-         FIELD("needs", TEXTS, "What it needed in vain. That makes such a run unknown.")),
+         FIELD("needs", TEXTS, "What it needed in vain. That makes such a run unknown."),
+         FIELD("errors", TEXTS,
+               "The errors after which it went on, each after its place. They change no verdict."),
+         FIELD("notes", TEXTS,
+               "Sentences for the report, such as that a parameter had no effect.")),
      FIELDS(FIELD("status", INTEGER, "The exit status, as of orrery run.", .required = true),
             FIELD("hash", TEXT, "The run hash; empty with --real.", .required = true),
             FIELD("report", TEXT, "The report.", .required = true)),

@@ -58,9 +58,26 @@ static bool has_failed_alone(const struct run_result *result)
            result->verdict == RUN_FAIL;
 }
 
+static void print_remark(void *out, const char *text)
+{
+    junit_text(out, text);
+    fputc('\n', out);
+}
+
+static bool has_remarks(const struct report_script *script)
+{
+    return script->errors.count + script->notes.count > 0;
+}
+
 static void print_script_cases(FILE *out, const struct run_result *result)
 {
     const struct report_script *script = result->script;
+    if (has_remarks(script)) {
+        junit_open_case(out, script->name, "errors and notes", 0);
+        fputs(">\n      <system-out>", out);
+        report_script_tell_remarks(script, UINT32_MAX, print_remark, out);
+        fputs("</system-out>\n    </testcase>\n", out);
+    }
     struct report_text failure = {0};
     report_script_failure(&failure, script);
     const char *element = has_failed_alone(result) ? "failure" : "error";
@@ -72,8 +89,8 @@ static void print_script_cases(FILE *out, const struct run_result *result)
     }
 }
 
-/* Prints JUnit XML with a case for the run, a case for its script, and a case for each
- * unsupported feature that the script used. As in `orrery test`, an unknown verdict counts as an
+/* Prints JUnit XML with a case for the run, a case for its script, one for the script's errors and
+ * notes, and one for each unsupported feature that the script used. As in `orrery test`, an unknown verdict counts as an
  * error. */
 static bool print_junit(const void *context, FILE *out)
 {
@@ -85,7 +102,7 @@ static bool print_junit(const void *context, FILE *out)
                                   .failures = result->verdict == RUN_FAIL,
                                   .errors = result->verdict == RUN_UNKNOWN};
     if (script != NULL) {
-        counts.tests += 1 + script->need_count;
+        counts.tests += 1 + has_remarks(script) + script->need_count;
         counts.failures += has_failed_alone(result);
         counts.errors += script->need_count + (script->status != 0 && !has_failed_alone(result));
     }

@@ -1,5 +1,6 @@
-// Records the script's needs (features that are not simulated) and the error that ended it in the notes file, from
-// which `orrery script` makes the verdict. A need counts even if the script catches its error.
+// Records the script's needs (features that are not simulated), its errors and the differences from Windows in the
+// notes file, from which `orrery script` makes the verdict and the report.
+// A need counts even if the script catches its error.
 using System;
 using System.Collections;
 using System.Collections.Concurrent;
@@ -16,12 +17,12 @@ namespace Orrery;
 
 public static class Needs
 {
-    const int NeedsMax = 100, LettersMax = 400;
+    const int LinesMax = 100, LettersMax = 400;
     static readonly HashSet<string> told = [];
     static readonly ConcurrentQueue<RuntimeException> thrown = [];
     static readonly ConditionalWeakTable<object, object> reviewed = [];
     static readonly DateTime began = DateTime.UtcNow;
-    static int count;
+    static readonly Dictionary<string, int> counts = [];
     static bool isExplained;
     [ThreadStatic] static bool isMuted;
 
@@ -51,13 +52,30 @@ public static class Needs
         File.AppendAllText(Session.Setting("NOTES"), $"{kind} {line}\n");
     }
 
+    /// Adds a line to a list of the report, unless it is there already or the list is full.
+    internal static void List(string list, string line)
+    {
+        lock (told)
+        {
+            if (!told.Add($"{list} {line}"))
+                return;
+            int count = counts[list] = counts.GetValueOrDefault(list) + 1;
+            if (count <= LinesMax)
+                Write(list, line);
+            else if (count == LinesMax + 1 && list != "needs")
+                Write(list, $"{Place()}: further {list} are not listed");
+        }
+    }
+
     public static void Note(string message, string place = null) => Console.Error.WriteLine(Plain($"orrery: {place ?? Place()}: {message}"));
 
-    /// Prints a note about an assumption or a difference from Windows, once per message.
+    /// Prints a note about an assumption or a difference from Windows, once per message, and lists it in the report.
     public static void Assume(string message)
     {
-        if (told.Add(message))
-            Note(message);
+        if (!told.Add(message))
+            return;
+        Note(message);
+        List("notes", $"{Place()}: {message}");
     }
 
     /// Makes the verdict unknown, and returns the error for the script.
@@ -65,12 +83,8 @@ public static class Needs
     {
         if (!isMuted && Runspace.DefaultRunspace != null)
             ReviewThrown(); // This keeps the needs in the order in which they occurred.
-        lock (told)
-        {
-            string line = isMuted ? null : $"{place ?? Place()}: {what}";
-            if (line != null && told.Add(line) && ++count <= NeedsMax)
-                Write("need", line);
-        }
+        if (!isMuted)
+            List("needs", $"{place ?? Place()}: {what}");
         return new NotSupportedException($"Orrery: {what}.");
     }
 
@@ -101,7 +115,9 @@ public static class Needs
     /// Examines an exception when it is thrown, because PowerShell turns a property's exception into null and a script may clear $Error.
     static void Notice(Exception exception)
     {
-        if (exception is RuntimeException failure and not PipelineStoppedException)
+        if (exception is ExitException)
+            Errors.NoticeExit();
+        else if (exception is RuntimeException failure and not PipelineStoppedException)
             thrown.Enqueue(failure); // PowerShell has not set its script position yet.
         else if (exception is SocketException { SocketErrorCode: not SocketError.OperationAborted }) // PowerShell aborts its own pipe.
             Add("the network is not simulated for .NET");
@@ -117,7 +133,7 @@ public static class Needs
     static bool IsComplete(CommandInfo command) => command.ModuleName is "FailoverClusters" or "Hyper-V";
     static bool IsOurs(CommandInfo command) => command?.Module?.Path?.StartsWith(Session.Setting("HOME")) == true;
 
-    static bool IsNeed(ErrorRecord failure)
+    internal static bool IsNeed(ErrorRecord failure)
     {
         CommandInfo command = failure.InvocationInfo?.MyCommand;
         return failure.FullyQualifiedErrorId.Split(',')[0] switch
@@ -169,11 +185,17 @@ public static class Needs
     /// Records that the script ended by `exit` or at its last line, so that its last error is not blamed.
     public static void EndWithoutError() => isExplained = true;
 
+    /// Records the error of the script's last command as the reason for its exit status.
+    internal static void Blame(string line)
+    {
+        Write("error", line);
+        isExplained = true;
+    }
+
     internal static void EndWith(string why)
     {
         Note(why);
-        Write("error", $"{Place()}: {why}");
-        isExplained = true;
+        Blame($"{Place()}: {why}");
     }
 
     static void End()

@@ -20,7 +20,7 @@ function Complete-Output {
 
 <#
 .SYNOPSIS
-Prints the output of the user's script, however that ends, and then lets its jobs end.
+Prints the output and the errors of the user's script, however that ends, and then lets its jobs end.
 .DESCRIPTION
 `orrery script` calls it.
 #>
@@ -28,6 +28,7 @@ function Out-OrreryHost {
     begin {} # Without this block, `clean` is skipped for a script that has no output.
     process {
         if ($null -eq $_) { return }
+        if ($_ -is [Management.Automation.ErrorRecord] -and [Orrery.Errors]::Take($_)) { return $_ } # The host prints it.
         if (-not $script:output) {
             $script:output = { Microsoft.PowerShell.Utility\Out-String -Stream -Width $script:width | Microsoft.PowerShell.Core\Out-Host }.GetSteppablePipeline()
             $script:output.Begin($true)
@@ -35,6 +36,7 @@ function Out-OrreryHost {
         $script:isFormatting = $_.PSObject.TypeNames[0] -match '\.Internal\.Format\.(?!FormatEndData)'
         $script:output.Process($_)
     }
+    end { [Orrery.Errors]::HasEndedWell = $? }
     clean {
         Complete-Output
         [Orrery.Strand]::Finish()
