@@ -14,6 +14,20 @@ bool item_is_order(const struct scenario_item *item)
            item->kind != SCENARIO_CHECKUP;
 }
 
+enum item_role item_role_of(const struct scenario_item *item)
+{
+    static const enum item_role of_powers[] = {
+        [SCENARIO_POWER_ON] = ITEM_HEALS, [SCENARIO_POWER_OFF] = ITEM_ORDERS,
+        [SCENARIO_CRASH] = ITEM_BREAKS,   [SCENARIO_REBOOT] = ITEM_BREAKS,
+        [SCENARIO_FREEZE] = ITEM_BREAKS,  [SCENARIO_THAW] = ITEM_HEALS,
+        [SCENARIO_PAUSE] = ITEM_BREAKS,   [SCENARIO_RESUME] = ITEM_HEALS,
+    };
+    if (item->kind == SCENARIO_POWER) {
+        return of_powers[item->action.power.verb];
+    }
+    return item->kind == SCENARIO_FAULT ? ITEM_BREAKS : ITEM_ORDERS;
+}
+
 void item_each_part(const struct scenario_item *item, scenario_part_visitor *visit, void *context)
 {
     const struct schema_map *map = action_of(item)->map;

@@ -11,6 +11,10 @@
 /* Returns whether the item is an administrator's order, rather than traffic, a fault, console
  * input, a stop or the checkup. */
 bool item_is_order(const struct scenario_item *item);
+/* Whether an item is an order, injects a fault, or ends a fault. A `power` item can have any of
+ * these roles, and the fuzzer uses it for faults. */
+enum item_role { ITEM_ORDERS, ITEM_BREAKS, ITEM_HEALS };
+enum item_role item_role_of(const struct scenario_item *item);
 /* Calls `visit` for each part that the item names, except for lists of candidates that the order
  * chooses from. */
 void item_each_part(const struct scenario_item *item, scenario_part_visitor *visit, void *context);

@@ -3,6 +3,7 @@
 
 #include "language/scenario_expect.h"
 #include "report/report_private.h"
+#include "report/report_results.h"
 #include "report/report_script.h"
 
 #include <string.h>
@@ -200,6 +201,9 @@ static void arrange(struct account *account, const struct unmet *unmet)
     const struct sentences *all = &account->sentences;
     report_script_tell(result, true, add_script_alarm, account);
     add_heading(account, HEADING_ALARM);
+    if (result->verdict == RUN_UNKNOWN) {
+        report_results_tell(result, add_script_alarm, account);
+    }
     for (uint32_t i = 0; i < unmet->count; i++) {
         add_expectation(account, unmet->indices[i]);
         for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
@@ -224,6 +228,9 @@ static void arrange(struct account *account, const struct unmet *unmet)
     for (enum account_heading heading = HEADING_ORDERS; heading < HEADINGS; heading++) {
         add_heading(account, heading);
     }
+    if (result->verdict == RUN_FAIL) {
+        report_results_tell(result, add_script_remark, account);
+    }
     report_script_tell(result, false, add_script_remark, account);
 }
 
@@ -243,7 +250,8 @@ void account_open(struct account *account, const struct run_result *result, bool
     }
     const size_t of_script = report_script_sentence_count(result->script);
     account->lines =
-        arena_alloc(&all->arena, (all->count + unmet.count + of_script) * sizeof *account->lines);
+        arena_alloc(&all->arena, (all->count + unmet.count + of_script + REPORT_RESULTS_LINES) *
+                                     sizeof *account->lines);
     arrange(account, &unmet);
 }
 

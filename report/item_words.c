@@ -7,27 +7,13 @@
 
 #include <string.h>
 
-static const struct {
-    enum item_role role;
-    const char *words;
-} powers[] = {
-    [SCENARIO_POWER_ON] = {ITEM_HEALS, "is switched on"},
-    [SCENARIO_POWER_OFF] = {ITEM_ORDERS, NULL},
-    [SCENARIO_CRASH] = {ITEM_BREAKS, "loses power"},
-    [SCENARIO_REBOOT] = {ITEM_BREAKS, "loses power and restarts"},
-    [SCENARIO_FREEZE] = {ITEM_BREAKS, "freezes"},
-    [SCENARIO_THAW] = {ITEM_HEALS, "thaws"},
-    [SCENARIO_PAUSE] = {ITEM_BREAKS, "is paused"},
-    [SCENARIO_RESUME] = {ITEM_HEALS, "is resumed"},
+/* A `power` that is an order has no such words. */
+static const char *const power_words[] = {
+    [SCENARIO_POWER_ON] = "is switched on", [SCENARIO_POWER_OFF] = NULL,
+    [SCENARIO_CRASH] = "loses power",       [SCENARIO_REBOOT] = "loses power and restarts",
+    [SCENARIO_FREEZE] = "freezes",          [SCENARIO_THAW] = "thaws",
+    [SCENARIO_PAUSE] = "is paused",         [SCENARIO_RESUME] = "is resumed",
 };
-
-enum item_role item_role_of(const struct scenario_item *item)
-{
-    if (item->kind == SCENARIO_POWER) {
-        return powers[item->action.power.verb].role;
-    }
-    return item->kind == SCENARIO_FAULT ? ITEM_BREAKS : ITEM_ORDERS;
-}
 
 /* Returns whether a key of an action says who, where or how, and is not merely a setting. */
 static bool is_worth_saying(const struct scenario *scenario, const struct yaml_node *value)
@@ -52,7 +38,7 @@ void item_words_add(struct report_text *text, const struct scenario *scenario,
     if (item->kind == SCENARIO_POWER && item_role_of(item) != ITEM_ORDERS) {
         const struct scenario_power *power = &item->action.power;
         report_add(text, "%s %s", scenario_part_name(scenario, power->machine),
-                   powers[power->verb].words);
+                   power_words[power->verb]);
         return;
     }
     const char *word = action_of(item)->word;

@@ -3,13 +3,9 @@
 #define ORRERY_REPORT_ITEM_WORDS_H
 
 #include "base/report_text.h"
+#include "language/item.h"
 #include "language/scenario.h"
 #include "language/scenario_timeline.h"
-
-/* Whether an item is an order, injects a fault, or ends a fault. A `power` item can have any of
- * these roles, and the fuzzer uses it for faults. */
-enum item_role { ITEM_ORDERS, ITEM_BREAKS, ITEM_HEALS };
-enum item_role item_role_of(const struct scenario_item *item);
 
 /* Appends a short description of an item. A `power` that injects or ends a fault reads like "db
  * loses power". Other items use the words of the scenario, such as "live-migrate web to node2". */

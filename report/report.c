@@ -248,20 +248,6 @@ static uint32_t expect_width(const struct scenario *scenario)
     return width;
 }
 
-/* Why nobody knows. */
-static const char *doubt_of(const struct run_result *result, const struct scenario_expect *expect,
-                            const struct judge_expectation *expectation)
-{
-    if (result->interrupted && expect->kind == SCENARIO_EXPECT_THAT) {
-        return "the run was interrupted";
-    }
-    if (expect->kind == SCENARIO_EXPECT_WITHIN) {
-        return "its time limit had not started, or not expired, when the run ended";
-    }
-    bool several = expect->holds == NULL || expect->holds->quantifier_count > 0;
-    return several ? expectation->actual : "it refers to something that never happened";
-}
-
 void report_add_actual(struct report_text *text, const struct run_result *result, uint32_t index,
                        const struct judge_expectation *expectation)
 {
@@ -269,7 +255,9 @@ void report_add_actual(struct report_text *text, const struct run_result *result
     if (expectation->is_close) {
         report_add(text, "%s", expectation->actual);
     } else if (expectation->held == TRUTH_UNKNOWN) {
-        report_add(text, "%s", doubt_of(result, &result->scenario->expect[index], expectation));
+        report_add(text, "%s",
+                   run_results_doubt(&result->scenario->expect[index], expectation,
+                                     result->interrupted));
     } else if (expectation->held == TRUTH_TRUE &&
                result->scenario->expect[index].kind == SCENARIO_EXPECT_NEVER) {
         report_add(text, "never happened"); /* its last value says nothing about the run */

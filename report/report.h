@@ -7,7 +7,7 @@
 
 #include "checks/judge/judge.h"
 #include "checks/oracles/oracles.h"
-#include "checks/verdict/verdict.h"
+#include "checks/verdict/run_results.h"
 
 #include <stdio.h>
 
@@ -22,6 +22,7 @@ struct run_result {
     enum run_verdict verdict;    /* verdict_of(&results) */
     const char *failed_by; /* "", "expectation", "oracle", "script" */
     const char *ended;     /* why the run ended, in words */
+    enum run_ending ending;
     bool interrupted;      /* by a signal */
     const char *repeat;    /* the command */
     bool formula;          /* rounds are printed beside V (D/R)^i too */
@@ -42,8 +43,10 @@ struct run_result {
 
 /* The first item whose `call` never came, or SIM_NONE. Such a run has not tested what it was written for. */
 uint32_t run_result_missed_call(const struct run_result *result);
-/* Sets verdict and failed_by from judge and oracles. */
+/* Gathers the results from judge and oracles, and concludes. The caller closes `results`. */
 void run_result_decide(struct run_result *result);
+/* Sets `verdict` and `failed_by` from the results. */
+void run_result_conclude(struct run_result *result);
 /* The exit status of DESIGN section 5: 0, 1, 4 or 5; or that of a script which made the run fail. */
 int run_result_exit_status(const struct run_result *result);
 /* "PASS: " and the report's first sentence, shortened between words if it does not fit. */

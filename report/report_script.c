@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#define FAILED_BY "script"
 /* The report has room for so many errors. JSON and JUnit have all. */
 #define ERRORS_TOLD 10U
 
@@ -36,18 +35,37 @@ struct report_script report_script_read(struct arena *arena, const char *name, c
 
 void report_script_add(struct run_result *result, const struct report_script *script)
 {
-    result->script = script;
-    if (result->verdict == RUN_PASS && script->need_count > 0) {
-        result->verdict = RUN_UNKNOWN;
-    } else if (result->verdict == RUN_PASS && script->status != 0) {
-        result->verdict = RUN_FAIL;
-        result->failed_by = FAILED_BY;
+    const struct verdict_list of_run = result->results;
+    struct verdict_list *all = &result->results;
+    struct report_text failure = {0};
+    *all = (struct verdict_list){0};
+    for (uint32_t i = 0; i < of_run.count; i++) {
+        verdict_add(all, of_run.items[i], of_run.items[i].name, of_run.items[i].reason);
     }
+    for (uint32_t i = 0; i < script->need_count; i++) {
+        verdict_add(all,
+                    (struct verdict_result){
+                        .kind = VERDICT_SCRIPT, .state = VERDICT_NOT_JUDGED, .is_required = true},
+                    script->name, script->needs[i]);
+    }
+    if (script->status != 0) {
+        report_add(&failure, "it ended with exit status %d%s%s", script->status,
+                   script->error[0] != '\0' ? ": " : "", script->error);
+    }
+    verdict_add(
+        all,
+        (struct verdict_result){.kind = VERDICT_SCRIPT,
+                                .state = script->status != 0 ? VERDICT_FAILED : VERDICT_HELD,
+                                .is_required = verdict_of(all) != RUN_UNKNOWN,
+                                .seen = 1},
+        script->name, failure.bytes);
+    result->script = script;
+    run_result_conclude(result);
 }
 
 bool report_script_has_failed(const struct run_result *result)
 {
-    return strcmp(result->failed_by, FAILED_BY) == 0;
+    return result->verdict == RUN_FAIL && verdict_decider(&result->results)->kind == VERDICT_SCRIPT;
 }
 
 void report_script_failure(struct report_text *text, const struct report_script *script)

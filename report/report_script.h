@@ -39,7 +39,8 @@ struct report_script report_script_read(struct arena *arena, const char *name,
                                         const struct json_t *object);
 
 /* Attaches the borrowed script to a result that has a verdict, and updates the verdict (V1 to
- * V3). */
+ * V3). `result` is a copy of the run's; it gets a list of results of its own, which the caller
+ * closes. */
 void report_script_add(struct run_result *result, const struct report_script *script);
 /* Returns whether the run failed because of its script (V3). */
 bool report_script_has_failed(const struct run_result *result);

@@ -35,6 +35,7 @@
     ROW(script) \
     ROW(versions) \
     ROW(differences) \
+    ROW(results) \
     /* end of the table */
 /* clang-format on */
 

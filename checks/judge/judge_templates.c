@@ -70,6 +70,8 @@ static void take_test(void *context, const struct record *record)
     }
     facts->counts[said->event]++;
     facts->failures += said->event == GUEST_TEST_ENDS && said->status != 0;
+    facts->ended_after_first += said->event == GUEST_TEST_ENDS && kind != TEST_FIRST;
+    facts->has_last_ended |= said->event == GUEST_TEST_ENDS && test_is_last(kind);
     if (said->event == GUEST_TEMPLATE_FOUND) {
         snprintf(facts->name, sizeof facts->name, "%s", record->text);
         add_name(&facts->names, record->text);
@@ -96,6 +98,10 @@ static void take_event(void *context, const struct record *record)
         state->is_set_up |= strstr(text, "\"antithesis_setup\"") != NULL;
     } else if (strncmp(text, JUDGE_MATCH_EVENT, strlen(JUDGE_MATCH_EVENT)) == 0) {
         add_name(&state->templates[part.index]->names, text + strlen(JUDGE_MATCH_EVENT));
+    } else if (strncmp(text, JUDGE_UNUSABLE_EVENT, strlen(JUDGE_UNUSABLE_EVENT)) == 0) {
+        struct judge_template *facts = state->templates[part.index];
+        snprintf(facts->unusable, sizeof facts->unusable, "%s",
+                 text + strlen(JUDGE_UNUSABLE_EVENT));
     } else if (strncmp(text, JUDGE_QUIET_EVENT, strlen(JUDGE_QUIET_EVENT)) == 0) {
         sim_time length_ns = strtoll(text + strlen(JUDGE_QUIET_EVENT), NULL, 10) * SIM_MS;
         state->quiet_until = max_i64(state->quiet_until, record->time + length_ns);

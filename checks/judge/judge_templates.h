@@ -6,10 +6,11 @@
 #include "language/test_template.h"
 #include "records/guest_records.h"
 
-/* The beginnings of the events that such a workload records. They go on with a template's name, and
- * with a number of milliseconds. */
-#define JUDGE_MATCH_EVENT "the pattern also matches the template "
-#define JUDGE_QUIET_EVENT "faults are held back for "
+/* The beginnings of the events that such a workload records. They go on with a template's name, with
+ * a number of milliseconds, and with the names of commands. */
+#define JUDGE_MATCH_EVENT    "the pattern also matches the template "
+#define JUDGE_QUIET_EVENT    "faults are held back for "
+#define JUDGE_UNUSABLE_EVENT "these commands cannot be executed: "
 
 struct judge_template {
     char name[RECORD_TEXT_MAX + 1];
@@ -22,6 +23,9 @@ struct judge_template {
     sim_time ends[TEST_STEPS_MAX];
     uint32_t end_count;
     char last[RECORD_TEXT_MAX + 1]; /* The `eventually` or `finally` command that began, or "". */
+    bool has_last_ended;            /* That command has ended by itself. */
+    uint32_t ended_after_first;     /* The commands but `first` that have ended by themselves. */
+    char unusable[RECORD_TEXT_MAX + 1]; /* The commands that cannot be executed, or "". */
 };
 
 /* Returns the item's facts, or NULL unless it is a workload that has found a template. */

@@ -293,6 +293,9 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
         status = COMMAND_WRONG_INPUT;
     }
     write_summary(options, result, status, out);
+    if (options->script != NULL) {
+        verdict_list_close(&judged.results);
+    }
     /* The run is not freed: the process ends here, and giving back page by page what the kernel takes back at once is time. */
     return status;
 }

@@ -374,6 +374,10 @@ static sim_time list(struct template_run *t)
                    listing->name, listing->others.bytes);
     }
     if (listing->unusable.length > 0) {
+        agents_say(t->world->agents, GUEST_EVENT, t->origin, NULL,
+                   arena_print(&t->world->arena, JUDGE_UNUSABLE_EVENT "%.*s",
+                               (int)(RECORD_TEXT_MAX - strlen(JUDGE_UNUSABLE_EVENT)),
+                               listing->unusable.bytes));
         report_add(leave_out(t), "the commands that cannot be executed: %s",
                    listing->unusable.bytes);
     }

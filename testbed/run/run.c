@@ -63,6 +63,7 @@ struct run {
     uint32_t capture_count;
     struct console_files *consoles; /* NULL: none are wanted */
     const char *ended;
+    enum run_ending ending;
     bool finished;
     bool interrupted;
     bool halted;           /* the kernel was stopped by run_halt */
@@ -563,7 +564,9 @@ enum run_state run_go(struct run *run, sim_time until)
         /* The final records would get the cause of the last event, which a train may not have run. */
         (void)sim_because(run->world->sim, 0);
     }
-    run->ended = run->options.until < timeline_at_most(run->timeline)
+    run->ending = run->options.until < timeline_at_most(run->timeline) ? RUN_ENDS_AT_UNTIL
+                                                                       : RUN_ENDS_AT_LIMIT;
+    run->ended = run->ending == RUN_ENDS_AT_UNTIL
                      ? "the time limit of the command was reached"
                      : "the longest time that the scenario allows was reached";
     return RUN_OVER;
@@ -659,6 +662,7 @@ bool run_finish(struct run *run, char *why, size_t why_capacity)
         .judge = run->judge,
         .oracles = run->oracles,
         .ended = run->ended != NULL ? run->ended : "not started",
+        .ending = run->interrupted ? RUN_ENDS_BY_SIGNAL : run->ending,
         .interrupted = run->interrupted,
         .formula = run->options.formula,
         .verbose = run->options.verbose,
@@ -718,6 +722,7 @@ void run_free(struct run *run)
         oracles_free(run->oracles);
         world_close(run->world);
     }
+    verdict_list_close(&run->result.results);
     console_files_free(run->consoles);
     if (run->samples != NULL) {
         run_samples_free(run->samples);

@@ -302,7 +302,7 @@ void run_parts_record(struct world *world, const struct scenario *full, sim_time
 /* ---- what was made of it ---------------------------------------------------------------------- */
 
 /* As the recording has it: docs/reference/formats.md. */
-static int64_t verdict_word_of(enum truth held)
+static int64_t code_of(enum truth held)
 {
     return held == TRUTH_TRUE ? 0 : held == TRUTH_FALSE ? 1 : 2;
 }
@@ -368,7 +368,7 @@ void run_parts_judged(struct world *world, const struct run_result *result)
         judge_expectation(result->judge, i, &judged);
         sim_time at = judged.decided_at != SIM_NEVER ? judged.decided_at : result->simulated_ns;
         say(world, RUN_JUDGED_EXPECTATION, world->control_origin,
-            (const int64_t[]){verdict_word_of(judged.held), at, judge_onset(result->judge, i)},
+            (const int64_t[]){code_of(judged.held), at, judge_onset(result->judge, i)},
             result->scenario->expect[i].text);
         say(world, RUN_JUDGED_ACTUAL, world->control_origin, NULL, judged.actual);
     }
@@ -383,7 +383,7 @@ void run_parts_judged(struct world *world, const struct run_result *result)
         snprintf(text, sizeof text, "%s%s%s", judged.name, broken ? ": " : "",
                  broken ? judged.what : "");
         say(world, RUN_JUDGED_ORACLE, world->control_origin,
-            (const int64_t[]){verdict_word_of(judged.held), broken ? judged.at : result->simulated_ns},
+            (const int64_t[]){code_of(judged.held), broken ? judged.at : result->simulated_ns},
             text);
     }
 }

@@ -314,6 +314,7 @@ void report_world_open(struct report_world *world, const char *name, const char 
 
 void report_world_close(struct report_world *world)
 {
+    verdict_list_close(&world->result.results);
     judge_free(world->judge);
     oracles_free(world->oracles);
     recorder_close(world->recorder);

@@ -33,6 +33,12 @@ add hangs/finally_f 'sleep 1000'
 add killed/parallel_driver_p 'sleep 0.5'
 add killed/finally_f 'exit 1'
 add idle/finally_f true
+add stuck/parallel_driver_p 'sleep 1000'
+add stuck/finally_f true
+add unchecked/parallel_driver_p true
+add unchecked/finally_f true && chmod -x $templates/unchecked/finally_f
+add driverless/anytime_a true
+add driverless/eventually_e true
 add plain/parallel_driver_p true && chmod -x $templates/plain/parallel_driver_p
 # Only a schedule in which `use` follows `drop` at once fails, and the plain one has `make` between them.
 add rare/parallel_driver_a_drop 'touch /tmp/dropped'
@@ -72,11 +78,14 @@ done <<'END'
 0#template: endless, for: 200ms##the last of them eventually_e; none failed, and 1 was killed
 5#template: fails, for: 1ms##status 3 in db, after the output: one | two
 5#template: hangs, for: 1ms, checkup-timeout: 1s##finally_f did not end in 1.00 s
-0#template: killed, for: 1ms#{when: t.operations == 1, delay: 200ms, power: {machine: db, do: crash}, as: cut}, {when: cut.end, power: {machine: db, do: power-on}}#has not judged finally_f, because parallel_driver_p did not run to its end
+4#template: killed, for: 1ms#{when: t.operations == 1, delay: 200ms, power: {machine: db, do: crash}, as: cut}, {when: cut.end, power: {machine: db, do: power-on}}#has not judged finally_f, because parallel_driver_p did not run to its end
 0#template: order, for: 1s#{at: 0s, burst: {workload: t, commands: [{run: anytime_a}, {run: finally_f}]}}#began 2 commands
 5#template: order, for: 1s#{at: 0s, burst: {workload: t, commands: [{run: anytime_b}]}}#order has no command anytime_b
 0#template: quiet, for: 1ms#{when: t.operations == 1, exec: {vm: db, run: ": >/tmp/busy; sleep 1; rm /tmp/busy"}}, {at: 10s, exec: {vm: db, run: ": >/tmp/late"}}#the last of them finally_f; none failed
-5#template: missing, for: 1s##but there is endless, fails
+4#template: stuck, for: 1ms, checkup-timeout: 1s##none of its drivers and checks ended by itself
+4#template: unchecked, for: 1ms##commands that cannot be executed: finally_f
+4#template: driverless, for: 1ms##no `eventually` or `finally` command ran to its end
+5#template: missing, for: 1s##but there is driverless, endless, fails
 5#template: idle, for: 1s##idle has no driver
 5#template: plain, for: 1s##can be executed: parallel_driver_p
 0#template: "e*", for: 200ms, setup-timeout: 100ms##no program reported `setup_complete`

@@ -161,6 +161,9 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
     good = (files->json == NULL || output_write(files->json, print_json, &judged.result)) && good;
     good = (files->junit == NULL || output_write(files->junit, print_junit, &judged)) && good;
     outcome.status = good ? outcome.status : command_worse(outcome.status, COMMAND_WRONG_INPUT);
+    if (script != NULL) {
+        verdict_list_close(&judged.result.results);
+    }
     free(command);
     return outcome;
 }

@@ -1,0 +1,136 @@
+/* checks/verdict/run_results.c - the results of oracles, expectations, resources and the end. */
+#include "checks/verdict/run_results.h"
+
+#include "checks/judge/judge_resources.h"
+#include "language/expression/expectation_reads.h"
+#include "language/scenario_resources.h"
+
+static enum verdict_state state_of(enum truth truth)
+{
+    static const enum verdict_state states[] = {[TRUTH_FALSE] = VERDICT_FAILED,
+                                                [TRUTH_TRUE] = VERDICT_HELD,
+                                                [TRUTH_UNKNOWN] = VERDICT_NOT_JUDGED};
+    return states[truth];
+}
+
+static void add_oracles(struct verdict_list *list, const struct run_evidence *run)
+{
+    for (uint32_t i = 0; i < ORACLES; i++) {
+        struct oracle_verdict oracle;
+        oracles_verdict(run->oracles, (enum oracle)i, &oracle);
+        const char *reasons[] = {[TRUTH_FALSE] = oracle.what,
+                                 [TRUTH_TRUE] = "",
+                                 [TRUTH_UNKNOWN] = "it had nothing to check"};
+        verdict_add(list,
+                    (struct verdict_result){
+                        .kind = VERDICT_ORACLE,
+                        .state = state_of(oracle.held),
+                        /* The part's own result has the same failure, and is required. */
+                        .is_required = oracle.held != TRUTH_UNKNOWN && !oracle.is_told_by_part,
+                        .is_evidence = true,
+                        .seen = oracle.judged,
+                    },
+                    oracle.name, reasons[oracle.held]);
+    }
+}
+
+const char *run_results_doubt(const struct scenario_expect *expect,
+                              const struct judge_expectation *expectation, bool is_interrupted)
+{
+    if (expectation->is_close) {
+        return expectation->actual;
+    }
+    if (is_interrupted && expect->kind == SCENARIO_EXPECT_THAT) {
+        return "the run was interrupted";
+    }
+    if (expect->kind == SCENARIO_EXPECT_WITHIN) {
+        return "its time limit had not started, or not expired, when the run ended";
+    }
+    const bool several = expect->holds == NULL || expect->holds->quantifier_count > 0;
+    return several ? expectation->actual : "it refers to something that never happened";
+}
+
+static void add_expectations(struct verdict_list *list, const struct run_evidence *run)
+{
+    for (uint32_t i = 0; i < run->scenario->expect_count; i++) {
+        const struct scenario_expect *expect = &run->scenario->expect[i];
+        struct judge_expectation expectation;
+        struct report_text reason = {0};
+        judge_expectation(run->judge, i, &expectation);
+        if (expectation.held == TRUTH_FALSE) {
+            report_add(&reason, "it was %s", expectation.actual);
+        } else if (expectation.held == TRUTH_UNKNOWN) {
+            report_add(&reason, "%s",
+                       run_results_doubt(expect, &expectation, run->ending == RUN_ENDS_BY_SIGNAL));
+        }
+        verdict_add(list,
+                    (struct verdict_result){.kind = VERDICT_EXPECTATION,
+                                            .state = state_of(expectation.held),
+                                            .is_required = true,
+                                            .is_evidence = true,
+                                            .seen = expectation.held != TRUTH_UNKNOWN},
+                    expect->text, reason.bytes);
+    }
+}
+
+bool run_results_expects(const struct run_evidence *run, struct scenario_part part,
+                         const char *property)
+{
+    for (uint32_t i = 0; i < run->scenario->expect_count; i++) {
+        if (expectation_reads(&run->scenario->expect[i], part, property)) {
+            struct judge_expectation expectation;
+            judge_expectation(run->judge, i, &expectation);
+            if (expectation.held == TRUTH_TRUE) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* The oracle one-holder has judged nothing of a resource that was never held. */
+static void add_resources(struct verdict_list *list, const struct run_evidence *run)
+{
+    for (uint32_t i = 0; i < run->scenario->resource_count; i++) {
+        const struct judge_resource *resource = judge_resource(run->judge, i);
+        const bool was_held = resource->first_vm != SIM_NONE;
+        verdict_add(list,
+                    (struct verdict_result){.kind = VERDICT_RESOURCE,
+                                            .state = was_held ? VERDICT_HELD : VERDICT_NOT_JUDGED,
+                                            .is_required = true,
+                                            .seen = (uint64_t)was_held + resource->moves},
+                    run->scenario->resources[i].name,
+                    was_held ? "" : "no guest ever reported that it holds it");
+    }
+}
+
+/* Appends the result of the run itself. It comes last, because it objects to a list without
+ * evidence. */
+static void add_run(struct verdict_list *list, const struct run_evidence *run)
+{
+    struct verdict_result result = {
+        .kind = VERDICT_RUN, .state = VERDICT_NOT_JUDGED, .is_required = true};
+    const char *reason = "";
+    if (run->ending == RUN_ENDS_BY_SIGNAL) {
+        reason = "it was interrupted";
+    } else if (verdict_of(list) == RUN_UNKNOWN && verdict_decider(list) == NULL) {
+        reason = "it has no expectation, and no oracle had anything to check";
+    } else if (run->ending == RUN_ENDS_AT_LIMIT) {
+        reason = "its `at-most` came before the condition of its `end`";
+        result.is_required = false;
+    } else {
+        result.state = VERDICT_HELD;
+        result.seen = 1;
+    }
+    verdict_add(list, result, "", reason);
+}
+
+void run_results_gather(struct verdict_list *list, const struct run_evidence *run)
+{
+    add_expectations(list, run);
+    service_results_gather(list, run);
+    add_resources(list, run);
+    item_results_gather(list, run);
+    add_oracles(list, run);
+    add_run(list, run);
+}

@@ -1,0 +1,56 @@
+/* checks/verdict/run_results.h - the results of one run, from what its records show.
+ *
+ *  R1. Each oracle, expectation, service, resource and listed item of the timeline gives a result,
+ *      and so does the run's end.
+ *  R2. Only expectations and oracles are evidence, and only they can make a run fail.
+ *  R3. If the thing that the scenario is about did not happen, a required result is not judged.
+ *      docs/concepts/verdicts.md lists those cases.
+ *  R4. An expectation that has held may ask for what R3 would object to, such as a service that is
+ *      not ready. The result is then not required. */
+#ifndef ORRERY_CHECKS_RUN_RESULTS_H
+#define ORRERY_CHECKS_RUN_RESULTS_H
+
+#include "checks/judge/judge.h"
+#include "checks/oracles/oracles.h"
+#include "checks/verdict/verdict.h"
+#include "language/scenario_expect.h"
+
+/* How a run came to its end. */
+enum run_ending {
+    RUN_ENDS_AS_WRITTEN,
+    RUN_ENDS_AT_LIMIT, /* The `at-most` of the scenario's `end` came before its condition. */
+    RUN_ENDS_AT_UNTIL, /* The user has asked for an earlier end. */
+    RUN_ENDS_BY_SIGNAL,
+};
+
+/* A run that has been judged. All members are borrowed. */
+struct run_evidence {
+    const struct scenario *scenario;
+    const struct judge *judge;
+    const struct oracles *oracles;
+    enum run_ending ending;
+};
+
+/* Appends all results of the run (R1). */
+void run_results_gather(struct verdict_list *list, const struct run_evidence *run);
+
+/* Returns why an expectation is undecided. The text may be borrowed from `expectation`. */
+const char *run_results_doubt(const struct scenario_expect *expect,
+                              const struct judge_expectation *expectation, bool is_interrupted);
+/* Returns whether the item had to start because it waits for a call or a segment, or is a fault
+ * that waits for a line, and did not. */
+bool run_results_missed_trigger(const struct scenario *scenario, const struct judge *judge,
+                                uint32_t item);
+
+/* ---- between the files of this folder ---- */
+
+/* Returns whether an expectation that has held reads a property of `part` that matches the glob
+ * `property` (R4). */
+bool run_results_expects(const struct run_evidence *run, struct scenario_part part,
+                         const char *property);
+void item_results_gather(struct verdict_list *list, const struct run_evidence *run);
+void service_results_gather(struct verdict_list *list, const struct run_evidence *run);
+/* Appends the result of a workload that has started, and that of its checkup. */
+void workload_results_add(struct verdict_list *list, const struct run_evidence *run, uint32_t item);
+
+#endif
