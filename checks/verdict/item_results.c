@@ -162,7 +162,12 @@ static bool is_missed(const struct run_evidence *run, uint32_t item, struct star
         kind == VERDICT_EVENT) {
         return false;
     }
-    return kind == VERDICT_FAULT ? !started.fault : !started.work;
+    if (kind == VERDICT_FAULT) {
+        return !started.fault;
+    }
+    const bool is_cut_off =
+        own->trigger == SCENARIO_AT && run->scenario->end.kind == SCENARIO_END_AT;
+    return !started.work && !is_cut_off;
 }
 
 static void add_unstarted(struct verdict_list *list, const struct run_evidence *run, uint32_t item,
