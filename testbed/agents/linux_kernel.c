@@ -51,6 +51,7 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [CGROUPS_DEFAULT] = "css_set.dfl_cgrp",
     [CGROUP_NODE] = "cgroup.kn",
     [KERNFS_NAME] = "kernfs_node.name",
+    [KERNFS_PARENT] = "kernfs_node.parent",
     [FOLDERS_CURRENT] = "fs_struct.pwd",
     [FILES_TABLE] = "files_struct.fdt",
     [FDTABLE_SIZE] = "fdtable.max_fds",

@@ -57,6 +57,7 @@ enum linux_field {
     CGROUPS_DEFAULT,
     CGROUP_NODE,
     KERNFS_NAME,
+    KERNFS_PARENT,
     FOLDERS_CURRENT,
     FILES_TABLE,
     FDTABLE_SIZE,

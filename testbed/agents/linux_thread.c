@@ -53,15 +53,23 @@ bool linux_thread_program(const struct running_thread *thread, char out[LINUX_NA
     return field_of(thread, thread->task, TASK_MEMORY) != 0;
 }
 
-/* The names of the control groups are set in guests/agent/children.c. */
+/* The control groups of services lie directly below the root, and guests/agent/children.c names them. */
 uint32_t linux_thread_service(const struct running_thread *thread)
 {
     static const char prefix[] = "service-";
     char name[sizeof prefix + 2];
     uint64_t group =
         field_of(thread, field_of(thread, thread->task, TASK_CGROUPS), CGROUPS_DEFAULT);
-    text_at(thread, field_of(thread, field_of(thread, group, CGROUP_NODE), KERNFS_NAME), name,
-            sizeof name);
+    uint64_t node = field_of(thread, group, CGROUP_NODE), top = node;
+    for (uint32_t i = 0; i < FOLDERS_MAX; i++) {
+        const uint64_t parent = field_of(thread, node, KERNFS_PARENT);
+        if (parent == 0) {
+            break;
+        }
+        top = node;
+        node = parent;
+    }
+    text_at(thread, field_of(thread, top, KERNFS_NAME), name, sizeof name);
     return strncmp(name, prefix, strlen(prefix)) == 0
                ? (uint32_t)strtoul(name + strlen(prefix), NULL, 10)
                : SIM_NONE;
