@@ -3,6 +3,7 @@
  *
  *     agent boot             takes over from packaging/image/init.sh as the first process
  *     agent                  does the same when the boot is complete
+ *     agent execute WORD...  executes a program; after `preload` it leaves a spare (spares.h)
  *     entrypoint [WORD...]   runs the program of the image
  *     orrery-report JSON...  says each argument on the channel, or else each line of its input */
 #include "guests/agent/boot.h"
@@ -225,8 +226,10 @@ _Noreturn void agent_main(long *stack)
     if (text_is(arguments[0], "entrypoint") || text_is(arguments[0], "/.orrery/bin/entrypoint")) {
         process_init(arguments + stack[0] + 1);
         process_run_entrypoint(arguments + 1);
-    } else if (!text_is(arguments[0], "/.orrery/agent")) {
+    } else if (!text_is(arguments[0], PROCESS_AGENT)) {
         report(arguments + 1);
+    } else if (stack[0] > 2) {
+        process_run_words(arguments + 1, arguments + stack[0] + 1);
     } else {
         char **variables = arguments + stack[0] + 1;
         process_init(arguments[1] != NULL ? boot_complete(variables) : variables);

@@ -211,13 +211,13 @@ static bool mount_root(void)
 /* Frees the memory of a folder with a few files, which only the boot has needed. */
 static void remove_folder(const char *path)
 {
-    enum { LENGTH_AT = 16, NAME_AT = 19 }; /* getdents64(2) */
-    static uint8_t entries[CHANNEL_PAGE_BYTES];
+    static _Alignas(struct folder_entry) char entries[CHANNEL_PAGE_BYTES];
     long folder = SYSTEM(SYS_OPEN, path, O_RDONLY);
     long length = SYSTEM(SYS_GETDENTS, folder, entries, sizeof entries);
-    for (long at = 0; at < length;
-         at += entries[at + LENGTH_AT] | entries[at + LENGTH_AT + 1] << 8) {
-        SYSTEM(SYS_UNLINKAT, folder, entries + at + NAME_AT);
+    for (long at = 0; at < length;) {
+        const struct folder_entry *entry = (const void *)(entries + at);
+        SYSTEM(SYS_UNLINKAT, folder, entry->name);
+        at += entry->bytes;
     }
     SYSTEM(SYS_CLOSE, folder);
     SYSTEM(SYS_RMDIR, path);

@@ -13,6 +13,7 @@ struct child {
     int input;    /* The pipe to its standard input, or -1. */
     enum channel_call output; /* CHANNEL_LOG, CHANNEL_PROBE, or CHANNEL_OUTPUT of a job */
     uint32_t number;          /* The number of the child's service or job. */
+    bool is_single_job;       /* It is a job that is not repeated. */
 };
 extern struct child children[CHILDREN_MAX];
 

@@ -6,8 +6,8 @@
 
 #include <stdbool.h>
 
-/* Returns whether glibc's dynamic linker for x86-64 would preload a library into the program, and
- * the program would not mind. */
+/* Returns whether the program is linked with glibc for x86-64, whose dynamic linker would preload a
+ * library into it and initialize that first, and whether the program would not mind. */
 bool elf_accepts_preload(const char *path);
 
 #endif

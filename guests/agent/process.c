@@ -12,7 +12,7 @@
 #define OWN_TOOLS  ":/.orrery/bin"
 #define OWN_PYTHON "/.orrery/python"
 
-enum { CLONE_NEWNS = 0x20000, CLONE_NEWPID = 0x20000000, ENOENT = 2, ENOEXEC = 8, ENOTDIR = 20 };
+enum { CLONE_NEWNS = 0x20000, CLONE_NEWPID = 0x20000000, ENOEXEC = 8, ENOTDIR = 20 };
 enum { NAME, PASSWORD, UID, GID, COMMENT, HOME, FIELDS, GROUP_ID = 2, MEMBERS = 3 };
 
 struct texts {
@@ -250,12 +250,26 @@ static void become(const struct process *process)
 
 /* ---- the program ---- */
 
+/* Returns the working directory that the settings give the process, or NULL. */
+static const char *folder_of(const struct process *process)
+{
+    const char *folder = setting_find(process->settings, AGENT_DIRECTORY);
+    return folder != NULL ? folder : setting_find(image, AGENT_DIRECTORY);
+}
+
+uint64_t process_digest(const struct process *process)
+{
+    struct stat folder = {0};
+    SYSTEM(SYS_STAT, folder_of(process) != NULL ? folder_of(process) : ".", &folder);
+    uint64_t digest = digest_mix_file(digest_mix(folder.device, folder.inode), "/bin/sh");
+    return digest_mix_file(digest_mix_file(digest, "/etc/passwd"), "/etc/group");
+}
+
 /* Changes to the process's working directory, creating it if it is missing. */
 static void enter_folder(const struct process *process)
 {
     char path[PATH_BYTES];
-    const char *folder = setting_find(process->settings, AGENT_DIRECTORY);
-    folder = folder != NULL ? folder : setting_find(image, AGENT_DIRECTORY);
+    const char *folder = folder_of(process);
     if ((folder == NULL && !is_container(process)) ||
         SYSTEM(SYS_CHDIR, join(path, "/", folder != NULL ? folder : "", "/")) == 0) {
         return;
@@ -292,27 +306,40 @@ static bool is_built_in(const char *program)
     while (*name != '\0' && !text_is(name, program)) {
         name = text_behind(name);
     }
-    return *name != '\0';
+    /* The shell of an image without one is BusyBox, which prefers its applets. */
+    char path[PATH_BYTES];
+    struct stat applet;
+    return *name != '\0' ||
+           (SYSTEM(SYS_STAT, join(path, "/.orrery/bin/", program, ""), &applet) == 0 &&
+            digest_mix_file(0, "/bin/sh") == digest_mix_file(0, "/.orrery/busybox"));
 }
 
-/* Returns whether the program that sh would find in PATH can leave a spare. */
-static bool can_leave_spare(const char *program)
+/* Returns whether a variable makes the dynamic linker do more than link, as LD_DEBUG does. */
+static bool instructs_linker(void)
 {
-    char folders[PATH_BYTES], path[PATH_BYTES];
-    if (*variable_like("LD_PRELOAD=") != NULL || *variable_like("LD_AUDIT=") != NULL ||
-        is_built_in(program)) {
-        return false;
+    for (const char **each = variables.items; *each != NULL; each++) {
+        if (text_begins(*each, "LD_") && !text_begins(*each, "LD_LIBRARY_PATH=") &&
+            !text_begins(*each, "LD_BIND_NOW=")) {
+            return true;
+        }
     }
+    return false;
+}
+
+/* Writes the path of the file that sh would execute for this name. Returns false if there is none. */
+static bool find_program(const char *program, char path[PATH_BYTES])
+{
+    char folders[PATH_BYTES];
+    struct stat file;
     if (*text_cut(join(path, program, "", ""), '/') != '\0') {
-        return elf_accepts_preload(program);
+        return SYSTEM(SYS_STAT, join(path, program, "", ""), &file) == 0;
     }
     char *folder = text_cut(join(folders, *variable_like("PATH="), "", ""), '=');
     for (char *rest = NULL; *folder != '\0'; folder = rest) {
-        struct stat file;
         rest = text_cut(folder, ':');
         if (SYSTEM(SYS_STAT, join(path, *folder != '\0' ? folder : ".", "/", program), &file) ==
             0) {
-            return elf_accepts_preload(path);
+            return !is_built_in(program);
         }
     }
     return false;
@@ -337,16 +364,26 @@ static _Noreturn void run_words(void)
             exists ? "cannot run " : "the image lacks this program, or its interpreter: ", program);
 }
 
+/* Shells differ in how they start a last command without `exec`. So a repeated program gets that word
+ * whether or not it leaves a spare. */
 static _Noreturn void run_shell(const struct process *process)
 {
-    char preloading[PATH_BYTES];
+    char path[PATH_BYTES], command[PATH_BYTES];
     const char *arguments[] = {"sh", "-c", process->command, NULL};
-    if (wrap_odd_variables()) {
+    const bool has_odd_variables = wrap_odd_variables();
+    if (process->program != NULL && find_program(process->program, path)) {
+        const bool leaves_spare = process->spare_socket != 0 && !has_odd_variables &&
+                                  !instructs_linker() && elf_accepts_preload(path);
+        if (leaves_spare) {
+            SYSTEM(SYS_DUP2, process->spare_socket, SPARE_SOCKET);
+            SYSTEM(SYS_FCNTL, SPARE_SOCKET, F_SETFD, 0);
+        }
+        arguments[2] =
+            join(command, "exec ", leaves_spare ? PROCESS_AGENT " " PROCESS_PRELOAD " " : "",
+                 process->command);
+    }
+    if (has_odd_variables) {
         SYSTEM(SYS_EXECVE, "/bin/bash", arguments, variables.items);
-    } else if (process->spare_socket != 0 && can_leave_spare(process->program)) {
-        SYSTEM(SYS_DUP2, process->spare_socket, SPARE_SOCKET);
-        SYSTEM(SYS_FCNTL, SPARE_SOCKET, F_SETFD, 0);
-        arguments[2] = join(preloading, SPARE_PRELOAD, " exec ", process->command);
     }
     SYSTEM(SYS_EXECVE, "/bin/sh", arguments, variables.items);
     give_up(PROCESS_CANNOT_RUN, "cannot run ", "/bin/sh");
@@ -422,6 +459,23 @@ void process_run_entrypoint(char **arguments)
     (void)add_words(image, AGENT_ENTRYPOINT);
     (void)add_words(*arguments != NULL ? "" : image, AGENT_ARGUMENT);
     for (; *arguments != NULL; arguments++) {
+        add(&words, *arguments);
+    }
+    run_words();
+}
+
+void process_run_words(char **arguments, char **environment)
+{
+    for (char **each = environment; *each != NULL; each++) {
+        if (text_is(arguments[0], PROCESS_PRELOAD) && text_begins(*each, SPARE_VARIABLE)) {
+            /* The linker skips empty names (spares.h F5). */
+            for (size_t i = 0; (*each)[i] != '\0'; i++) {
+                (*each)[i] = i < text_length(SPARE_PRELOAD) ? SPARE_PRELOAD[i] : ':';
+            }
+        }
+        add(&variables, *each);
+    }
+    while (*++arguments != NULL) {
         add(&words, *arguments);
     }
     run_words();

@@ -11,6 +11,12 @@
 
 #define PROCESS_CANNOT_RUN 126 /* The exit status of a command that could not be executed. */
 
+/* The agent's program, and its two commands that execute the words behind them. With the second, the
+ * program leaves a spare. */
+#define PROCESS_AGENT   "/.orrery/agent"
+#define PROCESS_EXECUTE "execute"
+#define PROCESS_PRELOAD "preload"
+
 struct process {
     const char *user;
     /* The command for sh. If it is empty, the container's program or health check runs. */
@@ -20,9 +26,8 @@ struct process {
     bool is_job;      /* It never gets a PID namespace, even with the settings of a container. */
     bool is_fed;      /* The process is a job of AGENT_OPEN. */
     bool is_repeated; /* Similar jobs follow, so it may come from a spare (spares.h). */
-    /* If the job is to leave a spare, the socket for that and the command's first word; else 0. */
-    int spare_socket;
-    const char *program;
+    int spare_socket; /* The socket for the spare that the job is to leave, or 0. */
+    const char *program; /* The first word of a repeated command that has only words, or NULL. */
 };
 
 /* Reads the image's settings. `environment` supplies the variables that no setting overrides. */
@@ -31,6 +36,8 @@ void process_init(char **environment);
 const char *setting_find(const char *settings, enum agent_setting kind);
 /* Returns whether the image has a setting of the given kind. */
 bool process_image_has(enum agent_setting kind);
+/* Returns a digest of the files from which process_run takes the user, the folder and the shell. */
+uint64_t process_digest(const struct process *process);
 /* Forks as fork(2) does. A container becomes the first process of a new PID namespace, which its
  * health check joins. */
 int process_fork(const struct process *process);
@@ -39,5 +46,7 @@ int process_fork(const struct process *process);
 _Noreturn void process_run(const struct process *process, const char *variable);
 /* Implements the command `entrypoint`: executes the image's program in the caller's environment. */
 _Noreturn void process_run_entrypoint(char **arguments);
+/* Implements PROCESS_EXECUTE and PROCESS_PRELOAD. `arguments` begin with that word. */
+_Noreturn void process_run_words(char **arguments, char **environment);
 
 #endif

@@ -76,10 +76,19 @@ void service_hold(uint32_t number, uint32_t holds)
     control_group_set(number, "cgroup.freeze", (holds & AGENT_PAUSED) != 0 ? "1" : "0");
 }
 
+/* Returns whether the disk has the mark of a setup that succeeded, even if it cannot be read. */
+static bool has_setup_mark(const struct service *service)
+{
+    const char *path = setting_find(service->settings, AGENT_SETUP_MARK);
+    struct stat mark;
+    return path != NULL && SYSTEM(SYS_STAT, path, &mark) != -ENOENT;
+}
+
 /* Starts the service's setup command or, once that has succeeded, its main command. */
 static void start(uint32_t number, int64_t now)
 {
     struct service *service = &services[number];
+    service->is_set_up = service->is_set_up || has_setup_mark(service);
     tell(number, service->is_set_up ? AGENT_STARTED : AGENT_SETS_UP, 0);
     const char *command = service->is_set_up ? service->run : service->setup;
     service->main =

@@ -7,8 +7,12 @@
 
 #define NAME_BYTES 16U
 #define PATH_BYTES 4096U
+/* Where the dynamic linker looks last, in Debian and in other systems. */
+#define USUAL_FOLDERS                                                                              \
+    "/lib/x86_64-linux-gnu:/usr/lib/x86_64-linux-gnu:/lib:/usr/lib:/lib64:/usr/lib64"
 
-enum { PR_SET_NAME = 15, PR_GET_NAME = 16, PR_GET_TID_ADDRESS = 40, AT_EXECFN = 31 };
+enum { PR_SET_NAME = 15, PR_GET_NAME = 16, PR_GET_TID_ADDRESS = 40, GRND_INSECURE = 4 };
+enum { AT_RANDOM = 25, AT_EXECFN = 31, DT_STRTAB = 5, DT_RPATH = 15, DT_RUNPATH = 29 };
 enum { CLONE_PARENT = 0x8000, CLONE_CHILD_CLEARTID = 0x200000, CLONE_CHILD_SETTID = 0x1000000 };
 enum { DT_FLAGS_1 = 0x6ffffffb, DF_1_INITFIRST = 0x20, EINTR = 4 };
 
@@ -26,12 +30,13 @@ extern const struct linker {
 
 /* What the first job has found, and each spare inherits. */
 static struct {
-    uint32_t count, length; /* The number of arguments, and the bytes of `shown`. */
-    char *shown;            /* What /proc/PID/cmdline shows. */
+    uint32_t count, length; /* The number of arguments, and their bytes on the stack. */
     char **arguments, **variables;
     const char *path; /* That of the program. */
+    char *random;     /* The 16 bytes of AT_RANDOM. */
     char name[NAME_BYTES], folder[PATH_BYTES];
-    uint64_t files; /* A digest of what F3 compares. */
+    char program[PATH_BYTES]; /* The program's path without links. */
+    uint64_t files;           /* A digest of what F3 compares. */
 } own;
 
 /* Returns the variable that has the name of `like`, which is NAME=VALUE, or NULL. */
@@ -47,52 +52,120 @@ static char *variable_like(const char *like)
     return NULL;
 }
 
+/* Returns the value of the first entry with this tag in the object's dynamic section, or 0. */
+static uint64_t dynamic_value(const struct link_map *object, uint64_t tag)
+{
+    for (const uint64_t(*entry)[2] = object->dynamic; entry != NULL && (*entry)[0] != 0; entry++) {
+        if ((*entry)[0] == tag) {
+            return (*entry)[1];
+        }
+    }
+    return 0;
+}
+
 /* Returns whether no other library asks to be initialized first, as libpthread did before glibc 2.34. */
 static bool is_first(void)
 {
     uint32_t count = 0;
     for (const struct link_map *object = linker.first; object != NULL; object = object->next) {
-        for (const uint64_t(*entry)[2] = object->dynamic; entry != NULL && (*entry)[0] != 0;
-             entry++) {
-            count += (*entry)[0] == DT_FLAGS_1 && ((*entry)[1] & DF_1_INITFIRST) != 0;
-        }
+        count += (dynamic_value(object, DT_FLAGS_1) & DF_1_INITFIRST) != 0;
     }
     return count == 1;
 }
 
-static uint64_t mix_file(uint64_t digest, const char *path)
-{
-    struct stat file = {0};
-    SYSTEM(SYS_STAT, path, &file);
-    digest = digest_mix(digest_mix(digest_mix(digest, file.device), file.inode), file.bytes);
-    return digest_mix(digest_mix(digest, file.changed[0]), file.changed[1]);
-}
+/* ---- the files on which linking depends (F3) ---- */
 
-/* Adds the folders that a variable lists. */
-static uint64_t mix_folders(uint64_t digest, const char *name)
+/* Adds a list of folders to the digest. In it, $ORIGIN stands for the folder of the file `owner`. */
+static uint64_t mix_folders(uint64_t digest, const char *list, const char *owner)
 {
     char folder[PATH_BYTES];
-    const char *at = variable_like(name);
-    for (at = at != NULL ? at + text_length(name) : ""; *at != '\0'; at += *at == ':') {
+    for (const char *at = list; *at != '\0'; at += *at == ':') {
         size_t length = 0;
-        while (*at != '\0' && *at != ':' && length + 1 < sizeof folder) {
-            folder[length++] = *at++;
+        if (text_begins(at, "$ORIGIN") || text_begins(at, "${ORIGIN}")) {
+            at += text_length(at[1] == '{' ? "${ORIGIN}" : "$ORIGIN");
+            for (size_t i = 0; owner[i] != '\0' && i + 1 < sizeof folder; i++) {
+                folder[i] = owner[i];
+                length = owner[i] == '/' ? i + 1 : length;
+            }
+        }
+        for (; *at != '\0' && *at != ':'; at++) {
+            folder[length] = *at;
+            length += length + 1 < sizeof folder;
         }
         folder[length] = '\0';
-        digest = mix_file(digest, folder);
+        digest = digest_mix_file(digest, folder);
     }
     return digest;
+}
+
+static const char *value_of(const char *name)
+{
+    const char *variable = variable_like(name);
+    return variable != NULL ? variable + text_length(name) : "";
+}
+
+/* Returns the folders in which the object asks for its libraries to be searched. */
+static const char *run_path(const struct link_map *object)
+{
+    uint64_t offset = dynamic_value(object, DT_RUNPATH), texts = dynamic_value(object, DT_STRTAB);
+    offset = offset != 0 ? offset : dynamic_value(object, DT_RPATH);
+    /* The linker has relocated the address, unless the section is read-only. */
+    texts += texts < object->address ? object->address : 0;
+    /* NOLINTNEXTLINE(performance-no-int-to-ptr): the linker keeps addresses as numbers. */
+    return offset != 0 ? (const char *)(texts + offset) : "";
 }
 
 static uint64_t digest_of_files(void)
 {
-    uint64_t digest = mix_file(mix_file(0, own.path), "/etc/ld.so.cache");
-    digest = mix_folders(mix_folders(digest, "PATH="), "LD_LIBRARY_PATH=");
+    uint64_t digest = mix_folders(digest_mix_file(0, own.path), value_of("PATH="), "");
+    digest = digest_mix_file(digest_mix_file(digest, "/etc/ld.so.cache"), "/etc/ld.so.preload");
+    digest = mix_folders(digest, value_of("LD_LIBRARY_PATH="), own.program);
     for (const struct link_map *object = linker.first; object != NULL; object = object->next) {
-        digest = object->name[0] != '\0' ? mix_file(digest, object->name) : digest;
+        const bool is_library = object->name[0] != '\0';
+        digest = is_library ? digest_mix_file(digest, object->name) : digest;
+        digest = mix_folders(digest, run_path(object), is_library ? object->name : own.program);
     }
-    return digest;
+    return mix_folders(digest, USUAL_FOLDERS, "");
 }
+
+/* ---- the random bytes (F1) ---- */
+
+/* The two words that glibc derives from AT_RANDOM, and keeps in the thread's control block. */
+struct guards {
+    uint64_t stack, pointer;
+};
+
+static struct guards derived_guards(void)
+{
+    struct guards guards;
+    __builtin_memcpy(&guards, own.random, sizeof guards);
+    guards.stack &= ~UINT64_C(0xff);
+    return guards;
+}
+
+/* Returns whether this C library has derived its guards in the way that renew_random knows. */
+static bool has_known_guards(void)
+{
+    struct guards own_guards;
+    __asm__ volatile("mov %%fs:0x28, %0\n mov %%fs:0x30, %1"
+                     : "=r"(own_guards.stack), "=r"(own_guards.pointer));
+    return own_guards.stack == derived_guards().stack &&
+           own_guards.pointer == derived_guards().pointer;
+}
+
+/* The guards may still change: neither the linker nor this library has a stack protector, and the C
+ * library has not yet stored a pointer. */
+static void renew_random(void)
+{
+    SYSTEM(SYS_GETRANDOM, own.random, sizeof(struct guards), GRND_INSECURE);
+    const struct guards guards = derived_guards();
+    __asm__ volatile("mov %0, %%fs:0x28\n mov %1, %%fs:0x30"
+                     :
+                     : "r"(guards.stack), "r"(guards.pointer)
+                     : "memory");
+}
+
+/* ---- spares ---- */
 
 /* Forks a sibling, and returns whether the caller is that one. It keeps glibc's notes on the thread
  * right, as fork(3) would. */
@@ -123,7 +196,7 @@ static const char *await_request(void)
     SYSTEM(SYS_SETSID);
     SYSTEM(SYS_PRCTL, PR_SET_NAME, "orrery-spare");
     for (uint32_t i = 0; i < own.length; i++) {
-        own.shown[i] = '\0';
+        own.arguments[0][i] = '\0';
     }
     for (int fd = 0; fd < 3; fd++) {
         SYSTEM(SYS_CLOSE, fd);
@@ -139,60 +212,60 @@ static const char *await_request(void)
     return texts;
 }
 
-/* Makes the spare the job of a request (F1), or else runs its command in sh (F3). */
+/* Makes the spare the job of a request (F1), or else executes the program anew (F3). */
 static void become_job(const char *request)
 {
     static struct words words;
-    const char *command = text_behind(request);
-    char *variable = variable_like(request);
-    if (variable != NULL && text_length(variable) == text_length(request)) {
-        text_copy(variable, request);
-    }
+    static const char *anew[2 + WORDS_BYTES] = {PROCESS_AGENT, PROCESS_EXECUTE};
+    text_copy(variable_like(SPARE_VARIABLE), request);
     SYSTEM(SYS_CHDIR, own.folder);
-    if (!words_split(command, &words) || words.count != own.count ||
-        digest_of_files() != own.files) {
-        const char *const arguments[] = {"sh", "-c", command, NULL};
+    if (!words_split(text_behind(request), &words) || words.count != own.count ||
+        words.length != own.length) {
+        exit_with(PROCESS_CANNOT_RUN); /* The agent has broken F2. */
+    }
+    char *to = own.arguments[0];
+    const char *word = words.bytes;
+    for (uint32_t i = 0; i < own.count; i++, word = text_behind(word)) {
+        anew[2 + i] = own.arguments[i] = to;
+        to = text_copy(to, word) + 1;
+    }
+    if (digest_of_files() != own.files) {
         SYSTEM(SYS_CLOSE, SPARE_SOCKET);
-        SYSTEM(SYS_EXECVE, "/bin/sh", arguments, own.variables);
+        SYSTEM(SYS_EXECVE, PROCESS_AGENT, anew, own.variables);
         exit_with(PROCESS_CANNOT_RUN);
     }
-    char *word = words.bytes;
-    for (uint32_t i = 0; i < own.count; i++, word += text_length(word) + 1) {
-        own.arguments[i] = word;
-    }
-    for (uint32_t i = 0; i + 1 < own.length && i < words.length; i++) {
-        own.shown[i] = words.bytes[i];
-    }
+    renew_random();
     SYSTEM(SYS_PRCTL, PR_SET_NAME, own.name);
 }
 
-/* Returns the path by which the program was executed, from the auxiliary vector. */
-static const char *executed_path(char **variables)
+/* Returns the pointer that the auxiliary vector has for a type which Linux always gives. */
+static char *auxiliary(uintptr_t type)
 {
-    while (*variables++ != NULL) {
+    char **at = own.variables;
+    while (*at++ != NULL) {
     }
-    while ((uintptr_t)variables[0] != AT_EXECFN) {
-        variables += 2;
+    while ((uintptr_t)at[0] != type) {
+        at += 2;
     }
-    return variables[1];
+    return at[1];
 }
 
 __attribute__((constructor)) static void leave_spares(int count, char **arguments, char **variables)
 {
     own.variables = variables;
     char *preload = variable_like(SPARE_PRELOAD);
-    if (preload == NULL || !text_is(preload, SPARE_PRELOAD)) {
+    if (preload == NULL || !text_begins(preload, SPARE_PRELOAD)) {
         return;
     }
-    text_copy(preload, SPARE_RENAMED);
-    /* An applet of BusyBox passes the variable on to its children, which are no jobs. */
-    if (SYSTEM(SYS_GETPPID) == 1 && is_first() &&
+    SYSTEM(SYS_READ, SPARE_SOCKET, preload, text_length(preload)); /* F5 */
+    own.random = auxiliary(AT_RANDOM);
+    if (text_begins(preload, SPARE_VARIABLE) && is_first() && has_known_guards() &&
         SYSTEM(SYS_GETCWD, own.folder, sizeof own.folder) > 0) {
         own.count = (uint32_t)count;
         own.length = (uint32_t)(text_behind(arguments[count - 1]) - arguments[0]);
         own.arguments = arguments;
-        own.shown = arguments[0];
-        own.path = executed_path(variables);
+        own.path = auxiliary(AT_EXECFN);
+        SYSTEM(SYS_READLINK, "/proc/self/exe", own.program, sizeof own.program - 1);
         own.files = digest_of_files();
         SYSTEM(SYS_PRCTL, PR_GET_NAME, own.name);
         while (fork_sibling()) {

@@ -1,9 +1,7 @@
 #include "guests/agent/spares.h"
 
-#include "guests/agent/words.h"
-
-/* Each spare holds a few megabytes. A workload needs one for each of its commands. */
-#define SPARES_MAX 6U
+/* Each spare holds a few megabytes. A workload needs one for each length of each of its commands. */
+#define SPARES_MAX 8U
 
 enum { SOCK_SEQPACKET = 5, AF_UNIX = 1, SOL_SOCKET = 1, SCM_RIGHTS = 1 };
 enum { MSG_DONTWAIT = 0x40, MSG_NOSIGNAL = 0x4000 };
@@ -72,27 +70,41 @@ static int hand_over(const struct spare *spare, const struct process *process,
                                                                                           : 0;
 }
 
-int spare_start(struct process *process, const int descriptors[3], const char *variable)
+/* Frees the slot. Its spare ends when its socket does. */
+static void release(struct spare *spare)
 {
-    static struct words words;
-    static uint64_t jobs;
-    if (!words_split(process->command, &words)) {
-        return 0;
+    for (uint32_t i = 0; i < 2 && spare->used_at != 0; i++) {
+        SYSTEM(SYS_CLOSE, spare->ends[i]);
     }
-    uint64_t kind = mix_text(mix_text(digest_mix(0, words.count), process->user), words.bytes);
+    spare->kind = spare->used_at = 0;
+}
+
+void spares_end(void)
+{
+    for (struct spare *each = spares; each < spares + SPARES_MAX; each++) {
+        long pid = each->used_at != 0 ? SYSTEM(SYS_FCNTL, each->ends[1], F_GETOWN) : 0;
+        if (pid > 0 && SYSTEM(SYS_KILL, pid, SIGKILL) == 0) {
+            SYSTEM(SYS_WAIT4, pid);
+        }
+        release(each);
+    }
+}
+
+int spare_start(struct process *process, const struct words *words, const int descriptors[3],
+                const char *variable)
+{
+    static uint64_t jobs;
+    uint64_t kind = digest_mix(digest_mix(process_digest(process), words->count), words->length);
+    kind = mix_text(mix_text(kind, process->user), words->bytes);
     struct spare *spare = slot_for(kind);
     int pid = spare->kind == kind ? hand_over(spare, process, descriptors, variable) : 0;
     if (pid == 0) {
-        /* The slot's spare ends when its socket does. */
-        for (uint32_t i = 0; i < 2 && spare->used_at != 0; i++) {
-            SYSTEM(SYS_CLOSE, spare->ends[i]);
-        }
-        spare->kind = spare->used_at = 0;
+        release(spare);
         if (SYSTEM(SYS_SOCKETPAIR, AF_UNIX, SOCK_SEQPACKET | O_CLOEXEC, 0, spare->ends) != 0) {
             return 0;
         }
+        SYSTEM(SYS_WRITE, spare->ends[0], variable, text_length(variable) + 1); /* F5 */
         process->spare_socket = spare->ends[1];
-        process->program = words.bytes;
     }
     spare->kind = kind;
     spare->used_at = ++jobs;

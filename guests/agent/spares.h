@@ -5,26 +5,33 @@
  * preloaded library (spare_library.c). Given arguments and descriptors, it forks the next spare, and
  * becomes the job.
  *
- *     agent ── fork, sh, exec, link ──► job 1
- *       │                                 └─ fork ─► spare ─► job 2
- *       └──────── request on a socket ─────────────────┘        └─ fork ─► spare
+ *     agent ── fork, sh, `agent preload`, link ──► job 1
+ *       │                                            └─ fork ─► spare ─► job 2
+ *       └──────── request on a socket ────────────────────────────┘        └─ fork ─► spare
  *
  *  F1. Such a job has the parent, session, user, folder, arguments, descriptors and variables that
- *      `exec` in sh would have given it. It also has the variable SPARE_RENAMED.
- *  F2. A spare serves the commands of one user and program that have the same number of words, because
- *      the linker has already read that number. /proc/PID/cmdline keeps the length of the first command.
- *  F3. If the program, a library or a folder in PATH has changed, the spare runs the command in sh.
+ *      `exec` in sh would have given it. It has new bytes at AT_RANDOM, and so a new stack protector
+ *      and pointer guard. docs/internals/pc.md lists what differs.
+ *  F2. A spare serves the commands of one user and program whose words have the same number and total
+ *      length, because Linux has already laid out the stack.
+ *  F3. If the program, a library or a folder in which either is searched has changed, the spare
+ *      executes the program anew.
  *  F4. A waiting spare is the owner (F_SETOWN) of its end of the socket. The agent holds that end too,
- *      and so knows the job's process without waiting for an answer. */
+ *      and so knows the job's process without waiting for an answer.
+ *  F5. LD_PRELOAD takes the place of SPARE_VARIABLE, and has its length. The first message on the socket
+ *      is that variable, which the library puts back.
+ *  F6. There are no spares while a job runs that is not repeated, such as an `exec`. So that job finds
+ *      no further process, and no file that is busy. */
 #ifndef ORRERY_GUESTS_AGENT_SPARES_H
 #define ORRERY_GUESTS_AGENT_SPARES_H
 
 #include "guests/agent/process.h"
+#include "guests/agent/words.h"
 
 #define SPARE_PRELOAD "LD_PRELOAD=/.orrery/spare.so"
-/* What the library turns that variable into, so that no child inherits it. */
-#define SPARE_RENAMED "ORRERY_RUN=/.orrery/spare.so"
-#define SPARE_SOCKET  9 /* The descriptor at which the library finds its socket. */
+/* The variable that differs from job to job. All its values have the same length. */
+#define SPARE_VARIABLE "ANTITHESIS_SDK_LOCAL_OUTPUT="
+#define SPARE_SOCKET   9 /* The descriptor at which the library finds its socket. */
 
 /* The control message of a request, with the job's input, output and errors. The request's data are
  * two texts: one variable's new NAME=VALUE, and the command. */
@@ -35,7 +42,10 @@ struct spare_descriptors {
 };
 
 /* Hands a job to the spare for its command, and returns its process. Returns 0 if no spare waits.
- * `process->spare_socket` is then set if the command is to leave one. */
-int spare_start(struct process *process, const int descriptors[3], const char *variable);
+ * `process->spare_socket` is then set if the command is to leave one. `words` are its command's. */
+int spare_start(struct process *process, const struct words *words, const int descriptors[3],
+                const char *variable);
+/* Kills the waiting spares, and blocks until they are gone. */
+void spares_end(void);
 
 #endif

@@ -17,6 +17,7 @@ enum system_call {
     SYS_SIGPROCMASK = 14,
     SYS_IOCTL = 16,
     SYS_PREAD = 17,
+    SYS_ACCESS = 21,
     SYS_DUP2 = 33,
     SYS_GETPID = 39,
     SYS_SOCKET = 41,
@@ -39,7 +40,6 @@ enum system_call {
     SYS_FCHOWN = 93,
     SYS_SETUID = 105,
     SYS_SETGID = 106,
-    SYS_GETPPID = 110,
     SYS_SETSID = 112,
     SYS_SETGROUPS = 116,
     SYS_STATFS = 137,
@@ -56,6 +56,7 @@ enum system_call {
     SYS_CLOCK_SETTIME = 227,
     SYS_CLOCK_GETTIME = 228,
     SYS_EXIT_GROUP = 231,
+    SYS_OPENAT = 257,
     SYS_UNLINKAT = 263,
     SYS_UNSHARE = 272,
     SYS_SET_ROBUST_LIST = 273,
@@ -66,6 +67,7 @@ enum system_call {
     SYS_FANOTIFY_INIT = 300,
     SYS_FANOTIFY_MARK = 301,
     SYS_SETNS = 308,
+    SYS_GETRANDOM = 318,
     SYS_PIDFD_OPEN = 434,
 };
 
@@ -83,7 +85,7 @@ enum {
     CLOCK_REALTIME = 0,
     CLOCK_MONOTONIC = 1
 };
-enum { SIGKILL = 9, SIGTERM = 15, SIGCHLD = 17, SIG_SETMASK = 2, EAGAIN = 11 };
+enum { SIGKILL = 9, SIGTERM = 15, SIGCHLD = 17, SIG_SETMASK = 2, ENOENT = 2, EAGAIN = 11 };
 
 struct pollfd {
     int fd;
@@ -94,6 +96,14 @@ struct stat {
     uint64_t device, inode, links;
     uint32_t mode, user;
     uint64_t unused[2], bytes, more[6], changed[2], rest[3];
+};
+
+/* An entry that getdents64(2) returns. */
+struct folder_entry {
+    uint64_t inode, offset;
+    uint16_t bytes;
+    uint8_t type;
+    char name[];
 };
 
 struct iovec {
@@ -145,6 +155,15 @@ static inline uint64_t digest_mix(uint64_t digest, uint64_t value)
 {
     digest = (digest ^ value) * UINT64_C(0x9e3779b97f4a7c15);
     return digest ^ digest >> 32;
+}
+
+/* Returns a digest of another digest and of the identity, size and time of change of a file. */
+static inline uint64_t digest_mix_file(uint64_t digest, const char *path)
+{
+    struct stat file = {0};
+    SYSTEM(SYS_STAT, path, &file);
+    digest = digest_mix(digest_mix(digest_mix(digest, file.device), file.inode), file.bytes);
+    return digest_mix(digest_mix(digest, file.changed[0]), file.changed[1]);
 }
 
 static inline size_t text_length(const char *text)

@@ -88,6 +88,7 @@ enum agent_setting {
     AGENT_IS_CONTAINER = 'c',
     AGENT_MAY_FINISH = 'm',   /* The service is not restarted after it exits with status 0. */
     AGENT_HAS_FINISHED = 'f', /* The service finished in an earlier boot. */
+    AGENT_SETUP_MARK = 's',   /* The file that exists once the service's setup has succeeded. */
     AGENT_IS_REPEATED = 'r',  /* The job is one of many similar ones. */
 };
 

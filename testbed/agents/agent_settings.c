@@ -117,6 +117,9 @@ static void print_service_settings(const struct agent *agent, const struct vm_sp
     if (program->directory != NULL) {
         print_setting(out, agent, spec, AGENT_DIRECTORY, "", program->directory);
     }
+    if (program->setup != NULL) {
+        fprintf(out, "%c/.orrery/disk/.orrery/%s.done%c", AGENT_SETUP_MARK, program->name, '\0');
+    }
     if (program->run == NULL) {
         print_setting(out, agent, spec, AGENT_IS_CONTAINER, "", "");
     }
@@ -136,8 +139,9 @@ void agent_print_service(const struct agent *agent, const struct vm_spec *spec, 
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
         char *command = fill_in(agent->vm, spec, commands[i] != NULL ? commands[i] : "", NULL);
         if (i == 0 && command[0] != '\0') {
-            /* The `.done` marker becomes durable only after everything that the setup wrote. A
-             * guest saved by version 0.4.0 has its disk only at /data. */
+            /* The `.done` marker becomes durable only after everything that the setup wrote. The
+             * agent of a guest that an earlier release has saved does not look for it, and one
+             * saved by version 0.4.0 has its disk only at /data. */
             fprintf(out,
                     "set -- /.orrery/disk; [ -d $1 ] || set -- /data; set -- $1/.orrery/%s.done; "
                     "[ ! -e $1 ] || exit 0; (shift; %s\n) && /.orrery/bin/sync && "
