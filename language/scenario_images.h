@@ -85,6 +85,11 @@ struct scenario_dependency {
 };
 
 enum scenario_service_restart { SCENARIO_RESTARTS_ALWAYS, SCENARIO_RESTARTS_ON_FAILURE };
+enum scenario_service_failures {
+    SCENARIO_MAY_FAIL_ALWAYS,
+    SCENARIO_MAY_FAIL_AT_START,
+    SCENARIO_MAY_FAIL_NEVER
+};
 
 /* A command that a search may run in the VM of a service. `undo` and `user` may be NULL. */
 struct scenario_offer {
@@ -105,6 +110,7 @@ struct scenario_program {
     uint32_t entrypoint_count, command_count, dependency_count, offer_count;
     int64_t start_limit; /* QUANTITY_ABSENT if not given. */
     enum scenario_service_restart restart;
+    enum scenario_service_failures may_fail;
     bool may_crash;
 };
 
@@ -127,7 +133,7 @@ enum scenario_servers_checkup {
 struct scenario_workload {
     const struct yaml_node *source;
     uint32_t vm;
-    struct scenario_parts servers, list_from;
+    struct scenario_parts servers, list_from, members;
     int64_t every_ns, for_ns, timeout_ns, clients, steps_max;
     const char *add, *list, *write, *read, *cas, *run, *final, *user;
     /* With `open`, the texts of operations are lines for that command. The others may be NULL. */

@@ -245,6 +245,13 @@ static const struct schema_choice restarts[] = {
      "after status 0 it counts as ready, and no boot starts it again"},
     {0},
 };
+static const struct schema_choice failures[] = {
+    {"always", SCENARIO_MAY_FAIL_ALWAYS, "at any time"},
+    {"at-start", SCENARIO_MAY_FAIL_AT_START,
+     "in each start until it is ready, and without `ready` until a workload is under way"},
+    {"never", SCENARIO_MAY_FAIL_NEVER, "not once it has been ready"},
+    {0},
+};
 static const struct schema_key offer_keys[] = {
     {.name = "run",
      AT(scenario_offer, run),
@@ -344,6 +351,13 @@ static const struct schema_key program_keys[] = {
      .default_text = "false",
      .meaning =
          "It may die of a signal that no fault sent. Otherwise that fails the oracle `services`."},
+    {.name = "may-fail",
+     AT(scenario_program, may_fail),
+     .type = SCHEMA_CHOICE,
+     .choices = failures,
+     .default_text = "always",
+     .meaning = "When it may exit with a status other than 0. At any other time that fails the "
+                "oracle `services` (docs/internals/servers.md)."},
     {.name = "start-limit",
      AT(scenario_program, start_limit),
      .type = SCHEMA_QUANTITY,

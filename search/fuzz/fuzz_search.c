@@ -10,6 +10,7 @@
 #include "search/fuzz/fuzz_evidence.h"
 #include "search/fuzz/fuzz_templates.h"
 #include "search/fuzz/plans/schedule.h"
+#include "search/fuzz/plans/server_members.h"
 #include "search/fuzz/plans/server_repeats.h"
 #include "search/fuzz/plans/server_templates.h"
 #include "search/fuzz/trials/booted.h"
@@ -362,6 +363,7 @@ static struct trial_verdict measure_window(struct fuzz *fuzz, struct fuzz_subjec
     fuzz->runner.recovery_ns = subject->rules.recovery_ns;
     subject->rules.servers = verdict.window;
     server_templates_name_servers(&subject->sketch, &verdict.window);
+    server_members_name(&subject->sketch, fuzz->runner.booted.scenario, &verdict.window);
     subject->rules.window_ns =
         subject->rules.has_servers ? verdict.window.end : verdict.simulated_ns;
     if (verdict.status == COMMAND_UNKNOWN && verdict.window.obstacle[0] != '\0') {

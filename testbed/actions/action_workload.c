@@ -4,6 +4,7 @@
 #include "checks/judge/judge_workloads.h"
 #include "checks/judge/readings.h"
 #include "language/loader.h"
+#include "language/rules/fault_rules.h"
 #include "language/rules/image_rules.h"
 #include "language/scenario_vms.h"
 #include "language/schema_maps.h"
@@ -58,6 +59,14 @@ static const struct schema_key workload_keys[] = {
      .derived = "for a `template`, all that have its commands",
      .meaning = "The VM that runs the commands. Its guest has an `image`. It is required without a "
                 "`template`."},
+    {.name = "members",
+     AT(scenario_workload, members),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_VM),
+     .derived =
+         "those that the run has seen answer; `orrery fuzz` adds those of its run without faults",
+     .meaning = "Servers that answer when nothing fails. At least as many have to answer in a "
+                "checkup after faults."},
     {.name = "servers",
      AT(scenario_workload, servers),
      .type = SCHEMA_PART_LIST,
@@ -249,11 +258,25 @@ static void check_sessions(struct scenario_workload *workload, struct diagnostic
     }
 }
 
+static void check_members(const struct scenario *scenario, const struct scenario_workload *workload,
+                          struct diagnostics *diagnostics)
+{
+    for (uint32_t i = 0; i < workload->members.count; i++) {
+        const struct scenario_part member = workload->members.items[i];
+        if (!fault_has_part(&workload->servers, member) &&
+            !fault_has_part(&workload->list_from, member)) {
+            diagnostics_error(diagnostics, loader_place(workload->source, "members"),
+                              "members: '%s' is in neither 'servers' nor 'list-from'",
+                              scenario_part_name(scenario, member));
+        }
+    }
+}
+
 /* Reports the keys that a test template does not take, and sets its defaults. */
 static void check_template(const struct scenario *scenario, struct scenario_workload *workload,
                            struct diagnostics *diagnostics)
 {
-    static const char *const keys[] = {"list", "read", "open"};
+    static const char *const keys[] = {"list", "read", "open", "members"};
     bool has_container = false;
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (yaml_tree_get(workload->source, keys[i]) != NULL) {
@@ -324,6 +347,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                           "'list', 'read' and 'final' exclude each other");
     }
     check_sessions(workload, diagnostics);
+    check_members(scenario, workload, diagnostics);
     if (workload->template != NULL) {
         check_template(scenario, workload, diagnostics);
     } else if (yaml_tree_get(workload->source, "vm") == NULL) {

@@ -1,9 +1,11 @@
 #include "testbed/actions/workload_checkup.h"
 
 #include "base/min_max.h"
+#include "checks/judge/judge_members.h"
 #include "checks/judge/judge_servers.h"
 #include "checks/judge/judge_workloads.h"
 #include "language/scenario_expect.h"
+#include "language/scenario_vms.h"
 #include "testbed/agents/agents.h"
 
 #include <string.h>
@@ -80,10 +82,27 @@ static bool lacks_write(const struct workload_checkup *c)
            judge_workload(c->judge, c->item->number)->acknowledged > 0;
 }
 
-static bool has_answered(const struct workload_checkup *c, const char *server)
+static const char *vm_name(const struct workload_checkup *c, uint32_t vm)
 {
-    const struct op_tally tally = shown(c, c->read != NULL, server);
-    return tally.reads_ok + tally.changes_ok > 0;
+    return c->world->scenario->vms[vm].name;
+}
+
+/* Returns whether a write shows that the server answers. If the checkup asks only for reads, a server
+ * that has answered one before has to do so again. */
+static bool counts_writes(const struct workload_checkup *c, uint32_t vm)
+{
+    const uint32_t evidence = judge_members_evidence(c->as, vm);
+    return (evidence & MEMBER_CHANGES) != 0 &&
+           (can_write(c) || c->read == NULL || (evidence & MEMBER_READS) == 0 ||
+            op_history_tally(c->history, 0, c->faults.first, vm_name(c, vm)).reads_ok == 0);
+}
+
+static bool has_answered(const void *context, uint32_t vm)
+{
+    const struct workload_checkup *c = context;
+    const struct op_tally tally = shown(c, c->read != NULL, vm_name(c, vm));
+    return (tally.reads_ok > 0 && (judge_members_evidence(c->as, vm) & MEMBER_READS) != 0) ||
+           (tally.changes_ok > 0 && counts_writes(c, vm));
 }
 
 static bool has_any(struct op_tally tally)
@@ -91,24 +110,29 @@ static bool has_any(struct op_tally tally)
     return tally.reads + tally.changes > 0;
 }
 
-/* Returns a server that answered before the faults and does not answer now, or NULL. A primary
- * and a standby may have swapped roles, so a server is missing only if fewer servers answer than
- * before. */
-static const char *missing_server(const struct workload_checkup *c)
+/* Returns a VM that is to answer and does not (judge_members.h), or SIM_NONE. */
+static uint32_t missing_vm(const struct workload_checkup *c)
 {
-    const char *missing = NULL;
-    uint32_t before = 0, after = 0;
-    for (uint32_t i = 0; i < c->count && c->count > 1 && c->faults.first != SIM_NEVER; i++) {
-        const char *name = name_of(c, c->from, i);
-        const struct op_tally tally = op_history_tally(c->history, 0, c->faults.first, name);
-        bool did =
-            tally.reads_ok > 0 || (tally.changes_ok > 0 && (can_write(c) || c->read == NULL));
-        bool does = has_answered(c, name);
-        before += did;
-        after += does;
-        missing = did && !does ? name : missing;
+    return judge_members_missing(c->judge, c->item->number, has_answered, c);
+}
+
+/* Returns whether a missing server may merely refuse writes, as all others do. A checkup that asks
+ * only for reads accepts that, and cannot tell if it does not read this server. */
+static bool may_only_refuse_writes(const struct workload_checkup *c, uint32_t missing)
+{
+    return !can_write(c) && (judge_members_evidence(c->as, missing) & MEMBER_READS) == 0 &&
+           shown(c, true, NULL).changes_ok == 0;
+}
+
+/* Returns whether the checkup should write to server `i`, to find out whether one is missing (U7). */
+static bool needs_probe(const struct workload_checkup *c, uint32_t i)
+{
+    const uint32_t missing = missing_vm(c);
+    if (missing == SIM_NONE || c->as->servers.count == 0) {
+        return false;
     }
-    return after < before ? missing : NULL;
+    const uint32_t vm = c->as->servers.items[i].index;
+    return (counts_writes(c, vm) && !has_answered(c, vm)) || may_only_refuse_writes(c, missing);
 }
 
 /* Returns a server that has answered none of the checkup's reads, or NULL. */
@@ -159,8 +183,9 @@ static bool awaits_rejoin(const struct workload_checkup *c)
         const char *name = name_of(c, c->from, i);
         const enum role role = role_of(c, name);
         standbys += role == STANDBY;
-        silent += c->read != NULL ? c->answers[i] == HISTORY_NEVER
-                                  : role != NEVER_ASKED && !has_answered(c, name);
+        silent += c->read != NULL
+                      ? c->answers[i] == HISTORY_NEVER
+                      : role != NEVER_ASKED && !has_answered(c, c->from->items[i].index);
     }
     return silent > standbys;
 }
@@ -248,7 +273,7 @@ static void take_answer(struct workload_checkup *c)
 static bool falls_short(const struct workload_checkup *c, struct report_text *what)
 {
     const char *name = timeline_scenario_item(c->item)->name;
-    const char *missing = missing_server(c);
+    const uint32_t missing = missing_vm(c);
     const struct op_tally tried = tried_late(c, NULL);
     if (judge_servers_are_unready(c->judge, what)) {
         return true;
@@ -257,8 +282,10 @@ static bool falls_short(const struct workload_checkup *c, struct report_text *wh
         report_add(what, "no server answered a read of %s", name);
     } else if (lacks_write(c) && (can_write(c) || tried.changes > 0)) {
         report_add(what, "no server accepted a write of %s", name);
-    } else if (missing != NULL && (c->read != NULL || has_any(tried_late(c, missing)))) {
-        report_add(what, "%s did not answer %s again", missing, name);
+    } else if (missing != SIM_NONE &&
+               (c->read != NULL ? !may_only_refuse_writes(c, missing)
+                                : has_any(tried_late(c, vm_name(c, missing))))) {
+        report_add(what, "%s did not answer %s again", vm_name(c, missing), name);
     }
     return what->length > 0;
 }
@@ -313,8 +340,8 @@ static void conclude(struct workload_checkup *c)
                    "whether the servers still %s, because the client did not show it; `final` can "
                    "ask them",
                    lacks_read(c) ? "answer reads" : "accept writes");
-    } else if (missing_server(c) != NULL) {
-        report_add(&text, "%s, which has not answered the client again", missing_server(c));
+    } else if (missing_vm(c) != SIM_NONE) {
+        report_add(&text, "%s, which has not answered the client again", vm_name(c, missing_vm(c)));
     } else {
         outcome = GUEST_CHECKUP_HELD;
     }
@@ -389,9 +416,8 @@ static bool next_of_round(struct workload_checkup *c, struct workload_order *ord
     for (bool differ = compare_lists(c).differ; c->turn < end && c->read != NULL;) {
         bool writes = c->turn >= c->count;
         uint32_t i = c->turn++ - (writes ? c->count : 0);
-        if (writes ? can_write(c) && c->first_answer != HISTORY_NEVER &&
-                         (lacks_write(c) || (missing_server(c) != NULL &&
-                                             !has_answered(c, name_of(c, &c->as->servers, i))))
+        if (writes ? c->first_answer != HISTORY_NEVER &&
+                         ((can_write(c) && lacks_write(c)) || needs_probe(c, i))
                    : differ || c->repeats || c->answers[i] == HISTORY_NEVER) {
             *order = ask(c, writes, i);
             return true;
@@ -461,10 +487,11 @@ bool workload_checkup_needs_client(struct workload_checkup *c)
         return true;
     }
     set_limit(c);
-    const char *missing = missing_server(c);
+    const uint32_t missing = missing_vm(c);
     bool awaits = c->read == NULL &&
                   ((lacks_read(c) && op_history_tally(c->history, 0, SIM_NEVER, NULL).reads > 0) ||
-                   (missing != NULL && has_any(shown(c, false, missing))) || awaits_rejoin(c));
+                   (missing != SIM_NONE && has_any(shown(c, false, vm_name(c, missing)))) ||
+                   awaits_rejoin(c));
     /* The last quarter of the time is left for the checkup's own reads. */
     return (awaits || lacks_write(c)) && c->faults.first != SIM_NEVER &&
            sim_now(c->world->sim) < c->limit - ((c->limit - c->began_at) / 4) &&
@@ -482,16 +509,13 @@ struct workload_checkup *workload_checkup_new(struct timeline_item *item)
         .judge = item->timeline->judge,
         .as = as,
         .history = &judge_workload(item->timeline->judge, item->number)->history,
-        .read = as->list != NULL   ? as->list
-                : as->read != NULL ? as->read
-                                   : as->final,
+        .read = judge_members_read_command(as),
         .from = as->list_from.count > 0 ? &as->list_from : &as->servers,
         .asked = SIM_NONE,
         .began_at = -1,
         .is_plain = as->checkup == SCENARIO_CHECKS_NOTHING,
     };
-    c->count = c->from->count > 0 && (c->read == NULL || strstr(c->read, "{server}") != NULL ||
-                                      (as->open != NULL && strstr(as->open, "{server}") != NULL))
+    c->count = c->from->count > 0 && (c->read == NULL || judge_members_names_server(as, c->read))
                    ? c->from->count
                    : 1;
     c->answers = arena_alloc(&world->arena, c->count * sizeof *c->answers);

@@ -7,8 +7,8 @@
  * command.
  *
  *  U1. The checkup passes when the services are ready, a server has answered a read, all lists
- *      agree, as many servers answer as before the first fault, and a write has succeeded if one
- *      is required.
+ *      agree, no member is missing (judge_members.h), and a write has succeeded if one is
+ *      required.
  *  U2. If the lists still differ at the checkup's timeout, the list that lacks the most values
  *      determines what is lost.
  *  U3. The checkup gives no verdict while servers are hindered (judge_servers.h), or if no read
@@ -19,7 +19,9 @@
  *  U5. The first `list` is repeated at once. If the repetition is empty, `list` is assumed to
  *      drain a queue, and only the first result counts.
  *  U6. A full checkup waits a quarter of its time for a server that has not answered since the
- *      faults, and keeps the user's client running for that. */
+ *      faults, and keeps the user's client running for that.
+ *  U7. While a member is missing, each server that answers no reads is asked for a write, even if the
+ *      checkup is not a full one. */
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 

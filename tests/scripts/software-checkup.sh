@@ -46,6 +46,41 @@ expect_run 5 "$(work "$writes, read: \"after 90 exit 1|read\"")" w.linearizable
 expect_run 0 "$(work "$writes, read: \"if {server} db read|after 400 read|after 90 exit 1|read\""),
     {at: 0s, as: v, workload: {vm: other, for: 3s, $adds, list: list}}, ${fault/at: 900ms/when: v.end}" w.linearizable
 
+# ---- who has to answer ----
+# The first fault comes before the first answer. `other` answers until 0.9 s, and has had a fault by then.
+late() { # KEYS
+    work "$1" | sed 's/^{/{delay: 100ms, /'
+}
+early='{when: db.ready, delay: 50ms, fault: {machine: db, stutter: 1us, for: 10ms}}'
+slow='{when: db.ready, delay: 50ms, fault: {link: node2/lan, delay: 1ms, for: 10ms}}'
+hit='{at: 850ms, fault: {machine: other, reboot: true, for: 1ms}}'
+dying='add: "if {server} other after 90 exit 1|add {value}"' silent='list: "if {server} other exit 1|list"'
+standby='add: "if {server} other exit 1|add {value}"'
+for keys in "$silent" "$silent, checkup: full" 'list: list' 'list: "list {server}", list-from: db'; do
+    for first in "$early" "$slow"; do
+        expect_run 5 "$(late "$dying, $keys"), $first, $hit" 'w.lost == 0'
+        expect_said 'other did not answer w again'
+    done
+    expect_run 0 "$(late "$standby, $keys"), $slow, $hit" 'w.lost == 0'
+    # A server that only takes writes is asked for one.
+    expect_run 0 "$(late "add: \"add {value} {server}\", $keys"), $slow, $hit" 'w.lost == 0'
+done
+# The two change places at 0.6 s, and each has a fault after it has answered.
+swapped='add: "if {server} other after 60 exit 1|if {server} db after 60 add {value}|if {server} other add {value}|exit 1"'
+expect_run 0 "$(late "$swapped, $silent"), $slow, $hit, ${hit/other, reboot: true/db, pause: true}" 'w.lost == 0'
+expect_run 0 "$(late "$swapped, $silent"), $early, $hit" 'w.lost == 0'
+# If no server takes writes, one that is not read may well be alive.
+expect_run 0 "$(late 'add: "after 90 exit 1|add {value} {server}", list: list'), $slow, $hit" 'w.lost == 0'
+expect_run 5 "$(late "$standby, $silent, members: [db, other]"), $hit" 'w.lost == 0'
+expect_run 2 "$(late "$standby, $silent, members: [db, other]" | sed 's/servers: \[db, other\]/servers: db/')" db.ready
+expect_said "'other' is in neither"
+
+# In a search, only the run without faults has seen `other` answer. The finding's file repeats the verdict.
+echo "{extends: world.yaml, end: {when: w.end}, timeline: [$(work "$standby, list: \"if {server} other after 150 exit 1|list\"")]}" >it.yaml
+expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 30 --faults machine --fail-fast --artifacts members
+expect_said 'other did not answer w again'
+expect_exit 5 "$orrery" run members/*/minimal.yaml
+
 # ---- what is not demanded ----
 expect_run 0 "$(work "$adds, list: \"if {server} db list|exit 0\""), ${fault/, for: 600ms/}" 'w.lost == 0'
 expect_said 'not judged, because the fault fault1 has no end'
@@ -98,6 +133,26 @@ expect_run 0 '{at: 1s, exec: {vm: db, run: die 139}}' db.ready --set $service.ma
 expect_run 0 "$full, {at: 1s, exec: {vm: db, run: die 134}}" db.ready "${disks[@]}"
 expect_run 0 '{at: 1s, exec: {vm: db, run: die 255}}, {at: 2s, exec: {vm: db, run: die 137}}' db.ready
 expect_run 5 "$(work 'run: die 137')" db.ready
+
+# An exit with a status other than 0 counts only if the service says so.
+dies='{at: 1s, exec: {vm: db, run: die 2}}'
+never=(--set "$service.may-fail=never") at_start=(--set "$service.may-fail=at-start")
+expect_run 0 "$dies" db.ready
+expect_run 5 "$dies" db.ready "${never[@]}"
+expect_said 'the service store of db exited with status 2'
+expect_run 5 "$dies, $fault" db.ready "${never[@]}" --set $service.may-crash=true
+expect_run 0 "${dies/die 2/die 0}, $kill" db.ready "${never[@]}"
+expect_run 0 "$dies, $full" db.ready "${never[@]}" "${disks[@]}"
+expect_run 5 "$dies, $(work "$adds, list: list")" db.ready "${at_start[@]}"
+expect_run 0 "${dies/1s/150ms}, $(work "$adds, list: list" | sed 's/when: db.ready/at: 500ms/')" db.ready "${at_start[@]}"
+# A later start fails before the service is ready: without faults, and during one.
+once=(--set "$service.run=once")
+expect_run 5 "$kill" 'other.ready' "${once[@]}" "${never[@]}"
+expect_run 0 "$kill" 'other.ready' "${once[@]}" "${at_start[@]}"
+expect_run 0 "$kill, ${fault/900ms/400ms}" 'other.ready' "${once[@]}" "${never[@]}"
+# A job for which another service waits is never ready before it has finished.
+expect_run 5 '{at: 1s, exec: {vm: db, run: exit 0}}' other.node==node2 "${never[@]}" --set $service.run=fails --set $service.restart=on-failure \
+    --set 'vms.other.guest.services={next: {run: serves, waits-for: [{vm: db, until: finished}]}}'
 
 # ---- in a search, with each kind of end, and without a workload ----
 for rest in "timeline: [$(work "$adds, list: list")], end: "{'{when: w.end, at-most: 2s}','{at: 2s}','{after-last: 1ms}'} 'end: {at: 2s}'; do

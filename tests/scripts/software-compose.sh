@@ -59,6 +59,21 @@ END
 expect_import fixed.yaml 'warning: b does not share "/b" with a' 'warning: b does not get the address "10.0.0.10"'
 ! grep -q 'warning: a ' out || fail 'an address that nothing uses gets a warning'
 
+# What a restart policy says of an exit with a status other than 0.
+job=', b: {image: a, restart: always, depends_on: {a: {condition: service_completed_successfully}}}'
+while IFS='|' read -r keys others allowed; do
+    echo "services: {a: {image: a$keys}$others}" >policy.yaml
+    expect_import policy.yaml "may-fail: $allowed"
+done <<END
+||never
+, restart: "no"||never
+, restart: unless-stopped||at-start
+, restart: "on-failure:3"||at-start
+, deploy: {restart_policy: {condition: any}}||at-start
+|$job|never
+, restart: on-failure|$job|always
+END
+
 echo "services: {a: {image: 'x\`id\`'}}" >name.yaml
 expect_import name.yaml 'a.tar "IMAGE-OF-a"'
 

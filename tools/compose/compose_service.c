@@ -251,7 +251,8 @@ static const char *milestone_of(const json_t *dependency)
 }
 
 /* Prints the restart policy. A server must come back after a fault, whatever its policy in
- * Compose, so only a service that may be a job is allowed to finish. */
+ * Compose, so only a service that may be a job is allowed to finish. Also prints `may-fail`: a
+ * project that restarts a service may rely on that to get it started, or to get a job done. */
 static void print_restart(struct compose_writer *writer, FILE *out, const char *name,
                           json_t *service, bool has_check)
 {
@@ -262,19 +263,22 @@ static void print_restart(struct compose_writer *writer, FILE *out, const char *
     policy = condition[0] != '\0' ? condition : policy;
     bool is_always = strcmp(policy, "always") == 0 || strcmp(policy, "unless-stopped") == 0 ||
                      strcmp(policy, "any") == 0;
-    bool may_finish = !is_always && !has_check;
+    bool is_retried = is_always || strncmp(policy, "on-failure", strlen("on-failure")) == 0;
+    bool is_job = false;
     json_object_foreach(writer->services, key, other)
     {
         const char *until =
             milestone_of(json_object_get(json_object_get(other, "depends_on"), name));
-        may_finish |= until != NULL && strcmp(until, "finished") == 0;
+        is_job |= until != NULL && strcmp(until, "finished") == 0;
     }
+    bool may_finish = is_job || (!is_always && !has_check);
     if (policy[0] != '\0' && (may_finish ? strcmp(policy, "on-failure") != 0 : !is_always)) {
         compose_leave_out(writer, "restart",
                           may_finish ? "it starts again unless it ends with status 0"
                                      : "it always starts again");
     }
     fprintf(out, SERVICE "restart: %s\n", may_finish ? "on-failure" : "always");
+    fprintf(out, SERVICE "may-fail: %s\n", !is_retried ? "never" : is_job ? "always" : "at-start");
 }
 
 /* Prints `waits-for` with every VM of the services in `links` and `depends_on`, and removes those

@@ -28,7 +28,8 @@
 #include "search/fuzz/plans/catalog.h"
 #include "search/fuzz/plans/sketch.h"
 
-#define SERVERS_ACKS_MAX        64U /* The size of the sample of acknowledged changes. */
+#define SERVERS_ACKS_MAX        64U  /* The size of the sample of acknowledged changes. */
+#define SERVERS_MEMBERS_MAX     256U /* of all workloads together */
 #define SERVERS_OBSTACLE_BYTES  160U
 #define SERVERS_SYNC_ITEM       "fuzz-sync" /* The name of the item of V9. */
 #define SERVERS_EARLY_OUTAGE_NS SIM_S       /* The length of the power cut of V11. */
@@ -45,6 +46,11 @@ struct template_window {
     char servers[1024];    /* Their names, as a list in YAML without its brackets. */
 };
 
+/* A server that answers a workload (server_members.h). The workloads of a file count from 0. */
+struct servers_member {
+    uint32_t workload, vm;
+};
+
 /* The fault window and related facts, measured in the run without faults. The struct has no
  * pointers, so it can be sent through a pipe. */
 struct servers_window {
@@ -56,6 +62,8 @@ struct servers_window {
      * the most likely to lose data. */
     sim_time ack_times[SERVERS_ACKS_MAX];
     uint32_t ack_count;
+    struct servers_member members[SERVERS_MEMBERS_MAX];
+    uint32_t member_count;
     uint32_t leader_node; /* The node of the server that leads, if `has_leader` is set. */
     bool has_leader;
     bool may_settle;     /* A server has a disk, and the run had no settled start. */

@@ -8,6 +8,7 @@
 #include "language/scenario_load.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "search/fuzz/plans/server_members.h"
 #include "search/fuzz/plans/server_templates.h"
 #include "search/fuzz/trials/settle.h"
 #include "search/fuzz/trials/trial_child.h"
@@ -250,6 +251,7 @@ struct servers_window booted_window(const struct run_result *result, uint32_t le
         window.begin = roundup(window.begin + 1, SLICE_NS) - 1;
     }
     server_templates_measure(&window, result);
+    server_members_measure(&window, result);
     qsort(window.ack_times, window.ack_count, sizeof *window.ack_times, op_history_compare_values);
     /* Drop the last answer: a workload may request its final list right then, and no plan can
      * branch after that. */
