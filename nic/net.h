@@ -28,7 +28,21 @@ struct net {
     const struct vlans *vlans;   /* nic/link/vlans.h; NULL: nobody is kept from anybody */
     bool train_wanted;           /* a connection has qualified for one, allowed or not */
     uint32_t record_base;        /* number of NET_FRAME_LOST in the recorder */
+    /* See net_way_changed. May be NULL. */
+    void (*way_watcher)(void *context, uint64_t address);
+    void *way_context;
 };
+
+/* Tells the watcher that the way to a station may have changed by other means than the start or end
+ * of a fault. `address` is the value of the station's MAC or IP address, or NET_ALL_STATIONS. Call
+ * it after the change. */
+#define NET_ALL_STATIONS UINT64_MAX
+static inline void net_way_changed(const struct net *net, uint64_t address)
+{
+    if (net->way_watcher != NULL) {
+        net->way_watcher(net->way_context, address);
+    }
+}
 
 /* How a wire tells senders to hold back: they wait while it is busy beyond now + patience_ns. That is WIRE_PATIENCE_NS, or half of what
  * its queue holds where that is less, so that those who heed it never overflow it. */

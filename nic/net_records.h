@@ -79,7 +79,12 @@
          "The routers noticed that a line is down, or up again, and chose their routes anew.")     \
     KIND(NET_LINK_WAS_BUSY, net_link_was_busy, "net.link_was_busy",                                \
          FIELD(lasted, NS) FIELD(ended_ago, NS),                                                   \
-         "One direction of a link carried three quarters of its rate, or more.", .detail = true)
+         "One direction of a link carried three quarters of its rate, or more.", .detail = true)     \
+    KIND(NET_WAY_CUT, net_way_cut, "net.way_cut",                                                  \
+         FIELD(client, ORIGIN) FIELD(network, ORIGIN) FIELD(cut, FLAG) FIELD(open, COUNT)          \
+         FIELD(ago, NS),                                                                           \
+         "The way from a client to a VM on one network was cut or restored so long `ago`, and "    \
+         "so many ways to the VM are `open`.", .detail = true)
 /* clang-format on */
 
 enum net_record { RECORD_CONSTANTS(NET_RECORD_LIST) NET_RECORD_KINDS };

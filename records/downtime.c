@@ -1,6 +1,7 @@
 #include "records/downtime.h"
 
 #include "base/min_max.h"
+#include "records/reachability.h"
 
 /* Marks the VM as down from `since`, or keeps the start of a downtime in progress. A VM that has
  * never run (D1), or whose earlier instance still runs (D5), does not go down; that instance
@@ -19,12 +20,24 @@ static enum downtime_change go_down(struct downtime *vm, sim_time since)
     return DOWNTIME_DOWN;
 }
 
-static enum downtime_change come_up(struct downtime *vm)
+/* Marks the VM as down from now on, or lets the outage go on that has ended just now (D10). */
+static enum downtime_change stop(struct downtime *vm, sim_time now)
+{
+    if (!vm->is_down && vm->was_down && vm->up_since == now && vm->first.number == 0) {
+        vm->is_down = true;
+        return DOWNTIME_DOWN_AGAIN;
+    }
+    return go_down(vm, now);
+}
+
+static enum downtime_change come_up(struct downtime *vm, sim_time now)
 {
     if (!vm->is_down || vm->host_hangs) {
         return DOWNTIME_SAME;
     }
     vm->is_down = false;
+    vm->was_down = true;
+    vm->up_since = now;
     return DOWNTIME_UP;
 }
 
@@ -42,8 +55,9 @@ enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
     vm->runs_since = now;
     vm->has_arrived = is_elsewhere && vm->is_down;
     vm->is_stopped = false;
+    vm->lease_until = is_elsewhere ? 0 : vm->lease_until;
     vm->host_hangs = vm->host_hangs && !is_elsewhere;
-    return doubles ? DOWNTIME_DOUBLED : vm->is_frozen ? DOWNTIME_SAME : come_up(vm);
+    return doubles ? DOWNTIME_DOUBLED : vm->is_frozen ? DOWNTIME_SAME : come_up(vm, now);
 }
 
 enum downtime_change downtime_paused(struct downtime *vm, sim_time now, int64_t instance)
@@ -65,32 +79,32 @@ enum downtime_change downtime_stops(struct downtime *vm, sim_time now, int64_t i
         return DOWNTIME_SAME;
     }
     vm->is_stopped = true;
-    return go_down(vm, now);
+    return stop(vm, now);
 }
 
-enum downtime_change downtime_heartbeat(struct downtime *vm, int64_t instance,
+enum downtime_change downtime_heartbeat(struct downtime *vm, sim_time now, int64_t instance,
                                         sim_time silent_since)
 {
     if (instance != vm->last.number || vm->first.number != 0) {
         return DOWNTIME_SAME;
     }
     if (silent_since == SIM_NEVER) {
-        return come_up(vm);
+        return come_up(vm, now);
     }
     return vm->is_down ? DOWNTIME_SAME : go_down(vm, max_i64(silent_since, vm->runs_since));
 }
 
 enum downtime_change downtime_watchdog(struct downtime *vm, sim_time now)
 {
-    return go_down(vm, now);
+    return stop(vm, now);
 }
 
 static enum downtime_change follow_power(struct downtime *vm, sim_time now, enum power_state power)
 {
     if (!power_state_runs(power)) {
-        return go_down(vm, now);
+        return stop(vm, now);
     }
-    return vm->is_stopped || vm->is_frozen ? DOWNTIME_SAME : come_up(vm);
+    return vm->is_stopped || vm->is_frozen ? DOWNTIME_SAME : come_up(vm, now);
 }
 
 enum downtime_change downtime_host_power(struct downtime *vm, sim_time now, enum power_state power)
@@ -106,14 +120,25 @@ enum downtime_change downtime_own_power(struct downtime *vm, sim_time now, enum 
     return follow_power(vm, now, power);
 }
 
-bool downtime_lease_expired(struct downtime *vm, sim_time cut_off_since)
+bool downtime_lease_lost(struct downtime *vm, const struct reachability *reachability)
 {
-    sim_time since = max_i64(cut_off_since, vm->runs_since);
-    if (!vm->is_down || since >= vm->down_since) {
+    if (!vm->is_down) {
+        return false;
+    }
+    const sim_time cut = reachability_lost_at(reachability, vm->down_since);
+    const sim_time since = max_i64(cut, max_i64(vm->runs_since, vm->up_since));
+    if (since >= vm->down_since) {
         return false;
     }
     vm->down_since = since;
     return true;
+}
+
+bool downtime_lease_changes(struct downtime *vm, sim_time now, sim_time until)
+{
+    const sim_time ended = vm->lease_until;
+    vm->lease_until = until;
+    return vm->is_down && ended != 0 && vm->down_since <= ended && ended <= now;
 }
 
 /* ---- the downtime of one migration ---- */

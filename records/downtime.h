@@ -9,8 +9,9 @@
  *      answered a heartbeat, until an instance runs.
  *  D3. A VM on a host that hangs stays down until the host thaws, whatever is done to the VM
  *      there.
- *  D4. A VM that kept running until its lease expired was down from the moment that it became
- *      unreachable.
+ *  D4. If a VM's node loses its lease while the VM is down, and the VM was cut off from all its
+ *      clients when it stopped, then it was down from the start of that cut
+ *      (records/reachability.h).
  *  D5. While a cluster runs two instances of a VM, the end of either is no outage.
  *  D6. A migration's downtime is the first pause of its VM between the step that stops the VM and
  *      the migration's end. It lasts until the VM runs again, on any node.
@@ -18,12 +19,15 @@
  *      begins with that step.
  *  D8. A VM that arrives paused has `vm.runs` and `vm.paused` in one instant. That ends the
  *      migration's downtime, but the VM's outage goes on.
- *  D9. A guest that hangs stays down when its instance is paused and resumed. */
+ *  D9. A guest that hangs stays down when its instance is paused and resumed.
+ *  D10. An outage goes on if the VM stops again in the instant in which it began to run. */
 #ifndef ORRERY_RECORDS_DOWNTIME_H
 #define ORRERY_RECORDS_DOWNTIME_H
 
 #include "records/power_state.h"
 #include "sim/types.h"
+
+struct reachability;
 
 struct downtime_instance {
     int64_t number; /* 0 if there is no instance. */
@@ -35,8 +39,10 @@ struct downtime {
     struct downtime_instance last;  /* The instance that runs, or ran last. */
     struct downtime_instance first; /* An earlier instance that still runs beside `last` (D5). */
     sim_time runs_since;
-    sim_time down_since; /* Valid while `is_down` is set. */
-    bool is_down;
+    sim_time down_since;  /* Valid while `is_down` is set. */
+    sim_time up_since;    /* When the last outage ended; valid if `was_down` is set. */
+    sim_time lease_until; /* The end of the node's lease, or 0 while that is being renewed. */
+    bool is_down, was_down;
     /* The state of the last instance itself, independent of its host. */
     bool is_stopped, is_frozen;
     bool host_hangs;
@@ -48,6 +54,7 @@ enum downtime_change {
     DOWNTIME_DOWN, /* The VM went down, or is down for one more reason. */
     DOWNTIME_UP,
     DOWNTIME_STILL_DOWN, /* The outage that has just ended goes on (D8). */
+    DOWNTIME_DOWN_AGAIN, /* The same, and the VM is down for one more reason (D10). */
     DOWNTIME_DOUBLED,
     DOWNTIME_FIRST_GOES_ON,
     DOWNTIME_SECOND_GOES_ON,
@@ -63,7 +70,7 @@ enum downtime_change downtime_paused(struct downtime *vm, sim_time now, int64_t 
 enum downtime_change downtime_stops(struct downtime *vm, sim_time now, int64_t instance);
 /* Handles `pc.heartbeat`. `silent_since` is when the guest last answered, or SIM_NEVER if it
  * answers again. */
-enum downtime_change downtime_heartbeat(struct downtime *vm, int64_t instance,
+enum downtime_change downtime_heartbeat(struct downtime *vm, sim_time now, int64_t instance,
                                         sim_time silent_since);
 /* Handles `machine.watchdog` of the node of the last instance. */
 enum downtime_change downtime_watchdog(struct downtime *vm, sim_time now);
@@ -73,10 +80,14 @@ enum downtime_change downtime_host_power(struct downtime *vm, sim_time now, enum
 /* Handles `machine.state` of the VM itself. */
 enum downtime_change downtime_own_power(struct downtime *vm, sim_time now, enum power_state power);
 
-/* Handles `group.lease-expired` of the node of the last instance. `cut_off_since` is when that
- * node lost its last link on the VM's networks, or SIM_NEVER if it still has one. Returns true
- * if `down_since` has moved earlier (D4). */
-bool downtime_lease_expired(struct downtime *vm, sim_time cut_off_since);
+/* Handles a record that shows that the node of the last instance has lost its lease:
+ * `group.lease-expired`, `group.stops` for the lost quorum, `machine.watchdog`, or a
+ * `cluster.member` that removes the node. Returns true if `down_since` has moved earlier (D4). */
+bool downtime_lease_lost(struct downtime *vm, const struct reachability *reachability);
+/* Handles `cluster.lease` of that node, and the end of the run. `until` is when the lease ends, or
+ * 0 if it is renewed. Returns true if the lease has run out since the last call while the VM was
+ * down, which leaves no other record if the VM was paused already. */
+bool downtime_lease_changes(struct downtime *vm, sim_time now, sim_time until);
 
 /* ---- the downtime of one migration (D6, D7) ---- */
 

@@ -6,9 +6,10 @@
 #include "report/report.h"
 
 /* The times add up to the downtime. A cluster without power or quorum can neither detect a failure
- * nor act on it, so that time belongs to none of the parts before the boot. */
+ * nor act on it, so that time belongs to none of the parts before the boot. Neither does the
+ * remaining time in which the VM was kept off (struct outage_hold). */
 struct outage_times {
-    sim_time no_quorum;
+    sim_time no_quorum, kept_off;
     sim_time parts[OUTAGE_PARTS];
 };
 

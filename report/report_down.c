@@ -213,8 +213,8 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
     free((void *)names);
 }
 
-/* Shows the table of outages. It is omitted for a single outage without a cluster or a replica
- * failover, which a sentence has already described. */
+/* Shows the table of outages. It is omitted for a single outage of one cause, without a cluster or
+ * a replica failover, which a sentence has already described. */
 static void show(struct report_page *page)
 {
     uint32_t count = report_outage_count(page->result);
@@ -222,7 +222,7 @@ static void show(struct report_page *page)
         return;
     }
     struct row *rows = rows_of(page->result, count);
-    if (count > 1 || rows->failover != NULL ||
+    if (count > 1 || rows->failover != NULL || rows->outage->was_renewed ||
         page->result->scenario->vms[rows->outage->vm].cluster != SIM_NONE) {
         show_rows(page, rows, count);
     }

@@ -482,19 +482,26 @@ static struct report_table *parts_table(const struct report_page *page, const st
     const struct incident *end = all->items + MIN(all->count, page->rows_max);
     bool has_rows = false;
     bool lacked_quorum = false;
+    bool was_kept_off = false;
     for (const struct incident *each = all->items; each < end; each++) {
         has_rows |= has_parts(each->longest);
         lacked_quorum |= has_parts(each->longest) &&
                          outage_times_of(page->result, each->longest).no_quorum >= SIM_MS;
+        was_kept_off |= has_parts(each->longest) &&
+                        outage_times_of(page->result, each->longest).kept_off >= SIM_MS;
     }
     if (!has_rows) {
         return NULL;
     }
-    struct report_table *table = report_table_new(lacked_quorum ? "lrrrrrrrr" : "lrrrrrrr");
+    static const char *const alignments[] = {"lrrrrrrr", "lrrrrrrrr", "lrrrrrrrrr"};
+    struct report_table *table = report_table_new(alignments[lacked_quorum + was_kept_off]);
     report_cell(table, "slowest");
     report_cell(table, "downtime");
     if (lacked_quorum) {
         report_cell(table, "no quorum");
+    }
+    if (was_kept_off) {
+        report_cell(table, "kept off");
     }
     for (uint32_t part = 0; part < OUTAGE_PARTS; part++) {
         report_cell(table, "%s", part_names[part]);
@@ -510,6 +517,9 @@ static struct report_table *parts_table(const struct report_page *page, const st
         add_part(table, outage->ended - outage->began);
         if (lacked_quorum) {
             add_part(table, times.no_quorum);
+        }
+        if (was_kept_off) {
+            add_part(table, times.kept_off);
         }
         for (enum outage_part part = 0; part < OUTAGE_PARTS; part++) {
             add_part(table, times.parts[part]);
@@ -619,6 +629,9 @@ static const struct report_field part_fields[] = {
     {"no_quorum_ns", FIELD_INTEGER,
      .meaning = "While its cluster had no power or no quorum. The other parts leave this time out.",
      .may_miss = true},
+    {"kept_off_ns", FIELD_INTEGER,
+     .meaning = "While it was not meant to start. The other parts leave this time out.",
+     .may_miss = true},
     {0},
 };
 
@@ -659,6 +672,7 @@ static json_t *outage_json(const struct run_result *result, const struct outage 
             json_object_set_new(parts, part_fields[part].name, json_integer(times.parts[part]));
         }
         json_object_set_new(parts, part_fields[OUTAGE_PARTS].name, json_integer(times.no_quorum));
+        json_object_set_new(parts, "kept_off_ns", json_integer(times.kept_off));
         json_object_set_new(object, "parts", parts);
     }
     return object;

@@ -5,6 +5,7 @@
 /* clang-format off */
 #define SECTIONS(ROW) \
     ROW(down) \
+    ROW(gaps) \
     ROW(guest_migrations) \
     ROW(resources) \
     ROW(cause) \

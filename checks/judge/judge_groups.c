@@ -1,8 +1,10 @@
 /* checks/judge/judge_groups.c - outages of VMs, and the moves that a cluster makes by itself. */
 #include "checks/judge/judge_groups.h"
 
+#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/host_pauses.h"
+#include "checks/judge/judge_gaps.h"
 #include "checks/judge/judge_private.h"
 #include "checks/judge/judge_replica.h"
 #include "checks/judge/values.h"
@@ -12,15 +14,12 @@
 #include "cluster/vms/vms_records.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_qos.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
-#include "nic/net.h"
-#include "nic/net_records.h"
 #include "records/downtime.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
+#include "rt/reason.h"
 #include "vm/pc/pc.h"
 #include "vm/pc/pc_records.h"
 #include "vm/vm_records.h"
@@ -40,6 +39,7 @@ struct vm_facts {
     int64_t loaded; /* The last instance that started from another instance's memory. */
     bool stopping;  /* The cluster is shutting the VM down, for `reason`. */
     enum group_reason reason;
+    bool has_booted; /* It booted during the current outage, and stopped in the same instant. */
     struct outage *outage;   /* The current outage, or NULL. */
     struct outage *ended;    /* The outage that ended last, or NULL. */
     struct own_move *move;   /* The latest move, or NULL. */
@@ -55,7 +55,6 @@ struct state {
     struct vm_facts *vms;
     struct host_pause *pauses;          /* by node */
     bool *service_is_dead, *is_evicted; /* by node */
-    sim_time *down_since;               /* When each link went down; 0 if it is up. */
     struct outage *outages, **outages_end;
     struct own_move *moves, **moves_end;
     struct second_copy *seconds, **seconds_end;
@@ -113,6 +112,18 @@ static void end_second_copy(struct vm_facts *vm, bool first_goes_on, sim_time no
 
 /* ---- outages ---- */
 
+/* Begins or ends a period in which the VM, if it is down, is not meant to start. */
+static void set_held(struct vm_facts *vm, bool is_held, sim_time at)
+{
+    struct outage_hold *last = vm->outage != NULL ? vm->outage->hold : NULL;
+    if (last != NULL && last->until == SIM_NEVER) {
+        last->until = is_held ? SIM_NEVER : at;
+    } else if (vm->outage != NULL && is_held) {
+        vm->outage->hold = arena_alloc(vm->state->arena, sizeof *last);
+        *vm->outage->hold = (struct outage_hold){last, at, SIM_NEVER};
+    }
+}
+
 /* Begins an outage unless one is in progress. An outage keeps its first cause, except that
  * OUTAGE_PAUSE is replaced by a later cause. */
 static void begin_outage(struct vm_facts *vm, enum outage_cause cause)
@@ -124,9 +135,12 @@ static void begin_outage(struct vm_facts *vm, enum outage_cause cause)
                                       .from = node_of(vm),
                                       .to = SIM_NONE,
                                       .began = vm->downtime.down_since,
+                                      .stopped = vm->downtime.down_since,
                                       .ended = SIM_NEVER};
         *state->outages_end = vm->outage;
         state->outages_end = &vm->outage->next;
+        vm->has_booted = false;
+        set_held(vm, vm->left_off, vm->outage->began);
         judge_time_passes(state->judge, part_of(vm));
     }
     if (vm->outage->cause == OUTAGE_PAUSE) {
@@ -141,6 +155,8 @@ static void end_outage(struct vm_facts *vm, sim_time now)
 {
     struct outage *outage = vm->outage;
     sim_time length = now - outage->began;
+    set_held(vm, false, now);
+    outage->restarted |= vm->has_booted;
     outage->ended = now;
     outage->to = node_of(vm);
     vm->longest = length > vm->longest ? length : vm->longest;
@@ -153,18 +169,34 @@ static void end_outage(struct vm_facts *vm, sim_time now)
     judge_changed(vm->state->judge, part_of(vm));
 }
 
-/* Takes back the end of the last outage, because the VM has arrived paused. From now on it is down
- * only for that, whatever has happened to the node that it left. */
-static void continue_outage(struct vm_facts *vm)
+/* Takes back the end of the last outage. */
+static void reopen_outage(struct vm_facts *vm)
 {
     vm->outage = vm->ended;
-    vm->outage->cause = OUTAGE_PAUSE;
-    vm->outage->service_died = vm->outage->was_evicted = false;
     vm->total -= vm->outage->ended - vm->outage->began;
     vm->outage->ended = SIM_NEVER;
-    vm->outage->from = node_of(vm);
     vm->outage->to = SIM_NONE;
     judge_time_passes(vm->state->judge, part_of(vm));
+}
+
+/* Lets the last outage go on, because the VM has arrived paused. From now on it is down only for
+ * that, whatever has happened to the node that it left. */
+static void continue_outage(struct vm_facts *vm)
+{
+    reopen_outage(vm);
+    vm->outage->cause = OUTAGE_PAUSE;
+    vm->outage->service_died = vm->outage->was_evicted = false;
+    vm->outage->from = node_of(vm);
+}
+
+/* Lets the last outage go on, because the VM has stopped in the instant in which it began to run. */
+static void renew_outage(struct vm_facts *vm, enum outage_cause cause)
+{
+    reopen_outage(vm);
+    vm->has_booted = vm->outage->restarted;
+    vm->outage->restarted = false;
+    vm->outage->was_renewed = true;
+    begin_outage(vm, cause);
 }
 
 /* Begins or ends an outage or a second copy, as `change` indicates. */
@@ -177,10 +209,24 @@ static void follow(struct vm_facts *vm, enum downtime_change change, enum outage
         end_outage(vm, now);
     } else if (change == DOWNTIME_STILL_DOWN) {
         continue_outage(vm);
+    } else if (change == DOWNTIME_DOWN_AGAIN) {
+        renew_outage(vm, cause);
     } else if (change == DOWNTIME_DOUBLED) {
         begin_second_copy(vm, now);
     } else if (change != DOWNTIME_SAME) {
         end_second_copy(vm, change == DOWNTIME_FIRST_GOES_ON, now);
+    }
+}
+
+/* Moves the start of the VM's outage back to the start of a cut, now that its node has lost its
+ * lease. */
+static void lose_lease(struct vm_facts *vm)
+{
+    struct judge *judge = vm->state->judge;
+    if (downtime_lease_lost(&vm->downtime, judge_reachability(judge, vm->index))) {
+        vm->outage->began = vm->downtime.down_since;
+        judge_changed(judge, part_of(vm));
+        judge_time_passes(judge, part_of(vm));
     }
 }
 
@@ -254,7 +300,8 @@ static void take_heartbeat(void *context, const struct record *record)
     struct vm_facts *vm = context;
     const struct pc_heartbeat_fields *said = record_fields(record);
     sim_time since = said->lost != 0 ? record->time - said->silent : SIM_NEVER;
-    enum downtime_change change = downtime_heartbeat(&vm->downtime, said->instance, since);
+    enum downtime_change change =
+        downtime_heartbeat(&vm->downtime, record->time, said->instance, since);
     follow(vm, change, OUTAGE_GUEST_HUNG, record->time);
     if (change == DOWNTIME_DOWN) {
         vm->outage->part_ended[OUTAGE_DETECTION] = record->time;
@@ -318,6 +365,7 @@ static void take_watchdog(void *context, const struct record *record)
         if (node_of(vm) == judge_part_of(state->judge, record->origin).index) {
             follow(vm, downtime_watchdog(&vm->downtime, record->time), OUTAGE_WATCHDOG,
                    record->time);
+            lose_lease(vm);
         }
     }
 }
@@ -336,6 +384,9 @@ static void take_member(void *context, const struct record *record)
     state->is_evicted[node] = phase >= PHASE_OUT && said->reason == OUT_EVICTED;
     for (uint32_t i = 0; phase >= PHASE_OUT && i < state->scenario->vm_count; i++) {
         struct outage *outage = state->vms[i].outage;
+        if (node_of(&state->vms[i]) == node) {
+            lose_lease(&state->vms[i]);
+        }
         if (outage == NULL || outage->from != node || outage->cause == OUTAGE_STOPPED ||
             outage->part_ended[OUTAGE_PLACEMENT] != 0) {
             continue;
@@ -362,6 +413,9 @@ static void take_stops(void *context, const struct record *record)
     if (is_from_its_node(vm, record)) {
         vm->stopping = true;
         vm->reason = (enum group_reason)said->reason;
+        if (vm->reason == REASON_QUORUM_LOST) {
+            lose_lease(vm);
+        }
         if (vm->outage != NULL &&
             (vm->reason == REASON_GUEST_HUNG || vm->reason == REASON_STORAGE_LOST)) {
             vm->outage->part_ended[OUTAGE_DETECTION] = record->time;
@@ -377,49 +431,26 @@ static void take_host_stops(void *context, const struct record *record)
     vm->reason = REASON_HOST_SHUT_DOWN;
 }
 
-static void take_link(void *context, const struct record *record)
-{
-    struct state *state = context;
-    const struct net_link_state_fields *said = record_fields(record);
-    struct scenario_part link = judge_part_of(state->judge, record->origin);
-    if (link.kind == SCENARIO_LINK && (said->up != 0 || state->down_since[link.index] == 0)) {
-        state->down_since[link.index] = said->up != 0 ? 0 : record->time;
-    }
-}
-
-/* Returns the time since which the VM's node has had no link on any of the VM's networks, or
- * SIM_NEVER if a link is up. */
-static sim_time cut_off_since(const struct vm_facts *vm)
-{
-    const struct scenario *scenario = vm->state->scenario;
-    const struct scenario_indices *nics = &scenario_vm_on(scenario, vm->index, node_of(vm))->nics;
-    sim_time since = nics->count > 0 ? 0 : SIM_NEVER;
-    for (uint32_t i = 0; i < nics->count; i++) {
-        uint32_t link = scenario_link_find(
-            scenario, (struct scenario_part){SCENARIO_NODE, node_of(vm)}, nics->items[i]);
-        uint32_t members = scenario_team_size(&scenario->networks[nics->items[i]].team);
-        for (uint32_t member = 0; member < members; member++) {
-            sim_time down = link != SIM_NONE ? vm->state->down_since[link + member] : 0;
-            if (down == 0) {
-                return SIM_NEVER;
-            }
-            since = down > since ? down : since;
-        }
-    }
-    return since;
-}
-
-/* Attributes the VM's pause to the expired lease of its node. May move the start of the outage back
- * if the node was cut off from the VM's networks earlier. */
+/* Attributes the VM's pause to the expired lease of its node. */
 static void take_lease(void *context, const struct record *record)
 {
     struct vm_facts *vm = context;
     if (vm->outage != NULL && is_from_its_node(vm, record)) {
         begin_outage(vm, OUTAGE_LEASE);
-        if (downtime_lease_expired(&vm->downtime, cut_off_since(vm))) {
-            vm->outage->began = vm->downtime.down_since;
-            judge_changed(vm->state->judge, part_of(vm));
-            judge_time_passes(vm->state->judge, part_of(vm));
+        lose_lease(vm);
+    }
+}
+
+static void take_renewal(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct cluster_lease_fields *said = record_fields(record);
+    const uint32_t node = judge_part_of(state->judge, record->origin).index;
+    const sim_time until = said->renewed != 0 ? 0 : record->time + said->left;
+    for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
+        struct vm_facts *vm = &state->vms[i];
+        if (node_of(vm) == node && downtime_lease_changes(&vm->downtime, record->time, until)) {
+            lose_lease(vm);
         }
     }
 }
@@ -450,6 +481,7 @@ static void take_owned(void *context, const struct record *record)
         return;
     }
     outage->part_ended[OUTAGE_PLACEMENT] = record->time;
+    set_held(vm, said->online == 0, record->time);
     if (said->online != 0) {
         outage->was_retried |= outage->failed && said->reason == REASON_VM_FAILED;
         outage->left_off = outage->failed = false;
@@ -458,8 +490,11 @@ static void take_owned(void *context, const struct record *record)
 
 static void take_boots(void *context, const struct record *record)
 {
-    struct outage *outage = context;
-    outage->part_ended[OUTAGE_START] = record->time;
+    struct vm_facts *vm = context;
+    if (vm->outage != NULL) {
+        vm->outage->part_ended[OUTAGE_START] = record->time;
+        set_held(vm, false, record->time);
+    }
 }
 
 static void take_waits(void *context, const struct record *record)
@@ -469,6 +504,11 @@ static void take_waits(void *context, const struct record *record)
         const struct group_waits_fields *said = record_fields(record);
         vm->outage->wait_cause = (uint32_t)said->cause;
         vm->outage->waited = arena_print(vm->state->arena, "%s", record->text);
+        const bool awaits_reboot = said->cause == CAUSE_UNREACHABLE &&
+                                   vm->outage->cause == OUTAGE_STOPPED &&
+                                   vm->outage->reason == REASON_HOST_SHUT_DOWN &&
+                                   vm->outage->part_ended[OUTAGE_PLACEMENT] == 0;
+        set_held(vm, awaits_reboot, record->time);
     }
 }
 
@@ -479,6 +519,7 @@ static void take_offline(void *context, const struct record *record)
     if (is_from_its_cluster(vm, record)) {
         vm->left_off = vm->off_at_home = true;
         vm->failed = said->failed != 0;
+        set_held(vm, true, record->time);
         judge_changed(vm->state->judge, part_of(vm));
     }
     if (vm->outage != NULL) {
@@ -605,12 +646,22 @@ sim_time outage_length(const struct judge *judge, const struct outage *outage)
     return (outage->ended != SIM_NEVER ? outage->ended : judge_now(judge)) - outage->began;
 }
 
+/* Returns when a phase ended, or 0. If the cluster never declared the node out, the detection lasted
+ * at least until the VM stopped. */
+static sim_time end_of_part(const struct outage *outage, enum outage_part part)
+{
+    if (part == OUTAGE_DETECTION && outage->part_ended[part] == 0) {
+        return outage->stopped;
+    }
+    return part == OUTAGE_BOOT ? outage->ended : outage->part_ended[part];
+}
+
 sim_time outage_part(const struct outage *outage, enum outage_part part)
 {
     sim_time from = outage->began;
-    sim_time until = part == OUTAGE_BOOT ? outage->ended : outage->part_ended[part];
-    for (uint32_t i = 0; i < part; i++) {
-        from = outage->part_ended[i] > from ? outage->part_ended[i] : from;
+    sim_time until = end_of_part(outage, part);
+    for (enum outage_part earlier = 0; earlier < part; earlier++) {
+        from = max_i64(from, end_of_part(outage, earlier));
     }
     return until > from ? until - from : 0;
 }
@@ -714,12 +765,6 @@ static void *find_group(void *context, const struct record *record)
     return &state->vms[said->vm];
 }
 
-static void *find_outage(void *context, const struct record *record)
-{
-    const struct vm_facts *vm = find_group(context, record);
-    return vm->outage;
-}
-
 static const struct reading readings[] = {
     READS(snapshot_record_kinds[SNAPSHOT_STEP], take_snapshot_step),
     READS_INTO(vm_record_kinds[VM_RUNS], find_vm, take_runs),
@@ -730,14 +775,14 @@ static const struct reading readings[] = {
     READS_INTO(pc_record_kinds[PC_HEARTBEAT], find_vm, take_heartbeat),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(run_record_kinds[RUN_WATCHDOG], take_watchdog),
-    READS(net_record_kinds[NET_LINK_STATE], take_link),
+    READS(members_record_kinds[CLUSTER_LEASE], take_renewal),
     READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(members_record_kinds[CLUSTER_SERVICE], take_service),
     READS(vms_record_kinds[VMS_RECORD_STOPS], take_host_stops),
     READS_INTO(groups_record_kinds[GROUPS_STOPS], find_group, take_stops),
     READS_INTO(groups_record_kinds[GROUPS_LEASE_EXPIRED], find_group, take_lease),
     READS_INTO(groups_record_kinds[GROUPS_OWNED], find_group, take_owned),
-    READS_INTO(groups_record_kinds[GROUPS_BOOTS], find_outage, take_boots),
+    READS_INTO(groups_record_kinds[GROUPS_BOOTS], find_group, take_boots),
     READS_INTO(groups_record_kinds[GROUPS_WAITS], find_group, take_waits),
     READS_INTO(groups_record_kinds[GROUPS_OFFLINE], find_group, take_offline),
     READS(members_record_kinds[CLUSTER_APPLIED], take_applied),
@@ -759,7 +804,6 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
                             .moves_end = &state->moves,
                             .seconds_end = &state->seconds};
     state->vms = arena_alloc(arena, scenario->vm_count * sizeof *state->vms);
-    state->down_since = arena_alloc(arena, scenario->link_count * sizeof *state->down_since);
     state->service_is_dead = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->is_evicted = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->pauses = arena_alloc(arena, scenario->node_count * sizeof *state->pauses);
@@ -769,8 +813,19 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     return state;
 }
 
+static void finish(void *context, sim_time now)
+{
+    struct state *state = context;
+    for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
+        if (downtime_lease_changes(&state->vms[i].downtime, now, 0)) {
+            lose_lease(&state->vms[i]);
+        }
+    }
+}
+
 const struct facts facts_groups = {
     .open = open_state,
+    .finish = finish,
     .readings = readings,
     .properties = {.rows = rows, .value = value_of, .since = since_of},
 };

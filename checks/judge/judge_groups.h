@@ -31,17 +31,27 @@ enum outage_part {
     OUTAGE_PARTS
 };
 
+/* A period of an outage in which the VM was not meant to start: it was switched off, was being
+ * restored, had been given up, or waited for a node that was rebooting in order. */
+struct outage_hold {
+    struct outage_hold *earlier;
+    sim_time from, until; /* `until` is SIM_NEVER while the period lasts. */
+};
+
 struct outage {
     struct outage *next;   /* The list is ordered by start time. */
     uint32_t vm, from, to; /* `from` and `to` are nodes; `to` is SIM_NONE during the outage. */
     enum outage_cause cause;
     enum group_reason reason;
-    sim_time began, ended;             /* `ended` is SIM_NEVER during the outage. */
+    sim_time began, ended; /* `ended` is SIM_NEVER during the outage. */
+    sim_time stopped;      /* Later than `began` if the VM kept running while it was cut off. */
     sim_time part_ended[OUTAGE_PARTS]; /* When each phase ended; 0 if it did not occur. */
+    struct outage_hold *hold;          /* The last of them, or NULL. */
     bool restarted, left_off, failed;
     bool service_died; /* OUTAGE_LEASE: the node lost its lease because its cluster service died. */
     bool was_evicted;  /* OUTAGE_LEASE: the node lost its lease because it was evicted. */
     bool was_retried;  /* the cluster had given up, and tried again by itself */
+    bool was_renewed;  /* A second cause stopped the VM in the instant in which it began to run. */
     const char *waited;  /* The last reason why the VM could not start, or NULL. */
     uint32_t wait_cause; /* The cause code of `waited` (rt/reason.h). */
 };

@@ -59,6 +59,19 @@ uint32_t arp_lookup(const struct ip_stack *stack, uint32_t interface, struct ip4
     return number;
 }
 
+struct mac ip_stack_neighbour(const struct ip_stack *stack, uint32_t interface, struct ip4 address)
+{
+    const uint32_t number = arp_lookup(stack, interface, address);
+    return number != SIM_NONE ? stack->arp.entries[number].mac : (struct mac){0};
+}
+
+/* Reports a change of what the stack knows of a neighbour, which concerns the ways to both. */
+static void arp_tell_of_change(const struct ip_stack *stack, const struct arp_entry *entry)
+{
+    net_way_changed(stack->net, entry->address.v);
+    net_way_changed(stack->net, stack->interfaces[entry->interface].options.address.v);
+}
+
 static void arp_lose_first(struct ip_stack *stack, struct arp_entry *entry, const char *reason)
 {
     struct frame *frame = entry->pending_first;
@@ -192,6 +205,7 @@ static void arp_entry_expired(struct ip_stack *stack, uint32_t number)
     if (entry->state == ARP_REACHABLE) {
         if (!entry->used) {
             arp_remove(stack, number, NULL);
+            arp_tell_of_change(stack, entry);
             return;
         }
         entry->state = ARP_PROBED;
@@ -199,6 +213,7 @@ static void arp_entry_expired(struct ip_stack *stack, uint32_t number)
     }
     if (entry->tries == ARP_TRIES) {
         arp_remove(stack, number, "arp");
+        arp_tell_of_change(stack, entry);
         return;
     }
     arp_ask(stack, entry);
@@ -347,8 +362,12 @@ static void arp_confirm(struct ip_stack *stack, struct ip_interface *interface, 
 {
     trains_stop_to(stack, stack->arp.entries[number].address);
     struct arp_entry *entry = &stack->arp.entries[number];
+    const bool is_news = entry->state == ARP_INCOMPLETE || !mac_same(entry->mac, mac);
     entry->mac = mac;
     entry->state = ARP_REACHABLE;
+    if (is_news) {
+        arp_tell_of_change(stack, entry);
+    }
     entry->tries = 0;
     entry->used = false;
     entry->confirmed = ++stack->arp.confirmations;

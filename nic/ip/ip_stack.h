@@ -69,6 +69,9 @@ struct frame_sink ip_stack_sink(struct ip_stack *stack, uint32_t interface);
 /* The interface that leads to `address` (I1), or SIM_NONE. */
 uint32_t ip_stack_route(const struct ip_stack *stack, struct ip4 address);
 
+/* Returns the MAC that ARP has for a neighbour on an interface, or a MAC of 0. */
+struct mac ip_stack_neighbour(const struct ip_stack *stack, uint32_t interface, struct ip4 address);
+
 /* Changes the address that an interface sends from. */
 void ip_stack_set_mac(struct ip_stack *stack, uint32_t interface, struct mac mac);
 /* How often an address is announced, and when, in machine time. Gap n, from 1, lasts spacing_ns + (n - 1) * step_ns, at most

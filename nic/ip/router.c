@@ -158,6 +158,30 @@ bool router_trace(struct frame_sink *sink, struct frame *frame)
     return true;
 }
 
+bool routers_block(const struct routers *routers, const struct frame *frame, uint32_t from,
+                   uint32_t to)
+{
+    const uint32_t destination = routes_subnet_of(&routers->present, frame->ip_destination);
+    const struct router *router =
+        &routers->routers[routes_subnet_of(&routers->present, frame->ip_source)];
+    if (switch_faults_block(&router->faults, from, to)) {
+        return true;
+    }
+    for (uint32_t hops = 0; router->subnet != destination; hops++) {
+        const struct link *link = next_link(router, frame, &router);
+        if (link == NULL || hops == routers->router_count || link_blocks(link, frame)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct ip_stack *routers_stack(const struct routers *routers, uint32_t subnet)
+{
+    SIM_ASSERT(subnet < routers->router_count);
+    return routers->routers[subnet].stack;
+}
+
 /* ---- creation and destruction ---- */
 
 struct routers *routers_new(struct net *net, const struct routers_options *options)
@@ -237,6 +261,7 @@ static void detect(void *context)
     routes_compute(&line->all->present);
     RECORD(net->recorder, net->record_base + NET_LINE_NOTICED, line->origin, line->cause, "",
            *usable_of(line));
+    net_way_changed(net, NET_ALL_STATIONS);
 }
 
 void routers_add_line(struct routers *routers, uint32_t origin, struct link *const from[2],

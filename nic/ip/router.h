@@ -55,6 +55,13 @@ void routers_line_changed(struct routers *routers, uint32_t line, uint64_t cause
  * true. */
 bool router_trace(struct frame_sink *sink, struct frame *frame);
 
+/* Returns whether no packet like this one gets from the router of its source's subnet to that of
+ * its destination's now. `from` and `to` are the numbers of the two machines. */
+bool routers_block(const struct routers *routers, const struct frame *frame, uint32_t from,
+                   uint32_t to);
+/* Returns the stack of a subnet's router, which has one interface. */
+const struct ip_stack *routers_stack(const struct routers *routers, uint32_t subnet);
+
 /* Begins a fault between two machines for routed traffic, as a switch does for local traffic.
  * The ports in `pair` are machine numbers. */
 void routers_begin_pair(struct routers *routers, const struct switch_pair *pair);

@@ -184,7 +184,9 @@ static uint32_t switch_add(struct ether_switch *ether_switch, struct mac mac, ui
         if (ether_switch->limit == 0) {
             return SIM_NONE;
         }
+        const struct mac evicted = ether_switch->entries[ether_switch->oldest].mac;
         switch_remove(ether_switch, ether_switch->oldest);
+        net_way_changed(ether_switch->net, evicted.v);
     }
     uint32_t index = ether_switch->free;
     if (index != SIM_NONE) {
@@ -244,6 +246,8 @@ static void switch_learn(struct ether_switch *ether_switch, uint32_t port_number
                        "", (int64_t)source.v, (int64_t)entry->port, (int64_t)port_number);
         }
         entry->port = port_number;
+        entry->seen = sim_now(ether_switch->net->sim);
+        net_way_changed(ether_switch->net, source.v);
     }
     entry->seen = sim_now(ether_switch->net->sim);
     if (ether_switch->newest != index) {
@@ -542,6 +546,27 @@ uint64_t ether_switch_end_pair(struct ether_switch *ether_switch, uint64_t cause
     uint64_t delayed = switch_faults_end_pair(&ether_switch->faults, cause);
     switch_note_oddities(ether_switch);
     return delayed;
+}
+
+bool ether_switch_is_stale(const struct ether_switch *ether_switch)
+{
+    return ether_switch->stale;
+}
+
+bool ether_switch_blocks(const struct ether_switch *ether_switch, uint32_t in, uint32_t out)
+{
+    return !ether_switch->powered || (in != SIM_NONE && out != SIM_NONE &&
+                                      switch_faults_block(&ether_switch->faults, in, out));
+}
+
+sim_time ether_switch_misleads_until(const struct ether_switch *ether_switch, struct mac mac,
+                                     uint32_t port)
+{
+    const uint32_t found = ether_switch_lookup(ether_switch, mac);
+    if (found == SIM_NONE || found == port) {
+        return 0;
+    }
+    return ether_switch->entries[switch_find(ether_switch, mac)].seen + ether_switch->ageing_ns + 1;
 }
 
 struct ether_switch_statistics ether_switch_statistics(const struct ether_switch *ether_switch)

@@ -52,6 +52,14 @@ void ether_switch_set_announcements(struct ether_switch *ether_switch,
                                     const struct switch_announcements *announcements);
 void ether_switch_begin_pair(struct ether_switch *ether_switch, const struct switch_pair *pair);
 uint64_t ether_switch_end_pair(struct ether_switch *ether_switch, uint64_t cause);
+bool ether_switch_is_stale(const struct ether_switch *ether_switch);
+/* Returns whether no frame gets from the port `in` to the port `out` now. SIM_NONE stands for a
+ * port that no pair of a fault has. */
+bool ether_switch_blocks(const struct ether_switch *ether_switch, uint32_t in, uint32_t out);
+/* If the table has `mac` at another port than `port`, returns when that entry will age out.
+ * Otherwise returns 0. */
+sim_time ether_switch_misleads_until(const struct ether_switch *ether_switch, struct mac mac,
+                                     uint32_t port);
 struct ether_switch_statistics {
     uint64_t evicted; /* entries that gave way, or were not made, for want of a place */
     uint64_t

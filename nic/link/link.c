@@ -540,6 +540,11 @@ bool link_is_down(const struct link *link)
     return link->down;
 }
 
+bool link_blocks(const struct link *link, const struct frame *frame)
+{
+    return link->down || link_faults_block(&link->faults, frame);
+}
+
 static void link_lose_unsent(struct link *link, uint64_t cause, const char *reason)
 {
     trains_stop_on_wire(&link->pace);

@@ -75,6 +75,8 @@ void link_refuse(struct link *link, struct frame *frame, uint64_t cause, const c
 /* ---- what may change while it runs ---- */
 void link_set_down(struct link *link, bool down, uint64_t cause);
 bool link_is_down(const struct link *link);
+/* Returns whether no frame like this one gets through now. */
+bool link_blocks(const struct link *link, const struct frame *frame);
 /* Rate and delay: of frames that have not started. */
 void link_set_rate(struct link *link, uint64_t rate_bps, uint64_t cause);
 void link_set_delay(struct link *link, sim_time delay_ns, uint64_t cause);

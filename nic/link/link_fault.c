@@ -192,6 +192,9 @@ static bool picks_in_burst(const struct link_faults *faults, struct link_fault_e
     uint64_t change = values[entry->bad ? 1 : 0];
     if (hits(faults, LINK_BURSTS, WHETHER, ordinal, change)) {
         entry->bad = !entry->bad;
+        if (values[entry->bad ? 1 : 0] == 0) { /* The new state lasts as long as the fault. */
+            net_way_changed(faults->net, NET_ALL_STATIONS);
+        }
     }
     return hits(faults, LINK_BURSTS, HOW_MUCH, ordinal, values[entry->bad ? 2 : 3]);
 }
@@ -226,6 +229,54 @@ static bool picks(const struct link_faults *faults, struct link_fault_entry *ent
         return setting->selects != NULL ||
                hits(faults, setting->kind, WHETHER, ordinal, setting->values[0]);
     }
+}
+
+/* Returns whether each state that the bursts can still be in loses every frame. */
+static bool bursts_lose_all(const struct link_fault_entry *entry)
+{
+    const uint64_t *values = entry->setting.values;
+    const bool may_change = values[entry->bad ? 1 : 0] > 0;
+    return values[entry->bad ? 2 : 3] == WHOLE &&
+           (!may_change || values[entry->bad ? 3 : 2] == WHOLE);
+}
+
+static bool blocks(const struct link_fault_entry *entry, const struct frame *frame)
+{
+    const struct link_fault_setting *setting = &entry->setting;
+    if (setting->selects != NULL &&
+        (setting->always_selects == NULL || !setting->always_selects(setting->context, frame))) {
+        return false;
+    }
+    switch (setting->kind) {
+    case LINK_LOSS:
+    case LINK_CORRUPT:
+        return setting->selects != NULL || setting->values[0] == WHOLE;
+    case LINK_BURSTS:
+        return bursts_lose_all(entry);
+    case LINK_PARTITION:
+        return true;
+    case LINK_BLACK_HOLE:
+        return is_too_long(entry, frame);
+    case LINK_CORRUPT_REPAIRED:
+    case LINK_DUPLICATE:
+    case LINK_REORDER:
+    case LINK_JITTER:
+    case LINK_DELAY:
+    case LINK_FAULTS:
+        break;
+    }
+    return false;
+}
+
+bool link_faults_block(const struct link_faults *faults, const struct frame *frame)
+{
+    for (uint32_t i = 0; i < faults->count; i++) {
+        const struct link_fault_entry *entry = &faults->entries[i];
+        if (entry->acts && !entry->debt && blocks(entry, frame)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- what they do ----------------------------------------------------------------------------- */

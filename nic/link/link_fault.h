@@ -57,6 +57,9 @@ struct link_fault_setting {
     /* Which arrivals it picks, in place of its share; NULL: by its share. Called once for each arrival while it is active, in order;
      * must not change the frame. `context` is borrowed until the fault ends. */
     bool (*selects)(void *context, const struct frame *frame);
+    /* Returns whether `selects` would pick every frame like this one, and changes nothing. May be
+     * NULL if it never does. */
+    bool (*always_selects)(const void *context, const struct frame *frame);
     void *context;
 };
 
@@ -119,6 +122,8 @@ void link_faults_owe(struct link_faults *faults, const struct link_fault_setting
 /* Decides about arrival number `ordinal`, changes the frame where a fault does, and writes the records of what changed (F7). */
 struct link_fate link_faults_decide(struct link_faults *faults, uint64_t ordinal,
                                     struct frame *frame);
+/* Returns whether the faults make every frame like this one useless to its receiver. */
+bool link_faults_block(const struct link_faults *faults, const struct frame *frame);
 /* The copy that a duplication makes, counted (F6). The caller owns it. */
 struct frame *link_faults_copy(struct link_faults *faults, const struct frame *frame);
 /* Whether a frame with this fate may not go on at once: it waits itself, or others wait in front of it (F4). */

@@ -133,6 +133,7 @@ void nic_bind(struct nic *nic, enum nic_use use, bool bound, uint64_t cause)
     trains_stop(nic->net);
     nic->unbound = (uint8_t)(bound ? nic->unbound & ~(1u << use) : nic->unbound | 1u << use);
     nic->unbind_causes[use] = cause;
+    net_way_changed(nic->net, NET_ALL_STATIONS);
 }
 
 bool nic_is_bound(const struct nic *nic, enum nic_use use)
@@ -347,6 +348,12 @@ bool nic_trace(struct frame_sink *sink, const struct frame *frame)
     }
     *sink = in ? nic->in : nic->out;
     return true;
+}
+
+bool nic_blocks(const struct nic *nic, const struct frame *frame, bool is_incoming)
+{
+    return nic->hung || (is_incoming && (nic->stalled || nic->ring_frames_max == 0)) ||
+           unbound_use(nic, frame, is_incoming ? frame->destination : frame->source) != NIC_USES;
 }
 
 void nic_set_mac(struct nic *nic, struct mac mac)

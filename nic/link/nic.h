@@ -70,6 +70,9 @@ enum nic_use {
 /* All are bound at first. Frames of a use that is not are lost, and name `cause`. */
 void nic_bind(struct nic *nic, enum nic_use use, bool bound, uint64_t cause);
 bool nic_is_bound(const struct nic *nic, enum nic_use use);
+/* Returns whether a fault or a binding keeps every frame like this one from passing now. The state
+ * of the machine does not count. */
+bool nic_blocks(const struct nic *nic, const struct frame *frame, bool is_incoming);
 uint64_t nic_ring_drops(const struct nic *nic);
 void nic_check(const struct nic *nic);
 

@@ -213,6 +213,17 @@ bool switch_faults_send(struct switch_faults *faults, uint32_t in, uint32_t out,
     return true;
 }
 
+bool switch_faults_block(const struct switch_faults *faults, uint32_t in, uint32_t out)
+{
+    for (uint32_t i = 0; i < faults->rule_count; i++) {
+        const struct switch_rule *rule = &faults->rules[i];
+        if ((rule->pair.cut || rule->pair.loss_per_billion == WHOLE) && rule_fits(rule, in, out)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void switch_faults_lose(struct switch_faults *faults, uint64_t cause)
 {
     for (uint32_t i = 0; i < faults->waiting_count; i++) {

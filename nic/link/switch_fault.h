@@ -81,6 +81,8 @@ bool switch_faults_receive(struct switch_faults *faults, struct frame *frame, ui
 /* A frame is about to leave. True: it may; false: it was lost, or is held, and is no longer the caller's. */
 bool switch_faults_send(struct switch_faults *faults, uint32_t in, uint32_t out,
                         struct frame *frame);
+/* Returns whether a rule loses every frame from the port `in` to the port `out`. */
+bool switch_faults_block(const struct switch_faults *faults, uint32_t in, uint32_t out);
 /* The switch lost power: what is held is lost. */
 void switch_faults_lose(struct switch_faults *faults, uint64_t cause);
 void switch_faults_check(const struct switch_faults *faults);

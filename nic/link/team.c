@@ -88,6 +88,17 @@ bool team_trace(struct frame_sink *sink, const struct frame *frame)
     return true;
 }
 
+const struct link *team_link_for(const struct team *team, const struct frame *frame,
+                                 bool is_incoming)
+{
+    const struct team_options *options = &team->options;
+    const struct qos_flow flow =
+        qos_flow_at_host(frame, is_incoming ? frame->destination : frame->source, options->host);
+    const struct team_member *member = member_for(
+        team, number_of(team, is_incoming ? options->switch_balance : options->balance, &flow));
+    return is_incoming ? member->to : member->from;
+}
+
 void team_spread_migrations(struct team *team, bool spreads)
 {
     if (spreads != team->spreads_migrations) {
@@ -111,6 +122,7 @@ static void detect(void *context)
     team->usable_count = member->usable ? team->usable_count + 1 : team->usable_count - 1;
     RECORD(team->net->recorder, team->net->record_base + NET_TEAM_MEMBER, link_origin(member->from),
            member->cause, "", member->usable, team->usable_count);
+    net_way_changed(team->net, NET_ALL_STATIONS);
 }
 
 static bool is_up(const struct team_member *member)

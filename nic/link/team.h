@@ -39,6 +39,9 @@ struct frame_sink team_switch_side(struct team *team);
 /* If `sink` is a team_switch_side, replaces it with the sink of the member that would carry the
  * frame and returns true. */
 bool team_trace(struct frame_sink *sink, const struct frame *frame);
+/* Returns the link that would carry the frame to the host, or from it. */
+const struct link *team_link_for(const struct team *team, const struct frame *frame,
+                                 bool is_incoming);
 /* Returns the outgoing link of the first member that is up, or of the first member if all are
  * down. */
 struct link *team_carrier(const struct team *team);

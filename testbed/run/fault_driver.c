@@ -11,6 +11,7 @@
 #include "testbed/run/fencing.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/run/vm_orders.h"
+#include "testbed/run/way_witness.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_layouts.h"
 #include "testbed/world/world_replicas.h"
@@ -27,6 +28,7 @@ struct fault_driver *fault_driver_new(struct world *world)
     driver->machines = fault_machines_new(world);
     driver->fencing = fencing_new(driver);
     driver->connections = fault_connections_new(world);
+    driver->ways = way_witness_new(world);
     driver->passive = calloc(scenario_wire_count(world->scenario) + 1, sizeof *driver->passive);
     driver->switches = calloc(world->scenario->network_count + 1, sizeof *driver->switches);
     SIM_ASSERT(driver->passive != NULL);
@@ -61,6 +63,7 @@ void fault_driver_free(struct fault_driver *driver)
         free(driver->taken);
         driver->taken = next;
     }
+    way_witness_close(driver->ways);
     fencing_close(driver->fencing);
     fault_machines_free(driver->machines);
     fault_connections_free(driver->connections);
@@ -439,6 +442,7 @@ static void change(struct fault_driver *driver, struct active *active, bool begi
     if (fault_of(driver, active->item)->cut.count > 0) {
         fault_links_apply(driver, fault_of(driver, active->item));
     }
+    way_witness_hear_fault(driver->ways, fault_of(driver, active->item));
     if (task_running() == NULL) { /* in the middle of a call, invariants need not hold */
         SIM_CHECK(world_check(driver->world));
     }
@@ -453,6 +457,7 @@ static void on_flap(void *context)
     active->flap_up = !active->flap_up;
     (void)sim_because(driver->world->sim, active->cause);
     fault_links_apply(driver, fault);
+    way_witness_hear_fault(driver->ways, fault);
     sim_event_arm(driver->world->sim, active->flap_event,
                   sim_now(driver->world->sim) +
                       (active->flap_up ? fault->flap.up_ns : fault->flap.down_ns));
@@ -540,6 +545,7 @@ uint64_t fault_driver_cause(const struct fault_driver *driver, uint32_t item)
 
 void fault_driver_finish(struct fault_driver *driver)
 {
+    way_witness_finish(driver->ways);
     fault_links_settle(driver);
     fault_switches_settle(driver);
     for (struct active *a = driver->first; a != NULL; a = a->next) {

@@ -134,6 +134,7 @@ static void change_settings(struct fault_driver *driver, const struct active *ac
         }
         if (active->trigger != NULL) {
             setting.selects = fault_trigger_selects;
+            setting.always_selects = fault_trigger_always_selects;
             setting.context = fault_trigger_on(active->trigger, link, (enum fault_kind)kind);
         }
         if (begins) {

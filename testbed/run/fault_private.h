@@ -56,6 +56,7 @@ struct fault_driver {
     struct fault_machines *machines;
     struct fencing *fencing; /* May be NULL. */
     struct fault_connections *connections;
+    struct way_witness *ways;
     struct active *first, *last;
     struct release *releases; /* the latest first */
     struct taken *taken;

@@ -113,6 +113,26 @@ static bool takes(struct fault_trigger *trigger, const struct side *side, const 
     return trigger->answer;
 }
 
+static bool has_share(enum fault_kind kind)
+{
+    const struct schema_key *key = fault_table[kind].key;
+    return key->type == SCHEMA_QUANTITY && key->unit == QUANTITY_SHARE;
+}
+
+bool fault_trigger_always_selects(const void *context, const struct frame *frame)
+{
+    const struct side *side = context;
+    const struct fault_trigger *trigger = side->trigger;
+    const struct scenario_fault *fault = trigger->fault;
+    return trigger->point == NULL && fault->nth == QUANTITY_ABSENT &&
+           (fault->every_kth == QUANTITY_ABSENT || fault->every_kth == 1) &&
+           (fault->probability_ppb == QUANTITY_ABSENT ||
+            fault->probability_ppb == QUANTITY_WHOLE_PPB) &&
+           (!has_share(side->kind) || fault->value[side->kind] == QUANTITY_WHOLE_PPB) &&
+           (trigger->filter == NULL ||
+            pcap_filter_matches(trigger->filter, &trigger->world->net, frame));
+}
+
 bool fault_trigger_selects(void *context, const struct frame *frame)
 {
     const struct side *side = context;
@@ -120,10 +140,9 @@ bool fault_trigger_selects(void *context, const struct frame *frame)
     if (!takes(trigger, side, frame)) {
         return false;
     }
-    const struct schema_key *key = fault_table[side->kind].key;
     int64_t share = trigger->fault->value[side->kind];
     bool outright = trigger->fault->nth != QUANTITY_ABSENT || trigger->point != NULL;
-    return outright || key->type != SCHEMA_QUANTITY || key->unit != QUANTITY_SHARE ||
+    return outright || !has_share(side->kind) ||
            chance_hit(side->share_chance, link_arrivals(side->link), (uint64_t)share,
                       QUANTITY_WHOLE_PPB);
 }

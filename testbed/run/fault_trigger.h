@@ -29,5 +29,7 @@ void *fault_trigger_on(struct fault_trigger *trigger, const struct link *link,
                        enum fault_kind kind);
 /* Whether the fault acts on a frame that has just arrived there: a link asks once for each. `context` is of fault_trigger_on. */
 bool fault_trigger_selects(void *context, const struct frame *frame);
+/* Returns whether the fault acts on every frame like this one. It counts no opportunity. */
+bool fault_trigger_always_selects(const void *context, const struct frame *frame);
 
 #endif

@@ -218,9 +218,8 @@ static uint32_t origin_of(const struct world *world, struct scenario_part part)
     }
 }
 
-/* Who asks whom; false for what is no traffic. */
-static bool ends_of(const struct scenario_item *item, struct scenario_part *from,
-                    struct scenario_part *to)
+bool run_parts_ends_of(const struct scenario_item *item, struct scenario_part *from,
+                       struct scenario_part *to)
 {
     switch (item->kind) {
     case SCENARIO_PING:
@@ -248,7 +247,7 @@ static void say_traffic(struct world *world)
 {
     for (uint32_t i = 0; i < world->scenario->item_count; i++) {
         struct scenario_part from, to;
-        if (!ends_of(&world->scenario->timeline[i], &from, &to))
+        if (!run_parts_ends_of(&world->scenario->timeline[i], &from, &to))
             continue;
         const int64_t values[] = {origin_of(world, from), origin_of(world, to)};
         say(world, RUN_PART_TRAFFIC, world->action_origins[i], values, "");

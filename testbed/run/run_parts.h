@@ -11,6 +11,9 @@
 /* Writes RUN_PART_*: the run first, then networks, nodes, clients, VMs and both directions of each link, in the order of the scenario.
  * Before anything is powered on; the recorder writes to a recording already. `at_most`: when the run ends at the latest. */
 void run_parts_record(struct world *world, const struct scenario *full, sim_time at_most);
+/* Sets who asks whom in an item of traffic. Returns false for any other item. */
+bool run_parts_ends_of(const struct scenario_item *item, struct scenario_part *from,
+                       struct scenario_part *to);
 /* Writes RUN_JUDGED_*: each expectation with what was there, then each oracle. When the verdict is decided. */
 void run_parts_judged(struct world *world, const struct run_result *result);
 

@@ -88,6 +88,8 @@ static void read_names(struct history_book *book)
     while (book->kind_count < kinds) {
         struct history_kind kind = {0};
         read_kind(recording_kind(recording, book->kind_count), &kind);
+        book->has_ways |=
+            strcmp(recording_kind(recording, book->kind_count)->name, "net.way_cut") == 0;
         HISTORY_ADD(book, book->kinds, book->kind_count) = kind;
     }
     while (book->place_count < recording_origin_count(recording)) {
@@ -265,6 +267,7 @@ static void free_parts(struct history *history)
     for (uint32_t i = 0; i < history->vm_count; i++) {
         free(history->vms[i].stays);
         free(history->vms[i].outages);
+        reachability_close(&history->vms[i].reachability);
         free(history->vms[i].work);
         free(history->vms[i].memory.changes);
         free(history->vms[i].announced);

@@ -18,6 +18,7 @@
 #define ORRERY_VIZ_HISTORY_H
 
 #include "records/downtime.h"
+#include "records/reachability.h"
 #include "records/walk_words.h"
 #include "sim/content_layout.h"
 #include "sim/recording/recording.h"
@@ -149,8 +150,9 @@ struct history_vm {
     uint32_t writer_count;
     struct history_stay *stays; /* by `from` */
     uint32_t stay_count;
-    const char *networks;           /* their paths, with blanks between them; or NULL */
-    struct downtime downtime;       /* at the end of the history */
+    const char *networks;     /* their paths, with blanks between them; or NULL */
+    struct downtime downtime; /* at the end of the history */
+    struct reachability reachability;
     struct history_outage *outages; /* viz/history/outages.h */
     uint32_t outage_count;
     uint32_t home; /* the machine that has it before its first stay, or SIM_NONE */

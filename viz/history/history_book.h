@@ -111,6 +111,7 @@ struct history_book {
     struct run_inputs inputs; /* read at the first migration */
     uint32_t shutdowns;       /* actions that shut machines down, and have not ended */
     bool has_pages;           /* a record of a page's state was there */
+    bool has_ways;            /* The release that wrote it knows `net.way_cut`. */
     bool is_over;             /* the run: its sums have begun */
     bool
         over; /* sums were written: what goes from now on is taken down, and nothing happened to it; */
@@ -182,6 +183,15 @@ void history_outages_paused(struct history_book *book, const struct record *reco
 void history_outages_stops(struct history_book *book, const struct record *record,
                            int64_t instance);
 void history_outages_power(struct history_book *book, const struct record *record);
+/* The node `machine` has lost its lease. */
+void history_outages_lease_lost(struct history_book *book, uint32_t machine);
+/* Its lease ends at `until`, or is renewed if that is 0. */
+void history_outages_lease(struct history_book *book, uint32_t machine, sim_time until);
+/* Handles `group.lease-expired`, and a `group.stops` for the lost quorum. */
+void history_outages_quorum_lost(struct history_book *book, const struct record *record);
+/* For a recording without `net.way_cut`: derives the cuts of the VMs on `machine` from the states of
+ * its links (old_ways.c). */
+void history_old_ways(struct history_book *book, uint32_t machine);
 /* Adds the migration whose request is the record's first field. `source` is a machine. */
 struct history_move *history_move_add(struct history_book *book, const struct record *record,
                                       uint32_t vm, uint32_t source);

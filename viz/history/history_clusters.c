@@ -178,6 +178,8 @@ static void take_lease(struct history_book *book, const struct record *record)
         state->lease_until = said->renewed != 0
                                  ? SIM_NEVER
                                  : record->time + history_lasted(said->left, HISTORY_TIME_MAX);
+        history_outages_lease(book, writer_of(book, record)->machine,
+                              said->renewed != 0 ? 0 : state->lease_until);
     }
 }
 
@@ -197,6 +199,9 @@ static void take_member(struct history_book *book, const struct record *record)
     }
     struct history_member_state *state = change(book, member, record->time);
     bool is_news = state->phase != phase;
+    if (phase >= HISTORY_OUT) {
+        history_outages_lease_lost(book, member->machine);
+    }
     if (said->version >= state->version) {
         state->phase = (enum history_phase)phase;
         state->version = said->version;
@@ -356,6 +361,9 @@ static void take_stops(struct history_book *book, const struct record *record)
 {
     const struct group_stops_fields *said = record_fields(record);
     bool in_order = said->reason == STOPS_BY_ADMINISTRATOR || said->reason == STOPS_WITH_ITS_NODE;
+    if (said->reason == REASON_QUORUM_LOST) {
+        history_outages_quorum_lost(book, record);
+    }
     add_group_state(book, record, said->vm,
                     (struct history_group_state){
                         .at = record->time, .boots_on = SIM_NONE, .stops_in_order = in_order});

@@ -126,7 +126,7 @@ static void take_node(struct history_book *book, const struct record *record)
 
 static void take_node_totals(struct history_book *book, const struct record *record)
 {
-    (void)history_machine(book, record->origin, true);
+    history_outages_lease(book, history_machine(book, record->origin, true), 0);
     if (!book->over) {
         book->over = true;
         book->over_at = record->time;
@@ -291,6 +291,7 @@ static void take_link_state(struct history_book *book, const struct record *reco
                                                              : report_rate(rate, figure);
     HISTORY_ADD(book, link->states, link->state_count) = (struct history_state){
         .at = record->time, .down = said->up == 0, .word = history_text(book, word)};
+    history_old_ways(book, link->machine);
 }
 
 static void take_link_sample(struct history_book *book, const struct record *record)

@@ -1,6 +1,7 @@
 /* viz/history/outages.c - hands records to records/downtime.h, and lists the outages that follow. */
 #include "viz/history/outages.h"
 
+#include "nic/net_records.h"
 #include "records/power_state.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_clusters.h"
@@ -55,7 +56,7 @@ static void follow(struct history_book *book, struct history_vm *vm, enum downti
     } else if (change == DOWNTIME_UP && lasts) {
         last->until = book->history.end;
         last->target = now->last.node;
-    } else if (change == DOWNTIME_STILL_DOWN && last != NULL) {
+    } else if ((change == DOWNTIME_STILL_DOWN || change == DOWNTIME_DOWN_AGAIN) && last != NULL) {
         last->target = SIM_NONE;
     }
 }
@@ -94,6 +95,7 @@ void history_outages_runs(struct history_book *book, const struct record *record
         bool is_peer = vm->downtime.last.number != 0 &&
                        cluster_are_peers(&book->history, vm->downtime.last.node, instance.node);
         follow(book, vm, downtime_runs(&vm->downtime, record->time, instance, is_peer));
+        history_old_ways(book, instance.node);
     }
 }
 
@@ -154,6 +156,7 @@ static void take_watchdog(struct history_book *book, const struct record *record
             follow(book, vm, downtime_watchdog(&vm->downtime, record->time));
         }
     }
+    history_outages_lease_lost(book, machine);
 }
 
 /* Handles `pc.heartbeat` by updating the VM's downtime when its guest stops answering or answers
@@ -164,82 +167,60 @@ static void take_heartbeat(struct history_book *book, const struct record *recor
     struct history_vm *vm = vm_of(book, record->origin);
     sim_time since = record->time - history_lasted(said->silent, record->time);
     if (vm != NULL) {
-        follow(
-            book, vm,
-            downtime_heartbeat(&vm->downtime, said->instance, said->lost != 0 ? since : SIM_NEVER));
+        follow(book, vm,
+               downtime_heartbeat(&vm->downtime, record->time, said->instance,
+                                  said->lost != 0 ? since : SIM_NEVER));
     }
 }
 
-/* Returns since when the link has been down, or SIM_NEVER if it is up. */
-static sim_time down_since(const struct history_link *link)
+static void take_way(struct history_book *book, const struct record *record)
 {
-    sim_time since = SIM_NEVER;
-    for (uint32_t i = link->state_count; i-- > 0 && link->states[i].down;) {
-        since = link->states[i].at;
+    const struct net_way_cut_fields *said = record_fields(record);
+    struct history_vm *vm = vm_of(book, record->origin);
+    /* The window asks only whether a VM was cut off, and so need not tell the ways apart. */
+    if (vm != NULL) {
+        reachability_take_whole(&vm->reachability, said->open == 0,
+                                record->time - history_lasted(said->ago, record->time));
     }
-    return since;
 }
 
-/* Returns since when either direction of a NIC has been down, or SIM_NEVER if both are up. */
-static sim_time nic_down_since(const struct history_book *book, uint32_t first,
-                               const struct history_link *nic)
+/* Moves the start of the VM's outage back to the start of a cut, now that its node has lost its
+ * lease. */
+static void lose_lease(struct history_vm *vm)
 {
-    sim_time since = SIM_NEVER;
-    for (uint32_t i = first; i != SIM_NONE; i = book->next_links[i]) {
-        const struct history_link *link = &book->history.links[i];
-        if (link->network == nic->network && link->member == nic->member &&
-            down_since(link) < since) {
-            since = down_since(link);
-        }
-    }
-    return since;
-}
-
-static bool has_network(const struct history_book *book, const struct history_vm *vm,
-                        uint32_t network)
-{
-    for (const char *name = vm->networks; network != SIM_NONE && name != NULL && *name != '\0';) {
-        size_t length = strcspn(name, " ");
-        if (history_origin(book, name, length) == book->history.networks[network].origin) {
-            return true;
-        }
-        name += length + (name[length] == ' ');
-    }
-    return false;
-}
-
-/* Returns since when the node has had no link on any of the VM's networks, or SIM_NEVER if it
- * has a link. */
-static sim_time cut_off_since(const struct history_book *book, uint32_t node_links,
-                              const struct history_vm *vm)
-{
-    sim_time since = -1;
-    for (uint32_t i = node_links; i != SIM_NONE; i = book->next_links[i]) {
-        const struct history_link *nic = &book->history.links[i];
-        sim_time down =
-            has_network(book, vm, nic->network) ? nic_down_since(book, node_links, nic) : -1;
-        since = down > since ? down : since;
-    }
-    return since >= 0 ? since : SIM_NEVER;
-}
-
-/* Handles `group.lease-expired`, which may move the start of the VM's outage back to when its node
- * lost the last link on the VM's networks. */
-static void take_lease(struct history_book *book, const struct record *record)
-{
-    uint32_t origin = history_origin(book, record->text, strlen(record->text));
-    struct history_vm *vm = vm_of(book, origin);
-    if (vm == NULL || !is_on(vm, writer_of(book, record))) {
-        return;
-    }
-    sim_time since = cut_off_since(book, history_place(book, record->origin)->link, vm);
-    if (downtime_lease_expired(&vm->downtime, since)) {
+    if (downtime_lease_lost(&vm->downtime, &vm->reachability)) {
         vm->outages[vm->outage_count - 1].from = vm->downtime.down_since;
     }
 }
 
-const struct history_reading history_outage_readings[] = {{"pc.stopped", take_pc_stopped},
-                                                          {"pc.heartbeat", take_heartbeat},
-                                                          {"machine.watchdog", take_watchdog},
-                                                          {"group.lease-expired", take_lease},
-                                                          {0}};
+void history_outages_lease_lost(struct history_book *book, uint32_t machine)
+{
+    for (uint32_t i = 0; i < book->history.vm_count; i++) {
+        if (is_on(&book->history.vms[i], machine)) {
+            lose_lease(&book->history.vms[i]);
+        }
+    }
+}
+
+void history_outages_lease(struct history_book *book, uint32_t machine, sim_time until)
+{
+    for (uint32_t i = 0; i < book->history.vm_count; i++) {
+        struct history_vm *vm = &book->history.vms[i];
+        if (is_on(vm, machine) && downtime_lease_changes(&vm->downtime, book->history.end, until)) {
+            lose_lease(vm);
+        }
+    }
+}
+
+void history_outages_quorum_lost(struct history_book *book, const struct record *record)
+{
+    struct history_vm *vm = vm_of(book, history_origin(book, record->text, strlen(record->text)));
+    if (vm != NULL && is_on(vm, writer_of(book, record))) {
+        lose_lease(vm);
+    }
+}
+
+const struct history_reading history_outage_readings[] = {
+    {"pc.stopped", take_pc_stopped},     {"pc.heartbeat", take_heartbeat},
+    {"machine.watchdog", take_watchdog}, {"group.lease-expired", history_outages_quorum_lost},
+    {"net.way_cut", take_way},           {0}};

@@ -68,6 +68,9 @@ static void say_runs(struct vm_instance *instance)
     instance->state = VM_RUNNING;
     world->ran_last[vm_world_number_of(world, instance->spec)] = instance->host;
     (void)vm_instance_say_step(instance, VM_RUNS, values);
+    if (instance->spec->nic_count > 0) {
+        net_way_changed(world->net, instance->spec->nics[0].mac.v);
+    }
     balloon_reconfigure(instance->balloon);
 }
 
