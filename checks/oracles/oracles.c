@@ -3,6 +3,7 @@
 
 #include "checks/judge/judge.h"
 #include "checks/oracles/oracle.h"
+#include "checks/oracles/violations.h"
 #include "cluster/migration/migration_records.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_timeline.h"
@@ -24,6 +25,7 @@ struct oracles {
     struct scenario_part *parts; /* by origin */
     uint32_t origin_count;
     struct oracle_run runs[ROWS];
+    struct oracle_violation *first_violations[ROWS], *last_violations[ROWS];
 };
 
 const char *oracle_name(enum oracle oracle)
@@ -84,6 +86,32 @@ void oracle_check(struct oracle_run *oracle, sim_time now, bool holds, const cha
         memcpy(oracle->whole->verdict.what, verdict->what, sizeof verdict->what);
         oracle->whole->verdict.is_told_by_part = verdict->name != NULL;
     }
+}
+
+void oracle_violate(struct oracle_run *oracle, sim_time now, const char *claim, const char *what)
+{
+    struct oracles *all = oracle->all;
+    const size_t row = (size_t)(oracle - all->runs);
+    oracle_check(oracle, now, false, "%s", what);
+    const struct oracle_violation *same = all->first_violations[row];
+    while (same != NULL && strcmp(same->claim, claim) != 0) {
+        same = same->next;
+    }
+    if (same != NULL || oracle->is_blind) {
+        return;
+    }
+    struct oracle_violation *added = arena_alloc(&all->arena, sizeof *added);
+    *added = (struct oracle_violation){
+        .at = now,
+        .claim = arena_copy(&all->arena, claim, strlen(claim)),
+        .what = arena_copy(&all->arena, what, strnlen(what, sizeof oracle->verdict.what - 1)),
+    };
+    if (all->last_violations[row] != NULL) {
+        all->last_violations[row]->next = added;
+    } else {
+        all->first_violations[row] = added;
+    }
+    all->last_violations[row] = added;
 }
 
 bool oracle_skip_if(struct oracle_run *oracle, enum skip_reason excuse, bool applies)
@@ -265,4 +293,10 @@ void oracles_verdict(const struct oracles *oracles, enum oracle oracle, struct o
 {
     SIM_ASSERT(oracle < ORACLES);
     *out = oracles->runs[oracle].verdict;
+}
+
+const struct oracle_violation *oracles_violations(const struct oracles *oracles, enum oracle oracle)
+{
+    SIM_ASSERT(oracle < ORACLES);
+    return oracles->first_violations[oracle];
 }

@@ -1,5 +1,7 @@
 /* checks/oracles/hosts/oracle_assertions.c - the assertions of programs in guests hold. */
+#include "base/report_text.h"
 #include "checks/oracles/oracle.h"
+#include "checks/oracles/violations.h"
 #include "records/guest_records.h"
 
 static const char *guest_name(const struct oracle_run *oracle, const struct record *record)
@@ -11,10 +13,12 @@ static void take_assertion(void *context, const struct record *record)
 {
     const struct guest_assertion_fields *fields = record_fields(record);
     struct oracle_run *oracle = context;
-    if (fields->hit && (fields->kind == GUEST_ALWAYS || fields->kind == GUEST_UNREACHABLE)) {
-        oracle_check(oracle, record->time, !guest_assertion_fails(fields), "in %s, '%s' was %s",
-                     guest_name(oracle, record), record->text,
-                     fields->kind == GUEST_ALWAYS ? "false" : "reached");
+    const bool is_claim = fields->kind == GUEST_ALWAYS || fields->kind == GUEST_UNREACHABLE;
+    if (fields->hit && is_claim && !oracle_passes(oracle, !guest_assertion_fails(fields))) {
+        struct report_text what = {0};
+        report_add(&what, "in %s, '%s' was %s", guest_name(oracle, record), record->text,
+                   fields->kind == GUEST_ALWAYS ? "false" : "reached");
+        oracle_violate(oracle, record->time, record->text, what.bytes);
     }
 }
 
@@ -25,8 +29,10 @@ static void take_refused(void *context, const struct record *record)
     const struct guest_refused_fields *fields = record_fields(record);
     struct oracle_run *oracle = context;
     if (fields->flooded) {
-        oracle_check(oracle, record->time, false, "%s flooded its channel with %s",
-                     guest_name(oracle, record), record->text);
+        struct report_text what = {0};
+        report_add(&what, "%s flooded its channel with %s", guest_name(oracle, record),
+                   record->text);
+        oracle_violate(oracle, record->time, "", what.bytes);
     }
 }
 

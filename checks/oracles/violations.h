@@ -1,0 +1,26 @@
+/* checks/oracles/violations.h - the further violations of an oracle that judges several claims.
+ *
+ * An oracle's verdict keeps only its first violation. If its claims are independent, as the
+ * assertions of guests are, it also keeps the first violation of each claim here. */
+#ifndef ORRERY_CHECKS_VIOLATIONS_H
+#define ORRERY_CHECKS_VIOLATIONS_H
+
+#include "checks/oracles/oracles.h"
+
+struct oracle_run;
+
+struct oracle_violation {
+    const struct oracle_violation *next;
+    sim_time at;
+    const char *claim; /* The claim as its author worded it, or "" if it is the oracle's own. */
+    const char *what;  /* As in struct oracle_verdict. */
+};
+
+/* Does what oracle_check does for a judgement that does not hold, and keeps the violation if it is
+ * the first of `claim`. */
+void oracle_violate(struct oracle_run *oracle, sim_time now, const char *claim, const char *what);
+/* Returns the oracle's kept violations, the earliest first, or NULL if it has kept none. */
+const struct oracle_violation *oracles_violations(const struct oracles *oracles,
+                                                  enum oracle oracle);
+
+#endif
