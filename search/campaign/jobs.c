@@ -24,6 +24,8 @@
 #define JOBS_READ_BYTES   65536u
 /* How long children that were told to end may take for it. */
 #define JOBS_GRACE_SECONDS 5.0
+/* How long the parent waits for a signal that has already ended one of its children. */
+#define JOBS_SIGNAL_SECONDS 1
 
 struct text {
     char *bytes;
@@ -218,6 +220,38 @@ static struct ended *ended_of(struct jobs *jobs, uint32_t index)
     return &jobs->ended[index];
 }
 
+static void tell(struct jobs *jobs, int number)
+{
+    for (uint32_t i = 0; i < jobs->parallel; i++) {
+        if (jobs->slots[i].pid != 0) {
+            kill(-jobs->slots[i].pid, number);
+        }
+    }
+}
+
+static void stop_all(struct jobs *jobs)
+{
+    jobs->stopped = true;
+    jobs->told_at = wall_clock_seconds();
+    tell(jobs, SIGTERM);
+}
+
+/* Stops all jobs if the signal that has ended a child with this status is for the whole command (J3). */
+static void follow_signal(struct jobs *jobs, int status)
+{
+    const int number = WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - 128;
+    if (jobs->told_at != 0 || (number != SIGTERM && number != SIGINT)) {
+        return;
+    }
+    if (signal_seen == 0) {
+        (void)ppoll(NULL, 0, &(struct timespec){.tv_sec = JOBS_SIGNAL_SECONDS},
+                    &jobs->waiting_mask);
+    }
+    if (signal_seen != 0) {
+        stop_all(jobs);
+    }
+}
+
 /* Both its pipes have ended. */
 static void reap(struct jobs *jobs, struct slot *slot)
 {
@@ -228,6 +262,8 @@ static void reap(struct jobs *jobs, struct slot *slot)
         pid = wait4(slot->pid, &status, 0, &usage);
     } while (pid < 0 && errno == EINTR);
     SIM_ASSERT(pid == slot->pid);
+    slot->pid = 0;
+    follow_signal(jobs, status);
     struct ended *ended =
         ended_of(jobs, jobs->options->any_order ? jobs->begun - jobs->running : slot->index);
     SIM_ASSERT(!ended->there);
@@ -305,15 +341,6 @@ static void take(struct slot *slot, int which)
     }
 }
 
-static void tell(struct jobs *jobs, int number)
-{
-    for (uint32_t i = 0; i < jobs->parallel; i++) {
-        if (jobs->slots[i].pid != 0) {
-            kill(-jobs->slots[i].pid, number);
-        }
-    }
-}
-
 /* Ends what is over its limit. Returns the seconds until somebody is next; negative for never. */
 static double look_at_limits(struct jobs *jobs)
 {
@@ -328,9 +355,7 @@ static double look_at_limits(struct jobs *jobs)
     }
     if ((signal_seen != 0 || jobs->has_heard_enough || (deadline > 0 && now >= deadline)) &&
         jobs->told_at == 0) {
-        jobs->stopped = true;
-        jobs->told_at = now;
-        tell(jobs, SIGTERM);
+        stop_all(jobs);
     }
     if (jobs->told_at != 0) {
         next = jobs->told_at + JOBS_GRACE_SECONDS - now;

@@ -7,7 +7,8 @@
  *  J1. At most `parallel` children live at once; a new one begins as soon as one ends.
  *  J2. `done` is called once for each job that was begun, in the parent; in the order of their numbers unless `any_order` is set.
  *  J3. After SIGINT or SIGTERM no job begins, children are told, and jobs_run returns when they have ended. Those that were under way
- *      have no `done`, except with `done_after_signal`. A job may call jobs_run itself.
+ *      have no `done`, except with `done_after_signal`. A job may call jobs_run itself. A scheduler signals all
+ *      processes in any order, so a child that the signal ends first counts as told too.
  *  J4. A child whose parent is gone is ended by the kernel: none outlives the command. */
 #ifndef ORRERY_CLI_JOBS_H
 #define ORRERY_CLI_JOBS_H
