@@ -208,14 +208,11 @@ static int report(const struct validate_arguments *arguments, const struct valid
     if (validation->was_interrupted) {
         return 128 + signal_seen;
     }
-    if (validation->result == CHECK_FAIL ||
-        (validation->result == CHECK_WARNING && arguments->strict)) {
+    if (validation->result == CHECK_WARNING && arguments->strict) {
         return COMMAND_FAILED;
     }
-    if (!written) {
-        return COMMAND_WRONG_INPUT;
-    }
-    return validation->result == CHECK_UNKNOWN ? COMMAND_UNKNOWN : COMMAND_HELD;
+    return command_worse(verdict_exit_status(&validation->results),
+                         written ? COMMAND_HELD : COMMAND_WRONG_INPUT);
 }
 
 /* ---- the input ---- */

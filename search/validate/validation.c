@@ -405,6 +405,33 @@ static void check_cluster(struct validator *v, uint32_t index)
     }
 }
 
+/* Appends the result of a check that applies. Its reason is its worst finding. */
+static void add_result(struct validation *validation, const struct check *check)
+{
+    struct verdict_result result = {.kind = VERDICT_CHECKUP,
+                                    .state = VERDICT_HELD,
+                                    .is_required = true,
+                                    .is_evidence = true,
+                                    .seen = check->result != CHECK_UNKNOWN};
+    struct report_text name = {0}, reason = {0};
+    if (check->result == CHECK_FAIL) {
+        result.state = VERDICT_FAILED;
+    } else if (check->result == CHECK_UNKNOWN) {
+        result.state = VERDICT_NOT_JUDGED;
+    }
+    report_add(&name, "%s%s%s", check->name, check->cluster != NULL ? " of " : "",
+               check->cluster != NULL ? check->cluster : "");
+    for (const struct finding *each = check->findings; each != NULL; each = each->next) {
+        if (each->result == check->result && reason.length == 0) {
+            finding_add_sentence(&reason, each);
+        }
+    }
+    if (reason.length == 0 && result.state != VERDICT_HELD) {
+        report_add(&reason, "%s", check->summary);
+    }
+    verdict_add(&validation->results, result, name.bytes, reason.bytes);
+}
+
 struct validation *validation_run(const struct validation_options *options, FILE *errors)
 {
     if (options->only != NULL && selected_preconditions(options->only) == 0) {
@@ -443,6 +470,11 @@ struct validation *validation_run(const struct validation_options *options, FILE
         check_cluster(&v, i);
     }
     report_critical_parts(&v);
+    for (const struct check *check = v.validation->checks; check != NULL; check = check->next) {
+        if (check->result != CHECK_SKIPPED) {
+            add_result(v.validation, check);
+        }
+    }
     setup_close(&v);
     return v.validation;
 }
@@ -455,6 +487,7 @@ void validation_free(struct validation *validation)
     if (validation->failures.short_table != NULL) {
         report_table_free(validation->failures.short_table);
     }
+    verdict_list_close(&validation->results);
     arena_close(&validation->arena);
     free(validation);
 }

@@ -14,6 +14,7 @@
 #define ORRERY_SEARCH_VALIDATION_H
 
 #include "base/report_text.h"
+#include "checks/verdict/verdict.h"
 #include "language/scenario.h"
 #include "language/scenario_load.h"
 
@@ -116,8 +117,10 @@ struct validation {
     struct arena arena;
     const char *file;
     enum check_result result; /* The worst result of any check. */
-    int64_t scale;            /* The scale of the trials that run the file's VMs. */
-    bool has_proposal;        /* A cluster that is not in the file was tested. */
+    /* One for each check that applies. The verdict and the exit status follow from them. */
+    struct verdict_list results;
+    int64_t scale;     /* The scale of the trials that run the file's VMs. */
+    bool has_proposal; /* A cluster that is not in the file was tested. */
     bool was_interrupted;
     struct failure_report failures;
     struct check *checks;

@@ -37,12 +37,14 @@ void finding_add_sentence(struct report_text *text, const struct finding *findin
     report_add(text, "%s%s.", count > 0 ? " " : "", finding->problem);
 }
 
+/* Returns the first word of the report. Warnings qualify a PASS. */
 static const char *verdict_word_of(const struct validation *validation)
 {
-    if (validation->result == CHECK_PASS) {
-        return "PASS";
+    const enum run_verdict verdict = verdict_of(&validation->results);
+    if (verdict == RUN_PASS) {
+        return validation->result == CHECK_WARNING ? "WARN" : "PASS";
     }
-    return validation->result == CHECK_UNKNOWN ? "UNKNOWN" : results[validation->result].label;
+    return verdict == RUN_FAIL ? "FAIL" : "UNKNOWN";
 }
 
 static struct report_text counts_of(const struct validation *validation)
@@ -334,11 +336,13 @@ bool validation_html(const struct validation *validation, FILE *out)
     struct report_text counts = counts_of(validation), title = {0};
     report_add(&title, "Validation of %s", validation->file);
     html_begin(out, verdict_word_of(validation), title.bytes);
-    const bool passes_with_critical_parts =
-        validation->result == CHECK_PASS && validation->failures.critical_parts != NULL;
+    const enum run_verdict verdict = verdict_of(&validation->results);
+    enum check_result shown = verdict == RUN_FAIL ? CHECK_FAIL : CHECK_UNKNOWN;
+    if (verdict == RUN_PASS) {
+        shown = validation->failures.critical_parts != NULL ? CHECK_WARNING : validation->result;
+    }
     fprintf(out, "<section><div class=\"verdict %s\"><p class=\"word\">%s</p><p class=\"lead\">",
-            results[passes_with_critical_parts ? CHECK_WARNING : validation->result].style,
-            verdict_word_of(validation));
+            results[shown].style, verdict_word_of(validation));
     const struct report_text lead = short_headline_of(validation);
     xml_print(out, lead.bytes);
     fputs("</p>\n", out);
@@ -467,6 +471,7 @@ bool validation_json(const struct validation *validation, FILE *out)
                   inventory, "margins", json_headrooms(validation->headrooms));
     json_object_set_new(document, "single_points_of_failure",
                         json_critical_parts(&validation->failures));
+    json_object_set_new(document, "results", verdict_list_json(&validation->results));
     json_object_set_new(document, "interrupted", json_boolean(validation->was_interrupted));
     scale_note_json(document, (struct scale_note){.divisor = validation->scale}, NULL);
     bool written = json_output_dump(document, out, JSON_INDENT(2)) == 0 && fputc('\n', out) != EOF;
