@@ -4,6 +4,7 @@
 #include "language/action.h"
 #include "records/results.h"
 #include "report/report_private.h"
+#include "report/report_results.h"
 #include "report/scale_note.h"
 #include "report/sections.h"
 #include "sim/assert.h"
@@ -214,6 +215,8 @@ static const struct report_field sweep_fields[] = {
     SCALE_NOTE_DECIDER_FIELD,
     {"verdict", FIELD_VERDICT, "of all runs", NULL, false},
     {"run_hash", FIELD_TEXT, "of the points and their run hashes, in order", NULL, false},
+    {"results", FIELD_OBJECTS, "what the verdict follows from: the run without the fault, and each group",
+     report_result_fields, true},
     {"sweep", FIELD_OBJECT, "the results", sweep_inner_fields, false},
     {"repeat", FIELD_OBJECT, "how to repeat the run", repeat_fields, false},
     {0},
@@ -229,6 +232,8 @@ static const struct report_field suite_run_fields[] = {
     {"failed_by", FIELD_TEXT,
      "`oracle`, `expectation`, `tolerance` or `service`; empty where nothing failed", NULL, false},
     {"message", FIELD_TEXT, "the first error; empty if there was none", NULL, false},
+    {"results", FIELD_OBJECTS, "those of its results that kept it from passing, or are known",
+     report_result_fields, true},
     {"run_hash", FIELD_TEXT, "16 hexadecimal digits: equal for equal runs", NULL, true},
     {"draws", FIELD_INTEGER, "random draws", NULL, true},
     {"events", FIELD_INTEGER, "events that ran", NULL, true},
@@ -260,6 +265,9 @@ static const struct report_field suite_fields[] = {
     {"seeds_skipped", FIELD_INTEGER, "runs skipped because nothing in them is random", NULL, false},
     {"wall_seconds", FIELD_NUMBER, "elapsed time of all runs", NULL, false},
     {"runs", FIELD_OBJECTS, "the runs", suite_run_fields, false},
+    {"results", FIELD_OBJECTS,
+     "what the status follows from: one for all runs that passed, and one for each other run",
+     report_result_fields, true},
     {"moved", FIELD_OBJECTS, "with `--baseline`: the metrics that changed, the weightiest first",
      moved_fields, true},
     {0},

@@ -153,9 +153,17 @@ static enum oracle first_failed_oracle(const struct run_result *result, sim_time
 
 void server_cause_of(const struct run_result *result, struct server_cause *out)
 {
+    sim_time at = result->simulated_ns;
+    const enum oracle oracle = first_failed_oracle(result, &at);
+    server_cause_of_failure(result, oracle, at, out);
+}
+
+void server_cause_of_failure(const struct run_result *result, enum oracle oracle, sim_time at,
+                             struct server_cause *out)
+{
     struct contradiction contradiction;
     struct lost_files_clues clues = {.work_from = SIM_NEVER,
-                                     .until = result->simulated_ns,
+                                     .until = at,
                                      .vm = SIM_NONE,
                                      .error = "",
                                      .contradiction = &contradiction};
@@ -163,7 +171,6 @@ void server_cause_of(const struct run_result *result, struct server_cause *out)
     if (!scenario_boots_images(result->scenario)) {
         return;
     }
-    const enum oracle oracle = first_failed_oracle(result, &clues.until);
     contradiction.count = 0;
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
         if (judge_workload(result->judge, i) == NULL) {

@@ -41,6 +41,10 @@ struct server_cause {
 
 /* Fills in the cause. A run that has not failed has files at most. */
 void server_cause_of(const struct run_result *result, struct server_cause *out);
+/* Does the same for one failure of the run, as if it were the only one: that of `oracle` at the time
+ * `at`, or with ORACLES and the run's end, that of its expectations. */
+void server_cause_of_failure(const struct run_result *result, enum oracle oracle, sim_time at,
+                             struct server_cause *out);
 /* Returns whether the cause quotes an error of this service. */
 bool server_cause_quotes(const struct server_cause *cause, uint32_t vm, uint32_t service);
 

@@ -283,8 +283,11 @@ static int print_plan(struct fuzz_arguments *a)
         return COMMAND_WRONG_INPUT;
     }
     const char *text = fuzz_plan_text(&a->fuzz, a->plan);
-    a->fuzz.write_failed = text == NULL || !output_write_text("-", text);
-    return fuzz_status(&a->fuzz);
+    const bool is_printed = text != NULL && output_write_text("-", text);
+    if (stopped_by != 0) {
+        return COMMAND_SIGNAL_BASE + stopped_by;
+    }
+    return is_printed ? COMMAND_HELD : COMMAND_WRONG_INPUT;
 }
 
 /* Runs the search, writes its results, and returns the exit status. */

@@ -8,6 +8,7 @@
 #include "search/campaign/output_write.h"
 #include "search/fuzz/fuzz_json.h"
 #include "search/fuzz/fuzz_output.h"
+#include "search/fuzz/fuzz_verdict.h"
 
 #include <string.h>
 #include <sys/stat.h>

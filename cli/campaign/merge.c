@@ -6,13 +6,17 @@
 #include "cli/campaign/fuzz_results.h"
 #include "search/fuzz/fuzz_json.h"
 #include "search/fuzz/fuzz_output.h"
+#include "search/fuzz/fuzz_shards.h"
+#include "sim/assert.h"
 
+#include <stdlib.h>
 #include <unistd.h>
 
 struct merge_arguments {
     struct fuzz_results results;
     char **paths;
     int count;
+    bool *is_damaged; /* For each path: the file was left out. */
 };
 
 /* NOLINTNEXTLINE(readability-non-const-parameter): argp sets the type. */
@@ -51,7 +55,8 @@ static const struct argp parser = {
         "  orrery fuzz night.yaml --runs 4 --shard 2/2 --json two.json\n"
         "  orrery merge one.json two.json --json all.json --html coverage.html\n\n"
         "Exit status: that of 'orrery fuzz' for all findings together; 2 if no file can be read or "
-        "two files have the same plan; 4 if a shard is missing or damaged and nothing was found.",
+        "two files have the same plan; 4 if a shard is missing, unfinished or damaged and nothing "
+        "was found.",
 };
 
 /* Returns whether the result file can be read without errors. */
@@ -66,14 +71,15 @@ static bool is_whole(const char *path)
 /* Merges one result file into `fuzz`, and returns false on an error. A damaged file counts as a
  * missing shard, unless it is the only input or the merged result would overwrite it: the file
  * may hold many nights of results, and can perhaps be repaired. */
-static bool merge_file(const struct merge_arguments *a, struct fuzz *fuzz, const char *path)
+static bool merge_file(const struct merge_arguments *a, struct fuzz *fuzz, int index)
 {
+    const char *path = a->paths[index];
     if (a->count == 1 || access(path, F_OK) != 0 || output_check_same(path, a->results.json) ||
         is_whole(path)) {
         return fuzz_json_merge(fuzz, path);
     }
     terminal_complain("%s: is left out, and counts as a missing shard", path);
-    fuzz->incomplete = true;
+    a->is_damaged[index] = true;
     return true;
 }
 
@@ -81,7 +87,7 @@ static bool merge_file(const struct merge_arguments *a, struct fuzz *fuzz, const
 static int merge(const struct merge_arguments *a, struct fuzz *fuzz)
 {
     for (int i = 0; i < a->count; i++) {
-        if (!fuzz_results_spare(&a->results, a->paths[i]) || !merge_file(a, fuzz, a->paths[i])) {
+        if (!fuzz_results_spare(&a->results, a->paths[i]) || !merge_file(a, fuzz, i)) {
             return COMMAND_WRONG_INPUT;
         }
     }
@@ -89,10 +95,15 @@ static int merge(const struct merge_arguments *a, struct fuzz *fuzz)
         return COMMAND_WRONG_INPUT;
     }
     fuzz_json_join_findings(fuzz);
-    fuzz_json_check_shards(fuzz);
+    fuzz_shards_judge(fuzz);
+    for (int i = 0; i < a->count; i++) {
+        if (a->is_damaged[i]) {
+            fuzz_shards_add_damaged(fuzz, a->paths[i]);
+        }
+    }
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         if (!fuzz_results_quiet(&a->results)) {
-            fuzz_output_subject(each);
+            fuzz_output_subject(fuzz, each);
         }
     }
     return fuzz_results_write(&a->results, fuzz);
@@ -107,7 +118,10 @@ int cmd_merge(int argc, char **argv)
         sig_atomic_t no_signal = 0;
         struct fuzz fuzz = {.options = {.shard_count = 1, .baseline = a.results.baseline},
                             .runner.signal = &no_signal};
+        a.is_damaged = calloc((size_t)a.count, sizeof *a.is_damaged);
+        SIM_ASSERT(a.is_damaged != NULL);
         status = merge(&a, &fuzz);
+        free(a.is_damaged);
         fuzz_close(&fuzz);
     }
     fuzz_results_close(&a.results);

@@ -213,21 +213,23 @@ static bool write_baseline(const struct test_arguments *a, const struct test_sui
 static int conclude(const struct test_arguments *a, struct test_print *print,
                     struct test_suite *suite, struct test_baseline *baseline, int signal_number)
 {
+    struct command_results results = test_suite_results(suite, signal_number);
+    if (baseline != NULL && !test_baseline_conclude(baseline, suite)) {
+        command_results_require(&results, (struct verdict_result){.kind = VERDICT_COMMAND},
+                                COMMAND_UNKNOWN, "",
+                                "the baseline has none of the runs that --tolerance is to compare");
+    }
     struct test_document document = {
         .suite = suite,
-        .status = test_suite_status(suite),
+        .results = &results.list,
+        .status = signal_number != 0 ? COMMAND_SIGNAL_BASE + signal_number
+                                     : command_results_status(&results),
         .wall_seconds = wall_clock_seconds() - print->began,
         .began = (int64_t)time(NULL) - (int64_t)(wall_clock_seconds() - print->began),
         .baseline = baseline,
     };
     bool good = true;
-    test_print_end(print, suite, signal_number);
-    if (baseline != NULL && !test_baseline_conclude(baseline, suite)) {
-        document.status = command_worse(document.status, COMMAND_UNKNOWN);
-    }
-    if (signal_number != 0) {
-        document.status = 128 + signal_number;
-    }
+    test_print_end(print, suite, &results.list, signal_number);
     if (baseline != NULL && !a->tap) {
         test_baseline_print(baseline, print->out);
     }
@@ -240,6 +242,7 @@ static int conclude(const struct test_arguments *a, struct test_print *print,
     }
     good = (a->junit == NULL || test_document_junit(&document, a->junit)) && good;
     good = (a->json == NULL || test_document_json(&document, a->json)) && good;
+    verdict_list_close(&results.list);
     return good ? document.status : command_worse(document.status, COMMAND_WRONG_INPUT);
 }
 

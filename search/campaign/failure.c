@@ -1,13 +1,19 @@
-/* search/campaign/failure.c - the signature of a failed run. */
+/* search/campaign/failure.c - the failures of a run, and their signatures. */
 #include "search/campaign/failure.h"
 
 #include "checks/judge/judge_data_loss.h"
+#include "checks/judge/judge_onset.h"
+#include "checks/oracles/violations.h"
+#include "language/test_template.h"
 #include "report/report_script.h"
 #include "report/report_templates.h"
 #include "report/report_workloads.h"
 #include "report/server_cause.h"
+#include "search/campaign/command_status.h"
+#include "sim/assert.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 void failure_generalize(const struct scenario *scenario, const char *text,
@@ -56,6 +62,12 @@ bool failure_has_same_symptom(const char *a, const char *b)
     return strcmp(failure_split(a).symptom, failure_split(b).symptom) == 0;
 }
 
+bool failure_matches(const struct failure *failure, const char *signature)
+{
+    return signature[0] != '\0' && (strcmp(failure->signature, signature) == 0 ||
+                                    strcmp(failure->general_signature, signature) == 0);
+}
+
 /* Appends a line to the failure's account, unless it does not fit. */
 static void add_to_account(void *context, enum server_cause_topic topic, const char *sentence)
 {
@@ -67,49 +79,124 @@ static void add_to_account(void *context, enum server_cause_topic topic, const c
     }
 }
 
-/* Adds what is known of why servers failed to a failure's signature and account. */
-static void add_cause(const struct run_result *result, struct failure *failure)
+/* Names the failure's result, and adds what is known of why servers failed to its signature and
+ * account. `oracle` is the one that has failed, or ORACLES. */
+static void attribute(const struct run_result *result, enum verdict_kind kind, const char *name,
+                      enum oracle oracle, struct failure *failure)
 {
+    failure->kind = kind;
+    snprintf(failure->name, sizeof failure->name, "%s", name);
     struct server_cause cause;
-    if (failure->signature[0] != '\0') {
-        server_cause_of(result, &cause);
-        server_cause_tell(result, &cause, add_to_account, failure);
-        failure_sign(failure, failure->signature, cause.key);
-        snprintf(failure->tied_cause, sizeof failure->tied_cause, "%s", cause.tied_key);
-    }
+    struct run_result alone = *result;
+    alone.failed_by = verdict_kind_words[kind];
+    server_cause_of_failure(&alone, oracle, oracle != ORACLES ? failure->at : result->simulated_ns,
+                            &cause);
+    server_cause_tell(&alone, &cause, add_to_account, failure);
+    failure_sign(failure, failure->signature, cause.key);
+    snprintf(failure->tied_cause, sizeof failure->tied_cause, "%s", cause.tied_key);
 }
 
-/* Fills in `failure` from the oracle that failed earliest, if any failed. */
-static void set_from_oracles(const struct run_result *result, struct failure *failure)
+static void set_message(struct failure *failure, const struct report_text *text)
 {
-    for (uint32_t i = 0; i < ORACLES; i++) {
-        struct oracle_verdict oracle;
-        oracles_verdict(result->oracles, (enum oracle)i, &oracle);
-        if (oracle.held == TRUTH_FALSE &&
-            (failure->signature[0] == '\0' || oracle.at < failure->at)) {
-            failure->at = oracle.at;
-            const char *output = report_template_failure(result->judge, oracle.what);
-            struct report_text text = {0};
-            report_add(&text, "oracle %s: %s%s%s", oracle.name, oracle.what,
-                       output != NULL ? ": " : "", output != NULL ? output : "");
-            snprintf(failure->message, sizeof failure->message, "%.*s",
-                     (int)sizeof failure->message - 1, text.bytes);
-            snprintf(failure->signature, sizeof failure->signature, "%s", oracle.name);
-            failure_generalize(result->scenario, oracle.what, failure->signature);
+    snprintf(failure->message, sizeof failure->message, "%.*s", (int)sizeof failure->message - 1,
+             text->bytes);
+}
+
+/* Inserts the failure at `index`, unless the list has its signature. */
+static void insert(struct failures *list, uint32_t index, const struct failure *failure)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (strcmp(list->items[i].signature, failure->signature) == 0) {
+            return;
         }
     }
+    struct failure *items = realloc(list->items, (list->count + 1) * sizeof *items);
+    SIM_ASSERT(items != NULL);
+    memmove(items + index + 1, items + index, (list->count - index) * sizeof *items);
+    items[index] = *failure;
+    *list = (struct failures){items, list->count + 1};
 }
 
-/* Returns how the expectation at `index` failed. The signature is empty if it did not fail. */
-static struct failure failure_of_expectation(const struct run_result *result, uint32_t index)
+static size_t count_alphanumerics(const char *text)
+{
+    size_t count = 0;
+    for (; *text != '\0'; text++) {
+        count += isalnum((unsigned char)*text) != 0;
+    }
+    return count;
+}
+
+/* Appends the claim to the signature if that lacks one of its words. Two assertions that differ
+ * only in a name or a number then have two signatures. Of the claim that a command of a test
+ * template succeeds, only the command's name can differ. */
+static void quote_claim(const struct scenario *scenario, const char *claim, struct failure *failure)
+{
+    char words[FAILURE_TEXT_BYTES], general[FAILURE_TEXT_BYTES] = "";
+    const char *fixed = strstr(claim, TEST_STATUS_CLAIM);
+    const bool is_command = fixed != NULL && strcmp(fixed, TEST_STATUS_CLAIM) == 0;
+    snprintf(words, sizeof words, "%.*s",
+             (int)(is_command ? (size_t)(fixed - claim) : strlen(claim)), claim);
+    failure_generalize(scenario, words, general);
+    if (count_alphanumerics(general) < count_alphanumerics(words) ||
+        strstr(failure->signature, general) == NULL) {
+        struct report_text text = {0};
+        report_add(&text, "%s: '%s'", failure->signature, claim);
+        memcpy(failure->general_signature, failure->signature, sizeof failure->signature);
+        failure_sign(failure, text.bytes, "");
+    }
+}
+
+/* Adds one violation of an oracle, behind those that came no later. */
+static void add_violation(struct failures *list, const struct run_result *result,
+                          enum oracle oracle, const struct oracle_violation *violation)
+{
+    struct failure failure = {.at = violation->at, .status = COMMAND_ORACLE};
+    const char *output = report_template_failure(result->judge, violation->what);
+    struct report_text text = {0};
+    report_add(&text, "oracle %s: %s%s%s", oracle_name(oracle), violation->what,
+               output != NULL ? ": " : "", output != NULL ? output : "");
+    set_message(&failure, &text);
+    snprintf(failure.signature, sizeof failure.signature, "%s", oracle_name(oracle));
+    failure_generalize(result->scenario, violation->what, failure.signature);
+    quote_claim(result->scenario, violation->claim, &failure);
+    attribute(result, VERDICT_ORACLE, oracle_name(oracle), oracle, &failure);
+    uint32_t index = list->count;
+    while (index > 0 && list->items[index - 1].at > failure.at) {
+        index--;
+    }
+    insert(list, index, &failure);
+}
+
+static void add_oracle(struct failures *list, const struct run_result *result, enum oracle oracle)
+{
+    struct oracle_verdict verdict;
+    oracles_verdict(result->oracles, oracle, &verdict);
+    if (verdict.held != TRUTH_FALSE || verdict.is_told_by_part) {
+        return;
+    }
+    const struct oracle_violation only = {.at = verdict.at, .claim = "", .what = verdict.what};
+    const struct oracle_violation *kept = oracles_violations(result->oracles, oracle);
+    for (const struct oracle_violation *each = kept != NULL ? kept : &only; each != NULL;
+         each = each->next) {
+        add_violation(list, result, oracle, each);
+    }
+}
+
+static void add_expectation(struct failures *list, const struct run_result *result, uint32_t index)
 {
     struct judge_expectation expectation;
     judge_expectation(result->judge, index, &expectation);
     if (expectation.held != TRUTH_FALSE) {
-        return (struct failure){.at = SIM_NEVER};
+        return;
     }
     const char *text = result->scenario->expect[index].text;
-    struct failure failure = {.at = expectation.decided_at};
+    struct failure failure = {
+        .at = expectation.decided_at,
+        .onset = judge_onset(result->judge, index),
+        .status = COMMAND_FAILED,
+        .needs_recovery = expectation.decided_at >= result->simulated_ns &&
+                          !judge_failed_by_data_loss(result->judge, index),
+    };
     snprintf(failure.signature, sizeof failure.signature, "%s", text);
     snprintf(failure.message, sizeof failure.message, "expected %.280s" REPORT_BUT_IT_WAS "%.200s",
              text, expectation.actual);
@@ -118,49 +205,68 @@ static struct failure failure_of_expectation(const struct run_result *result, ui
     if (answer.length > 0 && used + strlen("; ") + answer.length < sizeof failure.message) {
         memcpy(stpcpy(failure.message + used, "; "), answer.bytes, answer.length + 1);
     }
-    return failure;
+    attribute(result, VERDICT_EXPECTATION, text, ORACLES, &failure);
+    insert(list, list->count, &failure);
 }
 
-/* Fills in `failure` from the first failed expectation, unless it already has a signature. */
-static void set_from_expectations(const struct run_result *result, struct failure *failure)
+static void add_script(struct failures *list, const struct run_result *result)
 {
-    for (uint32_t i = 0; i < result->scenario->expect_count && failure->signature[0] == '\0'; i++) {
-        *failure = failure_of_expectation(result, i);
-    }
-}
-
-struct failure failure_beyond_recovery(const struct run_result *result)
-{
-    for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
-        struct failure failure = failure_of_expectation(result, i);
-        if (failure.signature[0] != '\0' &&
-            (failure.at < result->simulated_ns || judge_failed_by_data_loss(result->judge, i))) {
-            add_cause(result, &failure);
-            return failure;
-        }
-    }
-    return (struct failure){.at = SIM_NEVER};
-}
-
-/* Overwrites the message and the signature with the failure of the run's script. */
-static void set_from_script(const struct run_result *result, struct failure *failure)
-{
+    struct failure failure = {.at = SIM_NEVER, .status = COMMAND_FAILED, .needs_recovery = true};
     struct report_text text = {0};
     report_script_failure(&text, result->script);
-    snprintf(failure->message, sizeof failure->message, "%.*s", (int)sizeof failure->message - 1,
-             text.bytes);
-    snprintf(failure->signature, sizeof failure->signature, "script %d", result->script->status);
-    failure_generalize(result->scenario, result->script->error, failure->signature);
+    set_message(&failure, &text);
+    snprintf(failure.signature, sizeof failure.signature, "script %d", result->script->status);
+    failure_generalize(result->scenario, result->script->error, failure.signature);
+    attribute(result, VERDICT_SCRIPT, result->script->name, ORACLES, &failure);
+    insert(list, list->count, &failure);
+}
+
+/* Adds a failed result of a kind that has no signature of its own. */
+static void add_result(struct failures *list, const struct run_result *result,
+                       const struct verdict_result *failed)
+{
+    struct failure failure = {.at = SIM_NEVER, .status = COMMAND_FAILED};
+    struct report_text text = {0};
+    verdict_describe(&text, failed);
+    set_message(&failure, &text);
+    snprintf(failure.signature, sizeof failure.signature, "%s", verdict_kind_words[failed->kind]);
+    failure_generalize(result->scenario, failed->name, failure.signature);
+    failure_generalize(result->scenario, failed->reason, failure.signature);
+    attribute(result, failed->kind, failed->name, ORACLES, &failure);
+    insert(list, list->count, &failure);
+}
+
+struct failures failures_of(const struct run_result *result)
+{
+    struct failures list = {0};
+    if (result->verdict != RUN_FAIL) {
+        return list;
+    }
+    for (uint32_t i = 0; i < ORACLES; i++) {
+        add_oracle(&list, result, (enum oracle)i);
+    }
+    for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
+        add_expectation(&list, result, i);
+    }
+    const struct report_script *script = result->script;
+    if (report_script_has_failed(result) ||
+        (script != NULL && script->status != 0 && script->need_count == 0)) {
+        add_script(&list, result);
+    }
+    for (uint32_t i = 0; i < result->results.count; i++) {
+        const struct verdict_result *each = &result->results.items[i];
+        if (each->is_required && each->state == VERDICT_FAILED && each->kind != VERDICT_ORACLE &&
+            each->kind != VERDICT_EXPECTATION && each->kind != VERDICT_SCRIPT) {
+            add_result(&list, result, each);
+        }
+    }
+    return list;
 }
 
 struct failure failure_of(const struct run_result *result)
 {
-    struct failure failure = {.at = SIM_NEVER};
-    set_from_oracles(result, &failure);
-    set_from_expectations(result, &failure);
-    if (report_script_has_failed(result)) {
-        set_from_script(result, &failure);
-    }
-    add_cause(result, &failure);
-    return failure;
+    const struct failures list = failures_of(result);
+    const struct failure first = list.count > 0 ? list.items[0] : (struct failure){.at = SIM_NEVER};
+    free(list.items);
+    return first;
 }

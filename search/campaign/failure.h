@@ -1,4 +1,11 @@
-/* search/campaign/failure.h - how a run failed, in a form that other runs can be compared with. */
+/* search/campaign/failure.h - the failures of a run, in a form that other runs can be compared with.
+ *
+ *  F1. A run has a failure for each failed oracle that is not told by its part, for each distinct
+ *      failed assertion of its guests, for each failed expectation, and for each other required
+ *      result that has failed.
+ *  F2. A failure's signature does not depend on what else has failed in the run.
+ *  F3. The oracles come first, the earliest first, and then the expectations as they are written.
+ *      A failure is therefore more likely to be a consequence of one before it than its cause. */
 #ifndef ORRERY_SEARCH_FAILURE_H
 #define ORRERY_SEARCH_FAILURE_H
 
@@ -11,24 +18,40 @@
 
 struct failure {
     /* A text that is equal for runs that fail in the same way. It is the expectation, the
-     * assertion, or the earliest failed oracle and its message without names and numbers. It is
-     * empty if the run did not fail. The cause of a failure of servers follows after
+     * assertion, or the oracle and its message without names and numbers. It is empty if the run
+     * did not fail. The cause of a failure of servers follows after
      * FAILURE_CAUSE_MARK, if one is known (report/server_cause.h). */
     char signature[FAILURE_TEXT_BYTES];
+    /* If the signature quotes a guest's assertion because that has names or numbers, this is the
+     * signature without the quotation, which a baseline may have instead. It is empty otherwise. */
+    char general_signature[FAILURE_TEXT_BYTES];
     /* Another cause by which a baseline may know the failure (`tied_key` there), or empty. */
     char tied_cause[FAILURE_TEXT_BYTES];
     char message[FAILURE_TEXT_BYTES];
     /* What is known of why servers failed, with one sentence on each line; or empty. */
     char account[FAILURE_ACCOUNT_BYTES];
     sim_time at; /* When the run failed; SIM_NEVER if at its end or unknown. */
+    /* In a recorded run, the time from which a failed expectation was false; 0 if unknown. */
+    sim_time onset;
+    /* The run's result that has failed. */
+    enum verdict_kind kind;
+    char name[VERDICT_NAME_BYTES];
+    int status; /* The exit status of a run with only this failure. */
+    /* It was decided at the end, and no data was lost, so more time for recovery might avoid it. */
+    bool needs_recovery;
 };
 
-/* Returns how a finished run failed. A failed script takes precedence over the oracles, and the
- * oracles over the expectations. */
+struct failures {
+    struct failure *items; /* The caller frees them. */
+    uint32_t count;
+};
+
+/* Returns the failures of a finished run, each with another signature. */
+struct failures failures_of(const struct run_result *result);
+/* Returns the first of them. Its signature is empty if there is none. */
 struct failure failure_of(const struct run_result *result);
-/* Returns the first failed expectation that more time for recovery could not have met: it was
- * decided before the end of the run, or data was lost. The signature is empty if there is none. */
-struct failure failure_beyond_recovery(const struct run_result *result);
+/* Returns whether the failure has this signature, or has it as its general one. */
+bool failure_matches(const struct failure *failure, const char *signature);
 /* Appends the words of `text` to `out`, each after a space, as far as they fit. It leaves out the
  * names of parts, the numbers, and the unit or noun that follows a number. */
 void failure_generalize(const struct scenario *scenario, const char *text,

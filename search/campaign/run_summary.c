@@ -62,6 +62,17 @@ static bool add_expectation(const struct run_result *result, enum truth held, ch
     return found > 0;
 }
 
+static void say_decider(const struct run_result *result, char out[RUN_SUMMARY_TEXT_BYTES])
+{
+    const struct verdict_result *decider = verdict_decider(&result->results);
+    struct report_text text = {0};
+    if (decider != NULL) {
+        verdict_describe(&text, decider);
+    }
+    snprintf(out, RUN_SUMMARY_TEXT_BYTES, "%.*s", (int)RUN_SUMMARY_TEXT_BYTES - 1,
+             decider != NULL ? text.bytes : "nothing was judged");
+}
+
 static void say_what_failed(const struct run_result *result, char out[RUN_SUMMARY_TEXT_BYTES])
 {
     out[0] = 0;
@@ -73,12 +84,12 @@ static void say_what_failed(const struct run_result *result, char out[RUN_SUMMAR
             return;
         }
     }
-    if (result->verdict == RUN_FAIL) {
-        (void)add_expectation(result, TRUTH_FALSE, out);
+    if (result->verdict == RUN_FAIL && !add_expectation(result, TRUTH_FALSE, out)) {
+        say_decider(result, out);
     } else if (result->verdict == RUN_UNKNOWN && !add_expectation(result, TRUTH_UNKNOWN, out)) {
-        uint32_t missed = run_result_missed_call(result);
+        const uint32_t missed = run_result_missed_call(result);
         if (missed == SIM_NONE) {
-            snprintf(out, RUN_SUMMARY_TEXT_BYTES, "nothing was judged");
+            say_decider(result, out);
             return;
         }
         static const char *const awaited[] = {
@@ -136,7 +147,14 @@ void run_summary_write(const struct run_summary *summary, FILE *out)
 {
     struct run_summary bare = *summary;
     bare.report = bare.json = bare.extra = NULL; /* pointers mean nothing to the parent */
+    bare.results = bare.failures = NULL;
     fwrite(&bare, sizeof bare, 1, out);
+    if (summary->result_count > 0) {
+        fwrite(summary->results, sizeof(struct verdict_result), summary->result_count, out);
+    }
+    if (summary->failure_count > 0) {
+        fwrite(summary->failures, sizeof(struct failure), summary->failure_count, out);
+    }
     put_text(summary->report, summary->report_length, out);
     put_text(summary->json, summary->json_length, out);
     put_text(summary->extra, summary->extra_length, out);
@@ -145,6 +163,7 @@ void run_summary_write(const struct run_summary *summary, FILE *out)
 static void write_summary(const struct run_summary_options *options,
                           const struct run_result *result, int status, FILE *out)
 {
+    const struct failures failures = failures_of(result);
     struct run_summary summary = {
         .status = status,
         .verdict = result->verdict,
@@ -156,7 +175,10 @@ static void write_summary(const struct run_summary_options *options,
         .downtime_ns = longest_downtime(result),
         .has_hash = true,
         .has_needs = options->script != NULL && options->script->need_count > 0,
-        .failure = failure_of(result),
+        .results = result->results.items,
+        .result_count = result->results.count,
+        .failures = failures.items,
+        .failure_count = failures.count,
     };
     char *report = NULL, *json = NULL, *extra = NULL;
     memcpy(summary.hash, result->hash_text, sizeof summary.hash);
@@ -183,6 +205,7 @@ static void write_summary(const struct run_summary_options *options,
     free(report);
     free(json);
     free(extra);
+    free(failures.items);
 }
 
 /* The log of guests with images: kept in memory, and then written whole. */
@@ -310,15 +333,35 @@ bool run_summary_take(const char *bytes, size_t length, struct run_summary *out)
     }
     struct run_summary summary;
     memcpy(&summary, bytes, sizeof summary);
-    size_t whole =
-        sizeof summary + summary.report_length + summary.json_length + summary.extra_length + 3;
+    const size_t failures_at =
+        sizeof summary + (summary.result_count * sizeof(struct verdict_result));
+    const size_t texts_at = failures_at + (summary.failure_count * sizeof(struct failure));
+    size_t whole = texts_at + summary.report_length + summary.json_length + summary.extra_length + 3;
     if (whole != length) {
         return false;
     }
-    summary.report = bytes + sizeof summary;
+    summary.results = bytes + sizeof summary;
+    summary.failures = bytes + failures_at;
+    summary.report = bytes + texts_at;
     summary.json = summary.report + summary.report_length + 1;
     summary.extra = summary.json + summary.json_length + 1;
     SIM_ASSERT(summary.extra[summary.extra_length] == 0);
     *out = summary;
     return true;
+}
+
+struct verdict_result run_summary_result(const struct run_summary *summary, uint32_t index)
+{
+    struct verdict_result result;
+    SIM_ASSERT(index < summary->result_count);
+    memcpy(&result, (const char *)summary->results + (index * sizeof result), sizeof result);
+    return result;
+}
+
+struct failure run_summary_failure(const struct run_summary *summary, uint32_t index)
+{
+    struct failure failure;
+    SIM_ASSERT(index < summary->failure_count);
+    memcpy(&failure, (const char *)summary->failures + (index * sizeof failure), sizeof failure);
+    return failure;
 }

@@ -52,7 +52,9 @@ struct run_summary {
     char failed_by[16];
     char message
         [RUN_SUMMARY_TEXT_BYTES]; /* what failed first, or is unknown, in words; "" where all held */
-    struct failure failure;
+    /* Arrays of struct verdict_result and struct failure, which may be unaligned. */
+    const void *results, *failures;
+    uint32_t result_count, failure_count;
     size_t report_length, json_length, extra_length;
     /* Behind the struct, each zero-terminated; the report is there where not all held. Borrowed from the job's output. */
     const char *report, *json, *extra;
@@ -65,5 +67,7 @@ int run_summary_make(const struct run_summary_options *options, FILE *out);
 void run_summary_write(const struct run_summary *summary, FILE *out);
 /* False where the job ended before it had written one. */
 bool run_summary_take(const char *bytes, size_t length, struct run_summary *out);
+struct verdict_result run_summary_result(const struct run_summary *summary, uint32_t index);
+struct failure run_summary_failure(const struct run_summary *summary, uint32_t index);
 
 #endif

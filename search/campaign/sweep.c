@@ -63,8 +63,13 @@ void sweep_outcome_of(const struct run_result *result, struct sweep_outcome *out
     out->draws = result->draws;
     out->events = result->events;
     memcpy(out->hash, result->hash_text, sizeof out->hash);
-    if (!name_oracle(result, out) && !name_expectation(result, TRUTH_FALSE, out)) {
-        (void)name_expectation(result, TRUTH_UNKNOWN, out);
+    const struct verdict_result *decider = verdict_decider(&result->results);
+    if (!name_oracle(result, out) && !name_expectation(result, TRUTH_FALSE, out) &&
+        !name_expectation(result, TRUTH_UNKNOWN, out) && decider != NULL) {
+        snprintf(out->failed, sizeof out->failed, "%s %s", verdict_kind_words[decider->kind],
+                 decider->name);
+        snprintf(out->actual, sizeof out->actual, "%.*s", (int)sizeof out->actual - 1,
+                 decider->reason);
     }
 }
 

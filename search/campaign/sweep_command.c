@@ -6,7 +6,7 @@
 #include "report/exact_run.h"
 #include "report/scale_note.h"
 #include "search/campaign/cell_columns.h"
-#include "search/campaign/command_status.h"
+#include "search/campaign/command_results.h"
 #include "search/campaign/jobs.h"
 #include "search/campaign/output_write.h"
 #include "search/campaign/run_summary.h"
@@ -37,7 +37,8 @@ struct table {
     struct group *groups; /* in the order of their first points */
     uint32_t group_count;
     uint64_t of_status[STATUSES];
-    int worst;
+    /* One for the run without the fault, one for each group, and one if there is no point. */
+    struct command_results results;
     char hash[17];
 };
 
@@ -136,17 +137,33 @@ static void add_to_group(struct table *table, const struct sweep_outcome *outcom
     table->groups[table->group_count++] = (struct group){outcome, 1};
 }
 
-/* DESIGN section 5: defect, oracle, failed, wrong input, unknown. */
-static int stronger(int a, int b)
+static void add_result(struct table *table, const struct sweep_outcome *outcome, uint64_t count)
 {
-    static const int order[] = {COMMAND_DEFECT,      COMMAND_ORACLE,  COMMAND_FAILED,
-                                COMMAND_WRONG_INPUT, COMMAND_UNKNOWN, COMMAND_HELD};
-    for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
-        if (a == order[i] || b == order[i]) {
-            return order[i];
-        }
+    struct report_text name = {0}, reason = {0};
+    if (outcome->point == 0) {
+        report_add(&name, "without the fault");
+    } else {
+        report_add(&name, "at point %llu (%s)", (unsigned long long)outcome->point, outcome->what);
     }
-    return COMMAND_DEFECT;
+    report_add(&reason, "%s%s%s", outcome->failed, outcome->actual[0] != 0 ? ": " : "",
+               outcome->actual);
+    const struct verdict_result result = {
+        .kind = VERDICT_RUN, .is_evidence = outcome->point > 0, .seen = count};
+    command_results_require(&table->results, result, outcome->status, name.bytes, reason.bytes);
+}
+
+static void add_results(struct table *table)
+{
+    if (table->count > 0 && table->outcomes[0].point == 0) {
+        add_result(table, &table->outcomes[0], 1);
+    }
+    for (uint32_t i = 0; i < table->group_count; i++) {
+        add_result(table, table->groups[i].first, table->groups[i].count);
+    }
+    if (table->group_count == 0) {
+        command_results_require(&table->results, (struct verdict_result){.kind = VERDICT_SEARCH},
+                                COMMAND_UNKNOWN, "", "the sweep found no point");
+    }
 }
 
 /* Takes the outcomes of all shares. */
@@ -163,13 +180,13 @@ static void sort_out(struct table *table, const char *outcomes, size_t length)
         const struct sweep_outcome *outcome = &table->outcomes[i];
         run_hash_fold(&hash, outcome->point, strtoull(outcome->hash, NULL, 16));
         SIM_ASSERT(outcome->status >= 0 && outcome->status < STATUSES);
-        table->worst = stronger(table->worst, outcome->status);
         if (outcome->point > 0) {
             table->of_status[outcome->status]++;
             add_to_group(table, outcome);
         }
     }
     run_hash_text(&hash, table->hash);
+    add_results(table);
 }
 
 /* ---- the table ---------------------------------------------------------------------------------------------------------------- */
@@ -251,11 +268,11 @@ static void print_head(const struct table *table, FILE *out)
 {
     const struct scenario *scenario = table->command->run->scenario;
     const struct scenario_sweep *sweep = &scenario->sweep;
+    static const char *const headlines[] = {
+        [RUN_PASS] = "PASS", [RUN_FAIL] = "FAIL", [RUN_UNKNOWN] = "UNKNOWN"};
     char figure[REPORT_FIGURE_BYTES], held[REPORT_FIGURE_BYTES];
     terminal_print(out, "%s  %s: %s",
-                   table->worst == COMMAND_HELD      ? "PASS"
-                   : table->worst == COMMAND_UNKNOWN ? "UNKNOWN"
-                                                     : "FAIL",
+                   headlines[verdict_of(&table->results.list)],
                    scenario->name, report_plural(points_of(table), "point", "points", figure));
     terminal_print(out, ", %s", sweep->at);
     if (sweep->kind == SCENARIO_SWEEP_FRAMES) {
@@ -270,6 +287,11 @@ static bool print_table(const void *context, FILE *out)
 {
     const struct table *table = context;
     print_head(table, out);
+    const struct sweep_outcome *control = table->outcomes;
+    if (table->count > 0 && control->status != COMMAND_HELD && control->failed[0] != 0) {
+        terminal_print(out, "without the fault  %s%s%s\n\n", control->failed,
+                       control->actual[0] != 0 ? ": " : "", control->actual);
+    }
     if (table->group_count > 0) {
         print_rows(table, out);
         print_failures(table, out);
@@ -277,7 +299,7 @@ static bool print_table(const void *context, FILE *out)
     }
     const struct scenario *scenario = table->command->run->scenario;
     scale_note_print(out, scale_note_of(scenario), scenario);
-    if (run_auto_is_estimate(table->command->run) && table->worst == COMMAND_UNKNOWN) {
+    if (run_auto_is_estimate(table->command->run) && verdict_of(&table->results.list) == RUN_UNKNOWN) {
         char *command = exact_run_command(table->command->repeat);
         terminal_print(out, "exact   %s\n", command);
         free(command);
@@ -311,6 +333,8 @@ static json_t *json_group(const struct table *table, const struct group *group)
 static bool print_json(const void *context, FILE *out)
 {
     const struct table *table = context;
+    static const char *const verdicts[] = {
+        [RUN_PASS] = "pass", [RUN_FAIL] = "fail", [RUN_UNKNOWN] = "unknown"};
     const struct run_options *run = table->command->run;
     const struct scenario *scenario = run->scenario;
     json_t *groups = json_array();
@@ -321,14 +345,13 @@ static bool print_json(const void *context, FILE *out)
         "{s:i, s:s, s:o, s:s, s:I, s:s, s:s, s:{s:s, s:I, s:I, s:s, s:o}, s:{s:s}}", "schema", 1,
         "orrery", run->version, "scenario", json_output_text(scenario->file), "name",
         scenario->name, "seed", (json_int_t)scenario->seed, "verdict",
-        table->worst == COMMAND_HELD      ? "pass"
-        : table->worst == COMMAND_UNKNOWN ? "unknown"
-                                          : "fail",
+        verdicts[verdict_of(&table->results.list)],
         "run_hash", table->hash, "sweep", "at", scenario->sweep.at, "points",
         (json_int_t)points_of(table), "held", (json_int_t)table->of_status[COMMAND_HELD],
         "without_fault", table->count > 0 ? word_of(table->outcomes[0].status) : "not run",
         "groups", groups, "repeat", "command", table->command->repeat);
     SIM_ASSERT(json != NULL);
+    json_object_set_new(json, "results", verdict_list_json(&table->results.list));
     scale_note_json(json, scale_note_of(scenario), scenario);
     scale_note_json_decider(json, scale_note_of(scenario));
     bool good = json_output_dump(json, out, JSON_INDENT(2)) == 0 && fputc('\n', out) != EOF;
@@ -346,9 +369,11 @@ static bool say(const struct table *table)
     return (command->quiet || standard || output_write("-", print_table, table)) && good;
 }
 
-static int status_of(const struct table *table)
+static void close_table(struct table *table)
 {
-    return points_of(table) == 0 ? stronger(table->worst, COMMAND_UNKNOWN) : table->worst;
+    verdict_list_close(&table->results.list);
+    free(table->outcomes);
+    free(table->groups);
 }
 
 int sweep_command_run(const struct sweep_command *command)
@@ -380,13 +405,12 @@ int sweep_command_run(const struct sweep_command *command)
     } else {
         sort_out(&table, shares.outcomes, shares.length);
         bool written = say(&table);
-        status = status_of(&table);
-        status = written ? status : stronger(status, COMMAND_WRONG_INPUT);
+        status = command_results_status(&table.results);
+        status = written ? status : command_worse(status, COMMAND_WRONG_INPUT);
     }
     sweep_shares_free(&shares);
     run_auto_close(&settled.exact);
-    free(table.outcomes);
-    free(table.groups);
+    close_table(&table);
     return status;
 }
 
@@ -399,7 +423,7 @@ static void say_worst(const struct table *table, char out[RUN_SUMMARY_TEXT_BYTES
     const struct sweep_outcome *first = NULL;
     for (uint64_t i = 0; i < table->count; i++) {
         const struct sweep_outcome *outcome = &table->outcomes[i];
-        if (outcome->status != COMMAND_HELD && outcome->status == table->worst) {
+        if (outcome->status != COMMAND_HELD && outcome->status == table->results.worst) {
             first = first == NULL ? outcome : first;
             more += first != outcome;
         }
@@ -459,9 +483,9 @@ static void write_summary(const struct table *table, int status, FILE *out)
 {
     struct run_summary summary = {
         .status = status,
-        .verdict = status == COMMAND_HELD      ? RUN_PASS
-                   : status == COMMAND_UNKNOWN ? RUN_UNKNOWN
-                                               : RUN_FAIL,
+        .verdict = verdict_of(&table->results.list),
+        .results = table->results.list.items,
+        .result_count = table->results.list.count,
         .seed = table->command->run->scenario->seed,
         .scale = scale_note_of(table->command->run->scenario),
         .downtime_ns = SIM_NEVER,
@@ -502,14 +526,13 @@ int sweep_command_conclude(const struct sweep_command *command, const char *outc
     (void)settle(&settled, command);
     struct table table = {.command = &settled.command};
     sort_out(&table, outcomes, length);
-    int status = status_of(&table);
+    int status = command_results_status(&table.results);
     if (artifacts != NULL && !keep_artifacts(&table, artifacts)) {
-        status = stronger(status, COMMAND_WRONG_INPUT);
+        status = command_worse(status, COMMAND_WRONG_INPUT);
     }
     write_summary(&table, status, out);
     run_auto_close(&settled.exact);
-    free(table.outcomes);
-    free(table.groups);
+    close_table(&table);
     return status;
 }
 

@@ -151,7 +151,8 @@ bool test_baseline_knows(struct test_baseline *baseline, const char *scenario,
     bool knows = false;
     for (size_t i = 0; i < json_array_size(findings); i++) {
         const char *cause = text_at(findings, i, "cause");
-        if (strcmp(text_at(findings, i, "signature"), parts.symptom) == 0 &&
+        const char *symptom = text_at(findings, i, "signature");
+        if ((strcmp(symptom, parts.symptom) == 0 || failure_matches(failure, symptom)) &&
             (cause == NULL || strcmp(cause, parts.cause) == 0 ||
              (cause[0] != '\0' && strcmp(cause, failure->tied_cause) == 0)) &&
             stands_for(baseline, text_at(findings, i, "scenario"), scenario)) {

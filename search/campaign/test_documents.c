@@ -33,6 +33,16 @@ static const char *type_of(const struct test_run *run)
     return "defect";
 }
 
+static void put_obstacles(FILE *out, const struct verdict_list *results)
+{
+    for (uint32_t i = 0; i < results->count; i++) {
+        struct report_text text = {0};
+        verdict_describe(&text, &results->items[i]);
+        junit_text(out, text.bytes);
+        fputs("&#10;", out);
+    }
+}
+
 static void put_case(FILE *out, const struct test_suite *suite, uint32_t index)
 {
     const struct test_run *run = &suite->runs[index];
@@ -61,7 +71,8 @@ static void put_case(FILE *out, const struct test_suite *suite, uint32_t index)
     junit_attribute(out, "message", run->message);
     junit_attribute(out, "type", type_of(run));
     fputc('>', out);
-    junit_text(out, run->report != NULL ? run->report : run->message);
+    put_obstacles(out, &run->results);
+    junit_text(out, run->report != NULL ? run->report : "");
     if (run->said != NULL) {
         fputs("&#10;", out);
         junit_text(out, run->said);
@@ -108,6 +119,32 @@ static void put_suite(FILE *out, const struct test_document *document, uint32_t 
     fputs(JUNIT_CLOSE_SUITE, out);
 }
 
+/* Writes a test suite with an error for each obstacle that is about the command and no run. */
+static void put_command(FILE *out, const struct test_document *document, uint32_t id)
+{
+    const struct verdict_list *results = document->results;
+    struct junit_counts counts = {0};
+    for (uint32_t i = 0; i < results->count; i++) {
+        counts.errors += results->items[i].kind == VERDICT_COMMAND;
+    }
+    counts.tests = counts.errors;
+    if (counts.tests == 0) {
+        return;
+    }
+    junit_open_suite(out, id, "orrery test", (time_t)document->began, &counts);
+    for (uint32_t i = 0; i < results->count; i++) {
+        if (results->items[i].kind == VERDICT_COMMAND) {
+            struct report_text text = {0};
+            verdict_describe(&text, &results->items[i]);
+            junit_open_case(out, "orrery", results->items[i].reason, 0);
+            fputs("><error", out);
+            junit_attribute(out, "message", text.bytes);
+            fputs(" type=\"unknown\"/></testcase>\n", out);
+        }
+    }
+    fputs(JUNIT_CLOSE_SUITE, out);
+}
+
 static bool print_junit(const void *context, FILE *out)
 {
     const struct test_document *document = context;
@@ -120,6 +157,7 @@ static bool print_junit(const void *context, FILE *out)
         }
         put_suite(out, document, first, end, id++);
     }
+    put_command(out, document, id);
     return fputs(JUNIT_CLOSE, out) >= 0;
 }
 
@@ -158,6 +196,7 @@ static json_t *run_json(const struct test_suite *suite, uint32_t index)
     json_object_set_new(object, "failed_by", json_string(run->failed_by));
     json_object_set_new(object, "message",
                         json_output_text(run->message != NULL ? run->message : ""));
+    json_object_set_new(object, "results", verdict_list_json(&run->results));
     if (run->has_hash) {
         json_object_set_new(object, "run_hash", json_string(run->hash));
         json_object_set_new(object, "draws", json_integer((json_int_t)run->draws));
@@ -210,7 +249,10 @@ static bool print_json(const void *context, FILE *out)
             REPORT_SCHEMA, ORRERY_VERSION, document->status, suite->options.shard + 1,
             suite->options.shard_count, (unsigned long long)seeds_skipped, document->wall_seconds);
     put_runs(suite, out);
-    fputs("\n]", out);
+    fputs("\n],\n\"results\": ", out);
+    json_t *results = verdict_list_json(document->results);
+    json_output_dump(results, out, JSON_INDENT(1));
+    json_decref(results);
     if (document->baseline != NULL) {
         json_t *moved = test_baseline_moved(document->baseline);
         fputs(",\n\"moved\": ", out);

@@ -65,8 +65,11 @@ static struct sum sum_of(const struct test_suite *suite, uint32_t item)
         sum.bad += run->outcome != TEST_PASSED && run->outcome != TEST_SKIPPED;
         sum.cpu_seconds += run->cpu_seconds;
         sum.wall_seconds += run->wall_seconds;
-        if (strength[run->outcome] > strength[sum.outcome] ||
-            (run->outcome == TEST_FAILED && !run->known && suite->runs[sum.worst].known)) {
+        const bool is_obstacle = strength[run->outcome] > strength[TEST_SKIPPED] && !run->known;
+        const bool has_obstacle =
+            strength[sum.outcome] > strength[TEST_SKIPPED] && !suite->runs[sum.worst].known;
+        if (is_obstacle != has_obstacle ? is_obstacle
+                                        : strength[run->outcome] > strength[sum.outcome]) {
             sum.outcome = run->outcome;
             sum.worst = r;
         }
@@ -110,6 +113,16 @@ static void note_of(const struct test_suite *suite, uint32_t item, const struct 
     }
 }
 
+/* Prints the run's results, if it has more than the one that its message tells of. */
+static void print_results(FILE *out, const struct test_run *run)
+{
+    for (uint32_t i = 0; i < run->results.count && run->results.count > 1 && !run->known; i++) {
+        struct report_text text = {0};
+        verdict_describe(&text, &run->results.items[i]);
+        terminal_print(out, "         %s\n", text.bytes);
+    }
+}
+
 static void print_line(struct test_print *print, const struct test_suite *suite, uint32_t item)
 {
     struct report_text note = {.length = 0};
@@ -121,6 +134,7 @@ static void print_line(struct test_print *print, const struct test_suite *suite,
         fprintf(print->out, "  (%.2f s, CPU %.2f s)", sum.wall_seconds, sum.cpu_seconds);
     }
     fputc('\n', print->out);
+    print_results(print->out, &suite->runs[sum.worst]);
 }
 
 /* ---- TAP ------------------------------------------------------------------------------------------------------------------------ */
@@ -142,13 +156,29 @@ static void print_escaped(FILE *out, const char *text)
 }
 
 /* A double-quoted scalar of YAML: what JSON has is in it. */
-static void print_quoted(FILE *out, const char *key, const char *text)
+static void print_scalar(FILE *out, const char *text)
 {
     json_t *string = json_output_text(text);
-    fprintf(out, "  %s: ", key);
     (void)json_output_print(string, out, JSON_ENCODE_ANY);
     fputc('\n', out);
     json_decref(string);
+}
+
+static void print_quoted(FILE *out, const char *key, const char *text)
+{
+    fprintf(out, "  %s: ", key);
+    print_scalar(out, text);
+}
+
+static void print_result_list(FILE *out, const struct verdict_list *results)
+{
+    fputs("  results:\n", out);
+    for (uint32_t i = 0; i < results->count; i++) {
+        struct report_text text = {0};
+        verdict_describe(&text, &results->items[i]);
+        fputs("    - ", out);
+        print_scalar(out, text.bytes);
+    }
 }
 
 static void print_points(struct test_print *print, const struct test_suite *suite, uint32_t item)
@@ -175,6 +205,7 @@ static void print_points(struct test_print *print, const struct test_suite *suit
             if (run->artifacts != NULL) {
                 print_quoted(print->out, "artifacts", run->artifacts);
             }
+            print_result_list(print->out, &run->results);
             fputs("  ...\n", print->out);
             free(repeat);
         }
@@ -280,7 +311,11 @@ static bool is_alike(const struct test_run *a, const struct test_run *b)
 {
     const char *end = a->message != NULL ? strstr(a->message, REPORT_BUT_IT_WAS) : NULL;
     size_t length = end != NULL ? (size_t)(end - a->message) : 0;
-    return a->outcome == TEST_FAILED && b->outcome == TEST_FAILED && length > 0 &&
+    bool is_same = a->results.count == b->results.count;
+    for (uint32_t i = 0; i < a->results.count && is_same; i++) {
+        is_same = strcmp(a->results.items[i].name, b->results.items[i].name) == 0;
+    }
+    return is_same && a->outcome == TEST_FAILED && b->outcome == TEST_FAILED && length > 0 &&
            b->message != NULL &&
            strncmp(a->message, b->message, length + strlen(REPORT_BUT_IT_WAS)) == 0;
 }
@@ -378,9 +413,31 @@ static void print_sum(const struct test_print *print, const struct test_suite *s
             wall_clock_seconds() - print->began, cpu_seconds);
 }
 
-void test_print_end(struct test_print *print, const struct test_suite *suite, int signal_number)
+/* Prints each obstacle that is about the command and no run; in TAP, as a test point. */
+static void print_command_results(struct test_print *print, const struct verdict_list *results)
+{
+    for (uint32_t i = 0; i < results->count; i++) {
+        struct report_text text = {0};
+        if (results->items[i].kind != VERDICT_COMMAND) {
+            continue;
+        }
+        verdict_describe(&text, &results->items[i]);
+        if (print->tap) {
+            fprintf(print->out, "not ok %u - ", ++print->points);
+            print_escaped(print->out, text.bytes);
+            fputc('\n', print->out);
+        } else {
+            print_word(print, TEST_UNKNOWN);
+            terminal_print(print->out, "%s\n", text.bytes);
+        }
+    }
+}
+
+void test_print_end(struct test_print *print, const struct test_suite *suite,
+                    const struct verdict_list *results, int signal_number)
 {
     erase_progress(print);
+    print_command_results(print, results);
     if (print->tap) {
         if (signal_number != 0) {
             fputs("Bail out! stopped by a signal\n", print->out);

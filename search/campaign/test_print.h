@@ -32,7 +32,8 @@ void test_print_begin(struct test_print *print, const struct test_suite *suite);
 /* For test_suite_options, with `context` the test_print. */
 void test_print_item(void *context, struct test_suite *suite, uint32_t item);
 void test_print_progress(void *context, struct test_suite *suite);
-/* Failures and the sum, or the plan. `signal_number` 0 where it came to its end. */
-void test_print_end(struct test_print *print, const struct test_suite *suite, int signal_number);
+/* Failures and the sum, or the plan. `results` are those of the suite. `signal_number` 0 where it came to its end. */
+void test_print_end(struct test_print *print, const struct test_suite *suite,
+                    const struct verdict_list *results, int signal_number);
 
 #endif

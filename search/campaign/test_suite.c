@@ -291,6 +291,88 @@ static void take_crash(struct test_suite *suite, struct test_run *run,
     snprintf(run->failed_by, sizeof run->failed_by, "service");
 }
 
+static bool is_failure_of(const struct failure *failure, enum verdict_kind kind, const char *name)
+{
+    return failure->kind == kind && strcmp(failure->name, name) == 0;
+}
+
+/* Gives the result of one failure its state. A further failure of one result, such as a second
+ * assertion, becomes a result of its own. */
+static void note_failure(struct test_run *run, const struct run_summary *summary, uint32_t index,
+                         enum verdict_state state)
+{
+    const struct failure failure = run_summary_failure(summary, index);
+    for (uint32_t i = 0; i < index; i++) {
+        const struct failure earlier = run_summary_failure(summary, i);
+        if (is_failure_of(&failure, earlier.kind, earlier.name)) {
+            const struct verdict_result own = {
+                .kind = VERDICT_FINDING, .state = state, .is_required = true, .seen = 1};
+            verdict_add(&run->results, own, "", failure.message);
+            return;
+        }
+    }
+    for (uint32_t i = 0; i < run->results.count; i++) {
+        struct verdict_result *each = &run->results.items[i];
+        if (each->state == VERDICT_FAILED && is_failure_of(&failure, each->kind, each->name)) {
+            each->state = state;
+        }
+    }
+}
+
+/* Makes a run whose failures are all known a known one, or UNKNOWN if something was not judged. */
+static void accept_failures(struct test_run *run, const struct run_summary *summary)
+{
+    for (uint32_t i = 0; i < run->results.count; i++) {
+        if (run->results.items[i].state == VERDICT_FAILED) {
+            run->results.items[i].state = VERDICT_KNOWN;
+        }
+    }
+    const struct verdict_result *decider = verdict_decider(&run->results);
+    struct report_text text = {0};
+    run->known = decider == NULL;
+    if (run->known) {
+        report_add(&text, "known: %s", summary->message);
+    } else {
+        verdict_describe(&text, decider);
+        run->status = COMMAND_UNKNOWN;
+        run->outcome = TEST_UNKNOWN;
+        run->failed_by[0] = 0;
+    }
+    run->message = print_text("%s", text.bytes);
+}
+
+/* Keeps the obstacles of a run that has not passed, matches each of its failures to the baseline, and
+ * sets its message. If some failures are known, the first new one decides. */
+static void take_obstacles(struct test_suite *suite, struct test_run *run,
+                           const struct run_summary *summary)
+{
+    uint32_t known = 0, first_new = SIM_NONE;
+    for (uint32_t i = 0; i < summary->result_count; i++) {
+        const struct verdict_result result = run_summary_result(summary, i);
+        if (verdict_is_obstacle(&result)) {
+            verdict_add(&run->results, result, result.name, result.reason);
+        }
+    }
+    for (uint32_t i = 0; i < summary->failure_count; i++) {
+        const struct failure failure = run_summary_failure(summary, i);
+        const bool is_known =
+            test_baseline_knows(suite->options.baseline, suite->items[run->item].name, &failure);
+        note_failure(run, summary, i, is_known ? VERDICT_KNOWN : VERDICT_FAILED);
+        known += is_known;
+        first_new = is_known || first_new != SIM_NONE ? first_new : i;
+    }
+    if (known == 0) {
+        run->message = print_text("%s", summary->message);
+    } else if (first_new == SIM_NONE) {
+        accept_failures(run, summary);
+    } else {
+        const struct failure failure = run_summary_failure(summary, first_new);
+        run->message = print_text("%s", failure.message);
+        run->status = failure.status;
+        snprintf(run->failed_by, sizeof run->failed_by, "%s", verdict_kind_words[failure.kind]);
+    }
+}
+
 /* A run that passes by itself fails if one of its metrics has moved too far. */
 static void hold_against_baseline(struct test_suite *suite, struct test_run *run)
 {
@@ -309,6 +391,16 @@ static void hold_against_baseline(struct test_suite *suite, struct test_run *run
     snprintf(run->failed_by, sizeof run->failed_by, "tolerance");
 }
 
+/* Gives a run the result of its message, for a crash, a limit or a tolerance. */
+static void explain_by_message(struct test_run *run)
+{
+    const struct verdict_result result = {
+        .kind = VERDICT_RUN,
+        .state = run->known ? VERDICT_KNOWN : command_results_state(run->status),
+        .is_required = true};
+    verdict_add(&run->results, result, "", run->message);
+}
+
 static void take_run(struct test_suite *suite, struct test_run *run, const struct job_end *end)
 {
     struct run_summary summary;
@@ -317,6 +409,7 @@ static void take_run(struct test_suite *suite, struct test_run *run, const struc
     /* What a job can end with by itself; a sanitizer, a signal or an odd status is a defect. */
     bool proper = whole ? end->status == summary.status : end->status == COMMAND_WRONG_INPUT;
     run->done = true;
+    run->was_interrupted = end->interrupted;
     run->cpu_seconds = end->cpu_seconds;
     run->wall_seconds = end->wall_seconds;
     run->status = end->timed_out ? COMMAND_UNKNOWN : proper ? end->status : COMMAND_DEFECT;
@@ -346,15 +439,17 @@ static void take_run(struct test_suite *suite, struct test_run *run, const struc
     if (!whole && !end->timed_out && service_crash_read(end->said, &crash)) {
         take_crash(suite, run, &crash);
     } else if (run->outcome != TEST_PASSED && run->outcome != TEST_SKIPPED) {
-        run->known = run->outcome == TEST_FAILED &&
-                     test_baseline_knows(suite->options.baseline, suite->items[run->item].name,
-                                         &summary.failure);
-        run->message = whole && proper && summary.message[0] != 0
-                           ? print_text("%s%s", run->known ? "known: " : "", summary.message)
-                           : why_ended(suite, end);
+        if (whole && proper && summary.message[0] != 0) {
+            take_obstacles(suite, run, &summary);
+        } else {
+            run->message = why_ended(suite, end);
+        }
         run->report = whole && summary.report_length > 0 ? print_text("%s", summary.report) : NULL;
     }
     hold_against_baseline(suite, run);
+    if (run->message != NULL && run->results.count == 0) {
+        explain_by_message(run);
+    }
     suite->runs_bad += run->outcome != TEST_PASSED && run->outcome != TEST_SKIPPED;
     suite->runs_done++;
 }
@@ -388,7 +483,8 @@ static void take_repeat(struct test_run *run, const struct job_end *end)
         run->outcome = TEST_DEFECT;
         free(run->message);
         run->message = note;
-    } else if (whole && summary.status != run->status) {
+        explain_by_message(run);
+    } else if (whole && summary.status != run->status && end->said[0] != 0) {
         /* The outcome stands; what could not be written is said. */
         free(run->said);
         run->said = print_text("%s", end->said);
@@ -715,15 +811,56 @@ int test_suite_run(struct test_suite *suite)
     return signal_number;
 }
 
-int test_suite_status(const struct test_suite *suite)
+/* Appends the result of a run that has not passed. */
+static void add_result(struct command_results *results, const struct test_suite *suite,
+                       uint32_t index)
 {
-    int status = COMMAND_HELD;
-    for (uint32_t i = 0; i < suite->run_count; i++) {
-        if (suite->runs[i].done && !suite->runs[i].known) {
-            status = command_worse(status, suite->runs[i].status);
+    const struct test_run *run = &suite->runs[index];
+    struct verdict_result result = {.kind = VERDICT_RUN, .is_evidence = true, .seen = run->done};
+    char *name = test_suite_run_name(suite, index);
+    if (run->known) {
+        result.state = VERDICT_KNOWN;
+        result.is_required = true;
+        verdict_add(&results->list, result, name, run->message);
+    } else {
+        command_results_require(results, result, run->done ? run->status : COMMAND_UNKNOWN, name,
+                                run->done ? run->message : "it was not run");
+    }
+    free(name);
+}
+
+struct command_results test_suite_results(const struct test_suite *suite, int signal_number)
+{
+    struct command_results results = {0};
+    const struct verdict_result whole = {.kind = VERDICT_COMMAND};
+    bool is_signal_told = false;
+    struct verdict_result passed = {.kind = VERDICT_RUN, .is_evidence = true};
+    for (uint32_t item = 0; item < suite->item_count; item++) {
+        for (uint32_t r = test_suite_first(suite, item); r != SIM_NONE;
+             r = test_suite_next(suite, r)) {
+            const struct test_run *run = &suite->runs[r];
+            is_signal_told |= run->was_interrupted;
+            if (run->done && run->outcome == TEST_PASSED) {
+                passed.seen++;
+            } else if (!run->done || run->outcome != TEST_SKIPPED) {
+                add_result(&results, suite, r);
+            }
         }
     }
-    return status;
+    if (passed.seen > 0) {
+        command_results_require(&results, passed, COMMAND_HELD, "series", "");
+    }
+    if (signal_number != 0 && !is_signal_told) {
+        command_results_require(&results, whole, COMMAND_UNKNOWN, "", "a signal stopped it");
+    } else if (results.list.count == 0 && suite->other_shards > 0) {
+        command_results_require(&results,
+                                (struct verdict_result){.kind = VERDICT_SHARD, .is_evidence = true},
+                                COMMAND_HELD, "", "the other shards have all scenarios");
+    } else if (results.list.count == 0) {
+        command_results_require(&results, whole, COMMAND_UNKNOWN, "",
+                                "none of the files is a scenario of its own");
+    }
+    return results;
 }
 
 void test_suite_free(struct test_suite *suite)
@@ -731,6 +868,7 @@ void test_suite_free(struct test_suite *suite)
     for (uint32_t i = 0; i < suite->run_count; i++) {
         struct test_run *run = &suite->runs[i];
         free(run->message);
+        verdict_list_close(&run->results);
         free(run->report);
         free(run->said);
         free(run->artifacts);

@@ -18,6 +18,7 @@
 
 #include "language/load/cells.h"
 #include "report/scale_note.h"
+#include "search/campaign/command_results.h"
 #include "search/campaign/run_summary.h"
 #include "search/campaign/scenario_files.h"
 
@@ -47,7 +48,10 @@ struct test_run {
     bool done;
     int status; /* command_status */
     enum test_outcome outcome;
-    bool known; /* it failed in a way that the baseline lists */
+    bool known; /* The baseline lists all its failures, and everything else was judged. */
+    /* Its results that are obstacles or known. A suite has too many runs to keep the others. */
+    struct verdict_list results;
+    bool was_interrupted; /* by a signal */
     bool has_hash;
     char hash[17];
     struct scale_note scale;
@@ -136,7 +140,8 @@ json_t *test_suite_metrics(const struct test_suite *suite, uint32_t run);
 char *test_suite_run_name(const struct test_suite *suite, uint32_t run);
 /* The command that repeats a run; the caller frees it. */
 char *test_suite_repeat(const struct test_suite *suite, uint32_t run);
-/* The strongest exit status of all runs that are done: DESIGN section 5. */
-int test_suite_status(const struct test_suite *suite);
+/* Returns the results of the suite: one for all runs that passed, one for each other run, and one if
+ * nothing was judged or a signal has stopped it between two runs. The caller closes their list. */
+struct command_results test_suite_results(const struct test_suite *suite, int signal_number);
 
 #endif

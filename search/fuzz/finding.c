@@ -19,6 +19,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+/* So many assertions that differ only in names and numbers are findings of their own. Any others
+ * share one, because a program may put a value into each message. */
+#define ALIKE_ASSERTIONS_MAX 8U
+
 /* Returns whether this campaign already uses the folder for a finding or for unjudged plans. */
 static bool is_folder_in_use(const struct fuzz *fuzz, const char *folder)
 {
@@ -143,27 +147,95 @@ struct fuzz_finding **finding_link(struct fuzz_subject *subject, const char *sig
     return link;
 }
 
-const struct fuzz_finding *finding_record(struct fuzz *fuzz, struct fuzz_subject *subject,
-                                          uint64_t plan, const struct trial *trial)
+const struct fuzz_finding *finding_named(const struct fuzz_subject *subject, const char *signature)
 {
-    const char *signature = trial->verdict.failure.signature;
-    struct fuzz_finding **link = finding_link(subject, signature);
-    if (*link != NULL) {
-        (*link)->count++;
-        return *link;
+    const struct fuzz_finding *finding = subject->findings;
+    while (finding != NULL && strcmp(finding->verdict.failure.signature, signature) != 0) {
+        finding = finding->next;
     }
+    return finding;
+}
+
+void finding_add_precursor(struct fuzz *fuzz, struct fuzz_finding *finding, const char *signature,
+                           uint64_t count)
+{
+    struct fuzz_precursor **link = &finding->precursors;
+    while (*link != NULL && strcmp((*link)->signature, signature) != 0) {
+        link = &(*link)->next;
+    }
+    if (*link == NULL) {
+        *link = arena_alloc(&fuzz->arena, sizeof **link);
+        (*link)->signature = arena_copy(&fuzz->arena, signature, strlen(signature));
+    }
+    (*link)->count += count;
+}
+
+/* Returns the finding of the precursor if it came first in every plan of `finding` and could lead
+ * it, and otherwise NULL. */
+static const struct fuzz_finding *constant_precursor(const struct fuzz_subject *subject,
+                                                     const struct fuzz_finding *finding,
+                                                     const struct fuzz_precursor *precursor)
+{
+    const struct fuzz_finding *earlier =
+        precursor->count >= finding->count ? finding_named(subject, precursor->signature) : NULL;
+    return earlier != NULL && (finding->known || !earlier->known) ? earlier : NULL;
+}
+
+static bool follows_any(const struct fuzz_subject *subject, const struct fuzz_finding *finding)
+{
+    for (const struct fuzz_precursor *each = finding->precursors; each != NULL; each = each->next) {
+        if (constant_precursor(subject, finding, each) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct fuzz_finding *finding_leader(const struct fuzz_subject *subject,
+                                          const struct fuzz_finding *finding)
+{
+    for (const struct fuzz_precursor *each = finding->precursors; each != NULL; each = each->next) {
+        const struct fuzz_finding *earlier = constant_precursor(subject, finding, each);
+        if (earlier != NULL && !follows_any(subject, earlier)) {
+            return earlier;
+        }
+    }
+    return NULL;
+}
+
+/* Gives a new assertion its general signature if the subject has too many like it. */
+static void limit_alike(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                        struct failure *failure)
+{
+    uint32_t alike = 0;
+    for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
+        alike += failure_matches(&each->verdict.failure, failure->general_signature);
+    }
+    if (alike >= ALIKE_ASSERTIONS_MAX && finding_named(subject, failure->signature) == NULL &&
+        !test_baseline_knows(fuzz->options.baseline, subject->name, failure)) {
+        failure_sign(failure, failure->general_signature, "");
+        failure->general_signature[0] = '\0';
+    }
+}
+
+/* Appends a finding for one failure of the trial, which `verdict` has, and writes its plan.yaml. */
+static struct fuzz_finding *add_finding(struct fuzz *fuzz, struct fuzz_subject *subject,
+                                        uint64_t plan, const struct trial *trial,
+                                        const struct trial_verdict *verdict)
+{
+    struct fuzz_finding **link = finding_link(subject, verdict->failure.signature);
     struct fuzz_finding *finding = *link = arena_alloc(&fuzz->arena, sizeof *finding);
     *finding = (struct fuzz_finding){
-        .verdict = trial->verdict,
+        .verdict = *verdict,
         .plan = plan,
         .seed = subject->rules.seed,
         .picks = trial->plan.picks,
+        .last_plan = plan,
         .count = 1,
         .faults = trial->plan.count,
         .injected = trial->plan.count + trial->plan.ending_items,
         .has_causes = subject->rules.has_servers,
-        .known =
-            test_baseline_knows(fuzz->options.baseline, subject->name, &trial->verdict.failure),
+        .known = test_baseline_knows(fuzz->options.baseline, subject->name, &verdict->failure),
     };
     if (trial->text == NULL) {
         set_file(fuzz, finding,
@@ -178,6 +250,46 @@ const struct fuzz_finding *finding_record(struct fuzz *fuzz, struct fuzz_subject
         make_folder(fuzz, subject, arena_print(&fuzz->arena, "plan%" PRIu64, plan), finding->text);
     write_scenario(fuzz, finding, "plan.yaml");
     return finding;
+}
+
+/* Notes the failures before `cursor` in the trial as precursors of the finding. What also fails
+ * without faults says nothing about a plan. */
+static void add_precursors(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                           struct fuzz_finding *finding, const struct trial *trial, uint32_t cursor)
+{
+    struct trial_verdict verdict;
+    for (uint32_t at = 0; trial_next_failure(trial, &at, &verdict) && at < cursor;) {
+        const struct fuzz_finding *earlier = finding_named(subject, verdict.failure.signature);
+        if (earlier != NULL && (earlier->plan > 0 || finding->last_plan == 0)) {
+            finding_add_precursor(fuzz, finding, verdict.failure.signature, 1);
+        }
+    }
+}
+
+struct finding_news finding_record(struct fuzz *fuzz, struct fuzz_subject *subject, uint64_t plan,
+                                   const struct trial *trial)
+{
+    struct finding_news news = {0};
+    struct trial_verdict verdict;
+    for (uint32_t cursor = 0; trial_next_failure(trial, &cursor, &verdict);) {
+        limit_alike(fuzz, subject, &verdict.failure);
+        struct fuzz_finding *finding = *finding_link(subject, verdict.failure.signature);
+        const bool is_counted = finding != NULL && finding->last_plan == plan;
+        if (finding == NULL) {
+            finding = add_finding(fuzz, subject, plan, trial, &verdict);
+            news.has_first = true;
+        } else if (!is_counted && finding->last_plan == 0) {
+            finding->precursors = NULL; /* The first plan replaces the run without faults. */
+        } else if (!is_counted) {
+            finding->count++;
+        }
+        finding->last_plan = plan;
+        if (!is_counted) {
+            add_precursors(fuzz, subject, finding, trial, cursor);
+        }
+        news.has_unknown |= !finding->known;
+    }
+    return news;
 }
 
 void finding_keep_unjudged(struct fuzz *fuzz, struct fuzz_subject *subject, const char *kind,
@@ -232,7 +344,11 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
                         result->difference, result->passing);
         write_passing(fuzz, finding, text);
     }
+    const struct failure found = finding->verdict.failure;
     finding->verdict = result->verdict;
+    memcpy(finding->verdict.failure.signature, found.signature, sizeof found.signature);
+    memcpy(finding->verdict.failure.general_signature, found.general_signature,
+           sizeof found.general_signature);
     finding->faults = finding->injected = sketch->injected;
     for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
         if (yaml_tree_get(item, "checkup") != NULL || yaml_tree_get(item, "stop") != NULL) {
@@ -245,18 +361,39 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
     write_scenario(fuzz, finding, "minimal.yaml");
 }
 
+/* A run that looks for the failure of a finding. */
+struct rerun {
+    const struct fuzz_finding *finding;
+    bool has_failure;
+    struct trial_verdict verdict; /* The verdict for that failure, if the run has it. */
+};
+
+static bool look_for_failure(void *context, uint32_t index, const struct trial *trial)
+{
+    (void)index;
+    struct rerun *rerun = context;
+    rerun->has_failure =
+        trial_find_failure(trial, rerun->finding->verdict.failure.signature, &rerun->verdict);
+    return true;
+}
+
 /* Runs the sketch from time 0, which writes its recording, reports and log into the finding's
  * folder. `verdict` is that of the same scenario, and gets the time at which the failure began. */
 static void record_run(struct fuzz *fuzz, const struct fuzz_subject *subject,
                        struct fuzz_finding *finding, struct sketch *sketch,
                        struct trial_verdict *verdict)
 {
-    struct trial_batch recorded = {
-        .sketch = sketch, .count = 1, .artifacts = finding->folder, .repeat = finding->repeat};
+    struct rerun found = {.finding = finding};
+    struct trial_batch recorded = {.sketch = sketch,
+                                   .count = 1,
+                                   .done = look_for_failure,
+                                   .context = &found,
+                                   .artifacts = finding->folder,
+                                   .repeat = finding->repeat};
     booted_close(&fuzz->runner);
     const struct trial_verdict rerun = trial_run(&fuzz->runner, &recorded);
-    if (rerun.onset > 0 && verdict->failure.at == SIM_NEVER) {
-        verdict->failure.at = rerun.onset;
+    if (found.has_failure && found.verdict.failure.onset > 0 && verdict->failure.at == SIM_NEVER) {
+        verdict->failure.at = found.verdict.failure.onset;
     }
     if (subject->rules.has_servers && rerun.simulated_ns > 0 &&
         rerun.run_hash != verdict->run_hash) {
@@ -313,11 +450,13 @@ void finding_confirm(struct fuzz *fuzz, const struct fuzz_subject *subject,
     sketch_set(&sketch, "scale", "1");
     booted_close(&fuzz->runner);
     fuzz->runner.cpu_limit = subject->cpu_limit * (double)subject->scale.divisor;
-    struct trial_verdict verdict =
-        trial_run(&fuzz->runner, &(struct trial_batch){.sketch = &sketch, .count = 1});
+    struct rerun found = {.finding = finding};
+    const struct trial_batch batch = {
+        .sketch = &sketch, .count = 1, .done = look_for_failure, .context = &found};
+    const struct trial_verdict verdict = trial_run(&fuzz->runner, &batch);
     fuzz->runner.cpu_limit = subject->cpu_limit;
     sketch_close(&sketch);
-    if (strcmp(verdict.failure.signature, finding->verdict.failure.signature) == 0) {
+    if (found.has_failure) {
         finding->full_size = "confirmed";
     } else if (trial_failed(&verdict)) {
         finding->full_size =

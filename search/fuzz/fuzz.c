@@ -1,4 +1,4 @@
-/* search/fuzz/fuzz.c - loads the scenarios of a campaign, and gives its exit status. */
+/* search/fuzz/fuzz.c - loads the scenarios of a campaign, and resumes one. */
 #include "search/fuzz/fuzz.h"
 
 #include "base/terminal.h"
@@ -8,7 +8,6 @@
 #include "language/scenario_images.h"
 #include "language/scenario_vms.h"
 #include "report/scale_note.h"
-#include "search/campaign/command_status.h"
 #include "search/campaign/scenario_name.h"
 #include "search/campaign/test_child.h"
 #include "search/fuzz/fuzz_templates.h"
@@ -188,6 +187,11 @@ uint64_t fuzz_series_plan(const struct fuzz_series *series, uint64_t index)
     return series->after + series->shard + 1 + (index * series->shard_count);
 }
 
+bool fuzz_series_has_same_plans(const struct fuzz_series *a, const struct fuzz_series *b)
+{
+    return a->seed == b->seed && strcmp(a->options, b->options) == 0;
+}
+
 uint64_t fuzz_series_end(const struct fuzz_series *series)
 {
     return series->after + (series->count * series->shard_count);
@@ -232,44 +236,34 @@ void fuzz_resume(struct fuzz *fuzz, struct fuzz *earlier, bool in_place)
     }
 }
 
+void fuzz_name_unjudged(struct fuzz *fuzz, struct fuzz_subject *subject, struct fuzz_unjudged plan)
+{
+    struct fuzz_unjudged *named = subject->unjudged;
+    uint32_t index = 0;
+    while (index < subject->unjudged_count &&
+           (named[index].seed != plan.seed ? named[index].seed < plan.seed
+                                           : named[index].plan < plan.plan)) {
+        index++;
+    }
+    if (index < FUZZ_UNJUDGED_NAMED) {
+        subject->unjudged_count = MIN(subject->unjudged_count + 1, FUZZ_UNJUDGED_NAMED);
+        memmove(named + index + 1, named + index,
+                (subject->unjudged_count - index - 1) * sizeof *named);
+        plan.reason = copy_text(fuzz, plan.reason);
+        named[index] = plan;
+    }
+}
+
 void fuzz_close(struct fuzz *fuzz)
 {
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
         sketch_close(&subject->sketch);
         coverage_close(&subject->coverage);
+        verdict_list_close(&subject->shards);
         if (subject->next == NULL || subject->next->worlds.cells != subject->worlds.cells) {
             scenario_cells_free(subject->worlds.cells);
         }
     }
     coverage_close(&fuzz->coverage);
     arena_close(&fuzz->arena);
-}
-
-/* Returns whether the subject cannot count as passed, even if it has no finding. */
-static bool is_inconclusive(const struct fuzz_subject *subject)
-{
-    if (subject->out_of_time || subject->unsupported > 0) {
-        return true;
-    }
-    return subject->plans > 0 && (subject->faults == 0 || subject->unknown == subject->plans);
-}
-
-int fuzz_subject_status(const struct fuzz_subject *subject)
-{
-    int status = is_inconclusive(subject) ? COMMAND_UNKNOWN : COMMAND_HELD;
-    for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
-        status = command_worse(status, each->known ? COMMAND_HELD : each->verdict.status);
-    }
-    return status;
-}
-
-int fuzz_status(const struct fuzz *fuzz)
-{
-    int status = fuzz->write_failed ? COMMAND_WRONG_INPUT : COMMAND_HELD;
-    status = command_worse(status,
-                           fuzz->incomplete || fuzz->unfinished ? COMMAND_UNKNOWN : COMMAND_HELD);
-    for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
-        status = command_worse(status, fuzz_subject_status(each));
-    }
-    return *fuzz->runner.signal != 0 ? COMMAND_SIGNAL_BASE + *fuzz->runner.signal : status;
 }

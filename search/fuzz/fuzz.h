@@ -11,7 +11,10 @@
  *      before it starts, so no plan depends on the number of jobs. Each shard mutates its plans
  *      independently.
  *  Z5. With `save`, the results so far are saved at the start, at each new finding, every few
- *      seconds, and before guests boot in the campaign's own process. */
+ *      seconds, and before guests boot in the campaign's own process.
+ *  Z6. Each failure of a plan (failure.h) counts for a finding of its own.
+ *  Z7. A scenario that fails without faults is searched if the baseline knows all those failures.
+ *      They then do not steer the search. */
 #ifndef ORRERY_SEARCH_FUZZ_H
 #define ORRERY_SEARCH_FUZZ_H
 
@@ -22,12 +25,23 @@
 #include "search/fuzz/fuzz_status_line.h"
 #include "search/fuzz/trials/trial.h"
 
+#define FUZZ_UNJUDGED_NAMED 20U /* So many plans of a subject that were not judged are named. */
+
+/* A failure that came before a finding's own failure in some of its plans. */
+struct fuzz_precursor {
+    struct fuzz_precursor *next;
+    const char *signature;
+    uint64_t count; /* The number of those plans. */
+};
+
 /* One way in which a scenario fails. */
 struct fuzz_finding {
     struct fuzz_finding *next;
     struct trial_verdict verdict; /* The verdict of running `file`. */
-    uint64_t plan; /* The first plan that failed this way; 0 is the run without faults. */
-    uint64_t seed; /* The seed of that plan's campaign. */
+    uint64_t plan;      /* The first plan that failed this way; 0 is the run without faults. */
+    uint64_t seed;      /* The seed of that plan's campaign. */
+    uint64_t last_plan; /* The last plan that is in `count`. */
+    struct fuzz_precursor *precursors;
     struct world_picks picks;
     uint64_t count;        /* The number of plans that failed this way. */
     const char *folder;    /* The finding's folder, or NULL if nothing was written. */
@@ -54,7 +68,19 @@ struct fuzz_series {
     const char *options; /* All other options that the plans depend on, as text. */
     const char *source;  /* The file that the series was read from, or NULL. */
     bool merged;         /* `source` was itself the result of a merge. */
-    bool unfinished;     /* That file was saved while its search was running. */
+    bool unfinished;     /* The search that wrote `source` was running, or a signal stopped it. */
+    bool was_unfinished; /* It was unfinished when it was merged into `source`. */
+};
+
+/* A plan that was not judged. */
+struct fuzz_unjudged {
+    uint64_t seed, plan;
+    const char *reason;
+};
+
+struct fuzz_symptom {
+    const struct fuzz_symptom *next;
+    const char *signature;
 };
 
 /* A scenario, or one cell of a scenario that varies. */
@@ -70,6 +96,13 @@ struct fuzz_subject {
     struct fuzz_series *tried;
     struct coverage coverage;
     uint64_t plans, mutated, failed, unknown, faults;
+    uint64_t partly_judged; /* Plans that failed, and in which something else was not judged. */
+    struct fuzz_unjudged unjudged[FUZZ_UNJUDGED_NAMED]; /* The lowest plans, in order. */
+    uint32_t unjudged_count;
+    /* Why the run without faults was not judged; "" if it was, and NULL until it has ended. */
+    const char *control_doubt;
+    const struct fuzz_symptom *control_failures; /* The failures of that run (Z7). */
+    struct verdict_list shards;                  /* The result of each shard in a merge. */
     uint64_t unsupported; /* Plans whose script used an unsupported feature. */
     uint64_t ended_early; /* Plans that ended before their recovery time was over. */
     /* The number of plans that ran without the scenario's expectations. */
@@ -85,6 +118,7 @@ struct fuzz_subject {
     struct scale_note scale;
     bool
         runs_other_tests; /* The search has added it (fuzz_templates.h), so `--cell` cannot name it. */
+    bool is_searched;     /* The run without faults has allowed a search (Z7). */
     bool is_expensive;    /* The run without faults predicts slow plans. */
     bool out_of_time;     /* The campaign's time ran out before any plan ended. */
 };
@@ -119,10 +153,11 @@ struct fuzz {
     struct fuzz_subject *subjects;
     struct coverage coverage; /* The coverage of all subjects, including features never reached. */
     bool merged;              /* The results were read from files. */
-    bool incomplete;          /* A shard is missing from those files, or did not finish. */
     bool unfinished;          /* The search is still running. */
     bool write_failed;
 };
+
+typedef void fuzz_subject_done(const struct fuzz *fuzz, const struct fuzz_subject *subject);
 
 /* Loads the scenarios as subjects. Returns false, with the reasons on standard error, if any
  * file is invalid. Call fuzz_close in either case. */
@@ -136,20 +171,18 @@ struct fuzz_subject *fuzz_subject(struct fuzz *fuzz, const char *file, const cha
 void fuzz_resume(struct fuzz *fuzz, struct fuzz *earlier, bool in_place);
 /* Runs the campaign, and blocks until it ends. Calls `done`, unless it is NULL, whenever a
  * subject has all its results. */
-void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject));
+void fuzz_run(struct fuzz *fuzz, fuzz_subject_done *done);
 /* Returns the scenario text of one plan of the first subject, or NULL after printing an error.
  * It is called instead of fuzz_run, and blocks. */
 const char *fuzz_plan_text(struct fuzz *fuzz, uint64_t number);
 /* Returns the number of the plan at `index` in the series. */
 uint64_t fuzz_series_plan(const struct fuzz_series *series, uint64_t index);
+/* Returns whether a plan number means the same plan in both series. */
+bool fuzz_series_has_same_plans(const struct fuzz_series *a, const struct fuzz_series *b);
 /* Returns the `after` of a series that continues this one in the same shard. */
 uint64_t fuzz_series_end(const struct fuzz_series *series);
-/* Returns the exit status for one subject. Without a new finding, the status is COMMAND_UNKNOWN
- * if the plans had no faults, no plan had a verdict, a script used an unsupported feature, or
- * the subject ran out of time. */
-int fuzz_subject_status(const struct fuzz_subject *subject);
-/* Returns the exit status of the whole campaign. */
-int fuzz_status(const struct fuzz *fuzz);
+/* Names a plan that was not judged, if it is among the subject's lowest. */
+void fuzz_name_unjudged(struct fuzz *fuzz, struct fuzz_subject *subject, struct fuzz_unjudged plan);
 void fuzz_close(struct fuzz *fuzz);
 
 #endif

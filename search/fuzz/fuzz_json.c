@@ -6,6 +6,7 @@
 #include "search/campaign/command_status.h"
 #include "search/campaign/json_file.h"
 #include "search/fuzz/fuzz_output.h"
+#include "search/fuzz/fuzz_verdict.h"
 
 #include <stdlib.h>
 
@@ -46,6 +47,20 @@ static json_t *set_container(json_t *object, const char *key, json_t *container)
     return container;
 }
 
+static json_t *precursors_json(const struct fuzz_finding *finding)
+{
+    json_t *array = json_array();
+    for (const struct fuzz_precursor *each = finding->precursors; each != NULL; each = each->next) {
+        const struct failure_parts parts = failure_split(each->signature);
+        json_t *object = json_object();
+        set_text(object, "signature", parts.symptom);
+        set_text(object, "cause", parts.cause[0] != '\0' ? parts.cause : NULL);
+        set_count(object, "count", each->count);
+        json_array_append_new(array, object);
+    }
+    return array;
+}
+
 static json_t *finding_json(const struct fuzz_finding *finding)
 {
     const struct failure *failure = &finding->verdict.failure;
@@ -53,6 +68,8 @@ static json_t *finding_json(const struct fuzz_finding *finding)
     set_text(object, "type", fuzz_output_type(finding->verdict.status));
     const struct failure_parts parts = failure_split(failure->signature);
     set_text(object, "signature", parts.symptom);
+    set_text(object, "general_signature",
+             failure->general_signature[0] != '\0' ? failure->general_signature : NULL);
     set_text(object, "cause", finding->has_causes ? parts.cause : NULL);
     set_text(object, "tied_cause", failure->tied_cause[0] != '\0' ? failure->tied_cause : NULL);
     set_text(object, "message", failure->message);
@@ -63,6 +80,7 @@ static json_t *finding_json(const struct fuzz_finding *finding)
     set_count(object, "seed", finding->seed);
     set_count(object, "plan", finding->plan);
     set_count(object, "count", finding->count);
+    set_container(object, "after", precursors_json(finding));
     set_count(object, "faults", finding->faults);
     json_object_set_new(object, "minimal", json_boolean(finding->minimal));
     json_object_set_new(object, "known", json_boolean(finding->known));
@@ -75,7 +93,7 @@ static json_t *finding_json(const struct fuzz_finding *finding)
     return object;
 }
 
-static json_t *series_json(const struct fuzz_series *series)
+static json_t *series_json(const struct fuzz *fuzz, const struct fuzz_series *series)
 {
     json_t *object = json_object();
     set_count(object, "seed", series->seed);
@@ -84,7 +102,23 @@ static json_t *series_json(const struct fuzz_series *series)
     set_count(object, "after", series->after);
     set_count(object, "plans", series->count);
     set_text(object, "options", series->options);
+    if (fuzz->merged && (series->unfinished || series->was_unfinished)) {
+        json_object_set_new(object, "unfinished", json_true());
+    }
     return object;
+}
+
+static json_t *unjudged_json(const struct fuzz_subject *subject)
+{
+    json_t *array = json_array();
+    for (uint32_t i = 0; i < subject->unjudged_count; i++) {
+        json_t *object = json_object();
+        set_count(object, "seed", subject->unjudged[i].seed);
+        set_count(object, "plan", subject->unjudged[i].plan);
+        set_text(object, "reason", subject->unjudged[i].reason);
+        json_array_append_new(array, object);
+    }
+    return array;
 }
 
 /* Encodes a plan that is kept for mutation. The JSON is wrapped in a string, so that it stays on
@@ -140,8 +174,10 @@ static void set_coverage(json_t *subject, const struct coverage *coverage)
 
 static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *subject)
 {
-    int status = command_worse(fuzz_subject_status(subject),
-                               fuzz->unfinished ? COMMAND_UNKNOWN : COMMAND_HELD);
+    struct command_results results = fuzz_verdict_of_subject(fuzz, subject);
+    const int status = command_worse(command_results_status(&results),
+                                     fuzz->unfinished ? COMMAND_UNKNOWN : COMMAND_HELD);
+    verdict_list_close(&results.list);
     json_t *object = json_object();
     set_text(object, "file", subject->file);
     set_text(object, "cell", subject->cell);
@@ -154,6 +190,10 @@ static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *
     set_count(object, "fully_checked", subject->fully_checked);
     set_count(object, "failed", subject->failed);
     set_count(object, "unknown", subject->unknown);
+    set_count(object, "partly_judged", subject->partly_judged);
+    set_container(object, "not_judged", unjudged_json(subject));
+    set_text(object, "doubt_without_faults", subject->control_doubt);
+    json_object_set_new(object, "out_of_time", json_boolean(subject->out_of_time));
     set_count(object, "with_needs", subject->unsupported);
     set_count(object, "without_expectations", subject->without_expectations);
     json_t *findings = set_container(object, "findings", json_array());
@@ -170,7 +210,7 @@ static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *
     }
     json_t *tried = set_container(object, "tried", json_array());
     for (const struct fuzz_series *each = subject->tried; each != NULL; each = each->next) {
-        json_array_append_new(tried, series_json(each));
+        json_array_append_new(tried, series_json(fuzz, each));
     }
     set_coverage(object, &subject->coverage);
     return object;
@@ -206,7 +246,7 @@ static json_t *campaign_json(const struct fuzz *fuzz)
 {
     json_t *document = json_pack("{s:i, s:s, s:i}", "schema", FUZZ_JSON_SCHEMA, "orrery",
                                  ORRERY_VERSION, "status", fuzz_status(fuzz));
-    if (fuzz->unfinished) {
+    if (fuzz->unfinished || *fuzz->runner.signal != 0) {
         json_object_set_new(document, "unfinished", json_true());
     }
     set_count(document, "seed", fuzz->options.rules.seed);
@@ -215,6 +255,9 @@ static json_t *campaign_json(const struct fuzz *fuzz)
     json_object_set_new(document, "merged", json_boolean(fuzz->merged));
     set_count(document, "run_count", fuzz->runner.runs);
     json_object_set_new(document, "cpu_seconds", json_real(fuzz->runner.cpu_seconds));
+    struct command_results results = fuzz_verdict_of(fuzz);
+    set_container(document, "results", verdict_list_json(&results.list));
+    verdict_list_close(&results.list);
     json_t *subjects = set_container(document, "scenarios", json_array());
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         json_array_append_new(subjects, subject_json(fuzz, each));

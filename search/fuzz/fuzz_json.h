@@ -32,7 +32,5 @@ void fuzz_json_join_series(struct fuzz *fuzz);
 /* After the last file: joins each finding from a file without causes to the finding with the same
  * symptom, if there is exactly one. */
 void fuzz_json_join_findings(struct fuzz *fuzz);
-/* After the last file: reports each shard that is missing or unfinished, and sets `incomplete`. */
-void fuzz_json_check_shards(struct fuzz *fuzz);
 
 #endif

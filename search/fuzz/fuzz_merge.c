@@ -25,7 +25,7 @@ struct reader {
     const char *path;
     const char *message_prefix; /* The prefix for messages, such as "scenarios[2]: ", or "". */
     json_t *document;
-    bool unfinished; /* The document was saved while its search was running. */
+    bool unfinished; /* Its search was still running, or a signal stopped it. */
     bool failed;
 };
 
@@ -119,14 +119,33 @@ static bool is_simpler(const struct fuzz_finding *a, const struct fuzz_finding *
     return a->plan != b->plan ? a->plan < b->plan : a->seed < b->seed;
 }
 
-/* Adds the count of `other` to `sum`, and keeps the simpler example. */
-static void add_finding(struct fuzz_finding *sum, const struct fuzz_finding *other)
+/* Adds the counts of `other` to `sum`, and keeps the simpler example. */
+static void add_finding(struct fuzz *fuzz, struct fuzz_finding *sum,
+                        const struct fuzz_finding *other)
 {
     struct fuzz_finding merged = is_simpler(other, sum) ? *other : *sum;
     merged.next = sum->next;
     merged.count = sum->count + other->count;
     merged.known = sum->known && other->known;
+    merged.precursors = sum->precursors;
     *sum = merged;
+    for (const struct fuzz_precursor *each = other->precursors; each != NULL; each = each->next) {
+        finding_add_precursor(fuzz, sum, each->signature, each->count);
+    }
+}
+
+static void read_precursors(struct reader *reader, const json_t *object,
+                            struct fuzz_finding *finding)
+{
+    const json_t *list = has_key(object, "after") ? read_list(reader, object, "after") : NULL;
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *entry = json_array_get(list, i);
+        const char *cause = read_optional_text(reader, entry, "cause");
+        struct failure earlier;
+        failure_sign(&earlier, read_text(reader, entry, "signature"), cause != NULL ? cause : "");
+        finding_add_precursor(reader->fuzz, finding, earlier.signature,
+                              read_number(reader, entry, "count", COUNT_MAX));
+    }
 }
 
 /* Reads a finding into the subject, and adds it to the one with its signature if there is one. */
@@ -138,6 +157,9 @@ static void merge_finding(struct reader *reader, struct fuzz_subject *subject, c
     const char *cause = read_optional_text(reader, object, "cause");
     const char *account = read_optional_text(reader, object, "account");
     const char *tied = read_optional_text(reader, object, "tied_cause");
+    const char *general = read_optional_text(reader, object, "general_signature");
+    snprintf(failure->general_signature, sizeof failure->general_signature, "%s",
+             general != NULL ? general : "");
     finding.has_causes = cause != NULL;
     failure_sign(failure, read_text(reader, object, "signature"), cause != NULL ? cause : "");
     snprintf(failure->tied_cause, sizeof failure->tied_cause, "%s", tied != NULL ? tied : "");
@@ -158,6 +180,7 @@ static void merge_finding(struct reader *reader, struct fuzz_subject *subject, c
     finding.full_size = read_optional_text(reader, object, "full_size");
     finding.items = read_optional_text(reader, object, "items");
     finding.text = read_optional_text(reader, object, "scenario");
+    read_precursors(reader, object, &finding);
     struct test_baseline *baseline = reader->fuzz->options.baseline;
     finding.known = baseline != NULL ? test_baseline_knows(baseline, subject->name, failure)
                                      : json_is_true(json_object_get(object, "known"));
@@ -168,7 +191,7 @@ static void merge_finding(struct reader *reader, struct fuzz_subject *subject, c
         **link = finding;
         return;
     }
-    add_finding(*link, &finding);
+    add_finding(reader->fuzz, *link, &finding);
 }
 
 /* Returns the only other finding of the subject with the symptom of `old`, or NULL. */
@@ -195,7 +218,7 @@ void fuzz_json_join_findings(struct fuzz *fuzz)
             struct fuzz_finding *same =
                 (*link)->has_causes ? NULL : only_with_symptom(subject, *link);
             if (same != NULL) {
-                add_finding(same, *link);
+                add_finding(fuzz, same, *link);
                 *link = (*link)->next;
             } else {
                 link = &(*link)->next;
@@ -205,12 +228,6 @@ void fuzz_json_join_findings(struct fuzz *fuzz)
 }
 
 /* ---- which plans were tried ---- */
-
-/* Returns whether a plan number means the same plan in both series. */
-static bool has_same_plans(const struct fuzz_series *a, const struct fuzz_series *b)
-{
-    return a->seed == b->seed && strcmp(a->options, b->options) == 0;
-}
 
 /* Returns the number of a plan that is in both series, or 0. It suffices to test b->shard_count
  * plans of `a`, because their remainders then repeat. */
@@ -232,9 +249,9 @@ static uint64_t common_plan(const struct fuzz_series *a, const struct fuzz_serie
 }
 
 /* Reads a series of `count` plans into the subject. It is an error if the series overlaps an
- * earlier series. */
+ * earlier series. Only the last series of a file can be the one that its search was running. */
 static void merge_series(struct reader *reader, struct fuzz_subject *subject, const json_t *object,
-                         uint64_t count)
+                         uint64_t count, bool is_last)
 {
     struct fuzz_series *series = arena_alloc(&reader->fuzz->arena, sizeof *series);
     series->seed = read_number(reader, object, "seed", INT64_MAX);
@@ -245,14 +262,15 @@ static void merge_series(struct reader *reader, struct fuzz_subject *subject, co
     series->options = has_key(object, "options") ? read_text(reader, object, "options") : "";
     series->source = reader->path;
     series->merged = json_is_true(json_object_get(reader->document, "merged"));
-    series->unfinished = reader->unfinished;
+    series->unfinished = reader->unfinished && is_last;
+    series->was_unfinished = json_is_true(json_object_get(object, "unfinished"));
     if (!expect(reader, series->shard < series->shard_count, "shard") ||
         !expect(reader, count <= COUNT_MAX / series->shard_count, "plans")) {
         return;
     }
     struct fuzz_series **link = &subject->tried;
     for (; *link != NULL; link = &(*link)->next) {
-        uint64_t plan = has_same_plans(*link, series) ? common_plan(*link, series) : 0;
+        uint64_t plan = fuzz_series_has_same_plans(*link, series) ? common_plan(*link, series) : 0;
         if (plan != 0 && !reader->failed) {
             terminal_complain(
                 "%s: plan %" PRIu64
@@ -266,7 +284,7 @@ static void merge_series(struct reader *reader, struct fuzz_subject *subject, co
 
 static bool is_continuation(const struct fuzz_series *later, const struct fuzz_series *earlier)
 {
-    return has_same_plans(earlier, later) && later->shard == earlier->shard &&
+    return fuzz_series_has_same_plans(earlier, later) && later->shard == earlier->shard &&
            later->shard_count == earlier->shard_count && later->after == fuzz_series_end(earlier);
 }
 
@@ -276,44 +294,9 @@ void fuzz_json_join_series(struct fuzz *fuzz)
         for (struct fuzz_series *each = subject->tried; each != NULL; each = each->next) {
             while (each->next != NULL && is_continuation(each->next, each)) {
                 each->count += each->next->count;
+                each->unfinished = each->next->unfinished;
+                each->was_unfinished = each->next->was_unfinished;
                 each->next = each->next->next;
-            }
-        }
-    }
-}
-
-/* Returns whether the subject has the series of `shard` from the same campaign as `sibling`. */
-static bool has_shard(const struct fuzz_subject *subject, const struct fuzz_series *sibling,
-                      uint32_t shard)
-{
-    for (const struct fuzz_series *each = subject->tried; each != NULL; each = each->next) {
-        if (each->shard == shard && each->shard_count == sibling->shard_count &&
-            each->after == sibling->after && has_same_plans(each, sibling)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Only the first shard of each gap is named. A gap that an earlier merge has reported is not
- * reported again. */
-void fuzz_json_check_shards(struct fuzz *fuzz)
-{
-    for (const struct fuzz_subject *subject = fuzz->subjects; subject != NULL && !fuzz->incomplete;
-         subject = subject->next) {
-        for (const struct fuzz_series *each = subject->tried; each != NULL; each = each->next) {
-            bool is_last_of_file = each->next == NULL || each->next->source != each->source;
-            if (each->unfinished && is_last_of_file) {
-                terminal_complain(
-                    "%s: its search did not finish; the plans that it saved are counted",
-                    each->source);
-                fuzz->incomplete = true;
-            }
-            uint32_t next_shard = (each->shard + 1) % each->shard_count;
-            if (!each->merged && !has_shard(subject, each, next_shard)) {
-                terminal_complain("%s: shard %u/%u is missing, or ran with other options than %s",
-                                  subject->name, next_shard + 1, each->shard_count, each->source);
-                fuzz->incomplete = true;
             }
         }
     }
@@ -416,6 +399,34 @@ static void merge_never_reached(struct reader *reader, enum feature_kind kind)
 
 /* ---- the document ---- */
 
+/* Adds what was not judged in one scenario's JSON results, which have `plans` plans. */
+static void merge_doubts(struct reader *reader, struct fuzz_subject *subject, const json_t *object,
+                         uint64_t plans)
+{
+    const bool has_findings = json_array_size(json_object_get(object, "findings")) > 0;
+    const char *doubt = read_optional_text(reader, object, "doubt_without_faults");
+    bool out_of_time = json_is_true(json_object_get(object, "out_of_time"));
+    if (!has_key(object, "out_of_time")) { /* In older files, only the status shows these two. */
+        const bool is_unknown = read_optional_count(reader, object, "status") == COMMAND_UNKNOWN;
+        out_of_time = plans == 0 && !has_findings && !reader->unfinished && is_unknown;
+        doubt = plans > 0 || has_findings ? "" : NULL;
+    }
+    subject->out_of_time = subject->plans == 0 && (subject->out_of_time || out_of_time);
+    if (doubt != NULL && (subject->control_doubt == NULL || subject->control_doubt[0] == '\0')) {
+        subject->control_doubt = doubt;
+    }
+    subject->partly_judged += read_optional_count(reader, object, "partly_judged");
+    const json_t *list =
+        has_key(object, "not_judged") ? read_list(reader, object, "not_judged") : NULL;
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *entry = json_array_get(list, i);
+        struct fuzz_unjudged plan = {.seed = read_number(reader, entry, "seed", INT64_MAX)};
+        plan.plan = read_number(reader, entry, "plan", COUNT_MAX);
+        plan.reason = read_text(reader, entry, "reason");
+        fuzz_name_unjudged(reader->fuzz, subject, plan);
+    }
+}
+
 /* Adds the counts, findings, tried plans and coverage in one scenario's JSON results to the totals
  * for the same file and cell. */
 static void merge_subject(struct reader *reader, const json_t *object)
@@ -428,12 +439,6 @@ static void merge_subject(struct reader *reader, const json_t *object)
     const json_t *scaled = json_object_get(object, "scaled");
     int64_t divisor = scaled != NULL ? (int64_t)read_number(reader, scaled, "by", SCALE_MAX) : 1;
     scale_note_join(&subject->scale, (struct scale_note){.divisor = divisor});
-    /* A campaign that ran out of time has no plans, so only its stored status shows what
-     * happened. */
-    subject->out_of_time =
-        subject->plans == 0 && json_array_size(json_object_get(object, "findings")) == 0 &&
-        (subject->out_of_time ||
-         (!reader->unfinished && read_optional_count(reader, object, "status") == COMMAND_UNKNOWN));
     subject->mutated += read_optional_count(reader, object, "bred");
     subject->ended_early += read_optional_count(reader, object, "ended_early");
     subject->checked += read_optional_count(reader, object, "checked");
@@ -456,14 +461,15 @@ static void merge_subject(struct reader *reader, const json_t *object)
     for (size_t i = 0; i < json_array_size(findings); i++) {
         merge_finding(reader, subject, json_array_get(findings, i));
     }
+    merge_doubts(reader, subject, object, plans);
     const json_t *tried = has_key(object, "tried") ? read_list(reader, object, "tried") : NULL;
     for (size_t i = 0; i < json_array_size(tried); i++) {
         const json_t *series = json_array_get(tried, i);
-        merge_series(reader, subject, series, read_number(reader, series, "plans", plans));
+        merge_series(reader, subject, series, read_number(reader, series, "plans", COUNT_MAX),
+                     i + 1 == json_array_size(tried));
     }
-    if (tried == NULL) {
-        merge_series(reader, subject, reader->document,
-                     plans); /* Version 0.2.0 has no "tried" list. */
+    if (tried == NULL) { /* Version 0.2.0 has no "tried" list. */
+        merge_series(reader, subject, reader->document, plans, true);
     }
     for (enum feature_kind kind = 0; kind < FEATURE_KINDS; kind++) {
         merge_features(reader, subject, object, kind);
@@ -477,6 +483,8 @@ bool fuzz_json_merge_document(struct fuzz *fuzz, json_t *document, const char *p
                             .message_prefix = "",
                             .document = document,
                             .unfinished = json_is_true(json_object_get(document, "unfinished"))};
+    /* Older files of a search that a signal has stopped show that only by their status. */
+    reader.unfinished |= read_optional_count(&reader, document, "status") > COMMAND_SIGNAL_BASE;
     const json_t *subjects = read_list(&reader, reader.document, "scenarios");
     expect(&reader, json_array_size(subjects) > 0, "scenarios");
     expect(&reader, read_number(&reader, reader.document, "schema", COUNT_MAX) == FUZZ_JSON_SCHEMA,

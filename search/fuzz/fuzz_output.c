@@ -7,8 +7,11 @@
 #include "search/campaign/command_status.h"
 #include "search/campaign/junit.h"
 #include "search/campaign/test_suite.h"
+#include "search/fuzz/finding.h"
 #include "search/fuzz/fuzz_evidence.h"
+#include "search/fuzz/fuzz_verdict.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 #include <time.h>
@@ -35,55 +38,147 @@ const char *fuzz_output_type(int status)
     return types[status];
 }
 
-/* Returns the reason why the subject's status is COMMAND_UNKNOWN, in words. */
-static const char *unknown_reason(const struct fuzz_subject *subject)
+/* Returns whether the result is that of one plan that was not judged. */
+static bool is_named_plan(const struct verdict_result *result)
 {
-    if (subject->out_of_time) {
-        return "the time of --for or --cpu-time was over before a plan had ended";
+    return result->kind == VERDICT_PLAN && isdigit((unsigned char)result->name[0]) != 0;
+}
+
+/* Returns a sentence about the plan at `index` and the later ones with its reason. It is empty if an
+ * earlier plan has that reason. */
+static struct report_text describe_plans(const struct verdict_list *results, uint32_t index)
+{
+    const char *reason = results->items[index].reason;
+    struct report_text names = {0}, text = {0};
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < results->count; i++) {
+        if (is_named_plan(&results->items[i]) && strcmp(results->items[i].reason, reason) == 0) {
+            if (i < index) {
+                return text;
+            }
+            report_add(&names, "%s%s", count++ > 0 ? ", " : "", results->items[i].name);
+        }
     }
-    if (subject->unsupported > 0) {
-        return "the script needs what is not simulated";
+    report_add(&text, "plan%s %s %s not judged: %s", plural_suffix(count), names.bytes,
+               count == 1 ? "was" : "were", reason);
+    return text;
+}
+
+void fuzz_output_doubts(const struct verdict_list *results, const struct verdict_result *told,
+                        FILE *out, void (*print)(FILE *out, const char *text))
+{
+    for (uint32_t i = 0; i < results->count; i++) {
+        const struct verdict_result *each = &results->items[i];
+        struct report_text text = {0};
+        if (each == told || each->state != VERDICT_NOT_JUDGED || each->kind == VERDICT_FINDING) {
+            continue;
+        }
+        if (is_named_plan(each)) {
+            text = describe_plans(results, i);
+        } else {
+            verdict_describe(&text, each);
+        }
+        if (text.length > 0) {
+            print(out, text.bytes);
+        }
     }
-    return subject->faults == 0 ? "no fault fits this scenario; see --faults and --max-down"
-                                : "no plan could be judged; the command `run` says why";
+}
+
+struct report_text fuzz_output_precursors(const struct fuzz_subject *subject,
+                                          const struct fuzz_finding *finding)
+{
+    struct report_text text = {0};
+    const struct fuzz_finding *leader = finding_leader(subject, finding);
+    if (leader != NULL) {
+        report_add(&text, "it came only after this, and may be a consequence: %s\n",
+                   leader->verdict.failure.message);
+        return text;
+    }
+    for (const struct fuzz_precursor *each = finding->precursors; each != NULL; each = each->next) {
+        const struct fuzz_finding *earlier = finding_named(subject, each->signature);
+        if (earlier != NULL) {
+            report_add(&text, "in %" PRIu64 " plan%s it came after this: %s\n", each->count,
+                       plural_suffix(each->count), earlier->verdict.failure.message);
+        }
+    }
+    return text;
+}
+
+void fuzz_output_each_finding(const struct fuzz_subject *subject, FILE *out,
+                              void (*print)(FILE *out, const struct fuzz_subject *subject,
+                                            const struct fuzz_finding *finding))
+{
+    for (const struct fuzz_finding *first = subject->findings; first != NULL; first = first->next) {
+        if (finding_leader(subject, first) != NULL) {
+            continue;
+        }
+        print(out, subject, first);
+        for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
+            if (finding_leader(subject, each) == first) {
+                print(out, subject, each);
+            }
+        }
+    }
 }
 
 /* ---- text ---- */
 
-static void print_lines(const char *lines)
+static void print_lines(FILE *out, const char *lines)
 {
     for (const char *line = lines; line != NULL && *line != '\0';) {
         size_t length = strcspn(line, "\n");
-        terminal_print(stdout, "        %.*s\n", (int)length, line);
+        terminal_print(out, "        %.*s\n", (int)length, line);
         line += length + (line[length] == '\n');
     }
 }
 
-static void print_finding(const struct fuzz_finding *finding)
+/* Prints a finding that always came after the one above it, in two lines. */
+static void print_follower(FILE *out, const struct fuzz_finding *finding)
 {
-    terminal_print(stdout, "      %s%s\n", finding->known ? "known: " : "",
-                   finding->verdict.failure.message);
-    print_lines(finding->verdict.failure.account);
+    terminal_print(out, "        then");
     if (finding->plan > 0) {
-        printf("        in %" PRIu64 " plan%s; plan %" PRIu64 " %s %u fault%s\n", finding->count,
-               plural_suffix(finding->count), finding->plan,
-               finding->minimal ? "shrinks to" : "is kept with", finding->faults,
-               plural_suffix(finding->faults));
+        fprintf(out, ", in %" PRIu64 " of its plans", finding->count);
     }
-    print_lines(finding->items);
-    if (finding->full_size != NULL) {
-        terminal_print(stdout, "        at full size: %s\n", finding->full_size);
-    }
-    terminal_print(stdout, "        %s\n", finding->repeat);
-    if (finding->explain != NULL) {
-        terminal_print(stdout, "        %s\n", finding->explain);
+    terminal_print(out, ": %s%s\n", finding->known ? "known: " : "",
+                   finding->verdict.failure.message);
+    if (finding->plan > 0) {
+        terminal_print(out, "          %s%s%s\n", finding->repeat,
+                       finding->full_size != NULL ? "  # at full size: " : "",
+                       finding->full_size != NULL ? finding->full_size : "");
     }
 }
 
-static void print_findings(const struct fuzz_subject *subject)
+static void print_finding(FILE *out, const struct fuzz_subject *subject,
+                          const struct fuzz_finding *finding)
 {
-    for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
-        print_finding(each);
+    /* A follower with a cause of its own is more than a consequence, and gets its whole account. */
+    const struct fuzz_finding *leader = finding_leader(subject, finding);
+    const struct failure_parts parts = failure_split(finding->verdict.failure.signature);
+    if (leader != NULL &&
+        (parts.cause[0] == '\0' ||
+         strcmp(parts.cause, failure_split(leader->verdict.failure.signature).cause) == 0)) {
+        print_follower(out, finding);
+        return;
+    }
+    terminal_print(out, "      %s%s\n", finding->known ? "known: " : "",
+                   finding->verdict.failure.message);
+    print_lines(out, finding->verdict.failure.account);
+    if (finding->plan > 0) {
+        fprintf(out, "        in %" PRIu64 " plan%s; plan %" PRIu64 " %s %u fault%s\n",
+                finding->count, plural_suffix(finding->count), finding->plan,
+                finding->minimal ? "shrinks to" : "is kept with", finding->faults,
+                plural_suffix(finding->faults));
+    } else if (subject->plans > 0) {
+        fputs("        it fails even without faults\n", out);
+    }
+    print_lines(out, finding->items);
+    print_lines(out, fuzz_output_precursors(subject, finding).bytes);
+    if (finding->full_size != NULL) {
+        terminal_print(out, "        at full size: %s\n", finding->full_size);
+    }
+    terminal_print(out, "        %s\n", finding->repeat);
+    if (finding->explain != NULL) {
+        terminal_print(out, "        %s\n", finding->explain);
     }
 }
 
@@ -153,44 +248,65 @@ static void print_line(FILE *out, const char *text)
     terminal_print(out, "      %s\n", text);
 }
 
-void fuzz_output_subject(const struct fuzz_subject *subject)
+/* Returns the result that says what the subject's plans are evidence of. */
+static const struct verdict_result *series_of(const struct verdict_list *results)
 {
-    int status = fuzz_subject_status(subject);
-    bool skipped = subject->plans == 0 && subject->findings == NULL && !subject->out_of_time;
-    terminal_print(stdout,
-                   "%-5s %s: ", test_outcome_word(skipped ? TEST_SKIPPED : test_outcome_of(status)),
-                   subject->name);
-    if (skipped) {
-        puts("no plan was run");
-    } else if (subject->plans == 0 && !subject->out_of_time) {
+    const struct verdict_result *result = results->items;
+    while (!result->is_evidence) {
+        result++;
+    }
+    return result;
+}
+
+/* Prints the subject's first line. Returns the result whose reason it has given, or NULL. */
+static const struct verdict_result *print_headline(const struct fuzz_subject *subject,
+                                                   const struct command_results *results)
+{
+    const struct verdict_result *series = series_of(&results->list);
+    const enum test_outcome outcome = fuzz_verdict_is_skipped(&results->list)
+                                          ? TEST_SKIPPED
+                                          : test_outcome_of(command_results_status(results));
+    terminal_print(stdout, "%-5s %s: ", test_outcome_word(outcome), subject->name);
+    if (subject->plans == 0 && subject->findings != NULL && !subject->is_searched) {
         printf("not fuzzed, because it does not pass even without faults%s\n",
                subject->findings->text != NULL && !subject->rules.has_servers
                    ? " when it runs on for the recovery time"
                    : "");
-    } else if (subject->findings == NULL && status == COMMAND_UNKNOWN) {
-        puts(unknown_reason(subject));
-    } else {
-        printf("%" PRIu64 " plan%s with %" PRIu64 " fault%s; %" PRIu64 " failed", subject->plans,
-               plural_suffix(subject->plans), subject->faults, plural_suffix(subject->faults),
-               subject->failed);
-        if (subject->unknown > 0) {
-            printf(", %" PRIu64 " could not be judged", subject->unknown);
-        }
-        putchar('\n');
+        return subject->findings->known ? NULL : series;
     }
+    if (series->reason[0] != '\0' && (subject->findings == NULL || subject->plans == 0)) {
+        puts(series->reason);
+        return series;
+    }
+    printf("%" PRIu64 " plan%s with %" PRIu64 " fault%s; %" PRIu64 " failed", subject->plans,
+           plural_suffix(subject->plans), subject->faults, plural_suffix(subject->faults),
+           subject->failed);
+    if (subject->unknown > 0) {
+        printf(", %" PRIu64 " could not be judged", subject->unknown);
+    }
+    putchar('\n');
+    return NULL;
+}
+
+void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *subject)
+{
+    struct command_results results = fuzz_verdict_of_subject(fuzz, subject);
+    fuzz_output_doubts(&results.list, print_headline(subject, &results), stdout, print_line);
+    verdict_list_close(&results.list);
     if (subject->without_expectations > 0 && subject->findings == NULL) {
         printf("      its expectations judged %" PRIu64
                " of them; only the oracles judge plans with hard settings\n",
                subject->plans - subject->without_expectations);
     }
     if (fuzz_output_has_servers(subject)) {
-        print_findings(subject); /* A long list of assertions and remarks may follow. */
+        /* A long list of assertions and remarks may follow. */
+        fuzz_output_each_finding(subject, stdout, print_finding);
         print_faults(subject);
     }
     fuzz_evidence_print(subject, stdout, print_line);
     print_coverage(&subject->coverage);
     if (!fuzz_output_has_servers(subject)) {
-        print_findings(subject);
+        fuzz_output_each_finding(subject, stdout, print_finding);
     }
     fflush(stdout);
 }
@@ -210,6 +326,16 @@ struct fuzz_totals fuzz_output_count(const struct fuzz *fuzz)
     return totals;
 }
 
+static bool lacks_shard(const struct fuzz *fuzz)
+{
+    for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
+        if (verdict_decider(&each->shards) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool fuzz_output_totals(const void *context, FILE *out)
 {
     const struct fuzz *fuzz = context;
@@ -224,17 +350,17 @@ bool fuzz_output_totals(const void *context, FILE *out)
     fprintf(out, ", after %" PRIu64 " run%s in all%s%s\n", fuzz->runner.runs,
             plural_suffix(fuzz->runner.runs),
             *fuzz->runner.signal != 0 ? "; stopped by a signal" : "",
-            fuzz->incomplete ? "; shards are missing" : "");
+            lacks_shard(fuzz) ? "; shards are missing or unfinished" : "");
     scale_note_print(out, totals.scale, NULL);
     return ferror(out) == 0;
 }
 
 /* ---- JUnit ---- */
 
-/* Returns whether JUnit reports the finding as a failure rather than as an error. */
-static bool is_failure(const struct fuzz_finding *finding)
+static void put_line(FILE *out, const char *text)
 {
-    return test_outcome_of(finding->verdict.status) == TEST_FAILED;
+    junit_text(out, text);
+    fputc('\n', out);
 }
 
 /* Writes a finding as a test case. The case is named after the signature, so that a CI server
@@ -242,7 +368,8 @@ static bool is_failure(const struct fuzz_finding *finding)
 static void put_finding(FILE *out, const struct fuzz_subject *subject,
                         const struct fuzz_finding *finding)
 {
-    const char *element = is_failure(finding) ? "failure" : "error";
+    const bool is_failure = test_outcome_of(finding->verdict.status) == TEST_FAILED;
+    const char *element = is_failure ? "failure" : "error";
     const struct failure_parts parts = failure_split(finding->verdict.failure.signature);
     struct report_text name = {0};
     report_add(&name, "%s%s%s", parts.symptom, parts.cause[0] != '\0' ? ": " : "", parts.cause);
@@ -256,37 +383,71 @@ static void put_finding(FILE *out, const struct fuzz_subject *subject,
     junit_attribute(out, "type", fuzz_output_type(finding->verdict.status));
     fputc('>', out);
     junit_text(out, finding->verdict.failure.account);
+    junit_text(out, fuzz_output_precursors(subject, finding).bytes);
     junit_text(out, finding->text != NULL ? finding->text : "");
     junit_text(out, "\nrepeat: ");
     junit_text(out, finding->repeat);
     fprintf(out, "</%s>\n    </testcase>\n", element);
 }
 
-static void put_line(FILE *out, const char *text)
+/* Returns the first obstacle that no test case of a finding shows, or NULL. A new finding without
+ * faults also stands for that run, and for the plans that it has prevented. */
+static const struct verdict_result *other_obstacle(const struct fuzz_subject *subject,
+                                                   const struct verdict_list *results)
 {
-    junit_text(out, text);
-    fputc('\n', out);
-}
-
-/* Writes a subject as a test suite, with one test case for each finding, or a single case if
- * there are no findings. */
-static void put_subject(FILE *out, const struct fuzz_subject *subject, uint32_t id)
-{
-    struct junit_counts counts = {.seconds = subject->wall_seconds};
+    bool is_prevented = false;
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
-        counts.tests++;
-        if (each->known) {
-            counts.skipped++;
-        } else if (is_failure(each)) {
-            counts.failures++;
-        } else {
-            counts.errors++;
+        is_prevented |= each->plan == 0 && !each->known;
+    }
+    for (uint32_t i = 0; i < results->count; i++) {
+        const struct verdict_result *each = &results->items[i];
+        const bool is_shown =
+            each->kind == VERDICT_FINDING ||
+            (is_prevented && (each->kind == VERDICT_RUN || each->kind == VERDICT_PLAN));
+        if (verdict_is_obstacle(each) && !is_shown) {
+            return each;
         }
     }
-    if (subject->findings == NULL) {
-        counts.tests = 1;
-        counts.skipped = subject->plans == 0 && !subject->out_of_time;
-        counts.errors = fuzz_subject_status(subject) != COMMAND_HELD;
+    return NULL;
+}
+
+/* Writes the test case that stands for the search of a subject. */
+static void put_search(FILE *out, const struct fuzz_subject *subject,
+                       const struct verdict_list *results, const struct verdict_result *obstacle)
+{
+    junit_open_case(out, subject->file, subject->name, subject->wall_seconds);
+    fputs(fuzz_verdict_is_skipped(results) ? "><skipped/>" : ">", out);
+    if (obstacle != NULL) {
+        struct report_text message = {0};
+        verdict_describe(&message, obstacle);
+        fputs("<error", out);
+        junit_attribute(out, "message", message.bytes);
+        fputs(" type=\"unknown\">", out);
+        fuzz_output_doubts(results, NULL, out, put_line);
+        fputs("</error>", out);
+    }
+    fputs("</testcase>\n", out);
+}
+
+/* Writes a subject as a test suite. It has a test case for each finding, and one for the search if
+ * there is no finding or another obstacle. */
+static void put_subject(FILE *out, const struct fuzz *fuzz, const struct fuzz_subject *subject,
+                        uint32_t id)
+{
+    struct command_results results = fuzz_verdict_of_subject(fuzz, subject);
+    const struct verdict_result *obstacle = other_obstacle(subject, &results.list);
+    const bool has_search_case = subject->findings == NULL || obstacle != NULL;
+    struct junit_counts counts = {.tests = has_search_case,
+                                  .errors = obstacle != NULL,
+                                  .skipped =
+                                      has_search_case && fuzz_verdict_is_skipped(&results.list),
+                                  .seconds = subject->wall_seconds};
+    for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
+        const bool is_failure = test_outcome_of(each->verdict.status) == TEST_FAILED;
+        counts.tests++;
+        counts.skipped += each->known;
+        counts.failures += !each->known && is_failure;
+        counts.errors += !each->known && !is_failure;
     }
     struct report_text name = {0};
     report_add(&name, "%s", subject->name);
@@ -294,20 +455,15 @@ static void put_subject(FILE *out, const struct fuzz_subject *subject, uint32_t 
         report_add(&name, " scale %" PRId64, subject->scale.divisor);
     }
     junit_open_suite(out, id, name.bytes, time(NULL), &counts);
-    for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
-        put_finding(out, subject, each);
-    }
-    if (subject->findings == NULL) {
-        junit_open_case(out, subject->file, subject->name, subject->wall_seconds);
-        fputs(counts.skipped > 0 ? "><skipped/>" : ">", out);
-        if (counts.errors > 0) {
-            fprintf(out, "<error message=\"%s\" type=\"unknown\"/>", unknown_reason(subject));
-        }
-        fputs("</testcase>\n", out);
+    fuzz_output_each_finding(subject, out, put_finding);
+    if (has_search_case) {
+        put_search(out, subject, &results.list, obstacle);
     }
     fputs("    <system-out>", out);
+    fuzz_output_doubts(&results.list, NULL, out, put_line);
     fuzz_evidence_print(subject, out, put_line);
     fputs("</system-out>\n    <system-err/>\n  </testsuite>\n", out);
+    verdict_list_close(&results.list);
 }
 
 bool fuzz_output_junit(const void *context, FILE *out)
@@ -316,7 +472,7 @@ bool fuzz_output_junit(const void *context, FILE *out)
     uint32_t id = 0;
     fputs(JUNIT_OPEN, out);
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
-        put_subject(out, each, id++);
+        put_subject(out, fuzz, each, id++);
     }
     return fputs(JUNIT_CLOSE, out) >= 0;
 }

@@ -13,7 +13,18 @@ struct fuzz_totals fuzz_output_count(const struct fuzz *fuzz);
 const char *fuzz_output_type(int status);
 
 /* Prints the results of one subject on standard output. */
-void fuzz_output_subject(const struct fuzz_subject *subject);
+void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *subject);
+/* Calls `print` with a sentence for each result that was not judged and is no finding. Plans with
+ * the same reason share one. The result `told` is left out, unless it is NULL. */
+void fuzz_output_doubts(const struct verdict_list *results, const struct verdict_result *told,
+                        FILE *out, void (*print)(FILE *out, const char *text));
+/* Returns one line for each finding that came first in some of the plans of this one. */
+struct report_text fuzz_output_precursors(const struct fuzz_subject *subject,
+                                          const struct fuzz_finding *finding);
+/* Calls `print` for each finding of the subject. One with a leader (finding.h) comes after that. */
+void fuzz_output_each_finding(const struct fuzz_subject *subject, FILE *out,
+                              void (*print)(FILE *out, const struct fuzz_subject *subject,
+                                            const struct fuzz_finding *finding));
 
 /* These three functions are callbacks for output_write, with a struct fuzz as `context`.
  * docs/guides/testing/fuzzing.md describes the documents that they print. */

@@ -6,9 +6,11 @@
 #include "language/record_names.h"
 #include "report/report_html.h"
 #include "report/scale_note.h"
-#include "search/campaign/command_status.h"
+#include "search/fuzz/finding.h"
+#include "search/fuzz/fuzz_verdict.h"
 #include "viz/paint/xml_text.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #define FINDINGS_SHOWN 3U /* The number of new findings shown beside the verdict. */
@@ -240,7 +242,8 @@ static void put_new_findings(FILE *out, const struct fuzz *fuzz)
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         for (const struct fuzz_finding *finding = each->findings; finding != NULL;
              finding = finding->next) {
-            if (!finding->known && count++ < FINDINGS_SHOWN) {
+            if (!finding->known && finding_leader(each, finding) == NULL &&
+                count++ < FINDINGS_SHOWN) {
                 put_text(out, "<p><b>", each->name, ":</b> ");
                 const struct failure_parts parts =
                     failure_split(finding->verdict.failure.signature);
@@ -254,17 +257,43 @@ static void put_new_findings(FILE *out, const struct fuzz *fuzz)
     }
 }
 
+static void put_doubt(FILE *out, const char *text)
+{
+    put_text(out, "<li>", text, "</li>\n");
+}
+
+/* Writes a list of what was not judged, for each subject that has any. */
+static void put_doubts(FILE *out, const struct fuzz *fuzz)
+{
+    for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
+        struct command_results results = fuzz_verdict_of_subject(fuzz, each);
+        bool has_doubt = false;
+        for (uint32_t i = 0; i < results.list.count; i++) {
+            has_doubt |= results.list.items[i].state == VERDICT_NOT_JUDGED &&
+                         results.list.items[i].kind != VERDICT_FINDING;
+        }
+        if (has_doubt) {
+            put_text(out, "<section class=\"findings\"><h2>Not judged in ", each->name,
+                     "</h2>\n<ul>\n");
+            fuzz_output_doubts(&results.list, NULL, out, put_doubt);
+            fputs("</ul></section>\n", out);
+        }
+        verdict_list_close(&results.list);
+    }
+}
+
 /* Begins the HTML page, and writes the campaign's verdict, totals and new findings. */
 static void put_verdict(FILE *out, const struct fuzz *fuzz)
 {
+    static const char *const styles[] = {
+        [RUN_PASS] = "pass", [RUN_FAIL] = "fail", [RUN_UNKNOWN] = "unknown"};
     struct fuzz_totals totals = fuzz_output_count(fuzz);
-    bool held = fuzz_status(fuzz) == COMMAND_HELD;
-    const char *style = held ? "pass" : "unknown";
-    const char *word = held ? "PASS" : "INCOMPLETE";
-    if (totals.findings > totals.known) {
-        style = "fail";
-        word = "FAIL";
-    }
+    struct command_results results = fuzz_verdict_of(fuzz);
+    const enum run_verdict verdict = verdict_of(&results.list);
+    const bool is_skipped = fuzz_verdict_is_skipped(&results.list);
+    const char *style = styles[is_skipped ? RUN_UNKNOWN : verdict];
+    const char *word = test_outcome_word(
+        is_skipped ? TEST_SKIPPED : test_outcome_of(command_results_status(&results)));
     html_begin(out, word, "Fuzzing campaign");
     fprintf(out, "<div class=\"verdict %s\"><p class=\"word\">%s</p>", style, word);
     put_count(out, "<p class=\"lead\">", totals.findings,
@@ -274,9 +303,16 @@ static void put_verdict(FILE *out, const struct fuzz *fuzz)
     }
     put_count(out, " in ", totals.plans, totals.plans == 1 ? " plan</p>" : " plans</p>");
     put_new_findings(out, fuzz);
-    fprintf(out, "%.1f s of CPU time.%s%s</div>\n", fuzz->runner.cpu_seconds,
-            fuzz->incomplete ? " Shards are missing." : "",
+    const struct verdict_result *decider = verdict_decider(&results.list);
+    if (verdict == RUN_UNKNOWN && decider != NULL && decider->kind != VERDICT_FINDING) {
+        struct report_text text = {0};
+        verdict_describe(&text, decider);
+        text.bytes[0] = (char)toupper((unsigned char)text.bytes[0]);
+        put_text(out, "<p>", text.bytes, ".</p>\n");
+    }
+    fprintf(out, "%.1f s of CPU time.%s</div>\n", fuzz->runner.cpu_seconds,
             *fuzz->runner.signal != 0 ? " A signal stopped the campaign." : "");
+    verdict_list_close(&results.list);
 }
 
 /* Writes the section's headline figure: the number of its features that were reached. */
@@ -338,22 +374,27 @@ static void put_account(FILE *out, const char *account)
     fputs(*account != '\0' ? "</ul>\n" : "", out);
 }
 
+static void put_finding(FILE *out, const struct fuzz_subject *subject,
+                        const struct fuzz_finding *finding)
+{
+    put_text(out, finding->known ? "<p><b>known: " : "<p><b>", finding->verdict.failure.message,
+             "</b>");
+    put_count(out, ", in ", finding->count, finding->count == 1 ? " plan</p>\n" : " plans</p>\n");
+    put_account(out, fuzz_output_precursors(subject, finding).bytes);
+    put_account(out, finding->verdict.failure.account);
+    put_text(out, "<pre>", finding->items != NULL ? finding->items : "", "");
+    put_text(out, "$ ", finding->repeat, "");
+    if (finding->explain != NULL) {
+        put_text(out, "\n$ ", finding->explain, "");
+    }
+    put_text(out, "</pre>\n<details class=\"aside\"><summary>Its scenario</summary><pre>",
+             finding->text != NULL ? finding->text : finding->file, "</pre></details>\n");
+}
+
 static void put_findings(FILE *out, const struct fuzz_subject *subject)
 {
     put_text(out, "<section class=\"findings\"><h2>Findings in ", subject->name, "</h2>\n");
-    for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
-        put_text(out, each->known ? "<p><b>known: " : "<p><b>", each->verdict.failure.message,
-                 "</b>");
-        put_count(out, ", in ", each->count, each->count == 1 ? " plan</p>\n" : " plans</p>\n");
-        put_account(out, each->verdict.failure.account);
-        put_text(out, "<pre>", each->items != NULL ? each->items : "", "");
-        put_text(out, "$ ", each->repeat, "");
-        if (each->explain != NULL) {
-            put_text(out, "\n$ ", each->explain, "");
-        }
-        put_text(out, "</pre>\n<details class=\"aside\"><summary>Its scenario</summary><pre>",
-                 each->text != NULL ? each->text : each->file, "</pre></details>\n");
-    }
+    fuzz_output_each_finding(subject, out, put_finding);
     fputs("</section>\n", out);
 }
 
@@ -414,6 +455,7 @@ bool fuzz_output_html(const void *context, FILE *out)
             put_findings(out, each);
         }
     }
+    put_doubts(out, fuzz);
     fputs("<dl class=\"figures\">\n", out);
     for (const struct section *each = sections; each->title != NULL && each->kind != FEATURE_DEPTH;
          each++) {

@@ -61,6 +61,7 @@ struct search {
     struct fuzz *fuzz;
     struct fuzz_subject *subject;
     struct schedule *schedule;
+    struct trial as_written; /* The run of the scenario as it is written. */
     uint64_t next;  /* The index, in the subject's series, of the next plan to put into a batch. */
     uint64_t count; /* The number of plans to run, plus those that have been left out. */
     struct server_repeats repeats;
@@ -167,14 +168,78 @@ static void write_control(void *context, uint32_t index, struct plan *plan)
     *plan = plan_write(&subject->sketch, &subject->worlds, &subject->rules, 0, NULL);
 }
 
-/* Records a finding if the run without faults has failed. */
+static bool fails_without_faults(const struct fuzz_subject *subject, const char *signature)
+{
+    const struct fuzz_symptom *each = subject->control_failures;
+    while (each != NULL && !failure_has_same_symptom(each->signature, signature)) {
+        each = each->next;
+    }
+    return each != NULL;
+}
+
+/* Returns the signatures of the trial's failures that the run without faults does not have (Z7). */
+static struct report_text failures_by_faults(const struct fuzz_subject *subject,
+                                             const struct trial *trial)
+{
+    struct report_text signatures = {0};
+    struct trial_verdict verdict;
+    for (uint32_t cursor = 0; trial_next_failure(trial, &cursor, &verdict);) {
+        const struct failure *failure = &verdict.failure;
+        const char *signature =
+            failure->general_signature[0] != '\0' ? failure->general_signature : failure->signature;
+        if (!fails_without_faults(subject, failure->signature)) {
+            report_add(&signatures, "%s\n", signature);
+        }
+    }
+    return signatures;
+}
+
+/* Notes the failures of a run without faults, and whether it was judged. */
+static void note_control(struct fuzz *fuzz, struct fuzz_subject *subject, const struct trial *trial)
+{
+    struct trial_verdict verdict;
+    for (uint32_t cursor = 0; trial_next_failure(trial, &cursor, &verdict);) {
+        struct fuzz_symptom *symptom = arena_alloc(&fuzz->arena, sizeof *symptom);
+        *symptom = (struct fuzz_symptom){
+            subject->control_failures, arena_print(&fuzz->arena, "%s", verdict.failure.signature)};
+        subject->control_failures = symptom;
+    }
+    if (subject->control_doubt == NULL || subject->control_doubt[0] == '\0') {
+        subject->control_doubt = arena_print(&fuzz->arena, "%s", trial->verdict.doubt);
+    }
+}
+
+/* Records the findings of a run without faults. The search is over if one of them is new, or if the
+ * run has not shown when faults could strike. */
+static void record_control(struct search *search, const struct trial *trial)
+{
+    if (trial_failed(&trial->verdict)) {
+        const struct finding_news news = finding_record(search->fuzz, search->subject, 0, trial);
+        search->is_over |= news.has_unknown || trial->failure_count == 0;
+        save(search->fuzz);
+    }
+}
+
 static bool on_control_done(void *context, uint32_t index, const struct trial *trial)
 {
     (void)index;
     struct search *search = context;
-    if (trial_failed(&trial->verdict)) {
-        finding_record(search->fuzz, search->subject, 0, trial);
-        save(search->fuzz);
+    note_control(search->fuzz, search->subject, trial);
+    record_control(search, trial);
+    return true;
+}
+
+/* Keeps the failures of the run of the scenario as it is written. */
+static bool on_written_done(void *context, uint32_t index, const struct trial *trial)
+{
+    (void)index;
+    struct search *search = context;
+    note_control(search->fuzz, search->subject, trial);
+    if (trial->failure_count > 0) {
+        const size_t bytes = trial->failure_count * sizeof(struct failure);
+        search->as_written.failures =
+            memcpy(arena_alloc(&search->fuzz->arena, bytes), trial->failures, bytes);
+        search->as_written.failure_count = trial->failure_count;
     }
     return true;
 }
@@ -210,7 +275,7 @@ static void record_coverage(struct search *search, const struct draft *draft,
      * call trigger. Nor can it hold a settled start, or a fault before the window. */
     bool can_be_parent = search->fuzz->options.mutates && trial->plan.count > 0 &&
                          draft->step != DRAFT_TARGETED_FAULT && !trial->plan.starts_settled &&
-                         !draft->cuts_early && !trial_failed(&trial->verdict);
+                         !draft->cuts_early && failures_by_faults(subject, trial).length == 0;
     if (trial->plan.has_targeted_fault && !trial->verdict.missed_call) {
         point_feature(subject, &draft->point)->plans++;
     }
@@ -268,7 +333,18 @@ static void extend_series(struct fuzz_subject *subject, uint64_t number)
     series->count = index + 1;
 }
 
-/* Adds a finished plan to the subject's counters, and records a finding if the plan failed. */
+/* Records the findings of a plan or of its sequel, and returns whether one is not in the baseline. */
+static bool record_findings(struct search *search, uint64_t number, const struct trial *trial)
+{
+    const struct finding_news news = finding_record(search->fuzz, search->subject, number, trial);
+    if (news.has_first) {
+        save(search->fuzz);
+    }
+    search->is_over |= news.has_unknown && search->fuzz->options.fail_fast;
+    return news.has_unknown;
+}
+
+/* Adds a finished plan to the subject's counters, and records its findings. */
 static void count_plan(struct search *search, uint32_t index, const struct trial *trial)
 {
     struct fuzz_subject *subject = search->subject;
@@ -284,6 +360,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     subject->failed += failed;
     subject->ended_early += trial->verdict.ended_early;
     subject->unknown += !failed && trial->verdict.status == COMMAND_UNKNOWN;
+    subject->partly_judged += failed && trial->verdict.doubt[0] != '\0';
     subject->unsupported += trial->verdict.has_needs;
     subject->without_expectations +=
         subject->rules.has_expectations && plan_has_stress_settings(&trial->plan, &subject->rules);
@@ -296,12 +373,11 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     }
     fuzz_evidence_record(search->fuzz, subject, trial);
     uint64_t number = search->drafts[index]->number;
-    const struct fuzz_finding *finding =
-        failed ? finding_record(search->fuzz, subject, number, trial) : NULL;
-    if (finding != NULL && finding->count == 1) {
-        save(search->fuzz);
+    if (!record_findings(search, number, trial) && trial->verdict.doubt[0] != '\0') {
+        fuzz_name_unjudged(
+            search->fuzz, subject,
+            (struct fuzz_unjudged){subject->rules.seed, number, trial->verdict.doubt});
     }
-    search->is_over = finding != NULL && !finding->known && search->fuzz->options.fail_fast;
 }
 
 /* Sets the CPU time at which the plans of servers are interrupted. An ordinary plan costs as much as
@@ -327,18 +403,24 @@ static bool on_plan_done(void *context, uint32_t index, const struct trial *tria
 {
     struct search *search = context;
     const struct draft *draft = search->drafts[index];
-    if (draft->measures_window && !trial_failed(&trial->verdict)) {
+    if (trial->is_sequel) {
+        if (is_in_shard(search, draft->number) && search->plan_to_print == 0) {
+            (void)record_findings(search, draft->number, trial);
+        }
+        return !search->is_over;
+    }
+    const struct report_text failures = failures_by_faults(search->subject, trial);
+    if (draft->measures_window && failures.length == 0) {
         schedule_set_settled_window(search->schedule, &trial->verdict.window);
     }
-    if (draft->traces_calls && !trial_failed(&trial->verdict)) {
+    if (draft->traces_calls && failures.length == 0) {
         schedule_add_points(search->schedule, draft, trial->points, trial->point_count);
     }
     if (is_in_shard(search, draft->number)) {
         record_coverage(search, draft, trial);
     }
     if (is_in_shard(search, draft->number) && search->subject->rules.has_servers) {
-        server_repeats_note(&search->repeats, draft, &trial->plan,
-                            trial->verdict.failure.signature);
+        server_repeats_note(&search->repeats, draft, &trial->plan, failures.bytes);
     }
     if (is_in_shard(search, draft->number) && search->plan_to_print == 0) {
         count_plan(search, index, trial);
@@ -353,10 +435,15 @@ static bool on_plan_done(void *context, uint32_t index, const struct trial *tria
 
 /* Runs the scenario as it is written, and derives from that run the time window for faults.
  * Returns the run's verdict. */
-static struct trial_verdict measure_window(struct fuzz *fuzz, struct fuzz_subject *subject)
+static struct trial_verdict measure_window(struct search *search)
 {
-    struct trial_batch batch = {
-        .sketch = &subject->sketch, .count = 1, .finds_leader = subject->rules.has_servers};
+    struct fuzz *fuzz = search->fuzz;
+    struct fuzz_subject *subject = search->subject;
+    struct trial_batch batch = {.sketch = &subject->sketch,
+                                .count = 1,
+                                .done = on_written_done,
+                                .context = search,
+                                .finds_leader = subject->rules.has_servers};
     const double cpu_before = fuzz->runner.cpu_seconds;
     struct trial_verdict verdict = trial_run(&fuzz->runner, &batch);
     subject->fault_free_seconds = fuzz->runner.cpu_seconds - cpu_before;
@@ -402,9 +489,9 @@ static sim_time first_given_fork(const struct fuzz_options *options)
     return first;
 }
 
-/* Returns whether the scenario passes without faults, both as written and when extended by the
- * recovery time. Also sets the subject's CPU limit. */
-static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subject)
+/* Runs the scenario without faults, both as written and extended by the recovery time, and returns
+ * whether it can be searched (Z7). Also sets the subject's CPU limit. */
+static bool run_without_faults(struct fuzz *fuzz, struct fuzz_subject *subject)
 {
     struct search search = {.fuzz = fuzz, .subject = subject};
     double cpu_before = fuzz->runner.cpu_seconds;
@@ -421,7 +508,9 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
     if (subject->rules.has_servers) {
         x86_translator_learn_from_forks();
     }
-    struct trial as_written = {.verdict = measure_window(fuzz, subject)};
+    const struct trial_verdict verdict = measure_window(&search);
+    struct trial as_written = search.as_written;
+    as_written.verdict = verdict;
     /* Keep the text that ran. Servers run with other disk settings and another checkup, so the
      * user's file may not reproduce the failure. */
     if (subject->rules.has_servers &&
@@ -429,9 +518,9 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
         trial_failed(&as_written.verdict)) {
         as_written.text = sketch_text(&subject->sketch);
     }
-    on_control_done(&search, 0, &as_written);
+    record_control(&search, &as_written);
     fuzz_templates_add(fuzz, subject);
-    if (subject->findings == NULL && subject->rules.recovery_ns > 0) {
+    if (!search.is_over && subject->rules.recovery_ns > 0) {
         fuzz->line.stage = FUZZ_WITHOUT_FAULTS;
         trial_run(&fuzz->runner, &(struct trial_batch){.sketch = &subject->sketch,
                                                        .count = 1,
@@ -441,7 +530,7 @@ static bool passes_without_faults(struct fuzz *fuzz, struct fuzz_subject *subjec
     }
     subject->cpu_limit =
         cpu_limit(fuzz, subject, boot_seconds + fuzz->runner.cpu_seconds - cpu_before);
-    return subject->findings == NULL;
+    return !search.is_over;
 }
 
 /* Returns the runs per CPU second of the subject's plans, or before the first, of all runs. */
@@ -644,15 +733,15 @@ static double conclude_findings(struct fuzz *fuzz, struct fuzz_subject *subject)
 
 /* Erases the status line, and passes the finished subject to `done` unless that is NULL. */
 static void report_subject(struct fuzz *fuzz, const struct fuzz_subject *subject,
-                           void (*done)(const struct fuzz_subject *subject))
+                           fuzz_subject_done *done)
 {
     fuzz_status_line_erase(&fuzz->line);
     if (done != NULL) {
-        done(subject);
+        done(fuzz, subject);
     }
 }
 
-void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject))
+void fuzz_run(struct fuzz *fuzz, fuzz_subject_done *done)
 {
     bool has_time_limit = fuzz->options.seconds > 0;
     bool interrupts_runs = has_time_limit && !fuzz->options.counts_cpu;
@@ -665,7 +754,8 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
     save(fuzz);
     fuzz->runner.deadline = interrupts_runs ? end + GRACE_SECONDS : 0;
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
-        if (passes_without_faults(fuzz, subject)) {
+        subject->is_searched = run_without_faults(fuzz, subject);
+        if (subject->is_searched) {
             subjects_left++;
         } else {
             booted_close(&fuzz->runner);
@@ -673,7 +763,7 @@ void fuzz_run(struct fuzz *fuzz, void (*done)(const struct fuzz_subject *subject
         }
     }
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
-        if (subject->findings != NULL) {
+        if (!subject->is_searched) {
             continue;
         }
         double began = wall_clock_seconds();
@@ -705,14 +795,14 @@ const char *fuzz_plan_text(struct fuzz *fuzz, uint64_t number)
 {
     struct fuzz_subject *subject = fuzz->subjects;
     fuzz->runner.cpu_limit = fuzz->options.cpu_limit;
-    struct trial_verdict fault_free = measure_window(fuzz, subject);
+    struct search search = {
+        .fuzz = fuzz, .subject = subject, .count = UINT64_MAX, .plan_to_print = number};
+    struct trial_verdict fault_free = measure_window(&search);
     if (fault_free.simulated_ns == 0) {
         terminal_complain("%s does not run to its end: %s", subject->name,
                           fault_free.failure.message);
         return NULL;
     }
-    struct search search = {
-        .fuzz = fuzz, .subject = subject, .count = UINT64_MAX, .plan_to_print = number};
     if (fuzz->options.mutates && !is_in_shard(&search, number)) {
         fprintf(stderr, "orrery: plan %" PRIu64 " belongs to another --shard or --resume\n",
                 number);

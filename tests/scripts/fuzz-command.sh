@@ -73,7 +73,9 @@ if has_program "${orrery%/*}/planted/orrery"; then
         ORRERY_PLANT=$plant expect_exit 5 "${orrery%/*}/planted/orrery" fuzz "$root/scenarios/fuzz/san.yaml" \
             --seed 5 --recovery 20s --fail-fast --artifacts $plant
         expect_said 'shrinks to 1 fault'
-        expect_exit 0 "$orrery" run $plant/*/minimal.yaml
+        for file in "$plant"/*/minimal.yaml; do
+            expect_exit 0 "$orrery" run "$file"
+        done
     done
 fi
 

@@ -47,7 +47,7 @@ hash=$(sed -nE '/"first_point": 7/,/"first_hash"/s/.*"first_hash": "([0-9a-f]+)"
 expect_exit 1 "$orrery" run sweep.yaml --point 7
 expect_said "hash $hash"
 expect_said 'node2 lost power at point 7, each move.step'
-expect_exit 0 "$orrery" run sweep.yaml --point 8
+expect_exit 4 "$orrery" run sweep.yaml --point 8
 expect_said 'sweep did not begin: the run never reached that point'
 expect_exit 1 "$orrery" run sweep.yaml --point 7 --record seven.orr --pcap captures
 expect_exit 1 "$orrery" run seven.orr

@@ -24,7 +24,7 @@ struct server_repeats {
     bool has_repeats; /* Until this is set, no plan is left out. */
 };
 
-/* Notes the result of a plan (K1). `signature` is "" if it has not failed. */
+/* Notes the result of a plan (K1). `signature` stands for all its failures, and is "" if it has none. */
 void server_repeats_note(struct server_repeats *repeats, const struct draft *draft,
                          const struct plan *plan, const char *signature);
 /* Returns whether to leave the plan out (K2). */

@@ -21,8 +21,10 @@ struct shrinker {
     sim_time undisturbed_min_ns; /* The recovery time that each variant must keep (K2). */
     sim_time parked_at;          /* The time at which the booted run is parked (K3), or 0. */
     struct edits edits;
-    uint32_t first; /* The edit that is variant 0 of a batch. */
-    uint32_t found; /* The first edit that kept the failure, or SIM_NONE. */
+    uint32_t first;                     /* The edit that is variant 0 of a batch. */
+    uint32_t found;                     /* The first edit that kept the failure, or SIM_NONE. */
+    struct trial_verdict found_verdict; /* The verdict of that edit, for this failure. */
+    const char *signature;
 };
 
 static bool may_continue(const struct shrinker *s)
@@ -52,16 +54,14 @@ static void list_edits(struct shrinker *s, enum edit_group group)
     edits_keep_from(&s->edits, s->parked_at);
 }
 
-/* Runs one variant for each edit from `s->first` on, until `done` returns false. Returns the
- * last verdict. */
-static struct trial_verdict try_edits(struct shrinker *s,
-                                      bool (*done)(void *, uint32_t, const struct trial *))
+/* Runs one variant for each edit from `s->first` on, until `done` returns false. */
+static void try_edits(struct shrinker *s, bool (*done)(void *, uint32_t, const struct trial *))
 {
-    return trial_run(s->runner, &(struct trial_batch){.sketch = s->sketch,
-                                                      .count = s->edits.count - s->first,
-                                                      .edit = apply_edit,
-                                                      .done = done,
-                                                      .context = s});
+    (void)trial_run(s->runner, &(struct trial_batch){.sketch = s->sketch,
+                                                     .count = s->edits.count - s->first,
+                                                     .edit = apply_edit,
+                                                     .done = done,
+                                                     .context = s});
 }
 
 /* ---- the search ---- */
@@ -72,13 +72,15 @@ static struct trial_verdict try_edits(struct shrinker *s,
 static bool until_same_failure(void *context, uint32_t index, const struct trial *trial)
 {
     struct shrinker *s = context;
-    const struct trial_verdict *verdict = &trial->verdict;
-    bool ended_too_soon = verdict->status == COMMAND_FAILED &&
-                          verdict->failure.at >= verdict->simulated_ns &&
-                          verdict->undisturbed_ns < s->undisturbed_min_ns;
-    if (!ended_too_soon &&
-        strcmp(verdict->failure.signature, s->result.verdict.failure.signature) == 0) {
-        s->found = s->first + index;
+    struct trial_verdict verdict;
+    if (trial_find_failure(trial, s->signature, &verdict)) {
+        const bool ended_too_soon = verdict.status == COMMAND_FAILED &&
+                                    verdict.failure.at >= verdict.simulated_ns &&
+                                    verdict.undisturbed_ns < s->undisturbed_min_ns;
+        if (!ended_too_soon) {
+            s->found = s->first + index;
+            s->found_verdict = verdict;
+        }
     }
     return s->found == SIM_NONE && may_continue(s);
 }
@@ -102,7 +104,7 @@ static bool shrink_pass(struct shrinker *s, enum edit_group group)
     list_edits(s, group);
     for (s->first = 0; s->first < s->edits.count && may_continue(s);) {
         s->found = SIM_NONE;
-        struct trial_verdict verdict = try_edits(s, until_same_failure);
+        try_edits(s, until_same_failure);
         if (s->found == SIM_NONE) {
             break;
         }
@@ -112,7 +114,7 @@ static bool shrink_pass(struct shrinker *s, enum edit_group group)
             continue;
         }
         edit_apply(s->sketch, &s->edits.items[s->found]);
-        s->result.verdict = verdict;
+        s->result.verdict = s->found_verdict;
         changed = true;
         list_edits(s, group);
     }
@@ -139,14 +141,14 @@ static bool try_world(struct shrinker *s, const struct worlds *worlds,
     s->found = SIM_NONE;
     struct trial_batch batch = {
         .sketch = &other, .count = 1, .done = until_same_failure, .context = s};
-    struct trial_verdict verdict = trial_run(s->runner, &batch);
+    (void)trial_run(s->runner, &batch);
     if (s->found == SIM_NONE) {
         sketch_close(&other);
         return false;
     }
     sketch_close(s->sketch);
     *s->sketch = other;
-    s->result.verdict = verdict;
+    s->result.verdict = s->found_verdict;
     return true;
 }
 
@@ -269,6 +271,7 @@ struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
         .runner = runner,
         .sketch = sketch,
         .result = {.verdict = *verdict, .removal_notes = ""},
+        .signature = verdict->failure.signature,
         .runs_max = runner->runs + SHRINK_RUNS_MAX,
         .undisturbed_min_ns = MIN(verdict->undisturbed_ns, rules->recovery_ns),
     };

@@ -1,7 +1,8 @@
 /* search/fuzz/trials/shrink.h - makes a failing plan as simple as it can be while it fails the same way.
  *
- *  K1. An edit is kept if the run has the same signature (trial.h). Edits are tried in parallel,
- *      but the first in order wins, so the result does not depend on the number of jobs.
+ *  K1. An edit is kept if one of the run's failures has the same signature, whatever else fails.
+ *      Edits are tried in parallel, but the first in order wins, so the result does not depend on
+ *      the number of jobs.
  *  K2. An oracle holds in every world, so after an oracle failure anything may be removed. An
  *      expectation was written for its own world, and would fail trivially in a world that lacks
  *      a migration or ends too soon. After a failed expectation, the faults are therefore shrunk

@@ -28,6 +28,7 @@ struct trials {
     size_t consumed_bytes; /* The bytes already consumed from the output of that variant's job. */
     /* The end of a job that died, whose variants now run one per job; or 0. */
     uint32_t isolated_until;
+    bool awaits_sequel; /* The job's next result is the sequel of the last one (T5). */
     struct trial_verdict last;
     double initial_cpu_seconds; /* The runner's CPU time when the batch began. */
     double ended_cpu_seconds;   /* The CPU time of the batch's jobs that have ended. */
@@ -50,6 +51,13 @@ static bool shares_booted_run(const struct trials *trials)
     return trials->runner->booted.run != NULL && trials->batch->plans->never_stops_early;
 }
 
+/* Returns whether a second result follows the plan's result with this verdict (T5). */
+static bool has_sequel(const struct trial_verdict *verdict)
+{
+    return verdict->ending.state == ENDING_TO_BE_WRITTEN && trial_failed(verdict) &&
+           !verdict->ended_early;
+}
+
 /* ---- in a job ---- */
 
 /* The state of a job that runs several plans, each in a fork of the job's process. */
@@ -70,9 +78,9 @@ static int run_in_fork(void *context, uint32_t index, FILE *out)
     return trial_child_run(child, out);
 }
 
-/* Receives the result of a plan's fork, and forwards it to the parent. It sets `needs_rerun`
- * instead if the plan must run again, either to its end (T2) or with its ending written in
- * (ending.h, N2). */
+/* Receives the result of a plan's fork, and forwards it to the parent. It sets `needs_rerun` if
+ * the plan must run again, either to its end (T2) or with its ending written in (ending.h, N2). The
+ * result is then forwarded only if it has a sequel. */
 static bool forward_result(void *context, uint32_t index, const struct job_end *end)
 {
     (void)index;
@@ -88,11 +96,10 @@ static bool forward_result(void *context, uint32_t index, const struct job_end *
     /* The rest of the run may still satisfy an expectation, or show that the hardware is
      * overloaded. */
     job->child.runs_to_end = verdict.ended_early && verdict.status != COMMAND_HELD;
-    bool writes_ending = verdict.ending.state == ENDING_TO_BE_WRITTEN && !job->child.runs_to_end &&
-                         !trial_failed(&verdict);
+    bool writes_ending = verdict.ending.state == ENDING_TO_BE_WRITTEN && !job->child.runs_to_end;
     job->child.ending = writes_ending ? verdict.ending : (struct ending){0};
     job->needs_rerun = job->child.runs_to_end || writes_ending;
-    if (!job->needs_rerun) {
+    if (!job->needs_rerun || has_sequel(&verdict)) {
         checkpoint_write_end(end, job->out);
     }
     return true;
@@ -281,8 +288,10 @@ static void cache_result(struct trial_runner *runner, const struct trial *trial,
 static void deliver_result(struct trials *trials, const struct job_end *end)
 {
     const struct trial_batch *batch = trials->batch;
-    uint32_t index = trials->next++;
     struct trial trial = trial_child_read(end);
+    trial.is_sequel = trials->awaits_sequel;
+    const uint32_t index = trial.is_sequel ? trials->next - 1 : trials->next++;
+    trials->awaits_sequel = has_sequel(&trial.verdict);
     bool writes_files = batch->artifacts != NULL || batch->record != NULL;
     if (writes_files && trial.verdict.status != COMMAND_DEFECT && !trial.verdict.crashed) {
         fputs(end->said, stderr); /* Show messages about files that could not be written. */
@@ -330,6 +339,7 @@ static bool on_job_end(void *context, uint32_t job, const struct job_end *end)
         (void)on_job_output(trials, end->output, end->length);
     }
     trials->consumed_bytes = 0;
+    trials->awaits_sequel = false;
     uint32_t next_job_start = trials->job_starts[job + 1];
     if (trials->next < next_job_start && !trials->shared->is_stopped && !end->interrupted) {
         if (next_job_start == trials->job_starts[job] + 1) {

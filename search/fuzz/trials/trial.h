@@ -14,7 +14,9 @@
  *      stopped early. In other batches, a new job begins wherever a plan forks earlier than its
  *      predecessor. All plans of a job have the same start, fresh or settled.
  *  T4. In a world with servers, a variant whose text has run before gets the cached result,
- *      unless the variant is a plan or is to be recorded. */
+ *      unless the variant is a plan or is to be recorded.
+ *  T5. If a plan has failed and its ending has too, the plan delivers a second result, its sequel:
+ *      that of the run with the ending written in (ending.h, N2). */
 #ifndef ORRERY_SEARCH_TRIAL_H
 #define ORRERY_SEARCH_TRIAL_H
 
@@ -29,14 +31,15 @@
 struct trial_verdict {
     int status; /* enum command_status */
     bool timed_out;
-    bool crashed;           /* A user's service has crashed. */
-    struct failure failure; /* The failure's message is a single line. */
+    bool crashed; /* A user's service has crashed. */
+    /* The run's first failure, or the one that trial_next_failure has selected. Its message is a
+     * single line. */
+    struct failure failure;
+    /* Why something that the run asks for was not judged, even if it has failed too; or "". */
+    char doubt[VERDICT_REASON_BYTES];
     sim_time simulated_ns;
     /* The time from the last start or end of an injected item to the run's end. */
     sim_time undisturbed_ns;
-    /* In a recorded run, the time from which the first failed expectation was false; 0 if
-     * unknown. */
-    sim_time onset;
     bool healed;          /* The injected items ended in time and left nothing to repair by hand. */
     bool judged[ORACLES]; /* Whether each oracle came to a verdict. */
     bool ended_early;     /* The run was shortened because it had settled (settle.h). */
@@ -57,6 +60,9 @@ struct trial {
     const char *text; /* The scenario's text, or NULL if the child ended before sending it. */
     const char *sightings, *points;
     size_t sighting_count, point_count;
+    const void *failures; /* As in struct run_summary; trial_next_failure reads them. */
+    uint32_t failure_count;
+    bool is_sequel; /* T5 */
 };
 
 /* The cached exit status and output of a finished variant (T4). */
@@ -127,6 +133,13 @@ struct trial_batch {
 /* Runs the batch's variants, and blocks until they are done. Returns the last verdict that was
  * delivered, or a verdict with COMMAND_UNKNOWN if there was none. */
 struct trial_verdict trial_run(struct trial_runner *runner, const struct trial_batch *batch);
+
+/* Sets `out` to the trial's verdict as if its next failure were the only one, and returns false
+ * after the last. `*cursor` begins at 0. */
+bool trial_next_failure(const struct trial *trial, uint32_t *cursor, struct trial_verdict *out);
+/* Does the same for the failure that matches `signature`, and returns whether there is one. */
+bool trial_find_failure(const struct trial *trial, const char *signature,
+                        struct trial_verdict *out);
 
 /* Returns the CPU time of this process and of the runner's trials. Call it only in the parent. */
 double trial_cpu_seconds(const struct trial_runner *runner);

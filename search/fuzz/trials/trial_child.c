@@ -1,15 +1,13 @@
 /* search/fuzz/trials/trial_child.c - writes, runs and judges one variant.
  *
  * Its output is a struct plan, the scenario's text with its final zero, and a run summary whose
- * `extra` is a struct trial_verdict, the sightings, the points, and the number of those. The
- * failure in that verdict replaces the summary's if a fault has not healed. */
+ * `extra` is a struct trial_verdict, the sightings, the points, and the number of those. */
 #include "search/fuzz/trials/trial_child.h"
 
 #include "base/min_max.h"
 #include "base/utf8.h"
 #include "checks/judge/judge_health.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_onset.h"
 #include "checks/judge/judge_owners.h"
 #include "checks/judge/judge_replica.h"
 #include "checks/judge/judge_volumes.h"
@@ -38,6 +36,8 @@
 /* A tracing run records calls for this long after its faults, to cover the recovery. */
 #define TRACED_RECOVERY_NS (30 * SIM_S)
 #define REPLICA_LEGS       2U /* From the primary to its replica, and on to an extended replica. */
+
+#define HANG_MESSAGE "the run hangs, or needs a higher --cpu-limit"
 
 /* The state of the variant that this child runs. */
 struct variant {
@@ -226,19 +226,6 @@ static void post_progress(void *context, const struct run_progress *progress)
     }
 }
 
-/* Returns the time from which the first failed expectation was false, or 0. */
-static sim_time failure_onset(const struct run_result *result)
-{
-    for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
-        struct judge_expectation expectation;
-        judge_expectation(result->judge, i, &expectation);
-        if (expectation.held == TRUTH_FALSE) {
-            return judge_onset(result->judge, i);
-        }
-    }
-    return 0;
-}
-
 /* Writes a sighting for each of the scenario's own orders that has started. An order counts as
  * reached only if it succeeded. */
 static void write_orders(const struct run_result *result, const struct sketch *sketch, FILE *out)
@@ -277,9 +264,8 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
 {
     const struct variant *variant = context;
     const struct trial_child *child = variant->child;
-    struct trial_verdict verdict = {.failure = failure_beyond_recovery(result),
+    struct trial_verdict verdict = {.failure.at = SIM_NEVER,
                                     .simulated_ns = result->simulated_ns,
-                                    .onset = failure_onset(result),
                                     .ended_early = variant->ended_early,
                                     .forked = variant->forked,
                                     .missed_call = run_result_missed_call(result) != SIM_NONE,
@@ -552,10 +538,11 @@ static struct trial_verdict abort_verdict(const struct job_end *end)
         .failure.at = SIM_NEVER};
     if (end->timed_out) {
         verdict.status = COMMAND_UNKNOWN;
-        snprintf(verdict.failure.message, sizeof verdict.failure.message,
-                 "the run hangs, or needs a higher --cpu-limit");
+        snprintf(verdict.failure.message, sizeof verdict.failure.message, "%s", HANG_MESSAGE);
+        snprintf(verdict.doubt, sizeof verdict.doubt, "%s", HANG_MESSAGE);
     } else if (end->status == COMMAND_UNKNOWN) {
         verdict.status = COMMAND_UNKNOWN;
+        snprintf(verdict.doubt, sizeof verdict.doubt, "its run could not be carried out");
     } else if (service_crash_read(end->said, &crash)) {
         verdict.status = COMMAND_FAILED;
         verdict.crashed = true;
@@ -588,17 +575,81 @@ static void make_one_line(char *text)
     }
 }
 
-/* Sets the status and the failure. An expectation for the end of the run assumes that every fault
- * is over. If one is not, only the failure that the child has put into the verdict counts. */
-static void set_outcome(struct trial_verdict *verdict, const struct run_summary *summary)
+/* Returns whether the failure counts. An expectation for the end of the run assumes that every fault
+ * is over. */
+static bool counts(const struct trial_verdict *verdict, const struct failure *failure)
 {
-    if (summary->status == COMMAND_FAILED && !verdict->healed &&
-        summary->failure.at >= verdict->simulated_ns) {
-        verdict->status = trial_failed(verdict) ? COMMAND_FAILED : COMMAND_UNKNOWN;
-        verdict->onset = 0; /* It may belong to another expectation. */
-    } else {
-        verdict->status = summary->status;
-        verdict->failure = summary->failure;
+    return verdict->healed || !failure->needs_recovery;
+}
+
+bool trial_next_failure(const struct trial *trial, uint32_t *cursor, struct trial_verdict *out)
+{
+    const struct run_summary summary = {.failures = trial->failures,
+                                        .failure_count = trial->failure_count};
+    if (trial->failure_count == 0) { /* A crash or a hang has no summary. */
+        *out = trial->verdict;
+        return (*cursor)++ == 0 && trial_failed(out);
+    }
+    while (*cursor < trial->failure_count) {
+        const struct failure failure = run_summary_failure(&summary, (*cursor)++);
+        if (counts(&trial->verdict, &failure)) {
+            *out = trial->verdict;
+            out->failure = failure;
+            out->status = failure.status;
+            make_one_line(out->failure.message);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool trial_find_failure(const struct trial *trial, const char *signature, struct trial_verdict *out)
+{
+    for (uint32_t cursor = 0; trial_next_failure(trial, &cursor, out);) {
+        if (failure_matches(&out->failure, signature)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns why something in the run was not judged. The text is empty if everything was. */
+static struct report_text doubt_of(const struct trial_verdict *verdict,
+                                   const struct run_summary *summary)
+{
+    struct report_text doubt = {0};
+    for (uint32_t i = 0; i < summary->result_count && doubt.length == 0; i++) {
+        const struct verdict_result result = run_summary_result(summary, i);
+        if (result.is_required && result.state == VERDICT_NOT_JUDGED) {
+            verdict_describe(&doubt, &result);
+        }
+    }
+    for (uint32_t i = 0; i < summary->failure_count && doubt.length == 0; i++) {
+        const struct failure failure = run_summary_failure(summary, i);
+        if (!counts(verdict, &failure)) {
+            report_add(&doubt, "a fault had not healed by the end of the run");
+        }
+    }
+    if (doubt.length == 0 && summary->status == COMMAND_UNKNOWN) {
+        report_add(&doubt, "%s", summary->message);
+    }
+    return doubt;
+}
+
+/* Sets the trial's failures, and the status, the first failure and the doubt of its verdict. */
+static void set_outcome(struct trial *trial, const struct run_summary *summary)
+{
+    struct trial_verdict *verdict = &trial->verdict;
+    struct trial_verdict first;
+    uint32_t cursor = 0;
+    trial->failures = summary->failures;
+    trial->failure_count = summary->failure_count;
+    verdict->status = summary->failure_count > 0 ? COMMAND_UNKNOWN : summary->status;
+    snprintf(verdict->doubt, sizeof verdict->doubt, "%.*s", (int)sizeof verdict->doubt - 1,
+             doubt_of(verdict, summary).bytes);
+    make_one_line(verdict->doubt);
+    if (trial_next_failure(trial, &cursor, &first)) {
+        *verdict = first;
     }
 }
 
@@ -616,7 +667,7 @@ struct trial trial_child_read(const struct job_end *end)
     if (run_summary_take(end->output + at, end->length - at, &summary)) {
         SIM_ASSERT(summary.extra_length >= sizeof trial.verdict);
         memcpy(&trial.verdict, summary.extra, sizeof trial.verdict);
-        set_outcome(&trial.verdict, &summary);
+        set_outcome(&trial, &summary);
         trial.verdict.has_needs = summary.has_needs;
         trial.sightings = summary.extra + sizeof trial.verdict;
         const char *last = summary.extra + summary.extra_length - sizeof trial.point_count;
