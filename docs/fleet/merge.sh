@@ -4,16 +4,21 @@
 # usage: merge.sh RESULTS
 set -u
 results=$1
+campaign=$results/campaign.json
+
+checksum() {
+    [ ! -e "$campaign" ] || cksum <"$campaign"
+}
+
 set -- "$results"/shard-*.json
-if [ -e "$results/campaign.json" ]; then
-    set -- "$results/campaign.json" "$@"
-fi
-orrery merge "$@" --json "$results/campaign.json" --junit "$results/campaign.xml" \
+before=$(checksum)
+orrery merge ${before:+"$campaign"} "$@" --json "$campaign" --junit "$results/campaign.xml" \
     --html "$results/campaign.html"
 status=$?
 
-# After any other status the shards may not have been merged, so they are kept.
-case $status in
-0 | 1 | 4 | 5) rm -f "$results"/shard-*.json ;;
-esac
+# Once the campaign has the shards, they make room for the next ones. They stay in `merged` until
+# then, because the merge leaves out a file that is damaged.
+if [ "$(checksum)" != "$before" ]; then
+    mkdir -p "$results/merged" && mv -f "$@" "$results/merged" || exit 2
+fi
 exit $status

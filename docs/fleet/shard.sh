@@ -10,21 +10,36 @@ shard=${SHARD:-${SLURM_ARRAY_TASK_ID:-$((${JOB_COMPLETION_INDEX:?or SHARD must b
 file=$results/shard-$shard.json
 mkdir -p "$results"
 
-is_unfinished() {
-    grep -qs '^ "unfinished": true' "$file"
+checksum() {
+    [ ! -e "$file" ] || cksum <"$file"
 }
 
-# A job that was killed goes on from what it has saved.
-if is_unfinished; then
-    set -- "$@" --resume "$file"
-else
-    rm -f "$file"
-    if [ -e "$results/campaign.json" ]; then
-        set -- "$@" --resume "$results/campaign.json"
+# Until merge.sh has taken the shard's file, a job that starts again adds to it.
+if [ -s "$file" ]; then
+    earlier=$(sed -n 's/^ "shards": \([0-9]*\),$/\1/p' "$file")
+    if [ "${earlier:-$shards}" != "$shards" ]; then
+        echo "$0: $file is one of $earlier shards; run merge.sh before you change their number" >&2
+        exit 2
     fi
+    set -- "$@" --resume "$file"
+elif [ -e "$results/campaign.json" ]; then
+    set -- "$@" --resume "$results/campaign.json"
 fi
+
+before=$(checksum)
+orrery fuzz --shard "$shard/$shards" --json "$file" --artifacts "$results/findings" "$@" &
+search=$!
+# A scheduler may signal only this script, and ends the job with it. So the script passes the signal
+# on, and waits until the search has saved its plans.
+trap 'kill -TERM "$search" 2>/dev/null || true' TERM INT
+status=0
+wait "$search" || status=$?
+while kill -0 "$search" 2>/dev/null; do
+    wait "$search" || true
+done
 
 # A finding is a result, which merge.sh reports. The job fails only if it does not finish, so
 # that a scheduler does not run the same plans again.
-orrery fuzz --shard "$shard/$shards" --json "$file" --artifacts "$results/findings" "$@" ||
-    { [ -s "$file" ] && ! is_unfinished; }
+if [ "$status" -gt 128 ] || [ "$(checksum)" = "$before" ] || grep -q '^ "unfinished": true' "$file"; then
+    exit $((status > 0 ? status : 1))
+fi

@@ -10,7 +10,7 @@ fi
 here=$(dirname "$0")
 
 mkdir -p "$1"
-array=$(sbatch --parsable --job-name orrery-fuzz --array "1-$2" --output "$1/shard-%a.log" \
-    "$here/shard.sh" "$@" --jobs 1)
+array=$(sbatch --parsable --job-name orrery-fuzz --array "1-$2" --requeue --open-mode append \
+    --output "$1/shard-%a.log" "$here/shard.sh" "$@" --jobs 1)
 sbatch --parsable --job-name orrery-merge --dependency "afterany:${array%%;*}" \
     --output "$1/merge.log" "$here/merge.sh" "$1"

@@ -25,7 +25,7 @@ export SLURM_CONF=$scratch/slurm.conf
 cat >slurm.conf <<CONF
 ClusterName=test
 SlurmctldHost=localhost(127.0.0.1)
-AuthInfo=socket=$scratch/munge.socket
+AuthInfo=socket=$scratch/munge.socket,cred_expire=10
 StateSaveLocation=$scratch/state
 SlurmdSpoolDir=$scratch/spool
 SlurmctldPidFile=$scratch/slurmctld.pid
@@ -66,3 +66,32 @@ expect_said 'ExitCode=1:0'
 [[ $(squeue --noheader --array --states completed | wc -l) -eq 3 ]] || fail 'not all shards completed'
 [[ $(jq '[.scenarios[].plans] | add' results/campaign.json) == 9 ]] || fail "$(cat results/*.log)"
 grep -q 'ping.lost == 0' results/merge.log || fail 'the merge does not report the finding'
+
+# Of two long shards, one is requeued and goes on from its file. Then both are cancelled.
+plans_of() { # SHARD
+    jq '.scenarios[0].plans' "long/shard-$1.json"
+}
+has_more_than() { # PLANS SHARD
+    (($(plans_of "$2") > $1)) && echo yes
+}
+expect_exit 0 "$root/docs/fleet/slurm.sh" long 2 "$root/tests/search/fleet/world.yaml" --oracles-only --faults clock --for 1h
+merge=$(<out)
+await yes has_more_than 0 1
+await yes has_more_than 0 2
+array=$(squeue --noheader --name orrery-fuzz --format %F | sort -u)
+expect_exit 0 scancel "${array}_2"
+expect_exit 0 scontrol requeue "${array}_1"
+await 'JobState=PENDING' scontrol show job "${array}_1"
+[[ $(jq .status long/shard-1.json) == 143 ]] || fail "the requeued shard has not saved its last plans: $(<long/shard-1.log)"
+saved=$(plans_of 1)
+expect_exit 0 scontrol update "JobId=${array}_1" StartTime=now
+await '^4$' jq .status long/shard-1.json
+(($(plans_of 1) >= saved)) || fail "the requeued shard has $(plans_of 1) of its $saved plans"
+await yes has_more_than "$saved" 1
+expect_exit 0 scancel "${array}_1"
+await 'JobState=(COMPLETED|FAILED)' scontrol show job "$merge"
+expect_exit 0 scontrol show job "$merge"
+expect_said 'ExitCode=4:0'
+[[ $(grep -c 'the shard [12]/2 was not judged' long/merge.log) == 2 ]] || fail "$(<long/merge.log)"
+jq -es '.[0].scenarios[0] as $all | $all.findings == [] and $all.plans == ([.[1:][].scenarios[0].plans] | add)' \
+    long/campaign.json long/merged/shard-[12].json >/dev/null || fail "the campaign lacks plans, or has a finding: $(<long/merge.log)"
