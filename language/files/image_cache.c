@@ -122,7 +122,7 @@ static enum part_state remove_if_damaged(struct arena *arena, const char *link,
     if (realpath(link, folder) == NULL) {
         return PART_MISSING;
     }
-    const enum part_state state = part_files_open(folder, false, &files);
+    const enum part_state state = part_files_open(folder, &files);
     if (state == PART_UNREADABLE) {
         snprintf(why, capacity, "cannot read %s: %s", folder, strerror(errno));
     }

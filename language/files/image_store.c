@@ -394,7 +394,7 @@ static bool open_parts(struct arena *arena, const struct scenario *scenario,
 {
     const bool is_packed = image->kind == SCENARIO_PACKED;
     for (uint32_t i = 0; i < IMAGE_PARTS && (i < IMAGE_FILES || folders[i] != NULL); i++) {
-        const enum part_state state = part_files_open(folders[i], is_packed, &files[i]);
+        const enum part_state state = part_files_open(folders[i], &files[i]);
         if (state == PART_MISSING) {
             return say_unbuilt(arena, scenario, image, why, capacity);
         }

@@ -19,6 +19,7 @@
 #define CHUNK_BYTES        (UINT64_C(4) << 20)
 #define EXT4_BLOCK_BYTES   4096U
 #define SETTINGS_BYTES_MAX 1000000U
+#define OPEN_ATTEMPTS      3
 /* How long a file system may give all writes the same time: with fractions of seconds, and without. */
 #define FINE_TICK_NS   (20 * SIM_MS)
 #define COARSE_TICK_NS (2 * SIM_S)
@@ -35,7 +36,7 @@ struct part {
     struct stat status[PART_FILE_COUNT]; /* When it was mapped. It is zero for a missing file. */
     uint64_t stamp;
     uint64_t harmless_stamp; /* The latest stamp at which the mapped bytes were sound. */
-    bool is_packed, has_changed;
+    bool has_read_error, has_changed;
     char folder[];
 };
 
@@ -103,14 +104,17 @@ static bool has_settled(const struct part *part)
 
 /* ---- digests ---- */
 
-/* Adds a mapped file to a hash, without keeping its pages in the process. Returns false if the
- * file has shrunk or its medium fails, where a plain read of the mapping would raise SIGBUS. */
-static bool add_file(struct blake2b *hash, struct boot_file file)
+/* Adds a mapped file to a hash, without keeping its pages in the process. Notes a read error and
+ * returns false if the file has shrunk or its medium fails, where a plain read of the mapping would
+ * raise SIGBUS. */
+static bool add_file(struct blake2b *hash, struct part *part, enum part_file which)
 {
+    const struct boot_file file = part->files.of[which];
     for (uint64_t at = 0; at < file.length; at += CHUNK_BYTES) {
         void *chunk = (void *)(file.bytes + at);
         const size_t length = min_u64(CHUNK_BYTES, file.length - at);
         if (madvise(chunk, length, MADV_POPULATE_READ) != 0 && errno == EFAULT) {
+            part->has_read_error = true;
             return false;
         }
         blake2b_add(hash, chunk, length);
@@ -120,11 +124,11 @@ static bool add_file(struct blake2b *hash, struct boot_file file)
 }
 
 /* Adds the files from `first` on to a hash. Returns whether its digest is then the part's name. */
-static bool ends_as_named(const struct part *part, struct blake2b hash, enum part_file first)
+static bool ends_as_named(struct part *part, struct blake2b hash, enum part_file first)
 {
     char digits[BLAKE2B_DIGITS + 1];
-    for (size_t i = first; i < PART_FILE_COUNT; i++) {
-        if (!add_file(&hash, part->files.of[i])) {
+    for (enum part_file i = first; i < PART_FILE_COUNT; i++) {
+        if (!add_file(&hash, part, i)) {
             return false;
         }
     }
@@ -152,7 +156,7 @@ static const char *user_in_settings(struct boot_file disk, uint64_t at)
 
 /* Returns whether the part has its name once the file `user` is added, which older packs
  * leave out. That file is a line with the user of the settings on the disk. */
-static bool lacks_only_user(const struct part *part, const struct blake2b *after_disk)
+static bool lacks_only_user(struct part *part, const struct blake2b *after_disk)
 {
     const struct boot_file disk = part->files.of[PART_DISK];
     for (uint64_t at = 0; at < disk.length; at += EXT4_BLOCK_BYTES) {
@@ -171,14 +175,13 @@ static bool lacks_only_user(const struct part *part, const struct blake2b *after
 }
 
 /* Reads all mapped bytes, and returns whether they are those that the part's name stands for. */
-static bool matches_name(const struct part *part)
+static bool matches_name(struct part *part)
 {
     struct blake2b hash;
     blake2b_init(&hash);
-    return add_file(&hash, part->files.of[PART_DISK]) &&
+    return add_file(&hash, part, PART_DISK) &&
            (ends_as_named(part, hash, PART_DISK + 1) ||
-            (part->is_packed && part->status[PART_USER].st_mode == 0 &&
-             lacks_only_user(part, &hash)));
+            (part->status[PART_USER].st_mode == 0 && lacks_only_user(part, &hash)));
 }
 
 /* Returns whether the part has the files of a disk, a kernel or a whole kernel package. The digest
@@ -190,7 +193,7 @@ static bool is_complete(const struct part_files *files)
            (files->of[PART_LINUX].length > 0 && files->of[PART_FILES_TAR].length > 0);
 }
 
-static bool is_sound(const struct part *part)
+static bool is_sound(struct part *part)
 {
     struct boot_file empty;
     if (!is_complete(&part->files)) {
@@ -258,10 +261,10 @@ static void keep_open(struct part *part)
     (void)utimensat(AT_FDCWD, part->folder, NULL, 0); /* Records the use (I1 of image_store.h). */
 }
 
-enum part_state part_files_open(const char *folder, bool is_packed, const struct part_files **out)
+/* Works like part_files_open, for files that have this stamp. */
+static enum part_state open_at_stamp(const char *folder, uint64_t stamp,
+                                     const struct part_files **out)
 {
-    struct stat status[PART_FILE_COUNT];
-    const uint64_t stamp = present_stamp(folder, status);
     for (const struct part *each = open_parts; each != NULL; each = each->next) {
         if (each->stamp == stamp && strcmp(each->folder, folder) == 0) {
             *out = &each->files;
@@ -271,7 +274,6 @@ enum part_state part_files_open(const char *folder, bool is_packed, const struct
     struct part *part = calloc(1, sizeof *part + strlen(folder) + 1);
     SIM_ASSERT(part != NULL);
     memcpy(part->folder, folder, strlen(folder) + 1);
-    part->is_packed = is_packed;
     int error = 0;
     for (enum part_file i = 0; i < PART_FILE_COUNT && error == 0; i++) {
         error = map_file(part, i);
@@ -282,12 +284,27 @@ enum part_state part_files_open(const char *folder, bool is_packed, const struct
         *out = &part->files;
         return PART_SOUND;
     }
+    error = part->has_read_error ? EIO : error;
     free_part(part);
     if (error != 0) {
         errno = error;
         return PART_UNREADABLE;
     }
     return access(folder, F_OK) == 0 ? PART_DAMAGED : PART_MISSING;
+}
+
+enum part_state part_files_open(const char *folder, const struct part_files **out)
+{
+    struct stat status[PART_FILE_COUNT];
+    for (int attempt = 0; attempt < OPEN_ATTEMPTS; attempt++) {
+        const uint64_t stamp = present_stamp(folder, status);
+        const enum part_state state = open_at_stamp(folder, stamp, out);
+        if (state != PART_DAMAGED || present_stamp(folder, status) == stamp) { /* F5 */
+            return state;
+        }
+    }
+    errno = EBUSY;
+    return PART_UNREADABLE;
 }
 
 /* Returns whether the mapped bytes may have differed at any time from those that were checked. A

@@ -8,7 +8,9 @@
  *      where that cannot be written, each process reads them once.
  *  F3. A folder whose name is no digest was not made by Orrery, and only has to have its files.
  *  F4. A mapping shows later writes to its file. So whoever publishes a result first asks
- *      part_files_changed. */
+ *      part_files_changed.
+ *  F5. A part counts as damaged only if its files were read without an error, and are still the
+ *      folder's files afterwards. */
 #ifndef ORRERY_LANGUAGE_PART_FILES_H
 #define ORRERY_LANGUAGE_PART_FILES_H
 
@@ -36,7 +38,7 @@ struct part_files {
 /* Maps and checks the part in `folder`, and sets `*out` if it is sound. The files stay mapped until
  * the process ends, and its children share them. PART_UNREADABLE sets errno, and says nothing about
  * the bytes. */
-enum part_state part_files_open(const char *folder, bool is_packed, const struct part_files **out);
+enum part_state part_files_open(const char *folder, const struct part_files **out);
 /* Returns the folder of an open part whose bytes may have changed since they were checked, or NULL.
  * A part that was only removed or replaced has not changed. */
 const char *part_files_changed(void);
