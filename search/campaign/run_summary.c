@@ -1,6 +1,7 @@
 #include "search/campaign/run_summary.h"
 
 #include "base/terminal.h"
+#include "language/files/image_store.h"
 #include "language/scenario_images.h"
 #include "language/scenario_timeline.h"
 #include "report/report_script.h"
@@ -263,7 +264,8 @@ static struct run *play(const struct run_summary_options *options, const struct 
     if (!*good) {
         terminal_complain("%s", why);
     }
-    return run;
+    /* After a change to an image, the verdict would mean nothing. */
+    return *good || image_store_is_intact(why, sizeof why) ? run : NULL;
 }
 
 int run_summary_make(const struct run_summary_options *options, FILE *out)

@@ -173,9 +173,11 @@ bool sweep_run(const struct sweep_options *options, uint64_t *points, char *why,
     }
     enum run_state state = run_go(sweep.run, SIM_NEVER);
     SIM_ASSERT(state != RUN_GOES_ON);
-    char ignored[256];
-    bool closed = run_finish(sweep.run, ignored, sizeof ignored);
-    SIM_ASSERT(closed);
+    /* It fails if an image has changed. The first run ends after all copies, and reports that. */
+    if (!run_finish(sweep.run, why, why_capacity) && !sweep.copy) {
+        run_free(sweep.run);
+        return false;
+    }
     if (!sweep.copy) {
         sweep.mine = (struct sweep_outcome){0};
     }

@@ -1,6 +1,7 @@
 #include "tools/session/outcome.h"
 
 #include "base/terminal.h"
+#include "language/files/image_store.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/junit.h"
 #include "search/campaign/output_write.h"
@@ -140,6 +141,13 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
         saved = good ? files->save : saved;
     }
     struct judged judged = {*session_finish(session), NULL};
+    char changed[1024];
+    if (!image_store_is_intact(changed, sizeof changed)) { /* The verdict would mean nothing. */
+        terminal_complain("%s", changed);
+        char *no_report = strdup("");
+        SIM_ASSERT(no_report != NULL);
+        return (struct outcome){COMMAND_WRONG_INPUT, "", no_report};
+    }
     if (script != NULL) {
         report_script_add(&judged.result, script);
     }

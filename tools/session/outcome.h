@@ -19,7 +19,8 @@ struct outcome {
 
 /* Finishes the session and writes the files. A file that cannot be written is reported on
  * standard error. `saved` is the path of a scenario that already holds the whole session, or
- * NULL. `script` may be NULL. */
+ * NULL. `script` may be NULL. If an image has changed, only the scenario is saved, and the report is
+ * empty. */
 struct outcome outcome_write(struct session *session, const struct outcome_files *files,
                              const char *saved, const struct report_script *script);
 

@@ -3,7 +3,9 @@
 #include "search/fuzz/trials/trial.h"
 
 #include "base/min_max.h"
+#include "base/terminal.h"
 #include "cpu/x86/translator/translator.h"
+#include "language/files/image_store.h"
 #include "search/campaign/command_status.h"
 #include "search/fuzz/trials/trial_child.h"
 #include "sim/assert.h"
@@ -32,6 +34,7 @@ struct trials {
     struct trial_verdict last;
     double initial_cpu_seconds; /* The runner's CPU time when the batch began. */
     double ended_cpu_seconds;   /* The CPU time of the batch's jobs that have ended. */
+    char trouble[1024];         /* The message about an image that has changed, or "". */
 };
 
 /* Returns the parent draft whose run the variant forks from, or NULL if the variant starts at
@@ -288,6 +291,10 @@ static void cache_result(struct trial_runner *runner, const struct trial *trial,
 static void deliver_result(struct trials *trials, const struct job_end *end)
 {
     const struct trial_batch *batch = trials->batch;
+    if (!image_store_is_intact(trials->trouble, sizeof trials->trouble)) {
+        trials->shared->is_stopped = true;
+        return;
+    }
     struct trial trial = trial_child_read(end);
     trial.is_sequel = trials->awaits_sequel;
     const uint32_t index = trial.is_sequel ? trials->next - 1 : trials->next++;
@@ -443,5 +450,9 @@ struct trial_verdict trial_run(struct trial_runner *runner, const struct trial_b
     run_jobs(&trials);
     free(trials.job_starts);
     munmap(trials.shared, shared_bytes);
+    if (trials.trouble[0] != '\0') { /* No further result of this process would mean anything. */
+        terminal_complain("%s", trials.trouble);
+        exit(COMMAND_WRONG_INPUT);
+    }
     return trials.last;
 }

@@ -131,7 +131,8 @@ struct trial_batch {
 };
 
 /* Runs the batch's variants, and blocks until they are done. Returns the last verdict that was
- * delivered, or a verdict with COMMAND_UNKNOWN if there was none. */
+ * delivered, or a verdict with COMMAND_UNKNOWN if there was none. If an image changes meanwhile, it
+ * ends the jobs and then the process, so that only what was saved before remains. */
 struct trial_verdict trial_run(struct trial_runner *runner, const struct trial_batch *batch);
 
 /* Sets `out` to the trial's verdict as if its next failure were the only one, and returns false
