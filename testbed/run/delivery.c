@@ -367,8 +367,9 @@ static sim_time look_at_cluster(struct delivery *delivery)
     }
     if (delivery->near_incarnation != 0 &&
         delivery->near_incarnation != incarnation_of(world, delivery->near)) {
-        FINISH_AS(delivery, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power"),
-                  world->nodes[delivery->near].name);
+        FINISH_AS(delivery, OUTCOME_FAILED, REASON(NODE_LOST, "%s %s"),
+                  world->nodes[delivery->near].name,
+                  world_how_node_went_off(world, delivery->near));
     } else if (count_silence(delivery, obstacle != NULL) >= limit) {
         FINISH_AS(delivery, OUTCOME_IN_DOUBT, "%s", obstacle);
     }
@@ -378,15 +379,16 @@ static sim_time look_at_cluster(struct delivery *delivery)
 static void take_power_loss(struct delivery *delivery)
 {
     const char *node = delivery->world->nodes[delivery->node].name;
+    const char *how = world_how_node_went_off(delivery->world, delivery->node);
     if (delivery->waits) {
-        FINISH_AS(delivery, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power"), node);
+        FINISH_AS(delivery, OUTCOME_FAILED, REASON(NODE_LOST, "%s %s"), node, how);
     } else if (delivery->stage == STAGE_COMMITS) {
         delivery->stage = STAGE_UNSETTLED;
     } else if (delivery->stage == STAGE_OPEN) {
         FINISH_AS(delivery, OUTCOME_IN_DOUBT,
-                  REASON(NODE_LOST, "%s lost power, and may have committed the order"), node);
+                  REASON(NODE_LOST, "%s %s, and may have committed the order"), node, how);
     } else if (delivery->stage != STAGE_UNSETTLED && delivery->stage != STAGE_DURABLE) {
-        FINISH_AS(delivery, OUTCOME_FAILED, REASON(NODE_LOST, "%s lost power%s"), node,
+        FINISH_AS(delivery, OUTCOME_FAILED, REASON(NODE_LOST, "%s %s%s"), node, how,
                   delivery->remark != NULL ? delivery->remark : "");
     }
 }
@@ -396,8 +398,9 @@ static const char *silence_of(const struct delivery *delivery, uint32_t node)
 {
     const struct world *world = delivery->world;
     if (!machine_runs(world->nodes[node].machine)) {
-        return world->nodes[node].frozen ? REASON(NODE_DOWN, "hung")
-                                         : REASON(NODE_LOST, "lost power");
+        return world->nodes[node].frozen             ? REASON(NODE_DOWN, "hung")
+               : world->nodes[node].went_off != NULL ? REASON(NODE_LOST, "went off")
+                                                     : REASON(NODE_LOST, "lost power");
     }
     return delivery->need >= NEEDS_QUORUM && !world_has_quorum(world, node)
                ? REASON(NO_QUORUM, "lost quorum")

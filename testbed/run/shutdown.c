@@ -107,7 +107,7 @@ static void cut_power(struct timeline_item *item)
     for (uint32_t i = 0; i < shutdown->count; i++) {
         uint32_t node = shutdown->orders[i].node;
         if (machine_incarnation(world->nodes[node].machine) == shutdown->incarnations[i]) {
-            world_set_power(world, (struct scenario_part){SCENARIO_NODE, node}, false, item->cause);
+            world_switch_node_off(world, node, "was shut down", item->cause);
         }
     }
 }
@@ -140,11 +140,14 @@ static void cut_power_when_stopped(struct timeline_item *item)
     for (uint32_t i = 0; i < shutdown->count; i++) {
         const struct given_order *given = &shutdown->orders[i];
         if (given->delivery.item == NULL || given_order_has_failed(given)) {
-            shutdown->result =
-                timeline_result(world, OUTCOME_FAILED,
-                                REASON(NODE_LOST, "%s lost power before it could %s in order"),
-                                world->nodes[given->node].name,
-                                given->order.leaves_cluster ? "leave the cluster" : "stop its VMs");
+            const struct machine *machine = world->nodes[given->node].machine;
+            const bool is_on =
+                machine_is_on(machine) && machine_incarnation(machine) == shutdown->incarnations[i];
+            shutdown->result = timeline_result(
+                world, OUTCOME_FAILED, REASON(NODE_LOST, "%s %s before it could %s in order"),
+                world->nodes[given->node].name,
+                is_on ? "was switched off" : world_how_node_went_off(world, given->node),
+                given->order.leaves_cluster ? "leave the cluster" : "stop its VMs");
         }
     }
     cut_power(item);

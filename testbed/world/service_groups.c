@@ -280,7 +280,7 @@ static void reset_node(void *context)
     struct world *world = machine->world;
     const struct scenario_part node = {SCENARIO_NODE, (uint32_t)(machine - world->nodes)};
     uint64_t cause = world_say(world, RUN_WATCHDOG, machine->origin, 0, NULL, "");
-    world_set_power(world, node, false, cause);
+    world_switch_node_off(world, node.index, "was reset by its watchdog", cause);
     world_set_power(world, node, true, cause);
 }
 

@@ -198,7 +198,8 @@ static void set_power_within(struct world *world, struct scenario_part part, boo
     }
 }
 
-void world_set_power(struct world *world, struct scenario_part part, bool on, uint64_t cause)
+static void set_power(struct world *world, struct scenario_part part, bool on, const char *how,
+                      uint64_t cause)
 {
     struct world_machine *m = world_machine(world, part);
     struct machine *within = machine_parent(m->machine);
@@ -216,6 +217,7 @@ void world_set_power(struct world *world, struct scenario_part part, bool on, ui
             vms_start_with_host(world_service(m, &node_service_vms));
         }
     } else {
+        m->went_off = how;
         m->frozen = false;
         before = say_state(m, POWER_STATE_OFF, cause);
         set_power_within(world, part, false);
@@ -230,6 +232,21 @@ void world_set_power(struct world *world, struct scenario_part part, bool on, ui
         world_tell_pool_of(world, part);
     }
     (void)sim_because(world->sim, before);
+}
+
+void world_set_power(struct world *world, struct scenario_part part, bool on, uint64_t cause)
+{
+    set_power(world, part, on, NULL, cause);
+}
+
+void world_switch_node_off(struct world *world, uint32_t node, const char *how, uint64_t cause)
+{
+    set_power(world, (struct scenario_part){SCENARIO_NODE, node}, false, how, cause);
+}
+
+const char *world_how_node_went_off(const struct world *world, uint32_t node)
+{
+    return world->nodes[node].went_off != NULL ? world->nodes[node].went_off : "lost power";
 }
 
 void world_set_frozen(struct world *world, struct scenario_part part, bool frozen, uint64_t cause)

@@ -73,6 +73,7 @@ struct world_machine {
     const struct wire_pace **paces; /* by network: of the NIC's wire */
     struct vm_host vm_host;
     bool has_watchdog;
+    const char *went_off; /* how it last did; NULL: it lost power */
     bool prevents_quorum; /* an option for its next boot */
     uint32_t holds;       /* while an administrator has any, it boots without starting its VMs */
     uint32_t watchdog;    /* the event that resets it */
@@ -205,6 +206,10 @@ struct ip4 world_address(const struct world *world, struct scenario_part part, u
 uint32_t world_node_of_vm(struct world *world, uint32_t vm);
 /* Freezes or thaws; powers on, off: with the record that says so, and its cause. */
 void world_set_power(struct world *world, struct scenario_part part, bool on, uint64_t cause);
+/* Powers a node off for another reason than a loss of power. `how` is a constant predicate, such as "was shut down". */
+void world_switch_node_off(struct world *world, uint32_t node, const char *how, uint64_t cause);
+/* Returns how a node last went off, as a predicate. */
+const char *world_how_node_went_off(const struct world *world, uint32_t node);
 void world_set_frozen(struct world *world, struct scenario_part part, bool frozen, uint64_t cause);
 /* What node software is told of a node: its name, and its addresses on those networks, in order. */
 void world_migration_peer(const struct world *world, uint32_t node,
