@@ -175,6 +175,10 @@
     KIND(RUN_PART_AT_SWITCH, part_at_switch, "part.at-switch",                                     \
          FIELD##_NAMED(its_switch, "switch", ORIGIN),                                              \
          "A direction of a link begins or ends at one of several switches.", .detail = true)       \
+    KIND(RUN_PART_OFF, part_off, "part.off", /* no fields */,                                      \
+         "The scenario has a VM switched off at the start.", .detail = true)                       \
+    KIND(RUN_PART_PLACE, part_place, "part.place", /* no fields */,                                \
+         "A VM has a disk at this place at the start.", .text = "place", .detail = true)           \
     KIND(RUN_LINK_CARRIED, link_carried, "link.carried",                                           \
          FIELD(migration, BYTES) FIELD(storage, BYTES) FIELD(cluster, BYTES) FIELD(http, BYTES)    \
          FIELD(other, BYTES),                                                                      \

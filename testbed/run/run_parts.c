@@ -5,6 +5,7 @@
 #include "language/part_labels.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
+#include "language/scenario_places.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_storage.h"
@@ -117,6 +118,13 @@ static void say_vms(struct world *world)
         struct report_text networks = {0};
         add_networks(&networks, world->scenario, vm);
         say(world, RUN_PART_VM, spec->origin, values, networks.bytes);
+        if (!vm->running) {
+            say(world, RUN_PART_OFF, spec->origin, NULL, "");
+        }
+        for (uint32_t k = 0; k < vm->disk_count; k++) {
+            say(world, RUN_PART_PLACE, spec->origin, NULL,
+                scenario_place_of(world->scenario, &vm->disks[k]).name);
+        }
         say_writers(world, spec);
     }
 }
@@ -270,7 +278,7 @@ void run_parts_record(struct world *world, const struct scenario *full, sim_time
 {
     SIM_ASSERT(sim_now(world->sim) == 0);
     want(world, RUN_PART_RUN, RUN_PART_TRAFFIC);
-    want(world, RUN_PART_SITE, RUN_PART_AT_SWITCH);
+    want(world, RUN_PART_SITE, RUN_PART_PLACE);
     const struct scenario *scenario = world->scenario;
     struct report_text name = {0};
     if (scenario->divisor > 1) {

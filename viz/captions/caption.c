@@ -257,11 +257,14 @@ static void add_machines_off(struct report_text *text, const struct history *his
 static void add_quiet(struct report_text *text, const struct history *history, sim_time at)
 {
     char vms[REPORT_FIGURE_BYTES], nodes[REPORT_FIGURE_BYTES];
-    uint32_t running = 0, node_count = 0;
+    uint32_t running = 0, off = 0, node_count = 0;
     for (uint32_t i = 0; i < history->vm_count; i++) {
         uint32_t stay = history_stay_at(&history->vms[i], at);
         running += stay != SIM_NONE && history->vms[i].stays[stay].kind == HISTORY_RUNS;
+        off += history->vms[i].starts_off &&
+               (history->vms[i].stay_count == 0 || history->vms[i].stays[0].from > at);
     }
+    const uint32_t meant = history->vm_count - off; /* to run */
     for (uint32_t i = 0; i < history->machine_count; i++) {
         node_count += host_has_vm(history, i, at);
     }
@@ -271,15 +274,19 @@ static void add_quiet(struct report_text *text, const struct history *history, s
         report_add(text, "no VM exists, and no fault is active");
     } else if (history->vm_count == 1) {
         add_vm(text, history, 0, at);
-    } else if (running == history->vm_count) {
+    } else if (meant == 0) {
+        report_add(text, "all %u VMs are meant to be off", off);
+    } else if (running == meant) {
         report_add(text, "%s on %s", report_plural(running, "VM runs", "VMs run", vms),
                    report_plural(node_count, "node", "nodes", nodes));
     } else {
-        report_add(text, "%u of %s run", running,
-                   report_plural(history->vm_count, "VM", "VMs", vms));
+        report_add(text, "%u of %s run", running, report_plural(meant, "VM", "VMs", vms));
     }
-    if (running == history->vm_count && running > 0) {
+    if (running == meant && running > 0) {
         report_add(text, ", and no fault affects %s", running == 1 ? "it" : "them");
+    }
+    if (off > 0 && meant > 0) {
+        report_add(text, "; %u more %s meant to be off", off, off == 1 ? "is" : "are");
     }
 }
 

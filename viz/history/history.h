@@ -180,6 +180,9 @@ struct history_vm {
     uint64_t io_done, io_failed;       /* requests, of the whole run */
     uint64_t lost_bytes, lost_records; /* in its last failover to a replica, */
     sim_time lost_at;                  /* which was then; 0: it had none */
+    const char **places; /* that have held its disks; none in the recordings of older releases */
+    uint32_t place_count;
+    bool starts_off;             /* The scenario has it switched off. */
     bool is_nested;              /* It runs inside other VMs (viz/history/history_nested.c). */
     struct history_group *group; /* viz/history/history_clusters.h; NULL: in no cluster */
 };

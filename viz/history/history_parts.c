@@ -316,14 +316,18 @@ static void take_link_sample(struct history_book *book, const struct record *rec
     HISTORY_ADD(book, link->use, link->use_count) = use;
 }
 
-const struct history_reading history_part_readings[] = {{"part.network", take_network},
-                                                        {"part.label", take_label},
-                                                        {"part.node", take_node},
-                                                        {"part.client", take_client},
-                                                        {"part.link", take_link},
-                                                        {"node.totals", take_node_totals},
-                                                        {"machine.state", take_power},
-                                                        {"sample.node", take_load},
-                                                        {"net.link_state", take_link_state},
-                                                        {"sample.link", take_link_sample},
-                                                        {0}};
+static void take_off(struct history_book *book, const struct record *record)
+{
+    const struct history_place *place = history_place(book, record->origin);
+    if (place != NULL && place->sort == HISTORY_IS_VM) {
+        book->history.vms[place->index].starts_off = true;
+    }
+}
+
+const struct history_reading history_part_readings[] = {
+    {"part.network", take_network},    {"part.off", take_off},
+    {"part.label", take_label},        {"part.node", take_node},
+    {"part.client", take_client},      {"part.link", take_link},
+    {"node.totals", take_node_totals}, {"machine.state", take_power},
+    {"sample.node", take_load},        {"net.link_state", take_link_state},
+    {"sample.link", take_link_sample}, {0}};

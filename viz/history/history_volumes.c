@@ -2,6 +2,7 @@
 #include "viz/history/history_volumes.h"
 
 #include "cluster/shares/shares_records.h"
+#include "cluster/storage/storage_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "records/words/value_words.h"
 #include "viz/history/history_book.h"
@@ -202,7 +203,57 @@ static void take_vm_paused(struct history_book *book, const struct record *recor
     history_event_says(book, record, text.bytes);
 }
 
+static bool has_place(const struct history_vm *vm, const char *place)
+{
+    uint32_t i = 0;
+    while (i < vm->place_count && strcmp(vm->places[i], place) != 0) {
+        i++;
+    }
+    return i < vm->place_count;
+}
+
+static void add_place(struct history_book *book, uint64_t number, const char *place)
+{
+    if (number < book->history.vm_count && !has_place(&book->history.vms[number], place)) {
+        struct history_vm *vm = &book->history.vms[number];
+        const char *kept = history_text(book, place);
+        vm->places = (const char **)history_room(book, (void *)vm->places, vm->place_count,
+                                                 sizeof *vm->places);
+        vm->places[vm->place_count++] = kept;
+    }
+}
+
+static void take_first_place(struct history_book *book, const struct record *record)
+{
+    const struct history_place *vm = history_place(book, record->origin);
+    if (vm != NULL && vm->sort == HISTORY_IS_VM) {
+        add_place(book, vm->index, record->text);
+    }
+}
+
+static void take_placed(struct history_book *book, const struct record *record)
+{
+    const struct storage_placed_fields *said = record_fields(record);
+    add_place(book, (uint64_t)said->vm, record->text);
+}
+
+bool history_mount_is_used(const struct history *history, const struct history_mount *mount)
+{
+    bool knows_places = false;
+    for (uint32_t i = 0; mount->is_share && i < history->vm_count; i++) {
+        const struct history_vm *vm = &history->vms[i];
+        knows_places |= vm->place_count > 0;
+        for (uint32_t k = 0; k < vm->stay_count; k++) {
+            if (vm->stays[k].machine == mount->machine && has_place(vm, mount->volume)) {
+                return true;
+            }
+        }
+    }
+    return !knows_places;
+}
+
 const struct history_reading history_volume_readings[] = {
+    {"part.place", take_first_place},    {"storage.placed", take_placed},
     {"volume.mounted", take_mounted},    {"volume.unmounted", take_unmounted},
     {"volume.access", take_access},      {"volume.vm-paused", take_vm_paused},
     {"share.connected", take_connected}, {0}};

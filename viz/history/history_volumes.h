@@ -49,6 +49,8 @@ const struct history_access *history_access_at(const struct history *history,
  * that it does not use. */
 const struct history_mount *history_worst_mount(const struct history *history, uint32_t machine,
                                                 sim_time at);
+/* Returns false for a share on which no VM that the node ever has keeps a disk. */
+bool history_mount_is_used(const struct history *history, const struct history_mount *mount);
 /* Appends an access, as in "redirected through node1 (no path to the LUN)" or, with `brief`,
  * "via node1". */
 void history_add_access(struct report_text *text, const struct history *history,

@@ -209,6 +209,25 @@ static bool is_array_beside(const struct history *history, uint32_t origin, uint
     return false;
 }
 
+/* Whether the strip of a disk would show anything: it is busy enough in the time of some pixel. */
+static bool is_seen_busy(const struct view *view, const struct history_disk *disk)
+{
+    struct peek peek = PEEK(view, disk->use, disk->use_count);
+    sim_time pixel = (view->selection->until - view->selection->from) / PIXELS + 1;
+    sim_time number = -1;
+    uint64_t busy = 0;
+    for (uint32_t i = peek.first; i < peek.end; i += peek.step) {
+        const struct history_disk_use *use = &disk->use[i];
+        sim_time interval = use->interval_ns > pixel ? use->interval_ns : pixel;
+        busy = use->at / pixel == number ? busy : 0;
+        busy += (uint64_t)use->busy_ns * (use->interval_ns < pixel ? peek.step : 1);
+        number = use->at / pixel;
+        if (facts_scale(busy, 1000, (uint64_t)interval) >= SEEN_PERMILLE)
+            return true;
+    }
+    return false;
+}
+
 /* The busiest disks of the VM's node, and of the arrays on its networks. */
 static void add_busiest(struct choices *choices, const struct view *view, uint32_t machine)
 {
@@ -221,7 +240,7 @@ static void add_busiest(struct choices *choices, const struct view *view, uint32
                         is_array_beside(history, disk->owner, machine);
             bool left = last == SIM_NONE || disk->use_count < history->disks[last].use_count ||
                         (disk->use_count == history->disks[last].use_count && i > last);
-            if (here && left && HAS_ANY(view, disk->use, disk->use_count) &&
+            if (here && left && is_seen_busy(view, disk) &&
                 (most == SIM_NONE || disk->use_count > history->disks[most].use_count))
                 most = i;
         }
@@ -293,7 +312,8 @@ static void add_mounts(struct choices *choices, const struct view *view, uint32_
     for (int others = 0; others < 2; others++) {
         for (uint32_t i = 0; i < history->mount_count && choices->count < end; i++) {
             if (is_disturbed(view, &history->mounts[i]) &&
-                (history->mounts[i].machine != machine) == others)
+                (history->mounts[i].machine != machine) == others &&
+                history_mount_is_used(history, &history->mounts[i]))
                 add(choices, strip_draw_mount, i);
         }
     }
