@@ -121,6 +121,18 @@ void report_add(struct report_text *text, const char *format, ...)
     text->length += (size_t)length < room ? (size_t)length : room;
 }
 
+void report_add_subject(struct report_text *text, const char *name)
+{
+    const bool is_first = text->length == 0;
+    report_add(text, "%s", name);
+    text->subject_length = is_first ? text->length : text->subject_length;
+}
+
+void report_end_gist(struct report_text *text)
+{
+    text->gist_length = text->gist_length > 0 ? text->gist_length : text->length;
+}
+
 /* Columns that UTF-8 text takes, where every character takes one. */
 static uint32_t width_of(const char *text, size_t length)
 {
@@ -181,7 +193,8 @@ void report_wrap(FILE *out, uint32_t at, uint32_t indent, const char *text)
 void report_add_way(struct report_text *text, const char *vm, const char *verb, const char *source,
                     const char *target)
 {
-    report_add(text, "%s %s %s%s%s", vm, verb, source != NULL ? source : "to",
+    report_add_subject(text, vm);
+    report_add(text, " %s %s%s%s", verb, source != NULL ? source : "to",
                source != NULL ? " -> " : " ", target);
 }
 
@@ -199,6 +212,7 @@ void report_add_moves(struct report_text *text, uint32_t completed, uint32_t beg
     if (took > 0) {
         report_add(text, " in %s", report_time(took, figure));
     }
+    report_end_gist(text);
     if (longest != NULL) {
         report_add(text, "; %s had the longest downtime, %s", longest, report_time(away, figure));
     }
@@ -207,21 +221,25 @@ void report_add_moves(struct report_text *text, uint32_t completed, uint32_t beg
 void report_add_nowhere(struct report_text *text, const char *vm, const char *source,
                         const char *target)
 {
-    report_add(text,
-               "%s runs nowhere: %s handed it over to %s, and the two have not reconnected since",
-               vm, source, target);
+    report_add_subject(text, vm);
+    report_add(text, " runs nowhere");
+    report_end_gist(text);
+    report_add(text, ": %s handed it over to %s, and the two have not reconnected since", source,
+               target);
 }
 
 void report_add_disk_use(struct report_text *text, uint32_t vms, const char *name,
                          uint64_t requests, uint64_t failed, sim_time waited)
 {
     char figure[REPORT_FIGURE_BYTES];
-    report_add(text, "%s made ", vms == 1 ? name : report_plural(vms, "VM", "VMs", figure));
+    report_add_subject(text, vms == 1 ? name : report_plural(vms, "VM", "VMs", figure));
+    report_add(text, " made ");
     report_add(text, "%s to %s disks", report_plural(requests, "request", "requests", figure),
                vms == 1 ? "its" : "their");
     if (failed > 0) {
         report_add(text, ", %s failed", report_count(failed, figure));
     }
+    report_end_gist(text);
     if (waited > 0) {
         report_add(text, ", and %s waited for %s", vms == 1 ? "once it" : name,
                    report_time(waited, figure));

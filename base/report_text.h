@@ -47,9 +47,16 @@ uint64_t report_percent(uint64_t part, uint64_t whole);
 struct report_text {
     char bytes[REPORT_TEXT_BYTES];
     size_t length;
+    /* The first bytes of a sentence that are the name of its subject, and those that are its gist;
+     * 0 if they were not marked. */
+    size_t subject_length, gist_length;
 };
 __attribute__((format(printf, 2, 3))) void report_add(struct report_text *text, const char *format,
                                                       ...);
+/* Appends a name. If the text begins with it, it is marked as the subject. */
+void report_add_subject(struct report_text *text, const char *name);
+/* Marks the text so far as its gist: a clause that can stand alone as a headline. Only the first call counts. */
+void report_end_gist(struct report_text *text);
 /* Prints `text` from column `at` on, where the cursor stands, wrapped; further lines begin at column `indent`. A figure and the word behind
  * it stay together. Ends the line. */
 void report_wrap(FILE *out, uint32_t at, uint32_t indent, const char *text);

@@ -117,3 +117,9 @@ const char *result_detail(struct result result)
     const char *rest = result.sentence + strlen(lead);
     return *rest == ':' || *rest == '\0' ? rest + strspn(rest, ": ") : result.sentence;
 }
+
+const char *result_remark(struct result result)
+{
+    const char *colon = strchr(result.sentence, ':');
+    return colon != NULL ? colon + strspn(colon, ": ") : "";
+}

@@ -46,5 +46,7 @@ struct result result_of(enum order_outcome outcome, const char *reason);
 const char *result_lead(enum order_outcome outcome);
 /* Returns the result's sentence without the leading result_lead and its colon. */
 const char *result_detail(struct result result);
+/* Returns the remark of a success, as in "done: it was off already", or "" if it has none. */
+const char *result_remark(struct result result);
 
 #endif

@@ -163,11 +163,11 @@ static enum account_heading heading_here(const struct sentence *sentence)
 
 static void add_sentence(struct account *account, const struct sentence *sentence)
 {
-    for (uint32_t i = 0; i < account->count; i++) {
-        if (account->lines[i].sentence == sentence) {
-            return;
-        }
+    struct sentence *own = &account->sentences.items[sentence - account->sentences.items];
+    if (own->is_listed) {
+        return;
     }
+    own->is_listed = true;
     account->lines[account->count++] =
         (struct account_line){sentence->text, heading_here(sentence), sentence};
 }
@@ -234,11 +234,27 @@ static void arrange(struct account *account, const struct unmet *unmet)
     report_script_tell(result, false, add_script_remark, account);
 }
 
+/* Ranks the first sentence about each failed order that nothing asks about like a missed move. */
+static void raise_failed_orders(struct account *account, bool *is_unasked)
+{
+    struct sentences *all = &account->sentences;
+    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+        if (each->item != NULL && is_unasked[each->item_index]) {
+            is_unasked[each->item_index] = false;
+            each->traits.harm =
+                each->traits.harm == HARM_NONE ? HARM_MISSED_MOVE : each->traits.harm;
+        }
+    }
+}
+
 void account_open(struct account *account, const struct run_result *result, bool is_brief)
 {
     *account = (struct account){.result = result, .sentences = {.will_be_joined = is_brief}};
     struct sentences *all = &account->sentences;
     report_gather(result, all);
+    bool *is_unasked = arena_alloc(&all->arena, (size_t)result->scenario->item_count + 1);
+    unasked_find(result, &account->unasked, is_unasked);
+    raise_failed_orders(account, is_unasked);
     sentences_sort(all);
     const struct unmet unmet = find_unmet(account);
     if (is_brief) {

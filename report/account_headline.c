@@ -1,10 +1,11 @@
 /* report/account_headline.c - says a run in one short sentence, for the top of its page. */
 #include "report/account.h"
 
-#include <ctype.h>
-#include <string.h>
+#include "report/order_totals.h"
+#include "report/report_script.h"
 
-#define HEADLINE_BYTES 72U
+#include <ctype.h>
+
 /* A shorter wait or pause matters less than the result of an order. */
 #define MINOR_NS (10 * SIM_S)
 
@@ -39,93 +40,95 @@ static const struct account_line *main_line(const struct account *account)
     return worst != NULL ? worst : first;
 }
 
-static void cut_at(struct report_text *text, const char *mark)
+/* Appends the total of the orders like the one that the sentence is about, if there are several. */
+static void add_orders(struct report_text *text, const struct account *account,
+                       const struct sentence *sentence)
 {
-    const char *at = strstr(text->bytes, mark);
-    if (at != NULL) {
-        text->length = (size_t)(at - text->bytes);
-        text->bytes[text->length] = '\0';
+    const struct run_result *result = account->result;
+    const uint32_t item = sentence->item_index;
+    uint32_t begun = 0, failed = 0;
+    if (sentence->item == NULL || sentence->topic != TOPIC_ORDER ||
+        !order_has_begun(result, item)) {
+        return;
+    }
+    if (!order_has_failed(result, item)) {
+        const struct order_total total = order_total_of(result, item);
+        if (total.count > 1) {
+            order_total_add(text, result->scenario, &total);
+        }
+        return;
+    }
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        begun += order_has_begun(result, i);
+        failed += order_has_failed(result, i);
+    }
+    if (failed > 1) {
+        report_add(text, "%u of %u orders did not succeed", failed, begun);
     }
 }
 
-/* Returns the main clause of a sentence, without the time at which an order was given. */
-static struct report_text main_clause(const char *sentence)
+static void add_gist(struct report_text *text, struct gist gist, bool begins_sentence)
 {
-    static const char ordered[] = ", ordered at ";
-    static const char *const ends[] = {"; ", ": ", ". ", " because ", ", from ", ", while "};
-    static const char *const later_ends[] = {" (", ", ", " and ", " when "};
+    report_add(text, "%s", gist.text);
+    if (begins_sentence && gist.takes_capital) {
+        text->bytes[0] = (char)toupper((unsigned char)text->bytes[0]);
+    }
+}
+
+struct report_text account_gist_of(const struct account *account, const struct sentence *sentence,
+                                   bool begins_sentence)
+{
+    const enum harm harm = sentence->traits.harm;
     struct report_text text = {0};
-    const char *when = strstr(sentence, ordered);
-    const char *rest = when != NULL ? strchr(when + strlen(ordered), ',') : NULL;
-    if (rest != NULL) {
-        report_add(&text, "%.*s%s", (int)(when - sentence), sentence, rest + 1);
-    } else {
-        report_add(&text, "%s", sentence);
-    }
-    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
-        cut_at(&text, ends[i]);
-    }
-    for (size_t i = 0; i < sizeof later_ends / sizeof *later_ends; i++) {
-        if (text.length > HEADLINE_BYTES) {
-            cut_at(&text, later_ends[i]);
+    if (sentence->total != TOTAL_NONE) {
+        const struct vm_total total = vm_total_of(account->result, sentence->total, NULL);
+        if (total.count > 1) {
+            vm_total_add(&text, account->result, &total);
         }
+    } else if (harm <= HARM_NONE || harm == HARM_MISSED_MOVE) {
+        add_orders(&text, account, sentence);
+    }
+    if (text.length == 0) {
+        add_gist(&text, sentence->gist, begins_sentence);
     }
     return text;
 }
 
-/* Returns whether the text begins with a word of the report. A name keeps its small letter. */
-static bool begins_with_own_word(const char *text)
+/* Appends the result that keeps the run from passing, without its reason. */
+static void add_decider(struct report_text *text, const struct account *account,
+                        const struct account_line *line)
 {
-    static const char *const words[] = {"the ",     "at ",       "no ",      "not ",
-                                        "in ",      "adding ",   "turning ", "sending ",
-                                        "pausing ", "resuming ", "snapshot "};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        if (strncmp(text, words[i], strlen(words[i])) == 0) {
-            return true;
-        }
+    const struct verdict_result *decider = verdict_decider(&account->result->results);
+    if (decider == NULL) {
+        report_add(text, "%s", line->text);
+        return;
     }
-    return false;
-}
-
-/* Returns the clause of a harmless cause that has the figure which failed its expectation. Its
- * main clause might tell of a success. The result is empty if no clause has the figure. */
-static struct report_text clause_with_figure(const struct account *account,
-                                             const struct sentence *cause)
-{
-    struct judge_expectation expectation;
-    struct report_text figure = {0};
-    judge_expectation(account->result->judge, cause->expectation, &expectation);
-    report_add(&figure, "%s", expectation.actual);
-    cut_at(&figure, " +-");
-    cut_at(&figure, " (");
-    for (const char *at = cause->text; at != NULL; at = strstr(at, "; ")) {
-        at += at == cause->text ? 0 : strlen("; ");
-        const struct report_text clause = main_clause(at);
-        if (text_has_name(clause.bytes, figure.bytes) && strncmp(at, "it ", strlen("it ")) != 0) {
-            return clause;
-        }
-    }
-    return (struct report_text){0};
+    struct verdict_result brief = *decider;
+    struct report_text clause = {0};
+    brief.reason[0] = '\0';
+    verdict_describe(&clause, &brief);
+    add_gist(text, (struct gist){clause.bytes, true}, true);
 }
 
 struct report_text account_headline(const struct account *account)
 {
     const struct account_line *line = main_line(account);
+    const struct sentence *sentence = line->sentence;
     struct report_text text = {0};
     if (line->heading == HEADING_CAUSE && account->result->verdict == RUN_FAIL &&
-        line->sentence->traits.harm == HARM_NONE) {
-        text = clause_with_figure(account, line->sentence);
-    } else if (line->sentence != NULL && line->sentence->gist != NULL) {
-        report_add(&text, "%s", line->sentence->gist);
+        sentence->traits.harm == HARM_NONE) {
+        /* The gist of a harmless cause might tell of a success. */
+        if (sentence->cause_gist.text != NULL) {
+            add_gist(&text, sentence->cause_gist, true);
+        }
+    } else if (sentence != NULL) {
+        text = account_gist_of(account, sentence, true);
+    } else if (report_script_has_failed(account->result)) {
+        report_add(&text, "%s ended with exit status %d", account->result->script->name,
+                   account->result->script->status);
     } else if (line->heading != HEADING_EXPECTATION) {
-        text = main_clause(line->text);
+        add_decider(&text, account, line);
     }
-    if (text.length == 0) {
-        report_add(&text, "An expectation was not met");
-    }
-    if (begins_with_own_word(text.bytes)) {
-        text.bytes[0] = (char)toupper((unsigned char)text.bytes[0]);
-    }
-    report_add(&text, ".");
+    report_add(&text, "%s.", text.length == 0 ? "An expectation was not met" : "");
     return text;
 }

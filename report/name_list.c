@@ -39,6 +39,18 @@ static uint32_t entry_length(const char *const *names, uint32_t count)
     return length >= 3 ? length : 1;
 }
 
+uint32_t name_list_keep_different(const char **names, uint32_t count)
+{
+    uint32_t different = count > 0 ? 1 : 0;
+    qsort((void *)(names + different), count - different, sizeof *names, by_name);
+    for (uint32_t i = 1; i < count; i++) {
+        if (strcmp(names[different - 1], names[i]) != 0 && strcmp(names[0], names[i]) != 0) {
+            names[different++] = names[i];
+        }
+    }
+    return different;
+}
+
 void name_list_add(struct report_text *text, const char **names, uint32_t count, uint32_t most)
 {
     uint32_t different = 0;

@@ -9,4 +9,7 @@
  * remaining names. */
 void name_list_add(struct report_text *text, const char **names, uint32_t count, uint32_t most);
 
+/* Removes repeated names, and sorts all but the first. Returns how many are left. */
+uint32_t name_list_keep_different(const char **names, uint32_t count);
+
 #endif

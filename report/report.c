@@ -79,20 +79,24 @@ static void print_sentence(struct text_page *page, const char *text)
 static uint32_t print_answer(struct text_page page)
 {
     struct account account;
-    struct unasked unasked;
+    const struct unasked *unasked = &account.unasked;
+    bool is_first_line;
     account_open(&account, page.result, !page.result->verbose);
+    const struct report_text reservation = account_reservation(&account, &is_first_line);
+    if (reservation.length > 0 && !is_first_line) {
+        print_sentence(&page, reservation.bytes);
+    }
     for (uint32_t i = 0; i < account.count; i++) {
         print_sentence(&page, account.lines[i].text);
     }
     const uint32_t omitted = account.omitted;
+    if (unasked->count > 0) {
+        print_sentence(&page, unasked->sentence.bytes);
+    }
+    for (uint32_t i = 0; i < unasked->count; i++) { /* indented as in a scenario */
+        terminal_print(page.out, "  - %s\n", unasked->conditions[i].bytes);
+    }
     account_close(&account);
-    unasked_find(page.result, &unasked);
-    if (unasked.count > 0) {
-        print_sentence(&page, unasked.sentence.bytes);
-    }
-    for (uint32_t i = 0; i < unasked.count; i++) { /* indented as in a scenario */
-        terminal_print(page.out, "  - %s\n", unasked.conditions[i].bytes);
-    }
     return omitted;
 }
 

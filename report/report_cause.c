@@ -1,5 +1,7 @@
 /* report/report_cause.c - why servers failed: the error, the unsynced files and the failed
  * operations of server_cause.h. */
+#include "language/scenario_images.h"
+#include "language/scenario_vms.h"
 #include "report/sections.h"
 #include "report/server_cause.h"
 
@@ -30,6 +32,24 @@ static struct sentence_traits traits_of(const struct server_cause *cause,
     return (struct sentence_traits){.harm = is_error ? HARM_INTERRUPTION : HARM_NONE};
 }
 
+static void set_gist(const struct told *told, enum server_cause_topic topic)
+{
+    const struct scenario_vm *vms = told->teller->scenario->vms;
+    const struct suspect *suspect = &told->cause->suspect;
+    const struct lost_file *entry = told->cause->files.entries;
+    const struct scenario_vm *vm = &vms[topic == CAUSE_OF_ERROR ? suspect->vm : entry->file->vm];
+    struct report_text gist = {0};
+    if (topic == CAUSE_OF_ERROR) {
+        report_add(&gist, "%s on %s wrote an error%s", vm->guest.programs[suspect->service].name,
+                   vm->label.shown, suspect->end != NULL ? ", and ended" : "");
+    } else {
+        report_add(&gist, "%s %s an unsynced change of %s", vm->label.shown,
+                   entry->is_discarded ? "lost" : "may have lost", entry->file->path);
+    }
+    sentences_set_gist(told->teller->sentences, gist.bytes, NULL);
+    teller_explain(told->teller, vm->label.shown, "*");
+}
+
 static void say_sentence(void *context, enum server_cause_topic topic, const char *sentence)
 {
     struct told *told = context;
@@ -38,6 +58,7 @@ static void say_sentence(void *context, enum server_cause_topic topic, const cha
         (topic == CAUSE_OF_FILE && told->files++ == 0)) {
         report_add(&text, "%s", sentence);
         teller_say_as(told->teller, &text, traits_of(told->cause, topic));
+        set_gist(told, topic);
     }
 }
 

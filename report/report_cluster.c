@@ -116,6 +116,7 @@ static void add_span(struct report_text *text, const struct subject *subject,
     } else {
         report_add(text, " to the end");
     }
+    report_end_gist(text);
 }
 
 /* ---- sentences: each function appends nothing for an event that needs no sentence ---- */
@@ -129,7 +130,8 @@ static void tell_quorum(struct report_text *text, const struct subject *subject,
     if (event->said.quorum.has != 0) {
         return;
     }
-    report_add(text, "%s had no quorum", subject->cluster->label.shown);
+    report_add_subject(text, subject->cluster->label.shown);
+    report_add(text, " had no quorum");
     add_span(text, subject, event, next_event(event, CLUSTER_QUORUM, true));
     if (set_size(voters) == 1) {
         report_add(text, "; it needed the only vote, that of ");
@@ -148,8 +150,8 @@ static void tell_isolation(struct report_text *text, const struct subject *subje
                            const struct cluster_event *event)
 {
     if (event->said.member.state == PHASE_ISOLATED) {
-        report_add(text, "%s was isolated in %s", name_of(subject, event->said.member.member),
-                   subject->cluster->label.shown);
+        report_add_subject(text, name_of(subject, event->said.member.member));
+        report_add(text, " was isolated in %s", subject->cluster->label.shown);
         add_span(text, subject, event,
                  next_event(event->next, CLUSTER_MEMBER, event->said.member.member));
         report_add(text, ", and its VMs were left alone for that time");
@@ -160,8 +162,8 @@ static void tell_quarantine(struct report_text *text, const struct subject *subj
                             const struct cluster_event *event)
 {
     if (event->said.member.state == PHASE_QUARANTINED) {
-        report_add(text, "%s was quarantined by %s", name_of(subject, event->said.member.member),
-                   subject->cluster->label.shown);
+        report_add_subject(text, name_of(subject, event->said.member.member));
+        report_add(text, " was quarantined by %s", subject->cluster->label.shown);
         add_span(text, subject, event,
                  next_event(event->next, CLUSTER_MEMBER, event->said.member.member));
         report_add(text, ", because it had failed too often within an hour");
@@ -178,9 +180,10 @@ static void tell_removal(struct report_text *text, const struct subject *subject
         return;
     }
     const struct cluster_event *back = next_phase(event, PHASE_UP);
-    report_add(text, "%s removed %s", subject->cluster->label.shown,
-               name_of(subject, event->said.member.member));
+    report_add_subject(text, subject->cluster->label.shown);
+    report_add(text, " removed %s", name_of(subject, event->said.member.member));
     add_instant(text, subject, " at", event->at);
+    report_end_gist(text);
     report_add(text, " because it had %s", reason == OUT_SILENT ? "stopped answering" : "rebooted");
     if (back != NULL) {
         add_instant(text, subject, "; it joined again at", back->at);
@@ -200,8 +203,8 @@ static void tell_link(struct report_text *text, const struct subject *subject,
            (end->kind != CLUSTER_LINK || end->said.link.network != event->said.link.network)) {
         end = end->next;
     }
-    report_add(text, "%s missed heartbeats on the network %s", subject->cluster->label.shown,
-               event->text);
+    report_add_subject(text, subject->cluster->label.shown);
+    report_add(text, " missed heartbeats on the network %s", event->text);
     add_span(text, subject, event, end);
     report_add(text, ", and used %s", event->detail);
 }
@@ -210,8 +213,8 @@ static void tell_witness(struct report_text *text, const struct subject *subject
                          const struct cluster_event *event)
 {
     if (event->said.witness.online == 0) {
-        report_add(text, "%s could not reach its witness %s", subject->cluster->label.shown,
-                   event->text);
+        report_add_subject(text, subject->cluster->label.shown);
+        report_add(text, " could not reach its witness %s", event->text);
         add_span(text, subject, event, next_event(event, CLUSTER_WITNESS, true));
     }
 }
@@ -239,14 +242,16 @@ static void tell_unfenced(struct report_text *text, const struct subject *subjec
         (next != NULL && next->at - event->at < subject->cluster->heartbeat.interval_ns)) {
         return;
     }
-    report_add(text, "%s could not fence %s on %s", subject->cluster->label.shown,
-               name_of(subject, event->said.unfenced.member), event->text);
+    report_add_subject(text, subject->cluster->label.shown);
+    report_add(text, " could not fence %s on %s", name_of(subject, event->said.unfenced.member),
+               event->text);
     if (others > 0) {
         report_add(text, " and %lld other LUN%s", (long long)others, others > 1 ? "s" : "");
     }
     if (next != NULL) {
         add_instant(text, subject, " until", next->at);
     }
+    report_end_gist(text);
     report_add(text, ", which no node reached%s; a VM fails over only when its LUNs are fenced",
                subject->is_real ? " or whose array refused" : "");
 }
@@ -259,13 +264,16 @@ static void tell_clock(struct report_text *text, const struct subject *subject,
     char measured[REPORT_FIGURE_BYTES];
     char allowed[REPORT_FIGURE_BYTES];
     if (!is_repeat(subject, event)) {
-        report_add(text,
-                   "the clock of %s ran at least %s ppm %s than that of %s; the leases of %s are "
-                   "safe only while each clock is within %s ppm (`clock-error`)",
-                   event->text, report_count((uint64_t)event->said.clock.ppm, measured),
+        report_add(text, "the clock of %s ran at least %s ppm %s than that of %s", event->text,
+                   report_count((uint64_t)event->said.clock.ppm, measured),
                    event->said.clock.faster != 0 ? "faster" : "slower",
-                   name_of(subject, event->member), subject->cluster->label.shown,
-                   report_count((uint64_t)subject->cluster->clock_error_ppb / 1000, allowed));
+                   name_of(subject, event->member));
+        report_end_gist(text);
+        report_add(
+            text,
+            "; the leases of %s are safe only while each clock is within %s ppm (`clock-error`)",
+            subject->cluster->label.shown,
+            report_count((uint64_t)subject->cluster->clock_error_ppb / 1000, allowed));
     }
 }
 
@@ -275,9 +283,11 @@ static void tell_refused(struct report_text *text, const struct subject *subject
                          const struct cluster_event *event)
 {
     if (!is_repeat(subject, event)) {
-        report_add(text, "%s refused %s", name_of(subject, event->member),
+        report_add_subject(text, name_of(subject, event->member));
+        report_add(text, " refused %s",
                    event->said.refused.address == 0 ? "the header of the disk witness"
                                                     : "a cluster message");
+        report_end_gist(text);
         add_instant(text, subject, " at", event->at);
         report_add(text, ": %s", event->text);
     }
@@ -288,6 +298,7 @@ static void tell_stalled(struct report_text *text, const struct subject *subject
 {
     report_add(text, "the cluster service of %s could not store its state",
                name_of(subject, event->member));
+    report_end_gist(text);
     add_instant(text, subject, " at", event->at);
     report_add(text, ": %s", event->text);
 }
@@ -301,6 +312,7 @@ static void tell_dead_service(struct report_text *text, const struct subject *su
     }
     report_add(text, "the cluster service of %s died", name_of(subject, event->member));
     add_instant(text, subject, " at", event->at);
+    report_end_gist(text);
     if (subject->cluster->node_isolation_ns > 0) {
         report_add(text, "; its VMs could run on without it for %s (`isolation`)",
                    report_time(subject->cluster->node_isolation_ns, figure));
@@ -322,8 +334,8 @@ static void tell_prevented(struct report_text *text, const struct subject *subje
                            end->said.service.only_joins != 0)) {
         end = end->next;
     }
-    report_add(text, "%s waited for a cluster to join, and formed none,",
-               name_of(subject, event->member));
+    report_add_subject(text, name_of(subject, event->member));
+    report_add(text, " waited for a cluster to join, and formed none,");
     add_span(text, subject, event, end);
 }
 
@@ -354,6 +366,7 @@ static void tell_forced(struct report_text *text, const struct subject *subject,
     report_add(text, "the forced quorum on %s discarded %s of the cluster database",
                name_of(subject, event->member),
                lost == 0 ? "no change" : report_plural(lost, "change", "changes", figure));
+    report_end_gist(text);
     for (uint32_t i = 0; i < named; i++) {
         report_add(text, "%s%s", i == 0 ? " that only other nodes had, such as to " : ", ",
                    objects[i]);
@@ -404,24 +417,26 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
     const struct cluster_event *formed = next_event(subject->facts->events, CLUSTER_QUORUM, true);
     struct report_text text = {0};
     enum harm harm = HARM_NONE;
+    report_add_subject(&text, subject->cluster->label.shown);
     if (formed == NULL) {
-        report_add(&text, "%s never had quorum", subject->cluster->label.shown);
+        report_add(&text, " never had quorum");
     } else if (formed->at > subject->cluster->heartbeat.interval_ns) {
-        report_add(&text, "%s had no quorum", subject->cluster->label.shown);
+        report_add(&text, " had no quorum");
         add_instant(&text, subject, " until", formed->at);
     } else if (next_event(formed, CLUSTER_QUORUM, false) == NULL) {
-        report_add(&text, "%s kept its quorum", subject->cluster->label.shown);
+        report_add(&text, " kept its quorum");
         harm = HARM_NO_NEWS;
     }
-    if (text.length > 0) {
+    if (text.length > text.subject_length) {
         teller_say_as(teller, &text, (struct sentence_traits){.harm = harm});
+        teller_explain_by_gist(teller, subject->cluster->label.shown, "*quorum*");
     }
     for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
         struct report_text last = {0};
         uint32_t count = 0, unlike = 0;
         for (const struct cluster_event *event = subject->facts->events; event != NULL;
              event = event->next) {
-            text.length = 0;
+            text = (struct report_text){0};
             if (event->kind == sentences[i].kind) {
                 sentences[i].add(&text, subject, event);
             }
@@ -439,12 +454,15 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
                 traits.like = of_node ? like.bytes : NULL;
                 traits.name = name;
                 teller_say_as(teller, &text, traits);
+                if (event->kind == CLUSTER_QUORUM) {
+                    teller_explain_by_gist(teller, subject->cluster->label.shown, "*quorum*");
+                }
             }
         }
         if (unlike > TOLD_MAX) {
-            text.length = 0;
-            report_add(&text, "%s %s %u times in all", subject->cluster->label.shown,
-                       sentences[i].more, count);
+            text = (struct report_text){0};
+            report_add_subject(&text, subject->cluster->label.shown);
+            report_add(&text, " %s %u times in all", sentences[i].more, count);
             teller_say(teller, &text);
         }
     }

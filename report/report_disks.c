@@ -301,6 +301,7 @@ static void tell(const struct teller *teller)
                        report_plural(lost, "ledger record", "ledger records", figure));
             teller_say_as(teller, &text,
                           (struct sentence_traits){HARM_LOST_DATA, (int64_t)lost, "ledger", name});
+            teller_count_in(teller, TOTAL_LOST_RECORDS);
         }
     }
     report_tell_waits(teller);

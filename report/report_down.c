@@ -307,6 +307,7 @@ static void tell_longest_outage(const struct teller *teller, const struct outage
                   (struct sentence_traits){HARM_INTERRUPTION, row.length, verb, row.name});
     teller_set_gist(teller, row.name, verb,
                     is_down ? "were down for up to" : "were paused for up to", row.length, "");
+    teller_count_in(teller, is_down ? TOTAL_DOWN : TOTAL_PAUSED);
 }
 
 void report_tell_longest_outages(const struct teller *teller)
@@ -349,9 +350,10 @@ static void tell_early_start(const struct teller *teller, const struct outage *o
     for (uint32_t i = 0; i < needed->count; i++) {
         if (is_down_at(teller->judge, needed->items[i].index, outage->ended)) {
             struct report_text text = {0};
+            report_add_subject(&text, vms[outage->vm].label.shown);
             report_add(&text,
-                       "%s started while %s was down, because a lone host ignores `start-after`",
-                       vms[outage->vm].label.shown, vms[needed->items[i].index].label.shown);
+                       " started while %s was down, because a lone host ignores `start-after`",
+                       vms[needed->items[i].index].label.shown);
             teller_say(teller, &text);
             return;
         }

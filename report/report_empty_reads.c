@@ -4,6 +4,7 @@
  * A real guest seldom reads such blocks, so a load that does is lighter than its `rate` says. */
 #include "base/json_output.h"
 #include "checks/judge/judge_disks.h"
+#include "language/expression/expectation_reads.h"
 #include "language/scenario_vms.h"
 #include "report/sections.h"
 
@@ -28,6 +29,18 @@ static uint64_t empty_reads(const struct run_result *result, uint32_t vm)
                : 0;
 }
 
+/* Returns whether the run is about the load on its storage: an expectation reads a figure that
+ * depends on that load, or nothing else happens. */
+static bool is_about_load(const struct run_result *result)
+{
+    static const char *const figures[] = {"io.latency*", "io.done", "io.read", "busy"};
+    bool is_read = result->scenario->item_count == 0;
+    for (size_t i = 0; i < sizeof figures / sizeof *figures; i++) {
+        is_read |= any_expectation_reads(result->scenario, ANY_PART, figures[i]);
+    }
+    return is_read;
+}
+
 static void show(struct report_page *page)
 {
     const struct run_result *result = page->result;
@@ -44,7 +57,7 @@ static void show(struct report_page *page)
             most = own > most ? own : most;
         }
     }
-    if (count == 0) {
+    if (count == 0 || (page->rows_max == SECTION_ROWS && !is_about_load(result))) {
         return;
     }
     struct report_text text = {0};

@@ -70,11 +70,8 @@ static void add_names(struct report_text *text, const struct scenario *scenario,
     const uint32_t told = parts->count > 5 ? 4 : parts->count;
     for (uint32_t i = 0; i < told; i++) {
         bool last = i + 1 == told && told == parts->count;
-        report_add(text, "%s%s",
-                   i == 0 ? ""
-                   : last ? " and "
-                          : ", ",
-                   part_shown(scenario, parts->items[i]));
+        report_add(text, "%s", i == 0 ? "" : last ? " and " : ", ");
+        report_add_subject(text, part_shown(scenario, parts->items[i]));
     }
     if (told < parts->count) {
         report_add(text, " and %u more", parts->count - told);

@@ -42,9 +42,11 @@ static void tell_resets(const struct teller *teller, uint32_t vm)
         return;
     }
     bool by_watchdog = watchdog->count > 0 && watchdog->first_at == resets->first_at;
-    report_add(&text, "%s %s", vm_name(teller, vm),
-               by_watchdog ? "was reset by its watchdog" : "reset itself");
+    report_add_subject(&text, vm_name(teller, vm));
+    report_add(&text, " %s", by_watchdog ? "was reset by its watchdog" : "reset itself");
     add_times(&text, resets);
+    report_end_gist(&text);
+
     const struct sentence_traits traits = add_boot(&text, resets);
     report_add_last_lines(&text, &facts->last_words);
     teller_say_as(teller, &text, traits);
@@ -55,9 +57,11 @@ static void tell_fenced(const struct teller *teller, uint32_t vm)
     const struct fencing_events *fenced = &judge_fencing(teller->judge, vm)->events[FENCING_FENCED];
     struct report_text text = {0};
     if (fenced->count > 0) {
-        report_add(&text, "%s was fenced by %s", vm_name(teller, vm),
-                   vm_name(teller, fenced->sender));
+        report_add_subject(&text, vm_name(teller, vm));
+        report_add(&text, " was fenced by %s", vm_name(teller, fenced->sender));
         add_times(&text, fenced);
+        report_end_gist(&text);
+
         const struct sentence_traits traits = add_boot(&text, fenced);
         teller_say_as(teller, &text, traits);
     }
@@ -73,7 +77,8 @@ static void tell_problem(const struct teller *teller, uint32_t vm, enum fencing_
     }
     const char *name = vm_name(teller, vm), *sender = vm_name(teller, events->sender);
     if (kind == FENCING_MUTUAL) {
-        report_add(&text, "%s and %s fenced each other", name, sender);
+        report_add_subject(&text, name);
+        report_add(&text, " and %s fenced each other", sender);
     } else if (kind == FENCING_FAILED) {
         report_add(&text, "the fence agent of %s failed to switch %s", sender, name);
     } else if (kind == FENCING_PRETENDED) {
@@ -83,6 +88,7 @@ static void tell_problem(const struct teller *teller, uint32_t vm, enum fencing_
         report_add(&text, "the fence agent of %s was given a name that none of its targets has",
                    name);
     }
+    report_end_gist(&text);
     add_times(&text, events);
     teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
 }

@@ -1,6 +1,8 @@
 /* report/report_groups.c - reports the outages of clustered VMs, with their causes and
  * phases, and the moves that a cluster made by itself. */
 #include "checks/judge/judge_groups.h"
+#include "checks/judge/judge_index.h"
+#include "checks/judge/judge_item.h"
 #include "checks/judge/judge_patch.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_replica.h"
@@ -277,6 +279,10 @@ static void say_incident(const struct teller *teller, const struct incident *inc
         teller_set_gist(teller, names.bytes, many ? "were down for up to" : "was down for",
                         "were down for up to", length, "");
     }
+    teller_count_in(teller, outage->ended == SIM_NEVER ? TOTAL_STILL_DOWN : TOTAL_DOWN);
+    for (const struct seen_name *node = incident->from.seen; node != NULL; node = node->next) {
+        teller_explain(teller, node->name, "state");
+    }
     for (const struct seen_name *vm = incident->vms.seen; vm != NULL; vm = vm->next) {
         sentences_add_subject(teller->sentences, vm->name);
     }
@@ -341,6 +347,7 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
     report_add(&text, "at %s the cluster %s %s to %s",
                report_when(teller->result, move->began, figure), verb,
                teller->scenario->vms[move->vm].label.shown, teller_node(teller, move->to));
+    report_end_gist(&text);
     if (move->reason == REASON_ADMINISTRATOR && judge_patch_has_move(teller->judge, move)) {
         report_add(&text, " because the patch refilled that node");
     } else {
@@ -361,6 +368,11 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
                                      teller->scenario->vms[move->vm].label.shown};
     }
     teller_say_as(teller, &text, traits);
+    teller_explain_by_gist(teller, teller->scenario->vms[move->vm].label.shown,
+                           "@(node|owner|moves)");
+    if (move->completed) {
+        teller_state_downtime(teller, move->vm, "had a downtime of", move->downtime);
+    }
 }
 
 static uint32_t count_moves(const struct judge *judge)
@@ -372,46 +384,69 @@ static uint32_t count_moves(const struct judge *judge)
     return count;
 }
 
-/* Returns whether the report of a patch covers this move. Only a failed move of a patch gets a
- * sentence of its own. */
-static bool is_told_by_patch(const struct judge *judge, const struct own_move *move)
+/* Returns the `drain` that was emptying the move's source when it began, or SIM_NONE. */
+static uint32_t drain_of(const struct run_result *result, const struct own_move *move)
 {
-    return (move->completed || move->how == NULL) && judge_patch_has_move(judge, move);
+    const struct judge_items drains = judge_items_of(result->judge, SCENARIO_DRAIN);
+    for (uint32_t i = 0; move->reason == REASON_DRAIN && i < drains.count; i++) {
+        const struct judge_item *drain = judge_item(result->judge, drains.items[i]);
+        if (result->scenario->timeline[drains.items[i]].action.drain.node == move->from &&
+            drain->started_at <= move->began && move->began <= drain->ended_at) {
+            return drains.items[i];
+        }
+    }
+    return SIM_NONE;
 }
 
-static uint32_t count_moves_beside_patches(const struct judge *judge)
+/* Returns whether the report of a patch or a drain covers this move. Only their failed moves get
+ * sentences of their own. */
+static bool is_told_by_order(const struct run_result *result, const struct own_move *move)
+{
+    const uint32_t drain = drain_of(result, move);
+    if (drain != SIM_NONE) {
+        const uint32_t first = result->scenario->timeline[drain].action.drain.first_move + move->vm;
+        return judge_second_attempt(result->judge, first) == move;
+    }
+    return (move->completed || move->how == NULL) && judge_patch_has_move(result->judge, move);
+}
+
+static uint32_t count_moves_beside_orders(const struct run_result *result)
 {
     uint32_t count = 0;
-    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
-        count += !is_told_by_patch(judge, move);
+    for (const struct own_move *move = judge_own_moves(result->judge); move != NULL;
+         move = move->next) {
+        count += !is_told_by_order(result, move);
     }
     return count;
 }
 
-/* Reports the migrations that clusters began by themselves, except those reported with a patch.
+/* Reports the migrations that clusters began by themselves, except those reported with an order.
  * More than MOVES_TOLD are summarized in one sentence. */
 static void tell_moves(const struct teller *teller)
 {
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
-    uint32_t count = count_moves_beside_patches(teller->judge), completed = 0;
+    uint32_t count = count_moves_beside_orders(teller->result), completed = 0;
+    uint32_t of_orders = 0;
     sim_time longest = 0;
     for (const struct own_move *move = judge_own_moves(teller->judge); move != NULL;
          move = move->next) {
-        if (is_told_by_patch(teller->judge, move)) {
+        if (is_told_by_order(teller->result, move)) {
             continue;
         }
         completed += move->completed;
+        of_orders +=
+            drain_of(teller->result, move) != SIM_NONE || judge_patch_has_move(teller->judge, move);
         longest = move->downtime > longest ? move->downtime : longest;
         if (count <= MOVES_TOLD) {
             tell_move(teller, move);
         }
     }
     if (count > MOVES_TOLD) {
-        report_add(&text,
-                   "the cluster planned %u migrations by itself and completed %u; the longest "
-                   "downtime was %s",
-                   count, completed, report_time(longest, figure));
+        report_add(&text, "the cluster planned %u %s and completed %u", count,
+                   of_orders > 0 ? "further migrations" : "migrations by itself", completed);
+        report_end_gist(&text);
+        report_add(&text, "; the longest downtime was %s", report_time(longest, figure));
         teller_say(teller, &text);
     }
 }
@@ -427,10 +462,11 @@ static void tell_second_copies(const struct teller *teller)
     if (copy == NULL) {
         return;
     }
-    report_add(&text, "%s ran twice, on %s and %s, from %s", scenario->vms[copy->vm].label.shown,
-               scenario->nodes[copy->first_node].label.shown,
-               scenario->nodes[copy->node].label.shown,
-               report_when(teller->result, copy->began, figure));
+    report_add_subject(&text, scenario->vms[copy->vm].label.shown);
+    report_add(
+        &text, " ran twice, on %s and %s, from %s", scenario->nodes[copy->first_node].label.shown,
+        scenario->nodes[copy->node].label.shown, report_when(teller->result, copy->began, figure));
+    report_end_gist(&text);
     if (copy->ended != SIM_NEVER) {
         report_add(
             &text, " for %s; the copy on %s went on",
@@ -598,9 +634,8 @@ static void show(struct report_page *page)
     }
     arena_close(&all.arena);
     page->paragraph(page, &text);
-    const uint32_t moves = page->rows_max > SECTION_ROWS
-                               ? count_moves(page->result->judge)
-                               : count_moves_beside_patches(page->result->judge);
+    const uint32_t moves = page->rows_max > SECTION_ROWS ? count_moves(page->result->judge)
+                                                         : count_moves_beside_orders(page->result);
     if (moves > MOVES_TOLD) {
         page->table(page, moves_table(page));
     }

@@ -22,9 +22,10 @@ static void tell_move(const struct teller *teller, const char *name,
     if (move->step != REPORTED_DONE) {
         report_add(&text, "was last reported in the step %s", reported_step_words[move->step]);
     } else if (move->outcome != OUTCOME_SUCCEEDED) {
-        report_add(&text, "%s: %s",
-                   move->outcome == OUTCOME_IN_DOUBT ? "ended in doubt" : "did not succeed",
-                   move->how);
+        report_add(&text, "%s",
+                   move->outcome == OUTCOME_IN_DOUBT ? "ended in doubt" : "did not succeed");
+        report_end_gist(&text);
+        report_add(&text, ": %s", move->how);
     } else {
         report_add(&text, "took %s", report_time(move->ended_at - move->began_at, figure));
         traits = (struct sentence_traits){.harm = HARM_INTERRUPTION};
@@ -33,11 +34,13 @@ static void tell_move(const struct teller *teller, const char *name,
             report_add(&text, ", with %s of downtime", report_time(traits.size, figure));
         }
     }
+    report_end_gist(&text);
     if (move->recoveries > 0) {
         report_add(&text, "; it made %s to recover",
                    report_plural(move->recoveries, "attempt", "attempts", figure));
     }
     teller_say_as(teller, &text, traits);
+    teller_explain(teller, name, "*");
 }
 
 /* Reports each migration as the result of an order, so that it comes before the command that

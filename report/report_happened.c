@@ -1,5 +1,7 @@
 /* What happened, in words, to whom. */
+#include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_guests.h"
+#include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_memory.h"
 #include "checks/judge/judge_patch.h"
@@ -11,6 +13,7 @@
 #include "language/scenario_vms.h"
 #include "language/schema.h"
 #include "report/item_words.h"
+#include "report/report_drains.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
 #include "report/sections.h"
@@ -46,6 +49,7 @@ static void turn_to(const struct teller *teller, uint32_t item)
     }
     teller->sentences->topic = topic;
     teller->sentences->item = own->name;
+    teller->sentences->item_index = item;
 }
 
 /* The next sentences are about no item. */
@@ -86,6 +90,22 @@ static void add_absence(const struct judge_migration *m, const char *before,
     }
 }
 
+/* Says a sentence about a migration, which explains where its VM is and how long that was away. */
+static void say_migration(const struct teller *teller, uint32_t item,
+                          const struct report_text *text, struct sentence_traits traits)
+{
+    const struct judge_migration *m = judge_migration(teller->judge, item);
+    const struct scenario_item *own = &teller->scenario->timeline[item];
+    teller_say_as(teller, text, traits);
+    teller_explain(teller, report_moved_vm(teller->result, item), PROPERTIES_OF_PLACE);
+    if (m->paused_known && m->running_known) {
+        teller_state_downtime(teller, own->action.migrate.vm, "had a downtime of",
+                              m->resumed_at - m->paused_at);
+    }
+    teller_explain_by_gist(teller, own->name,
+                           m->completed ? "@(total-time|duration|downtime)" : "@(outcome|cause)");
+}
+
 /* What its time away consisted of, where its memory or its disks went by way of a LUN. */
 static void add_parts(const struct teller *teller, uint32_t item, struct report_text *text)
 {
@@ -116,20 +136,35 @@ static void add_parts(const struct teller *teller, uint32_t item, struct report_
 static const struct judge_migration *next_migration(const struct teller *teller, uint32_t item)
 {
     const struct scenario_item *items = teller->scenario->timeline;
-    const struct judge_migration *m = judge_migration(teller->judge, item), *next = NULL;
-    for (uint32_t i = 0; i < teller->scenario->item_count && m->ended; i++) {
-        const struct judge_migration *other = judge_migration(teller->judge, i);
+    const struct judge_migration *m = judge_migration(teller->judge, item);
+    const uint32_t vm = items[item].action.migrate.vm;
+    if (!m->ended || teller->last_ordered_at[vm] < m->ended_at) {
+        return NULL;
+    }
+    const struct judge_items later = judge_moves_around(teller->judge, m->ended_at, SIM_NEVER);
+    for (const uint32_t *i = later.items; i < later.items + later.count; i++) {
+        const struct judge_migration *other = judge_migration(teller->judge, *i);
         /* The target may get an order for what is left there of this migration. */
         bool met_remains =
             other->from_node == m->to_node && report_last_step(other) == JUDGE_WAITING;
-        if (i != item && !met_remains && scenario_action_moves_one(items[i].kind) &&
-            items[i].action.migrate.vm == items[item].action.migrate.vm && other->ordered &&
-            other->from_node != SIM_NONE && other->started >= m->ended_at &&
-            (next == NULL || other->started < next->started)) {
-            next = other;
+        if (*i != item && !met_remains && items[*i].action.migrate.vm == vm && other->ordered &&
+            other->from_node != SIM_NONE && other->started >= m->ended_at) {
+            return other;
         }
     }
-    return next;
+    return NULL;
+}
+
+/* The first migration by which its cluster moved the VM away after this one had failed, or NULL. */
+static const struct own_move *next_own_move(const struct teller *teller, uint32_t item)
+{
+    const struct judge_migration *m = judge_migration(teller->judge, item);
+    const struct own_move *move = m->ended ? judge_own_moves(teller->judge) : NULL;
+    while (move != NULL && !(move->vm == teller->scenario->timeline[item].action.migrate.vm &&
+                             move->completed && move->began >= m->ended_at)) {
+        move = move->next;
+    }
+    return move != NULL && move->from == m->from_node ? move : NULL;
 }
 
 /* What became of the VM after a migration that came to nothing. */
@@ -142,6 +177,15 @@ static void add_fate(const struct teller *teller, uint32_t item, struct report_t
     if (next != NULL) {
         report_add(text, "; it stayed on %s", teller_node(teller, next->from_node));
         add_absence(m, " and ", text);
+        return;
+    }
+    const struct own_move *own = next_own_move(teller, item);
+    char figure[REPORT_FIGURE_BYTES];
+    if (own != NULL) {
+        report_add(text, "; it stayed on %s", teller_node(teller, own->from));
+        add_absence(m, " and ", text);
+        report_add(text, "; at %s the cluster moved it to %s",
+                   report_when(teller->result, own->began, figure), teller_node(teller, own->to));
         return;
     }
     switch (vm->state) {
@@ -175,35 +219,44 @@ static void tell_success(const struct teller *teller, uint32_t item)
     report_add(&text, " in %s",
                report_time(m->ended_at - judge_action_start(teller->judge, item), figure));
     add_absence(m, " and ", &text);
+    report_end_gist(&text);
     add_parts(teller, item, &text);
-    teller_say(teller, &text);
+    say_migration(teller, item, &text, teller->traits);
+}
+
+/* Why a migration failed, and in which step. */
+static void add_failure(const struct teller *teller, uint32_t item, struct report_text *text)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    const struct judge_migration *m = judge_migration(teller->judge, item);
+    report_add_reason(text, m->how);
+    if (report_last_step(m) != JUDGE_WAITING) {
+        report_add(text, " (in %s, after %s)", judge_step_word(report_last_step(m)),
+                   report_time(m->ended_at - judge_action_start(teller->judge, item), figure));
+    }
 }
 
 static void tell_failure(const struct teller *teller, uint32_t item)
 {
     struct report_text text = {0};
-    char figure[REPORT_FIGURE_BYTES];
     const struct judge_migration *m = judge_migration(teller->judge, item);
     enum judge_step step = report_last_step(m);
     const struct scenario_migrate *migrate = &teller->scenario->timeline[item].action.migrate;
     const struct judge_vm *vm = judge_vm(teller->judge, migrate->vm);
     /* By force, for one, it may run at the target after a migration that failed. */
-    bool arrived = !m->made_good && next_migration(teller, item) == NULL &&
+    bool arrived = next_migration(teller, item) == NULL && next_own_move(teller, item) == NULL &&
                    vm->state == JUDGE_VM_RUNNING && vm->node == m->to_node;
     add_way(teller, item, arrived ? "was not handed over" : "did not move", &text);
+    report_end_gist(&text);
     report_add(&text, ": ");
-    report_add_reason(&text, m->how);
-    if (step != JUDGE_WAITING) {
-        report_add(&text, " (in %s, after %s)", judge_step_word(step),
-                   report_time(m->ended_at - judge_action_start(teller->judge, item), figure));
-    }
+    add_failure(teller, item, &text);
     add_fate(teller, item, &text);
     if (step == JUDGE_WAITING && vm->state == JUDGE_VM_OFF &&
         teller->scenario->vms[migrate->vm].cluster != SIM_NONE && !m->ordered &&
         judge_result(teller->judge, item).cause == CAUSE_NOT_FOUND) {
         report_add(&text, ", and `fail-over` moves such a VM");
     }
-    teller_say(teller, &text);
+    say_migration(teller, item, &text, teller->traits);
 }
 
 static bool node_runs(const struct teller *teller, uint32_t node)
@@ -235,16 +288,19 @@ static void tell_open(const struct teller *teller, uint32_t item)
     if (m->handover_given > 0 && m->running_known && m->resumed_node != m->from_node) {
         add_way(teller, item, "moved", &text);
         add_absence(m, " and ", &text);
+        report_end_gist(&text);
         report_add(&text, "; %s has no confirmation yet", source);
     } else if (m->handover_given > 0 && vm->state != JUDGE_VM_PAUSED) {
         add_way(teller, item, "did not move", &text);
+        report_end_gist(&text);
         add_fate(teller, item, &text);
     } else if (m->handover_given > 0 && waits_for_storage(teller, m, migrate->vm)) {
-        report_add(
-            &text,
-            "%s runs nowhere: %s handed it over to %s, which was still %s when the run ended",
-            teller->scenario->vms[migrate->vm].label.shown, source, target,
-            step == JUDGE_RESTORE ? "reading its saved memory" : "waiting for its disks");
+        report_add_subject(&text, teller->scenario->vms[migrate->vm].label.shown);
+        report_add(&text, " runs nowhere");
+        report_end_gist(&text);
+        report_add(&text, ": %s handed it over to %s, which was still %s when the run ended",
+                   source, target,
+                   step == JUDGE_RESTORE ? "reading its saved memory" : "waiting for its disks");
     } else if (m->handover_given > 0) {
         report_add_nowhere(&text, teller->scenario->vms[migrate->vm].label.shown, source, target);
         report_add(
@@ -256,30 +312,53 @@ static void tell_open(const struct teller *teller, uint32_t item)
         report_add(&text, " when the run ended");
     } else {
         add_way(teller, item, "was still moving", &text);
-        report_add(&text, " when the run ended: in %s, after %s and %u %s", judge_step_word(step),
+        report_add(&text, " when the run ended");
+        report_end_gist(&text);
+        report_add(&text, ": in %s, after %s and %u %s", judge_step_word(step),
                    report_time(teller->result->simulated_ns - m->started, figure), m->round_count,
                    m->round_count == 1 ? "round" : "rounds");
     }
-    teller_say(teller, &text);
+    say_migration(teller, item, &text, teller->traits);
 }
 
-/* Its drain has moved the VM elsewhere, so no order has failed. A refusal cost the VM nothing, but
- * a later failure may have paused it. */
+/* The VM has moved after all, so no order has failed. A refusal cost the VM nothing, but a later
+ * failure may have paused it. */
 static void tell_retry(const struct teller *teller, uint32_t item)
 {
     const struct judge_migration *m = judge_migration(teller->judge, item);
+    const struct own_move *again = judge_second_attempt(teller->judge, item);
     const sim_time pause = m->paused_known && m->running_known ? m->resumed_at - m->paused_at : 0;
-    struct teller aside = *teller;
+    const char *vm = report_moved_vm(teller->result, item);
+    struct sentence_traits traits = {.harm = HARM_NONE, .size = pause, .name = vm};
+    struct report_text text = {0};
     if (pause >= SIM_S) {
-        aside.traits = (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = pause};
+        traits.harm = HARM_INTERRUPTION;
     } else if (report_last_step(m) == JUDGE_WAITING) {
-        aside.traits.harm = HARM_NO_NEWS;
+        traits.harm = HARM_NO_NEWS;
+    }
+    /* With a table of migrations, which has the targets, these sentences can be joined. */
+    const bool has_table = teller->migration_count > REPORT_TOLD_MIGRATIONS;
+    traits.like = has_table ? m->how : NULL;
+    report_add(&text, "the first attempt to move %s%s%s %s", vm, has_table ? "" : " to ",
+               has_table ? "" : teller_node(teller, m->to_node),
+               m->ended ? "failed" : "was overtaken");
+    report_end_gist(&text);
+    if (m->ended) {
+        report_add(&text, ": ");
+        add_failure(teller, item, &text);
+    }
+    add_absence(m, ", and it ", &text);
+    report_add(&text, "; %s",
+               again != NULL ? "it was tried again, and moved" : "another migration moved it");
+    if (again != NULL && !has_table) {
+        report_add(&text, " to %s", teller_node(teller, again->to));
     }
     teller->sentences->topic = TOPIC_OTHER;
-    tell_failure(&aside, item);
+    say_migration(teller, item, &text, traits);
     if (pause >= SIM_S) {
-        teller_set_gist(teller, report_moved_vm(teller->result, item), "was paused for",
-                        "were paused for up to", pause, " in a move that failed");
+        teller_set_gist(teller, vm, "was paused for", "were paused for up to", pause,
+                        " in a move that failed");
+        teller_count_in(teller, TOTAL_PAUSED);
     }
 }
 
@@ -323,8 +402,14 @@ static void tell_many(const struct teller *teller, uint32_t begun)
     for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
         if (report_is_begun_migration(teller->result, i) &&
             judge_migration(teller->judge, i)->completed) {
-            sentences_add_subject(teller->sentences, teller->scenario->timeline[i].name);
+            teller_explain(teller, teller->scenario->timeline[i].name, "*");
         }
+    }
+    if (longest != SIM_NONE) {
+        teller->sentences->item = teller->scenario->timeline[longest].name;
+        teller_state_downtime(teller, teller->scenario->timeline[longest].action.migrate.vm,
+                              "had the longest downtime,", away);
+        teller->sentences->item = NULL;
     }
 }
 
@@ -346,7 +431,7 @@ static bool are_of_one_drain(const struct teller *teller)
 
 static void tell_migrations(const struct teller *teller, uint32_t told)
 {
-    uint32_t begun = report_migration_count(teller->result);
+    uint32_t begun = teller->migration_count;
     bool many = begun > REPORT_TOLD_MIGRATIONS;
     if (many && !are_of_one_drain(teller)) {
         turn_away(teller, TOPIC_ORDER);
@@ -379,6 +464,11 @@ static bool was_told(const struct teller *teller, uint32_t vm)
     return false;
 }
 
+bool report_never_ran(const struct run_result *result, uint32_t vm)
+{
+    return result->scenario->vms[vm].running && judge_vm(result->judge, vm)->node == SIM_NONE;
+}
+
 static void tell_vm(const struct teller *teller, uint32_t vm)
 {
     struct report_text text = {0};
@@ -393,10 +483,12 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
     if (v->node == SIM_NONE && !teller->scenario->vms[vm].running) {
         return; /* nobody has asked for it */
     }
+    report_add_subject(&text, name);
     if (v->node == SIM_NONE) {
         uint32_t node =
             judge_memory(teller->judge, (struct scenario_part){SCENARIO_VM, vm})->last_refused_by;
-        report_add(&text, "%s never ran", name);
+        report_add(&text, " never ran");
+        report_end_gist(&text);
         if (node != SIM_NONE) {
             report_add(&text, ", because %s had no memory for it and its page tables",
                        teller_node(teller, node));
@@ -405,16 +497,13 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
                report_tells_outage(teller->result, vm)) {
         return;
     } else if (v->state == JUDGE_VM_LOST) {
-        report_add(&text, "%s was lost with %s at %s", name, teller_node(teller, v->lost_with),
-                   figure);
+        report_add(&text, " was lost with %s at %s", teller_node(teller, v->lost_with), figure);
     } else if (v->state == JUDGE_VM_FROZEN) {
-        report_add(&text, "%s has been hung on %s since %s", name, teller_node(teller, v->node),
-                   figure);
+        report_add(&text, " has been hung on %s since %s", teller_node(teller, v->node), figure);
     } else if (v->state == JUDGE_VM_PAUSED) {
-        report_add(&text, "%s has been paused on %s since %s", name, teller_node(teller, v->node),
-                   figure);
+        report_add(&text, " has been paused on %s since %s", teller_node(teller, v->node), figure);
     } else if (v->state == JUDGE_VM_OFF) {
-        report_add(&text, "%s was switched off at %s", name, figure);
+        report_add(&text, " was switched off at %s", figure);
     } else {
         return;
     }
@@ -422,6 +511,11 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
         v->node == SIM_NONE || v->state == JUDGE_VM_LOST || v->state == JUDGE_VM_FROZEN;
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = is_harmed ? HARM_STILL_DOWN : HARM_NONE});
+    teller_explain_by_gist(teller, name, PROPERTIES_OF_DOWNTIME);
+    teller_count_in(teller, is_harmed ? TOTAL_STILL_DOWN : TOTAL_NONE);
+    if (v->state == JUDGE_VM_LOST) {
+        teller_explain(teller, teller_node(teller, v->lost_with), "state");
+    }
 }
 
 /* Longer than this a client may notice that the network looked for a VM where it had been; the first announcement ends it at once. */
@@ -433,12 +527,12 @@ static void tell_detour(const struct teller *teller, uint32_t vm)
     char figure[REPORT_FIGURE_BYTES], until[REPORT_FIGURE_BYTES];
     const struct judge_detour *detour = &judge_vm(teller->judge, vm)->detour;
     if (detour->lasted >= DETOUR_TOLD) {
-        report_add(&text,
-                   "for another %s the switch of %s still sent to %s the frames for %s; at %s it "
-                   "learnt the new port of %s",
+        report_add(&text, "for another %s the switch of %s still sent to %s the frames for %s",
                    report_time(detour->lasted, figure),
                    teller->scenario->networks[detour->network].label.shown,
-                   teller_node(teller, detour->node), teller->scenario->vms[vm].label.shown,
+                   teller_node(teller, detour->node), teller->scenario->vms[vm].label.shown);
+        report_end_gist(&text);
+        report_add(&text, "; at %s it learnt the new port of %s",
                    report_when(teller->result, detour->until, until),
                    teller->scenario->vms[vm].label.shown);
         teller_say_as(
@@ -468,10 +562,12 @@ static void tell_work(const struct teller *teller, uint32_t vm)
     const struct judge_work *work = judge_work(teller->judge, vm);
     if (work->stolen > 0 && work->stolen > work->work / 1000 &&
         !judge_memory_slowed(teller->judge, vm)) {
-        report_add(&text, "%s was %s: it did %s of work in %s",
-                   teller->scenario->vms[vm].label.shown,
-                   was_throttled(teller, vm) ? "throttled by its migration" : "short of CPU time",
-                   report_time(work->work, figure), report_time(work->work + work->stolen, of));
+        report_add_subject(&text, teller->scenario->vms[vm].label.shown);
+        report_add(&text, " was %s",
+                   was_throttled(teller, vm) ? "throttled by its migration" : "short of CPU time");
+        report_end_gist(&text);
+        report_add(&text, ": it did %s of work in %s", report_time(work->work, figure),
+                   report_time(work->work + work->stolen, of));
         teller_say(teller, &text);
     }
 }
@@ -503,6 +599,7 @@ static void tell_sites(const struct teller *teller)
             struct report_text text = {0};
             report_add(&text, "the site %s is without power at the end",
                        teller->scenario->sites[i].label.shown);
+            report_end_gist(&text);
             teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NO_NEWS});
         }
     }
@@ -517,7 +614,8 @@ static void tell_machines_of(const struct teller *teller, enum scenario_part_kin
         if (state.known && strcmp(state.word, "running") != 0 &&
             !is_site_off(teller, scenario_site_holding(teller->scenario, part))) {
             struct report_text text = {0};
-            report_add(&text, "%s is %s at the end", teller_part(teller, part),
+            report_add_subject(&text, teller_part(teller, part));
+            report_add(&text, " is %s at the end",
                        strcmp(state.word, "frozen") == 0 ? "frozen" : "without power");
             teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NO_NEWS});
         }
@@ -562,14 +660,16 @@ static void tell_repetitions(const struct teller *teller, uint32_t first)
             first_wrong = at;
         }
     }
+    report_add_subject(&text, i->given);
     if (begun == 0) {
-        report_add(&text, "%s (%s) began none of %u times", i->given, scenario_action_word(i->kind),
+        report_add(&text, " (%s) began none of %u times", scenario_action_word(i->kind),
                    (unsigned)i->repetitions);
     } else {
-        report_add(&text, "%s (%s) began %u times in all, the last at %s", i->given,
+        report_add(&text, " (%s) began %u times in all, the last at %s",
                    scenario_action_word(i->kind), (unsigned)begun,
                    report_when(teller->result, last, figure));
     }
+    report_end_gist(&text);
     if (begun > 0 && begun < i->repetitions) {
         report_add(&text, ", and %u times not", (unsigned)(i->repetitions - begun));
     }
@@ -581,6 +681,7 @@ static void tell_repetitions(const struct teller *teller, uint32_t first)
     }
     teller_say(teller, &text);
     if (first_wrong >= first + REPETITIONS_TOLD && action_of(i)->tell != NULL) {
+        turn_to(teller, first_wrong);
         action_of(i)->tell(teller, first_wrong);
     }
 }
@@ -602,14 +703,20 @@ static void tell_item(const struct teller *teller, uint32_t item)
     }
     if (!began && (i->trigger == SCENARIO_CALL || i->trigger == SCENARIO_SEGMENT)) {
         struct report_text text = {0};
-        report_add(&text, "%s did not begin: the run never reached ", i->name);
+        report_add_subject(&text, i->name);
+        report_add(&text, " did not begin");
+        report_end_gist(&text);
+        report_add(&text, ": the run never reached ");
         report_add_call(&text, teller->scenario, item);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
         return;
     }
     if (!began && i->trigger == SCENARIO_OUTPUT) {
         struct report_text text = {0};
-        report_add(&text, "%s did not begin: there %s '%s'", i->name,
+        report_add_subject(&text, i->name);
+        report_add(&text, " did not begin");
+        report_end_gist(&text);
+        report_add(&text, ": there %s '%s'",
                    i->nth > 1 ? "were too few lines with" : "was no line with",
                    i->output.has != NULL ? i->output.has : "");
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
@@ -648,13 +755,18 @@ static bool tell_stuck(const struct teller *teller)
             }
             struct report_text text = {0};
             char figure[REPORT_FIGURE_BYTES];
-            report_add(&text, "%s (%s) had not ended when the run did, at %s; %s waits for it",
-                       items[i].name, scenario_action_word(items[i].kind),
+            report_add_subject(&text, items[i].name);
+            report_add(&text, " (%s) had not ended when the run did",
+                       scenario_action_word(items[i].kind));
+            report_end_gist(&text);
+            report_add(&text, ", at %s; %s waits for it",
                        report_when(teller->result, teller->result->simulated_ns, figure),
                        items[k].name);
             if (items[i].kind != SCENARIO_CONSOLE && !scenario_action_moves_one(items[i].kind) &&
                 !scenario_action_moves_many(items[i].kind)) {
                 teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
+                teller_explain(teller, items[i].name, "*");
+                teller_explain(teller, items[k].name, "*");
             }
             return true;
         }
@@ -714,11 +826,19 @@ static uint32_t tell_missed_move(const struct teller *plain)
     return first;
 }
 
+/* Of an item that fires many times and fails, the first few failures are told, and then each new cause. tell_repetitions counts the others. */
 static void tell_headlines(const struct teller *teller, uint32_t told)
 {
+    uint64_t causes = 0;
+    _Static_assert(CAUSES <= 64, "each cause has a bit");
     for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
         const struct action *action = action_of(&teller->scenario->timeline[i]);
-        if (i != told && action->headline != NULL &&
+        const struct scenario_item *item = &teller->scenario->timeline[i];
+        const uint64_t cause =
+            went_wrong(teller, i) ? UINT64_C(1) << judge_result(teller->judge, i).cause : 0;
+        const bool is_repeated = item->repetition > REPETITIONS_TOLD + 1 && (causes & cause) != 0;
+        causes = (item->repetition > 1 ? causes : 0) | cause;
+        if (i != told && !is_repeated && action->headline != NULL &&
             judge_action_start(teller->judge, i) != SIM_NEVER) {
             turn_to(teller, i);
             action->headline(teller, i);
@@ -731,6 +851,8 @@ static void tell_all(const struct teller *teller)
     report_tell_pcs(teller);
     uint32_t told = tell_missed_move(teller);
     tell_headlines(teller, told);
+    turn_away(teller, TOPIC_ORDER);
+    report_tell_idle_moves(teller);
     tell_migrations(teller, told);
     turn_away(teller, TOPIC_OTHER);
     for (const struct report_section *const *section = report_sections; *section != NULL;
@@ -774,8 +896,10 @@ static void tell_failed_oracle(const struct teller *teller)
     if (first.held == TRUTH_FALSE) {
         struct report_text text = {0};
         char figure[REPORT_FIGURE_BYTES];
-        report_add(&text, "the oracle '%s' failed at %s: %s", first.name,
-                   report_moment(first.at, figure), first.what);
+        report_add(&text, "the oracle '%s' failed at %s", first.name,
+                   report_moment(first.at, figure));
+        report_end_gist(&text);
+        report_add(&text, ": %s", first.what);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_ORACLE});
     }
 }
@@ -787,13 +911,40 @@ static void tell_interruption(const struct teller *teller)
         char figure[REPORT_FIGURE_BYTES];
         report_add(&text, "the run was interrupted at %s, and this report ends there",
                    report_when(teller->result, teller->result->simulated_ns, figure));
+        report_end_gist(&text);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_RUN_INTERRUPTED});
     }
 }
 
+/* For each VM, when a node last took an order to migrate it; -1 if none did. */
+static const sim_time *last_orders(const struct run_result *result, struct arena *arena)
+{
+    const struct scenario *scenario = result->scenario;
+    sim_time *times = arena_alloc(arena, ((size_t)scenario->vm_count + 1) * sizeof *times);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        times[vm] = -1;
+    }
+    const struct judge_items moves = judge_moves_around(result->judge, 0, SIM_NEVER);
+    for (const uint32_t *i = moves.items; i < moves.items + moves.count; i++) {
+        const struct judge_migration *m = judge_migration(result->judge, *i);
+        if (m->ordered) {
+            times[scenario->timeline[*i].action.migrate.vm] = m->started;
+        }
+    }
+    return times;
+}
+
 void report_gather(const struct run_result *result, struct sentences *sentences)
 {
-    const struct teller teller = {result, result->scenario, result->judge, sentences, {0}};
+    const struct drain_series drains = drain_series_of(result);
+    const struct teller teller = {result,
+                                  result->scenario,
+                                  result->judge,
+                                  sentences,
+                                  {0},
+                                  &drains,
+                                  report_migration_count(result),
+                                  last_orders(result, &sentences->arena)};
     tell_all(&teller);
     if (sentences->count == 0) {
         struct report_text text = {0};

@@ -7,6 +7,7 @@
 #include "language/scenario_vms.h"
 #include "report/account.h"
 #include "report/differences.h"
+#include "report/order_totals.h"
 #include "report/report_html_private.h"
 #include "report/report_validated.h"
 #include "report/report_versions.h"
@@ -37,10 +38,9 @@ static bool joins_figure(const char *text, size_t at)
     return at > begin && is_digit(text[begin]) && is_digit(text[at - 1]);
 }
 
-void html_text(FILE *out, const char *text)
+static void print_plain(FILE *out, const char *text, size_t length)
 {
     static const char arrow[] = "->";
-    size_t length = strlen(text);
     for (size_t at = 0, taken = 1; at < length; at += taken) {
         uint32_t character = utf8_read(text + at, length - at, &taken);
         if (character == ' ' && joins_figure(text, at)) {
@@ -52,6 +52,34 @@ void html_text(FILE *out, const char *text)
             xml_put(out, character);
         }
     }
+}
+
+/* Returns the backtick that closes the code which begins at text[at], or NULL if none begins there. Guests write backticks for other ends. */
+static const char *end_of_code(const char *text, size_t at)
+{
+    const bool opens = text[at] == '`' && (at == 0 || text[at - 1] == ' ' || text[at - 1] == '(');
+    const char *close = opens ? strchr(text + at + 1, '`') : NULL;
+    return close != NULL && close > text + at + 1 && close[-1] != ' ' ? close : NULL;
+}
+
+void html_text(FILE *out, const char *text)
+{
+    for (size_t at = 0; text[at] != '\0';) {
+        const char *close = end_of_code(text, at);
+        if (close == NULL) {
+            at++;
+            continue;
+        }
+        print_plain(out, text, at);
+        fputs("<code>", out);
+        for (size_t taken = 1; text + (at += taken) < close;) {
+            xml_put(out, utf8_read(text + at, (size_t)(close - text) - at, &taken));
+        }
+        fputs("</code>", out);
+        text = close + 1;
+        at = 0;
+    }
+    print_plain(out, text, strlen(text));
 }
 
 /* A table with more columns does not fit a phone, which shows each of its rows as a card. */
@@ -234,20 +262,24 @@ static void print_unasked(FILE *out, const struct unasked *unasked)
 static uint32_t print_verdict(const struct html_page *page)
 {
     struct account account;
-    struct unasked unasked;
+    const struct unasked *unasked = &account.unasked;
+    bool is_first_line;
     enum truth truth = truth_of(page->result);
     const char *reservation = "";
-    unasked_find(page->result, &unasked);
     account_open(&account, page->result, true);
-    if (truth == TRUTH_TRUE && html_count_unmoved(page->result) > 0) {
+    if (truth == TRUTH_TRUE && order_count_unmoved(page->result) > 0) {
         reservation = ": no expectation failed, but not every VM moved";
-    } else if (unasked.count > 0) {
+    } else if (unasked->count > 0) {
         reservation = ": no expectation failed, but VMs were harmed";
     } else if (truth == TRUTH_TRUE && account_has_harm(&account, HARM_STILL_DOWN) &&
                page->result->scenario->expect_count == 0) {
         reservation = ": nothing was expected, but not everything runs";
     } else if (truth == TRUTH_TRUE && account_has_harm(&account, HARM_UNPROTECTED)) {
         reservation = ": no expectation failed, but protection was lost";
+    } else if (unasked->order_count > 0) {
+        reservation = ": no expectation failed, but not every order succeeded";
+    } else if (account_reservation(&account, &is_first_line).length > 0) {
+        reservation = ": no expectation failed, but there was harm";
     }
     fprintf(page->out, "<section class=\"verdict %s\">\n<p class=\"word\">%s %s%s</p>\n",
             reservation[0] != '\0' ? "qualified" : class_of(truth), sign_of(truth),
@@ -259,10 +291,10 @@ static uint32_t print_verdict(const struct html_page *page)
     print_oracles(page);
     report_each_expectation(page->result, print_failed, (void *)(uintptr_t)page);
     const uint32_t told = print_account(page, &account);
-    account_close(&account);
-    if (unasked.count > 0) {
-        print_unasked(page->out, &unasked);
+    if (unasked->count > 0) {
+        print_unasked(page->out, unasked);
     }
+    account_close(&account);
     fputs("</section>\n", page->out);
     return told;
 }
@@ -380,37 +412,12 @@ static void show_table(struct report_page *page, struct report_table *table)
     }
 }
 
-/* Returns the length of the key between backticks at the start of `text`, or 0 if there is none. */
-static size_t quoted_key_length(const char *text)
-{
-    const size_t length = text[0] == '`' ? strspn(text + 1, "abcdefghijklmnopqrstuvwxyz.-") : 0;
-    return length > 0 && text[length + 1] == '`' ? length : 0;
-}
-
-/* Prints a sentence of the report, with the keys that it quotes as code. */
-static void print_with_keys(FILE *out, const char *text)
-{
-    while (*text != '\0') {
-        const size_t key_length = quoted_key_length(text);
-        if (key_length > 0) {
-            fprintf(out, "<code>%.*s</code>", (int)key_length, text + 1);
-            text += key_length + 2;
-            continue;
-        }
-        const size_t length = 1 + strcspn(text + 1, "`");
-        struct report_text plain = {0};
-        report_add(&plain, "%.*s", (int)length, text);
-        html_text(out, plain.bytes);
-        text += length;
-    }
-}
-
 static void show_paragraph(struct report_page *page, const struct report_text *text)
 {
     if (text->length > 0) {
         FILE *out = begin_section(page);
         fputs("<p>", out);
-        print_with_keys(out, text->bytes);
+        html_text(out, text->bytes);
         fputs("</p>\n", out);
     }
 }
@@ -419,7 +426,7 @@ static void show_default(void *page, const char *sentence)
 {
     FILE *out = begin_section(page);
     fputs("<p>", out);
-    print_with_keys(out, sentence);
+    html_text(out, sentence);
     fputs(".</p>\n", out);
 }
 

@@ -15,11 +15,9 @@ struct html_page {
         told; /* the migration that pictures of the whole run look at, by its number in the history; SIM_NONE */
 };
 
-/* A text of the report: its arrows are drawn, and a figure stays with its unit. */
+/* A text of the report: its arrows are drawn, a figure stays with its unit, and what stands in backticks is code. */
 void html_text(FILE *out, const char *text);
 
-/* VMs that the timeline asked to move and that did not. */
-uint32_t html_count_unmoved(const struct run_result *result);
 /* The figures that matter, below the verdict (report_html_tiles.c). */
 void html_tiles(const struct html_page *page);
 

@@ -1,4 +1,5 @@
 /* report/report_html_tiles.c - the key figures below the verdict of an HTML report. */
+#include "report/order_totals.h"
 #include "report/report_html_private.h"
 
 #include "checks/judge/judge_disks.h"
@@ -13,23 +14,6 @@
 
 #include <stdarg.h>
 #include <string.h>
-
-uint32_t html_count_unmoved(const struct run_result *result)
-{
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
-        const struct scenario_item *item = &result->scenario->timeline[i];
-        if (scenario_action_moves_many(item->kind)) {
-            struct judge_drain drain;
-            judge_drain(result->judge, i, &drain);
-            count += drain.failed;
-        } else if (report_is_begun_migration(result, i) && !item->of_drain) {
-            const struct judge_migration *m = judge_migration(result->judge, i);
-            count += m->ended && !m->completed;
-        }
-    }
-    return count;
-}
 
 __attribute__((format(printf, 3, 4))) static void print_figure(const struct html_page *page,
                                                                const char *value,
@@ -142,9 +126,9 @@ static void print_outages(const struct html_page *page, const struct report_wors
     if (worst->lost_ns >= 0) {
         print_figure(page, report_time(worst->lost_ns, figure), "of writes lost, %s", worst->loser);
     }
-    if (worst->still_down > 0) {
-        print_figure(page, report_plural(worst->still_down, "VM", "VMs", figure),
-                     "down at the end");
+    const uint32_t still_down = vm_total_of(page->result, TOTAL_STILL_DOWN, NULL).count;
+    if (still_down > 0) {
+        print_figure(page, report_plural(still_down, "VM", "VMs", figure), "down at the end");
     }
 }
 
@@ -174,7 +158,27 @@ static bool print_patches(const struct html_page *page)
     return worst.longest_vm != SIM_NONE;
 }
 
-/* Prints a tile for the order that took longest. Single migrations are skipped, because they
+/* Prints a tile for the longest job of several orders, and returns its total. */
+static struct order_total print_longest_job(const struct html_page *page)
+{
+    const struct order_total job = order_total_longest(page->result);
+    struct report_text name = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    /* Readers would mistake the time of failovers for the downtime. */
+    if (job.until - job.from < SIM_S ||
+        page->result->scenario->timeline[job.first].kind == SCENARIO_FAIL_OVER) {
+        return (struct order_total){0};
+    }
+    order_total_add_name(&name, page->result->scenario, &job);
+    if (job.succeeded < job.count) {
+        report_add(&name, ", of which %u succeeded", job.succeeded);
+    }
+    print_figure(page, report_time(job.until - job.from, figure), "for %s, from first to last",
+                 name.bytes);
+    return job;
+}
+
+/* Prints a tile for that job, and one for the order outside it that took longest. Single migrations are skipped, because they
  * have their own tiles. A failover shorter than `down_ns` is skipped, because readers would
  * mistake it for the downtime. */
 static void print_longest_order(const struct html_page *page, sim_time down_ns)
@@ -182,11 +186,13 @@ static void print_longest_order(const struct html_page *page, sim_time down_ns)
     const struct scenario *scenario = page->result->scenario;
     struct report_text label = {0};
     char figure[REPORT_FIGURE_BYTES];
+    const struct order_total job = print_longest_job(page);
     sim_time longest = SIM_S - 1;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
         const bool is_drain = scenario_action_moves_many(item->kind);
-        if ((!is_drain && action_of(item)->subject == NULL) || item->of_checkup) {
+        if ((!is_drain && action_of(item)->subject == NULL) || item->of_checkup ||
+            order_total_includes(page->result, &job, i)) {
             continue;
         }
         const struct scenario_part part = {SCENARIO_ACTION, i};
@@ -227,9 +233,9 @@ void html_tiles(const struct html_page *page)
     print_longest_order(page, worst.down_ns);
     print_outages(page, &worst);
     was_down |= print_patches(page);
-    if (html_count_unmoved(result) > 0) {
-        print_figure(page, report_plural(html_count_unmoved(result), "VM", "VMs", figure),
-                     "did not move");
+    const uint32_t unmoved = order_count_unmoved(result);
+    if (unmoved > 0) {
+        print_figure(page, report_plural(unmoved, "VM", "VMs", figure), "did not move");
     }
     if (longest != SIM_NONE) {
         print_figure(page, report_time(away, figure), "%sdowntime%s, %s",

@@ -14,11 +14,14 @@ static void tell(const struct teller *teller)
         struct report_text text = {0};
         char at[REPORT_FIGURE_BYTES];
         if (guest->refused_by != NULL) {
-            report_add(&text, "%s refused %s because of a reservation, first at %s",
-                       guest->refused_by, vm->label.shown, report_moment(guest->refused_at, at));
+            report_add_subject(&text, guest->refused_by);
+
+            report_add(&text, " refused %s because of a reservation, first at %s", vm->label.shown,
+                       report_moment(guest->refused_at, at));
         } else if (guest->has_totals && guest->paths == 0) {
-            report_add(&text, "%s never used a LUN under its name " SCENARIO_IQN_PREFIX "%s",
-                       vm->label.shown, vm->name);
+            report_add_subject(&text, vm->label.shown);
+            report_add(&text, " never used a LUN under its name " SCENARIO_IQN_PREFIX "%s",
+                       vm->name);
         } else {
             continue;
         }

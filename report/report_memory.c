@@ -53,6 +53,7 @@ static void add_shortage(struct report_text *text, const struct teller *teller, 
     report_add(text, "was short of memory for %s, by up to %s",
                report_time(short_ns(teller->judge, memory), time),
                report_size((uint64_t)memory->lacked_most, size));
+    report_end_gist(text);
     if (memory->at_maximum && memory->driver != RT_BALLOON_STATIC) {
         report_add(text, " (it reached its maximum)");
     }
@@ -72,7 +73,9 @@ static void add_paging(struct report_text *text, const struct teller *teller, ui
 static void add_refusal(struct report_text *text, const struct teller *teller, uint32_t vm)
 {
     char size[REPORT_FIGURE_BYTES];
-    report_add(text, "did not start, because %s could not free its %s of startup memory",
+    report_add(text, "did not start");
+    report_end_gist(text);
+    report_add(text, ", because %s could not free its %s of startup memory",
                teller->scenario->nodes[of_vm(teller->judge, vm)->refused_by].label.shown,
                report_size((uint64_t)teller->scenario->vms[vm].startup_bytes, size));
 }
@@ -118,14 +121,24 @@ static void tell_problem(const struct teller *teller, size_t row)
     if (count == 0) {
         return;
     }
-    report_add(&text, "%s ", teller->scenario->vms[worst].label.shown);
+    report_add_subject(&text, teller->scenario->vms[worst].label.shown);
+    report_add(&text, " ");
     problems[row].add(&text, teller, worst);
+    report_end_gist(&text);
     if (count > 1) {
         report_add(&text, "; %s %s", report_plural(count - 1, "other VM", "other VMs", figure),
                    problems[row].others);
     }
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = problems[row].harm, .size = count});
+    teller_count_in(teller, problems[row].harm == HARM_STILL_DOWN ? TOTAL_STILL_DOWN : TOTAL_NONE);
+    for (uint32_t vm = 0; vm < teller->scenario->vm_count; vm++) {
+        if (problems[row].how_much(teller->judge, of_vm(teller->judge, vm)) > 0) {
+            (vm == worst ? teller_explain_by_gist : teller_explain)(
+                teller, teller->scenario->vms[vm].label.shown,
+                problems[row].harm == HARM_STILL_DOWN ? "@(state|memory.*)" : "memory.*");
+        }
+    }
 }
 
 /* Reports the total assigned and demanded memory at the end of the run, and each kind of memory
@@ -148,6 +161,7 @@ static void tell(const struct teller *teller)
                    report_plural(count, "VM", "VMs", vms),
                    count < teller->scenario->vm_count ? " with a known demand" : "",
                    report_size(assigned, has), report_size(demand, needs));
+        report_end_gist(&text);
         const bool is_asked = any_expectation_mentions(teller->scenario, "memory");
         teller_say_as(teller, &text,
                       (struct sentence_traits){

@@ -1,5 +1,7 @@
 /* report/report_migrations.c - the table of one migration's rounds, and that of many migrations. */
+#include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_index.h"
+#include "checks/judge/judge_item.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_timeline.h"
@@ -171,6 +173,33 @@ static void add_summary(struct report_table *table, const struct run_result *res
     report_row(table, NULL);
 }
 
+/* Adds the row of the attempt by which the cluster has moved the VM after all, if there was one. The
+ * judge follows no rounds of such a migration. */
+static void add_second_attempt(struct report_table *table, const struct run_result *result,
+                               uint32_t item, bool waits)
+{
+    const struct own_move *move = judge_second_attempt(result->judge, item);
+    char figure[REPORT_FIGURE_BYTES];
+    if (move == NULL) {
+        return;
+    }
+    report_cell(table, "  again");
+    report_cell(table, "%s", report_moved_vm(result, item));
+    report_cell(table, "%s", result->scenario->nodes[move->from].label.shown);
+    report_cell(table, "%s", result->scenario->nodes[move->to].label.shown);
+    report_cell(table, "%s", report_when(result, move->began, figure));
+    if (waits) {
+        report_cell(table, "-");
+    }
+    report_cell(table, "%s", report_time(move->ended - move->began, figure));
+    report_cell(table, "%s", report_time(move->downtime, figure));
+    report_cell(table, "-");
+    report_cell(table, "-");
+    report_cell(table, "-");
+    report_cell(table, "succeeded");
+    report_row(table, NULL);
+}
+
 static bool began_before(const struct run_result *result, uint32_t item, uint32_t other)
 {
     sim_time at = judge_action_start(result->judge, item);
@@ -256,6 +285,7 @@ struct report_table *report_migrations(const struct run_result *result, uint32_t
     report_row(table, NULL);
     for (uint32_t i = 0; i < shown; i++) {
         add_summary(table, result, items[i], waits);
+        add_second_attempt(table, result, items[i], waits);
     }
     if (shown < count) {
         report_cell(table, "... %u more", count - shown);

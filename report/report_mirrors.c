@@ -12,6 +12,26 @@ static sim_time unhealthy_ns(const struct judge_mirror *mirror)
            judge_mirror_offline(mirror);
 }
 
+/* Gives the last sentence the total of all mirrors as its gist, if several have had its trouble. */
+static void set_gist_of_all(const struct teller *teller,
+                            sim_time (*lasted)(const struct judge_mirror *), const char *predicate)
+{
+    struct report_text gist = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    uint32_t count = 0;
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < teller->scenario->volume_count; i++) {
+        const sim_time ns = lasted(judge_mirror(teller->judge, i));
+        count += ns > 0;
+        longest = ns > longest ? ns : longest;
+    }
+    if (count > 1) {
+        report_add(&gist, "%u mirrors %s for up to %s", count, predicate,
+                   report_time(longest, figure));
+        sentences_set_gist(teller->sentences, gist.bytes, NULL);
+    }
+}
+
 static void tell_offline(const struct teller *teller, uint32_t volume)
 {
     const struct judge_mirror *mirror = judge_mirror(teller->judge, volume);
@@ -26,15 +46,17 @@ static void tell_offline(const struct teller *teller, uint32_t volume)
     }
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
-    report_add(&text, "%s was offline for %s%s: %s", teller->scenario->volumes[volume]->label.shown,
-               report_time(judge_mirror_offline(mirror), figure),
-               is_still ? ", and still was when the run ended" : "",
-               reasons[is_still ? mirror->health : longest]);
+    report_add_subject(&text, teller->scenario->volumes[volume]->label.shown);
+    report_add(&text, " was offline for %s%s", report_time(judge_mirror_offline(mirror), figure),
+               is_still ? ", and still was when the run ended" : "");
+    report_end_gist(&text);
+    report_add(&text, ": %s", reasons[is_still ? mirror->health : longest]);
     teller_say_as(teller, &text,
                   (struct sentence_traits){is_still ? HARM_STILL_DOWN : HARM_INTERRUPTION,
                                            is_still ? 0 : judge_mirror_offline(mirror),
                                            is_still ? NULL : reasons[longest],
                                            teller->scenario->volumes[volume]->label.shown});
+    set_gist_of_all(teller, judge_mirror_offline, "were offline");
 }
 
 /* Reports how long the mirror `index` lacked a copy, and its fewest copies if it lacked more than
@@ -47,9 +69,10 @@ static void tell_lack(const struct teller *teller, uint32_t index)
     struct report_text text = {0};
     struct report_text like = {0};
     char figure[REPORT_FIGURE_BYTES];
-    report_add(&text, "%s lacked a copy for %s%s", volume->label.shown,
-               report_time(unhealthy_ns(mirror), figure),
+    report_add_subject(&text, volume->label.shown);
+    report_add(&text, " lacked a copy for %s%s", report_time(unhealthy_ns(mirror), figure),
                is_still ? ", and still did when the run ended" : "");
+    report_end_gist(&text);
     if (is_still && mirror->left_bytes + mirror->waiting_bytes > 0) {
         report_add(&text, ", with %s left to repair",
                    report_size(mirror->left_bytes + mirror->waiting_bytes, figure));
@@ -62,6 +85,7 @@ static void tell_lack(const struct teller *teller, uint32_t index)
     teller_say_as(teller, &text,
                   (struct sentence_traits){is_still ? HARM_UNPROTECTED : HARM_AT_RISK,
                                            unhealthy_ns(mirror), like.bytes, volume->label.shown});
+    set_gist_of_all(teller, unhealthy_ns, "lacked a copy");
 }
 
 static void tell_retired(const struct teller *teller, uint32_t disk)
@@ -69,7 +93,8 @@ static void tell_retired(const struct teller *teller, uint32_t disk)
     const uint64_t left = judge_drive_allocated(teller->judge, disk);
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
-    report_add(&text, "%s was retired, and ", teller->scenario->disks[disk]->label.shown);
+    report_add_subject(&text, teller->scenario->disks[disk]->label.shown);
+    report_add(&text, " was retired, and ");
     if (left > 0) {
         report_add(&text, "%s of it had not been rebuilt when the run ended",
                    report_size(left, figure));

@@ -18,14 +18,14 @@ static void tell_saves(const struct teller *teller, uint32_t index)
     if (vm->stops == 0 || is_saving || teller->scenario->vms[index].stop_action != VMS_STOP_SAVE) {
         return;
     }
+    report_add_subject(&text, name);
     if (vm->saves < vm->stops) {
-        report_add(&text,
-                   "%s was not saved with its node, which needs room for that on its LUN or on a "
-                   "disk of the node, and an end to other work on the VM",
-                   name);
+        report_add(&text, " was not saved with its node");
+        report_end_gist(&text);
+        report_add(&text, ", which needs room for that on its LUN or on a disk of the node, and an "
+                          "end to other work on the VM");
     } else {
-        report_add(&text, "%s was saved with its node in %s", name,
-                   report_time(vm->save_ns, figure));
+        report_add(&text, " was saved with its node in %s", report_time(vm->save_ns, figure));
     }
     if (vm->saves == vm->stops && vm->restores == vm->saves) {
         report_add(&text, ", and restored in %s", report_time(vm->restore_ns, figure));
@@ -44,9 +44,10 @@ static void tell_full_disk(const struct teller *teller, uint32_t index)
     if (vm->full_pauses == 0) {
         return;
     }
-    report_add(&text, "%s was paused at %s because a write found no room",
-               teller->scenario->vms[index].label.shown,
+    report_add_subject(&text, teller->scenario->vms[index].label.shown);
+    report_add(&text, " was paused at %s because a write found no room",
                report_when(teller->result, vm->full_at, figure));
+    report_end_gist(&text);
     if (vm->room_at != SIM_NEVER) {
         report_add(&text, "; there was room at %s",
                    report_when(teller->result, vm->room_at, figure));
@@ -57,6 +58,7 @@ static void tell_full_disk(const struct teller *teller, uint32_t index)
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = is_paused ? HARM_STILL_DOWN : HARM_INTERRUPTION,
                                            .size = 1});
+    teller_count_in(teller, is_paused ? TOTAL_STILL_DOWN : TOTAL_PAUSED);
 }
 
 /* Reports why a VM did not start with its node, if that happened. */
@@ -75,9 +77,13 @@ static void tell_left_off(const struct teller *teller, uint32_t index)
     } else if (vm->left_off_for == CAUSE_DAMAGED) {
         why = "what the node had stored of it was damaged";
     }
-    report_add(&text, "%s did not start with its node at %s: %s", name,
-               report_when(teller->result, vm->left_off_at, figure), why);
+    report_add_subject(&text, name);
+    report_add(&text, " did not start with its node at %s",
+               report_when(teller->result, vm->left_off_at, figure));
+    report_end_gist(&text);
+    report_add(&text, ": %s", why);
     teller_say_as(teller, &text, (struct sentence_traits){.like = why, .name = name});
+    teller_explain_by_gist(teller, name, "state");
 }
 
 static void tell(const struct teller *teller)

@@ -24,9 +24,13 @@ static void tell_death(const struct teller *teller, uint32_t vm)
         (events[FENCING_RESET].count > 0 && events[FENCING_RESET].last_at >= pc->stopped_at) ||
         events[FENCING_FENCED].last_at > pc->stopped_at;
     if (pc->stopped_at != SIM_NEVER && pc->state_count > 0 && !is_told) {
-        report_add(&text, "the guest of %s stopped for good at %s: %s",
-                   teller->scenario->vms[vm].name, report_moment(pc->stopped_at, at), pc->why);
+        report_add(&text, "the guest of %s stopped for good at %s", teller->scenario->vms[vm].name,
+                   report_moment(pc->stopped_at, at));
+        report_end_gist(&text);
+        report_add(&text, ": %s", pc->why);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = 1});
+        teller_explain(teller, teller->scenario->vms[vm].label.shown, PROPERTIES_OF_DOWNTIME);
+        teller_count_in(teller, TOTAL_STILL_DOWN);
     }
 }
 
@@ -77,6 +81,7 @@ static void tell_missed(const struct teller *teller, uint32_t index)
     if (missed[0] != 0 || has_asked_for_v3(teller, index)) {
         report_add(&text, "in %s %s", vm->label.shown,
                    missed[0] != 0 ? missed : "a service seems to need a newer processor");
+        report_end_gist(&text);
         add_remedy(&text, teller->scenario, vm);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
     }
@@ -89,9 +94,11 @@ static void tell_vmbus(const struct teller *teller, uint32_t index)
     char at[REPORT_FIGURE_BYTES], figure[REPORT_FIGURE_BYTES];
     if (bus->failures > 0) {
         struct report_text text = {0};
-        report_add(&text, "the %s channel of %s failed at %s because the guest %s",
+        report_add(&text, "the %s channel of %s failed at %s",
                    vmbus_device_name(bus->failed_device), vm->label.shown,
-                   report_moment(bus->failed_at, at), pc_fault_text(bus->fault));
+                   report_moment(bus->failed_at, at));
+        report_end_gist(&text);
+        report_add(&text, " because the guest %s", pc_fault_text(bus->fault));
         if (bus->failures > 1) {
             report_add(&text, ", the first of %s failures",
                        report_count((uint64_t)bus->failures, figure));
@@ -100,9 +107,11 @@ static void tell_vmbus(const struct teller *teller, uint32_t index)
     }
     if (bus->hangs > 0 && vm->cluster == SIM_NONE) {
         struct report_text text = {0};
-        report_add(
-            &text, "at %s %s had not answered its heartbeat for %s, and no cluster restarts it",
-            report_moment(bus->hung_at, at), vm->label.shown, report_time(bus->silent_ns, figure));
+        report_add(&text, "at %s %s had not answered its heartbeat for %s",
+                   report_moment(bus->hung_at, at), vm->label.shown,
+                   report_time(bus->silent_ns, figure));
+        report_end_gist(&text);
+        report_add(&text, ", and no cluster restarts it");
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
     }
 }
@@ -116,12 +125,15 @@ static void tell_wait(const struct teller *teller, uint32_t index)
     if (item->kind == SCENARIO_CONSOLE && item->action.console.wait_for != NULL &&
         judge_action_start(teller->judge, index) != SIM_NEVER &&
         judge_action_end(teller->judge, index, &how) == SIM_NEVER) {
-        report_add(&text,
-                   "%s (console) still waited for %s to print '%s' when the run ended at %s (%s)",
-                   item->name, teller->scenario->vms[item->action.console.vm].name,
+        report_add_subject(&text, item->name);
+        report_add(&text, " (console) still waited for %s",
+                   teller->scenario->vms[item->action.console.vm].name);
+        report_end_gist(&text);
+        report_add(&text, " to print '%s' when the run ended at %s (%s)",
                    item->action.console.wait_for, report_moment(teller->result->simulated_ns, at),
                    teller->result->ended);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
+        teller_explain(teller, item->name, "*");
     }
 }
 

@@ -35,11 +35,13 @@ struct outage;
 struct teller;
 /* Whether the scenario or the guest meant the VM to stop. */
 bool report_is_intended(const struct run_result *result, const struct outage *outage);
+/* Whether the scenario has the VM running, and it never ran. */
+bool report_never_ran(const struct run_result *result, uint32_t vm);
 /* Tells each VM's longest outage that ended and was not intended, unless a sentence covers it. */
 void report_tell_longest_outages(const struct teller *teller);
 /* Tells of stalls, slow requests and failed requests (report_waits.c). */
 void report_tell_waits(const struct teller *teller);
-/* What limits the longest copy of each kind. */
+/* What limits the longest copy of each kind, and the longest repair. */
 void report_tell_copies(const struct teller *teller);
 /* "node2/migration was down": what a fault of the timeline does, in the past tense. */
 void report_add_fault(struct report_text *text, const struct scenario *scenario, uint32_t item);

@@ -88,6 +88,7 @@ static void add_lag(struct report_text *text, const struct way *way)
     } else {
         report_add(text, "is not usable yet");
     }
+    report_end_gist(text);
 }
 
 /* Returns how much a leg's VM was, or still is, without the protection of its replica. */
@@ -119,13 +120,12 @@ static void tell_harm(const struct teller *teller, const struct way *way)
                   (struct sentence_traits){harm_of(way), way->leg->age_max, like.bytes, way->name});
     if (way->status.health != REPLICA_NORMAL) {
         struct report_text one = {0};
-        struct report_text many = {0};
         const bool is_critical = way->status.health == REPLICA_CRITICAL;
         report_add(&one, "the replica of %s %s", way->name,
                    is_critical ? "is in critical health" : "needs attention");
-        report_add(&many, "have replicas %s",
-                   is_critical ? "in critical health" : "that need attention");
-        sentences_set_gist(teller->sentences, one.bytes, many.bytes);
+        sentences_set_gist(teller->sentences, one.bytes, NULL);
+        sentences_last(teller->sentences)->gist.takes_capital = true;
+        teller_count_in(teller, is_critical ? TOTAL_CRITICAL_REPLICAS : TOTAL_WARNED_REPLICAS);
     }
 }
 
@@ -147,7 +147,9 @@ static void tell(const struct teller *teller)
         return;
     }
     if (count > 1) {
-        report_add(&text, "%u of %u replicas end in normal health; ", count, count);
+        report_add(&text, "%u of %u replicas end in normal health", count, count);
+        report_end_gist(&text);
+        report_add(&text, "; ");
     }
     add_lag(&text, &worst);
     const bool is_news = teller->scenario->cluster_count == 0 ||

@@ -19,6 +19,7 @@
 
 void report_add_last_lines(struct report_text *text, const struct judge_lines *lines)
 {
+    report_end_gist(text);
     uint64_t first = lines->count > JUDGE_LAST_LINES ? lines->count - JUDGE_LAST_LINES : 0;
     for (uint64_t i = first; i < lines->count; i++) {
         report_add(text, "%s'%s'", i > first ? ", " : "; its output ends with ",
@@ -67,7 +68,8 @@ static void tell_boot(const struct teller *teller, uint32_t vm)
          i < pc->line_count; i++) {
         memcpy(console.lines[console.count++], pc->lines[i % JUDGE_PC_LINES], JUDGE_PC_LINE_BYTES);
     }
-    report_add(&text, "%s did not finish booting", teller->scenario->vms[vm].label.shown);
+    report_add_subject(&text, teller->scenario->vms[vm].label.shown);
+    report_add(&text, " did not finish booting");
     report_add_last_lines(&text, &console);
     say_stuck(teller, &text);
 }
@@ -77,6 +79,7 @@ static void tell_boot(const struct teller *teller, uint32_t vm)
 static void add_last_words(struct report_text *text, const struct teller *teller,
                            const struct server_cause *cause, uint32_t vm, uint32_t number)
 {
+    report_end_gist(text);
     if (server_cause_quotes(cause, vm, number)) {
         return;
     }
@@ -161,6 +164,7 @@ static void tell_service(const struct teller *teller, const struct server_cause 
     } else {
         say_stuck(teller, &text);
     }
+    teller_explain(teller, vm->label.shown, "*");
 }
 
 /* Reports the first output of a guest that was rejected and dropped, and whether there was more. */
@@ -188,13 +192,14 @@ static void tell_busiest(const struct teller *teller, uint32_t index)
         report_percent((uint64_t)busiest->busy, (uint64_t)teller->result->simulated_ns);
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
-    report_add(&text, "%s was busiest with the program %s", vm->label.shown,
-               inside->busiest_program);
+    report_add_subject(&text, vm->label.shown);
+    report_add(&text, " was busiest with the program %s", inside->busiest_program);
     if (busiest->worker != GUEST_WORKER_OTHER) {
         report_add(&text, " in %sthe service %s",
                    busiest->worker == GUEST_WORKER_PROBE ? "`ready` of " : "",
                    vm->guest.programs[busiest->service].name);
     }
+    report_end_gist(&text);
     report_add(&text, ", which used a processor for about %s, %" PRIu64 "%% of the run",
                report_time(busiest->busy, figure), percent);
     bool is_notable = busiest->busy >= BUSY_NS && percent >= BUSY_PERCENT;

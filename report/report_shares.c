@@ -30,7 +30,7 @@ static void tell_vms(const struct teller *teller, bool (*is_meant)(const struct 
     uint32_t count = 0;
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         if (is_meant(judge_share_vm(teller->judge, i)) && count++ == 0) {
-            report_add(&text, "%s", teller->scenario->vms[i].label.shown);
+            report_add_subject(&text, teller->scenario->vms[i].label.shown);
         }
     }
     if (count > 1) {
@@ -39,6 +39,11 @@ static void tell_vms(const struct teller *teller, bool (*is_meant)(const struct 
     if (count > 0) {
         report_add(&text, " %s", count > 1 ? several : one);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_INTERRUPTION});
+    }
+    for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
+        if (is_meant(judge_share_vm(teller->judge, i))) {
+            teller_explain(teller, teller->scenario->vms[i].label.shown, PROPERTIES_OF_DOWNTIME);
+        }
     }
 }
 

@@ -16,8 +16,8 @@ static void tell(const struct teller *teller)
         }
         struct report_text text = {0};
         char figure[REPORT_FIGURE_BYTES];
-        report_add(&text, "%s failed over to the rest of its team at %s",
-                   teller->scenario->links[i].name,
+        report_add_subject(&text, teller->scenario->links[i].name);
+        report_add(&text, " failed over to the rest of its team at %s",
                    report_when(teller->result, sharing->first_failover, figure));
         if (sharing->failovers > 1) {
             report_add(&text, ", and %s",

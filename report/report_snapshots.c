@@ -13,9 +13,11 @@ static void tell_problems(const struct teller *teller)
         char at[REPORT_FIGURE_BYTES];
         if (vm != NULL && vm->problem[0] != 0) {
             struct report_text text = {0};
-            report_add(&text, "%s had a problem with its snapshot files at %s: %s",
-                       teller->scenario->vms[i].label.shown,
-                       report_when(teller->result, vm->problem_at, at), vm->problem);
+            report_add_subject(&text, teller->scenario->vms[i].label.shown);
+            report_add(&text, " had a problem with its snapshot files at %s",
+                       report_when(teller->result, vm->problem_at, at));
+            report_end_gist(&text);
+            report_add(&text, ": %s", vm->problem);
             teller_say(teller, &text);
         }
     }

@@ -16,12 +16,14 @@ static void tell(const struct teller *teller)
         if (item->kind == SCENARIO_MIGRATE && move->held_ns > 0) {
             struct report_text text = {0};
             const struct scenario_vm *vm = &teller->scenario->vms[item->action.migrate.vm];
-            report_add(&text, "the disks of %s were copied to %s before its memory: %s in %s",
+            report_add(&text, "the disks of %s were copied to %s before its memory",
                        vm->label.shown,
                        vm->cluster != SIM_NONE
                            ? item->action.migrate.storage
-                           : teller_node(teller, judge_migration(teller->judge, i)->to_node),
-                       report_size(move->copied_bytes, size), report_time(move->copy_ns, time));
+                           : teller_node(teller, judge_migration(teller->judge, i)->to_node));
+            report_end_gist(&text);
+            report_add(&text, ": %s in %s", report_size(move->copied_bytes, size),
+                       report_time(move->copy_ns, time));
             teller_say(teller, &text);
             told++;
         }

@@ -33,12 +33,14 @@ void report_tell_template(const struct teller *teller, uint32_t item)
     const char *how = "";
     bool has_ended = judge_action_end(teller->judge, item, &how) != SIM_NEVER;
     bool is_stuck = !has_ended || judge_result(teller->judge, item).outcome != OUTCOME_SUCCEEDED;
-    report_add(&text, "%s ", teller->scenario->timeline[item].name);
+    report_add_subject(&text, teller->scenario->timeline[item].name);
+    report_add(&text, " ");
     if (facts != NULL) {
         add_commands(&text, facts);
     } else {
         report_add(&text, is_stuck ? "ran no command" : "found no test template, and ran nothing");
     }
+    report_end_gist(&text);
     if (is_stuck) {
         report_add(&text, "; it %s", has_ended ? how : "had not ended when the run did");
     }

@@ -60,7 +60,9 @@ static void tell_redirection(const struct teller *teller, enum csv_reason reason
                    scenario->volume_count == 1 ? scenario->volumes[0]->label.shown
                                                : "shared volumes");
     }
-    report_add(&text, "%s (%s)", report_time(longest, figure), reason_words(reason));
+    report_add(&text, "%s", report_time(longest, figure));
+    report_end_gist(&text);
+    report_add(&text, " (%s)", reason_words(reason));
     teller_say(teller, &text);
 }
 
@@ -93,10 +95,12 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     sim_time paused_ns = longest->paused_ns + longest->left_ns;
-    report_add(&text, "%s on %s %s ", count == 1 ? name : report_plural(count, "VM", "VMs", figure),
-               teller->scenario->volumes[volume]->label.shown,
+    report_add_subject(&text, count == 1 ? name : report_plural(count, "VM", "VMs", figure));
+    report_add(&text, " on %s %s ", teller->scenario->volumes[volume]->label.shown,
                count == 1 ? "was paused for" : "were paused for up to");
-    report_add(&text, "%s (%s%s)", report_time(paused_ns, figure),
+    report_add(&text, "%s", report_time(paused_ns, figure));
+    report_end_gist(&text);
+    report_add(&text, " (%s%s)",
                longest->had_other_reason ? "for several reasons; the last was: " : "",
                reason_words(longest->reason));
     if (longest->left_ns > 0) {
@@ -117,6 +121,7 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
                             : (struct sentence_traits){
                                   HARM_INTERRUPTION, paused_ns, reason_words(longest->reason),
                                   teller->scenario->volumes[volume]->label.shown});
+    teller_count_in(teller, still > 0 ? TOTAL_STILL_DOWN : TOTAL_PAUSED);
     for (uint32_t i = 0; i < count; i++) {
         sentences_add_subject(teller->sentences, names[i]);
     }
@@ -129,9 +134,11 @@ static void tell_delayed_drains(const struct teller *teller, uint32_t volume)
     for (uint32_t i = 0; i < members->count; i++) {
         if (judge_volume(teller->judge, volume)->access[i].has_delayed_drain) {
             struct report_text text = {0};
-            report_add(&text, "the drain of %s waited for the backup of %s, which it coordinated",
+            report_add(&text, "the drain of %s waited for the backup of %s",
                        teller_part(teller, members->items[i]),
                        teller->scenario->volumes[volume]->label.shown);
+            report_end_gist(&text);
+            report_add(&text, ", which it coordinated");
             teller_say(teller, &text);
         }
     }
@@ -143,7 +150,8 @@ static void tell(const struct teller *teller)
         const char *problem = judge_volume(teller->judge, i)->problem;
         if (problem != NULL) {
             struct report_text text = {0};
-            report_add(&text, "%s: %s", teller->scenario->volumes[i]->label.shown, problem);
+            report_add_subject(&text, teller->scenario->volumes[i]->label.shown);
+            report_add(&text, ": %s", problem);
             teller_say(teller, &text);
         }
         tell_paused_vms(teller, i);

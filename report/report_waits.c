@@ -42,6 +42,8 @@ static void tell_stall(const struct teller *teller, uint32_t vm)
                   (struct sentence_traits){HARM_WAIT, stall.until - stall.from, cause.bytes, name});
     teller_set_gist(teller, name, "had no disk for", "had no disk for up to",
                     stall.until - stall.from, "");
+    teller_count_in(teller, TOTAL_STALLS);
+    teller_explain(teller, name, "io.@(longest-stall|latency.*)");
 }
 
 /* Reports a VM's slowest request. A dead path or a full queue holds up only some requests, and so
@@ -55,6 +57,8 @@ static void tell_slowest(const struct teller *teller, uint32_t vm, sim_time slow
     teller_say_as(teller, &text, (struct sentence_traits){HARM_WAIT, slowest, "slowest", name});
     teller_set_gist(teller, name, "had a disk request that took",
                     "had disk requests that took up to", slowest, "");
+    teller_count_in(teller, TOTAL_SLOW_REQUESTS);
+    teller_explain(teller, name, "io.@(longest-stall|latency.*)");
 }
 
 static void tell_failed(const struct teller *teller, uint32_t vm, uint64_t failed)
@@ -66,6 +70,8 @@ static void tell_failed(const struct teller *teller, uint32_t vm, uint64_t faile
                report_plural(failed, "disk request", "disk requests", figure), name);
     teller_say_as(teller, &text,
                   (struct sentence_traits){HARM_WAIT, (int64_t)failed, "failed", name});
+    teller_count_in(teller, TOTAL_FAILED_REQUESTS);
+    teller_explain(teller, name, "io.failed");
 }
 
 void report_tell_waits(const struct teller *teller)

@@ -22,9 +22,6 @@
 #define VAIN_PERCENT 25
 /* IPv4, TCP and the timestamps that every segment carries (RFC 7323 3.2, "Timestamps Option"). */
 #define SEGMENT_HEADER_BYTES 52
-#define SILENCE_TIMEOUT      "nothing moved on the connection"
-#define SAVE_FAILED          "could not be saved"
-#define DISK_TIMEOUT         "the storage did not answer in time"
 
 uint64_t report_pages_left(const struct run_result *result, uint32_t item, uint32_t round)
 {
@@ -161,25 +158,13 @@ static char upper(char c)
     return c >= 'a' && c <= 'z' ? (char)(c - 'a' + 'A') : c;
 }
 
-/* The text goes on behind "Why: ", so a sentence of ours begins small; a name of the scenario stays as it is. */
-static void begin_small(struct report_text *text)
-{
-    static const char *const ours[] = {"The ",    "One ",   "Neither ",
-                                       "Packet ", "Other ", "Migrations "};
-    for (size_t i = 0; i < sizeof ours / sizeof *ours; i++) {
-        if (strncmp(text->bytes, ours[i], strlen(ours[i])) == 0) {
-            text->bytes[0] = (char)(text->bytes[0] - 'A' + 'a');
-        }
-    }
-}
-
 static void add_rule(const struct why_facts *facts, struct report_text *text)
 {
     char figure[REPORT_FIGURE_BYTES], rounds[REPORT_FIGURE_BYTES];
     const struct judge_migration *m = facts->m;
     size_t begins = text->length;
     report_plural(facts->rounds, "round", "rounds", rounds);
-    if (m->rule[0] == 0 || (m->ended && !m->completed && strstr(m->how, m->rule) != NULL)) {
+    if (m->rule[0] == 0 || why_gave_up(facts)) {
         return; /* or it has been said */
     }
     if (is_rule(m, MIGRATION_STOP_ROUNDS)) {
@@ -218,17 +203,19 @@ static void add_policy(const struct why_facts *facts, struct report_text *text)
     const struct judge_migration *m = facts->m;
     const struct judge_precopy *precopy = judge_precopy(facts->result->judge, facts->item);
     if (precopy->raises > 0) {
-        report_add(text, "The threshold rose from %s",
+        why_begin(text, "The");
+        report_add(text, " threshold rose from %s",
                    report_time(facts->migrate->threshold_ns, figure));
         report_add(text, " to %s", report_time(precopy->threshold_ns, figure));
         report_add(text, " in %s. ", report_plural(precopy->raises, "step", "steps", figure));
     }
     if (m->first_throttled_round > 0 && m->first_throttled_round == m->throttled_round) {
-        report_add(text, "The guest ran at %u%% from round %u. ", m->throttled_left,
+        why_begin(text, "The");
+        report_add(text, " guest ran at %u%% from round %u. ", m->throttled_left,
                    m->throttled_round);
     } else if (m->first_throttled_round > 0) {
-        report_add(text,
-                   "The guest was throttled from round %u on, and ran at %u%% from round %u. ",
+        why_begin(text, "The");
+        report_add(text, " guest was throttled from round %u on, and ran at %u%% from round %u. ",
                    m->first_throttled_round, m->throttled_left, m->throttled_round);
     }
     if (m->skipped_pages > 0) {
@@ -315,7 +302,8 @@ static void add_surprise(const struct why_facts *facts, struct report_text *text
     const struct judge_round *final = &facts->m->rounds[facts->m->round_count - 1];
     sim_time predicted = facts->last->pause_if_stopped;
     if (final->took > predicted + predicted / 2 + 20 * SIM_MS) {
-        report_add(text, "The policy predicted %s for the last pages, and they took %s. ",
+        why_begin(text, "The");
+        report_add(text, " policy predicted %s for the last pages, and they took %s. ",
                    report_time(predicted, said), report_time(final->took, took));
     }
 }
@@ -400,9 +388,11 @@ static void add_fault(const struct why_facts *facts, uint32_t index, uint32_t ti
         }
     }
     if (times > 1) {
-        report_add(text, "The fault '%s' occurred %u times, first ", item->given, (unsigned)times);
+        why_begin(text, "The");
+        report_add(text, " fault '%s' occurred %u times, first ", item->given, (unsigned)times);
     } else {
-        report_add(text, "The fault '%s' ", item->name);
+        why_begin(text, "The");
+        report_add(text, " fault '%s' ", item->name);
     }
     if (began < facts->m->started) {
         report_add(text, times > 1 ? "before the migration: " : "was already active: ");
@@ -487,9 +477,10 @@ void report_explain(const struct run_result *result, uint32_t item, struct repor
         report_add(&out->text, "%s", refused ? "the target refused" : "");
         report_add_reason(&out->text, reason);
         report_add(&out->text, ". ");
-        if (strstr(reason, DISK_TIMEOUT) != NULL) {
+        const uint32_t cause = judge_result(result->judge, item).cause;
+        if (cause == CAUSE_STORAGE_TIMEOUT) {
             add_disk_timeouts(&facts, &out->text);
-        } else if (strstr(reason, SILENCE_TIMEOUT) != NULL && strstr(reason, SAVE_FAILED) == NULL) {
+        } else if (cause == CAUSE_STALLED && report_last_step(facts.m) != JUDGE_SAVE) {
             report_add(&out->text, "The key policy.silence-timeout sets that time. ");
         }
     }
@@ -503,7 +494,6 @@ void report_explain(const struct run_result *result, uint32_t item, struct repor
     add_lun_hand_over(&facts, &out->text);
     add_timeouts(&facts, &out->text);
     add_faults(&facts, &out->text);
-    begin_small(&out->text);
     while (out->text.length > 0 && out->text.bytes[out->text.length - 1] == ' ') {
         out->text.bytes[--out->text.length] = 0;
     }

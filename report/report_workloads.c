@@ -19,6 +19,7 @@
 /* Appends a list such as " (the values 3, 21 to 50 and 7 more)". */
 static void add_values(struct report_text *text, const struct set_values *all)
 {
+    report_end_gist(text);
     uint32_t known = MIN(all->count, SET_CHECK_SHOWN), first = 0;
     report_add(text, " (the value%s ", all->count == 1 ? "" : "s");
     for (uint32_t runs = 0; first < known && runs < RUNS_SHOWN; runs++) {
@@ -74,7 +75,8 @@ static void tell_set(const struct teller *teller, uint32_t item,
     char figure[REPORT_FIGURE_BYTES], owed[REPORT_FIGURE_BYTES];
     if (set->lost.count > 0) {
         struct report_text text = {0};
-        report_add(&text, "%s lost %s of %s", name, report_count(set->lost.count, figure),
+        report_add_subject(&text, name);
+        report_add(&text, " lost %s of %s", report_count(set->lost.count, figure),
                    report_plural(set->owed, "acknowledged value", "acknowledged values", owed));
         add_values(&text, &set->lost);
         add_last_list(&text, teller, item, workload);
@@ -120,7 +122,10 @@ static void tell_registers(const struct teller *teller, const char *name,
     if (check->verdict != REGISTER_NOT_LINEARIZABLE) {
         return;
     }
-    report_add(&text, "%s is not linearizable: ", name);
+    report_add_subject(&text, name);
+    report_add(&text, " is not linearizable");
+    report_end_gist(&text);
+    report_add(&text, ": ");
     if (check->witness_count > 4) {
         report_add(&text, "no order explains %u of its operations", check->witness_count);
     }
@@ -174,7 +179,10 @@ static void tell_transactions(const struct teller *teller, const char *name,
     if (check->verdict <= TXN_ISOLATED) {
         return;
     }
-    report_add(&text, "%s is not isolated: ", name);
+    report_add_subject(&text, name);
+    report_add(&text, " is not isolated");
+    report_end_gist(&text);
+    report_add(&text, ": ");
     if (check->verdict < TXN_G0) {
         report_add(&text, "in k%" PRId64 ", %s", check->witness[0].key, anomalies[check->verdict]);
     } else {
@@ -280,8 +288,10 @@ static void tell_course(const struct teller *teller, uint32_t index,
     char figure[REPORT_FIGURE_BYTES], at[REPORT_FIGURE_BYTES];
     const char *how = "";
     bool has_ended = judge_action_end(teller->judge, index, &how) != SIM_NEVER;
-    report_add(&text, "%s ", item->name);
+    report_add_subject(&text, item->name);
+    report_add(&text, " ");
     add_counts(&text, workload, judge_action_start(teller->judge, index));
+    report_end_gist(&text);
     bool is_stuck = add_verdicts(&text, scenario_workload_of(item), workload);
     if (workload->unanswered > 0 && workload->gap_ns > 0) {
         report_add(&text, "; it waited longest for an acknowledgement from %s on, for %s",
@@ -345,6 +355,8 @@ static void tell(const struct teller *teller)
     for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(teller->judge, i);
         if (workload != NULL) {
+            teller->sentences->item = teller->scenario->timeline[i].name;
+            teller->sentences->item_index = i;
             tell_wrong_answers(teller, i, workload);
             if (scenario_workload_of(&teller->scenario->timeline[i])->template != NULL) {
                 report_tell_template(teller, i);
@@ -352,6 +364,7 @@ static void tell(const struct teller *teller)
                 tell_course(teller, i, workload);
             }
             tell_checkup(teller, teller->scenario->timeline[i].name, workload);
+            teller->sentences->item = NULL;
         }
     }
 }

@@ -110,7 +110,9 @@ static void tell_exact_cost(const struct teller *teller)
     if (exact.is_needed && (has_script || exact.cpu_ns > exact.limit_ns)) {
         char limit[REPORT_FIGURE_BYTES];
         struct report_text text = {0};
-        report_add(&text, "only the exact run can decide, and it would take ");
+        report_add(&text, "only the exact run can decide");
+        report_end_gist(&text);
+        report_add(&text, ", and it would take ");
         exact_run_add_cost(&text, exact.cpu_ns);
         if (has_script) {
             report_add(&text, "; run the script again with --scale 1");

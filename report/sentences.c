@@ -4,7 +4,7 @@
 #include "report/name_list.h"
 #include "sim/assert.h"
 
-#include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,7 +14,25 @@
 
 /* ---- collecting ---- */
 
-void sentences_add(struct sentences *all, const char *text, struct sentence_traits traits)
+/* Returns the properties that measure a kind of harm, or NULL. */
+static const char *properties_of(enum harm harm)
+{
+    switch (harm) {
+    case HARM_INTERRUPTION:
+    case HARM_STILL_DOWN:
+        return PROPERTIES_OF_DOWNTIME;
+    case HARM_LOST_DATA:
+        return "@(ledger.*|replica.lost*)";
+    case HARM_UNPROTECTED:
+    case HARM_AT_RISK:
+        return "@(health|copies*|degraded*|offline*|replica.!(lost*))";
+    default:
+        return NULL;
+    }
+}
+
+void sentences_add(struct sentences *all, const struct report_text *text,
+                   struct sentence_traits traits)
 {
     if (all->count == all->capacity) {
         all->capacity = (2 * all->capacity) + 32;
@@ -22,36 +40,69 @@ void sentences_add(struct sentences *all, const char *text, struct sentence_trai
         SIM_ASSERT(items != NULL);
         all->items = items;
     }
+    struct arena *arena = &all->arena;
+    const char *whole = arena_print(arena, "%s", text->bytes);
+    const char *subject = arena_copy(arena, whole, text->subject_length);
     const bool has_own_figures = traits.like != NULL;
-    /* The number in "3 VMs were" is no name. */
-    int first_word = text[strspn(text, "0123456789,")] == ' ' ? 0 : (int)strcspn(text, " ");
-    traits.name = traits.like != NULL ? arena_print(&all->arena, "%s", traits.name)
-                                      : arena_print(&all->arena, "%.*s", first_word, text);
+    const bool has_gist = text->gist_length > 0;
+    traits.name = has_own_figures ? arena_print(arena, "%s", traits.name) : subject;
     traits.like =
-        arena_print(&all->arena, "%s", traits.like != NULL ? traits.like : text + first_word);
-    all->items[all->count] = (struct sentence){.text = arena_print(&all->arena, "%s", text),
-                                               .traits = traits,
-                                               .said = all->count,
-                                               .topic = all->topic,
-                                               .item = all->item,
-                                               .has_own_figures = has_own_figures};
+        has_own_figures ? arena_print(arena, "%s", traits.like) : whole + text->subject_length;
+    all->items[all->count] =
+        (struct sentence){.text = whole,
+                          .traits = traits,
+                          .said = all->count,
+                          .topic = all->topic,
+                          .item = all->item,
+                          .item_index = all->item_index,
+                          .gist = {has_gist ? arena_copy(arena, whole, text->gist_length) : whole,
+                                   has_gist && text->subject_length == 0},
+                          .has_own_figures = has_own_figures};
     all->count++;
+    if (all->item != NULL) {
+        sentences_explain(all, all->item, "*");
+    }
+    if (properties_of(traits.harm) != NULL) {
+        sentences_explain(all, subject, properties_of(traits.harm));
+        sentences_explain(all, traits.name, properties_of(traits.harm));
+    }
+}
+
+struct sentence *sentences_last(struct sentences *all)
+{
+    SIM_ASSERT(all->count > 0);
+    return &all->items[all->count - 1];
 }
 
 void sentences_add_subject(struct sentences *all, const char *name)
 {
-    SIM_ASSERT(all->count > 0);
-    struct sentence *last = &all->items[all->count - 1];
+    struct sentence *last = sentences_last(all);
     struct sentence_subject *subject = arena_alloc(&all->arena, sizeof *subject);
     *subject = (struct sentence_subject){last->subjects, name};
     last->subjects = subject;
+    if (properties_of(last->traits.harm) != NULL) {
+        sentences_explain(all, name, properties_of(last->traits.harm));
+    }
+}
+
+struct explanation *sentences_explain(struct sentences *all, const char *name,
+                                      const char *properties)
+{
+    struct sentence *last = sentences_last(all);
+    struct explanation *explanation = arena_alloc(&all->arena, sizeof *explanation);
+    *explanation = (struct explanation){
+        .next = last->explanations,
+        .name = name,
+        .properties = properties,
+        .downtime_ns = last->traits.harm == HARM_INTERRUPTION ? last->traits.size : 0};
+    last->explanations = explanation;
+    return explanation;
 }
 
 void sentences_set_gist(struct sentences *all, const char *gist, const char *of_many)
 {
-    SIM_ASSERT(all->count > 0);
-    struct sentence *last = &all->items[all->count - 1];
-    last->gist = arena_print(&all->arena, "%s", gist);
+    struct sentence *last = sentences_last(all);
+    last->gist = (struct gist){.text = arena_print(&all->arena, "%s", gist)};
     last->gist_of_many = of_many != NULL ? arena_print(&all->arena, "%s", of_many) : NULL;
 }
 
@@ -63,31 +114,30 @@ void sentences_close(struct sentences *all)
 
 /* ---- questions ---- */
 
-static bool is_of_name(char c)
+bool sentence_explains(const struct sentence *sentence, const char *name, const char *property,
+                       struct gist *gist)
 {
-    return isalnum((unsigned char)c) || c == '-' || c == '_' || c == '/';
+    bool explains = false;
+    *gist = (struct gist){0};
+    for (const struct explanation *e = sentence->explanations; e != NULL; e = e->next) {
+        if (strcmp(e->name, name) == 0 && fnmatch(e->properties, property, FNM_EXTMATCH) == 0) {
+            explains = true;
+            *gist = gist->text == NULL ? e->gist : *gist;
+        }
+    }
+    return explains;
 }
 
-bool text_has_name(const char *text, const char *name)
+bool sentence_states_downtime(const struct sentence *sentence, const char *vm, sim_time ns)
 {
-    const size_t length = strlen(name);
-    for (const char *at = text; length > 0 && (at = strstr(at, name)) != NULL; at++) {
-        if ((at == text || !is_of_name(at[-1])) && !is_of_name(at[length])) {
+    /* Volumes and fence agents time a pause by records of their own. */
+    const sim_time nearly_ns = ns - (ns / 50);
+    for (const struct explanation *e = sentence->explanations; e != NULL; e = e->next) {
+        if (e->downtime_ns >= nearly_ns && strcmp(e->name, vm) == 0) {
             return true;
         }
     }
     return false;
-}
-
-bool sentence_is_about(const struct sentence *sentence, const char *name)
-{
-    for (const struct sentence_subject *s = sentence->subjects; s != NULL; s = s->next) {
-        if (strcmp(s->name, name) == 0) {
-            return true;
-        }
-    }
-    return (sentence->item != NULL && strcmp(sentence->item, name) == 0) ||
-           text_has_name(sentence->text, name);
 }
 
 static bool are_alike(const struct sentence *a, const struct sentence *b)
@@ -109,18 +159,10 @@ static bool stands_for_its_like(const struct sentences *all, const struct senten
 
 bool sentences_cover_downtime(const struct sentences *all, const char *vm, sim_time ns)
 {
-    /* Volumes and fence agents time a pause by records of their own. */
-    const sim_time nearly_ns = ns - (ns / 50);
-    char figure[REPORT_FIGURE_BYTES];
-    report_time(ns, figure);
     for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
-        const bool is_as_long =
-            each->traits.harm == HARM_INTERRUPTION && each->traits.size >= nearly_ns;
-        const bool has_figure = each->traits.harm != HARM_WAIT && each->topic != TOPIC_FAULT &&
-                                strstr(each->text, figure) != NULL;
-        if ((is_as_long || has_figure) && sentence_is_about(each, vm) &&
-            (is_as_long || !all->will_be_joined || !each->has_own_figures ||
-             stands_for_its_like(all, each))) {
+        if (sentence_states_downtime(each, vm, ns) &&
+            (each->traits.harm == HARM_INTERRUPTION || !all->will_be_joined ||
+             !each->has_own_figures || stands_for_its_like(all, each))) {
             return true;
         }
     }
@@ -175,31 +217,44 @@ struct likes {
     struct sentence *first, *greatest;
     uint32_t count;
     bool sizes_differ;
-    const char **names; /* Their different names, in the order of the sentences. */
+    const char **names; /* Their different names; that of `first` comes first. */
     uint32_t name_count;
 };
 
-static void add_name(struct likes *likes, const char *name)
+static int by_likeness(const void *first, const void *second)
 {
-    for (uint32_t i = 0; i < likes->name_count; i++) {
-        if (strcmp(likes->names[i], name) == 0) {
-            return;
-        }
+    const struct sentence *a = *(const struct sentence *const *)first;
+    const struct sentence *b = *(const struct sentence *const *)second;
+    const int order = a->traits.harm != b->traits.harm ? (int)a->traits.harm - (int)b->traits.harm
+                                                       : strcmp(a->traits.like, b->traits.like);
+    return order != 0 ? order : (a > b) - (a < b);
+}
+
+/* Links each sentence to the next one that is like it. */
+static void link_likes(struct sentences *all)
+{
+    struct sentence **sorted =
+        (struct sentence **)arena_alloc(&all->arena, (all->count + 1) * sizeof(struct sentence *));
+    for (uint32_t i = 0; i < all->count; i++) {
+        sorted[i] = &all->items[i];
     }
-    likes->names[likes->name_count++] = name;
+    qsort((void *)sorted, all->count, sizeof(struct sentence *), by_likeness);
+    for (uint32_t i = 0; i + 1 < all->count; i++) {
+        sorted[i]->next_alike = are_alike(sorted[i], sorted[i + 1]) ? sorted[i + 1] : NULL;
+    }
 }
 
 static bool belongs_to(const struct sentence *each, const struct sentence *first)
 {
-    return each == first || (!each->is_joined && !each->is_cause && are_alike(each, first) &&
+    return each == first || (!each->is_joined && !each->is_cause &&
                              (!first->is_cause || each->traits.size <= first->traits.size));
 }
 
 /* Finds the sentences from likes->first on that are like it, and drops its exact duplicates. */
-static void find_likes(struct sentences *all, struct likes *likes)
+static void find_likes(struct likes *likes)
 {
     const struct sentence *first = likes->greatest = likes->first;
-    for (struct sentence *each = likes->first; each < all->items + all->count; each++) {
+    for (struct sentence *each = likes->first; each != NULL; each = each->next_alike) {
         if (!belongs_to(each, first)) {
             continue;
         }
@@ -211,15 +266,16 @@ static void find_likes(struct sentences *all, struct likes *likes)
         const bool lists_subjects = each->has_own_figures && each->subjects != NULL;
         for (const struct sentence_subject *s = each->subjects; lists_subjects && s != NULL;
              s = s->next) {
-            add_name(likes, s->name);
+            likes->names[likes->name_count++] = s->name;
         }
         if (!lists_subjects) {
-            add_name(likes, each->traits.name);
+            likes->names[likes->name_count++] = each->traits.name;
         }
         likes->count++;
         likes->sizes_differ |= each->traits.size != first->traits.size;
         likes->greatest = each->traits.size > likes->greatest->traits.size ? each : likes->greatest;
     }
+    likes->name_count = name_list_keep_different(likes->names, likes->name_count);
 }
 
 static void add_others(struct report_text *text, const struct likes *likes)
@@ -251,7 +307,7 @@ static void add_others(struct report_text *text, const struct likes *likes)
  * joined. */
 static struct sentence join(struct sentences *all, struct likes *likes)
 {
-    find_likes(all, likes);
+    find_likes(likes);
     const enum harm harm = likes->first->traits.harm;
     const bool is_pair = likes->count == 2 && likes->name_count == 2 &&
                          (!likes->greatest->has_own_figures || harm == HARM_UNPROTECTED ||
@@ -259,7 +315,7 @@ static struct sentence join(struct sentences *all, struct likes *likes)
     if (likes->count < 3 && !is_pair) {
         return *likes->first;
     }
-    for (struct sentence *each = likes->first + 1; each < all->items + all->count; each++) {
+    for (struct sentence *each = likes->first->next_alike; each != NULL; each = each->next_alike) {
         each->is_joined |= belongs_to(each, likes->first);
     }
     struct sentence joined = *likes->greatest;
@@ -268,7 +324,8 @@ static struct sentence join(struct sentences *all, struct likes *likes)
     add_others(&text, likes);
     joined.text = arena_print(&all->arena, "%s", text.bytes);
     if (joined.gist_of_many != NULL && likes->name_count > 1) {
-        joined.gist = arena_print(&all->arena, "%u VMs %s", likes->name_count, joined.gist_of_many);
+        joined.gist = (struct gist){
+            .text = arena_print(&all->arena, "%u VMs %s", likes->name_count, joined.gist_of_many)};
     }
     return joined;
 }
@@ -284,6 +341,7 @@ void sentences_join(struct sentences *all)
     const char **names = (const char **)calloc(name_count + 1, sizeof *names);
     uint32_t kept = 0;
     SIM_ASSERT(names != NULL);
+    link_likes(all);
     for (uint32_t i = 0; i < all->count; i++) {
         if (!all->items[i].is_joined) {
             const struct sentence joined =

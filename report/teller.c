@@ -3,17 +3,18 @@
 
 #include "language/part_labels.h"
 #include "language/scenario_machines.h"
+#include "language/scenario_vms.h"
 #include "report/report_private.h"
 
 void teller_say(const struct teller *teller, const struct report_text *text)
 {
-    sentences_add(teller->sentences, text->bytes, teller->traits);
+    sentences_add(teller->sentences, text, teller->traits);
 }
 
 void teller_say_as(const struct teller *teller, const struct report_text *text,
                    struct sentence_traits traits)
 {
-    sentences_add(teller->sentences, text->bytes, traits);
+    sentences_add(teller->sentences, text, traits);
 }
 
 void teller_set_gist(const struct teller *teller, const char *name, const char *of_one,
@@ -25,6 +26,42 @@ void teller_set_gist(const struct teller *teller, const char *name, const char *
     report_add(&one, "%s %s %s%s", name, of_one, report_time(ns, figure), after);
     report_add(&many, "%s %s%s", of_many, figure, after);
     sentences_set_gist(teller->sentences, one.bytes, many.bytes);
+}
+
+void teller_count_in(const struct teller *teller, enum vm_total_kind total)
+{
+    sentences_last(teller->sentences)->total = total;
+}
+
+void teller_explain(const struct teller *teller, const char *name, const char *properties)
+{
+    sentences_explain(teller->sentences, name, properties);
+}
+
+void teller_explain_by_gist(const struct teller *teller, const char *name, const char *properties)
+{
+    const struct gist gist = sentences_last(teller->sentences)->gist;
+    sentences_explain(teller->sentences, name, properties)->gist = gist;
+}
+
+void teller_explain_by(const struct teller *teller, const char *name, const char *properties,
+                       const struct report_text *clause)
+{
+    const char *text = arena_print(&teller->sentences->arena, "%s", clause->bytes);
+    sentences_explain(teller->sentences, name, properties)->gist.text = text;
+}
+
+void teller_state_downtime(const struct teller *teller, uint32_t vm, const char *lead, sim_time ns)
+{
+    const char *name = teller->scenario->vms[vm].label.shown;
+    struct report_text clause = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(&clause, "%s %s %s", name, lead, report_time(ns, figure));
+    sentences_explain(teller->sentences, name, PROPERTIES_OF_DOWNTIME)->downtime_ns = ns;
+    teller_explain_by(teller, name, "@(away|downtime|longest-pause)", &clause);
+    if (teller->sentences->item != NULL) {
+        teller_explain_by(teller, teller->sentences->item, "@(downtime|longest-pause)", &clause);
+    }
 }
 
 uint64_t teller_number(const struct teller *teller, uint32_t item, const char *property)

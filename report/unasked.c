@@ -7,6 +7,7 @@
 #include "language/item.h"
 #include "language/scenario_expect.h"
 #include "language/scenario_vms.h"
+#include "report/order_totals.h"
 #include "report/report_private.h"
 #include "sim/assert.h"
 
@@ -77,8 +78,10 @@ static const struct {
 
 struct survey {
     const struct run_result *result;
-    uint32_t *harms; /* For each VM, the harms that no expectation has covered so far. */
-    bool is_watched; /* The current expectation is checked during the run, not only at its end. */
+    uint32_t *harms;  /* For each VM, the harms that no expectation has covered so far. */
+    bool *is_unasked; /* For each item, whether it is a failed order that is not covered so far. */
+    bool *is_located; /* For each VM, whether an expectation reads where it is. */
+    bool is_watched;  /* The current expectation is checked during the run, not only at its end. */
 };
 
 /* Returns a numeric property of a VM, or -1 if it has no value. */
@@ -117,6 +120,7 @@ static void find_harms(const struct survey *s)
     for (uint32_t vm = 0; vm < s->result->scenario->vm_count; vm++) {
         const struct judge_replica *replica = judge_replica(s->result->judge, vm);
         const bool lost_writes = replica != NULL && judge_failover_lost_writes(replica->failover);
+        s->harms[vm] |= report_never_ran(s->result, vm) ? STILL_DOWN : 0;
         /* These count only if their properties are above 0. */
         s->harms[vm] |=
             (lost_writes ? LOST_WRITES : LOST_RECORDS) | DAMAGED_RECORDS | FAILED_REQUESTS;
@@ -165,6 +169,67 @@ static void take_question(void *context, struct scenario_part part,
             s->harms[vm] &= value_of(s, vm, "io.pauses") > 0 ? UINT32_MAX : ~harms;
         }
     }
+}
+
+static bool is_one_of(const struct property_row *property, const char *names)
+{
+    return fnmatch(names, property->name, FNM_EXTMATCH) == 0;
+}
+
+/* Marks the order whose result a property gives as covered (U3). */
+static void take_question_of_order(void *context, struct scenario_part part,
+                                   const struct property_row *property)
+{
+    const struct survey *s = context;
+    if (part.kind == SCENARIO_VM && is_one_of(property, "@(node|owner|moves)")) {
+        s->is_located[part.index] = true;
+    }
+    if (part.kind == SCENARIO_ACTION &&
+        is_one_of(property, "@(outcome|cause|failed|moved|patched|skipped|status|exit*)")) {
+        const struct scenario_item *item = &s->result->scenario->timeline[part.index];
+        s->is_unasked[item->of_drain ? item->drain : part.index] = false;
+    }
+}
+
+/* ---- totals ---- */
+
+static void count_orders(const struct survey *s, struct unasked *out)
+{
+    for (uint32_t i = 0; i < s->result->scenario->item_count; i++) {
+        const struct scenario_item *item = &s->result->scenario->timeline[i];
+        if (scenario_action_moves_one(item->kind) && s->is_located[item->action.migrate.vm]) {
+            s->is_unasked[i] = false;
+        }
+        if (s->is_unasked[i] && out->order_count++ == 0) {
+            out->first_order = i;
+        }
+    }
+}
+
+static void count_harms(const struct survey *s, struct unasked *out)
+{
+    static const uint32_t harms[] = {[TOTAL_LOST_WRITES] = LOST_WRITES,
+                                     [TOTAL_LOST_RECORDS] = LOST_RECORDS | DAMAGED_RECORDS,
+                                     [TOTAL_STILL_DOWN] = STILL_DOWN,
+                                     [TOTAL_DOWN] = DOWN | QUICK_RESTART,
+                                     [TOTAL_PAUSED] = PAUSED,
+                                     [TOTAL_FAILED_REQUESTS] = FAILED_REQUESTS,
+                                     [TOTAL_STALLS] = STALL};
+    const uint32_t count = s->result->scenario->vm_count;
+    bool *counted = calloc((size_t)count + 1, sizeof *counted);
+    SIM_ASSERT(counted != NULL);
+    for (enum vm_total_kind kind = TOTAL_LOST_WRITES; kind <= TOTAL_STALLS; kind++) {
+        for (uint32_t vm = 0; vm < count; vm++) {
+            uint32_t own = s->harms[vm];
+            if (kind == TOTAL_LOST_RECORDS) {
+                own &= (value_of(s, vm, "ledger.missing") > 0 ? LOST_RECORDS : 0U) |
+                       (value_of(s, vm, "ledger.damaged") > 0 ? DAMAGED_RECORDS : 0U);
+            }
+            counted[vm] = (own & harms[kind]) != 0;
+        }
+        out->totals[kind] = vm_total_of(s->result, kind, counted);
+    }
+    free(counted);
 }
 
 /* ---- in words ---- */
@@ -221,7 +286,7 @@ static void offer(const struct survey *s, const struct kind *kind, struct unaske
     }
 }
 
-void unasked_find(const struct run_result *result, struct unasked *out)
+void unasked_find(const struct run_result *result, struct unasked *out, bool *is_unasked)
 {
     const struct scenario *scenario = result->scenario;
     memset(out, 0, sizeof *out);
@@ -229,17 +294,23 @@ void unasked_find(const struct run_result *result, struct unasked *out)
         return;
     }
     struct survey s = {.result = result,
-                       .harms = calloc((size_t)scenario->vm_count + 1, sizeof *s.harms)};
+                       .harms = calloc((size_t)scenario->vm_count + 1, sizeof *s.harms),
+                       .is_unasked = is_unasked,
+                       .is_located = calloc((size_t)scenario->vm_count + 1, sizeof(bool))};
     SIM_ASSERT(s.harms != NULL);
+    SIM_ASSERT(s.is_located != NULL);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        is_unasked[i] = order_has_failed(result, i);
+    }
     find_harms(&s);
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         const struct scenario_expect *expect = &scenario->expect[i];
         s.is_watched = expect->kind != SCENARIO_EXPECT_THAT;
-        expression_each_read(expect->holds, take_question, &s);
-        for (uint32_t k = 0; k < expect->step_count; k++) {
-            expression_each_read(expect->steps[k].holds, take_question, &s);
-        }
+        expectation_each_read(expect, take_question, &s);
+        expectation_each_read(expect, take_question_of_order, &s);
     }
+    count_harms(&s, out);
+    count_orders(&s, out);
     for (const struct kind *kind = kinds; kind < kinds + UNASKED_KINDS; kind++) {
         offer(&s, kind, out);
     }
@@ -247,4 +318,5 @@ void unasked_find(const struct run_result *result, struct unasked *out)
         report_add(&out->sentence, "; to ask, add under `expect`:");
     }
     free(s.harms);
+    free(s.is_located);
 }

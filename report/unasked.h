@@ -4,12 +4,15 @@
  *  U1. Each suggested condition is false in this run. In a scaled run, the error bounds may
  *      leave it undecided.
  *  U2. An expectation covers a harm to a VM if it reads a property that measures the harm,
- *      whatever its limit. */
+ *      whatever its limit.
+ *  U3. It covers a failed order if it reads how the order or one of its steps ended, or where
+ *      the VM of a migration is. */
 #ifndef ORRERY_REPORT_UNASKED_H
 #define ORRERY_REPORT_UNASKED_H
 
 #include "base/report_text.h"
 #include "report/report.h"
+#include "report/vm_totals.h"
 
 #define UNASKED_KINDS 7U
 
@@ -17,8 +20,11 @@ struct unasked {
     uint32_t count; /* The number of conditions; 0 unless the run has passed. */
     struct report_text sentence;
     struct report_text conditions[UNASKED_KINDS]; /* the worst harm first */
+    struct vm_total totals[TOTAL_KINDS];          /* Of the harm that no expectation covers. */
+    uint32_t order_count, first_order; /* The failed orders that no expectation covers. */
 };
 
-void unasked_find(const struct run_result *result, struct unasked *out);
+/* `is_unasked` has a cleared flag for each item, which is set for those failed orders. */
+void unasked_find(const struct run_result *result, struct unasked *out, bool *is_unasked);
 
 #endif

@@ -10,6 +10,8 @@
 #include "language/scenario_vms.h"
 #include "report/precopy_estimate.h"
 
+#include <ctype.h>
+
 /* A link, a cap or a processor counts as fully used at or above these shares. */
 #define LINK_FULL_PERCENT 90
 #define FULL_PERCENT      80
@@ -33,6 +35,12 @@ static const struct scenario_network *network_of(const struct why_facts *facts)
 static const char *node_name(const struct why_facts *facts, uint32_t node)
 {
     return facts->result->scenario->nodes[node].label.shown;
+}
+
+void why_begin(struct report_text *text, const char *words)
+{
+    report_add(text, "%c%s", text->length == 0 ? tolower((unsigned char)words[0]) : words[0],
+               words + 1);
 }
 
 /* Appends the rate of the pages and its share of the link. `pages` is the start of the clause,
@@ -83,7 +91,7 @@ static bool link_is_full(const struct why_facts *facts)
 
 static void tell_link(const struct why_facts *facts, struct report_text *text)
 {
-    report_add(text, "The link was the bottleneck: ");
+    why_begin(text, "The link was the bottleneck: ");
     add_speed(facts, "pages", text);
     why_add_link_remedy(facts, text);
 }
@@ -98,7 +106,8 @@ static void tell_bandwidth(const struct why_facts *facts, struct report_text *te
 {
     const struct scenario_node *node = &facts->result->scenario->nodes[facts->m->from_node];
     char rate[REPORT_FIGURE_BYTES];
-    report_add(text, "The bandwidth limit was the bottleneck: %s allows its migrations %s together",
+    why_begin(text, "The");
+    report_add(text, " bandwidth limit was the bottleneck: %s allows its migrations %s together",
                node->label.shown, report_rate((uint64_t)node->migration.bandwidth_bps, rate));
     add_speed(facts, ", so pages", text);
     if (why_speed_matters(facts)) {
@@ -118,7 +127,8 @@ static bool is_at_cap(const struct why_facts *facts)
 static void tell_cap(const struct why_facts *facts, struct report_text *text)
 {
     char rate[REPORT_FIGURE_BYTES];
-    report_add(text, "Migrations are capped at %s by networks.%s.qos.migration.maximum. ",
+    why_begin(text, "Migrations");
+    report_add(text, " are capped at %s by networks.%s.qos.migration.maximum. ",
                report_rate((uint64_t)network_of(facts)->qos.migration.maximum_bps, rate),
                facts->result->scenario->networks[facts->m->network].name);
     add_speed(facts, "Pages", text);
@@ -157,8 +167,8 @@ static bool shares_full_link(const struct why_facts *facts)
 
 static void add_traffic(const struct why_facts *facts, struct report_text *text)
 {
-    report_add(text, "%s (",
-               facts->contention.only_own_clients ? "The VM's own traffic" : "Other traffic");
+    why_begin(text,
+              facts->contention.only_own_clients ? "The VM's own traffic (" : "Other traffic (");
     contention_add_names(facts->result, facts->item, &facts->contention, text);
     report_add(text, ") took %llu%% of the link %s/%s",
                (unsigned long long)facts->contention.other_percent,
@@ -170,7 +180,8 @@ static void tell_traffic(const struct why_facts *facts, struct report_text *text
     add_traffic(facts, text);
     add_speed(facts, ", so pages", text);
     if (facts->contention.has_qos && facts->contention.link_node == facts->m->from_node) {
-        report_add(text, "The settings in networks.%s.qos divide that link. ",
+        why_begin(text, "The");
+        report_add(text, " settings in networks.%s.qos divide that link. ",
                    network_of(facts)->label.shown);
     }
 }
@@ -209,8 +220,8 @@ static void tell_window(const struct why_facts *facts, struct report_text *text)
 {
     struct window window = window_of(facts);
     char size[REPORT_FIGURE_BYTES], round_trip[REPORT_FIGURE_BYTES];
-    report_add(text,
-               "The TCP window was the bottleneck: tcp.%s of %s allows %s per round trip of %s",
+    why_begin(text, "The");
+    report_add(text, " TCP window was the bottleneck: tcp.%s of %s allows %s per round trip of %s",
                window.key, node_name(facts, window.node), report_size(window.bytes, size),
                report_time(report_round_trip(network_of(facts)), round_trip));
     add_speed(facts, ", so pages", text);
@@ -269,11 +280,10 @@ static bool link_is_degraded(const struct why_facts *facts)
 
 static void tell_degraded(const struct why_facts *facts, struct report_text *text)
 {
-    add_speed(facts,
-              lost_a_path(facts)
-                  ? "The wait for streams that had fallen silent was the bottleneck: pages"
-                  : "The link was slowed by a fault: pages",
-              text);
+    why_begin(text, lost_a_path(facts)
+                        ? "The wait for streams that had fallen silent was the bottleneck: "
+                        : "The link was slowed by a fault: ");
+    add_speed(facts, "pages", text);
 }
 
 static bool had_timeouts(const struct why_facts *facts)
@@ -284,7 +294,7 @@ static bool had_timeouts(const struct why_facts *facts)
 static void tell_losses(const struct why_facts *facts, struct report_text *text)
 {
     if (facts->rounds > 0) {
-        report_add(text, "Packet loss was the bottleneck: ");
+        why_begin(text, "Packet loss was the bottleneck: ");
         add_speed(facts, "pages", text);
     }
 }
@@ -355,9 +365,8 @@ static void tell_guest(const struct why_facts *facts, struct report_text *text)
     const struct scenario_vm *vm = &facts->result->scenario->vms[facts->migrate->vm];
     uint64_t pages = report_pages_left(facts->result, facts->item, telling_round(facts) - 1);
     char size[REPORT_FIGURE_BYTES];
-    report_add(text, "%s dirties about %s as fast as %s",
-               facts->m->first_throttled_round > 0 ? "At full speed it" : "The guest",
-               report_size(pages * RT_PAGE_BYTES, size),
+    why_begin(text, facts->m->first_throttled_round > 0 ? "At full speed it" : "The guest");
+    report_add(text, " dirties about %s as fast as %s", report_size(pages * RT_PAGE_BYTES, size),
                link_is_full(facts) ? "the link carries it" : "it is sent");
     add_working_sets(vm, text);
     report_add(text, ". ");
@@ -415,8 +424,9 @@ static void tell_spacing(const struct why_facts *facts, struct report_text *text
 {
     const struct scenario_node *node = &facts->result->scenario->nodes[facts->m->from_node];
     char spacing[REPORT_FIGURE_BYTES], waited[REPORT_FIGURE_BYTES];
+    why_begin(text, "The");
     report_add(text,
-               "The spacing was the bottleneck: %s starts one migration every %s "
+               " spacing was the bottleneck: %s starts one migration every %s "
                "(migration.spacing), so VMs waited up to %s for their turn. ",
                node->label.shown, report_time(node->migration.spacing_ns, spacing),
                report_time(longest_spacing_wait(facts), waited));
@@ -461,7 +471,8 @@ static void add_waits(const struct why_facts *facts, struct report_text *text)
                    report_time(queued, time));
     }
     if (rules->setup_ns > notable) {
-        report_add(text, "The product's set-up took %s (migration.setup). ",
+        why_begin(text, "The");
+        report_add(text, " product's set-up took %s (migration.setup). ",
                    report_time(rules->setup_ns, time));
     }
 }
@@ -478,11 +489,13 @@ static void tell_policy(const struct why_facts *facts, struct report_text *text)
     char least[REPORT_FIGURE_BYTES], most[REPORT_FIGURE_BYTES];
     report_rate(m->rate_least_bps, least);
     if (m->rate_most_bps > m->rate_least_bps) {
-        report_add(text, "The policy kept the rate between %s and %s. ", least,
+        why_begin(text, "The");
+        report_add(text, " policy kept the rate between %s and %s. ", least,
                    report_rate(m->rate_most_bps, most));
     } else {
         bool cap = (int64_t)m->rate_least_bps == facts->migrate->policy.bandwidth_bps;
-        report_add(text, "The policy capped the rate at %s (%s). ", least,
+        why_begin(text, "The");
+        report_add(text, " policy capped the rate at %s (%s). ", least,
                    cap ? "policy.bandwidth" : "policy.rate-start and rate-max");
     }
     add_speed(facts, "Pages", text);
@@ -516,7 +529,7 @@ static void tell_cpu(const struct why_facts *facts, struct report_text *text)
         why_add_cpu_remedy(facts, text);
         return;
     }
-    report_add(text, "The CPU was the bottleneck: ");
+    why_begin(text, "The CPU was the bottleneck: ");
     if (facts->contention.guests_percent >= CONTENTION_GUESTS_PERCENT) {
         report_add(text, "guests used %llu%% of %s's cores",
                    (unsigned long long)facts->contention.guests_percent,
@@ -535,9 +548,9 @@ static void tell_cpu(const struct why_facts *facts, struct report_text *text)
 static void tell_none(const struct why_facts *facts, struct report_text *text)
 {
     if (facts->rounds > 0) {
-        report_add(text, "%s: ",
-                   facts->result->real != NULL ? "The bottleneck of real processes is not measured"
-                                               : "Neither link nor CPU was saturated");
+        why_begin(text, facts->result->real != NULL
+                            ? "The bottleneck of real processes is not measured: "
+                            : "Neither link nor CPU was saturated: ");
         add_speed(facts, "pages", text);
     }
 }

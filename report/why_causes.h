@@ -2,6 +2,7 @@
 #ifndef ORRERY_REPORT_WHY_CAUSES_H
 #define ORRERY_REPORT_WHY_CAUSES_H
 
+#include "checks/judge/judge_item.h"
 #include "cluster/migration/migration_policy.h"
 #include "report/contention.h"
 #include "report/why_streams.h"
@@ -34,13 +35,23 @@ static inline bool is_rule(const struct judge_migration *m, enum migration_decis
     return strcmp(m->rule, migration_decision_text(decision)) == 0;
 }
 
+/* Returns whether the migration failed because the rule of its policy gave pre-copy up. */
+static inline bool why_gave_up(const struct why_facts *facts)
+{
+    return judge_result(facts->result->judge, facts->item).cause == CAUSE_NO_CONVERGENCE;
+}
+
 /* Returns whether more speed could have changed the result. It could not if the migration failed
  * for another reason than that pre-copy gave up. */
 static inline bool why_speed_matters(const struct why_facts *facts)
 {
     const struct judge_migration *m = facts->m;
-    return !m->ended || m->completed || (m->rule[0] != '\0' && strstr(m->how, m->rule) != NULL);
+    return !m->ended || m->completed || why_gave_up(facts);
 }
+
+/* Appends the first words of a sentence, which are no name. They lose their capital letter at the
+ * start of the text, which follows "Why: ". */
+void why_begin(struct report_text *text, const char *words);
 
 /* Returns the limit of the first cause in the table that applies. */
 enum report_limit why_limit(const struct why_facts *facts);

@@ -135,21 +135,25 @@ void why_add_busy_part(const struct why_facts *facts, struct report_text *text)
             .label.shown;
     const char *does = streams->at_target ? "receiving" : "sending";
     if (streams->limit == MIGRATION_LIMIT_WORKERS) {
-        report_add(text, "The compressor was the bottleneck: its threads on %s were busy", node);
+        why_begin(text, "The");
+        report_add(text, " compressor was the bottleneck: its threads on %s were busy", node);
     } else if (streams->limit == MIGRATION_LIMIT_CORES) {
-        report_add(text, "The CPU was the bottleneck: all cores of %s were busy", node);
+        why_begin(text, "The");
+        report_add(text, " CPU was the bottleneck: all cores of %s were busy", node);
     } else if (streams->limit == MIGRATION_LIMIT_READER) {
-        report_add(
-            text,
-            "One thread was the bottleneck: the one that reads the VM's memory on %s was busy",
-            node);
+        why_begin(text, "One");
+        report_add(text,
+                   " thread was the bottleneck: the one that reads the VM's memory on %s was busy",
+                   node);
     } else if (streams->count > 1) {
+        why_begin(text, "One");
         report_add(
             text,
-            "One thread for each of %u streams was the bottleneck: the %s threads of %s were busy",
+            " thread for each of %u streams was the bottleneck: the %s threads of %s were busy",
             streams->count, does, node);
     } else {
-        report_add(text, "One thread was the bottleneck: the %s thread of %s was busy", does, node);
+        why_begin(text, "One");
+        report_add(text, " thread was the bottleneck: the %s thread of %s was busy", does, node);
     }
     report_add(text, " %u%% of the time", streams->percent);
 }

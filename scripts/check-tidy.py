@@ -29,9 +29,22 @@ class Ban(NamedTuple):
     pattern: str
     advice: str
     owners: tuple[str, ...]  # The files and folders that may have the form.
+    within: tuple[str, ...] = ("",)  # The files and folders in which it is banned.
 
+
+SEARCH = r"\b(strstr|strcasestr|memmem|strr?chr|strchrnul|strc?spn|strpbrk|strtok|strn(case)?cmp|sscanf|regexec)\("
 
 BANS = (
+    Ban(SEARCH,
+        "a finished sentence is searched; let it carry the fact (report/sentences.h)",
+        (),
+        ("report/account", "report/sentences.", "report/teller.", "report/report_why.c", "report/why_",
+         "report/report_happened.c", "report/report_drains.c", "report/unasked.c", "report/vm_totals.c",
+         "report/order_totals.c", "testbed/actions/action_drain.c", "testbed/actions/order.c")),
+    Ban(SEARCH + r"\s*[^,;]*(\b(sentence|line|gist)(->|\.)text|(->|\.)(how|sentence))\b",
+        "a finished sentence is searched; let it carry the fact (report/sentences.h)",
+        (),
+        ("report/", "testbed/actions/")),
     Ban(r"\bkey->(count_)?offset\b|\bkeys\[\w+\]\.offset\b|\bschema_key_\w+\([^;]*\)->offset\b",
         "a key is read by its offset; use language/item.h or schema_member",
         ("language/",)),
@@ -78,7 +91,7 @@ def stray_files(root: Path) -> Iterator[str]:
 def banned_forms(root: Path) -> Iterator[str]:
     for path in sorted(path for folder in folders("program", "layer") for path in (root / folder).rglob("*.[ch]")):
         name, source = str(path.relative_to(root)), path.read_text(encoding="utf-8")
-        for ban in (ban for ban in BANS if not name.startswith(ban.owners)):
+        for ban in (ban for ban in BANS if name.startswith(ban.within) and not name.startswith(ban.owners)):
             for found in re.finditer(ban.pattern, source):
                 line = source.count("\n", 0, found.start()) + 1
                 yield f"{name}:{line}: {ban.advice}"

@@ -456,7 +456,7 @@ void judge_free(struct judge *judge)
         free(judge->items[i].migration.rounds);
         histogram_close(&judge->items[i].latency.times);
         for (uint32_t s = 0; s < judge->items[i].stay_count; s++) {
-            free(judge->items[i].stays[s]);
+            free(judge->items[i].stays[s].why);
         }
         free(judge->items[i].stays);
     }

@@ -105,12 +105,19 @@ struct judge_latency {
     struct histogram times;
 };
 
+/* A VM that a drain or a return has left where it was. */
+struct judge_stay {
+    uint32_t vm;
+    uint64_t memory_bytes;
+    char *why; /* NULL: it has `migration: none` */
+};
+
 /* A drain: what became of the node's VMs. */
 struct judge_drain {
-    uint32_t moved, failed;   /* those that stay are among the latter */
-    sim_time longest_pause;   /* of a VM that it moved; SIM_NEVER: of none yet */
-    uint32_t longest_item;    /* its migration; SIM_NONE */
-    const char *const *stays; /* sentences: what fits nowhere, and why */
+    uint32_t moved, failed; /* those that stay are among the latter */
+    sim_time longest_pause; /* of a VM that it moved; SIM_NEVER: of none yet */
+    uint32_t longest_item;  /* its migration; SIM_NONE */
+    const struct judge_stay *stays;
     uint32_t stay_count;
 };
 
@@ -188,7 +195,7 @@ struct expression_value judge_compute(const struct judge *judge,
                                       const struct expression *expression);
 enum truth judge_evaluate(const struct judge *judge, const struct expression *expression);
 const char *judge_actual(const struct judge *judge, const struct expression *expression, char *out,
-                         size_t capacity);
+                         size_t capacity, struct scenario_part *named);
 
 /* Calls `changed` with the truth of an expression whenever it has been evaluated and differs from the last time (first: at once).
  * It may arm events, nothing else. */
@@ -232,6 +239,7 @@ struct judge_expectation {
     sim_time
         decided_at; /* when never, always or within was decided; SIM_NEVER for those judged at the end */
     char actual[JUDGE_ACTUAL_BYTES];
+    struct scenario_part named; /* the part of a pattern that `actual` names, if any */
     bool is_close; /* in a scaled run: no trusted figure settles it, and `actual` says why */
 };
 /* Watches all expectations of the scenario; before the run. */

@@ -34,7 +34,7 @@ static void write_actual(struct judge_expect_state *state)
     } else {
         struct arena arena = {0};
         judge_actual(state->judge, judge_without_idle(state->judge, expect->holds, &arena),
-                     state->actual, sizeof state->actual);
+                     state->actual, sizeof state->actual, &state->named);
         arena_close(&arena);
     }
 }
@@ -220,4 +220,5 @@ void judge_expectation(const struct judge *judge, uint32_t index, struct judge_e
     *out = (struct judge_expectation){
         .held = state->held, .decided_at = state->decided_at, .is_close = state->is_close};
     memcpy(out->actual, state->actual, sizeof out->actual);
+    out->named = state->named;
 }

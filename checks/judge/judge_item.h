@@ -30,7 +30,7 @@ struct judge_item {
     uint32_t released;    /* The number of machines whose freeze was ended by something else. */
     sim_time released_at; /* When the first machine was released. */
     bool is_freezing;
-    char **stays; /* For a drain: a text for each VM that stayed on the node. */
+    struct judge_stay *stays; /* For a drain: the VMs that stayed on the node. */
     uint32_t stay_count;
     /* The ids of the first and last record that began the fault. */
     uint64_t fault_first, fault_last;
@@ -41,5 +41,10 @@ const struct judge_item *judge_item(const struct judge *judge, uint32_t item);
 /* Returns an action's result. Until the action has ended, the result is a success with an empty
  * message. */
 struct result judge_result(const struct judge *judge, uint32_t item);
+
+struct own_move; /* checks/judge/judge_groups.h */
+/* Returns the attempt by which a cluster has moved the VM after this migration of a drain or a
+ * return had failed, or NULL. */
+const struct own_move *judge_second_attempt(const struct judge *judge, uint32_t item);
 
 #endif

@@ -1,4 +1,5 @@
 /* What records say of migrations and of the VMs that they move. */
+#include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_private.h"
 #include "checks/judge/judge_replica.h"
 #include "cluster/groups/groups_records.h"
@@ -635,27 +636,47 @@ static void take_group_owned(void *context, const struct record *record)
                     said->reason == REASON_MIGRATED || said->reason == REASON_ADMINISTRATOR);
 }
 
+/* The record's text is "VM needs SIZE; WHY", or begins with the name of a VM that never migrates. */
 static void take_drain_stay(void *context, const struct record *record)
 {
-    struct judge_item *item = context;
+    const struct judge *judge = context;
+    const struct drain_stays_fields *said = record_fields(record);
+    struct judge_item *item = judge_find_item(context, record);
+    char name[RECORD_TEXT_MAX + 1];
+    snprintf(name, sizeof name, "%.*s", (int)strcspn(record->text, " "), record->text);
+    const struct scenario_part vm = scenario_find(judge->scenario, name);
+    const char *why = strstr(record->text, "; ");
+    if (item == NULL || vm.kind != SCENARIO_VM) {
+        return;
+    }
     item->stays = realloc(item->stays, (item->stay_count + 1) * sizeof *item->stays);
     SIM_ASSERT(item->stays != NULL);
-    item->stays[item->stay_count] = strdup(record->text);
-    SIM_ASSERT(item->stays[item->stay_count] != NULL);
-    item->stay_count++;
+    item->stays[item->stay_count++] = (struct judge_stay){
+        vm.index, (uint64_t)said->memory, why != NULL ? strdup(why + strlen("; ")) : NULL};
 }
 
 bool judge_drain_leaves(const struct judge *judge, uint32_t item, uint32_t vm)
 {
     const struct judge_item *drain = &judge->items[item];
-    const char *name = judge->scenario->vms[vm].name;
     for (uint32_t i = 0; i < drain->stay_count; i++) {
-        if (strncmp(drain->stays[i], name, strlen(name)) == 0 &&
-            drain->stays[i][strlen(name)] == ' ') {
+        if (drain->stays[i].vm == vm) {
             return true;
         }
     }
     return false;
+}
+
+const struct own_move *judge_second_attempt(const struct judge *judge, uint32_t item)
+{
+    const struct scenario_item *own = &judge->scenario->timeline[item];
+    const struct own_move *move =
+        judge->items[item].migration.made_good ? judge_own_moves(judge) : NULL;
+    while (move != NULL && !(move->vm == own->action.migrate.vm && move->completed &&
+                             move->began >= judge->items[own->drain].started_at &&
+                             move->began <= judge->items[own->drain].ended_at)) {
+        move = move->next;
+    }
+    return move;
 }
 
 bool judge_is_spare_move(const struct judge *judge, struct scenario_part part)
@@ -678,7 +699,7 @@ void judge_drain(const struct judge *judge, uint32_t item, struct judge_drain *o
         .failed = judge->items[item].stay_count,
         .longest_pause = SIM_NEVER,
         .longest_item = SIM_NONE,
-        .stays = (const char *const *)judge->items[item].stays,
+        .stays = judge->items[item].stays,
         .stay_count = judge->items[item].stay_count,
     };
     for (uint32_t i = drain->first_move; i < drain->first_move + judge->scenario->vm_count; i++) {
@@ -689,6 +710,12 @@ void judge_drain(const struct judge *judge, uint32_t item, struct judge_drain *o
         sim_time pause = (m->running_known ? m->resumed_at : judge->now) - m->paused_at;
         if (m->paused_known && (out->longest_item == SIM_NONE || pause > out->longest_pause)) {
             out->longest_pause = pause;
+            out->longest_item = i;
+        }
+        const struct own_move *again = judge_second_attempt(judge, i);
+        if (again != NULL &&
+            (out->longest_item == SIM_NONE || again->downtime > out->longest_pause)) {
+            out->longest_pause = again->downtime;
             out->longest_item = i;
         }
     }
@@ -718,6 +745,6 @@ const struct reading judge_migration_readings[] = {
     READS(groups_record_kinds[GROUPS_OFFLINE], take_group_offline),
     READS(groups_record_kinds[GROUPS_OWNED], take_group_owned),
     READS(run_record_kinds[RUN_DRAIN_MOVES], take_drain_move),
-    READS_INTO(run_record_kinds[RUN_DRAIN_STAYS], judge_find_item, take_drain_stay),
+    READS(run_record_kinds[RUN_DRAIN_STAYS], take_drain_stay),
     {0},
 };

@@ -15,7 +15,7 @@ static void on_change(void *context, enum truth truth)
     state->onset = truth == TRUTH_FALSE ? judge->now : 0;
     if (truth == TRUTH_FALSE) {
         judge_actual(judge, judge->scenario->expect[state->index].holds, state->onset_actual,
-                     sizeof state->onset_actual);
+                     sizeof state->onset_actual, NULL);
     }
 }
 

@@ -1,12 +1,17 @@
-/* checks/judge/judge_owners.c - VMs that are saved with their host, or paused for a full disk. */
+/* checks/judge/judge_owners.c - VMs that are saved with their host, paused for a full disk, or
+ * given to another node while they are off. */
 #include "checks/judge/judge_owners.h"
 
 #include "checks/judge/facts.h"
+#include "cluster/groups/groups_records.h"
 #include "cluster/vms/vms_records.h"
+#include "language/scenario_clusters.h"
+#include "language/scenario_machines.h"
 
 extern const struct facts facts_owners;
 
 struct state {
+    struct judge *judge;
     const struct scenario *scenario;
     struct judge_owned_vm *vms;
 };
@@ -71,7 +76,33 @@ static void take_leaves_off(void *context, const struct record *record)
     vm->left_off_at = record->time;
 }
 
+/* Notes that a drain has given a VM that is off to the node that writes the record. */
+static void take_owned(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct group_owned_fields *said = record_fields(record);
+    if (said->reason != REASON_DRAIN || said->online != 0 || said->from < 0) {
+        return;
+    }
+    const struct scenario *scenario = state->scenario;
+    const uint32_t node = judge_part_of(state->judge, record->origin).index;
+    struct judge_owned_vm *vm = &state->vms[said->vm];
+    /* A VM that runs at another site only has a replica here. */
+    if (said->epoch == vm->epoch ||
+        judge_vm(state->judge, (uint32_t)said->vm)->state == JUDGE_VM_RUNNING) {
+        return;
+    }
+    if (vm->idle_moves++ == 0) {
+        vm->idle_from =
+            scenario->clusters[scenario->nodes[node].cluster].nodes.items[said->from].index;
+        vm->idle_moved_at = record->time;
+    }
+    vm->idle_to = node;
+    vm->epoch = said->epoch;
+}
+
 static const struct reading readings[] = {
+    READS(groups_record_kinds[GROUPS_OWNED], take_owned),
     READS_INTO(vms_record_kinds[VMS_RECORD_LEAVES_OFF], find_vm, take_leaves_off),
     READS_INTO(vms_record_kinds[VMS_RECORD_STOPS], find_vm, take_stops),
     READS_INTO(vms_record_kinds[VMS_RECORD_SAVED], find_vm, take_saved),
@@ -84,8 +115,8 @@ static const struct reading readings[] = {
 static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
 {
     struct state *state = arena_alloc(arena, sizeof *state);
-    (void)judge;
-    *state = (struct state){scenario, arena_alloc(arena, scenario->vm_count * sizeof *state->vms)};
+    *state = (struct state){judge, scenario,
+                            arena_alloc(arena, scenario->vm_count * sizeof *state->vms)};
     return state;
 }
 

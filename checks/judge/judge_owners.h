@@ -14,6 +14,11 @@ struct judge_owned_vm {
     sim_time full_at, room_at;
     uint32_t left_off_for; /* The latest cause for which the host left the VM off at boot, or 0. */
     sim_time left_off_at;
+    /* How often a drain gave the VM to another node while it was off; the node that had it at
+     * first, the one that got it last, and the time of the first change. */
+    uint32_t idle_moves, idle_from, idle_to;
+    sim_time idle_moved_at;
+    int64_t epoch; /* The VM's epoch after the last of those changes. */
 };
 
 const struct judge_owned_vm *judge_owned_vm(const struct judge *judge, uint32_t vm);

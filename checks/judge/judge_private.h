@@ -77,6 +77,7 @@ struct judge_expect_state {
     bool decided;
     bool is_close; /* as in judge_expectation */
     char actual[JUDGE_ACTUAL_BYTES];
+    struct scenario_part named; /* by `actual` */
     /* For judge_onset.c: whether it was ever true, when it last became false, and by what value. */
     bool has_held;
     sim_time onset;

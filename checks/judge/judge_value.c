@@ -210,11 +210,11 @@ enum truth judge_evaluate_by(const struct judge *judge, const struct expression 
 }
 
 const char *judge_actual(const struct judge *judge, const struct expression *expression, char *out,
-                         size_t capacity)
+                         size_t capacity, struct scenario_part *named)
 {
     struct arena arena;
     expression_actual(as_meant(judge, expression, &arena), judge->scenario, judge_estimate,
-                      (void *)(uintptr_t)judge, out, capacity);
+                      (void *)(uintptr_t)judge, out, capacity, named);
     arena_close(&arena);
     return out;
 }

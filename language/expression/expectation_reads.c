@@ -47,6 +47,15 @@ bool expression_reads(const struct expression *expression, struct scenario_part 
     return query.is_found;
 }
 
+void expectation_each_read(const struct scenario_expect *expect, property_visitor *visit,
+                           void *context)
+{
+    expression_each_read(expect->holds, visit, context);
+    for (uint32_t i = 0; i < expect->step_count; i++) {
+        expression_each_read(expect->steps[i].holds, visit, context);
+    }
+}
+
 bool expectation_reads(const struct scenario_expect *expect, struct scenario_part part,
                        const char *property)
 {

@@ -17,6 +17,9 @@ typedef void property_visitor(void *context, struct scenario_part part,
 /* Calls `visit` for each property of each part that the expression reads. NULL reads nothing. */
 void expression_each_read(const struct expression *expression, property_visitor *visit,
                           void *context);
+/* Does the same for the condition of an expectation and for its steps, but not for `after`. */
+void expectation_each_read(const struct scenario_expect *expect, property_visitor *visit,
+                           void *context);
 
 /* Returns whether the expression reads a property of `part` whose name matches the glob `property`. */
 bool expression_reads(const struct expression *expression, struct scenario_part part,

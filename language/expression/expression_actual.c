@@ -10,6 +10,7 @@
 struct shower {
     struct expression_evaluation evaluation;
     const struct scenario *scenario;
+    struct scenario_part named;
 };
 
 /* The first thing in the tree that shows a value and has that truth: a comparison, a quantifier, or an instant or flag alone. */
@@ -77,12 +78,12 @@ static void add_other_side(char *out, size_t capacity, const char *other)
     }
 }
 
-static const char *part_of(const struct shower *shower, const struct expression_node *quantifier,
+static const char *part_of(struct shower *shower, const struct expression_node *quantifier,
                            uint32_t index)
 {
     const struct expression *expression = shower->evaluation.expression;
-    return scenario_part_name(shower->scenario,
-                              expression->quantifiers[quantifier->quantifier].parts[index]);
+    shower->named = expression->quantifiers[quantifier->quantifier].parts[index];
+    return scenario_part_name(shower->scenario, shower->named);
 }
 
 /* ---- values ---------------------------------------------------------------------------------------------------------- */
@@ -233,11 +234,12 @@ static void print_side(struct shower *shower, const struct expression_node *node
 
 const char *expression_actual(const struct expression *expression, const struct scenario *scenario,
                               expression_resolver *resolver, void *context, char *out,
-                              size_t capacity)
+                              size_t capacity, struct scenario_part *named)
 {
     struct shower shower = {
         .evaluation = {.expression = expression, .resolver = resolver, .context = context},
         .scenario = scenario,
+        .named = {SCENARIO_NO_PART, SIM_NONE},
     };
     const struct expression_node *node = shown(&shower.evaluation, expression->root);
     print_side(&shower, side_of(node), out, capacity);
@@ -245,6 +247,9 @@ const char *expression_actual(const struct expression *expression, const struct 
         char other[SIDE_BYTES];
         print_side(&shower, node->right, other, sizeof other);
         add_other_side(out, capacity, other);
+    }
+    if (named != NULL) {
+        *named = shower.named;
     }
     return out;
 }

@@ -8,19 +8,13 @@
 #include "language/rules/layout_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/schema_maps.h"
-#include "report/name_list.h"
-#include "report/report_private.h"
-#include "report/teller.h"
+#include "report/report_drains.h"
 #include "sim/assert.h"
 #include "testbed/actions/migration_order.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/run/drain_plan.h"
 #include "testbed/world/service_groups.h"
 #include "testbed/world/world_layouts.h"
-
-#include <string.h>
-
-#define STAYS_NAMED 6u
 
 /* ---- the language ---------------------------------------------------------------------------- */
 
@@ -422,7 +416,7 @@ static void start_drain(struct timeline_item *item)
     go_on(item);
 }
 
-/* ---- properties and report ------------------------------------------------------------------- */
+/* ---- properties ------------------------------------------------------------------------------ */
 
 static const char *const outcomes[] = {"succeeded", "failed", NULL};
 
@@ -472,216 +466,6 @@ static const struct property_row rows[] = {
 };
 static const struct property_set properties = {.rows = rows, .value = drain_value};
 
-/* Appends the summary of a drain, such as "node1 was drained in 23.3 s: 20 VMs moved". */
-static void add_drain(const struct teller *teller, const struct judge_drain *drain,
-                      const char *node, sim_time began, sim_time ended, struct report_text *text)
-{
-    char figure[REPORT_FIGURE_BYTES], all[REPORT_FIGURE_BYTES];
-    if (ended == SIM_NEVER) {
-        report_add(text, "%s was still being drained when the run ended, after %s: %s had moved",
-                   node, report_time(teller->result->simulated_ns - began, figure),
-                   report_plural(drain->moved, "VM", "VMs", all));
-    } else if (drain->moved + drain->failed == 0) {
-        report_add(text, "%s had no running VM to drain", node);
-    } else if (drain->failed == 0) {
-        report_add(text, "%s was drained in %s: %s moved", node, report_time(ended - began, figure),
-                   report_plural(drain->moved, "VM", "VMs", all));
-    } else if (drain->moved == 0 && ended == began) {
-        report_add(text, "the drain of %s at %s could not begin, so %s stayed", node,
-                   report_when(teller->result, began, figure),
-                   report_plural(drain->failed, "VM", "VMs", all));
-    } else {
-        report_add(text, "%s was not fully drained: after %s, %u of %s had moved", node,
-                   report_time(ended - began, figure), drain->moved,
-                   report_plural(drain->moved + drain->failed, "VM", "VMs", all));
-    }
-}
-
-/* Appends the summary of a return, such as "5 VMs returned to node1 in 69.1 s". */
-static void add_return(const struct teller *teller, const struct judge_drain *drain,
-                       const char *node, sim_time began, sim_time ended, struct report_text *text)
-{
-    char figure[REPORT_FIGURE_BYTES], all[REPORT_FIGURE_BYTES];
-    if (ended == SIM_NEVER) {
-        report_add(text,
-                   "VMs were still returning to %s when the run ended, after %s: %s had returned",
-                   node, report_time(teller->result->simulated_ns - began, figure),
-                   report_plural(drain->moved, "VM", "VMs", all));
-    } else if (drain->moved + drain->failed == 0) {
-        report_add(text, "no VM was left to return to %s", node);
-    } else if (drain->failed == 0) {
-        report_add(text, "%s returned to %s in %s", report_plural(drain->moved, "VM", "VMs", all),
-                   node, report_time(ended - began, figure));
-    } else {
-        report_add(text, "not all VMs returned to %s: after %s, %u of %s had moved", node,
-                   report_time(ended - began, figure), drain->moved,
-                   report_plural(drain->moved + drain->failed, "VM", "VMs", all));
-    }
-}
-
-/* Returns whether the item is a successful drain or return of a cluster node. If so, `drain`
- * holds its figures. */
-static bool went_well_in_cluster(const struct teller *teller, uint32_t item,
-                                 struct judge_drain *drain)
-{
-    const struct scenario_item *own = &teller->scenario->timeline[item];
-    if (!scenario_action_moves_many(own->kind) ||
-        teller->scenario->nodes[own->action.drain.node].cluster == SIM_NONE) {
-        return false;
-    }
-    judge_drain(teller->judge, item, drain);
-    return judge_item(teller->judge, item)->ended_at != SIM_NEVER && drain->failed == 0 &&
-           judge_item(teller->judge, item)->outcome == OUTCOME_SUCCEEDED;
-}
-
-/* Summarizes many successful drains and returns, as in a rolling update, in one sentence.
- * Returns whether that sentence covers this item. */
-static bool tell_series(const struct teller *teller, uint32_t item)
-{
-    const uint32_t told_singly = 4;
-    struct judge_drain drain;
-    struct report_text text = {0};
-    char figure[REPORT_FIGURE_BYTES];
-    uint32_t first = item, count = 0, moved = 0;
-    sim_time longest = 0;
-    for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
-        if (went_well_in_cluster(teller, i, &drain)) {
-            first = i < first ? i : first;
-            count++;
-            moved += drain.moved;
-            longest = drain.longest_item != SIM_NONE && drain.longest_pause > longest
-                          ? drain.longest_pause
-                          : longest;
-        }
-    }
-    bool covered = count > told_singly && went_well_in_cluster(teller, item, &drain);
-    if (covered && item == first) {
-        report_add(&text, "%u drains and returns succeeded, with %s", count,
-                   report_plural(moved, "migration", "migrations", figure));
-        report_add(&text, "; the longest downtime was %s", report_time(longest, figure));
-        /* With many migrations this sentence is routine: their summary says the same, and also
-         * how long they took. */
-        teller_say_as(teller, &text,
-                      (struct sentence_traits){.harm = moved > REPORT_TOLD_MIGRATIONS ? HARM_ROUTINE
-                                                                                      : HARM_NONE});
-    }
-    return covered;
-}
-
-/* Returns the "; WHY" part of a text of the form "VM needs SIZE; WHY", or "" if there is none. */
-static const char *reason_of(const char *stay)
-{
-    const char *end = strstr(stay, "; ");
-    return end != NULL ? end : "";
-}
-
-/* Reports the VMs that did not move. VMs that stay for the same reason share a line. */
-static void tell_stays(const struct teller *teller, const struct judge_drain *drain,
-                       const char *lead, const char *node)
-{
-    struct arena arena;
-    arena_init(&arena);
-    const char **names = arena_alloc(&arena, (drain->stay_count + 1) * sizeof *names);
-    bool *told = arena_alloc(&arena, drain->stay_count + 1);
-    for (uint32_t first = 0; first < drain->stay_count; first++) {
-        const char *why = reason_of(drain->stays[first]);
-        uint32_t count = 0;
-        for (uint32_t i = first; i < drain->stay_count; i++) {
-            const char *stay = drain->stays[i];
-            if (!told[i] && strcmp(reason_of(stay), why) == 0) {
-                names[count++] = arena_copy(&arena, stay, strcspn(stay, " "));
-                told[i] = true;
-            }
-        }
-        struct report_text text = {0};
-        if (count == 1) {
-            report_add(&text, "%s %s: %s", lead, node, drain->stays[first]);
-        } else if (count > 1) {
-            report_add(&text, "%s %s: ", lead, node);
-            name_list_add(&text, names, count, STAYS_NAMED);
-            report_add(&text, "%s", why);
-        } else {
-            continue;
-        }
-        teller_say(teller, &text);
-    }
-    arena_close(&arena);
-}
-
-/* Returns whether the VM last arrived after `then`, by a migration that had begun by `then`. */
-static bool was_on_its_way(const struct teller *teller, uint32_t vm, sim_time then)
-{
-    sim_time arrived = judge_vm(teller->judge, vm)->arrived_at;
-    bool found = false;
-    for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
-        const struct scenario_item *item = &teller->scenario->timeline[i];
-        const struct judge_migration *m = judge_migration(teller->judge, i);
-        found |= scenario_action_moves_one(item->kind) && item->action.migrate.vm == vm &&
-                 m->arrived && m->started <= then && m->resumed_at == arrived;
-    }
-    for (const struct own_move *m = judge_own_moves(teller->judge); m != NULL; m = m->next) {
-        found |= m->vm == vm && m->completed && m->began <= then && m->ended >= arrived;
-    }
-    return found && arrived > then;
-}
-
-/* Reports the VMs that were still migrating to the node when the drain began. The drain's plan
- * covers only the VMs that were already there. */
-static void tell_latecomers(const struct teller *teller, uint32_t item)
-{
-    const struct scenario_drain *order = &teller->scenario->timeline[item].action.drain;
-    for (uint32_t vm = 0; order->undoes == SIM_NONE && vm < teller->scenario->vm_count; vm++) {
-        if (judge_vm(teller->judge, vm)->node == order->node &&
-            !judge_drain_leaves(teller->judge, item, vm) &&
-            was_on_its_way(teller, vm, judge_action_start(teller->judge, item))) {
-            struct report_text text = {0};
-            report_add(&text,
-                       "left on %s: %s, which was still on its way there when the drain began",
-                       teller_node(teller, order->node), teller->scenario->vms[vm].label.shown);
-            teller_say(teller, &text);
-        }
-    }
-}
-
-static void tell_drain(const struct teller *teller, uint32_t item)
-{
-    if (tell_series(teller, item)) {
-        tell_latecomers(teller, item);
-        return;
-    }
-    struct report_text text = {0};
-    char figure[REPORT_FIGURE_BYTES];
-    const struct scenario_drain *order = &teller->scenario->timeline[item].action.drain;
-    bool returns = order->undoes != SIM_NONE;
-    const char *how = NULL, *node = teller_node(teller, order->node);
-    struct judge_drain drain;
-    judge_drain(teller->judge, item, &drain);
-    sim_time began = judge_action_start(teller->judge, item);
-    sim_time ended = judge_action_end(teller->judge, item, &how);
-    const struct result result = judge_result(teller->judge, item);
-    if (result.outcome != OUTCOME_SUCCEEDED && drain.failed == 0) {
-        report_add(&text, "the %s %s %s after %s", returns ? "return to" : "drain of", node,
-                   result_lead(result.outcome), report_time(ended - began, figure));
-        report_add(&text, ", with %s moved: %s", report_plural(drain.moved, "VM", "VMs", figure),
-                   result_detail(result));
-    } else {
-        (returns ? add_return : add_drain)(teller, &drain, node, began, ended, &text);
-    }
-    if (drain.failed > 0 && result.outcome == OUTCOME_IN_DOUBT) {
-        report_add(&text, "; for the other VMs it %s", how);
-    }
-    if (drain.longest_item != SIM_NONE) {
-        const struct scenario_migrate *longest =
-            &teller->scenario->timeline[drain.longest_item].action.migrate;
-        report_add(&text, "; %s had the longest downtime, %s",
-                   teller->scenario->vms[longest->vm].label.shown,
-                   report_time(drain.longest_pause, figure));
-    }
-    teller_say(teller, &text);
-    tell_stays(teller, &drain, returns ? "not returned to" : "left on", node);
-    tell_latecomers(teller, item);
-}
-
 const struct action action_drain = {
     .word = "drain",
     .common_properties = &order_cause_properties,
@@ -692,7 +476,7 @@ const struct action action_drain = {
     .properties = &properties,
     .start = start_drain,
     .go_on = go_on,
-    .headline = tell_drain,
+    .headline = report_tell_drain,
     .effects = &effects_of_pause,
 };
 
@@ -707,6 +491,6 @@ const struct action action_return = {
     .properties = &properties,
     .start = start_drain,
     .go_on = go_on,
-    .headline = tell_drain,
+    .headline = report_tell_drain,
     .effects = &effects_of_resume,
 };

@@ -95,7 +95,8 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     report_add_fault(&text, teller->scenario, item);
     if (began == SIM_NEVER) {
         text = (struct report_text){0};
-        report_add(&text, "%s did not begin%s", i->name,
+        report_add_subject(&text, i->name);
+        report_add(&text, " did not begin%s",
                    swept                         ? ": the run never reached that point"
                    : i->trigger == SCENARIO_WHEN ? ": its condition never became true"
                                                  : "");
@@ -130,6 +131,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
                report_fault_lasts(teller->scenario, &i->action.fault)) {
         report_add(&text, " until the end");
     }
+    report_end_gist(&text);
     if (i->trigger == SCENARIO_CALL || i->trigger == SCENARIO_SEGMENT) {
         report_add(&text, i->delay_ns > 0 ? ", after " : ", at ");
         report_add_call(&text, teller->scenario, item);

@@ -305,8 +305,8 @@ static void tell_demand(const struct teller *teller, uint32_t item)
     const struct demand *demand = action_arguments(&teller->scenario->timeline[item]);
     struct report_text text = {0};
     char size[REPORT_FIGURE_BYTES], time[REPORT_FIGURE_BYTES];
-    report_add(&text, "%s demanded %s from %s", teller->scenario->vms[demand->vm].label.shown,
-               report_size((uint64_t)demand->size_bytes, size),
+    report_add_subject(&text, teller->scenario->vms[demand->vm].label.shown);
+    report_add(&text, " demanded %s from %s", report_size((uint64_t)demand->size_bytes, size),
                report_when(teller->result, judge_action_start(teller->judge, item), time));
     if (demand->for_ns != QUANTITY_ABSENT) {
         report_add(&text, " for %s", report_time(demand->for_ns, time));

@@ -216,8 +216,7 @@ static void hear(struct timeline_item *item, const struct move_news *news)
     struct patch_run *run = item->state;
     const struct patch *patch = timeline_arguments(item);
     if (news->kind == ORDERS_REBOOTS) {
-        world_set_power(world, (struct scenario_part){SCENARIO_NODE, news->node}, false,
-                        item->cause);
+        world_switch_node_off(world, news->node, "was rebooted by a patch", item->cause);
         run->on_at[place_of(&run->given.order.patch, news->node)] =
             sim_now(world->sim) + patch->reboot_ns;
         go_on(item);
@@ -304,18 +303,19 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
     char figure[REPORT_FIGURE_BYTES];
     const char *name = teller_node(teller, node->node);
     if (node->step == PATCH_FAILED) {
-        report_add(&text, "the patch gave up on %s at %s: %s", name,
-                   report_when(teller->result, node->since, figure), node->why);
+        report_add(&text, "the patch gave up on %s at %s", name,
+                   report_when(teller->result, node->since, figure));
     } else if (node->step == PATCH_SKIPPED) {
-        report_add(&text, "the patch left %s out: %s", name, node->why);
+        report_add(&text, "the patch left %s out", name);
     } else if (node->step == PATCH_WAITS) {
-        report_add(&text, "the patch was still waiting for %s: %s", name, node->why);
+        report_add(&text, "the patch was still waiting for %s", name);
     } else if (node->waited > 0) {
-        report_add(&text, "the patch waited %s for %s: %s", report_time(node->waited, figure), name,
-                   node->why);
+        report_add(&text, "the patch waited %s for %s", report_time(node->waited, figure), name);
     } else {
         return;
     }
+    report_end_gist(&text);
+    report_add(&text, ": %s", node->why);
     struct report_text like = {0};
     report_add(&like, "patch %u, step %d: %s", node->item, (int)node->step, node->why);
     teller_say_as(teller, &text,
@@ -342,7 +342,11 @@ static void tell_left_away(const struct teller *teller, const struct patched_nod
         report_add(&text, "the patch did not bring ");
         name_list_add(&text, names, count, NAMES_TOLD);
         report_add(&text, " back to %s", teller_node(teller, node->node));
+        report_end_gist(&text);
         teller_say(teller, &text);
+        for (uint32_t i = 0; i < count; i++) {
+            teller_explain_by_gist(teller, names[i], "@(node|owner)");
+        }
     }
     free((void *)names);
 }
@@ -364,6 +368,7 @@ static void tell(const struct teller *teller, uint32_t item)
                    report_plural(patch.patched, "node was", "nodes were", figure));
         report_add(&text, " with %s",
                    report_plural(patch.moved, "migration", "migrations", figure));
+        report_end_gist(&text);
         if (patch.longest_vm != SIM_NONE) {
             report_add(&text, ", in which %s had the longest downtime, %s",
                        teller->scenario->vms[patch.longest_vm].label.shown,
@@ -371,6 +376,11 @@ static void tell(const struct teller *teller, uint32_t item)
         }
         teller_say_as(teller, &text,
                       (struct sentence_traits){teller->traits.harm, 0, own->name, own->name});
+        teller_explain_by_gist(teller, own->name, "@(patched|moved)");
+        if (patch.longest_vm != SIM_NONE) {
+            teller_state_downtime(teller, patch.longest_vm, "had the longest downtime,",
+                                  patch.longest_pause);
+        }
     }
     for (const struct patched_node *node = judge_patched_nodes(teller->judge); node != NULL;
          node = node->next) {

@@ -114,7 +114,8 @@ static void tell_ping(const struct teller *teller, uint32_t item)
     char figure[REPORT_FIGURE_BYTES], of[REPORT_FIGURE_BYTES];
     const struct scenario_ping *ping = &teller->scenario->timeline[item].action.ping;
     const struct judge_ping *p = judge_ping(teller->judge, item);
-    report_add(&text, "%s ", teller_part(teller, ping->from));
+    report_add_subject(&text, teller_part(teller, ping->from));
+    report_add(&text, " ");
     if (p->lost == 0) {
         report_add(&text, "lost none of %s to %s", report_plural(p->sent, "ping", "pings", figure),
                    teller_part(teller, ping->to));

@@ -150,15 +150,21 @@ static void tell_power(const struct teller *teller, uint32_t item)
     const struct result result = judge_result(teller->judge, item);
     const struct judge_item *facts = judge_item(teller->judge, item);
     bool has_ended = facts->ended_at != SIM_NEVER;
-    report_add(&text, "%s %s at %s", teller_part(teller, power->machine), verbs[power->verb],
+    report_add_subject(&text, teller_part(teller, power->machine));
+    report_add(&text, " %s at %s", verbs[power->verb],
                report_when(teller->result, judge_action_start(teller->judge, item), figure));
     if (result.outcome == OUTCOME_IN_DOUBT) {
-        report_add(&text, ", but the result is unknown: %s", result_detail(result));
+        report_add(&text, ", but the result is unknown");
+        report_end_gist(&text);
+        report_add(&text, ": %s", result_detail(result));
     } else if (result.outcome == OUTCOME_FAILED) {
-        report_add(&text, " without effect: %s", result_detail(result));
+        report_add(&text, " without effect");
+        report_end_gist(&text);
+        report_add(&text, ": %s", result_detail(result));
     } else if (!has_ended && power->machine.kind == SCENARIO_VM) {
         report_add(&text, ", but the order was still waiting when the run ended");
     } else if (power->machine.kind == SCENARIO_VM && facts->ended_at - facts->started_at >= SIM_S) {
+        report_end_gist(&text);
         report_add(&text, "; the order took %s",
                    report_time(facts->ended_at - facts->started_at, figure));
     }

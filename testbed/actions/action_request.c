@@ -153,12 +153,13 @@ static void tell_request(const struct teller *teller, uint32_t item)
     const struct judge_ping *p = judge_ping(teller->judge, item);
     const struct judge_latency *latency = judge_latency(teller->judge, item);
     uint64_t reconnects = teller_number(teller, item, "reconnects");
-    report_add(&text, "%s had %s of %s answered by %s", teller_part(teller, request->from),
-               report_count(p->received, figure), report_plural(p->sent, "request", "requests", of),
-               teller_part(teller, request->to));
+    report_add_subject(&text, teller_part(teller, request->from));
+    report_add(&text, " had %s of %s answered by %s", report_count(p->received, figure),
+               report_plural(p->sent, "request", "requests", of), teller_part(teller, request->to));
     if (p->lost > 0) {
         report_add(&text, ", %s failed", report_count(p->lost, figure));
     }
+    report_end_gist(&text);
     if (reconnects > 0) {
         report_add(&text, ", reconnected %s", report_plural(reconnects, "time", "times", figure));
     }

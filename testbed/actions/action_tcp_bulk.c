@@ -315,17 +315,20 @@ static void tell_bulk(const struct teller *teller, uint32_t item)
     uint64_t took = teller_number(teller, item, "duration");
     uint64_t again = teller_number(teller, item, "retransmissions");
     uint64_t timeouts = teller_number(teller, item, "timeouts");
-    report_add(&text, "%s sent ", teller_part(teller, bulk->from));
+    report_add_subject(&text, teller_part(teller, bulk->from));
+    report_add(&text, " sent ");
     if (took > 0) {
         report_add(&text, "%s to %s in %s: ", report_size(received, figure),
                    teller_part(teller, bulk->to), report_time((sim_time)took, of));
         report_add(&text, "%s", report_rate(teller_number(teller, item, "goodput"), figure));
+        report_end_gist(&text);
         add_stages(&text, bulk, teller_number(teller, item, "goodput"));
     } else {
         const char *how = "";
         sim_time ended = judge_action_end(teller->judge, item, &how);
         report_add(&text, "%s of %s to %s", report_size(received, figure),
                    report_size((uint64_t)bulk->bytes, of), teller_part(teller, bulk->to));
+        report_end_gist(&text);
         report_add(&text, ", then %s", ended == SIM_NEVER ? "the run ended" : how);
     }
     if (again > 0) {
@@ -336,6 +339,7 @@ static void tell_bulk(const struct teller *teller, uint32_t item)
         report_add(&text, ", %s", report_plural(timeouts, "time-out", "time-outs", figure));
     }
     teller_say(teller, &text);
+    teller_explain_by_gist(teller, teller->sentences->item, "@(duration|goodput|bytes-received)");
 }
 
 const struct action action_tcp_bulk = {

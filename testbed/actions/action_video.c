@@ -183,7 +183,9 @@ static void tell_video(const struct teller *teller, uint32_t item)
     if (!v->plays) {
         report_add(&text, "never began to play");
     } else if (v->stalls == 0) {
-        report_add(&text, "played without a stall; at least %s of its buffer of %s ",
+        report_add(&text, "played without a stall");
+        report_end_gist(&text);
+        report_add(&text, "; at least %s of its buffer of %s ",
                    v->low == SIM_NEVER ? "all" : report_time(v->low, figure),
                    quantity_print(QUANTITY_TIME, video->buffer_ns, (char[QUANTITY_TEXT_BYTES]){0}));
         report_add(&text, "was left");
@@ -192,10 +194,13 @@ static void tell_video(const struct teller *teller, uint32_t item)
         report_add(&text, ", at %s", report_when(teller->result, v->longest_from, figure));
     } else {
         report_add(&text, "stalled %s, ", report_plural(v->stalls, "time", "times", figure));
-        report_add(&text, "%s in all, ", report_time(v->stalled_for, figure));
+        report_add(&text, "%s in all", report_time(v->stalled_for, figure));
+        report_end_gist(&text);
+        report_add(&text, ", ");
         report_add(&text, "%s at the longest", report_time(v->longest_stall, figure));
         report_add(&text, ", at %s", report_when(teller->result, v->longest_from, figure));
     }
+    report_end_gist(&text);
     if (v->reconnects > 0) {
         report_add(&text, "; reconnected %s",
                    report_plural(v->reconnects, "time", "times", figure));

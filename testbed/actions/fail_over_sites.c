@@ -242,6 +242,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
             report_add(&text, " and found its ledger %s",
                        failover->missing == 0 ? "intact" : "damaged");
         }
+        report_end_gist(&text);
         report_add(&text, "; a real failover would have ");
         add_loss(&text, failover);
         add_left_behind(&text, teller->scenario, order->vm, &failover->left);
@@ -274,6 +275,10 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
         return;
     }
     teller_say_as(teller, &text, traits);
+    if (traits.harm != HARM_NONE) {
+        teller_state_downtime(teller, order->vm, "was down for", failover->downtime);
+        teller_count_in(teller, traits.harm == HARM_LOST_DATA ? TOTAL_LOST_WRITES : TOTAL_DOWN);
+    }
     if (traits.harm == HARM_LOST_DATA) {
         teller_set_gist(teller, vm, "lost", "lost up to", failover->lost, " of writes");
     } else if (traits.harm == HARM_INTERRUPTION) {

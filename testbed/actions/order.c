@@ -337,14 +337,36 @@ static void add_subject(struct report_text *text, const struct scenario *scenari
     action_of(&scenario->timeline[item])->subject(text, scenario, &scenario->timeline[item]);
 }
 
-void order_tell(const struct teller *teller, uint32_t item)
+/* Says that an order was given and how it ended. The gist lacks the time of the order, and the
+ * `detail` of its result. */
+static void say_order(const struct teller *teller, uint32_t item, const struct report_text *ending,
+                      const char *detail, struct sentence_traits traits)
 {
-    const struct judge_item *facts = judge_item(teller->judge, item);
-    const char *reason = strchr(facts->how, ':');
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     add_subject(&text, teller->scenario, item);
-    report_add(&text, ", ordered at %s, ", report_when(teller->result, facts->started_at, figure));
+    struct report_text gist = text;
+    report_add(&gist, " %.*s",
+               (int)(ending->gist_length > 0 ? ending->gist_length : ending->length),
+               ending->bytes);
+    report_add(&text, ", ordered at %s, %s%s%s",
+               report_when(teller->result, judge_action_start(teller->judge, item), figure),
+               ending->bytes, detail[0] != '\0' ? ": " : "", detail);
+    teller_say_as(teller, &text, traits);
+    sentences_set_gist(teller->sentences, gist.bytes, NULL);
+    sentences_last(teller->sentences)->gist.takes_capital = gist.subject_length == 0;
+    teller_explain_by_gist(teller, teller->scenario->timeline[item].name,
+                           "@(duration|outcome|cause)");
+}
+
+void order_tell(const struct teller *teller, uint32_t item)
+{
+    const struct scenario_item *own = &teller->scenario->timeline[item];
+    const struct judge_item *facts = judge_item(teller->judge, item);
+    const char *detail = result_detail(judge_result(teller->judge, item));
+    struct sentence_traits traits = teller->traits;
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
     if (facts->ended_at == SIM_NEVER) {
         report_add(&text, "had not finished when the run ended at %s",
                    report_when(teller->result, teller->result->simulated_ns, figure));
@@ -359,16 +381,15 @@ void order_tell(const struct teller *teller, uint32_t item)
         report_add(&text, "%s %s", outcome_of(facts) == OUTCOME_FAILED ? "failed after" : "took",
                    report_time(facts->ended_at - facts->started_at, figure));
     }
-    report_add(&text, "%s", reason != NULL ? reason : "");
-    if (facts->ended_at == SIM_NEVER || outcome_of(facts) != OUTCOME_SUCCEEDED || reason != NULL) {
-        teller_say(teller, &text);
-        return;
+    if (facts->ended_at != SIM_NEVER && facts->outcome == OUTCOME_SUCCEEDED) {
+        detail = result_remark(judge_result(teller->judge, item));
+        if (detail[0] == '\0') {
+            traits = (struct sentence_traits){facts->ended_at == 0 ? HARM_ROUTINE : HARM_NONE,
+                                              facts->ended_at - facts->started_at,
+                                              scenario_action_word(own->kind), own->name};
+        }
     }
-    const struct scenario_item *own = &teller->scenario->timeline[item];
-    teller_say_as(teller, &text,
-                  (struct sentence_traits){facts->ended_at == 0 ? HARM_ROUTINE : HARM_NONE,
-                                           facts->ended_at - facts->started_at,
-                                           scenario_action_word(own->kind), own->name});
+    say_order(teller, item, &text, detail, traits);
 }
 
 void order_tell_work(const struct teller *teller, uint32_t item, struct order_work_end work)
@@ -381,21 +402,25 @@ void order_tell_work(const struct teller *teller, uint32_t item, struct order_wo
         return;
     }
     const sim_time took = min_i64(work.at, teller->result->simulated_ns) - facts->started_at;
-    add_subject(&text, teller->scenario, item);
-    report_add(&text, ", ordered at %s, ", report_when(teller->result, facts->started_at, figure));
     report_time(took, figure);
     if (work.at == SIM_NEVER) {
-        report_add(&text, "was accepted, but the run ended %s later, before %s", figure, work.goal);
+        report_add(&text, "was accepted, but the run ended %s later", figure);
+        report_end_gist(&text);
+        report_add(&text, ", before %s", work.goal);
     } else if (work.is_cut_short) {
-        report_add(&text, "was accepted, but broken off %s later, before %s", figure, work.goal);
+        report_add(&text, "was accepted, but broken off %s later", figure);
+        report_end_gist(&text);
+        report_add(&text, ", before %s", work.goal);
     } else {
-        report_add(&text, "took %s, until %s", figure, work.goal);
+        report_add(&text, "took %s", figure);
+        report_end_gist(&text);
+        report_add(&text, ", until %s", work.goal);
     }
     struct report_text like = {0};
     report_add(&like, "%s, %d, %d", work.goal, work.at == SIM_NEVER, work.is_cut_short);
-    teller_say_as(teller, &text,
-                  (struct sentence_traits){HARM_NONE, took, like.bytes,
-                                           teller->scenario->timeline[item].name});
+    say_order(teller, item, &text, "",
+              (struct sentence_traits){HARM_NONE, took, like.bytes,
+                                       teller->scenario->timeline[item].name});
 }
 
 void order_tell_repair(const struct teller *teller, uint32_t item, uint32_t node)
@@ -420,6 +445,7 @@ void order_tell_asked(const struct teller *teller, uint32_t item)
     add_subject(&text, teller->scenario, item);
     report_add(&text, " was asked for at %s",
                report_when(teller->result, facts->started_at, figure));
+    report_end_gist(&text);
     if (facts->outcome != OUTCOME_SUCCEEDED) {
         report_add(&text, ": ");
         report_add_reason(&text, facts->how);

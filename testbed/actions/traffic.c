@@ -134,6 +134,7 @@ void traffic_add_gap(const struct teller *teller, const struct judge_ping *ping,
                      struct report_text *text)
 {
     char figure[REPORT_FIGURE_BYTES], from[REPORT_FIGURE_BYTES];
+    report_end_gist(text);
     if (ping->longest_gap > 0) {
         report_add(text, "; longest gap %s", report_time(ping->longest_gap, figure));
         if (ping->lost > 0) {
@@ -161,10 +162,18 @@ void traffic_say(const struct teller *teller, struct report_text *text, struct t
     const struct fault_log log = fault_log_of_judge(teller->judge);
     const struct scenario_part ends[] = {way.from, way.to};
     const char *from = teller_part(teller, way.from);
+    const char *item = teller->sentences->item;
+    const sim_time gap = judge_ping(teller->judge, teller->sentences->item_index)->longest_gap;
     struct report_text gist = {0};
     char figure[REPORT_FIGURE_BYTES];
     if (wait.until - wait.from < SIM_S) {
         teller_say(teller, text);
+        teller_explain_by_gist(teller, item, "@(sent|received|lost|failed|answered|stall*)");
+        if (gap > 0) {
+            report_add(&gist, "%s had no answer from %s for %s", from, teller_part(teller, way.to),
+                       report_time(gap, figure));
+            teller_explain_by(teller, item, "longest-gap", &gist);
+        }
         return;
     }
     report_time(wait.until - wait.from, figure);

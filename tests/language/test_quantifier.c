@@ -192,7 +192,7 @@ Test(quantifier, what_they_come_to_and_what_is_shown)
             cr_expect_eq(truth, rows[i].truth, "%s is %s again", rows[i].text, truth_word(truth));
         }
         char actual[80];
-        expression_actual(expression, scenario, answer, &facts, actual, sizeof(actual));
+        expression_actual(expression, scenario, answer, &facts, actual, sizeof(actual), NULL);
         cr_expect_str_eq(actual, rows[i].actual, "%s: %s", rows[i].text, actual);
         expression_memory_free(memory);
     }

@@ -52,7 +52,7 @@ explains 'was its own boot'
 
 # The site is lost: lost data comes first, and lists are one line.
 ask '{at: 50s, fault: {machine: [hv*, array], crash: true}}, {at: 1min, fail-over: {vm: db1..db3, to: replica, how: unplanned}}' '{at: 4min}'
-leads_with 'db. failed over prod -> branch .* of writes'
+leads_with 'although 3 VMs lost up to [^,]* of writes, 20 VMs were still down .* db. failed over prod -> branch .* of writes'
 expect_said 'Down to the end: web1..web20.'
 expect_said 'hv1 is without power at the end; likewise'
 [[ $(jq '[.happened[] | select(test("without power at the end"))] | length' s.json) -ge 4 ]] || fail 'the JSON lacks sentences'
@@ -67,7 +67,7 @@ night='{at: 10s, drain: hv1, as: empty1}, {when: empty1..empty3.end, shut-down: 
   {when: boot1..boot3.end, return: empty1..empty3, as: home1..home3}, {when: home1..home2.end, drain: hv2..hv3, as: empty2..empty3}'
 ask "$night" '{when: home3.end}' 'each(*.restarts == 0)'
 ask "$night" '{at: 30s}'
-leads_with 'boot1 \(shut-down\) had not ended'
+leads_with 'although the reboot of hv1 did not end boot1 \(shut-down\) had not ended'
 [[ $(grep -c 'did not begin' report) == 1 ]] || fail 'what did not begin takes several lines'
 
 # Nodes that crash together are reported in one sentence.

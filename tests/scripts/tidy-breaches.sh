@@ -35,6 +35,14 @@ use(heartbeat->interval_ns * heartbeat->lease_threshold);|the length of a lease 
 static int least(int x, int y) { return x < y ? x : y; }|a private minimum or maximum
 CASES
 
+plant report/account_new.c 'use(strchr(words, 59));'
+plant report/report_new.c 'use(strstr(sentence->text, "down"));'
+plant testbed/actions/action_new.c 'use(strncmp(facts->how, "refused", 7));'
+expect_exit 1 "$PYTHON" scripts/check-tidy.py "$tree"
+for file in report/account_new.c report/report_new.c testbed/actions/action_new.c; do
+    expect_said "$file:2: a finished sentence is searched"
+done
+
 has_program git || exit 0
 rm -rf "$tree"
 git init -q "$tree"

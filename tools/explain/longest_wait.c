@@ -12,12 +12,12 @@
 #include "language/scenario_vms.h"
 #include "records/power_state.h"
 #include "report/fault_log.h"
-#include "report/sentences.h"
 #include "sim/assert.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_clusters.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -102,6 +102,23 @@ static bool add_cut_off(struct report_text *text, const struct explained *run,
                        part_shown(run->scenario, client),
                        report_time(period.until - period.from, length),
                        report_moment(period.from, moment), why.bytes);
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_of_name(char c)
+{
+    return isalnum((unsigned char)c) || c == '-' || c == '_' || c == '/';
+}
+
+/* Returns whether `name` stands as a whole word in the text of an expectation. */
+static bool text_has_name(const char *text, const char *name)
+{
+    const size_t length = strlen(name);
+    for (const char *at = text; length > 0 && (at = strstr(at, name)) != NULL; at++) {
+        if ((at == text || !is_of_name(at[-1])) && !is_of_name(at[length])) {
             return true;
         }
     }

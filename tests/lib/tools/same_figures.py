@@ -79,6 +79,10 @@ def check_first_screen(run):
     run.check("caveats", 1 <= "".join(caveats).count("\n") <= 3, caveats)
     run.check("colour", not run.offered or 'class="verdict qualified"' in run.page, "a green PASS")
     if run.offered:
+        run.check("first line", re.search("^although|down|paused|lost|no disk|failed|hung|nowhere|missing", run.sentences[0]), run.sentences[0])
+    for count in re.findall(r"^(\d+) VMs were still down", lead):
+        run.check("lead", run.tiles.get("down at the end") == f"{count} VMs", lead)
+    if run.offered:
         pasted = run.scratch / "pasted.yaml"
         pasted.write_text(f"extends: {run.scenario.resolve()}\nexpect:\n" + "".join(f"  - {line}\n" for line in run.offered))
         failed = {each["text"] for each in run.run(pasted)[1]["expectations"] if each["verdict"] == "fail"}
@@ -156,6 +160,9 @@ def check_tiles(run):
         what, _, vm = label.rpartition(", ")
         if what == "longest disk stall":
             run.check("tile", fits(value, stalls[vm]) and stalls[vm] == max(stalls.values()), f"{label} {value}")
+        elif label.endswith(", from first to last"):
+            spans = [end - start for start in run.each("start_ns").values() for end in run.each("end_ns").values()]
+            run.check("tile", any(fits(value, ns) for ns in spans), f"{label} {value}")
         elif label.startswith("for "):
             run.check("tile", any(fits(value, ns) for ns in run.each("duration_ns").values()), f"{label} {value}")
         elif what == "longest downtime of those that came back":
