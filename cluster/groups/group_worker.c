@@ -482,33 +482,6 @@ static bool bundle_is_released(const struct group *first)
     return group == NULL;
 }
 
-/* Returns whether the VM's start waits for a domain controller, its storage or another VM, and
- * records why. */
-static bool has_to_wait(struct group *group)
-{
-    char why[PLACEMENT_WHY_BYTES];
-    if (group->groups->awaits_domain) {
-        group_record_wait(
-            group, REASON(UNREACHABLE, "the owner has rebooted and reaches no domain controller"));
-        return true;
-    }
-    if (vms_storage_is_lost(group->record)) {
-        group_record_wait(group, REASON(STORAGE_OFFLINE, "its volume is offline"));
-        return true;
-    }
-    for (uint32_t i = 0; i < group->settings->need_count; i++) {
-        const struct group *needed = &group->groups->all[group->settings->needs[i]];
-        if ((!needed->entry.ready && !RT_PLANTED(start_after_ignored)) ||
-            !group_owner_lives(needed)) {
-            group_record_wait(group, format_text(why, sizeof why,
-                                                 REASON(DEPENDENCY, "%s has to run first"),
-                                                 needed->settings->name));
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Returns whether an online VM is expected to stop with its owner's shutdown. A member that has
  * rebooted or hung may know nothing of the cluster's shutdown. */
 static bool is_about_to_stop(const struct group *group)
@@ -582,8 +555,33 @@ static step *step_with_vm(const struct group *group)
     if (group->entry.moving) {
         return close_migration;
     }
+    if (group_stuck_mark_is_wrong(group)) { /* A commit that timed out has landed late. */
+        return group_correct_stuck_mark;
+    }
     bool is_ready = rt_now(group->groups->rt) >= group->ready_at;
     return group->settings->is_needed && is_ready && !group->entry.ready ? publish_ready : NULL;
+}
+
+/* Returns the next step for an online VM whose disks this node holds, or NULL if it has to wait. */
+static step *step_towards_start(struct group *group)
+{
+    const bool has_to_wait = group_has_to_wait(group);
+    if (group_stuck_mark_is_wrong(group)) {
+        return group_correct_stuck_mark;
+    }
+    if (has_to_wait) {
+        return NULL;
+    }
+    if (group->entry.saved) {
+        return gives_way(group) ? wait_for_turn : group_restore;
+    }
+    if (group->entry.epoch == group->vm_epoch) {
+        return begin_epoch;
+    }
+    if (group_lacks_state_file(group)) {
+        return group_hold_state_file;
+    }
+    return gives_way(group) ? wait_for_turn : boot_vm;
 }
 
 /* Returns the worker's next step for a VM that has no instance on this node, or NULL if there is
@@ -619,19 +617,7 @@ static step *step_without_vm(struct group *group)
     if (group_has_idle_state_file(group) && !vms_storage_is_lost(group->record)) {
         return group_drop_state_file;
     }
-    if (group->entry.state != GROUP_ONLINE || has_to_wait(group)) {
-        return NULL;
-    }
-    if (group->entry.saved) {
-        return gives_way(group) ? wait_for_turn : group_restore;
-    }
-    if (group->entry.epoch == group->vm_epoch) {
-        return begin_epoch;
-    }
-    if (group_lacks_state_file(group)) {
-        return group_hold_state_file;
-    }
-    return gives_way(group) ? wait_for_turn : boot_vm;
+    return group->entry.state == GROUP_ONLINE ? step_towards_start(group) : NULL;
 }
 
 /* Returns the next step that brings the VM into line with its entry, or NULL if there is nothing

@@ -146,6 +146,7 @@ void groups_follow_database(struct groups *groups)
     db_watch(groups->db, &groups->memory_watch);
     db_watch(groups->db, &groups->group_watch);
     db_watch(groups->db, &groups->host_watch);
+    groups_follow_stuck_marks(groups);
 }
 
 struct member_info groups_member(const struct groups *groups, uint32_t member)
@@ -209,6 +210,7 @@ static void picture_group(struct placement *placement, const struct group *group
     bool lives = group_owner_lives(group);
     bool online = entry->state == GROUP_ONLINE || entry->state == GROUP_PARKED ||
                   (entry->state == GROUP_YIELDING && !lives);
+    online = online && !(lives && group_is_marked_stuck(group));
     uint32_t index = group_index(group);
     placement->groups[index] =
         (struct placement_group){.member = lives ? entry->owner : MEMBER_NONE,

@@ -170,13 +170,26 @@ static void assign(struct pass *pass, const struct group *first, uint32_t member
     }
 }
 
-/* Makes VMs of lower priority yield their memory to the request. Returns the member that gains
- * room, or MEMBER_NONE. */
+/* Returns whether the group needs a VM that is off or has no owner in `placement`. */
+static bool lacks_needed(const struct placement *placement, uint32_t group)
+{
+    const struct group_settings *own = &placement->settings->groups[group];
+    for (uint32_t i = 0; i < own->need_count; i++) {
+        const struct placement_group *needed = &placement->groups[own->needs[i]];
+        if (!needed->online || needed->member == MEMBER_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Makes VMs of lower priority yield their memory to the request, unless its VM could not start
+ * anyway. Returns the member that gains room, or MEMBER_NONE. */
 static uint32_t preempt(struct pass *pass, const struct placement_request *request)
 {
     RT_REACHED("a failover looks for VMs to preempt");
     struct preemption plan;
-    if (!pass->groups->settings->preemption ||
+    if (!pass->groups->settings->preemption || lacks_needed(pass->placement, request->group) ||
         !placement_preempt(pass->placement, request, &plan)) {
         return MEMBER_NONE;
     }

@@ -27,6 +27,7 @@
 #define GROUPS_S        INT64_C(1000000000)
 #define GROUPS_RETRY_NS (GROUPS_S / 4)
 #define GROUPS_DISK_NS  (60 * GROUPS_S) /* a guest's time-out for its disks */
+#define STUCK_PREFIX    "stuck/"        /* group_waits.c */
 #define CUT_OFF_PREFIX  "cut-off/"      /* groups_reach.c */
 
 enum guest_end { GUEST_LIVES, GUEST_OFF, GUEST_DIED };
@@ -124,6 +125,7 @@ struct groups {
     struct database *db;
     struct members_status status;
     rt_time lease_until, vm_lease_until;
+    bool has_stuck;  /* false: the database has no key of group_waits.c */
     bool has_failed; /* false: no group waits for another try */
     /* When this node first had a lease after a reboot. It is 0 before then, and if the node has
      * run since the cluster began. */
@@ -157,7 +159,7 @@ struct groups {
     struct rt_condition changed;
     struct vms_watch vms_watch;
     struct members_watch members_watch;
-    struct db_watch settings_watch;
+    struct db_watch settings_watch, stuck_watch;
     struct db_watch group_watch, host_watch, layout_watch, memory_watch, reach_watch;
     struct migration_arbiter arbiter;
 };
@@ -318,6 +320,18 @@ bool group_lacks_state_file(const struct group *group);
 RT_BLOCKS void group_hold_state_file(struct group *group);
 bool group_has_idle_state_file(const struct group *group);
 RT_BLOCKS void group_drop_state_file(struct group *group);
+
+/* ---- group_waits.c ---- */
+
+void groups_follow_stuck_marks(struct groups *groups);
+/* Returns whether the VM's start waits for a domain controller, its storage or another VM, and
+ * records why. */
+bool group_has_to_wait(struct group *group);
+/* Returns whether the owner has published that the VM cannot start, and so needs no memory. */
+bool group_is_marked_stuck(const struct group *group);
+/* Returns whether the owner of an online VM has to set or remove that mark. */
+bool group_stuck_mark_is_wrong(const struct group *group);
+RT_BLOCKS void group_correct_stuck_mark(struct group *group);
 
 /* ---- groups_health.c ---- */
 

@@ -47,6 +47,42 @@ static const struct rule {
      .vms = "a1..a3: {cluster: c, memory: 4MiB, failover: {anti-affinity: x}}",
      .timeline = "{at: 10s, fault: {machine: n2, crash: true}}", .expect = "a2.state == lost",
      .cluster = "failover: {strict-anti-affinity: true}"},
+    {"a VM that waits for one without a node claims no memory",
+     .vms =
+         "db: {cluster: c, node: n2, memory: 4MiB, failover: {possible-owners: [n2]}}, "
+         "web: {cluster: c, node: n2, memory: 30MiB, failover: {start-after: db}}, "
+         "mail: {cluster: c, node: n2, memory: 20MiB}, x: {cluster: c, node: n1, memory: 60MiB}, "
+         "z: {cluster: c, node: n3, memory: 20MiB}",
+     .timeline = "{at: 10s, fault: {machine: n2, crash: true}}",
+     .expect = "mail.state == running and web.state != running"},
+    {"it starts on another node if its memory has gone meanwhile",
+     .vms =
+         "db: {cluster: c, node: n2, memory: 4MiB, failover: {possible-owners: [n2]}}, "
+         "web: {cluster: c, node: n2, memory: 30MiB, failover: {start-after: db}}, "
+         "mail: {cluster: c, node: n2, memory: 20MiB}, x: {cluster: c, node: n1, memory: 60MiB}, "
+         "z: {cluster: c, node: n3, memory: 20MiB}",
+     .timeline = "{at: 10s, fault: {machine: n2, crash: true, for: 1min}}",
+     .expect = "mail.node == n3 and web.node == n2 and each(vms/*.state == running)"},
+    {"it does not keep the VM that it needs from starting",
+     .vms = "db: {cluster: c, node: n2, memory: 20MiB}, "
+            "web: {cluster: c, node: n2, memory: 30MiB, failover: {start-after: db}}, "
+            "x: {cluster: c, node: n1, memory: 60MiB}, z: {cluster: c, node: n3, memory: 20MiB}",
+     .timeline = "{at: 10s, fault: {machine: n2, crash: true}}", .expect = "db.state == running"},
+    {"neither does a VM that waits for such a VM",
+     .vms =
+         "db: {cluster: c, node: n2, memory: 2MiB, failover: {possible-owners: [n2]}}, "
+         "app: {cluster: c, node: n2, memory: 2MiB, failover: {start-after: db}}, "
+         "web: {cluster: c, node: n2, memory: 30MiB, failover: {start-after: app}}, "
+         "mail: {cluster: c, node: n2, memory: 20MiB}, x: {cluster: c, node: n1, memory: 60MiB}, "
+         "z: {cluster: c, node: n3, memory: 20MiB}",
+     .timeline = "{at: 10s, fault: {machine: n2, crash: true}}", .expect = "mail.state == running"},
+    {"no VM is preempted for one that cannot start",
+     .vms =
+         "db: {cluster: c, node: n2, memory: 4MiB, failover: {possible-owners: [n2]}}, "
+         "web: {cluster: c, node: n2, memory: 30MiB, failover: {start-after: db, priority: high}}, "
+         "x: {cluster: c, node: n1, memory: 60MiB}, z: {cluster: c, node: n3, memory: 60MiB}",
+     .timeline = "{at: 10s, fault: {machine: n2, crash: true}}",
+     .expect = "x.away == 0s and z.away == 0s"},
     {"affinity outweighs free memory",
      .vms = "a: {cluster: c, node: n2, memory: 4MiB, failover: {affinity: x}}, "
             "b: {cluster: c, node: n3, memory: 4MiB, failover: {affinity: x}}",
