@@ -383,6 +383,39 @@ void group_fail_start(struct group *group, const char *why)
     }
 }
 
+/* Returns a VM on this node beside which strict anti-affinity forbids the VM to start, or NULL.
+ * Placement lets a VM that is off share a node with such a VM. VMs on one LUN cannot be parted. */
+static const struct group *find_conflict(const struct group *group)
+{
+    const struct groups *groups = group->groups;
+    const uint32_t class =
+        groups->settings->strict_anti_affinity ? group->settings->anti_affinity : 0;
+    for (uint32_t i = 0; class != 0 && i < groups->settings->count; i++) {
+        const struct group *other = &groups->all[i], *mate = group;
+        if (other->settings->anti_affinity != class) {
+            continue;
+        }
+        while (mate != NULL && mate != other) {
+            mate = bundle_next(group, mate);
+        }
+        if (mate == NULL && group_is_mine(other) && other->entry.state == GROUP_ONLINE &&
+            !vms_is_off(other->record)) {
+            return other;
+        }
+    }
+    return NULL;
+}
+
+RT_BLOCKS static void avoid_conflict(struct group *group)
+{
+    char why[PLACEMENT_WHY_BYTES];
+    RT_REACHED("strict anti-affinity forbids a start");
+    group_fail_start(
+        group, format_text(why, sizeof why,
+                           REASON(NO_TARGET, "%s runs %s, which has the same anti-affinity class"),
+                           rt_id(group->groups->rt), find_conflict(group)->settings->name));
+}
+
 /* Boots the VM and handles a failed boot. The instance is attached when it is admitted
  * (groups_authority.c). */
 RT_BLOCKS static void boot_vm(struct group *group)
@@ -571,6 +604,9 @@ static step *step_towards_start(struct group *group)
     }
     if (has_to_wait) {
         return NULL;
+    }
+    if (find_conflict(group) != NULL) {
+        return avoid_conflict;
     }
     if (group->entry.saved) {
         return gives_way(group) ? wait_for_turn : group_restore;

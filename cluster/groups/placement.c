@@ -100,6 +100,7 @@ static int64_t bundle_need(const struct placement *placement, uint32_t first, ui
 /* Other VMs on a member that share a class with one of the bundle. */
 struct classmates {
     int64_t apart, together;
+    int64_t conflicts; /* the part of `apart` that concerns online VMs of the bundle */
 };
 
 /* Counts the online VMs on `member` that share an anti-affinity class (`apart`) or an affinity
@@ -116,8 +117,10 @@ static struct classmates classmates_on(const struct placement *placement, uint32
             if (i != group && placement->groups[i].member == member &&
                 placement->groups[i].online) {
                 const struct group_settings *other = settings_of(placement, i);
-                mates.apart +=
+                bool is_apart =
                     own->anti_affinity != 0 && other->anti_affinity == own->anti_affinity;
+                mates.apart += is_apart;
+                mates.conflicts += is_apart && placement->groups[group].online;
                 mates.together += own->affinity != 0 && other->affinity == own->affinity;
             }
         }
@@ -166,7 +169,7 @@ enum obstacle placement_obstacle(const struct placement *placement,
         return placement->members[member].unavailable;
     }
     if (placement->settings->strict_anti_affinity &&
-        classmates_on(placement, group, member).apart > 0) {
+        classmates_on(placement, group, member).conflicts > 0) {
         return OBSTACLE_ANTI_AFFINITY;
     }
     int64_t need = bundle_need(placement, group, member, request->migrates);

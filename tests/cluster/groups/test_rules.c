@@ -47,6 +47,22 @@ static const struct rule {
      .vms = "a1..a3: {cluster: c, memory: 4MiB, failover: {anti-affinity: x}}",
      .timeline = "{at: 10s, fault: {machine: n2, crash: true}}", .expect = "a2.state == lost",
      .cluster = "failover: {strict-anti-affinity: true}"},
+    {"under strict anti-affinity a VM that is off may go beside one that runs",
+     .vms =
+         "a1: {cluster: c, node: n1, memory: 4MiB, failover: {anti-affinity: x}}, "
+         "a2: {cluster: c, node: n2, memory: 4MiB, running: false, failover: {anti-affinity: x}}, "
+         "a3: {cluster: c, node: n3, memory: 4MiB, failover: {anti-affinity: x}}",
+     .timeline = "{at: 10s, fault: {machine: n2, crash: true}}, "
+                 "{at: 60s, power: {machine: a2, do: power-on}}",
+     .expect = "a2.state != running and a1.away == 0s and a3.away == 0s",
+     .cluster = "failover: {strict-anti-affinity: true}"},
+    {"it starts on another node",
+     .vms =
+         "a1: {cluster: c, node: n1, memory: 4MiB, failover: {anti-affinity: x}}, "
+         "a2: {cluster: c, node: n1, memory: 4MiB, running: false, failover: {anti-affinity: x}}",
+     .timeline = "{at: 10s, power: {machine: a2, do: power-on}}",
+     .expect = "a2.state == running and a2.node != n1 and a1.node == n1",
+     .cluster = "failover: {strict-anti-affinity: true}"},
     {"a VM that waits for one without a node claims no memory",
      .vms =
          "db: {cluster: c, node: n2, memory: 4MiB, failover: {possible-owners: [n2]}}, "
