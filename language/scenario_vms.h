@@ -300,6 +300,7 @@ struct scenario_vm {
     bool has_backup_service;
     enum { SCENARIO_MIGRATES_LIVE, SCENARIO_MIGRATES_QUICK, SCENARIO_MIGRATES_NEVER } migration;
     enum { SCENARIO_STATE_NONE, SCENARIO_STATE_IF_SAVED, SCENARIO_STATE_ALWAYS } state_file;
+    bool starts_without_disk;
     struct scenario_snapshots snapshots;
     struct scenario_failover failover;
     int64_t startup_bytes; /* The value of the key `memory`. */

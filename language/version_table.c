@@ -127,6 +127,8 @@ static const struct version_source reserve = {
 static const struct version_source state_files = {
     "BIN files",
     "https://thefullcircle.com/2019/04/10/hyper-v-bin-file-removal-and-reclaiming-storage-space/"};
+static const struct version_source missing_file = {
+    "Event 12010", "https://github.com/jamesstringer90/appsandbox/discussions/237"};
 static const struct version_source checkpoints = {
     "Types of checkpoints", "https://learn.microsoft.com/windows-server/virtualization/hyper-v/"
                             "manage/choose-between-standard-or-production-checkpoints-in-hyper-v"};
@@ -591,6 +593,13 @@ const struct version_row version_rows[] = {
      .ours = "2012-r2 as the first version that has it",
      .test = "live-export"},
     /* ---- disks ---- */
+    {"vms",
+     "starts-without-disk",
+     NULL,
+     {NULL, "false", "false", "false", "false", "false", "false", "false"},
+     .source = &missing_file,
+     .ours = "to treat a disk like the missing ISO of that log, and to try no other node",
+     .test = "missing-disk"},
     {"vms",
      "when-full",
      NULL,

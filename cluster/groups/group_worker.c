@@ -614,6 +614,9 @@ static step *step_towards_start(struct group *group)
     if (group->entry.epoch == group->vm_epoch) {
         return begin_epoch;
     }
+    if (group_disk_check_is_due(group)) {
+        return group_check_disks;
+    }
     if (group_lacks_state_file(group)) {
         return group_hold_state_file;
     }

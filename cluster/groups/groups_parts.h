@@ -65,6 +65,7 @@ struct group {
     uint64_t boot_epoch; /* the epoch for which the worker last began a boot */
     rt_time ready_at;    /* when the VM counts as ready: `start_delay_ns` after its boot began */
     enum { STATE_FILE_UNKNOWN, STATE_FILE_HELD, STATE_FILE_GONE } state_file;
+    uint64_t disks_checked; /* the `version` at which group_check_disks last found no fault */
     enum guest_end end;
     bool doomed; /* the instance is to be turned off at once; `doom` is the reason */
     enum group_reason doom;
@@ -320,6 +321,12 @@ bool group_lacks_state_file(const struct group *group);
 RT_BLOCKS void group_hold_state_file(struct group *group);
 bool group_has_idle_state_file(const struct group *group);
 RT_BLOCKS void group_drop_state_file(struct group *group);
+
+/* ---- group_disk_check.c: a step of the worker, and whether it is due ---- */
+
+bool group_disk_check_is_due(const struct group *group);
+/* Marks the VM as failed if it lacks a file of one of its `needed_disks`. */
+RT_BLOCKS void group_check_disks(struct group *group);
 
 /* ---- group_waits.c ---- */
 

@@ -49,6 +49,9 @@ struct group_settings {
     uint64_t pages;  /* the VM's startup memory */
     bool dynamic_memory;
     uint64_t state_file_bytes; /* the space reserved for its saved state while it is on; 0: none */
+    /* The volumes of the disks without whose files the VM does not start, by disk number. */
+    const char *const *needed_disks;
+    uint32_t needed_disk_count;
     struct rt_announcement announcement;
     uint32_t first_owner;
     bool starts_offline;

@@ -355,6 +355,18 @@ bool storage_is_in_doubt(const struct storage_service *service, const char *vm)
     return false;
 }
 
+bool storage_may_lack_file(const struct storage_service *service, const char *vm)
+{
+    for (uint32_t kind = 0; kind < STORAGE_KINDS; kind++) {
+        const struct place_opener *files = service->openers[kind];
+        if (files != NULL && files->may_lack_file != NULL &&
+            files->may_lack_file(files->context, vm)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- folders ---- */
 
 static enum rt_error run_under_folder(struct rt *rt, void *context, struct rt_disk_request *request,

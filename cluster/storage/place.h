@@ -57,6 +57,8 @@ struct place_opener {
     enum rt_error (*reach)(void *context, const struct storage_volume *volume, rt_time deadline);
     /* Implements storage_is_cut_off. May be NULL like `reach`. */
     bool (*is_cut_off)(void *context, const struct storage_volume *volume);
+    /* Implements storage_may_lack_file. May be NULL if no order can take such a file away. */
+    bool (*may_lack_file)(void *context, const char *vm);
 };
 /* Like place_opener.await_room, for volumes that are not files. Returning NO_SPACE fails the
  * request. */
@@ -161,6 +163,9 @@ RT_CHECKED RT_BLOCKS enum rt_error storage_settle(struct storage_service *servic
 /* Whether a request of the VM that was given up may still reach an array, even though its place is
  * closed. No other node may use the VM's disks until that has ended. */
 bool storage_is_in_doubt(const struct storage_service *service, const char *vm);
+/* Returns whether an administrator has ever deleted, renamed or replaced a file of the VM. It sends
+ * nothing, and so cannot tell whether the file is back. */
+bool storage_may_lack_file(const struct storage_service *service, const char *vm);
 /* Returns the source node while this node fills the VM's files as the target of a migration, or
  * else NULL. */
 const struct lun_permit_giver *storage_giver(struct storage_service *service, const char *vm);

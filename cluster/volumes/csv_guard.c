@@ -14,6 +14,8 @@
 
 #include <string.h>
 
+#define MARK_PREFIX "taken/%u/"
+
 struct users {
     const struct csv_service *service;
     bool any_data, any_on;
@@ -38,17 +40,24 @@ static void add_user(void *context, const char *vm, enum file_use use)
     users->any_data |= use != FILE_SCRATCH;
 }
 
-/* Returns a summary of the VMs that use the file at `path`, including as the parent of a disk. */
-static struct users users_of(const struct csv_volume *volume, const char *path)
+/* Calls `found` for each VM that uses the file at `path`, including as the parent of a disk. */
+static void each_user(const struct csv_volume *volume, const char *path,
+                      void (*found)(void *context, const char *vm, enum file_use use),
+                      void *context)
 {
     const struct csv_volume_settings *settings = volume->settings;
-    struct users users = {.service = volume->service};
-    storage_file_users(volume->service->storage, settings->medium, path, add_user, &users);
+    storage_file_users(volume->service->storage, settings->medium, path, found, context);
     for (uint32_t i = 0; i < settings->parent_count; i++) {
         if (strcmp(settings->parents[i].path, path) == 0) {
-            add_user(&users, settings->parents[i].vm, FILE_IN_USE);
+            found(context, settings->parents[i].vm, FILE_IN_USE);
         }
     }
+}
+
+static struct users users_of(const struct csv_volume *volume, const char *path)
+{
+    struct users users = {.service = volume->service};
+    each_user(volume, path, add_user, &users);
     return users;
 }
 
@@ -58,7 +67,7 @@ static const char *mark_of(const struct csv_volume *volume, const char *path,
                            char key[DB_KEY_BYTES])
 {
     size_t length = strlen(path);
-    return format_text(key, DB_KEY_BYTES, "taken/%u/%u-%u", volume->number,
+    return format_text(key, DB_KEY_BYTES, MARK_PREFIX "%u-%u", volume->number,
                        rt_crc32c(volume->rt, 0, path, length),
                        rt_crc32c(volume->rt, 0, path + length / 2, length - length / 2));
 }
@@ -103,4 +112,35 @@ bool csv_guard_was_taken(const struct csv_volume *volume, const char *path)
 enum rt_error csv_guard_forget(struct csv_volume *volume, const char *path)
 {
     return csv_guard_was_taken(volume, path) ? commit_mark(volume, path, DB_REMOVE) : RT_OK;
+}
+
+struct wanted_user {
+    const char *vm;
+    bool is_found;
+};
+
+static void match_user(void *context, const char *vm, enum file_use use)
+{
+    struct wanted_user *wanted = context;
+    wanted->is_found |= use == FILE_IN_USE && strcmp(vm, wanted->vm) == 0;
+}
+
+bool csv_may_lack_file(void *service, const char *vm)
+{
+    const struct csv_service *all = service;
+    struct wanted_user wanted = {.vm = vm};
+    char prefix[DB_KEY_BYTES];
+    char path[CSV_PATH_BYTES];
+    for (uint32_t i = 0; i < all->volume_count; i++) {
+        format_text(prefix, sizeof prefix, MARK_PREFIX, all->volumes[i].number);
+        for (const struct db_object *mark = db_next(all->db, prefix, "");
+             mark != NULL && !wanted.is_found; mark = db_next(all->db, prefix, mark->key)) {
+            if (mark->length > 0 && mark->length < sizeof path) {
+                memcpy(path, mark->bytes, mark->length);
+                path[mark->length] = '\0';
+                each_user(&all->volumes[i], path, match_user, &wanted);
+            }
+        }
+    }
+    return wanted.is_found;
 }

@@ -312,6 +312,8 @@ RT_CHECKED RT_BLOCKS enum rt_error csv_file_run(struct rt *rt, void *context,
 /* Returns whether an abandoned request to any of the VM's files, open or closed, may still take
  * effect (C8). */
 bool csv_is_in_doubt(void *service, const char *vm);
+/* Returns whether the database has a mark of csv_guard.c for a file of the VM. */
+bool csv_may_lack_file(void *service, const char *vm);
 /* Returns the maps of closed files to the coordinator, as long as nothing is in doubt (C2). */
 RT_BLOCKS void csv_files_return(struct csv_volume *volume);
 

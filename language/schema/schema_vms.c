@@ -754,6 +754,14 @@ static const struct schema_key vm_keys[] = {
      .safe_beside = "cluster",
      .meaning = "Whether it holds a file as large as its `memory` on its shared volume while it is "
                 "on. Without room for that file it does not start."},
+    {.name = "starts-without-disk",
+     AT(scenario_vm, starts_without_disk),
+     .type = SCHEMA_FLAG,
+     .default_text = "true",
+     .safe = SCHEMA_ANY,
+     .safe_beside = "cluster",
+     .meaning = "Whether it starts after a file of an attached disk was deleted, renamed or replaced. "
+                "If so, its guest gets I/O errors. If not, the cluster leaves it failed."},
     {.name = "snapshots",
      AT(scenario_vm, snapshots),
      .type = SCHEMA_MAP,

@@ -61,6 +61,15 @@ static void describe_vm(struct world *world, uint32_t index, struct group_settin
         .any_processor = vm->guest.machine == SCENARIO_PC,
         .any_generation = vm->guest.compatible,
     };
+    if (!vm->starts_without_disk && vm->disk_count > 0) {
+        const char **disks =
+            (const char **)arena_alloc(&world->arena, vm->disk_count * sizeof *disks);
+        for (uint32_t i = 0; i < vm->disk_count; i++) {
+            disks[i] = vm->disks[i].name;
+        }
+        out->needed_disks = disks;
+        out->needed_disk_count = vm->disk_count;
+    }
 }
 
 /* Fills in where the VM may run and what it needs there: its first and preferred owners, the
