@@ -11,6 +11,7 @@
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
+#include "language/scenario_shares.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_storage.h"
 #include "language/scenario_timeline.h"
@@ -300,6 +301,34 @@ bool spare_share_a_lun(const struct scenario *scenario, uint32_t a, uint32_t b)
     return false;
 }
 
+/* Returns whether the node reaches the file server over the one network that an NFS mount uses
+ * (cluster/shares/shares.h S9). A controller that still has a link to another network may stay the
+ * active one, so the node has to reach that too. */
+static bool keeps_nfs_mount(const struct spare *spare, struct scenario_part node, uint32_t server)
+{
+    const struct scenario_san *san = &spare->scenario->sans[server];
+    uint32_t used = 0;
+    bool is_reached = false;
+    while (used < san->portals.count &&
+           scenario_path_to_portal(spare->scenario, node.index, server, used) == SIM_NONE) {
+        used++;
+    }
+    for (uint32_t k = 0; used < san->portals.count && k < san->controllers; k++) {
+        const struct scenario_part controller =
+            make_part(SCENARIO_CONTROLLER, san->first_controller + k);
+        if (spare_connects_over(spare, node, controller, san->portals.items[used])) {
+            is_reached = true;
+            continue;
+        }
+        for (uint32_t i = 0; i < san->portals.count; i++) {
+            if (i != used && has_working_link(spare, controller, san->portals.items[i])) {
+                return false;
+            }
+        }
+    }
+    return is_reached;
+}
+
 /* Returns whether the node can reach `part`, which is a LUN, a share, a disk, or a client that
  * is a witness. */
 static bool reaches(const struct spare *spare, struct scenario_part node, struct scenario_part part)
@@ -308,9 +337,15 @@ static bool reaches(const struct spare *spare, struct scenario_part node, struct
         return part.kind != SCENARIO_NO_PART && spare_connects(spare, node, part);
     }
     const struct scenario_place place = scenario_place(spare->scenario, part);
-    return scenario_reaches(spare->scenario, node.index, part) &&
-           spare_is_up(spare, make_part(SCENARIO_DISK, place.disk)) &&
-           (!place.is_remote || spare_connects(spare, node, place.server));
+    if (!scenario_reaches(spare->scenario, node.index, part) ||
+        !spare_is_up(spare, make_part(SCENARIO_DISK, place.disk))) {
+        return false;
+    }
+    if (part.kind == SCENARIO_SHARE &&
+        spare->scenario->shares[part.index]->protocol == SCENARIO_NFS) {
+        return keeps_nfs_mount(spare, node, place.server.index);
+    }
+    return !place.is_remote || spare_connects(spare, node, place.server);
 }
 
 /* ---- votes ---- */

@@ -206,6 +206,9 @@ static bool start_mount(struct shares_service *service, const struct share_setti
                             .settings = settings,
                             .options = {.portals = settings->portals,
                                         .portal_count = settings->portal_count,
+                                        .kept_portals = settings->protocol == SHARE_BY_NFS
+                                                            ? settings->controllers
+                                                            : 0, /* S9 */
                                         .server = settings->server,
                                         .share = settings->share,
                                         .name = mount->name}};

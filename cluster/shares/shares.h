@@ -23,6 +23,8 @@
  *      on SMB, and by a claim of its connection on NFS. Each later move ends that hold first.
  *  S8. SMB: reads and writes take all of the fastest networks that work. They belong to one session, and
  *      a request is sent again only in the next.
+ *  S9. NFS: a mount uses the first network of `portals`, and stays there until its node reboots.
+ *      It tries the others only as long as it has never connected over the first.
  *
  * docs/internals/never-two.md has the whole argument. */
 #ifndef ORRERY_CLUSTER_SHARES_SHARES_H

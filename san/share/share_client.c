@@ -22,6 +22,12 @@ struct share_client *share_client_new(struct rt *rt, const struct share_client_k
     return client;
 }
 
+/* Returns how many of the portals the client tries in turn. */
+static uint32_t portals_in_use(const struct share_client *client)
+{
+    return client->is_kept ? client->options->kept_portals : client->options->portal_count;
+}
+
 static enum rt_error wait_until(struct rt *rt, struct rt_condition *condition,
                                 struct share_wait *wait, rt_time until)
 {
@@ -147,7 +153,7 @@ RT_BLOCKS static void watch_server(struct share_client *client, rt_time since)
     }
     if (client->has_pinged && now - client->pinged_at >= ping_timeout_ns(client)) {
         RT_REACHED("a file server gives no sign of life");
-        client->portal = (client->portal + 1) % client->options->portal_count;
+        client->portal = (client->portal + 1) % portals_in_use(client);
         share_line_end(client->rt, &client->line);
     } else if (!client->has_pinged) {
         client->has_pinged = true;
@@ -273,7 +279,7 @@ static void receive_all(struct rt *rt, void *context)
  * back is found soon. Some allow for the longest round trip that a handshake survives (K3). */
 static rt_time connect_timeout_ns(const struct share_client *client)
 {
-    uint32_t round = 1 + client->timeouts / client->options->portal_count;
+    uint32_t round = 1 + client->timeouts / portals_in_use(client);
     return round % ROUNDS_PER_LONG_WAIT == 0 ? QUIET_NS + PING_NS : CONNECT_NS;
 }
 
@@ -323,6 +329,7 @@ RT_BLOCKS static enum rt_error dial(struct share_client *client, struct share_wa
         err = greet(client, wait, rt_now(rt) - began);
     }
     client->is_greeted = err == RT_OK;
+    client->is_kept |= err == RT_OK && client->portal < client->options->kept_portals;
     if (err != RT_OK) {
         share_line_end(rt, &client->line);
     }
@@ -345,7 +352,7 @@ enum rt_error share_client_connect(struct share_client *client, struct share_wai
         err = dial(client, wait);
         client->is_connecting = false;
         client->retry_at = rt_now(rt) + RETRY_NS;
-        client->portal = (client->portal + (err != RT_OK)) % client->options->portal_count;
+        client->portal = (client->portal + (err != RT_OK)) % portals_in_use(client);
         rt_signal_all(rt, &client->changed);
         err = err == RT_CANCELLED ? err : RT_OK;
     }

@@ -59,6 +59,8 @@ struct share_call {
 struct share_client_options {
     const struct rt_address *portals;
     uint32_t portal_count;
+    /* If not 0, a client that has connected to one of the first so many portals tries no others. */
+    uint32_t kept_portals;
     const char *server, *share; /* The names of the server and of the share. */
     const char *name;           /* This client's unique name. */
     uint16_t mount_port;        /* NFS: the MOUNT port, or 0 for the portal's port. */
@@ -72,6 +74,7 @@ struct share_client {
     struct share_line line;
     uint32_t portal;
     bool is_connecting, is_greeted, is_receiving, has_pinged;
+    bool is_kept; /* It has connected to one of the `kept_portals`. */
     uint32_t callers;
     uint32_t timeouts;   /* The attempts to connect that have timed out in a row. */
     uint64_t connection; /* The number of the current connection, from 1. */
