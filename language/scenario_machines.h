@@ -66,6 +66,7 @@ enum scenario_transport {
 struct scenario_migration_rules {
     const struct yaml_node *source;
     int64_t max_per_pair;
+    int64_t max_outgoing;      /* Derived if left out; 0 means no limit. */
     int64_t max_storage_moves; /* 0: no limit */
     enum { SCENARIO_UNFIT_IS_ERROR, SCENARIO_UNFIT_REFUSES } unfit_target;
     int64_t max_at_once, compress_workers; /* 0 means no limit and no compression, respectively. */

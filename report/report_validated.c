@@ -200,6 +200,31 @@ static void compare_policies(const struct run_result *result, struct report_vali
     }
 }
 
+/* Orders do not share KubeVirt's limit for a cluster, so a run may exceed it. */
+static void compare_with_kubevirt(const struct run_result *result, struct report_validated *out)
+{
+    const struct scenario *scenario = result->scenario;
+    const uint32_t most = migration_policy_named(MIGRATION_KUBEVIRT).cluster_max;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (!began(result, i) || judge_migration(result->judge, i)->round_count == 0 ||
+            scenario->timeline[i].action.migrate.policy.like != SCENARIO_POLICY_KUBEVIRT) {
+            continue;
+        }
+        const sim_time at = judge_migration(result->judge, i)->rounds[0].began;
+        const struct judge_items moves = judge_moves_around(result->judge, at, at);
+        uint32_t count = 0;
+        for (uint32_t n = 0; n < moves.count; n++) {
+            const struct judge_migration *m = judge_migration(result->judge, moves.items[n]);
+            count += m->round_count > 0 && m->rounds[0].began <= at && (!m->ended || m->ended_at > at);
+        }
+        if (count > most) {
+            snprintf(add(out, "parallel moves")->value, REPORT_FIGURE_BYTES,
+                     "more than KubeVirt's %u moves at once", most);
+            return;
+        }
+    }
+}
+
 static bool moves_like_qemu(const struct run_result *result, uint32_t item)
 {
     const struct scenario_item *move = &result->scenario->timeline[item];
@@ -420,6 +445,7 @@ void report_validate(const struct run_result *result, struct report_validated *o
     if (moves == 0) {
         return;
     }
+    compare_with_kubevirt(result, out);
     compare_policies(result, out);
     for (uint32_t i = 0; i < QUANTITIES; i++) {
         bool above = extent.most[i] > ranges[i].most;

@@ -16,7 +16,7 @@ struct report_beyond {
     const char *what;
     char value[REPORT_FIGURE_BYTES], measured[2 * REPORT_FIGURE_BYTES];
 };
-#define REPORT_BEYOND_MAX 17u
+#define REPORT_BEYOND_MAX 18u
 
 struct report_validated {
     enum { REPORT_INSIDE, REPORT_OUTSIDE, REPORT_NOTHING_MOVED } verdict;

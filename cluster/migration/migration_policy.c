@@ -59,6 +59,8 @@ struct migration_policy migration_policy_named(enum migration_policy_name name)
                                 .last_bandwidth = true,
                                 .remedy = MIGRATION_ABORT,
                                 .limit_ns_per_gib = 150 * S,
+                                .outgoing_max = 2,
+                                .cluster_max = 5,
                                 KVM_HOST},
         /* QEMU with auto-converge. Its one thread never reaches Proxmox's limit of 16 GiB/s. */
         [MIGRATION_PROXMOX] = {.pause_threshold_ns = 100 * MS,

@@ -98,6 +98,8 @@ struct migration_policy {
     /* The threshold doubles each time that so many polls have found no progress. This replaces the
      * steps of `ramp`, whose `max_ns` remains the limit. */
     uint32_t doubles_after;
+    /* The product's limits on simultaneous migrations, or 0. The scenario's defaults follow them. */
+    uint32_t outgoing_max, cluster_max;
     bool moves_paused;    /* A VM that an administrator has paused migrates, and arrives paused. */
     uint32_t batch_pages; /* in one message; 0: as many as the protocol allows */
     rt_time page_cost_ns, zero_page_cost_ns; /* processor time of the product's sender */

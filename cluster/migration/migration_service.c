@@ -63,8 +63,14 @@ const char *migration_lack_of_place(const struct migration_service *service, con
 
 bool migration_node_is_full(const struct migration_service *service)
 {
-    uint32_t limit = service->settings.max_at_once;
-    return limit > 0 && migration_pair_active(service, NULL) >= limit;
+    const struct migration_settings *settings = &service->settings;
+    uint32_t outgoing = 0;
+    for (const struct migration_source *s = service->outgoing; s != NULL; s = s->next) {
+        outgoing += s->counted && !s->order.quick;
+    }
+    return (settings->max_at_once > 0 &&
+            migration_pair_active(service, NULL) >= settings->max_at_once) ||
+           (settings->max_outgoing > 0 && outgoing >= settings->max_outgoing);
 }
 
 enum rt_error migration_connect(struct rt *rt, const struct migration_peer *peer,

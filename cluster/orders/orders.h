@@ -51,7 +51,7 @@ struct storage_service;
 struct vms_service;
 
 struct orders_host {
-    uint32_t max_per_pair, max_at_once; /* as in migration_settings */
+    uint32_t max_per_pair, max_at_once, max_outgoing; /* as in migration_settings */
 };
 
 struct orders_vm {

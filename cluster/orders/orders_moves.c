@@ -132,13 +132,14 @@ static bool may_begin(const struct job *job, const struct order_move *move)
     const struct orders_host *source = &settings->hosts[move->source];
     const struct orders_host *target = &settings->hosts[move->target];
     struct {
-        uint32_t all, at_source, at_target, between, on_its_lun;
+        uint32_t all, from_source, at_source, at_target, between, on_its_lun;
     } count = {0};
     for (uint32_t i = 0; i < job->order.move_count; i++) {
         const struct order_move *other = &job->order.moves[i];
         if (other->state == MOVE_UNDER_WAY) {
             bool is_live = !other->is_quick;
             count.all++;
+            count.from_source += is_live && other->source == move->source;
             count.at_source += is_live && touches(other, move->source);
             count.at_target += is_live && touches(other, move->target);
             count.between +=
@@ -152,6 +153,7 @@ static bool may_begin(const struct job *job, const struct order_move *move)
     }
     return has_room && is_below(count.between, source->max_per_pair) &&
            is_below(count.between, target->max_per_pair) &&
+           is_below(count.from_source, source->max_outgoing) &&
            is_below(count.at_source, source->max_at_once) &&
            is_below(count.at_target, target->max_at_once);
 }

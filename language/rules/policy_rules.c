@@ -337,12 +337,53 @@ static void check_quick_vms(const struct scenario *scenario, struct diagnostics 
     }
 }
 
+/* Returns whether the node has a limit on simultaneous migrations that replaces those of a policy. */
+static bool has_own_limit(const struct scenario_node *node)
+{
+    const struct scenario_migration_rules *rules = &node->migration;
+    return rules->max_at_once > 0 || yaml_tree_get(rules->source, "max-at-once") != NULL ||
+           yaml_tree_get(rules->source, "max-per-pair") != NULL ||
+           yaml_tree_get(rules->source, "max-outgoing") != NULL;
+}
+
+/* Decides `max-outgoing`. The limit for a pair of nodes counts both directions, and must not be the lower one. */
+static void decide_outgoing(const struct scenario *scenario, struct scenario_node *node)
+{
+    struct scenario_migration_rules *rules = &node->migration;
+    if (yaml_tree_get(rules->source, "max-outgoing") == NULL) {
+        rules->max_outgoing = has_own_limit(node) ? 0 : preset(scenario->policy.like).outgoing_max;
+    }
+    if (rules->max_outgoing > 0 && rules->max_at_once == 0 &&
+        yaml_tree_get(rules->source, "max-per-pair") == NULL) {
+        rules->max_per_pair = 2 * rules->max_outgoing;
+    }
+}
+
+uint32_t policy_rules_parallel(const struct scenario_policy *policy, const struct scenario_node *node,
+                               bool is_only_source)
+{
+    const struct migration_policy product = preset(policy->like);
+    return has_own_limit(node) ? 0 : is_only_source ? product.outgoing_max : product.cluster_max;
+}
+
+/* Gives a drain or a return without `parallel` the limit of its policy, if that has one. */
+static void decide_parallel(const struct scenario *scenario, struct scenario_item *item)
+{
+    struct scenario_drain *drain = &item->action.drain;
+    if (drain->parallel == QUANTITY_ABSENT && drain->node != SIM_NONE) {
+        uint32_t most = policy_rules_parallel(&drain->policy, &scenario->nodes[drain->node],
+                                              item->kind == SCENARIO_DRAIN);
+        drain->parallel = most > 0 ? (int64_t)most : QUANTITY_ABSENT;
+    }
+}
+
 void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
     check_quick_vms(scenario, diagnostics);
     decide(&scenario->policy, NULL);
     check_policy(&scenario->policy, scenario->policy.source, diagnostics);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
+        decide_outgoing(scenario, &scenario->nodes[i]);
         if (scenario->nodes[i].disk_timeout_ns == QUANTITY_ABSENT) {
             scenario->nodes[i].disk_timeout_ns = preset(scenario->policy.like).disk_timeout_ns;
         }
@@ -363,6 +404,7 @@ void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
             }
         } else if (scenario_action_moves_many(item->kind)) {
             decide(&item->action.drain.policy, &scenario->policy);
+            decide_parallel(scenario, item);
             check_policy(&item->action.drain.policy, item->action.drain.source, diagnostics);
         }
     }

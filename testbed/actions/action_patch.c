@@ -4,6 +4,7 @@
 #include "checks/judge/judge_patch.h"
 #include "checks/judge/values.h"
 #include "language/loader.h"
+#include "language/rules/policy_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_vms.h"
@@ -238,6 +239,8 @@ static void start(struct timeline_item *item)
                                  .leaves_cluster = true,
                                  .how = SHUTDOWN_MIGRATE,
                                  .first_request = order_request(item)};
+    order.parallel =
+        policy_rules_parallel(&world->scenario->policy, &world->scenario->nodes[order.host], false);
     list_vms(world, &order);
     if (order.move_count > ORDER_MOVES_MAX) {
         timeline_end_as(item, OUTCOME_REFUSED,

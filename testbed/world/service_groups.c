@@ -247,8 +247,10 @@ static const struct groups_settings *describe_cluster(struct world *world, uint3
                     .gain_permille = (uint32_t)(balance->gain_ppb / PPB_PER_PERMILLE)},
     };
     for (uint32_t from = 0; from < cluster->nodes.count; from++) {
+        const struct scenario_migration_rules *rules =
+            &scenario->nodes[cluster->nodes.items[from].index].migration;
         out->moves_at_once[from] =
-            (uint32_t)scenario->nodes[cluster->nodes.items[from].index].migration.max_at_once;
+            (uint32_t)(rules->max_at_once > 0 ? rules->max_at_once : rules->max_outgoing);
         out->sites[from] = scenario_site_holding(scenario, cluster->nodes.items[from]);
         out->elsewhere |=
             (uint32_t)scenario_is_elsewhere(scenario, cluster, cluster->nodes.items[from].index)

@@ -115,6 +115,7 @@ static void *start(struct world_machine *machine, const void *settings)
     const struct migration_settings own = {
         .max_per_pair = (uint32_t)rules->max_per_pair,
         .max_at_once = (uint32_t)rules->max_at_once,
+        .max_outgoing = (uint32_t)rules->max_outgoing,
         .transport = transport_of(machine, settings),
         .setup_ns = rules->setup_ns,
         .switch_over_ns = rules->switch_over_ns,

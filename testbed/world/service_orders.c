@@ -31,8 +31,8 @@ static void describe_world(struct world *world, struct node_orders *out)
     SIM_ASSERT(scenario->node_count < HOST_NONE && scenario->vm_count <= UINT16_MAX);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         const struct scenario_migration_rules *rules = &scenario->nodes[i].migration;
-        hosts[i] =
-            (struct orders_host){(uint32_t)rules->max_per_pair, (uint32_t)rules->max_at_once};
+        hosts[i] = (struct orders_host){(uint32_t)rules->max_per_pair, (uint32_t)rules->max_at_once,
+                                        (uint32_t)rules->max_outgoing};
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         vms[i] = (struct orders_vm){scenario->vms[i].name, lun_groups[i]};
