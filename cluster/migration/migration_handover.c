@@ -267,7 +267,7 @@ RT_BLOCKS static void take_back(struct rt *rt, struct migration_source *m)
         migration_source_run_on(m);
     }
     /* GIVEN would have a later boot take the VM back once more, wherever it is by then. */
-    (void)!migration_forget(m->service, m->record, m->id);
+    m->is_taken_back = migration_forget(m->service, m->record, m->id) && m->vm != NULL;
     if (lost != NULL) {
         migration_record_handover(rt, m->order.request, m->id, HANDOVER_LOST_WITH_ITS_HOST);
         migration_source_why(

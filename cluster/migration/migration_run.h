@@ -10,7 +10,7 @@
     REASON(INCOMPATIBLE,                                                                           \
            "refused: the two nodes share none of the networks, or the source has no memory")
 
-/* Other targets for a migration that has failed before it paused its VM. */
+/* Other targets for a migration that has failed, and whose VM runs on at the source. */
 struct migration_fallback {
     /* Fills in the order for the next target, or returns false if there is none. `why` is the REASON
      * of the failure. */

@@ -510,8 +510,8 @@ bool migration_source_fall_back(struct migration_source *m)
     struct migration_waiter *waiter = m->waiter;
     struct migration_order order;
     /* Without an id it has failed at the source, and would do so for any target. */
-    if (waiter == NULL || waiter->fallback == NULL || m->id == 0 || m->paused || m->given ||
-        m->cancel_asked || m->operation.ended != NULL ||
+    if (waiter == NULL || waiter->fallback == NULL || m->id == 0 || m->paused ||
+        (m->given && !m->is_taken_back) || m->cancel_asked || m->operation.ended != NULL ||
         !waiter->fallback->next(waiter->fallback->context, m->why, &order)) {
         return false;
     }

@@ -16,7 +16,7 @@
  *  O5. In a cluster the end is recorded before the entry is removed: at least once.
  *  O6. Any other order about a host is in the store of its node, which fails it after a loss of power. Hosts
  *      outside a cluster know nothing of each other, so such an order names the targets. If a migration
- *      of a drain fails before it has paused its VM, the other allowed hosts are tried in turn.
+ *      of a drain fails and its VM runs on here, the other allowed hosts are tried in turn.
  *  O7. A change of a VM is stored before the write that commits it
  *      (cluster/base/commit_point.h), in the database or else in the node's store. If its node
  *      is lost after that, the VM's next owner reports whether the change has taken effect.
