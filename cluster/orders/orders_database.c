@@ -361,12 +361,41 @@ static bool has_turn(const struct job *job, const struct last_order *last)
     return other == NULL;
 }
 
+/* Returns the entry of an earlier patch that keeps this order from being taken (O8), or NULL. */
+static const struct db_object *rival_patch(const struct job *job, const struct last_order *last)
+{
+    char key[ORDER_KEY_BYTES];
+    return job->order.kind == ORDER_PATCH
+               ? db_get(database_of(job->orders), order_key(last->id, key))
+               : NULL;
+}
+
+/* Returns whether the earlier patch may have ended although this node still has its entry. Its end
+ * is recorded before the entry is removed (O5), and this node's copy of the database may lag. So
+ * the entry counts only after a commit of this node, and only if the patch has a host left. */
+static bool may_rival_have_ended(const struct job *job, const struct last_order *last,
+                                 bool has_caught_up)
+{
+    const struct db_object *object = rival_patch(job, last);
+    if (object == NULL || rt_uptime(job->orders->rt) >= job->deadline) {
+        return false;
+    }
+    struct decoder in = {.bytes = object->bytes, .length = object->length};
+    struct stored_order rival;
+    return !has_caught_up ||
+           (stored_order_decode(&in, &rival) && patch_is_over(job->orders, &rival.patch));
+}
+
+/* Commits a transaction without changes. After true, this node has applied all earlier commits. */
+RT_BLOCKS static bool catch_up(const struct orders *orders, const struct last_order *last)
+{
+    return commit(orders, &(struct db_change){DB_CHECK, last->key, DB_ANY_VERSION, NULL, 0}, 1);
+}
+
 /* Returns why the cluster does not take the order now, or NULL. */
 static const char *refusal(const struct job *job, const struct last_order *last)
 {
-    char key[ORDER_KEY_BYTES];
-    if (job->order.kind == ORDER_PATCH &&
-        db_get(database_of(job->orders), order_key(last->id, key)) != NULL) {
+    if (rival_patch(job, last) != NULL) {
         return REASON(BUSY, "another patch is under way"); /* O8 */
     }
     if (rt_uptime(job->orders->rt) >= job->deadline) { /* O2 */
@@ -382,6 +411,7 @@ bool job_take_in_cluster(struct job *job)
     uint64_t id = job->order.id;
     const struct order_kind *kind = &order_kinds[job->order.kind];
     bool has_proposed = false;
+    bool has_caught_up = false;
     bool is_prepared = kind->prepare == NULL;
     RT_ASSERT(orders->rt, job->order.in_cluster && !job->is_taken);
     while (entry_of(job) == NULL) {
@@ -405,6 +435,11 @@ bool job_take_in_cluster(struct job *job)
             orders_record(orders, ORDERS_ENDS, id, OUTCOME_FAILED,
                           REASON(OVERTAKEN, "a later order came first"));
             return false;
+        } else if (may_rival_have_ended(job, &last, has_caught_up)) {
+            if (has_caught_up) {
+                job_idle(job);
+            }
+            has_caught_up = has_caught_up || catch_up(orders, &last);
         } else if (refusal(job, &last) != NULL) {
             orders_record(orders, ORDERS_DROPPED, id, has_proposed, refusal(job, &last));
             return false;

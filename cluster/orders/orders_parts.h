@@ -218,6 +218,8 @@ RT_BLOCKS void job_prepare_eviction(const struct job *job);
 /* ---- the other files: what the rows of order_kinds name ---- */
 
 RT_BLOCKS void job_patch(struct job *job);
+/* Returns whether the patch begins no further host, so that only its end is left. */
+bool patch_is_over(const struct orders *orders, const struct patch_state *patch);
 RT_BLOCKS void job_follow_change(struct job *job);
 /* Removes the stored changes of a VM that leaves this node. This is a callback for storage_part. */
 RT_BLOCKS enum rt_error orders_part_with_vm(void *context, const char *vm, rt_time deadline);

@@ -266,9 +266,8 @@ RT_BLOCKS static void refilling(struct job *job)
 /* ---- the patch as a whole ---- */
 
 /* Returns why the patch begins no further host, or NULL. */
-static const char *reason_to_stop(const struct job *job)
+static const char *reason_to_stop(const struct orders *orders, const struct patch_state *patch)
 {
-    const struct patch_state *patch = &job->order.patch;
     uint32_t failed = 0;
     for (uint32_t at = 0; at < patch->count; at++) {
         failed += patch->failed >> at & 1U;
@@ -276,8 +275,14 @@ static const char *reason_to_stop(const struct job *job)
     if (failed > patch->failed_max) {
         return REASON(LIMIT, "too many nodes had failed");
     }
-    return rt_wall_clock(job->orders->rt) >= patch->stop_at ? REASON(TIME_LIMIT, "its time was up")
-                                                            : NULL;
+    return rt_wall_clock(orders->rt) >= patch->stop_at ? REASON(TIME_LIMIT, "its time was up")
+                                                       : NULL;
+}
+
+bool patch_is_over(const struct orders *orders, const struct patch_state *patch)
+{
+    return patch->phase == PATCH_BEFORE_DRAIN &&
+           (patch->at == patch->count || reason_to_stop(orders, patch) != NULL);
 }
 
 /* Records every host's result and ends the order. The member that made a step may have been lost
@@ -285,7 +290,7 @@ static const char *reason_to_stop(const struct job *job)
 RT_BLOCKS static void end_patch(struct job *job)
 {
     const struct patch_state *patch = &job->order.patch;
-    const char *failure = patch->at < patch->count ? reason_to_stop(job) : NULL;
+    const char *failure = patch->at < patch->count ? reason_to_stop(job->orders, patch) : NULL;
     for (uint32_t at = 0; at < patch->count; at++) {
         if (at >= patch->at) {
             record_step(job, at, PATCH_SKIPPED, failure);
@@ -331,8 +336,7 @@ void job_patch(struct job *job)
     };
     const struct patch_state *patch = &job->order.patch;
     while (job_read_with_lease(job)) {
-        bool is_over = patch->phase == PATCH_BEFORE_DRAIN &&
-                       (patch->at == patch->count || reason_to_stop(job) != NULL);
+        bool is_over = patch_is_over(job->orders, patch);
         if (is_over && orders_status(job->orders).leads) {
             end_patch(job);
         } else if (is_over || !follow_phase(job)) {

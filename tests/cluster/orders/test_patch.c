@@ -56,6 +56,14 @@ static const struct {
      "it.outcome == succeeded and it.duration > 11s"},
     {"one at a time", "", PATCH("") "  - {at: 8s, patch: c, as: second}\n",
      "it.outcome == succeeded and second.outcome == failed and second.patched == 0"},
+    {"the next may begin as soon as one has ended", "",
+     "  - {at: 5s, patch: {cluster: c, reboot: 10s, nodes: [n1, n2]}, as: first}\n"
+     "  - {when: first.end, patch: {cluster: c, reboot: 10s, nodes: [n3]}, as: it}\n",
+     "first.outcome == succeeded and it.outcome == succeeded and it.patched == 1"},
+    {"also if that has stopped early", "",
+     "  - {at: 5s, patch: {cluster: c, reboot: 10s, stop-after: 5s}, as: first}\n"
+     "  - {when: first.end, patch: {cluster: c, reboot: 10s, nodes: [n2, n3]}, as: it}\n",
+     "first.outcome == failed and it.outcome == succeeded and it.patched == 2"},
     {"it outlives the whole cluster", "",
      PATCH("") "  - {at: 20s, fault: {machine: n*, crash: true, for: 10s}}\n",
      "it.outcome == succeeded and it.patched == 3"},
