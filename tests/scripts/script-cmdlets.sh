@@ -21,6 +21,19 @@ diff <(grep -n '# need$' "$data/Test-Needs.ps1" | cut -d: -f1) \
     <(sed -n 's/.*<error message="Test-Needs.ps1:\([0-9]*\): .*/\1/p' needs.xml | sort -nu) >changes ||
     fail "other lines are needs: $(cat changes)"
 
+expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Defaults.ps1" --reboot-time 10s \
+    --set nodes.dr1.reserve=1GiB
+expect_said 'all steps hold'
+expect_said 'Volume1\Old of -DestinationStoragePath is not simulated'
+! grep -q 'Test-Defaults.ps1:6: the folder' "$scratch/out" || fail 'a folder that holds the disks has a note'
+
+# Without a cluster, a script runs on the node that the file names first.
+# shellcheck disable=SC2016 # PowerShell's variable
+echo '"on $env:COMPUTERNAME"' >where.ps1
+echo '{networks: {lan: 1Gbit/s}, nodes: {main1..main2: {memory: 1GiB, nics: [lan]}, backup: {memory: 1GiB, nics: [lan]}}}' >lone.yaml
+expect_exit 0 "$orrery" script lone.yaml where.ps1
+expect_said 'on main1'
+
 is_long 'the effect of every cmdlet' || exit 0
 expect_exit 0 "$orrery" script "$data/cluster.yaml" "$data/Test-Cmdlets.ps1" --reboot-time 10s
 expect_said 'all steps hold'

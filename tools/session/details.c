@@ -11,6 +11,7 @@
 #include "checks/judge/judge_volumes.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_layout.h"
+#include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
 #include "language/scenario_storage.h"
@@ -316,6 +317,34 @@ static const char *failure_of(const struct session *session, uint32_t item)
     return is_whole ? result.sentence : result_detail(result);
 }
 
+/* Returns the position of the node's entry under `nodes`. The nodes of a range share one entry. */
+static uint32_t position_in_file(const struct scenario *scenario, uint32_t node)
+{
+    uint32_t position = 0;
+    for (const struct yaml_node *entry = yaml_tree_get(scenario->source, "nodes")->first_child;
+         entry != NULL && entry != scenario->nodes[node].source; entry = entry->next) {
+        position++;
+    }
+    return position;
+}
+
+/* Returns the details of a node or a client. */
+static json_t *machine_details(const struct session *session, struct scenario_part part)
+{
+    const struct scenario *scenario = session_scenario(session);
+    struct world_machine *machine = world_machine(session_world(session), part);
+    json_t *details = json_pack("{sosI}", "addresses", addresses_of(session, part), "uptime_ns",
+                                (json_int_t)machine_uptime(machine->machine));
+    if (part.kind == SCENARIO_NODE) {
+        json_object_update_new(
+            details, json_pack("{so*ss*sIsI}", "missed", missed_of(session, part.index),
+                               "migrates_by", migrates_by(machine), "reserve",
+                               (json_int_t)scenario_node_reserve(&scenario->nodes[part.index]),
+                               "position", (json_int_t)position_in_file(scenario, part.index)));
+    }
+    return details;
+}
+
 json_t *details_of(const struct session *session, struct scenario_part part)
 {
     struct world *world = session_world(session);
@@ -323,11 +352,7 @@ json_t *details_of(const struct session *session, struct scenario_part part)
     switch (part.kind) {
     case SCENARIO_NODE:
     case SCENARIO_CLIENT:
-        return json_pack(
-            "{sosIso*ss*}", "addresses", addresses_of(session, part), "uptime_ns",
-            (json_int_t)machine_uptime(world_machine(world, part)->machine), "missed",
-            part.kind == SCENARIO_NODE ? missed_of(session, part.index) : NULL, "migrates_by",
-            part.kind == SCENARIO_NODE ? migrates_by(world_machine(world, part)) : NULL);
+        return machine_details(session, part);
     case SCENARIO_CLUSTER:
         return json_pack("{so}", "given_metrics",
                          given_metrics_of(session_scenario(session), part.index));

@@ -44,7 +44,7 @@ function Update-EachNode([Management.Automation.PSCmdlet] $Cmdlet, [string[]] $K
 .SYNOPSIS
 Drains, reboots and refills each node of a cluster in turn, and waits until that is over.
 .DESCRIPTION
-It gives the cluster a `patch`. Each node is away for the --reboot-time of `orrery script`. A run in
+It gives the cluster a `patch`. After those of -NodeOrder, the nodes with the fewest VMs go first. Each node is away for the --reboot-time of `orrery script`. A run in
 which a node fails, or that runs out of time, is an error. Without -MaxFailedNodes it stops at the first
 node that fails. -PreUpdateScript runs on each node before its drain, and -PostUpdateScript after its refill.
 Options for plug-ins, retries and the kind of reboot change nothing, and a note says so.
@@ -83,7 +83,9 @@ function Invoke-CauRun {
             continue
         }
         $reboot = [long] [Orrery.Session]::RebootTime.TotalMilliseconds
-        $keys = @(($first + $all.Part).Key | Select-Object -Unique)
+        $roles = @(Get-ClusterGroup -Cluster $cluster.Name).Where{ $_.GroupType -eq 'VirtualMachine' }.ForEach{ $_.OwnerNode.Name }
+        $byRoles = @($all | Sort-Object -Stable { @($roles -eq $_.Name).Count })
+        $keys = @(($first + $byRoles.Part).Key | Select-Object -Unique)
         $item = @{
             cluster = $cluster.Part.Key; reboot = "$([Math]::Max($reboot, 1))ms"
             rejoin = "$([Math]::Max($RebootTimeoutMinutes * 60000L - $reboot, 1000))ms"
@@ -104,6 +106,12 @@ function Invoke-CauRun {
             if (-not $isDone -and -not $PSBoundParameters.ContainsKey('MaxFailedNodes')) {
                 [Orrery.Needs]::Assume('Invoke-CauRun -MaxFailedNodes defaults to 0; in Windows about a third of the nodes may fail')
             }
+            if (-not $isDone -and -not $PSBoundParameters.ContainsKey('MaxRetriesPerNode')) {
+                [Orrery.Needs]::Assume('Invoke-CauRun tries each node once; Windows retries a node that fails three times')
+            }
+        }
+        if ($StopAfter -and $isDone -and [Orrery.Session]::Now - $began -gt $StopAfter) {
+            [Orrery.Needs]::Assume('Invoke-CauRun has finished its last node after the time of -StopAfter; Windows cancels the run then')
         }
         if ($WarnAfter -and [Orrery.Session]::Now - $began -gt $WarnAfter) { $PSCmdlet.WriteWarning("The update of $cluster took longer than $WarnAfter.") }
         if ($isDone) {

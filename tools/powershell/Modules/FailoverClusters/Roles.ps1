@@ -38,7 +38,7 @@ function Move-Group([Management.Automation.PSCmdlet] $Cmdlet, [ClusterGroup] $Gr
         return $Group
     }
     if ($Type -eq 'TurnOff') { [Microsoft.HyperV.PowerShell.VirtualMachine]::Of($Group.Part).CheckTurnOff() }
-    $target = if ($isNamed -or $Type -eq 'Quick') { $targets | Sort-Object { $_.Part.Amount('memory.free') } -Descending -Top 1 }
+    $target = if ($isNamed -or $Type -eq 'Quick') { $targets | Sort-Object { $_.Part.FreeMemory } -Descending -Top 1 }
     $order = [Orrery.Order]::new((Get-MoveItem $Group $target $Type))
     if ($order.Complete($Cmdlet, "move $Group", $Wait)) {
         if ($order.HasEnded) { [Orrery.Session]::Sleep([timespan]::FromMilliseconds(100)) } # All nodes learn of the move meanwhile.

@@ -170,6 +170,15 @@ function Get-Place([Management.Automation.PSCmdlet] $Cmdlet, [VirtualMachine] $V
     [Orrery.World]::Volumes.Where{ $_.Key -eq $key }.ForEach{ $_.Key } + $key | Select-Object -First 1
 }
 
+# Prints a note unless the files of a VM will lie in or below the folder that -Parameter names. Their folder is always named like the VM.
+function Test-Folder([VirtualMachine] $VM, [string] $Parameter, [string] $Folder, [switch] $Exactly) {
+    $given = $Folder.Replace([Orrery.Drive]::Root, 'C:').Replace('/', '\').TrimEnd('\')
+    $own = $given -match '^.:\\ClusterStorage\\[^\\]+' ? "$($Matches[0])\$($VM.Part.Key)" : "$($given.Split('\')[0])\Hyper-V\$($VM.Part.Key)"
+    if ($given -and $own -ne $given -and ($Exactly -or -not $own.StartsWith("$given\", 'OrdinalIgnoreCase'))) {
+        [Orrery.Needs]::Assume("the folder $given of -$Parameter is not simulated: the files of a VM lie in a folder with its name")
+    }
+}
+
 <#
 .SYNOPSIS
 Live-migrates a VM to another host, with -IncludeStorage together with its disks.
@@ -192,6 +201,7 @@ function Move-VM {
             $item = @{ vm = $one.Part.Key; to = ([Orrery.World]::Computer($DestinationHost))?.Key ?? $DestinationHost }
             $action = $one.IsClustered -and $one.State -eq 'Off' ? 'fail-over' : 'live-migrate'
             if ($IncludeStorage -or $DestinationStoragePath) { $item.storage = Get-Place $PSCmdlet $one $DestinationStoragePath }
+            Test-Folder $one DestinationStoragePath $DestinationStoragePath
             $order = [Orrery.Order]::new(@{ $action = $item }, $item.ContainsKey('storage'))
             Complete-OrreryOrder $PSCmdlet "move $one" $order $one
             if (-not $AsJob) { [Orrery.Session]::Sleep([timespan]::FromMilliseconds(100)) } # All nodes learn of the move meanwhile.
@@ -204,7 +214,7 @@ function Move-VM {
 .SYNOPSIS
 Moves the disks of a VM to another shared volume while it runs.
 .DESCRIPTION
-Of each path only the volume counts. The VM's other files are always beside its first disk.
+Of each path only the volume counts, and a note says so if the files end up outside the folder. The VM's other files are always beside its first disk.
 #>
 function Move-VMStorage {
     [CmdletBinding(SupportsShouldProcess, DefaultParameterSetName = 'Name')]
@@ -224,6 +234,9 @@ function Move-VMStorage {
             foreach ($other in @($VirtualMachinePath, $SnapshotFilePath, $SmartPagingFilePath).Where{ $_ }) {
                 if ((Get-Place $PSCmdlet $one $other) -ne $beside) { [Orrery.Session]::Lack($PSCmdlet, "files of $one in $other, away from its first disk, are not simulated") }
             }
+            foreach ($parameter in 'DestinationStoragePath', 'VirtualMachinePath', 'SnapshotFilePath', 'SmartPagingFilePath') {
+                Test-Folder $one $parameter $PSBoundParameters[$parameter]
+            }
             foreach ($pair in $Vhds ?? @{ DestinationFilePath = $DestinationStoragePath }) {
                 $item = @{ vm = $one.Part.Key; to = Get-Place $PSCmdlet $one $pair['DestinationFilePath'] }
                 if ($Vhds) {
@@ -233,6 +246,7 @@ function Move-VMStorage {
                         [Orrery.Session]::Fail($PSCmdlet, "'$($pair['SourceFilePath'])' has to keep its name when it moves.", $one)
                         continue
                     }
+                    Test-Folder $one Vhds ($pair['DestinationFilePath'] -replace '[^\\/]*$') -Exactly
                     $item.disk = $drive[0].Number
                 }
                 Complete-OrreryOrder $PSCmdlet "move the disks of $one" ([Orrery.Order]::new(@{ 'move-storage' = $item }, $true)) $one
@@ -316,11 +330,8 @@ function Get-VMHostNumaNode {
     param([Parameter(Position = 0)] [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [Alias('NodeId')] [int] $Id,
         [string[]] $CimSession, [Parameter(Position = 1)] [pscredential[]] $Credential)
     foreach ($node in [Orrery.Given]::Computers($PSCmdlet).Where{ $Id -eq 0 }) {
-        $free = $node.Number('memory')
-        [FindVM]::On($node).ForEach{ $free -= $_.MemoryAssigned }
-        $free = $node.Figure('memory.free') ?? $free
         New-OrreryRecord Microsoft.HyperV.PowerShell.VMHostNumaNode $node.Name ([ordered]@{
-                NodeId = 0; MemoryAvailable = [int] ($free / 1MB); MemoryTotal = [int] ($node.Number('memory') / 1MB); ComputerName = $node.Name
+                NodeId = 0; MemoryAvailable = [int] ($node.FreeMemory / 1MB); MemoryTotal = [int] ($node.Number('memory') / 1MB); ComputerName = $node.Name
             })
     }
 }

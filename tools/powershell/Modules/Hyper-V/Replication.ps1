@@ -76,7 +76,18 @@ function Invoke-Replicate([Management.Automation.PSCmdlet] $Cmdlet, [string] $Do
         if ($server -and -not [Orrery.World]::Computer($server)) { [Orrery.Needs]::Assume("-ReplicaServerName $server is taken for $($vm.OtherHost)") }
         if ($vm.IsThird) { [Orrery.Session]::Lack($Cmdlet, 'orders to an extended replica are not simulated') }
         if ($Do -eq 'reverse' -and -not $vm.IsActive) { [Orrery.Session]::Fail($Cmdlet, "Could not reverse the replication of ${vm}: it has not failed over to $($vm.ComputerName).", $vm); continue }
-        if ($Do -eq 'reverse') { [void] [Replica]::Uncompleted.Remove($vm.Part) }
+        if ($Do -eq 'reverse') {
+            [void] [Replica]::Uncompleted.Remove($vm.Part)
+            if ([Replica]::Marked.Contains($vm.Part)) {
+                # The first copy waits for Start-VMInitialReplication.
+                if (-not (Invoke-OrreryOrder $Cmdlet "reverse the replication of $vm" @{ replicate = $item })) { continue }
+                [void] [Replica]::Marked.Remove($vm.Part)
+                [void] [Replica]::Unseeded.Add($vm.Part)
+                $item = @{ vm = $vm.Part.Key; do = 'pause' }
+            } elseif ([Replica]::WasUnplanned($vm.Part)) {
+                [Orrery.Needs]::Assume('Set-VMReplication -Reverse goes on at once; after an unplanned failover, Windows needs -AsReplica on the former primary first, and Start-VMInitialReplication afterwards')
+            }
+        }
         if ($Do -eq 'resync') {
             # A `resume` follows, because `resync` alone waits for the time window of automatic resynchronisation.
             if ($vm.ReplicationState -notlike '*Resynchroniz*' -and -not (Invoke-OrreryOrder $Cmdlet "resynchronise $vm" @{ replicate = $item })) { continue }
@@ -156,7 +167,7 @@ function Get-VMReplicationServer {
 
 <#
 .SYNOPSIS
-Starts the first copy of a VM whose `first-copy` the scenario has put off.
+Starts a first copy that the scenario has put off, or that follows Set-VMReplication -AsReplica and -Reverse.
 #>
 function Start-VMInitialReplication {
     [CmdletBinding(SupportsShouldProcess, DefaultParameterSetName = 'Name')]
@@ -172,14 +183,33 @@ function Start-VMInitialReplication {
                 [Orrery.Session]::Fail($PSCmdlet, "Could not start the first copy of ${one}: its replication is in the state $($one.ReplicationState).", $one)
                 continue
             }
+            [void] [Replica]::Unseeded.Remove($one.Part)
             Complete-OrreryOrder $PSCmdlet "start the first copy of $one" ([Orrery.Order]::new(@{ replicate = @{ vm = $one.Part.Key; do = 'resume' } })) $one
         }
     }
 }
 
+# Marks the former primary of each of the cmdlet's VMs as a replica. The simulated site yields by itself when it learns of the failover.
+function Set-AsReplica([Management.Automation.PSCmdlet] $Cmdlet, [string] $Primary) {
+    foreach ($vm in (Find-Replicated $Cmdlet | Where-Object { [Orrery.Session]::Should($Cmdlet, $_.Name) })) {
+        if (-not $vm.IsFormerPrimary) { [Orrery.Session]::Lack($Cmdlet, '-AsReplica is only simulated for the former primary after a failover') }
+        $named, $source = ($Primary ? [Orrery.World]::Computer($Primary) : $null), $vm.OtherHost
+        if ($named -and $named -ne $source -and -not ($source.Cluster -and $named.Cluster -eq $source.Cluster)) {
+            [Orrery.Session]::Lack($Cmdlet, "replication from $Primary is not in the scenario")
+        }
+        if ($Primary -and -not $named) { [Orrery.Needs]::Assume("-AllowedPrimaryServer $Primary is taken for $source") }
+        [void] [Replica]::Marked.Add($vm.Part)
+        Complete-OrreryOrder $Cmdlet "mark $vm as a replica" $null ([VMReplication]::new($vm))
+    }
+}
+
 <#
 .SYNOPSIS
-With -Reverse, completes a failover and replicates back. Other settings come from the scenario.
+With -Reverse, completes a failover and replicates back. With -AsReplica, prepares the former primary for that.
+.DESCRIPTION
+After -AsReplica and -Reverse, the first copy waits for Start-VMInitialReplication. Other settings come from the scenario.
+.EXAMPLE
+Set-VMReplication db -AsReplica -ComputerName hv1; Set-VMReplication db -Reverse -ComputerName dr1; Start-VMInitialReplication db -ComputerName dr1
 #>
 function Set-VMReplication {
     [CmdletBinding(SupportsShouldProcess, DefaultParameterSetName = 'Name')]
@@ -189,7 +219,7 @@ function Set-VMReplication {
         [Parameter(Position = 2)] [Alias('ReplicaPort')] [int] $ReplicaServerPort,
         [Parameter(Position = 3)] [Alias('AuthType')] [ValidateSet('Kerberos', 'Certificate')] [string] $AuthenticationType,
         [switch] $Reverse, [Alias('Thumbprint', 'Cert')] [string] $CertificateThumbprint, [bool] $BypassProxyServer,
-        [Alias('AllowedPS')] [Orrery.NotSimulated()] [string] $AllowedPrimaryServer, [Orrery.NotSimulated()] [switch] $AsReplica,
+        [Alias('AllowedPS')] [string] $AllowedPrimaryServer, [switch] $AsReplica,
         [Alias('AutoResync')] [Orrery.NotSimulated()] [bool] $AutoResynchronizeEnabled,
         [Alias('AutoResyncStart')] [Orrery.NotSimulated()] [timespan] $AutoResynchronizeIntervalStart,
         [Alias('AutoResyncEnd')] [Orrery.NotSimulated()] [timespan] $AutoResynchronizeIntervalEnd,
@@ -204,11 +234,12 @@ function Set-VMReplication {
         [ValidateNotNullOrEmpty()] [string[]] $ComputerName, [string[]] $CimSession, [pscredential[]] $Credential)
     process {
         [Orrery.Session]::Refuse($PSCmdlet)
-        if (-not $Reverse) { [Orrery.Session]::Lack($PSCmdlet, 'Set-VMReplication is only simulated with -Reverse') }
+        if ([bool] $Reverse -eq [bool] $AsReplica) { [Orrery.Session]::Lack($PSCmdlet, 'Set-VMReplication is only simulated with either -Reverse or -AsReplica') }
+        if ($AllowedPrimaryServer -and $Reverse) { [Orrery.Session]::Lack($PSCmdlet, '-AllowedPrimaryServer is only simulated with -AsReplica') }
         if ($AuthenticationType -eq 'Certificate' -or $CertificateThumbprint -or $ReplicaServerPort -notin 0, 80) {
             [Orrery.Session]::Lack($PSCmdlet, 'replication is only simulated with Kerberos on port 80')
         }
-        Invoke-Replicate $PSCmdlet reverse
+        if ($AsReplica) { Set-AsReplica $PSCmdlet $AllowedPrimaryServer } else { Invoke-Replicate $PSCmdlet reverse }
     }
 }
 
@@ -297,6 +328,7 @@ function Stop-VMFailover {
         [pscredential[]] $Credential)
     process {
         foreach ($one in (Find-Replicated $PSCmdlet 'PreparedForFailover|FailedOverWaitingCompletion|Tested' | Where-Object { [Orrery.Session]::Should($PSCmdlet, $_.Name) })) {
+            if ([Replica]::Marked.Contains($one.Part)) { [Orrery.Session]::Lack($PSCmdlet, 'cancelling a failover after Set-VMReplication -AsReplica is not simulated') }
             if ([Replica]::Prepared.Remove($one.Part)) { Complete-OrreryOrder $PSCmdlet "stop the failover of $one" $null $one; continue }
             $order = $one.TestCopy ? [Replica]::TestOf($one.Part) : [Orrery.Order]::new(@{ 'fail-over' = @{ vm = $one.Part.Key; how = 'cancel' } })
             [void] [Replica]::Unstarted.Remove($one.Part)

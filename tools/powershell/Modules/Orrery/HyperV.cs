@@ -52,6 +52,10 @@ public static class Replica
     public static readonly HashSet<Part> Prepared = [], Uncompleted = [];
     /// Maps each VM that awaits Start-VM to the script line of its failover. The VM already runs, but shows as off.
     public static readonly Dictionary<Part, string> Unstarted = [];
+    /// The VMs whose former primary the script has marked with -AsReplica, and that have not been reversed since.
+    public static readonly HashSet<Part> Marked = [];
+    /// The VMs that were reversed after that, and await Start-VMInitialReplication. Their replication is paused meanwhile.
+    public static readonly HashSet<Part> Unseeded = [];
     /// The VMs whose test copies await Start-VM.
     public static readonly HashSet<Part> UnstartedTests = [];
 
@@ -60,6 +64,7 @@ public static class Replica
     {
         Unstarted[vm] = Needs.Place();
         Uncompleted.Add(vm);
+        Marked.Remove(vm);
         Strand.Start(World.Local, () =>
         {
             failover.Wait(-1);
@@ -72,6 +77,7 @@ public static class Replica
     /// Returns the site where the VM runs or would start.
     internal static int ActiveSite(Part vm) => vm.Has("replica") ? (int)vm.Details["replica"]["primary"] : 0;
     internal static bool HasFailedOver(Part vm) => vm.Word("replica.state") is "failover-pending" or "failed-over";
+    public static bool WasUnplanned(Part vm) => HasFailedOver(vm) && !(bool)vm.Details["replica"]["planned"];
     /// Returns the site whose mode is Primary. After a failover, that stays the former site until replication is reversed.
     internal static int PrimarySite(Part vm) => HasFailedOver(vm) ? (int)vm.Details["replica"]["former"] : ActiveSite(vm);
 
@@ -241,14 +247,20 @@ public sealed class VirtualMachine(Part part, int site, bool isTest = false) : S
     public Guid? ParentSnapshotId => Snapshots.FirstOrDefault(snapshot => snapshot.Name == ParentSnapshotName)?.Id;
     public Guid? ParentCheckpointId => ParentSnapshotId;
 
+    /// Whether this is the primary that a failover has left behind.
+    [Hidden, JsonIgnore] public bool IsFormerPrimary => part.Has("replica") && !IsActive && site == Replica.PrimarySite(part);
+    bool IsMarked => Replica.Marked.Contains(part) && IsFormerPrimary;
     /// The prefix of the scenario properties that describe replication to this site.
     internal string Leg => IsThird ? "replica.extended." : "replica.";
     public VMReplicationMode ReplicationMode => !part.Has("replica") ? VMReplicationMode.None : isTest ? VMReplicationMode.TestReplica
-        : site == Replica.PrimarySite(part) ? VMReplicationMode.Primary : IsThird ? VMReplicationMode.ExtendedReplica : VMReplicationMode.Replica;
+        : IsMarked ? VMReplicationMode.Replica : site == Replica.PrimarySite(part) ? VMReplicationMode.Primary : IsThird ? VMReplicationMode.ExtendedReplica : VMReplicationMode.Replica;
     public VMReplicationHealthState ReplicationHealth => Enum.Parse<VMReplicationHealthState>(part.Word(Leg + "health") ?? "NotApplicable", true);
     public VMReplicationState ReplicationState => part.Word(Leg + "state") switch
     {
         null => part.Has("replica") ? VMReplicationState.Error : VMReplicationState.Disabled,
+        _ when IsMarked => VMReplicationState.WaitingForInitialReplication,
+        "paused" when Replica.Unseeded.Contains(part) && !IsThird =>
+            IsActive ? VMReplicationState.ReadyForInitialReplication : VMReplicationState.WaitingForInitialReplication,
         "failover-pending" or "failed-over" when !IsActive =>
             (bool)part.Details["replica"]["planned"] && ReplicationMode == VMReplicationMode.Primary ? VMReplicationState.PreparedForFailover : VMReplicationState.Error,
         "failed-over" when Replica.Uncompleted.Contains(part) => VMReplicationState.FailedOverWaitingCompletion,

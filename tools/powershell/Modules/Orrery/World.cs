@@ -45,8 +45,12 @@ public sealed class Part(string kind, JsonNode listed)
         : Session.Span(time) + TimeSpan.FromDays(time == Session.Nanoseconds ? 45 : 0);
     public DateTime BootTime => World.BootTimeOf(this);
     public long Cores => Number(kind == "vms" ? "vcpus" : "cores");
+    /// The memory that a host could still give to VMs. Its `reserve` counts as used.
+    public long FreeMemory => Figure("memory.free")
+        ?? Math.Max(0, Number("memory") - (long)Details["reserve"] - Microsoft.HyperV.PowerShell.FindVM.On(this).Sum(vm => vm.MemoryAssigned));
     /// How many live migrations a host allows at once.
-    public long Migrations => Number("migration.max-at-once") is > 0 and long most ? most : Number("migration.max-per-pair");
+    public long Migrations => Number("migration.max-at-once") is > 0 and long most ? most
+        : Number("migration.max-outgoing", 0) is > 0 and long outgoing ? outgoing : Number("migration.max-per-pair");
     public string MigratesBy => (string)Details["migrates_by"] switch { "smb" => "SMB", "compression" => "Compression", _ => "TCPIP" };
     public Windows Windows => Windows.Of(Text("version") ?? "none");
     public Guid Id => World.IdOf(Key);
@@ -211,9 +215,12 @@ public static class World
     public static void Begin()
     {
         string name = Session.Setting("COMPUTER");
-        Part own = isPlaced ? Named([.. Nodes, .. Clients], name) : Get(Clusters.FirstOrDefault()?.Texts("nodes")[0]) ?? Nodes.FirstOrDefault();
+        Part[] asWritten = isPlaced ? [] : [.. Nodes.OrderBy(node => (long)node.Details["position"])];
+        Part own = isPlaced ? Named([.. Nodes, .. Clients], name) : asWritten.FirstOrDefault(node => node.Cluster != null) ?? asWritten.FirstOrDefault();
         if (own == null)
             Session.Stop(isPlaced ? $"--on: the scenario has no node or client '{name}'" : "the scenario has no node");
+        if (!isPlaced && own != asWritten[0])
+            Needs.Assume($"the script runs on {own}, the first node that is in a cluster; --on names another computer");
         Strand.Begin(own);
         if (Session.Setting("START") == "")
         {

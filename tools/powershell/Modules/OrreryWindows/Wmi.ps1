@@ -3,15 +3,14 @@ using namespace Microsoft.FailoverClusters.PowerShell
 
 function Get-Usage([Orrery.Part] $Computer) {
     $busy = 0.0
-    $assigned = [long] 0
-    foreach ($vm in [Microsoft.HyperV.PowerShell.FindVM]::On($Computer)) { $busy += $vm.BusyCores; $assigned += $vm.MemoryAssigned }
+    foreach ($vm in [Microsoft.HyperV.PowerShell.FindVM]::On($Computer)) { $busy += $vm.BusyCores }
     if ($Computer.Kind -eq 'clients') { return @{ Cores = [Orrery.Record]::Unknown; Load = [Orrery.Record]::Unknown; Memory = $null; Free = $null } }
     if ($Computer.Kind -eq 'vms') {
         $vm = [Microsoft.HyperV.PowerShell.VirtualMachine]::Of($Computer)
         return @{ Cores = $Computer.Cores; Load = 100 * $vm.BusyCores / $Computer.Cores; Memory = $vm.MemoryAssigned; Free = $vm.MemoryDemand ? [Math]::Max(0L, $vm.MemoryAssigned - $vm.MemoryDemand) : $null }
     }
     $memory = $Computer.Number('memory')
-    @{ Cores = $Computer.Cores; Load = [Math]::Min(100.0, 100 * $busy / $Computer.Cores); Memory = $memory; Free = $Computer.Figure('memory.free') ?? $memory - $assigned }
+    @{ Cores = $Computer.Cores; Load = [Math]::Min(100.0, 100 * $busy / $Computer.Cores); Memory = $memory; Free = $Computer.FreeMemory }
 }
 
 function ConvertTo-Unit($Bytes, [long] $Unit) { $null -eq $Bytes ? [Orrery.Record]::Unknown : [long] [Math]::Floor($Bytes / $Unit) }
