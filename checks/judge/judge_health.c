@@ -52,6 +52,7 @@ static void take_runs(void *context, const struct record *record)
 {
     struct judge_vm_health *vm = context;
     vm->runs_since = record->time;
+    vm->hindrance[0] = '\0';
 }
 
 /* Resets the VM's flags for a new instance. Only a new instance shows that the VM is on again,
@@ -171,7 +172,10 @@ static void take_waits(void *context, const struct record *record)
 {
     const struct group_waits_fields *said = record_fields(record);
     const struct judge_health *health = context;
-    health->vms[said->vm].lacked_room |= said->cause == CAUSE_NO_SPACE;
+    struct judge_vm_health *vm = &health->vms[said->vm];
+    vm->lacked_room |= said->cause == CAUSE_NO_SPACE;
+    vm->hindered_at = record->time;
+    snprintf(vm->hindrance, sizeof vm->hindrance, "%s", record->text);
 }
 
 static void take_replica_error(void *context, const struct record *record)

@@ -6,7 +6,8 @@
 #include "checks/judge/judge.h"
 #include "vm/guest/guest_disk.h"
 
-#define JUDGE_NOT_YET (-1) /* The time of an event that has not happened. */
+#define JUDGE_NOT_YET         (-1) /* The time of an event that has not happened. */
+#define JUDGE_HINDRANCE_BYTES 288U
 
 struct judge_vm_health {
     sim_time runs_since;
@@ -16,6 +17,9 @@ struct judge_vm_health {
         ledgers[GUEST_DISK_LOADS_MAX];
     /* The cluster has left the VM off, or marked it failed, since it last ran. */
     bool is_left_off, has_failed;
+    /* Why its cluster could last not start it, and when it said so; empty once it has run. */
+    char hindrance[JUDGE_HINDRANCE_BYTES];
+    sim_time hindered_at;
     bool lacked_room; /* The storage of the VM or of its replica was full at some time. */
     bool is_handled;  /* A user's service has changed the VM's latest instance. */
     /* The longest I/O stall, and whether any I/O failed, since a fault last began or ended. */

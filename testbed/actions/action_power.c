@@ -1,4 +1,5 @@
 /* testbed/actions/action_power.c - `power`: a machine is switched, crashed or stopped. */
+#include "checks/judge/judge_health.h"
 #include "checks/judge/judge_item.h"
 #include "language/loader.h"
 #include "language/scenario_groups.h"
@@ -132,6 +133,20 @@ static void start(struct timeline_item *item)
     SIM_CHECK(world_check(item->timeline->world));
 }
 
+/* Appends why the cluster has not started a VM since the item switched it on, if that is so. */
+static void add_hindrance(struct report_text *text, const struct teller *teller, uint32_t item)
+{
+    const struct scenario_power *power = &teller->scenario->timeline[item].action.power;
+    if (power->verb != SCENARIO_POWER_ON || power->machine.kind != SCENARIO_VM) {
+        return;
+    }
+    const struct judge_vm_health *vm = &judge_health(teller->judge)->vms[power->machine.index];
+    const sim_time ordered_at = judge_action_start(teller->judge, item);
+    if (vm->hindrance[0] != '\0' && vm->hindered_at >= ordered_at && vm->runs_since < ordered_at) {
+        report_add(text, "; it did not start: %s", vm->hindrance);
+    }
+}
+
 static void tell_power(const struct teller *teller, uint32_t item)
 {
     static const char *const verbs[] = {
@@ -168,6 +183,7 @@ static void tell_power(const struct teller *teller, uint32_t item)
         report_add(&text, "; the order took %s",
                    report_time(facts->ended_at - facts->started_at, figure));
     }
+    add_hindrance(&text, teller, item);
     teller_say(teller, &text);
 }
 

@@ -186,3 +186,11 @@ ask run pair.yaml '{at: 10s, fault: {machine: hv1, crash: true, for: 5s}}, {at: 
 says 'ends critical: the sending host has no quorum'
 ask run pair.yaml "$far_is_away, {at: 60s, fault: {machine: array, crash: true}}" --set 'end.at=8min'
 says 'ends critical' && denies 'ends critical: far does not answer'
+
+# ---- a VM that is switched on, and that its cluster cannot start ----
+ask run "$root/scenarios/versions/worlds/office.yaml" '{at: 2s, power: {machine: db, do: power-on}}' --set 'end={at: 20s}' \
+    --set vms.db.running=false --set vms.db.memory=512MiB --set 'vms.big1..big3={cluster: office, memory: 900MiB}'
+says 'db was switched on at [^;]*; it did not start: no node is suitable'
+ask run "$root/scenarios/versions/worlds/office.yaml" '{at: 2s, power: {machine: db, do: power-on}}' --set 'end={at: 20s}' \
+    --set vms.db.running=false
+says 'db was switched on' && denies 'did not start'
