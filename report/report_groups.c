@@ -12,6 +12,7 @@
 #include "report/outage_times.h"
 #include "report/report_private.h"
 #include "report/sections.h"
+#include "rt/reason.h"
 #include "sim/assert.h"
 
 #include <inttypes.h>
@@ -308,9 +309,9 @@ static void tell_incident(const struct teller *teller, const struct incident *in
     if (outage->ended != SIM_NEVER) {
         report_add(&text, "; %s %s on ", many ? "they" : "it", outcome_of(outage));
         add_names(&text, &incident->to, "nodes");
-    } else if (outage->failed) {
+    } else if (outage->failed && outage->wait_cause != CAUSE_DAMAGED) {
         report_add(&text, "; the failover threshold is reached, so the cluster has given up");
-    } else if (outage->left_off) {
+    } else if (outage->left_off && !outage->failed) {
         report_add(&text, "; the cluster leaves %s off", many ? "them" : "it");
     } else if (outage->waited != NULL) {
         const char *why = wait_of(teller->scenario, outage);

@@ -322,7 +322,8 @@ static bool lies_at(const char *file, const char *path)
 }
 
 /* Marks as damaged each VM that depends on the file that an order has deleted or renamed. A parent
- * from a volume's image may have any other file of that volume as its own parent. */
+ * from a volume's image may have any other file of that volume as its own parent. The
+ * scenario does not name the files of snapshots, so there the VM's failed start decides. */
 static void mark_file_users_damaged(struct situation *s, const struct scenario_item *order)
 {
     const struct scenario_part volume = {SCENARIO_VOLUME, item_index(order, "volume")};
@@ -334,7 +335,8 @@ static void mark_file_users_damaged(struct situation *s, const struct scenario_i
         for (uint32_t cursor = 0; (disk = situation_next_disk(s, vm, &cursor)) != NULL;) {
             if (scenario_same_part(disk->on, volume) &&
                 (lies_at(disk->path, path) || lies_at(disk->parent, path) ||
-                 (disk->parent != NULL && config->image != NULL))) {
+                 (disk->parent != NULL && config->image != NULL) ||
+                 s->health->vms[vm].lacked_file)) {
                 s->vms[vm].skip_reason = SKIP_DAMAGED;
             }
         }

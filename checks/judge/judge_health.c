@@ -174,6 +174,7 @@ static void take_waits(void *context, const struct record *record)
     const struct judge_health *health = context;
     struct judge_vm_health *vm = &health->vms[said->vm];
     vm->lacked_room |= said->cause == CAUSE_NO_SPACE;
+    vm->lacked_file |= said->cause == CAUSE_DAMAGED;
     vm->hindered_at = record->time;
     snprintf(vm->hindrance, sizeof vm->hindrance, "%s", record->text);
 }

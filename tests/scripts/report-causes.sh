@@ -194,3 +194,9 @@ says 'db was switched on at [^;]*; it did not start: no node is suitable'
 ask run "$root/scenarios/versions/worlds/office.yaml" '{at: 2s, power: {machine: db, do: power-on}}' --set 'end={at: 20s}' \
     --set vms.db.running=false
 says 'db was switched on' && denies 'did not start'
+
+# ---- a VM that lacks a file has not reached the failover threshold ----
+ask run "$root/scenarios/versions/worlds/office.yaml" '{at: 2s, power: {machine: db, do: power-off}},
+    {at: 5s, delete-file: {volume: office/Volume1, path: db/disk1.vhd}}, {at: 9s, power: {machine: db, do: power-on}}' \
+    --set 'end={at: 20s}' --set clusters.office.version=2022 --set 'vms.db.disks=[{size: 8MiB, place: office/Volume1, as: vhd}]'
+says 'because an administrator ordered it; its disk 1 needs a file' && denies 'threshold is reached'
