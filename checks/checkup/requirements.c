@@ -33,6 +33,7 @@
 #define LONG_GRACE_NS  (90 * SIM_S)
 /* A disk counts as in use if its guest makes a request at least this often. */
 #define REQUEST_GAP_NS   (30 * SIM_S)
+#define SCALED_LOAD_GAPS 2     /* How many gaps between its requests a slowed load is awaited. */
 #define UNPACED_PER_HOUR 36000 /* A lower bound on the request rate of an unpaced load. */
 /* How many storage timeouts and replication intervals a time limit allows for. Higher values make
  * a false alarm less likely, and report a hang later. */
@@ -459,6 +460,21 @@ sim_time requirements_last_disk_answer(const struct situation *s, uint32_t vm, u
     return is_active && judge_disk_is_attached(s->judge, vm, disk) ? answered_at : SIM_NEVER;
 }
 
+/* Returns how long to wait for a disk that is idle only because the scale has slowed its load. */
+static sim_time wait_for_scaled_load(const struct scenario *scenario, const struct scenario_vm *vm,
+                                     uint32_t disk)
+{
+    int64_t per_hour = 0;
+    for (uint32_t i = 0; i < vm->guest.io_count; i++) {
+        if (vm->guest.io[i].disk == disk + 1) {
+            per_hour = max_i64(per_hour, lowest_rate_per_hour(&vm->guest.io[i], false));
+        }
+    }
+    const int64_t least_per_hour = QUANTITY_HOUR_NS / REQUEST_GAP_NS;
+    bool is_slowed = per_hour < least_per_hour && per_hour * scenario->divisor >= least_per_hour;
+    return is_slowed ? SCALED_LOAD_GAPS * (QUANTITY_HOUR_NS / per_hour) : 0;
+}
+
 /* Requires that each disk in use has answered since the last fault or order. */
 static void check_disks(struct requirements *r, uint32_t vm)
 {
@@ -471,7 +487,10 @@ static void check_disks(struct requirements *r, uint32_t vm)
             !judge_disk_is_attached(s->judge, vm, i)) {
             continue;
         }
-        if (answered_at == SIM_NEVER) {
+        if (answered_at == SIM_NEVER &&
+            r->waited_ns < min_i64(r->limit_ns, wait_for_scaled_load(s->scenario, config, i))) {
+            r->pending_count++;
+        } else if (answered_at == SIM_NEVER) {
             r->result->skip_reasons |= 1U << SKIP_IDLE_DISK;
         } else if (!count_if_met(r, answered_at > since)) {
             requirements_note_unmet(r, vm_skip_reason(s, vm), 0, "%s gets no answer from disk %u",
