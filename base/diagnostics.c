@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/arena.h"
+#include "base/follow_on_errors.h"
 #include "base/lookalike.h"
 #include "base/utf8.h"
 #include "sim/assert.h"
@@ -13,6 +14,9 @@
 #define EXCERPT_CHARACTERS 100u
 #define WARNING_MARK       ": warning: "
 #define WORD_CHARACTERS    64u
+#define REPEATS_KEPT       256u /* Further repetitions of one error count as errors of their own. */
+#define REPEATS_SHOWN      8u
+#define RULE_ERRORS_SHOWN  3u /* O3 of follow_on_errors.h */
 
 struct source {
     enum source_kind kind;
@@ -26,12 +30,16 @@ struct source {
 struct problem {
     struct source_place place;
     char *message; /* allocated: many may come and go before the first fifty are known */
-    bool is_warning;
+    bool is_warning, is_unconnected;
     uint32_t first_line; /* of a syntax error: where its cause may start; 0 for other errors */
     uint32_t arrival;
-    const char *about;    /* the first that it was about; NULL: none */
-    uint32_t about_count; /* of how many it was said, */
-    uint32_t about_last;  /* and the number of the last */
+    const char *about;            /* the first that it was about; NULL: none */
+    uint32_t about_count;         /* of how many it was said, */
+    uint32_t about_last;          /* and the number of the last */
+    const char *unknown;          /* the unknown name that it is about, or NULL */
+    const char *rule;             /* the format of its message, if a rule has found it */
+    struct source_place *repeats; /* where it stands again, in order; room for REPEATS_KEPT */
+    uint32_t repeat_count;
 };
 
 struct diagnostics {
@@ -46,6 +54,10 @@ struct diagnostics {
     uint64_t reports;
     const char *about;
     uint32_t about_count;
+    enum error_basis basis;
+    enum error_doubt doubt;
+    const char *unknown; /* of the next error */
+    bool has_held_back;
 };
 
 struct diagnostics *diagnostics_new(void)
@@ -260,6 +272,108 @@ static void problem_insert(struct diagnostics *diagnostics, struct problem probl
     diagnostics->kept = last + 1;
 }
 
+/* ---- errors that repeat or follow (follow_on_errors.h) ---- */
+
+void diagnostics_set_basis(struct diagnostics *diagnostics, enum error_basis basis)
+{
+    diagnostics->basis = basis;
+    diagnostics->doubt = basis == BASIS_TEXT ? DOUBT_NONE : diagnostics->doubt;
+}
+
+void diagnostics_doubt(struct diagnostics *diagnostics, enum error_doubt doubt)
+{
+    if (diagnostics->count > 0 && doubt > diagnostics->doubt) {
+        diagnostics->doubt = doubt;
+    }
+}
+
+void diagnostics_next_is_unknown(struct diagnostics *diagnostics, const char *name, size_t length)
+{
+    while (length > 1 && strchr("0123456789*", name[length - 1]) != NULL &&
+           memchr(name, '/', length) == NULL) {
+        length--;
+    }
+    diagnostics->unknown = arena_copy(&diagnostics->arena, name, length);
+}
+
+static bool may_follow(const struct diagnostics *diagnostics, const struct problem *problem)
+{
+    if (problem->is_unconnected) {
+        return diagnostics->doubt != DOUBT_NONE;
+    }
+    return diagnostics->doubt == DOUBT_NAMES && (problem->unknown != NULL || problem->rule != NULL);
+}
+
+/* Returns whether a new error says the same as an earlier one, but for its place (O1, O2). */
+static bool says_the_same(const struct problem *earlier, const struct problem *problem,
+                          const char *message)
+{
+    return strcmp(earlier->message, message) == 0 ||
+           (earlier->unknown != NULL && problem->unknown != NULL &&
+            strcmp(earlier->unknown, problem->unknown) == 0);
+}
+
+/* Returns the error that a new one repeats, or NULL. */
+static struct problem *find_original(struct diagnostics *diagnostics, const struct problem *problem,
+                                     const char *message)
+{
+    struct problem *last_of_rule = NULL;
+    uint32_t of_rule = 0;
+    if (problem->is_warning || problem->place.line == 0 ||
+        source_get(diagnostics, problem->place.source)->kind != SOURCE_FILE) {
+        return NULL;
+    }
+    for (struct problem *each = diagnostics->problems;
+         each < diagnostics->problems + diagnostics->kept; each++) {
+        if (each->is_warning || each->place.source != problem->place.source ||
+            each->repeat_count == REPEATS_KEPT) {
+            continue;
+        }
+        if (says_the_same(each, problem, message)) {
+            return each;
+        }
+        if (each->rule != NULL && each->rule == problem->rule && problem->unknown == NULL) {
+            last_of_rule = each;
+            of_rule++;
+        }
+    }
+    return of_rule >= RULE_ERRORS_SHOWN ? last_of_rule : NULL;
+}
+
+static void add_repeat(struct diagnostics *diagnostics, struct problem *original,
+                       struct source_place place)
+{
+    uint32_t at = 0;
+    if (original->repeats == NULL) {
+        original->repeats = arena_alloc(&diagnostics->arena, REPEATS_KEPT * sizeof place);
+    }
+    while (at < original->repeat_count && place_compare(original->repeats[at], place) < 0) {
+        at++;
+    }
+    if (place_compare(original->place, place) == 0 ||
+        (at < original->repeat_count && place_compare(original->repeats[at], place) == 0)) {
+        return;
+    }
+    memmove(&original->repeats[at + 1], &original->repeats[at],
+            (original->repeat_count++ - at) * sizeof place);
+    original->repeats[at] = place;
+}
+
+/* Makes a repetition that stands earlier in the file the error that is printed. */
+static void replace_original(struct diagnostics *diagnostics, struct problem *original,
+                             struct problem problem, const char *message)
+{
+    struct problem moved = *original;
+    moved.place = problem.place;
+    add_repeat(diagnostics, &moved, original->place);
+    free(original->message);
+    const struct problem *end = diagnostics->problems + diagnostics->kept--;
+    memmove(original, original + 1, (size_t)(end - original - 1) * sizeof *original);
+    problem_insert(diagnostics, moved, message);
+}
+
+/* ---- adding ---- */
+
 __attribute__((format(printf, 3, 0))) static void problem_add(struct diagnostics *diagnostics,
                                                               struct problem problem,
                                                               const char *format, va_list list)
@@ -268,6 +382,13 @@ __attribute__((format(printf, 3, 0))) static void problem_add(struct diagnostics
     char message[4096];
     vsnprintf(message, sizeof(message), format, list);
     diagnostics->reports += !problem.is_warning;
+    problem.unknown = diagnostics->unknown;
+    problem.rule = diagnostics->basis == BASIS_RULES && !problem.is_warning ? format : NULL;
+    diagnostics->unknown = NULL;
+    if (may_follow(diagnostics, &problem)) {
+        diagnostics->has_held_back = true;
+        return;
+    }
     for (uint32_t i = 0; i < diagnostics->kept; i++) {
         struct problem *other = &diagnostics->problems[i];
         if (place_compare(other->place, problem.place) == 0 &&
@@ -277,6 +398,15 @@ __attribute__((format(printf, 3, 0))) static void problem_add(struct diagnostics
             other->about_last = diagnostics->about_count;
             return;
         }
+    }
+    struct problem *original = find_original(diagnostics, &problem, message);
+    if (original != NULL && place_compare(problem.place, original->place) < 0) {
+        replace_original(diagnostics, original, problem, message);
+        return;
+    }
+    if (original != NULL) {
+        add_repeat(diagnostics, original, problem.place);
+        return;
     }
     problem.arrival = problem.is_warning ? ++diagnostics->warning_count : ++diagnostics->count;
     problem.about = diagnostics->about;
@@ -291,6 +421,16 @@ void diagnostics_error(struct diagnostics *diagnostics, struct source_place plac
     va_list list;
     va_start(list, format);
     problem_add(diagnostics, (struct problem){.place = place}, format, list);
+    va_end(list);
+}
+
+void diagnostics_unconnected(struct diagnostics *diagnostics, struct source_place place,
+                             const char *format, ...)
+{
+    va_list list;
+    va_start(list, format);
+    problem_add(diagnostics, (struct problem){.place = place, .is_unconnected = true}, format,
+                list);
     va_end(list);
 }
 
@@ -409,6 +549,31 @@ static void print_about(const struct diagnostics *diagnostics, const struct prob
     }
 }
 
+static void print_repeats(const struct problem *problem, FILE *out)
+{
+    uint32_t lines[REPEATS_KEPT], count = 0;
+    for (uint32_t i = 0; i < problem->repeat_count; i++) {
+        if (count == 0 || lines[count - 1] != problem->repeats[i].line) {
+            lines[count++] = problem->repeats[i].line;
+        }
+    }
+    if (count == 0) {
+        return;
+    }
+    if (count == 1 && lines[0] == problem->place.line) {
+        fputs("       likewise again in this line\n", out);
+        return;
+    }
+    fprintf(out, "       likewise in line%s", count > 1 ? "s" : "");
+    for (uint32_t i = 0; i < count && i < REPEATS_SHOWN; i++) {
+        fprintf(out, "%s %u", i == 0 ? "" : i + 1 == count ? " and" : ",", (unsigned)lines[i]);
+    }
+    if (count > REPEATS_SHOWN) {
+        fprintf(out, " and %u more", (unsigned)(count - REPEATS_SHOWN));
+    }
+    fputc('\n', out);
+}
+
 static void print_parents(const struct diagnostics *diagnostics, const struct source *source,
                           FILE *out)
 {
@@ -458,12 +623,16 @@ void diagnostics_print(const struct diagnostics *diagnostics, FILE *out)
         if (problem->place.line > 0 && source->kind == SOURCE_FILE) {
             print_excerpt(out, source, problem->place);
         }
+        print_repeats(problem, out);
         print_about(diagnostics, problem, out);
         print_parents(diagnostics, source, out);
     }
     if (diagnostics->count > diagnostics->kept) {
         fprintf(out, "... and %s%u more\n", diagnostics_gave_up(diagnostics) ? "at least " : "",
                 (unsigned)(diagnostics->count - diagnostics->kept));
+    }
+    if (diagnostics->has_held_back) {
+        fputs("... and errors that may only follow from these\n", out);
     }
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/follow_on_errors.h"
 #include "language/yaml/name_range.h"
 #include "sim/assert.h"
 
@@ -160,6 +161,15 @@ static bool is_link_of_vm(const struct scenario *scenario, const char *text)
     return entry != NULL && entry->part.kind == SCENARIO_VM;
 }
 
+void part_names_next_is_unknown(const struct scenario *scenario, const char *name,
+                                struct diagnostics *diagnostics)
+{
+    char owner[NAME_BYTES_MAX + 1];
+    snprintf(owner, sizeof owner, "%.*s", (int)strcspn(name, "/"), name);
+    diagnostics_next_is_unknown(diagnostics, name,
+                                strlen(part_names_find(scenario, owner) != NULL ? name : owner));
+}
+
 bool part_names_resolve(const struct scenario *scenario, const struct schema_key *key,
                         const char *text, struct source_place place,
                         struct diagnostics *diagnostics, struct scenario_part *out)
@@ -207,6 +217,7 @@ bool part_names_resolve(const struct scenario *scenario, const struct schema_key
         2 * DIAGNOSTICS_KEPT) { /* nobody would read the rest, and looking takes time */
         part_names_offer(scenario, key->parts, key->actions, &nearest);
     }
+    part_names_next_is_unknown(scenario, text, diagnostics);
     diagnostics_error(diagnostics, place, "nothing is named %s; expected %s%s", quoted, expected,
                       nearest_word_hint(&nearest, hint));
     return false;
@@ -290,6 +301,7 @@ void part_names_add_to_list(struct scenario *scenario, const struct schema_key *
                      : 0;
     }
     if (count == 0) {
+        part_names_next_is_unknown(scenario, text, diagnostics);
         report_no_fit(key, text, place, diagnostics);
         return;
     }

@@ -35,4 +35,9 @@ void part_names_offer(const struct scenario *scenario, uint32_t parts,
 void part_names_offer_globs(const struct scenario *scenario, struct arena *arena,
                             struct nearest_word *nearest);
 
+/* Says that the next error is about this unknown name, or about its owner if that is unknown too, as
+ * `nas` may be in `nas/vms` (base/follow_on_errors.h). */
+void part_names_next_is_unknown(const struct scenario *scenario, const char *name,
+                                struct diagnostics *diagnostics);
+
 #endif

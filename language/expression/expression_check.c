@@ -133,6 +133,7 @@ static void report_unknown_part(const struct checker *checker, const struct expr
         snprintf(hint, sizeof hint, "; to name a timeline item, add 'as: %.40s' to it",
                  reference->part_text);
     }
+    part_names_next_is_unknown(checker->scenario, reference->part_text, checker->diagnostics);
     CHECK_ERROR(checker, node, "nothing is named %s%s",
                 diagnostics_quote(reference->part_text, quoted), hint);
 }

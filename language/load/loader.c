@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/follow_on_errors.h"
 #include "language/expression/expression.h"
 #include "language/load/loader_private.h"
 #include "language/part_names.h"
@@ -459,7 +460,8 @@ static void fill_map(struct loader *loader, const struct schema_map *map,
     }
     *(const struct yaml_node **)out = empty ? NULL : node;
     if (!empty && !shorthand && !diagnostics_gave_up(loader->diagnostics)) {
-        loader_check_keys(loader, map, node);
+        node = loader_check_keys(loader, map, node);
+        *(const struct yaml_node **)out = node;
     }
     uint32_t groups_given = 0;
     const uint64_t written = key_bits_of(node);
@@ -479,6 +481,10 @@ static void fill_map(struct loader *loader, const struct schema_map *map,
         bool second = value != NULL && exclusive && (groups_given & group) != 0;
         groups_given |= value != NULL ? group : 0;
         /* Alternatives may share their memory; that there are two of them, check_group says. */
+        if (map == &schema_scenario) {
+            loader->is_in_hardware = key->type == SCHEMA_PARTS && key->parts != UINT32_C(1)
+                                                                                    << SCENARIO_VM;
+        }
         if (!key->next && !second) {
             fill_key(loader, map, key, node, value, out);
         }
@@ -497,6 +503,7 @@ bool loader_load(struct scenario *scenario, const struct yaml_node *root,
     loader.last_reference = &loader.references;
     loader.last_condition = &loader.conditions;
     uint64_t errors_before = diagnostics_reports(diagnostics);
+    diagnostics_set_basis(diagnostics, BASIS_TEXT);
     fill_map(&loader, &schema_scenario, root, scenario);
     if (!diagnostics_gave_up(diagnostics)) {
         timeline_expand(scenario, diagnostics);

@@ -1,5 +1,8 @@
 #include "language/load/loader_private.h"
 
+#include "base/follow_on_errors.h"
+#include "language/schema_maps.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -227,9 +230,67 @@ void loader_report_missing(struct loader *loader, const struct schema_map *map,
     }
 }
 
-void loader_check_keys(struct loader *loader, const struct schema_map *map,
-                       const struct yaml_node *node)
+/* Returns the key that an unknown one is a misspelling of, or NULL. The map must lack that key, and
+ * the value must be of its kind. */
+static const struct schema_key *meant_key(const struct schema_map *map,
+                                          const struct yaml_node *node,
+                                          const struct yaml_node *child)
 {
+    struct nearest_word nearest;
+    nearest_word_init(&nearest, child->key);
+    for (uint32_t i = 0; i < schema_key_count(map); i++) {
+        nearest_word_offer(&nearest, schema_key_at(map, i)->name);
+    }
+    const struct schema_key *key = nearest.best != NULL ? schema_key_find(map, nearest.best) : NULL;
+    if (key == NULL || key->next || key->group != 0 || yaml_tree_get(node, key->name) != NULL) {
+        return NULL;
+    }
+    const bool is_list = key->type == SCHEMA_INDEX_LIST || key->type == SCHEMA_MAP_LIST;
+    const bool fits = is_list ? child->kind == YAML_NODE_SEQUENCE
+                      : key->type == SCHEMA_PARTS || key->type == SCHEMA_MAP
+                          ? child->kind == YAML_NODE_MAPPING
+                          : key->type == SCHEMA_PART_LIST && child->kind != YAML_NODE_MAPPING;
+    return fits ? key : NULL;
+}
+
+/* Returns a copy of a map in which the key `old` is replaced. */
+static const struct yaml_node *with_key(struct arena *arena, const struct yaml_node *node,
+                                        const char *old, const char *key)
+{
+    struct yaml_node *copy = arena_alloc(arena, sizeof *copy), **link = &copy->first_child;
+    *copy = *node;
+    for (const struct yaml_node *each = node->first_child; each != NULL; each = each->next) {
+        copy->last_child = *link = arena_alloc(arena, sizeof **link);
+        **link = *each;
+        (*link)->key = each->key == old ? key : each->key;
+        link = &(*link)->next;
+    }
+    return copy;
+}
+
+/* Keeps an unknown key from causing more errors. What has parts or names in it is read as the key
+ * that was meant; otherwise the errors that may follow are held back. */
+static const struct yaml_node *recover(struct loader *loader, const struct schema_map *map,
+                                       const struct yaml_node *node, const struct yaml_node *child)
+{
+    if (node->child_count > schema_key_count(map) + DIAGNOSTICS_KEPT) {
+        return node; /* not a slip, and copies would take quadratic time */
+    }
+    const struct schema_key *key = meant_key(map, node, child);
+    if (key != NULL) {
+        return with_key(&loader->scenario->arena, node, child->key, key->name);
+    }
+    if (child->kind != YAML_NODE_SCALAR && (map == &schema_scenario || loader->is_in_hardware)) {
+        diagnostics_doubt(loader->diagnostics,
+                          child->kind == YAML_NODE_MAPPING ? DOUBT_NAMES : DOUBT_CONNECTIONS);
+    }
+    return node;
+}
+
+const struct yaml_node *loader_check_keys(struct loader *loader, const struct schema_map *map,
+                                          const struct yaml_node *node)
+{
+    const struct yaml_node *meant = node;
     bool has_companions = false;
     for (const struct yaml_node *child = node->first_child; child != NULL; child = child->next) {
         const struct schema_key *key = schema_key_find(map, child->key);
@@ -237,11 +298,13 @@ void loader_check_keys(struct loader *loader, const struct schema_map *map,
         if ((key == NULL || key->next) && !child->key_refused &&
             !report_misplaced_key(loader, map, node, child)) {
             report_unknown_key(loader, map, child);
+            meant = recover(loader, map, meant, child);
         }
     }
     if (has_companions) {
-        check_companions(loader, map, node);
+        check_companions(loader, map, meant);
     }
+    return meant;
 }
 
 void loader_report_no_map(struct loader *loader, const struct schema_map *map,

@@ -1,5 +1,6 @@
 #include "language/load/loader_private.h"
 
+#include "base/follow_on_errors.h"
 #include "language/part_names.h"
 #include "language/rules/fabric_rules.h"
 #include "language/scenario_clusters.h"
@@ -21,14 +22,20 @@ static void resolve(struct loader *loader, bool links)
                         UINT32_C(1) << SCENARIO_SHARE;
         bool to_link = (reference->key->parts & made) != 0;
         struct scenario_part part;
-        if (to_link == links && reference->parts != NULL) {
-            part_names_add_to_list(loader->scenario, reference->key, reference->text,
-                                   reference->place, loader->diagnostics, reference->parts);
+        const uint64_t reports = diagnostics_reports(loader->diagnostics);
+        if (to_link != links) {
             continue;
         }
-        if (to_link != links ||
+        if (reference->parts != NULL) {
+            part_names_add_to_list(loader->scenario, reference->key, reference->text,
+                                   reference->place, loader->diagnostics, reference->parts);
+        }
+        if (reference->parts != NULL ||
             !part_names_resolve(loader->scenario, reference->key, reference->text, reference->place,
                                 loader->diagnostics, &part)) {
+            if (reference->is_of_hardware && diagnostics_reports(loader->diagnostics) > reports) {
+                diagnostics_doubt(loader->diagnostics, DOUBT_CONNECTIONS);
+            }
             continue;
         }
         fabric_rules_check_name(loader->scenario, reference->key, part, reference->place,

@@ -22,6 +22,7 @@ struct loader_reference {
     struct scenario_indices
         *list; /* the list of which `index` is an element, to find a name that stands in it twice */
     struct scenario_parts *parts; /* a list that what it names is appended to, or this */
+    bool is_of_hardware;          /* see struct loader */
     struct loader_reference *next;
 };
 
@@ -47,6 +48,8 @@ struct loader {
     struct loader_condition *conditions, **last_condition;
     uint32_t values;
     struct loader_turn turn;
+    /* It is reading parts that others depend on: networks, machines, storage, clusters or sites. */
+    bool is_in_hardware;
 };
 
 /* An error of the text, not of one name of a range: said for the first name only. */
@@ -59,9 +62,10 @@ struct loader {
 
 /* ---- loader_keys.c ------------------------------------------------------------------------------------------------- */
 
-/* Keys that the map does not know, and those that stand without the one they need. */
-void loader_check_keys(struct loader *loader, const struct schema_map *map,
-                       const struct yaml_node *node);
+/* Reports keys that the map does not know, and those that stand without the one they need. Returns
+ * the node to read: a copy with the keys that were meant, if any is misspelt. */
+const struct yaml_node *loader_check_keys(struct loader *loader, const struct schema_map *map,
+                                          const struct yaml_node *node);
 /* Which keys of a group are there: none or too many is an error; the one goes to the group's member. */
 void loader_check_group(struct loader *loader, const struct schema_map *map, uint32_t group_number,
                         const struct yaml_node *node, void *out);

@@ -177,6 +177,7 @@ struct loader_reference *loader_add_reference(struct loader *loader, const struc
     reference->key = key;
     reference->text = text;
     reference->place = node->place;
+    reference->is_of_hardware = loader->is_in_hardware;
     *loader->last_reference = reference;
     loader->last_reference = &reference->next;
     return reference;

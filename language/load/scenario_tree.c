@@ -1,4 +1,5 @@
 #include "language/load/scenario_tree.h"
+#include "base/follow_on_errors.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -135,8 +136,10 @@ struct scenario *scenario_tree_load_edited(const struct scenario_tree *tree, uin
         scale_make_room(scenario, edit->full);
     }
     if (!diagnostics_gave_up(diagnostics)) {
+        diagnostics_set_basis(diagnostics, BASIS_RULES);
         scenario_rules_apply(scenario, tree->ignore_files, diagnostics);
     }
+    diagnostics_set_basis(diagnostics, BASIS_TEXT);
     if (tree->files != NULL && diagnostics_reports(diagnostics) == errors_before) {
         replay_files_check(tree->files, scenario, diagnostics);
         vm_folders_check(tree->files, scenario, diagnostics);

@@ -1,6 +1,7 @@
 /* language/rules/cluster_networks.c - roles, metrics and the order of migration of a cluster's networks. */
 #include "language/rules/cluster_networks.h"
 
+#include "base/follow_on_errors.h"
 #include "cluster/members/members.h"
 #include "language/loader.h"
 #include "language/part_names.h"
@@ -63,8 +64,8 @@ static void list_networks(struct scenario *scenario, struct scenario_cluster *cl
             continue;
         }
         if (members_on(scenario, cluster, part.index) == 0) {
-            diagnostics_error(diagnostics, place, "no node of '%s' has a NIC on '%s'",
-                              cluster->name, named->given);
+            diagnostics_unconnected(diagnostics, place, "no node of '%s' has a NIC on '%s'",
+                                    cluster->name, named->given);
         }
         all[part.index] = *named;
     }
@@ -382,18 +383,19 @@ static void check_migration_networks(const struct scenario *scenario,
     for (uint32_t i = 0; i < listed->count; i++) {
         const struct scenario_cluster_network *use = use_of(cluster, listed->items[i]);
         if (use == NULL || !is_used(use)) {
-            diagnostics_error(diagnostics, place,
-                              use == NULL ? "no node of '%s' has a NIC on '%s'"
-                                          : "'%s' does not migrate over '%s', whose role is `none`",
-                              cluster->name, scenario->networks[listed->items[i]].name);
+            diagnostics_unconnected(diagnostics, place,
+                                    use == NULL
+                                        ? "no node of '%s' has a NIC on '%s'"
+                                        : "'%s' does not migrate over '%s', whose role is `none`",
+                                    cluster->name, scenario->networks[listed->items[i]].name);
             return;
         }
     }
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         const struct scenario_indices *nics = scenario_part_nics(scenario, cluster->nodes.items[i]);
         if (nics_are_known(nics) && scenario_meeting(scenario, nics, listed) == SIM_NONE) {
-            diagnostics_error(diagnostics, place, "'%s' reaches none of these networks",
-                              scenario_part_name(scenario, cluster->nodes.items[i]));
+            diagnostics_unconnected(diagnostics, place, "'%s' reaches none of these networks",
+                                    scenario_part_name(scenario, cluster->nodes.items[i]));
         }
     }
 }
@@ -406,13 +408,14 @@ void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster 
     decide_roles(scenario, cluster);
     const uint32_t used = number_networks(scenario, cluster);
     if (cluster->nodes.count > 1 && !has_common_network(scenario, cluster)) {
-        diagnostics_error(diagnostics, loader_place(cluster->source, "nodes"),
-                          "the nodes of '%s' have no common network for heartbeats; give each a "
-                          "NIC on one network whose role is not `none`%s",
-                          cluster->name,
-                          scenario->line_count + scenario->site_count > 0
-                              ? ", or join their networks with `lines`"
-                              : "");
+        diagnostics_unconnected(
+            diagnostics, loader_place(cluster->source, "nodes"),
+            "the nodes of '%s' have no common network for heartbeats; give each a "
+            "NIC on one network whose role is not `none`%s",
+            cluster->name,
+            scenario->line_count + scenario->site_count > 0
+                ? ", or join their networks with `lines`"
+                : "");
     }
     if (used > MEMBERS_NETWORKS_MAX) {
         diagnostics_error(diagnostics, loader_place(cluster->source, "networks"),

@@ -1,5 +1,6 @@
 /* language/rules/cluster_rules.c - checks that the members, networks, witness, VMs and
  * LUNs of clusters fit together. */
+#include "base/follow_on_errors.h"
 #include "language/scenario_clusters.h"
 
 #include <string.h>
@@ -101,7 +102,7 @@ static void decide_witness(const struct scenario *scenario, struct scenario_clus
     }
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         if (!reaches_witness(scenario, cluster, cluster->nodes.items[i])) {
-            diagnostics_error(
+            diagnostics_unconnected(
                 diagnostics, place,
                 "'%s' does not reach the witness '%s'; every node of the cluster has to",
                 scenario_part_name(scenario, cluster->nodes.items[i]), cluster->witness_name);
@@ -221,10 +222,10 @@ static void deal_vms(struct scenario *scenario, struct diagnostics *diagnostics)
             vm->node = choose_node(scenario, vm, &dealing);
             count_vm(scenario, vm, &dealing);
         } else if (scenario->nodes[vm->node].cluster != vm->cluster) {
-            diagnostics_error(diagnostics, loader_place(vm->source, "node"),
-                              "'%s' starts on '%s', which is not a node of its cluster '%s'",
-                              vm->name, scenario->nodes[vm->node].name,
-                              scenario->clusters[vm->cluster].name);
+            diagnostics_unconnected(diagnostics, loader_place(vm->source, "node"),
+                                    "'%s' starts on '%s', which is not a node of its cluster '%s'",
+                                    vm->name, scenario->nodes[vm->node].name,
+                                    scenario->clusters[vm->cluster].name);
         }
     }
 }
@@ -286,9 +287,9 @@ static void check_volumes(const struct scenario *scenario, const struct scenario
         const struct scenario_volume *volume = &cluster->volumes[i];
         if (volume->coordinator != SIM_NONE &&
             scenario_member_of(cluster, volume->coordinator) == SIM_NONE) {
-            diagnostics_error(diagnostics, loader_place(volume->source, "coordinator"),
-                              "'%s' is not a node of '%s'",
-                              scenario->nodes[volume->coordinator].name, cluster->name);
+            diagnostics_unconnected(diagnostics, loader_place(volume->source, "coordinator"),
+                                    "'%s' is not a node of '%s'",
+                                    scenario->nodes[volume->coordinator].name, cluster->name);
         }
     }
 }

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/follow_on_errors.h"
 #include "language/loader.h"
 #include "language/rules/fault_targets.h"
 #include "language/rules/image_rules.h"
@@ -252,11 +253,11 @@ static void check_connection(const struct scenario *scenario, const struct scena
     bool same = connection->from.kind == connection->to.kind &&
                 connection->from.index == connection->to.index;
     if (same || !can_meet(scenario, connection->from, connection->to)) {
-        diagnostics_error(diagnostics, loader_place(connection->source, "to"),
-                          same ? "both ends are '%s'" : "'%s' and '%s' %s",
-                          scenario_part_name(scenario, connection->from),
-                          scenario_part_name(scenario, connection->to),
-                          scenario_apart_words(scenario));
+        diagnostics_unconnected(diagnostics, loader_place(connection->source, "to"),
+                                same ? "both ends are '%s'" : "'%s' and '%s' %s",
+                                scenario_part_name(scenario, connection->from),
+                                scenario_part_name(scenario, connection->to),
+                                scenario_apart_words(scenario));
     }
 }
 

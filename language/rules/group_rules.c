@@ -1,4 +1,5 @@
 /* language/rules/group_rules.c - checks owners, start order and bundles of clustered VMs. */
+#include "base/follow_on_errors.h"
 #include "language/loader.h"
 #include "language/rules/pc_rules.h"
 #include "language/rules/storage_rules.h"
@@ -81,8 +82,8 @@ static void check_owners(const struct scenario *scenario, const struct scenario_
         }
         const struct scenario_node *node = &scenario->nodes[owners->items[i]];
         if (node->cluster != vm->cluster) {
-            diagnostics_error(diagnostics, place, "'%s' is not a node of the cluster '%s'",
-                              node->name, scenario->clusters[vm->cluster].name);
+            diagnostics_unconnected(diagnostics, place, "'%s' is not a node of the cluster '%s'",
+                                    node->name, scenario->clusters[vm->cluster].name);
         } else if (position_in(owners, owners->items[i]) < i) {
             diagnostics_error(diagnostics, place, "'%s' is listed twice", node->name);
         } else if (!is_possible(vm, owners->items[i])) {
@@ -101,9 +102,9 @@ static void check_vm(const struct scenario *scenario, const struct scenario_vm *
     check_owners(scenario, vm, "possible-owners", &own->possible, diagnostics);
     check_owners(scenario, vm, "preferred-owners", &own->preferred, diagnostics);
     if (vm->node != SIM_NONE && !is_possible(vm, vm->node)) {
-        diagnostics_error(diagnostics, loader_place(own->source, "possible-owners"),
-                          "'%s' starts on '%s', which is not one of its possible owners", vm->name,
-                          scenario->nodes[vm->node].name);
+        diagnostics_unconnected(diagnostics, loader_place(own->source, "possible-owners"),
+                                "'%s' starts on '%s', which is not one of its possible owners",
+                                vm->name, scenario->nodes[vm->node].name);
     }
     if (own->failback_ns != QUANTITY_ABSENT && own->preferred.count == 0) {
         diagnostics_error(diagnostics, loader_place(own->source, "failback"),

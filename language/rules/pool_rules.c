@@ -1,6 +1,7 @@
 /* language/rules/pool_rules.c - checks pools and mirrors, and lays them out. */
 #include "language/rules/pool_rules.h"
 
+#include "base/follow_on_errors.h"
 #include "base/report_text.h"
 #include "cluster/members/members.h"
 #include "cluster/pool/pool_layout.h"
@@ -106,10 +107,11 @@ static uint32_t take_drives(const struct scenario *scenario, const struct scenar
         struct scenario_disk *disk = scenario->disks[pool->disks.items[i].index];
         uint32_t member = member_with(cluster, disk);
         if (member == SIM_NONE) {
-            diagnostics_error(diagnostics, place,
-                              "disks: '%s' is in no node of '%s'; a drive belongs to one pool, "
-                              "that of its node's cluster",
-                              disk->name, cluster->name);
+            diagnostics_unconnected(
+                diagnostics, place,
+                "disks: '%s' is in no node of '%s'; a drive belongs to one pool, "
+                "that of its node's cluster",
+                disk->name, cluster->name);
             break;
         }
         if (disk->space_bytes != QUANTITY_ABSENT && disk->space_bytes < disk->size_bytes) {
@@ -144,7 +146,7 @@ static void check_mirror(const struct scenario_cluster *cluster, struct scenario
                           "mirror: '%s' has no `pool`; give it one, as in {disks: node*/disk*}",
                           cluster->name);
     } else if (volume->copies > nodes) {
-        diagnostics_error(
+        diagnostics_unconnected(
             diagnostics, place,
             "mirror: %d copies need as many nodes with drives in the pool, and '%s' has %u",
             (int)volume->copies, cluster->name, nodes);

@@ -1,4 +1,5 @@
 /* language/rules/quorum_rules.c - the length of a cluster's leases, and checks of its votes. */
+#include "base/follow_on_errors.h"
 #include "language/scenario_clusters.h"
 
 #include "base/min_max.h"
@@ -50,9 +51,9 @@ static void check_preferred_site(const struct scenario *scenario,
         }
     }
     if (cluster->nodes.count > 0) {
-        diagnostics_error(diagnostics, loader_place(cluster->source, "preferred-site"),
-                          "no node of '%s' is at the site '%s'", cluster->name,
-                          scenario->sites[cluster->preferred_site].name);
+        diagnostics_unconnected(diagnostics, loader_place(cluster->source, "preferred-site"),
+                                "no node of '%s' is at the site '%s'", cluster->name,
+                                scenario->sites[cluster->preferred_site].name);
     }
 }
 

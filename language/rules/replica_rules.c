@@ -2,6 +2,7 @@
  * express. */
 #include "language/rules/replica_rules.h"
 
+#include "base/follow_on_errors.h"
 #include "cluster/replica/replica.h"
 #include "language/loader.h"
 #include "language/part_names.h"
@@ -127,7 +128,8 @@ static void move_nics(struct scenario *scenario, struct scenario_vm *vm,
         const struct scenario_nic_move *move = &site->nics[i];
         struct scenario_part from = scenario_find(scenario, move->given);
         if (from.kind != SCENARIO_NETWORK || !nics_include(&vm->nics, from.index)) {
-            COMPLAIN(move->source, "network", "'%s' has no NIC on '%s'", vm->name, move->given);
+            diagnostics_unconnected(diagnostics, loader_place(move->source, "network"),
+                                    "'%s' has no NIC on '%s'", vm->name, move->given);
             continue;
         }
         for (uint32_t n = 0; n < vm->nics.count; n++) {
@@ -402,20 +404,22 @@ static void check_networks(const struct scenario *scenario, uint32_t site_vm,
     const struct scenario_node *node = &scenario->nodes[standby->node];
     uint32_t sender = scenario_site_vm(scenario, replica->site_vms[replica->site - 1])->node;
     if (replica_network(scenario, site_vm, sender, standby->node) == SIM_NONE) {
-        COMPLAIN(site->source, site->over != SIM_NONE ? "over" : "to", "'%s' and '%s' %s",
-                 scenario->nodes[sender].name, node->name,
-                 site->over != SIM_NONE ? "are not both on this network"
-                                        : scenario_apart_words(scenario));
+        diagnostics_unconnected(diagnostics,
+                                loader_place(site->source, site->over != SIM_NONE ? "over" : "to"),
+                                "'%s' and '%s' %s", scenario->nodes[sender].name, node->name,
+                                site->over != SIM_NONE ? "are not both on this network"
+                                                       : scenario_apart_words(scenario));
     }
     for (uint32_t i = 0; i < standby->nics.count; i++) {
         uint32_t network = standby->nics.items[i],
                  first = scenario->vms[replica->site_vms[0]].nics.items[i];
         if (network != SIM_NONE && first != SIM_NONE && !nics_include(&node->nics, network)) {
-            COMPLAIN(site->source, "nics",
-                     "'%s' has no NIC on '%s', which '%s' would need there; name one of its "
-                     "networks with `nics: {%s: NETWORK}`",
-                     node->name, scenario->networks[network].name, standby->name,
-                     scenario->networks[first].name);
+            diagnostics_unconnected(
+                diagnostics, loader_place(site->source, "nics"),
+                "'%s' has no NIC on '%s', which '%s' would need there; name one of its "
+                "networks with `nics: {%s: NETWORK}`",
+                node->name, scenario->networks[network].name, standby->name,
+                scenario->networks[first].name);
         }
     }
     if (site->test_network == SIM_NONE) {
@@ -433,7 +437,8 @@ static void check_networks(const struct scenario *scenario, uint32_t site_vm,
                  "'%s' itself uses '%s'; a test copy needs a network of its own", standby->name,
                  name);
     } else if (!nics_include(&node->nics, site->test_network)) {
-        COMPLAIN(site->source, "test-network", "'%s' has no NIC on '%s'", node->name, name);
+        diagnostics_unconnected(diagnostics, loader_place(site->source, "test-network"),
+                                "'%s' has no NIC on '%s'", node->name, name);
     }
 }
 

@@ -7,6 +7,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "base/follow_on_errors.h"
 #include "base/text_file.h"
 #include "language/action.h"
 #include "language/cpu_table.h"
@@ -418,9 +419,9 @@ static void check_vms(struct scenario *scenario, bool ignore_files, struct diagn
             uint32_t network = vm->nics.items[j];
             const struct scenario_node *node = &scenario->nodes[vm->node];
             if (network != SIM_NONE && !has_nic(&node->nics, network)) {
-                diagnostics_error(diagnostics, loader_place(vm->source, "nics"),
-                                  "'%s' has a NIC on '%s', and its node '%s' has none there",
-                                  vm->name, scenario->networks[network].name, node->name);
+                diagnostics_unconnected(diagnostics, loader_place(vm->source, "nics"),
+                                        "'%s' has a NIC on '%s', and its node '%s' has none there",
+                                        vm->name, scenario->networks[network].name, node->name);
             }
         }
     }

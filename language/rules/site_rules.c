@@ -1,4 +1,5 @@
 /* language/rules/site_rules.c - checks sites and lines, and gives networks their routers. */
+#include "base/follow_on_errors.h"
 #include "language/scenario_sites.h"
 
 #include "language/loader.h"
@@ -58,9 +59,9 @@ static bool check_line(const struct scenario *scenario, const struct scenario_li
         return false; /* The error has been reported. */
     }
     if (line->between.count != 2) {
-        diagnostics_error(diagnostics, place,
-                          "between: a line joins two networks, and '%s' names %u", line->name,
-                          line->between.count);
+        diagnostics_unconnected(diagnostics, place,
+                                "between: a line joins two networks, and '%s' names %u", line->name,
+                                line->between.count);
         return false;
     }
     for (uint32_t end = 0; end < 2; end++) {

@@ -1,5 +1,6 @@
 /* language/rules/software_rules.c - checks that a user's service exists, and that its
  * machines share a network. */
+#include "base/follow_on_errors.h"
 #include "language/user_services.h"
 
 #include "language/loader.h"
@@ -45,8 +46,8 @@ static void decide_network(const struct scenario *scenario, struct scenario_soft
         software->over = all_reach(scenario, &software->machines, i) ? i : SIM_NONE;
     }
     if (software->over == SIM_NONE) {
-        diagnostics_error(diagnostics, loader_place(software->source, "machines"),
-                          "these machines have no network in common");
+        diagnostics_unconnected(diagnostics, loader_place(software->source, "machines"),
+                                "these machines have no network in common");
     } else if (!all_reach(scenario, &software->machines, software->over)) {
         diagnostics_error(diagnostics, loader_place(software->source, "over"),
                           "not all of the machines have a NIC on '%s'",

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/follow_on_errors.h"
 #include "cluster/vms/saved_vm.h"
 #include "language/disk_files.h"
 #include "language/loader.h"
@@ -90,9 +91,9 @@ static void decide_nodes(struct scenario *scenario, struct scenario_lun *lun,
     bool named = yaml_tree_get(lun->source, "nodes") != NULL;
     for (uint32_t i = 0; i < lun->nodes.count; i++) {
         if (!reaches(scenario, lun->nodes.items[i].index, san)) {
-            diagnostics_error(diagnostics, loader_place(lun->source, "nodes"),
-                              "'%s' has no NIC on a network that '%s' has portals on",
-                              scenario->nodes[lun->nodes.items[i].index].name, san->name);
+            diagnostics_unconnected(diagnostics, loader_place(lun->source, "nodes"),
+                                    "'%s' has no NIC on a network that '%s' has portals on",
+                                    scenario->nodes[lun->nodes.items[i].index].name, san->name);
         }
     }
     if (named || lun->vms.count > 0) {
@@ -123,9 +124,9 @@ static void check_initiators(const struct scenario *scenario, const struct scena
                 "'%s' has a model guest, which has no iSCSI initiator; give it an 'image'",
                 vm->name);
         } else if (scenario_meeting(scenario, &vm->nics, &san->portals) == SIM_NONE) {
-            diagnostics_error(diagnostics, loader_place(lun->source, "vms"),
-                              "'%s' has no NIC on a network that '%s' has portals on", vm->name,
-                              san->name);
+            diagnostics_unconnected(diagnostics, loader_place(lun->source, "vms"),
+                                    "'%s' has no NIC on a network that '%s' has portals on",
+                                    vm->name, san->name);
         }
     }
 }
@@ -190,6 +191,7 @@ bool storage_check_place(const struct scenario *scenario, const struct yaml_node
     nearest_word_init(&nearest, place);
     nearest_word_offer(&nearest, SCENARIO_LOCAL);
     part_names_offer(scenario, scenario_place_kinds(), 0, &nearest);
+    part_names_next_is_unknown(scenario, place, diagnostics);
     diagnostics_error(
         diagnostics, loader_place(source, key),
         "%s: there is no disk, LUN, volume or share %s; expected 'local' or a name like "
@@ -268,9 +270,9 @@ static bool check_reach(const struct scenario *scenario, const struct scenario_v
         }
     }
     if (!reached) {
-        diagnostics_error(diagnostics, loader_place(disk->source, "place"),
-                          "'%s' starts on '%s', which does not reach '%s'", vm->name,
-                          scenario->nodes[vm->node].name, on);
+        diagnostics_unconnected(diagnostics, loader_place(disk->source, "place"),
+                                "'%s' starts on '%s', which does not reach '%s'", vm->name,
+                                scenario->nodes[vm->node].name, on);
     }
     return reached;
 }

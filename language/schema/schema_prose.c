@@ -6,7 +6,8 @@ const char schema_prose_introduction[] =
     "\n"
     "| Command | Purpose |\n"
     "|---|---|\n"
-    "| `orrery check FILE` | List all errors, each with its line and column. |\n"
+    "| `orrery check FILE` | List the errors, each with its line and column. Repetitions are "
+    "listed by their lines, and errors that may only follow from another are left out. |\n"
     "| `orrery check FILE --resolved` | Print the scenario with every default filled in. |\n"
     "| `orrery run FILE` | Run it. |\n"
     "| `orrery schema` | Print the JSON Schema, for completion in an editor. |\n";

@@ -1,5 +1,6 @@
 /* testbed/actions/action_fail_over.c - `fail-over`: a VM shuts down, and boots on another node of
  * its cluster. fail_over_sites.c has the failover to a replica. */
+#include "base/follow_on_errors.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
@@ -116,8 +117,9 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     } else if (order->to != NULL &&
                part_names_resolve(scenario, &node_key, order->to, place, diagnostics, &to) &&
                scenario->nodes[to.index].cluster != vm->cluster) {
-        diagnostics_error(diagnostics, place, "'%s' is not a node of '%s', the cluster of '%s'",
-                          order->to, scenario->clusters[vm->cluster].name, vm->name);
+        diagnostics_unconnected(diagnostics, place,
+                                "'%s' is not a node of '%s', the cluster of '%s'", order->to,
+                                scenario->clusters[vm->cluster].name, vm->name);
     }
 }
 

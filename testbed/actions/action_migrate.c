@@ -1,5 +1,6 @@
 /* testbed/actions/action_migrate.c - `live-migrate` and `quick-migrate`. Migrations are the main
  * subject of the report, which describes them together (report/report_happened.c). */
+#include "base/follow_on_errors.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_wires.h"
 #include "checks/judge/values.h"
@@ -179,9 +180,9 @@ static void decide_migration_over(struct scenario *scenario, struct scenario_mig
             uint32_t network = migrate->over.items[i];
             if (network != SIM_NONE &&
                 scenario_nic_towards(scenario, &to->nics, network) == SIM_NONE) {
-                diagnostics_error(diagnostics, loader_place(migrate->source, "over"),
-                                  "'%s' has no NIC on '%s'", to->name,
-                                  scenario->networks[network].name);
+                diagnostics_unconnected(diagnostics, loader_place(migrate->source, "over"),
+                                        "'%s' has no NIC on '%s'", to->name,
+                                        scenario->networks[network].name);
             }
         }
         if (migrate->over.count > 0) {
@@ -285,13 +286,14 @@ static void check_migration(struct scenario *scenario, struct scenario_migrate *
     check_processor(scenario, migrate, diagnostics);
     const struct scenario_vm_disk *disk = storage_out_of_reach(scenario, migrate->vm, migrate->to);
     if (disk != NULL && (migrate->storage == NULL || disk->as == SCENARIO_AS_WHOLE)) {
-        diagnostics_error(diagnostics, loader_place(migrate->source, "to"),
-                          "'%s' has a disk on '%s', which '%s' does not reach%s", vm->name,
-                          scenario_place_of(scenario, disk).medium, to->name,
-                          vm->cluster != SIM_NONE ? "; use a LUN or volume that all nodes reach"
-                          : disk->as != SCENARIO_AS_WHOLE
-                              ? "; a `live-migrate` with `storage: local` takes it along"
-                              : "");
+        diagnostics_unconnected(diagnostics, loader_place(migrate->source, "to"),
+                                "'%s' has a disk on '%s', which '%s' does not reach%s", vm->name,
+                                scenario_place_of(scenario, disk).medium, to->name,
+                                vm->cluster != SIM_NONE
+                                    ? "; use a LUN or volume that all nodes reach"
+                                : disk->as != SCENARIO_AS_WHOLE
+                                    ? "; a `live-migrate` with `storage: local` takes it along"
+                                    : "");
     }
 }
 

@@ -1,4 +1,5 @@
 /* testbed/actions/action_move_volume.c - `move-volume`: another node becomes the coordinator. */
+#include "base/follow_on_errors.h"
 #include "language/loader.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/volume_order.h"
@@ -41,9 +42,9 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     const struct move *move = action_arguments(item);
     if (move->volume != SIM_NONE && move->to != SIM_NONE &&
         scenario_member_of(cluster_of(scenario, move), move->to) == SIM_NONE) {
-        diagnostics_error(diagnostics, loader_place(move->source, "to"),
-                          "'%s' is not a node of '%s'", scenario->nodes[move->to].name,
-                          cluster_of(scenario, move)->name);
+        diagnostics_unconnected(diagnostics, loader_place(move->source, "to"),
+                                "'%s' is not a node of '%s'", scenario->nodes[move->to].name,
+                                cluster_of(scenario, move)->name);
     }
 }
 

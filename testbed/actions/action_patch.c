@@ -1,5 +1,6 @@
 /* testbed/actions/action_patch.c - `patch`: sends the order to a cluster, which carries it out
  * (cluster/orders/orders_patch.c). This file also switches each rebooting node off and on. */
+#include "base/follow_on_errors.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_patch.h"
 #include "checks/judge/values.h"
@@ -119,8 +120,9 @@ static void check(struct scenario *scenario, struct scenario_item *item,
     for (uint32_t i = 0; i < patch->nodes.count; i++) {
         uint32_t node = patch->nodes.items[i];
         if (node != SIM_NONE && scenario->nodes[node].cluster != patch->cluster) {
-            diagnostics_error(diagnostics, loader_place(patch->source, "nodes"),
-                              "'%s' is not a node of '%s'", scenario->nodes[node].name, cluster);
+            diagnostics_unconnected(diagnostics, loader_place(patch->source, "nodes"),
+                                    "'%s' is not a node of '%s'", scenario->nodes[node].name,
+                                    cluster);
         }
     }
 }

@@ -2,6 +2,7 @@
  * orders for which the cluster decides where its VMs go. */
 #include "testbed/actions/action_placement.h"
 
+#include "base/follow_on_errors.h"
 #include "cluster/base/memory_limits.h"
 #include "language/loader.h"
 #include "language/scenario_clusters.h"
@@ -139,10 +140,10 @@ static void check_vm(struct scenario *scenario, struct scenario_item *item,
     for (uint32_t i = 0; i < order->owners.count; i++) {
         uint32_t node = order->owners.items[i];
         if (node != SIM_NONE && scenario->nodes[node].cluster != vm->cluster) {
-            diagnostics_error(diagnostics, loader_place(order->source, "owners"),
-                              "'%s' is not a node of '%s', the cluster of '%s'",
-                              scenario->nodes[node].name, scenario->clusters[vm->cluster].name,
-                              vm->name);
+            diagnostics_unconnected(diagnostics, loader_place(order->source, "owners"),
+                                    "'%s' is not a node of '%s', the cluster of '%s'",
+                                    scenario->nodes[node].name,
+                                    scenario->clusters[vm->cluster].name, vm->name);
         }
     }
 }

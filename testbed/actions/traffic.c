@@ -1,6 +1,7 @@
 /* testbed/actions/traffic.c - the two ends of traffic, and the network between them. */
 #include "testbed/actions/traffic.h"
 
+#include "base/follow_on_errors.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/values.h"
 #include "language/loader.h"
@@ -60,8 +61,9 @@ void traffic_decide_over(const struct scenario *scenario, const struct yaml_node
         const char *network = scenario->networks[*over].name;
         bool from_reaches = scenario_nic_towards(scenario, from_nics, *over) != SIM_NONE;
         if (!from_reaches || scenario_nic_towards(scenario, to_nics, *over) == SIM_NONE) {
-            diagnostics_error(diagnostics, loader_place(source, "over"), "'%s' has no NIC on '%s'",
-                              from_reaches ? to_name : from_name, network);
+            diagnostics_unconnected(diagnostics, loader_place(source, "over"),
+                                    "'%s' has no NIC on '%s'", from_reaches ? to_name : from_name,
+                                    network);
         }
         return;
     }
@@ -72,8 +74,8 @@ void traffic_decide_over(const struct scenario *scenario, const struct yaml_node
     *over = scenario_meeting(scenario, from_nics, scenario_part_nics(scenario, to));
     *over = *over != SIM_NONE ? *over : scenario_meeting(scenario, from_nics, to_nics);
     if (*over == SIM_NONE && nics_are_known(from_nics) && nics_are_known(to_nics)) {
-        diagnostics_error(diagnostics, loader_place(source, "to"), "'%s' and '%s' %s", from_name,
-                          to_name, scenario_apart_words(scenario));
+        diagnostics_unconnected(diagnostics, loader_place(source, "to"), "'%s' and '%s' %s",
+                                from_name, to_name, scenario_apart_words(scenario));
     }
 }
 

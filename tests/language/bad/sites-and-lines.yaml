@@ -12,7 +12,6 @@ lines:
   loose: {between: [lan], rate: 10Mbit/s}
   loop: {between: [far, far], rate: 10Mbit/s}
   wired: {between: [lan, direct], rate: 10Mbit/s}
-  typed: {between: [lan, fra], rate: 10Mbit/s}
 nodes:
   hv1..hv2: {memory: 1GiB, nics: [lan, direct]}
   dr1: {memory: 1GiB, nics: [far]}
