@@ -370,7 +370,7 @@ RIGS_vms       := scenario_run
 RIGS_volumes   := scenario_run
 RIGS_history   := output_run
 RIGS_outputs   := output_run
-RIGS_views     := output_run
+RIGS_views     := output_run scenario_run
 RIGS_x87       := x87/vendor
 RIGS_x86_host  := x87/vendor
 

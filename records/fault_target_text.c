@@ -32,6 +32,17 @@ size_t fault_target_text_first_group(const char *text)
     return (size_t)(strstr(text, separators[FAULT_TARGET_OTHER_GROUP]) - text);
 }
 
+const char *fault_target_text_other_group(const char *text)
+{
+    return text + fault_target_text_first_group(text) +
+           strlen(separators[FAULT_TARGET_OTHER_GROUP]);
+}
+
+bool fault_target_text_has_connections(const char *text)
+{
+    return strstr(text, separators[FAULT_TARGET_CONNECTED_TO]) != NULL;
+}
+
 /* Works like fault_target_text_names on the first `text_length` bytes of the text. */
 static bool range_names(const char *text, size_t text_length, const char *name, size_t length)
 {

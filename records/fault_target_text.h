@@ -31,6 +31,9 @@ bool fault_target_text_has_list(const char *text);
 bool fault_target_text_has_groups(const char *text);
 /* Returns the length of the first group. The text must have groups. */
 size_t fault_target_text_first_group(const char *text);
+/* Returns the second group, within the text. The text must have groups. */
+const char *fault_target_text_other_group(const char *text);
+bool fault_target_text_has_connections(const char *text);
 /* Returns whether the text names a part or something that belongs to it, as node1/lan does to
  * node1. The part's name is the first `length` bytes of `name`. */
 bool fault_target_text_names(const char *text, const char *name, size_t length);

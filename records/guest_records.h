@@ -71,6 +71,9 @@
     KIND(GUEST_LOOKS, guest_looks, "guest.looks",                                                  \
          FIELD(look, NUMBER) FIELD(found, NUMBER) FIELD(size, BYTES) FIELD(service, NUMBER),       \
          "After the boot, a program looks at such a file.", .text = "path", .detail = true)        \
+    KIND(GUEST_PROGRAM, guest_program, "guest.program", /* no fields */,                           \
+         "This program made the change or the look of the next such record.", .text = "name",      \
+         .detail = true)                                                                           \
     KIND(GUEST_OPERATION_FAILS, guest_operation_fails, "guest.operation-fails",                    \
          FIELD(end, NUMBER) FIELD(status, NUMBER),                                                 \
          "How an operation ended that did not succeed.", .text = "error", .detail = true)          \
@@ -178,5 +181,7 @@ bool guest_state_is_end(int64_t state);
 bool guest_assertion_fails(const struct guest_assertion_fields *said);
 /* Returns whether a `reachable` assertion was reached, or a `sometimes` assertion was true. */
 bool guest_assertion_is_met(const struct guest_assertion_fields *said);
+
+#define GUEST_PROGRAM_BYTES 16U /* The name of a process in Linux, with its terminator. */
 
 #endif

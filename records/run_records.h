@@ -213,7 +213,10 @@
     KIND(RUN_LUN_GUEST_TOTALS, lun_guest_totals, "lun.guest-totals",                               \
          FIELD(paths, COUNT) FIELD(reads, COUNT) FIELD(writes, COUNT) FIELD(conflicts, COUNT)      \
          FIELD(longest_gap, NS) FIELD(write_gap, NS),                                              \
-         "The totals of a guest that a LUN is presented to.", .text = "VM")
+         "The totals of a guest that a LUN is presented to.", .text = "VM")                        \
+    KIND(RUN_FAULT_WORDS, fault_in_words, "fault.words", FIELD(lasts, FLAG),                       \
+         "A piece of the words for the fault that begins next. If it `lasts`, it acts until it "   \
+         "is ended.", .text = "piece", .detail = true)
 /* clang-format on */
 
 enum run_record { RECORD_CONSTANTS(RUN_RECORD_LIST) RUN_RECORDS };

@@ -58,17 +58,24 @@ static bool is_read(const struct judge_unsynced *file)
            (file->seen.look == GUEST_OPENS_ITS_FOLDER && file->has_name);
 }
 
+static bool has_changes(const struct contradiction *contradiction)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < contradiction->count; i++) {
+        has |= contradiction->spans[i].kind == SPAN_CHANGES;
+    }
+    return has;
+}
+
 /* Returns whether the file can hold a change among the contradicting operations (L2). */
 static bool fits_operations(const struct judge_unsynced *file,
                             const struct contradiction *contradiction)
 {
-    bool has_changes = false;
     for (uint32_t i = 0; i < contradiction->count; i++) {
         const struct contradiction_span *span = &contradiction->spans[i];
         if (span->kind != SPAN_CHANGES) {
             continue;
         }
-        has_changes = true;
         const bool by_data =
             file->has_data && file->data.first <= span->until && file->data.last >= span->from;
         const bool by_name = file->has_name && file->name.first <= span->until;
@@ -76,7 +83,7 @@ static bool fits_operations(const struct judge_unsynced *file,
             return file->cut.at <= contradiction->until;
         }
     }
-    return !has_changes;
+    return !has_changes(contradiction);
 }
 
 /* Of the unsynced calls, only the times of the first and the last are known. */
@@ -114,10 +121,13 @@ static struct lost_file weigh(const struct run_result *result, const struct judg
     entry.is_found_damaged = file->seen.found == GUEST_FOUND_MISSING ||
                              (file->seen.size >= 0 && file->seen.size < file->size);
     const bool is_on_failed_vm = !clues->is_confined || clues->vm == file->vm;
-    entry.matters = entry.is_named || (is_content && is_read(file) && is_on_failed_vm &&
-                                       fits_operations(file, clues->contradiction));
+    const bool fits = is_content && is_read(file) && is_on_failed_vm &&
+                      fits_operations(file, clues->contradiction);
+    entry.matters = entry.is_named || fits;
     /* Each reason outweighs all later ones together. */
-    const bool reasons[] = {entry.is_named,
+    const bool reasons[] = {entry.is_named && clues->has_failed,
+                            fits && has_changes(clues->contradiction),
+                            entry.is_named,
                             entry.matters,
                             is_content,
                             is_read(file),
@@ -203,6 +213,11 @@ void lost_files_of(const struct run_result *result, const struct lost_files_clue
 const struct lost_file *lost_files_tied(const struct lost_files *all)
 {
     const struct lost_file *first = all->entries;
+    for (uint32_t i = 1; i < all->count && !first->is_named; i++) {
+        if (all->entries[i].is_named) {
+            return &all->entries[i];
+        }
+    }
     for (uint32_t i = 1; i < all->count && all->entries[i].weight == first->weight; i++) {
         first = compare_patterns(&all->entries[i], first) < 0 ? &all->entries[i] : first;
     }
@@ -211,22 +226,33 @@ const struct lost_file *lost_files_tied(const struct lost_files *all)
 
 /* ---- words ---- */
 
-static const char *program_name_of(const struct scenario *scenario, uint32_t vm, int64_t service)
+/* Appends who made a call: "redis", or "dd of the service store" if the two names differ. */
+static void add_caller(struct report_text *text, const struct scenario *scenario, uint32_t vm,
+                       int64_t service, const char *program)
 {
-    return service >= 0 ? scenario->vms[vm].guest.programs[service].name : "a command";
+    const char *name = service >= 0 ? scenario->vms[vm].guest.programs[service].name : NULL;
+    if (name == NULL) {
+        report_add(text, "%s%sa command", program, program[0] != '\0' ? " of " : "");
+    } else if (program[0] == '\0' || strcmp(program, name) == 0) {
+        report_add(text, "%s", name);
+    } else {
+        report_add(text, "%s of the service %s", program, name);
+    }
 }
 
 /* Appends the call that made a change, such as "write by redis at 3.1 s". */
-static void add_call(struct report_text *text, const struct scenario *scenario, uint32_t vm,
-                     const struct guest_unsynced_fields *change)
+static void add_call(struct report_text *text, const struct scenario *scenario,
+                     const struct judge_unsynced *file, const struct guest_unsynced_fields *change)
 {
     char at[REPORT_FIGURE_BYTES];
     if (change->call < 0) {
         report_add(text, "no write call, so perhaps a mapping");
-    } else {
-        report_add(text, "%s by %s at %s", guest_call_table[change->call].word,
-                   program_name_of(scenario, vm, change->service), report_moment(change->last, at));
+        return;
     }
+    report_add(text, "%s by ", guest_call_table[change->call].word);
+    add_caller(text, scenario, file->vm, change->service,
+               change == &file->data ? file->data_by : file->name_by);
+    report_add(text, " at %s", report_moment(change->last, at));
 }
 
 /* Appends what a program saw of the file after the boot, such as "finds it missing". */
@@ -295,12 +321,13 @@ void lost_file_add_sentence(struct report_text *text, const struct scenario *sce
         } else {
             report_add(text, " and its %s (", change_word(changes[i]));
         }
-        add_call(text, scenario, file->vm, changes[i]);
+        add_call(text, scenario, file, changes[i]);
         report_add(text, ")");
     }
     if (file->seen.look != GUEST_DOES_NOT_LOOK) {
-        report_add(text, "; after the boot, %s ",
-                   program_name_of(scenario, file->vm, file->seen.service));
+        report_add(text, "; after the boot, ");
+        add_caller(text, scenario, file->vm, file->seen.service, file->seen_by);
+        report_add(text, " ");
         add_look(text, file);
     }
     if (entry->others > 0) {

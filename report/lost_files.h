@@ -7,7 +7,8 @@
  *      acknowledged.
  *  L3. Files whose paths differ only in numbers or hashes, and that lost the same, are one entry.
  *  L4. Among files that rank equal otherwise, one comes first that was written during a change and
- *      was still unsynced when that was acknowledged. The alphabet decides the rest. */
+ *      was still unsynced when that was acknowledged. The alphabet decides the rest.
+ *  L5. A file that a service only complains about ranks behind one that fits L2. */
 #ifndef ORRERY_REPORT_LOST_FILES_H
 #define ORRERY_REPORT_LOST_FILES_H
 
@@ -22,6 +23,7 @@ struct lost_files_clues {
     sim_time until;     /* Later power cuts are left out. */
     uint32_t vm;        /* The VM of the suspected service, or SIM_NONE. */
     bool is_confined;   /* That service is what failed, so the files of other VMs do not matter. */
+    bool has_failed;    /* That service has died, is down or is not ready. */
     const char *error;  /* The error of that service, or "". */
     const struct contradiction *contradiction;
 };
@@ -41,7 +43,7 @@ struct lost_files {
 
 void lost_files_of(const struct run_result *result, const struct lost_files_clues *clues,
                    struct lost_files *out);
-/* Returns the entry that would be first without L4, or NULL if that is the first one anyway. */
+/* Returns the entry that would be first without L4 and L5, or NULL if that is the first one anyway. */
 const struct lost_file *lost_files_tied(const struct lost_files *all);
 /* Appends a whole sentence about an entry. */
 void lost_file_add_sentence(struct report_text *text, const struct scenario *scenario,

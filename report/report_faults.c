@@ -1,5 +1,5 @@
 /* What the report says of faults: what they did, to whom, and how many frames met them. */
-#include "report/report_private.h"
+#include "report/report_faults.h"
 
 #include <string.h>
 
@@ -10,58 +10,10 @@
 #include "language/scenario_networks.h"
 #include "language/scenario_storage.h"
 #include "language/schema.h"
-#include "records/fault_words.h"
+#include "language/yaml/yaml_tree.h"
+#include "report/report_private.h"
 
-/* ---- kinds ----------------------------------------------------------------------------------------------------------------------- */
-
-static bool names_several(const struct scenario_fault *fault)
-{
-    return fault->written != SCENARIO_FAULT_SITE && fault_targets(fault).count > 1;
-}
-
-/* What belongs to one target, or to several. */
-static const char *whose(const struct scenario_fault *fault)
-{
-    return names_several(fault) ? "their" : "its";
-}
-
-static void add_bursts(struct report_text *text, const struct scenario_fault *fault)
-{
-    char figure[REPORT_FIGURE_BYTES];
-    const struct scenario_bursts *bursts = &fault->bursts;
-    if (bursts->loss_ppb == QUANTITY_WHOLE_PPB) {
-        report_add(text, "lost frames in bursts");
-    } else {
-        report_add(text, "lost %s of %s frames in bursts",
-                   quantity_print(QUANTITY_SHARE, bursts->loss_ppb, figure), whose(fault));
-    }
-    if (bursts->end_ppb > 0) {
-        uint64_t frames = (uint64_t)(QUANTITY_WHOLE_PPB / bursts->end_ppb);
-        report_add(text, " of %s on average", report_plural(frames, "frame", "frames", figure));
-    }
-}
-
-static void add_kind(struct report_text *text, const struct scenario *scenario,
-                     const struct scenario_fault *fault, enum fault_kind kind)
-{
-    char figure[REPORT_FIGURE_BYTES], other[REPORT_FIGURE_BYTES];
-    if (kind == FAULT_FLAP) {
-        report_add(text, "flapped: %s down, %s up",
-                   quantity_print(QUANTITY_TIME, fault->flap.down_ns, figure),
-                   quantity_print(QUANTITY_TIME, fault->flap.up_ns, other));
-    } else if (kind == FAULT_BURSTS) {
-        add_bursts(text, fault);
-    } else if (kind == FAULT_CLAIMS) {
-        report_add(text, "claimed the address of %s", part_shown(scenario, fault->claims));
-    } else {
-        char words[FAULT_WORDS_BYTES];
-        fault_words(kind, fault->value[kind], FAULT_DID, whose(fault), words);
-        bool were = names_several(fault) && strncmp(words, "was ", strlen("was ")) == 0;
-        report_add(text, "%s%s", were ? "were " : "", words + (were ? strlen("was ") : 0));
-    }
-}
-
-/* ---- whom it struck --------------------------------------------------------------------------------------------------------------- */
+/* ---- whom it struck ---- */
 
 /* "node1, node2 and alice"; of a long list the first few. */
 static void add_names(struct report_text *text, const struct scenario *scenario,
@@ -78,142 +30,132 @@ static void add_names(struct report_text *text, const struct scenario *scenario,
     }
 }
 
-static void add_target(struct report_text *text, const struct scenario *scenario,
-                       const struct scenario_fault *fault)
+static void add_connections(struct report_text *text, const struct scenario *scenario,
+                            const struct scenario_item *item, struct fault_facts *facts)
 {
+    const struct scenario_fault *fault = &item->action.fault;
+    const struct scenario_connection *connection = &fault->connection;
+    if (scenario_targets_own_connection(item)) {
+        report_add(text, "a connection");
+    } else if (connection->nth != QUANTITY_ABSENT) {
+        report_add(text, "connection %lld", (long long)connection->nth);
+    } else {
+        report_add(text, "%sconnections", fault_is(fault, FAULT_REFUSES) ? "new " : "");
+        facts->is_plural = true;
+    }
+    report_add(text, " from %s to port %lld of %s", part_shown(scenario, connection->from),
+               (long long)connection->port, part_shown(scenario, connection->to));
+    facts->end = connection->end == SCENARIO_END_FROM   ? "the client's end"
+                 : connection->end == SCENARIO_END_TO   ? "the server's end"
+                 : connection->end == SCENARIO_END_BOTH ? "both ends"
+                                                        : NULL;
+}
+
+/* Fills in whom the fault strikes. The facts borrow the two texts. */
+static void find_target(const struct scenario *scenario, const struct scenario_item *item,
+                        struct report_text names[2], struct fault_facts *facts)
+{
+    const struct scenario_fault *fault = &item->action.fault;
     const struct scenario_parts targets = fault_targets(fault);
+    facts->target = names[0].bytes;
     switch (fault->written) {
     case SCENARIO_FAULT_SITE:
-        report_add(text, "%sthe site %s%s",
-                   fault->target == SCENARIO_FAULT_PAIR &&
-                           fault->value[FAULT_PARTITION] == QUANTITY_ABSENT
-                       ? "the path between "
-                       : "",
-                   part_shown(scenario, (struct scenario_part){SCENARIO_SITE, fault->site}),
-                   fault->target == SCENARIO_FAULT_PAIR ? " and all others" : "");
-        break;
-    case SCENARIO_FAULT_LINE:
-        report_add(text, fault->lines.count > 1 ? "the lines " : "the line ");
-        add_names(text, scenario, &targets);
+        report_add(names, "the site %s",
+                   part_shown(scenario, (struct scenario_part){SCENARIO_SITE, fault->site}));
+        facts->others = fault->target == SCENARIO_FAULT_PAIR ? "all others" : NULL;
         break;
     case SCENARIO_FAULT_SWITCH:
-        report_add(text, "the switch%s %s",
-                   fault->at_switch.kind == SCENARIO_ONE_SWITCH      ? ""
-                   : scenario->networks[fault->network].switches > 1 ? "es of"
-                                                                     : " of",
+        facts->is_plural = fault->at_switch.kind != SCENARIO_ONE_SWITCH &&
+                           scenario->networks[fault->network].switches > 1;
+        report_add(names, "the switch%s %s",
+                   fault->at_switch.kind == SCENARIO_ONE_SWITCH ? ""
+                   : facts->is_plural                           ? "es of"
+                                                                : " of",
                    part_shown(scenario, fault->at_switch));
         break;
     case SCENARIO_FAULT_PAIR:
-        report_add(text,
-                   fault->value[FAULT_PARTITION] == QUANTITY_ABSENT ? "the path between " : "");
-        add_names(text, scenario, &fault->between);
-        report_add(text, " and ");
-        add_names(text, scenario, &fault->others);
+        add_names(&names[0], scenario, &fault->between);
+        add_names(&names[1], scenario, &fault->others);
+        facts->others = names[1].bytes;
+        facts->is_plural = fault->between.count > 1;
+        facts->others_are_plural = fault->others.count > 1;
         break;
     case SCENARIO_FAULT_CONNECTION:
-        report_add(text, "%sconnections from %s to port %lld of %s",
-                   fault_is(fault, FAULT_REFUSES) ? "new " : "",
-                   part_shown(scenario, fault->connection.from), (long long)fault->connection.port,
-                   part_shown(scenario, fault->connection.to));
+        add_connections(names, scenario, item, facts);
         break;
     default:
-        add_names(text, scenario, &targets);
+        facts->is_plural = targets.count > 1;
+        if (fault->written == SCENARIO_FAULT_LINE) {
+            report_add(names, facts->is_plural ? "the lines " : "the line ");
+        }
+        add_names(names, scenario, &targets);
         break;
     }
 }
 
-/* " (one frame in 10 of 'tcp port 6600')": which frames a fault picked. */
-static void add_trigger(struct report_text *text, const struct scenario_fault *fault)
+/* ---- what it did ---- */
+
+static int64_t or_zero(int64_t value)
 {
-    char figure[REPORT_FIGURE_BYTES];
-    if (fault->every_kth != QUANTITY_ABSENT) {
-        report_add(text, " (one frame in %lld", (long long)fault->every_kth);
-    } else if (fault->probability_ppb != QUANTITY_ABSENT) {
-        report_add(text, " (%s of the frames",
-                   quantity_print(QUANTITY_SHARE, fault->probability_ppb, figure));
-    } else if (fault->frames != NULL && fault->nth == QUANTITY_ABSENT) {
-        report_add(text, " (each frame");
-    } else {
-        return;
-    }
-    if (fault->frames != NULL) {
-        report_add(text, " of '%s'", fault->frames);
-    }
-    report_add(text, ")");
+    return value != QUANTITY_ABSENT ? value : 0;
 }
 
-/* ---- sentences ------------------------------------------------------------------------------------------------------------------------ */
-
-/* Adds "a connection from a to port 80 of b was reset". */
-static void add_fault_of_one_connection(struct report_text *text, const struct scenario *scenario,
-                                        const struct scenario_fault *fault)
+static bool is_written(const struct scenario_fault *fault, const char *key)
 {
-    static const char plural[] = "were ";
-    char words[FAULT_WORDS_BYTES];
-    enum fault_kind kind = FAULT_TCP_RESET;
-    while (fault->value[kind] == QUANTITY_ABSENT) {
-        kind++;
+    return fault->source != NULL && yaml_tree_get(fault->source, key) != NULL;
+}
+
+static void find_effects(const struct scenario *scenario, const struct scenario_fault *fault,
+                         struct fault_facts *facts)
+{
+    const bool is_of_link = fault->target == SCENARIO_FAULT_LINK,
+               is_of_pair = fault->target == SCENARIO_FAULT_PAIR;
+    memcpy(facts->value, fault->value, sizeof facts->value);
+    facts->is_one_way = is_of_pair && fault->one_way;
+    facts->over =
+        is_of_pair && fault->over != SIM_NONE ? scenario->networks[fault->over].label.shown : NULL;
+    facts->is_inbound_only = is_of_link && fault->direction == SCENARIO_TO;
+    facts->is_outbound_only = is_of_link && fault->direction == SCENARIO_FROM;
+    facts->frames = fault->frames;
+    facts->nth = or_zero(fault->nth);
+    facts->every_kth = or_zero(fault->every_kth);
+    facts->probability_ppb = or_zero(fault->probability_ppb);
+    facts->start_bytes = or_zero(fault->start_bytes) * scenario->divisor;
+    facts->span_bytes = or_zero(fault->span_bytes) * scenario->divisor;
+    facts->flap_down_ns = fault->flap.down_ns;
+    facts->flap_up_ns = fault->flap.up_ns;
+    facts->hold_ns = is_written(fault, "hold") ? fault->hold_ns : 0;
+    facts->strobe_every_ns = is_written(fault, "strobe-every") ? fault->strobe_every_ns : 0;
+    facts->burst_begin_ppb = fault->bursts.begin_ppb;
+    facts->burst_end_ppb = fault->bursts.end_ppb;
+    facts->burst_loss_ppb = fault->bursts.loss_ppb;
+    facts->between_bursts_ppb = fault->bursts.between_ppb;
+    facts->is_jitter_normal = fault->shape == SCENARIO_JITTER_NORMAL;
+    facts->claimed =
+        fault->value[FAULT_CLAIMS] != QUANTITY_ABSENT ? part_shown(scenario, fault->claims) : NULL;
+    facts->service = fault->service;
+    facts->damaged = fault->damage;
+}
+
+/* ---- sentences ---- */
+
+void report_add_fault_in(struct report_text *text, const struct scenario *scenario, uint32_t item,
+                         enum fault_tense tense)
+{
+    struct report_text names[2] = {0};
+    struct fault_facts facts = fault_facts_empty();
+    find_target(scenario, &scenario->timeline[item], names, &facts);
+    find_effects(scenario, &scenario->timeline[item].action.fault, &facts);
+    const bool is_of_path = facts.others != NULL && facts.value[FAULT_PARTITION] == QUANTITY_ABSENT;
+    if (text->length == 0 && !is_of_path) { /* The words begin with the target. */
+        text->subject_length = names[0].subject_length;
     }
-    fault_words(kind, fault->value[kind], FAULT_DID, "its", words);
-    bool is_plural = strncmp(words, plural, strlen(plural)) == 0;
-    report_add(text, "a connection from %s to port %lld of %s %s%s",
-               part_shown(scenario, fault->connection.from), (long long)fault->connection.port,
-               part_shown(scenario, fault->connection.to), is_plural ? "was " : "",
-               words + (is_plural ? strlen(plural) : 0));
-}
-
-/* Returns whether "a and b could not reach each other" would not tell who is parted from whom. */
-static bool needs_sides(const struct scenario_fault *fault)
-{
-    return fault->written == SCENARIO_FAULT_PAIR && fault->nth == QUANTITY_ABSENT &&
-           fault->value[FAULT_PARTITION] != QUANTITY_ABSENT &&
-           (fault->one_way || fault->between.count + fault->others.count > 2);
-}
-
-/* Adds "a was cut off from b and c", or for one direction "a could not send to b". */
-static void add_partition(struct report_text *text, const struct scenario *scenario,
-                          const struct scenario_fault *fault)
-{
-    add_names(text, scenario, &fault->between);
-    report_add(text, fault->one_way             ? " could not send to "
-                     : fault->between.count > 1 ? " were cut off from "
-                                                : " was cut off from ");
-    add_names(text, scenario, &fault->others);
+    fault_words_add(text, &facts, tense);
 }
 
 void report_add_fault(struct report_text *text, const struct scenario *scenario, uint32_t item)
 {
-    const struct scenario_fault *fault = &scenario->timeline[item].action.fault;
-    const bool has_sides = needs_sides(fault);
-    bool first = !has_sides;
-    if (scenario_targets_own_connection(&scenario->timeline[item])) {
-        add_fault_of_one_connection(text, scenario, fault);
-        return;
-    }
-    (has_sides ? add_partition : add_target)(text, scenario, fault);
-    if (fault->nth != QUANTITY_ABSENT) {
-        bool lost = fault->value[FAULT_LOSS] != QUANTITY_ABSENT;
-        report_add(text, " was to %s frame %lld", lost ? "lose" : "disturb", (long long)fault->nth);
-        if (fault->frames != NULL) {
-            report_add(text, " of '%s'", fault->frames);
-        }
-    }
-    for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
-        if (fault->value[kind] == QUANTITY_ABSENT || fault->nth != QUANTITY_ABSENT ||
-            (has_sides && kind == FAULT_PARTITION)) {
-            continue;
-        }
-        report_add(text, first ? " " : ", ");
-        first = false;
-        add_kind(text, scenario, fault, (enum fault_kind)kind);
-    }
-    add_trigger(text, fault);
-    if (fault->target == SCENARIO_FAULT_LINK && fault->direction != SCENARIO_BOTH) {
-        report_add(text, fault->direction == SCENARIO_TO ? " (inbound only)" : " (outbound only)");
-    }
-    if (fault->target == SCENARIO_FAULT_PAIR && fault->one_way) {
-        report_add(text, " (one direction only)");
-    }
+    report_add_fault_in(text, scenario, item, FAULT_PAST);
 }
 
 /* Adds "data segment 3 from a to b on connection 1 of port 80 since 1 s". */

@@ -1,11 +1,14 @@
 /* report/report_fencing.c - the sentences about resets of guests and about fence agents. */
-#include "checks/judge/judge_fencing.h"
+#include "report/report_fencing.h"
+
+#include "checks/judge/facts.h"
+#include "language/part_labels.h"
 #include "report/report_services.h"
 #include "report/sections.h"
 
-static const char *vm_name(const struct teller *teller, uint32_t vm)
+static const char *vm_name(const struct judge *judge, uint32_t vm)
 {
-    return teller_part(teller, (struct scenario_part){SCENARIO_VM, vm});
+    return part_shown(judge_scenario(judge), (struct scenario_part){SCENARIO_VM, vm});
 }
 
 /* Appends the time of the first event and, if there were more, their number. */
@@ -32,74 +35,64 @@ static struct sentence_traits add_boot(struct report_text *text,
                                     .size = events->boots_at - events->first_at};
 }
 
-static void tell_resets(const struct teller *teller, uint32_t vm)
+bool report_add_fencing(struct report_text *text, const struct judge *judge, uint32_t vm,
+                        enum fencing_event_kind kind)
 {
-    const struct judge_fencing *facts = judge_fencing(teller->judge, vm);
-    const struct fencing_events *resets = &facts->events[FENCING_RESET];
-    const struct fencing_events *watchdog = &facts->events[FENCING_WATCHDOG];
-    struct report_text text = {0};
-    if (resets->count == 0) {
-        return;
+    const struct fencing_events *all = judge_fencing(judge, vm)->events, *events = &all[kind];
+    if (events->count == 0 || kind == FENCING_WATCHDOG ||
+        (kind == FENCING_MUTUAL && events->sender < vm)) {
+        return false;
     }
-    bool by_watchdog = watchdog->count > 0 && watchdog->first_at == resets->first_at;
-    report_add_subject(&text, vm_name(teller, vm));
-    report_add(&text, " %s", by_watchdog ? "was reset by its watchdog" : "reset itself");
-    add_times(&text, resets);
-    report_end_gist(&text);
-
-    const struct sentence_traits traits = add_boot(&text, resets);
-    report_add_last_lines(&text, &facts->last_words);
-    teller_say_as(teller, &text, traits);
-}
-
-static void tell_fenced(const struct teller *teller, uint32_t vm)
-{
-    const struct fencing_events *fenced = &judge_fencing(teller->judge, vm)->events[FENCING_FENCED];
-    struct report_text text = {0};
-    if (fenced->count > 0) {
-        report_add_subject(&text, vm_name(teller, vm));
-        report_add(&text, " was fenced by %s", vm_name(teller, fenced->sender));
-        add_times(&text, fenced);
-        report_end_gist(&text);
-
-        const struct sentence_traits traits = add_boot(&text, fenced);
-        teller_say_as(teller, &text, traits);
+    const char *name = vm_name(judge, vm),
+               *sender = kind != FENCING_RESET ? vm_name(judge, events->sender) : "";
+    const bool is_switched = kind == FENCING_RESET || kind == FENCING_FENCED;
+    if (is_switched || kind == FENCING_MUTUAL) {
+        report_add_subject(text, name);
     }
-}
-
-/* Tells of one way in which fencing went wrong. Mutual fencing is told once for each pair. */
-static void tell_problem(const struct teller *teller, uint32_t vm, enum fencing_event_kind kind)
-{
-    const struct fencing_events *events = &judge_fencing(teller->judge, vm)->events[kind];
-    struct report_text text = {0};
-    if (events->count == 0 || (kind == FENCING_MUTUAL && events->sender < vm)) {
-        return;
-    }
-    const char *name = vm_name(teller, vm), *sender = vm_name(teller, events->sender);
-    if (kind == FENCING_MUTUAL) {
-        report_add_subject(&text, name);
-        report_add(&text, " and %s fenced each other", sender);
+    if (kind == FENCING_RESET) {
+        const struct fencing_events *watchdog = &all[FENCING_WATCHDOG];
+        const bool by_watchdog = watchdog->count > 0 && watchdog->first_at == events->first_at;
+        report_add(text, " %s", by_watchdog ? "was reset by its watchdog" : "reset itself");
+    } else if (kind == FENCING_FENCED) {
+        report_add(text, " was fenced by %s", sender);
+    } else if (kind == FENCING_MUTUAL) {
+        report_add(text, " and %s fenced each other", sender);
     } else if (kind == FENCING_FAILED) {
-        report_add(&text, "the fence agent of %s failed to switch %s", sender, name);
+        report_add(text, "the fence agent of %s failed to switch %s", sender, name);
     } else if (kind == FENCING_PRETENDED) {
-        report_add(&text, "the fence agent of %s reported success without switching %s", sender,
+        report_add(text, "the fence agent of %s reported success without switching %s", sender,
                    name);
     } else {
-        report_add(&text, "the fence agent of %s was given a name that none of its targets has",
+        report_add(text, "the fence agent of %s was given a name that none of its targets has",
                    name);
     }
-    report_end_gist(&text);
-    add_times(&text, events);
-    teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
+    if (!is_switched) {
+        report_end_gist(text);
+    }
+    add_times(text, events);
+    if (is_switched) {
+        report_end_gist(text);
+    }
+    return true;
 }
 
 static void tell(const struct teller *teller)
 {
     for (uint32_t vm = 0; vm < teller->scenario->vm_count; vm++) {
-        tell_resets(teller, vm);
-        tell_fenced(teller, vm);
-        for (enum fencing_event_kind kind = FENCING_MUTUAL; kind < FENCING_EVENT_KINDS; kind++) {
-            tell_problem(teller, vm, kind);
+        const struct judge_fencing *facts = judge_fencing(teller->judge, vm);
+        for (enum fencing_event_kind kind = 0; kind < FENCING_EVENT_KINDS; kind++) {
+            struct report_text text = {0};
+            struct sentence_traits traits = {.harm = HARM_STUCK};
+            if (!report_add_fencing(&text, teller->judge, vm, kind)) {
+                continue;
+            }
+            if (kind == FENCING_RESET || kind == FENCING_FENCED) {
+                traits = add_boot(&text, &facts->events[kind]);
+            }
+            if (kind == FENCING_RESET) {
+                report_add_last_lines(&text, &facts->last_words);
+            }
+            teller_say_as(teller, &text, traits);
         }
     }
 }

@@ -5,14 +5,19 @@
 #include "language/scenario_images.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "records/fault_words.h"
+#include "report/item_words.h"
+#include "report/report_fencing.h"
+#include "report/report_private.h"
 
 #include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
 
-#define FILES_TOLD 3U
-#define ENDS_TOLD  3U /* The most ways of failing that are told of one workload. */
+#define FAULTS_TOLD 4U
+#define FILES_TOLD  3U
+#define ENDS_TOLD   3U /* The most ways of failing that are told of one workload. */
 
 /* ---- the suspect ---- */
 
@@ -187,11 +192,12 @@ void server_cause_of_failure(const struct run_result *result, enum oracle oracle
                      &out->suspect);
     }
     if (out->suspect.suspicion != SUSPICION_NONE) {
-        clues.is_confined =
-            out->suspect.suspicion >= SUSPICION_NOT_READY && !out->has_wrong_answers;
+        clues.has_failed = out->suspect.suspicion >= SUSPICION_NOT_READY;
+        clues.is_confined = clues.has_failed && !out->has_wrong_answers;
         clues.vm = out->suspect.vm;
         clues.error = out->suspect.error.message;
     }
+    out->until = clues.until;
     lost_files_of(result, &clues, &out->files);
     /* The other oracles say themselves what is wrong. */
     if (result->verdict == RUN_FAIL && (oracle == ORACLES || oracle == ORACLE_SERVICES)) {
@@ -334,6 +340,66 @@ static void add_operations(struct report_text *text, const struct run_result *re
     add_words_of_client(text, result, item);
 }
 
+static bool is_fault_before(const struct run_result *result, uint32_t item, sim_time until)
+{
+    return item_role_of(&result->scenario->timeline[item]) == ITEM_BREAKS &&
+           judge_action_start(result->judge, item) <= until;
+}
+
+static void add_fault(struct report_text *text, const struct run_result *result, uint32_t index)
+{
+    const struct scenario_item *item = &result->scenario->timeline[index];
+    const sim_time from = judge_action_start(result->judge, index);
+    const char *how = NULL;
+    char at[REPORT_FIGURE_BYTES];
+    if (item->kind != SCENARIO_FAULT) {
+        report_add(text, "at %s, ", report_moment(from, at));
+        item_words_add(text, result->scenario, item);
+        return;
+    }
+    report_add_fault(text, result->scenario, index);
+    report_add(text, " at %s", report_moment(from, at));
+    fault_words_add_duration(text, from, judge_action_end(result->judge, index, &how),
+                             report_fault_lasts(result->scenario, &item->action.fault));
+}
+
+/* Tells the last faults before the failure, and which VMs were fenced or reset. */
+static void tell_faults(const struct run_result *result, sim_time until,
+                        void (*say)(void *, enum server_cause_topic, const char *), void *context)
+{
+    const struct scenario *scenario = result->scenario;
+    struct report_text text = {0};
+    char at[REPORT_FIGURE_BYTES];
+    uint32_t count = 0, first = scenario->item_count;
+    for (uint32_t i = scenario->item_count; i-- > 0;) {
+        if (is_fault_before(result, i, until) && count++ < FAULTS_TOLD) {
+            first = i;
+        }
+    }
+    for (uint32_t i = first; i < scenario->item_count; i++) {
+        if (is_fault_before(result, i, until)) {
+            text = (struct report_text){0};
+            add_fault(&text, result, i);
+            say(context, CAUSE_OF_FAULT, text.bytes);
+        }
+    }
+    if (count > FAULTS_TOLD) {
+        text = (struct report_text){0};
+        report_add(&text, "%s too",
+                   report_plural(count - FAULTS_TOLD, "more fault acted", "more faults acted", at));
+        say(context, CAUSE_OF_FAULT, text.bytes);
+    }
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        for (enum fencing_event_kind kind = 0; kind < FENCING_EVENT_KINDS; kind++) {
+            text = (struct report_text){0};
+            if (judge_fencing(result->judge, vm)->events[kind].first_at <= until &&
+                report_add_fencing(&text, result->judge, vm, kind)) {
+                say(context, CAUSE_OF_FAULT, text.bytes);
+            }
+        }
+    }
+}
+
 void server_cause_tell(const struct run_result *result, const struct server_cause *cause,
                        void (*say)(void *context, enum server_cause_topic topic,
                                    const char *sentence),
@@ -345,6 +411,9 @@ void server_cause_tell(const struct run_result *result, const struct server_caus
     if (result->verdict != RUN_FAIL || !scenario_boots_images(result->scenario)) {
         return;
     }
+    if (!cause->files.entries[0].matters) {
+        tell_faults(result, cause->until, say, context);
+    }
     if (cause->suspect.suspicion != SUSPICION_NONE) {
         add_error(&text, result->scenario, &cause->suspect);
         add_start_limit(&text, result, &cause->suspect);
@@ -352,15 +421,15 @@ void server_cause_tell(const struct run_result *result, const struct server_caus
     }
     for (uint32_t i = 0; i < cause->files.count; i++) {
         const struct lost_file *entry = &cause->files.entries[i];
-        if (i >= FILES_TOLD || (i > 0 && !entry->matters)) {
+        if (i >= FILES_TOLD || !entry->matters) {
             untold += 1 + entry->others;
             continue;
         }
         text = (struct report_text){0};
         lost_file_add_sentence(&text, result->scenario, entry);
-        say(context, entry->matters ? CAUSE_OF_FILE : CAUSE_OF_OTHER_FILES, text.bytes);
+        say(context, CAUSE_OF_FILE, text.bytes);
     }
-    if (untold > 0) {
+    if (untold > 0 && cause->files.entries[0].matters) {
         text = (struct report_text){0};
         report_add(&text, "%s not synced either",
                    report_plural(untold, "more file was", "more files were", figure));

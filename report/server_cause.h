@@ -31,11 +31,12 @@ struct server_cause {
         const struct judge_happening *end; /* Its end, if that is what it is suspected for. */
         struct service_error error;
     } suspect;
+    sim_time until; /* When the run failed, or else when it ended. */
     struct lost_files files;
     char key[SERVER_CAUSE_KEY_BYTES];
     bool blames_file; /* The key is that of the first file. */
-    /* The key of a file that ranks equal but for L4 of lost_files.h, or empty. Baselines that were
-     * written without that rule have this key. */
+    /* The key of the file that would lead but for L4 and L5 of lost_files.h, or empty. Baselines
+     * that were written without these rules have this key. */
     char tied_key[SERVER_CAUSE_KEY_BYTES];
 };
 
@@ -49,13 +50,14 @@ void server_cause_of_failure(const struct run_result *result, enum oracle oracle
 bool server_cause_quotes(const struct server_cause *cause, uint32_t vm, uint32_t service);
 
 enum server_cause_topic {
+    CAUSE_OF_FAULT,
     CAUSE_OF_ERROR,
     CAUSE_OF_FILE,
     CAUSE_OF_OTHER_FILES,
     CAUSE_OF_OPERATIONS
 };
-/* Calls `say` with each sentence of a failed run's account: the suspect's error, the first files,
- * and how operations failed. */
+/* Calls `say` with each sentence of a failed run's account: the faults, unless a file matters;
+ * the suspect's error; the first files that matter; and how operations failed. */
 void server_cause_tell(const struct run_result *result, const struct server_cause *cause,
                        void (*say)(void *context, enum server_cause_topic topic,
                                    const char *sentence),

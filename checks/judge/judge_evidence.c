@@ -3,6 +3,7 @@
 #include "checks/judge/facts.h"
 #include "records/log_lines.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* With more ways of failing than this, the errors of further ones are not kept. */
@@ -13,7 +14,8 @@ extern const struct facts facts_evidence;
 struct state {
     struct judge *judge;
     struct arena *arena;
-    struct guest_cut_fields cut; /* The power cut that the next files belong to. */
+    struct guest_cut_fields cut;       /* The power cut that the next files belong to. */
+    char program[GUEST_PROGRAM_BYTES]; /* The program of the next change or look. */
     struct judge_unsynced *unsynced;
     struct judge_failures **failures; /* by item */
 };
@@ -34,6 +36,11 @@ static void take_cut(void *context, const struct record *record)
 {
     const struct guest_cut_fields *said = record_fields(record);
     ((struct state *)context)->cut = *said;
+}
+
+static void take_program(void *context, const struct record *record)
+{
+    snprintf(((struct state *)context)->program, GUEST_PROGRAM_BYTES, "%s", record->text);
 }
 
 /* The two changes of one file follow each other. */
@@ -60,6 +67,8 @@ static void take_unsynced(void *context, const struct record *record)
     }
     *(said->change == GUEST_CHANGED_DATA ? &file->data : &file->name) = *said;
     *(said->change == GUEST_CHANGED_DATA ? &file->has_data : &file->has_name) = true;
+    memcpy(said->change == GUEST_CHANGED_DATA ? file->data_by : file->name_by, state->program,
+           GUEST_PROGRAM_BYTES);
 }
 
 /* Draws the conclusions from the state in which a file was found (E1). */
@@ -97,6 +106,7 @@ static void take_looks(void *context, const struct record *record)
     if (said->look > file->seen.look) {
         file->seen.look = said->look;
         file->seen.service = said->service;
+        memcpy(file->seen_by, state->program, GUEST_PROGRAM_BYTES);
     }
     if (said->found != GUEST_FOUND_UNKNOWN && file->seen.found != GUEST_FOUND_MISSING &&
         file->seen.size < 0) {
@@ -143,6 +153,7 @@ static void take_failure(void *context, const struct record *record)
 
 static const struct reading readings[] = {
     READS(guest_record_kinds[GUEST_CUT], take_cut),
+    READS(guest_record_kinds[GUEST_PROGRAM], take_program),
     READS(guest_record_kinds[GUEST_UNSYNCED], take_unsynced),
     READS(guest_record_kinds[GUEST_LOOKS], take_looks),
     READS(guest_record_kinds[GUEST_OPERATION_FAILS], take_failure),

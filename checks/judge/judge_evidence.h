@@ -20,6 +20,8 @@ struct judge_unsynced {
     int64_t size; /* Its size at the power cut, or -1. */
     /* The closest look after the boot, and what any look found of the state after the power cut. */
     struct guest_looks_fields seen;
+    /* The programs that made these changes and that look, or "". */
+    char data_by[GUEST_PROGRAM_BYTES], name_by[GUEST_PROGRAM_BYTES], seen_by[GUEST_PROGRAM_BYTES];
 };
 
 /* The failed operations of a workload that ended in one way. */

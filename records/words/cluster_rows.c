@@ -62,6 +62,9 @@ const struct record_words cluster_rows[] = {
     {"order.stays", "finds no place for a VM: {text}", ROUTINE},
     {"order.taken", "has stored an order", ROUTINE},
     {"patch.step", "patch, {step}: {text}",
-     STEP(STEP_ROUTINE, "The patch reaches its step '{step}': {text}")},
+     STEPS({"it failed", STEP_ROUTINE, NULL}, /* The end of a patch repeats its steps. */
+           {"step=5", STEP_MAJOR, "The patch gives up on a node: {text}"},
+           {"step=6", STEP_MAJOR, "The patch skips a node: {text}"},
+           {NULL, STEP_ROUTINE, "The patch reaches its step '{step}': {text}"})},
     {0},
 };

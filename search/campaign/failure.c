@@ -92,6 +92,7 @@ static void attribute(const struct run_result *result, enum verdict_kind kind, c
     server_cause_of_failure(&alone, oracle, oracle != ORACLES ? failure->at : result->simulated_ns,
                             &cause);
     server_cause_tell(&alone, &cause, add_to_account, failure);
+    discarded_files_of(result, &cause, &failure->discarded);
     failure_sign(failure, failure->signature, cause.key);
     snprintf(failure->tied_cause, sizeof failure->tied_cause, "%s", cause.tied_key);
 }

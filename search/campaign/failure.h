@@ -10,6 +10,7 @@
 #define ORRERY_SEARCH_FAILURE_H
 
 #include "report/report.h"
+#include "search/campaign/discarded_files.h"
 
 #define FAILURE_TEXT_BYTES    512U
 #define FAILURE_ACCOUNT_BYTES 2048U
@@ -30,6 +31,7 @@ struct failure {
     char message[FAILURE_TEXT_BYTES];
     /* What is known of why servers failed, with one sentence on each line; or empty. */
     char account[FAILURE_ACCOUNT_BYTES];
+    struct discarded_files discarded;
     sim_time at; /* When the run failed; SIM_NEVER if at its end or unknown. */
     /* In a recorded run, the time from which a failed expectation was false; 0 if unknown. */
     sim_time onset;

@@ -9,7 +9,7 @@
 #include "search/campaign/output_write.h"
 #include "search/campaign/repeat_command.h"
 #include "search/fuzz/trials/booted.h"
-#include "search/fuzz/trials/shrink.h"
+#include "search/fuzz/trials/shrink_losses.h"
 #include "sim/durable_name.h"
 
 #include <errno.h>
@@ -351,7 +351,8 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
            sizeof found.general_signature);
     finding->faults = finding->injected = sketch->injected;
     for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
-        if (yaml_tree_get(item, "checkup") != NULL || yaml_tree_get(item, "stop") != NULL) {
+        if (yaml_tree_get(item, "checkup") != NULL || yaml_tree_get(item, "stop") != NULL ||
+            shrink_losses_added(item)) {
             finding->faults--;
         }
     }
@@ -410,6 +411,7 @@ static void shrink_finding(struct fuzz *fuzz, const struct fuzz_subject *subject
 {
     struct shrink_result result = shrink(&fuzz->runner, sketch, &subject->worlds, finding->picks,
                                          &finding->verdict, &subject->rules);
+    shrink_losses(&fuzz->runner, sketch, &result);
     booted_close(&fuzz->runner); /* A recording must begin at time 0. */
     remove_stale_files(fuzz, finding);
     if (!result.verdict.timed_out) {

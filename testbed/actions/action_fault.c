@@ -8,6 +8,7 @@
 #include "language/rules/fault_rules.h"
 #include "language/rules/trigger_rules.h"
 #include "language/schema_maps.h"
+#include "records/fault_words.h"
 #include "report/report_private.h"
 #include "report/report_services.h"
 #include "report/teller.h"
@@ -123,14 +124,9 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         report_add(&text, "%s at %s", swept ? "," : "", report_when(teller->result, began, figure));
     }
     bool is_cut_short = seen->released > 0 && has_one_kind && i->action.fault.machines.count == 1;
-    if (is_cut_short) {
-        report_add(&text, " for %s", report_time(seen->released_at - began, figure));
-    } else if (ended != SIM_NEVER && ended > began) {
-        report_add(&text, " for %s", report_time(ended - began, figure));
-    } else if (!swept && i->action.fault.for_ns == QUANTITY_ABSENT &&
-               report_fault_lasts(teller->scenario, &i->action.fault)) {
-        report_add(&text, " until the end");
-    }
+    fault_words_add_duration(&text, began, is_cut_short ? seen->released_at : ended,
+                             !swept && i->action.fault.for_ns == QUANTITY_ABSENT &&
+                                 report_fault_lasts(teller->scenario, &i->action.fault));
     report_end_gist(&text);
     if (i->trigger == SCENARIO_CALL || i->trigger == SCENARIO_SEGMENT) {
         report_add(&text, i->delay_ns > 0 ? ", after " : ", at ");

@@ -106,6 +106,7 @@ struct guest_files {
     uint64_t events;
     uint32_t call_count, loss_count, watched_count;
     struct guest_cut_fields cut;
+    const char *looker; /* The program whose call is ending. */
     struct open_call calls[CALLS_MAX];
     struct unsynced_change losses[LOSSES_MAX]; /* What the next boot records. */
     struct watched_file watched[LOSSES_MAX];
@@ -115,6 +116,13 @@ struct guest_files {
 static sim_time now_of(const struct guest_files *files)
 {
     return sim_now(recorder_sim(files->agent->all->recorder));
+}
+
+static void say_program(const struct guest_files *files, const char *program)
+{
+    char name[RECORD_TEXT_MAX + 1];
+    agents_say(files->agent->all, GUEST_PROGRAM, files->agent->origin, NULL,
+               agent_clean(program, strlen(program), name));
 }
 
 /* ---- looks after a power cut ---- */
@@ -128,6 +136,7 @@ static void say_look(struct guest_files *files, struct watched_file *file,
         seen.found = GUEST_FOUND_UNKNOWN;
     }
     if (seen.look > file->look || (seen.found == GUEST_FOUND_PRESENT && seen.size >= 0)) {
+        say_program(files, files->looker);
         agents_say(files->agent->all, GUEST_LOOKS, files->agent->origin,
                    (const int64_t[]){seen.look, seen.found, seen.size, seen.service},
                    agent_clean(file->path, strlen(file->path), path));
@@ -271,6 +280,7 @@ static void end_call(struct guest_files *files, struct open_call *call,
 {
     const int64_t result = (int64_t)thread->on->general[X86_EAX];
     call->is.ended = ++files->events;
+    files->looker = call->is.program;
     if (call->role == OPENS && result >= 0) {
         end_open(files, call, thread, (uint32_t)result);
     } else if ((call->role == OPENS || call->role == ASKS) &&
@@ -418,6 +428,7 @@ static void begin_call(struct guest_files *files, const struct running_thread *t
                                        (uint32_t)argument(thread->on, row->descriptor), &call)) {
         return;
     }
+    (void)linux_thread_program(thread, call.is.program);
     call.is.service = linux_thread_service(thread);
     if (call.is.service >= files->agent->vm->guest.program_count) {
         call.is.service = SIM_NONE;
@@ -538,7 +549,7 @@ static void say_losses(struct guest_files *files)
 {
     struct agent *agent = files->agent;
     char path[RECORD_TEXT_MAX + 1];
-    for (uint32_t kind = GUEST_CUT; kind <= GUEST_LOOKS; kind++) {
+    for (uint32_t kind = GUEST_CUT; kind <= GUEST_PROGRAM; kind++) {
         recorder_want(agent->all->recorder, agent->all->record_base + kind);
     }
     agents_say(agent->all, GUEST_CUT, agent->origin,
@@ -546,6 +557,7 @@ static void say_losses(struct guest_files *files)
     for (uint32_t i = 0; i < files->loss_count; i++) {
         const struct unsynced_change *loss = &files->losses[i];
         const struct guest_unsynced_fields *is = &loss->is;
+        say_program(files, loss->program);
         agents_say(agent->all, GUEST_UNSYNCED, agent->origin,
                    (const int64_t[]){is->change, is->is_discarded, is->call, is->service, is->first,
                                      is->last, is->size},

@@ -76,6 +76,7 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [INODE_LINKS] = "inode.i_nlink",
     [INODE_VOLUME] = "inode.i_sb",
     [INODE_PAGE_MARKS] = "inode.i_data.i_pages.xa_flags",
+    [VOLUME_FLAGS] = "super_block.s_flags",
     [VOLUME_MAGIC] = "super_block.s_magic",
     [VOLUME_DEVICE] = "super_block.s_bdev",
     [VOLUME_PRIVATE] = "super_block.s_fs_info",

@@ -11,6 +11,7 @@
 
 /* Constants of Linux on x86-64, which BTF does not have. */
 #define LINUX_O_DSYNC        010000U
+#define LINUX_SB_SYNCHRONOUS 16U
 #define LINUX_FMODE_CREATED  0x100000U
 #define OVERLAY_MAGIC        0x794c7630U
 #define LINUX_CREAT_OR_TRUNC 01100U
@@ -189,7 +190,9 @@ bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,
     out->inode = (struct linux_inode){inode, field_of(thread, inode, INODE_NUMBER),
                                       field_of(thread, inode, INODE_VOLUME)};
     out->is_created = (field_of(thread, file, FILE_MODE) & LINUX_FMODE_CREATED) != 0;
-    out->is_synchronous = (field_of(thread, file, FILE_FLAGS) & LINUX_O_DSYNC) != 0;
+    out->is_synchronous =
+        (field_of(thread, file, FILE_FLAGS) & LINUX_O_DSYNC) != 0 ||
+        (field_of(thread, out->inode.volume, VOLUME_FLAGS) & LINUX_SB_SYNCHRONOUS) != 0;
     return field_of(thread, out->inode.volume, VOLUME_DEVICE) != 0;
 }
 

@@ -37,8 +37,9 @@ void linux_thread_describe(const struct running_thread *thread, const struct gue
 struct linux_file {
     struct linux_inode inode; /* Behind an overlay, that of the real file. Zero for a folder. */
     bool is_folder;
-    bool is_created;     /* Its `open` has created it. */
-    bool is_synchronous; /* It was opened with O_SYNC or O_DSYNC. */
+    bool is_created; /* Its `open` has created it. */
+    bool
+        is_synchronous; /* It was opened with O_SYNC or O_DSYNC, or its volume is mounted with `sync`. */
 };
 /* Describes an open descriptor. Returns false unless it is a folder, or a file on a disk. */
 bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,

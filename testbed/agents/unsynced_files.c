@@ -54,6 +54,7 @@ static struct unsynced_change change_of(const struct unsynced_file *file,
                                             .last = call->at,
                                             .size = size}};
     memcpy(change.path, file->path, sizeof change.path);
+    memcpy(change.program, call->program, sizeof change.program);
     return change;
 }
 

@@ -19,6 +19,7 @@
 struct file_call {
     int32_t number;   /* The number of the system call, or -1. */
     uint32_t service; /* The caller's service, or SIM_NONE. */
+    char program[GUEST_PROGRAM_BYTES];
     sim_time at;
     /* The places of its start and of its return among all such events of the guest, from 1. */
     uint64_t began, ended;
@@ -48,6 +49,7 @@ struct unsynced_files {
 /* One change that is not on the disk, or may not be. */
 struct unsynced_change {
     char path[GUEST_OBJECT_BYTES];
+    char program[GUEST_PROGRAM_BYTES];
     struct guest_unsynced_fields is;
 };
 

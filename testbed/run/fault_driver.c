@@ -7,6 +7,9 @@
 #include "language/scenario_storage.h"
 #include "language/scenario_vms.h"
 #include "records/fault_target_text.h"
+#include "records/record_pieces.h"
+#include "report/report_faults.h"
+#include "report/report_private.h"
 #include "sim/assert.h"
 #include "testbed/run/fencing.h"
 #include "testbed/run/timeline_item.h"
@@ -392,6 +395,19 @@ static void target_name(const struct scenario *scenario, const struct scenario_f
     }
 }
 
+/* Records the words for a fault, in pieces that end between characters. */
+static void say_words(const struct fault_driver *driver, uint32_t item)
+{
+    struct world *world = driver->world;
+    struct report_text words = {0};
+    const int64_t lasts = report_fault_lasts(world->scenario, fault_of(driver, item));
+    recorder_want(world->recorder, world->record_base + RUN_FAULT_WORDS);
+    report_add_fault_in(&words, world->scenario, item, FAULT_PRESENT);
+    for (const char *rest = words.bytes; *rest != '\0'; rest += record_piece_length(rest)) {
+        world_say(world, RUN_FAULT_WORDS, world->action_origins[item], 0, &lasts, rest);
+    }
+}
+
 /* Returns the last record. `cause` as in records. */
 static uint64_t say(const struct fault_driver *driver, uint32_t item, bool starts, uint64_t cause)
 {
@@ -471,6 +487,7 @@ static struct active *add_active(struct fault_driver *driver, uint32_t item)
     active->driver = driver;
     active->item = item;
     active->trigger = fault_trigger_new(world, item);
+    say_words(driver, item);
     active->cause = say(driver, item, true, 0);
     active->flap_event = SIM_NONE;
     if (fault_has(fault_of(driver, item), FAULT_FLAP)) {

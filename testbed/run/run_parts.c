@@ -11,6 +11,7 @@
 #include "language/scenario_storage.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "records/record_pieces.h"
 #include "report/contradiction.h"
 #include "report/server_cause.h"
 #include "san/disk/disk.h"
@@ -323,16 +324,12 @@ struct cause_records {
 static void say_cause(void *context, enum server_cause_topic topic, const char *sentence)
 {
     struct cause_records *said = context;
-    (void)topic;
-    for (size_t length = 0; *sentence != '\0'; sentence += length) {
-        char piece[RECORD_TEXT_MAX + 1];
-        for (length = strnlen(sentence, RECORD_TEXT_MAX);
-             length > 1 && (sentence[length] & 0xc0) == 0x80;) {
-            length--;
-        }
-        snprintf(piece, sizeof piece, "%.*s", (int)length, sentence);
+    if (topic == CAUSE_OF_FAULT) {
+        return; /* The story has the faults. */
+    }
+    for (; *sentence != '\0'; sentence += record_piece_length(sentence)) {
         agents_say(said->world->agents, GUEST_CAUSE, said->world->control_origin, &said->sentences,
-                   piece);
+                   sentence);
     }
     said->sentences++;
 }

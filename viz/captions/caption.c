@@ -27,7 +27,9 @@ const char *caption_vm(const struct history *history, uint32_t vm)
 /* With a full stop; what is too long is cut between characters. Names keep their first letter, our words get a capital. */
 static void finish(struct report_text *text, char out[CAPTION_BYTES])
 {
-    static const char *const ours[] = {"the path between ", "the site ", "no VM "};
+    static const char *const ours[] = {"the path ",    "the site ",        "the switch",
+                                       "the line",     "no VM ",           "connection ",
+                                       "connections ", "new connections ", "a connection "};
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++) {
         if (strncmp(text->bytes, ours[i], strlen(ours[i])) == 0) {
             text->bytes[0] = (char)(text->bytes[0] - 'a' + 'A');
@@ -162,7 +164,7 @@ static void add_trouble(struct report_text *text, const struct history *history,
         caption_add_fault(text, history, fault);
         /* Of two that struck together, either may be the cause. */
         const struct history_fault *told = &history->faults[fault];
-        if (fault > 0 && told[-1].from == told->from && at < told[-1].until) {
+        if (fault > 0 && !told->is_further && told[-1].from == told->from && at < told[-1].until) {
             report_add(text, ", and ");
             caption_add_fault(text, history, fault - 1);
         }
@@ -227,7 +229,7 @@ static void add_faults(struct report_text *text, const struct history *history, 
     for (uint32_t i = 0; i < history->fault_count; i++) {
         if (history->faults[i].from <= at && at < history->faults[i].until) {
             last = i;
-            count++;
+            count += !history->faults[i].is_further;
         }
     }
     if (last != SIM_NONE) {
@@ -345,6 +347,29 @@ static bool is_outdated(const struct history *history, const struct history_move
            history_stay_at(vm, at) != history_stay_at(vm, move->until);
 }
 
+/* Tells of a VM that runs twice, which matters more than all else. Returns whether one does. */
+static bool add_vm_twice(struct report_text *text, const struct history *history, sim_time at)
+{
+    uint32_t vm = 0, on[2];
+    while (vm < history->vm_count && !host_runs_twice(history, vm, at, on)) {
+        vm++;
+    }
+    if (vm == history->vm_count) {
+        return false;
+    }
+    report_add(text, "%s runs twice, on %s", caption_vm(history, vm),
+               caption_machine(history, on[0]));
+    if (on[1] != on[0]) {
+        report_add(text, " and on %s", caption_machine(history, on[1]));
+    }
+    const uint32_t fault = caption_trouble_of(history, on[0], on[1], vm, at);
+    if (fault != SIM_NONE) {
+        report_add(text, "; ");
+        caption_add_fault(text, history, fault);
+    }
+    return true;
+}
+
 void caption_at(const struct history *history, uint32_t vm, uint32_t move, sim_time at,
                 char out[CAPTION_BYTES])
 {
@@ -352,7 +377,9 @@ void caption_at(const struct history *history, uint32_t vm, uint32_t move, sim_t
     const struct history_move *m = move != SIM_NONE ? &history->moves[move] : NULL;
     SIM_ASSERT(vm == SIM_NONE || vm < history->vm_count);
     SIM_ASSERT(move == SIM_NONE || move < history->move_count);
-    if (m != NULL && goes_on(m, at)) {
+    if (add_vm_twice(&text, history, at)) {
+        /* What the migration or the VM would say of itself is not true then. */
+    } else if (m != NULL && goes_on(m, at)) {
         add_move(&text, history, m, at);
     } else if (m != NULL && m->until <= at && !is_outdated(history, m, at)) {
         caption_add_outcome(&text, history, m, at);

@@ -3,17 +3,12 @@
 
 #include "records/fault_kinds.h"
 #include "records/fault_target_text.h"
-#include "viz/history/history_book.h"
 
 #include <string.h>
 
 void caption_add_fault(struct report_text *text, const struct history *history, uint32_t fault)
 {
-    const char *where = history->faults[fault].where;
-    const uint32_t origin = history_origin(history_book_of(history), where, strlen(where));
-    const bool is_site = history_sort_of(history, origin) == HISTORY_IS_SITE;
-    report_add(text, "%s%s %s", is_site ? "the site " : "",
-               is_site ? history_label(history, origin) : where, history->faults[fault].what);
+    report_add(text, "%s", history->faults[fault].words);
 }
 
 static bool acts(const struct history_fault *fault, sim_time at)

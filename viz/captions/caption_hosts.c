@@ -20,7 +20,7 @@ static void add_storage(struct report_text *text, const struct history *history,
 {
     for (uint32_t i = 0; i < history->fault_count; i++) {
         const struct history_fault *fault = &history->faults[i];
-        if (host_fault_kills_drive(fault, at) && strstr(text->bytes, fault->where) == NULL) {
+        if (host_fault_kills_drive(fault, at) && strstr(text->bytes, fault->words) == NULL) {
             report_add(text, "; ");
             caption_add_fault(text, history, i);
         }
@@ -52,6 +52,10 @@ void caption_add_hosts(struct report_text *text, const struct history *history, 
         const enum host_drain drain = host_drain_at(history, i, at);
         if (drain != HOST_IN_SERVICE) {
             add_once(text, history->machines[i].name, "is", host_drain_words[drain]);
+        }
+        const char *volume = drain == HOST_DRAINING ? host_awaited_backup(history, i, at) : NULL;
+        if (volume != NULL) {
+            report_add(text, ", and waits for the backup of %s", volume);
         }
     }
 }

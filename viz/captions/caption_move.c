@@ -120,7 +120,9 @@ void caption_add_phase(struct report_text *text, const struct history *history,
     } else if (move->resumed <= at) {
         report_add(text, "%s runs again, ", vm);
         report_add_absence(text, "and ", move->resumed - move->paused);
-        report_add(text, "; %s frees its copy", source);
+        if (move->completed) {
+            report_add(text, "; %s frees its copy", source);
+        }
     } else if (strcmp(progress.step, MIGRATION_STEP_CONNECT) == 0) {
         report_add(text, "%s connects to %s, to move %s", source, target, vm);
     } else if (strcmp(progress.step, MIGRATION_STEP_CONFIGURE) == 0) {

@@ -63,6 +63,7 @@ static void read_kind(const struct record_kind *kind, struct history_kind *out)
                                                            history_move_readings,
                                                            history_nested_readings,
                                                            history_action_readings,
+                                                           history_fault_readings,
                                                            history_disk_readings,
                                                            history_volume_readings,
                                                            history_mirror_readings,
@@ -317,12 +318,13 @@ void history_close(struct history *history)
     run_inputs_close(&book->inputs);
     free((void *)history->labels);
     free_parts(history);
-    void *const lists[] = {history->networks,  history->machines, history->links,   history->vms,
-                           history->actions,   history->faults,   history->moves,   history->probes,
-                           history->videos,    history->marks,    history->events,  book->kinds,
-                           book->places,       book->next_links,  book->next_moves, book->holds,
-                           book->settled,      history->disks,    history->mounts,  history->walks,
-                           (void *)book->text, history->mirrors,  history->drives};
+    void *const lists[] = {
+        history->networks,    history->machines,  history->links,   history->vms,
+        history->drain_waits, history->actions,   history->faults,  history->moves,
+        history->probes,      history->videos,    history->marks,   history->events,
+        book->kinds,          book->places,       book->next_links, book->next_moves,
+        book->holds,          book->settled,      history->disks,   history->mounts,
+        history->walks,       (void *)book->text, history->mirrors, history->drives};
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
         free(lists[i]);
     }

@@ -230,11 +230,22 @@ struct history_action {
     uint64_t id;     /* of its record */
     uint64_t number; /* that other records name it by */
     const char *how; /* it ended; "" */
+    bool has_failed; /* or was refused, or is in doubt */
 };
 
+/* A drain waits for the backup of a volume that its node coordinates. */
+struct history_drain_wait {
+    uint32_t machine;
+    const char *volume;
+    sim_time from, until; /* `until` is SIM_NEVER unless the backup succeeded. */
+};
+
+/* One kind of a fault. The kinds of one item follow each other, and have the words for all. */
 struct history_fault {
-    const char *what;  /* "is down", "loses 2% of its frames": what follows its name */
-    const char *where; /* the parts it acts on: "node2/migration", "node1 and node2" */
+    const char *words; /* "node2/lan loses 2% of its frames (inbound only)" */
+    const char *where; /* the parts it acts on (records/fault_target_text.h) */
+    bool is_further;   /* It is not the first kind of its item. */
+    bool lasts;        /* Without an end, it is known to act until the run's end. */
     uint32_t action;   /* that it belongs to, or SIM_NONE */
     uint32_t kind;     /* enum fault_kind */
     sim_time from, until;
@@ -409,6 +420,8 @@ struct history {
     struct history_replica *replicas; /* viz/history/history_replicas.h */
     uint32_t replica_count;
     struct history_action *actions;
+    struct history_drain_wait *drain_waits;
+    uint32_t drain_wait_count;
     struct history_fault *faults;
     struct history_move *moves;
     struct history_probe *probes;

@@ -1,16 +1,13 @@
-/* What the timeline did: actions, faults, and what clients felt. */
+/* What the timeline did: actions, and what clients felt. */
 #include "viz/history/history_book.h"
 
-#include "records/fault_kinds.h"
-#include "records/fault_target_text.h"
-#include "records/fault_words.h"
+#include "records/results.h"
 #include "records/run_records.h"
 #include "vm/vm_records.h"
 
-#include <stdio.h>
 #include <string.h>
 
-/* ---- actions and faults ----------------------------------------------------------------------------------------------------------- */
+/* ---- actions ---------------------------------------------------------------------------------------------------------------------- */
 
 /* NULL where the origin is another sort of part. */
 static struct history_place *action_place(struct history_book *book, int64_t origin)
@@ -21,7 +18,7 @@ static struct history_place *action_place(struct history_book *book, int64_t ori
                : NULL;
 }
 
-static uint32_t action_of(struct history_book *book, int64_t origin)
+uint32_t history_action_of(struct history_book *book, int64_t origin)
 {
     const struct history_place *place = history_place(book, origin);
     return place != NULL && place->sort == HISTORY_IS_ACTION ? place->index : SIM_NONE;
@@ -53,62 +50,15 @@ static void take_action(struct history_book *book, const struct record *record)
 
 static void take_action_end(struct history_book *book, const struct record *record)
 {
-    uint32_t action = action_of(book, record->origin);
+    const struct action_ends_fields *said = record_fields(record);
+    uint32_t action = history_action_of(book, record->origin);
     if (action != SIM_NONE) {
         book->shutdowns -= book->history.actions[action].until == SIM_NEVER &&
                            strcmp(book->history.actions[action].what, ACTION_SHUT_DOWN) == 0;
         book->history.actions[action].until = record->time;
+        book->history.actions[action].has_failed =
+            said->outcome != OUTCOME_SUCCEEDED && said->outcome != OUTCOME_CANCELLED;
         book->history.actions[action].how = history_text(book, record->text);
-    }
-}
-
-static uint64_t fault_key(const struct record *record, int64_t kind)
-{
-    return (uint64_t)record->origin << 32 | history_u32(kind);
-}
-
-static void take_fault(struct history_book *book, const struct record *record)
-{
-    const struct fault_starts_fields *said = record_fields(record);
-    struct history *history = &book->history;
-    char what[FAULT_WORDS_BYTES], where[RECORD_TEXT_MAX + 32], words[sizeof what + sizeof where];
-    /* Two groups of machines: but for a partition it is the way between them that the fault strikes. */
-    bool between = fault_target_text_has_groups(record->text),
-         way = between && said->kind != FAULT_PARTITION;
-    bool several = !way && (between || fault_target_text_has_list(record->text));
-    if (between && !way && fault_target_text_has_list(record->text)) {
-        const int first = (int)fault_target_text_first_group(record->text);
-        snprintf(where, sizeof where, "%.*s on one side%s on the other", first, record->text,
-                 record->text + first);
-    } else {
-        snprintf(where, sizeof where, "%s%s", way ? "the path between " : "", record->text);
-    }
-    fault_words(said->kind, said->value, several ? FAULT_DO : FAULT_DOES, several ? "their" : "its",
-                what);
-    snprintf(words, sizeof words, "%s %s", where, what);
-    history_event_says(book, record, words);
-    history_map_set(book, &book->faults, fault_key(record, said->kind), history->fault_count);
-    HISTORY_ADD(book, history->faults, history->fault_count) =
-        (struct history_fault){.what = history_text(book, what),
-                               .where = history_text(book, where),
-                               .action = action_of(book, record->origin),
-                               .kind = history_u32(said->kind),
-                               .from = record->time,
-                               .until = fault_strikes_once(said->kind) ? record->time : SIM_NEVER,
-                               .id = record->id};
-}
-
-static void take_fault_end(struct history_book *book, const struct record *record)
-{
-    const struct fault_stops_fields *said = record_fields(record);
-    uint32_t number = history_map_find(&book->faults, fault_key(record, said->kind));
-    if (number != SIM_NONE) {
-        struct history_fault *fault = &book->history.faults[number];
-        char words[RECORD_TEXT_MAX + FAULT_WORDS_BYTES + 64];
-        fault->until = fault->until == SIM_NEVER || fault->kind != FAULT_DISK_DEAD ? record->time
-                                                                                   : fault->until;
-        snprintf(words, sizeof words, "ended: %s %s", fault->where, fault->what);
-        history_event_says(book, record, words);
     }
 }
 
@@ -149,7 +99,7 @@ static void add_try(struct history_book *book, const struct record *record, int6
     if (place->probe >= history->probe_count || history->probes[place->probe].is_ping != is_ping) {
         place->probe = history->probe_count;
         HISTORY_ADD(book, history->probes, history->probe_count) =
-            (struct history_probe){.action = action_of(book, record->origin),
+            (struct history_probe){.action = history_action_of(book, record->origin),
                                    .from = place->from,
                                    .vm = place->vm,
                                    .is_ping = is_ping};
@@ -260,8 +210,10 @@ static void add_buffer(struct history_book *book, const struct record *record, i
     }
     if (place->video >= history->video_count) {
         place->video = history->video_count;
-        HISTORY_ADD(book, history->videos, history->video_count) = (struct history_video){
-            .action = action_of(book, record->origin), .from = place->from, .vm = place->vm};
+        HISTORY_ADD(book, history->videos, history->video_count) =
+            (struct history_video){.action = history_action_of(book, record->origin),
+                                   .from = place->from,
+                                   .vm = place->vm};
     }
     struct history_video *video = &history->videos[place->video];
     HISTORY_ADD(book, video->buffer, video->buffer_count) = (struct history_buffer){
@@ -358,8 +310,6 @@ const struct history_reading history_action_readings[] = {{"part.real", take_rea
                                                           {"part.traffic", take_traffic},
                                                           {"action.starts", take_action},
                                                           {"action.ends", take_action_end},
-                                                          {"fault.starts", take_fault},
-                                                          {"fault.stops", take_fault_end},
                                                           {"drain.moves", take_drain_move},
                                                           {"drain.stays", take_drain_stay},
                                                           {"ping.sent", take_ping},

@@ -109,10 +109,13 @@ struct history_book {
     uint64_t turn;  /* changes with each seek */
     struct history_reader reader;
     struct run_inputs inputs; /* read at the first migration */
-    uint32_t shutdowns;       /* actions that shut machines down, and have not ended */
-    bool has_pages;           /* a record of a page's state was there */
-    bool has_ways;            /* The release that wrote it knows `net.way_cut`. */
-    bool is_over;             /* the run: its sums have begun */
+    const char *fault_words;  /* of the fault that begins next, or NULL */
+    bool fault_lasts;
+    bool has_fault_words; /* The recording has such words. */
+    uint32_t shutdowns;   /* actions that shut machines down, and have not ended */
+    bool has_pages;       /* a record of a page's state was there */
+    bool has_ways;        /* The release that wrote it knows `net.way_cut`. */
+    bool is_over;         /* the run: its sums have begun */
     bool
         over; /* sums were written: what goes from now on is taken down, and nothing happened to it; */
     sim_time over_at;
@@ -164,6 +167,7 @@ extern const struct history_reading history_vm_readings[];      /* history_vms.c
 extern const struct history_reading history_move_readings[];    /* history_moves.c */
 extern const struct history_reading history_nested_readings[];  /* history_nested.c */
 extern const struct history_reading history_action_readings[];  /* history_actions.c */
+extern const struct history_reading history_fault_readings[];   /* history_faults.c */
 extern const struct history_reading history_disk_readings[];    /* history_disks.c */
 extern const struct history_reading history_volume_readings[];  /* history_volumes.c */
 extern const struct history_reading history_mirror_readings[];  /* history_mirrors.c */
@@ -173,6 +177,8 @@ extern const struct history_reading history_outage_readings[];  /* outages.c */
 extern const struct history_reading history_walk_readings[];    /* history_walks.c */
 extern const struct history_reading history_patch_readings[];   /* history_patches.c */
 
+/* Returns the index of the action with this origin, or SIM_NONE. */
+uint32_t history_action_of(struct history_book *book, int64_t origin);
 /* The volume that is the text of a record, without its cluster. */
 const char *history_volume_name(struct history_book *book, const struct record *record);
 /* What outages hear of the records that others read. */

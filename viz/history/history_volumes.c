@@ -6,6 +6,7 @@
 #include "cluster/volumes/csv_records.h"
 #include "records/words/value_words.h"
 #include "viz/history/history_book.h"
+#include "viz/history/history_clusters.h"
 #include "viz/history/view_facts.h"
 
 #include <string.h>
@@ -252,8 +253,31 @@ bool history_mount_is_used(const struct history *history, const struct history_m
     return !knows_places;
 }
 
+static void take_drain_wait(struct history_book *book, const struct record *record)
+{
+    struct history *history = &book->history;
+    const uint32_t machine = history_machine(book, record->origin, true);
+    HISTORY_ADD(book, history->drain_waits, history->drain_wait_count) =
+        (struct history_drain_wait){machine, history_volume_name(book, record), record->time,
+                                    SIM_NEVER};
+}
+
+static void take_backup_end(struct history_book *book, const struct record *record)
+{
+    const struct history *history = &book->history;
+    const char *volume = history_volume_name(book, record);
+    for (uint32_t i = history->drain_wait_count;
+         i-- > 0 && history->drain_wait_count - i <= HISTORY_MEMBERS_MAX;) { /* B2 */
+        struct history_drain_wait *wait = &history->drain_waits[i];
+        if (wait->until == SIM_NEVER && strcmp(wait->volume, volume) == 0) {
+            wait->until = record->time;
+        }
+    }
+}
+
 const struct history_reading history_volume_readings[] = {
-    {"part.place", take_first_place},    {"storage.placed", take_placed},
-    {"volume.mounted", take_mounted},    {"volume.unmounted", take_unmounted},
-    {"volume.access", take_access},      {"volume.vm-paused", take_vm_paused},
-    {"share.connected", take_connected}, {0}};
+    {"part.place", take_first_place},        {"storage.placed", take_placed},
+    {"volume.drain-waits", take_drain_wait}, {"backup.compared", take_backup_end},
+    {"volume.mounted", take_mounted},        {"volume.unmounted", take_unmounted},
+    {"volume.access", take_access},          {"volume.vm-paused", take_vm_paused},
+    {"share.connected", take_connected},     {0}};

@@ -15,6 +15,13 @@ enum host_drain {
 extern const char *const host_drain_words[HOST_DRAINS];
 /* Returns how far a running node is drained. Outside of a cluster, a drain holds until a VM is there again. */
 enum host_drain host_drain_at(const struct history *history, uint32_t machine, sim_time at);
+/* Returns the volume for whose backup the node's drain waits, or NULL. */
+const char *host_awaited_backup(const struct history *history, uint32_t machine, sim_time at);
+bool host_action_is_backup(const struct history_action *action);
+/* Returns whether two instances of a VM run at `at`, and sets the machines that they are on. */
+bool host_runs_twice(const struct history *history, uint32_t vm, sim_time at, uint32_t machines[2]);
+/* Returns a bit for each cluster that nothing in a finished run concerns, while another is busy. */
+uint64_t host_idle_clusters(const struct history *history);
 bool host_has_vm(const struct history *history, uint32_t machine, sim_time at);
 
 /* Returns whether the fault keeps a drive dead at `at`. */

@@ -127,12 +127,14 @@ static void draw_condition(struct display *display, const struct view *view, uin
     if (dead == 0 && mirror == NULL && drain == HOST_IN_SERVICE)
         return;
     struct report_text whole = {0}, brief = {0};
+    const bool waits =
+        drain == HOST_DRAINING && host_awaited_backup(view->history, number, at) != NULL;
     if (dead > 1)
         report_add(&brief, "%u drives dead", dead);
     else if (dead == 1)
         report_add(&brief, "%s dead", drive);
     report_add(&whole, "%s%s%s", brief.bytes, dead > 0 && drain != HOST_IN_SERVICE ? " · " : "",
-               host_drain_words[drain]);
+               waits ? "drain waits for a backup" : host_drain_words[drain]);
     if (dead == 0)
         report_add(&brief, "%s", drain == HOST_DRAINING ? "draining" : host_drain_words[drain]);
     if (mirror != NULL) {
@@ -142,7 +144,7 @@ static void draw_condition(struct display *display, const struct view *view, uin
             history_add_health(&brief, history_health_at(mirror, at), true);
     }
     const enum ink ink = dead > 0 ? INK_ALARM : INK_WARNING;
-    const bool has_row = rest->height >= parts_em(view, drain == HOST_DRAINED ? 13 : 32);
+    const bool has_row = rest->height >= parts_em(view, drain == HOST_DRAINED || waits ? 13 : 32);
     const int32_t margin = parts_em(view, 6);
     const char *words =
         parts_fitting(view, PARTS_SMALL_BOLD, (has_row ? rest : head)->width - margin,

@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "viz/history/history_book.h"
+#include "viz/history/host_conditions.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -306,9 +307,16 @@ const char *parts_class_word(const struct history *history, enum history_class c
 {
     static const char *const words[HISTORY_CLASSES] = {"migration", "storage", "cluster",
                                                        "clients, other", "replication"};
-    if (class < HISTORY_CLIENTS || tells_replication(history))
+    const bool is_replication = class == HISTORY_HTTP && tells_replication(history);
+    const bool is_mixed = history->replica_count > 0 && !tells_replication(history);
+    if (class < HISTORY_CLIENTS || is_replication)
         return words[class];
-    return history->replica_count > 0 ? "clients, replication, other" : words[HISTORY_CLIENTS];
+    for (uint32_t i = 0; i < history->action_count && !is_mixed; i++) {
+        if (host_action_is_backup(&history->actions[i]))
+            return history->probe_count + history->video_count > 0 ? "backup, clients"
+                                                                   : "backup, other";
+    }
+    return is_mixed ? "clients, replication, other" : words[HISTORY_CLIENTS];
 }
 
 enum ink parts_round_ink(uint32_t round)

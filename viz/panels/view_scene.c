@@ -5,6 +5,7 @@
 #include "sim/assert.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_sites.h"
+#include "viz/history/host_conditions.h"
 #include "viz/history/view_facts.h"
 
 #include <stdlib.h>
@@ -161,7 +162,8 @@ static int32_t heading_height(const struct scene *scene, int32_t width)
     int32_t lines = 1;
     for (uint32_t i = 0; i < history->cluster_count; i++) {
         int32_t members = __builtin_popcount(history->clusters[i].present);
-        if (width * members < parts_em(scene->view, HEADING_WIDTH) * (int32_t)scene->nodes) {
+        if (scene->idle != 0 ||
+            width * members < parts_em(scene->view, HEADING_WIDTH) * (int32_t)scene->nodes) {
             lines = 3;
         }
     }
@@ -191,6 +193,20 @@ static uint32_t columns_of(const struct scene *scene, uint32_t site, uint32_t bl
         count += is_in_block(scene, i, site, block);
     }
     return (count + scene->rows - 1) / scene->rows;
+}
+
+static bool is_idle(const struct scene *scene, uint32_t block)
+{
+    return block < scene->history->cluster_count && (scene->idle >> block % 64 & 1) != 0;
+}
+
+static uint32_t idle_columns(const struct scene *scene, uint32_t site)
+{
+    uint32_t columns = 0;
+    for (uint32_t block = 0; scene->idle != 0 && block < scene->history->cluster_count; block++) {
+        columns += is_idle(scene, block) ? columns_of(scene, site, block) : 0;
+    }
+    return columns;
 }
 
 static void measure_names(struct scene *scene)
@@ -250,7 +266,7 @@ static int32_t width_needed(const struct scene *scene)
 static struct scene survey_with(const struct view *view, int32_t width, bool with_rates)
 {
     const struct history *history = view->history;
-    struct scene scene = {.view = view, .history = history};
+    struct scene scene = {.view = view, .history = history, .idle = host_idle_clusters(history)};
     uint32_t other_wires = 0;
     bool is_plain = history->cluster_count + history->site_count + history->line_count +
                         history->switch_count ==
@@ -388,19 +404,32 @@ static void place_nodes(struct scene *scene, uint32_t site, const struct box row
         all += columns_of(scene, site, block);
         apart += columns_of(scene, site, block) > 0 ? gap : 0;
     }
+    const uint32_t idle = idle_columns(scene, site);
+    const int32_t narrow = scene->sites[site].node_need;
+    all -= idle;
     for (uint32_t block = 0; block < blocks; block++) {
-        uint32_t columns = columns_of(scene, site, block), place = 0;
-        for (uint32_t i = 0; i < scene->nodes && columns > 0; i++) {
-            if (is_in_block(scene, i, site, block)) {
-                struct box row = rows[place >= columns];
-                row.x += shift;
-                row.width -= apart;
-                scene->boxes[i] = share_of(row, first + place++ % columns, all, gap,
-                                           parts_em(scene->view, NODE_WIDTH_MOST));
+        const uint32_t columns = columns_of(scene, site, block);
+        const bool is_narrow = is_idle(scene, block) && all > 0;
+        for (uint32_t i = 0, place = 0; i < scene->nodes && columns > 0; i++) {
+            if (!is_in_block(scene, i, site, block)) {
+                continue;
             }
+            struct box row = rows[place >= columns];
+            const uint32_t column = place++ % columns;
+            row.x += shift;
+            row.width -= apart + (all > 0 ? (int32_t)idle * narrow : 0);
+            if (is_narrow) {
+                row.x += (row.width + gap) / (int32_t)all * (int32_t)first;
+                row.width = (int32_t)columns * narrow - gap;
+            }
+            scene->boxes[i] = share_of(row, is_narrow ? column : first + column,
+                                       is_narrow ? columns
+                                       : all > 0 ? all
+                                                 : idle,
+                                       gap, parts_em(scene->view, NODE_WIDTH_MOST));
         }
-        first += columns;
-        shift += columns > 0 ? gap : 0;
+        first += is_narrow ? 0 : columns;
+        shift += (columns > 0 ? gap : 0) + (is_narrow ? (int32_t)columns * narrow : 0);
     }
 }
 
@@ -434,9 +463,15 @@ static void place_others(struct scene *scene, uint32_t site, struct box rows[2])
 /* A site's share of the width that is to spare. */
 static int32_t weight_of(const struct scene *scene, const struct scene_site *site)
 {
-    int32_t nodes = 3 * (int32_t)((site->nodes + scene->rows - 1) / scene->rows);
+    const int32_t idle = (int32_t)idle_columns(scene, (uint32_t)(site - scene->sites));
+    const int32_t columns = (int32_t)((site->nodes + scene->rows - 1) / scene->rows);
+    int32_t nodes = 3 * within(columns - idle, 0, columns);
     int32_t others = 2 * (int32_t)((site->others + scene->rows - 1) / scene->rows);
-    return scene->rows == 2 ? nodes + others : nodes > others ? nodes : others;
+    others = idle > 0 ? 0 : others;
+    return within(scene->rows == 2 ? nodes + others
+                  : nodes > others ? nodes
+                                   : others,
+                  idle > 0, INT32_MAX);
 }
 
 static void place_sites(struct scene *scene, struct box box)

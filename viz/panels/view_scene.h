@@ -16,7 +16,8 @@
  *  W1. Places depend on the parts of the scenario and the size alone: nothing jumps while time goes.
  *  W2. Wires from above and from below never meet, so that none seems to join two networks.
  *  W3. Each machine gets the width that its name needs, before any site gets more. Where the picture
- *      is too narrow for that, lanes lose their rates, and then all text gets smaller. */
+ *      is too narrow for that, lanes lose their rates, and then all text gets smaller.
+ *  W4. A cluster that takes no part in the run gets no more than that width. */
 #ifndef ORRERY_VIZ_VIEW_SCENE_H
 #define ORRERY_VIZ_VIEW_SCENE_H
 
@@ -60,6 +61,7 @@ struct scene {
     struct scene_site sites[SCENE_SITES_MAX];
     struct scene_lane lanes[SCENE_LANES_MAX];
     uint32_t site_count, lane_count;
+    uint64_t idle; /* a bit for each cluster that takes no part (W4) */
 };
 
 /* The least width in which all names are whole. */

@@ -6,6 +6,7 @@
 
 /* The states of a tile, the most urgent first. */
 enum tile_state {
+    TILE_TWICE, /* Another instance of the VM runs too. */
     TILE_DOWN,
     TILE_PAUSED,
     TILE_WAITS,

@@ -3,6 +3,7 @@
 #include "viz/history/failovers.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_memory.h"
+#include "viz/history/host_conditions.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_scene.h"
 #include "viz/panels/view_tile.h"
@@ -29,6 +30,8 @@ static enum tile_state state_of(const struct history *history, uint32_t vm,
         return TILE_DOWN;
     if (stay->kind == HISTORY_PAUSED)
         return TILE_PAUSED;
+    if (host_runs_twice(history, vm, at, (uint32_t[2]){0}))
+        return TILE_TWICE;
     return history_stalled_since(&history->vms[vm], at) != SIM_NEVER ? TILE_WAITS : TILE_RUNS;
 }
 
@@ -68,7 +71,9 @@ static void tile_words(const struct history *history, const struct tile *tile, s
     const struct history_move *move = number == SIM_NONE ? NULL : &history->moves[number];
     sim_time away = move == NULL ? 0 : facts_away(move, at);
     const char *words = "runs";
-    if (tile->state == TILE_DOWN) {
+    if (tile->state == TILE_TWICE) {
+        words = brief ? "twice" : "runs twice";
+    } else if (tile->state == TILE_DOWN) {
         words = brief ? "down" : "does not run";
     } else if (tile->state == TILE_OFF) {
         words = brief ? "off" : "is off";
@@ -112,6 +117,7 @@ struct text_style tile_draw_surface(struct display *display, const struct view *
         enum ink ground, edge, text;
         bool striped;
     } looks[TILE_STATES] = {
+        [TILE_TWICE] = {INK_ALARM, INK_NONE, INK_TEXT_ON_ACCENT, false},
         [TILE_DOWN] = {INK_ALARM, INK_NONE, INK_TEXT_ON_ACCENT, true},
         [TILE_PAUSED] = {INK_WARNING, INK_NONE, INK_TEXT_ON_ACCENT, true},
         [TILE_WAITS] = {INK_WARNING, INK_NONE, INK_TEXT_ON_ACCENT, false},

@@ -2,6 +2,7 @@
 #include "base/report_text.h"
 #include "cluster/migration/migration_records.h"
 #include "sim/assert.h"
+#include "viz/history/host_conditions.h"
 #include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
@@ -32,7 +33,7 @@ static struct report_text fault_label(const struct lane *lane, uint32_t first, i
     const struct history *history = lane->view->history;
     for (uint32_t next = first + 1, hidden = 0;; next++) {
         struct report_text text = {0};
-        report_add(&text, "%s %s", history->faults[first].where, history->faults[first].what);
+        report_add(&text, "%s", history->faults[first].words);
         if (hidden > 0)
             report_add(&text, " (+%u)", hidden);
         int32_t end =
@@ -40,7 +41,8 @@ static struct report_text fault_label(const struct lane *lane, uint32_t first, i
         if (next == history->fault_count || history->faults[next].from > lane->axis.until ||
             parts_axis_x(&lane->axis, history->faults[next].from) >= end)
             return text;
-        hidden += history->faults[next].until >= lane->axis.from;
+        hidden +=
+            history->faults[next].until >= lane->axis.from && !history->faults[next].is_further;
     }
 }
 
@@ -52,15 +54,14 @@ static void draw_faults(const struct lane *lane)
     name_lane(lane, "Faults");
     for (uint32_t i = 0; i < history->fault_count; i++) {
         const struct history_fault *fault = &history->faults[i];
-        if (fault->until < lane->axis.from || fault->from > lane->axis.until)
+        if (fault->is_further || fault->until < lane->axis.from || fault->from > lane->axis.until)
             continue;
         int32_t left = parts_axis_x(&lane->axis, fault->from);
         int32_t right = parts_axis_x(&lane->axis, fault->until);
         display_fill(lane->display,
                      (struct box){left, lane->box.y + high * 3 / 4, right - left + 1, high / 4}, 0,
                      INK_ALARM);
-        char words[256], from[REPORT_FIGURE_BYTES], until[REPORT_FIGURE_BYTES];
-        snprintf(words, sizeof words, "%s %s", fault->where, fault->what);
+        char from[REPORT_FIGURE_BYTES], until[REPORT_FIGURE_BYTES];
         int32_t x = left > lane->axis.x ? left : lane->axis.x;
         if (x >= end) {
             int32_t gap = parts_em(lane->view, 3);
@@ -82,7 +83,8 @@ static void draw_faults(const struct lane *lane)
             }
         }
         char hint[512];
-        snprintf(hint, sizeof hint, "%s\nfrom %s until %s", words, report_moment(fault->from, from),
+        snprintf(hint, sizeof hint, "%.380s\nfrom %s until %s", fault->words,
+                 report_moment(fault->from, from),
                  fault->until == SIM_NEVER ? "the end" : report_moment(fault->until, until));
         display_zone(lane->display,
                      &(struct display_zone){.kind = ZONE_EVENT,
@@ -179,6 +181,52 @@ static void draw_others(const struct lane *lane, uint32_t selected)
         one.box.height = thin - 1;
         one.box.y += (int32_t)(line++ % 4) * thin;
         draw_move(&one, i, false);
+    }
+}
+
+/* ---- backups ---- */
+
+static bool shows_backup(const struct history_action *action, const struct parts_axis *axis)
+{
+    return action->until >= axis->from && action->from <= axis->until &&
+           host_action_is_backup(action);
+}
+
+static bool shows_backups(const struct history *history, const struct parts_axis *axis)
+{
+    for (uint32_t i = 0; i < history->action_count; i++) {
+        if (shows_backup(&history->actions[i], axis))
+            return true;
+    }
+    return false;
+}
+
+/* Draws each backup as a bar with its name, in the colour of its traffic. */
+static void draw_backups(const struct lane *lane)
+{
+    const struct history *history = lane->view->history;
+    const struct text_style style = parts_style(lane->view, PARTS_SMALL, INK_TEXT_ON_ACCENT);
+    name_lane(lane, "Backups");
+    for (const struct history_action *each = history->actions;
+         each != history->actions + history->action_count; each++) {
+        if (!shows_backup(each, &lane->axis))
+            continue;
+        const sim_time end = each->until < history->end ? each->until : history->end;
+        const int32_t left = parts_axis_x(
+                          &lane->axis, each->from > lane->axis.from ? each->from : lane->axis.from),
+                      right = parts_axis_x(&lane->axis,
+                                           end < lane->axis.until ? end : lane->axis.until);
+        const struct box bar = {left, lane->box.y, right > left ? right - left : 1,
+                                lane->box.height};
+        const struct box inner = parts_inset(bar, parts_em(lane->view, 4), 0);
+        struct report_text hint = {0};
+        report_add(&hint, "%s%s%s", each->name, each->how[0] != '\0' ? ": " : "", each->how);
+        display_fill(lane->display, bar, 0, INK_CLIENTS);
+        parts_write(
+            lane->display, inner, &style,
+            parts_fitting(lane->view, PARTS_SMALL, inner.width, PARTS_WORDINGS(each->name)));
+        display_zone(lane->display, &(struct display_zone){.kind = ZONE_HINT, .box = bar},
+                     hint.bytes);
     }
 }
 
@@ -395,6 +443,10 @@ void view_timeline(struct display *display, const struct view *view, struct box 
                 draw_move(&steps, i, true);
         }
     }
+    if (shows_backups(history, &lane.axis) && rest.height >= least) {
+        struct lane backups = next_lane(&lane, &rest, &labels);
+        draw_backups(&backups);
+    }
     if (has_checks(history) && rest.height >= least) {
         struct lane marks = next_lane(&lane, &rest, &labels);
         draw_marks(&marks);
@@ -411,6 +463,7 @@ int32_t view_timeline_height(const struct view *view)
 {
     const struct history *history = view->history;
     int32_t lanes = (history->fault_count > 0) + (history->move_count > 0) + has_checks(history) +
-                    (history->move_count > 1);
+                    (history->move_count > 1) +
+                    shows_backups(history, &(struct parts_axis){.until = history->end});
     return parts_em(view, 10 + 25) + lanes * parts_em(view, 18);
 }

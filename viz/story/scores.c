@@ -29,9 +29,14 @@ enum {
     SCORE_RIVAL = 85, /* The minimum total score of the step with which the wrong step conflicts. */
     /* The minimum total score of a step that begins a quarter or more of a VM's downtime. */
     SCORE_LONG_WAIT = 95,
+    /* The minimum total score of the start of a failed order, and of its first setbacks. */
+    SCORE_SETBACK = 150,
+    SCORE_WENT_WELL = -40, /* The step is about a VM that such an order had no trouble with. */
 };
 
-#define PROMPT_NS (100 * SIM_MS)
+#define SETBACKS_RAISED 3U /* Of one order, beside its end. */
+#define ORDERS_RAISED   2U
+#define PROMPT_NS       (100 * SIM_MS)
 /* Steps after this time no longer count as part of the start-up. */
 #define START_UP_NS SIM_S
 
@@ -268,6 +273,67 @@ static void score_waits(const struct inquiry *inquiry, int32_t *scores)
     }
 }
 
+/* Returns whether a step is a setback of this order, or of one of its migrations. */
+static bool is_setback_of(const struct history *history, const struct step *step, uint32_t order)
+{
+    return step->is_setback &&
+           (step->action == order || history->actions[step->action].drain == order);
+}
+
+static bool has_part(const struct step_parts *parts, uint32_t origin)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < parts->count; i++) {
+        has |= parts->origins[i] == origin;
+    }
+    return has;
+}
+
+/* Raises the scores of an order's start, first setbacks and last setback, if it had any and they
+ * bear on the failure. Returns whether it did. */
+static bool score_order(const struct inquiry *inquiry, uint32_t start, uint32_t end,
+                        int32_t *scores)
+{
+    const struct step *items = inquiry->steps->items;
+    uint32_t raised[SETBACKS_RAISED + 2] = {start}, count = 1;
+    bool bears = relation_of(inquiry, &items[start].parts) == SUBJECT;
+    const sim_time until = inquiry->history->actions[items[start].action].until;
+    for (uint32_t i = start; i < end && items[i].at <= until; i++) {
+        if (is_setback_of(inquiry->history, &items[i], items[start].action)) {
+            count -= count == SETBACKS_RAISED + 2;
+            raised[count++] = i;
+            bears |= relation_of(inquiry, &items[i].parts) == SUBJECT;
+        }
+    }
+    if (count == 1 || !bears) {
+        return false;
+    }
+    for (uint32_t i = start; i <= raised[count - 1]; i++) {
+        bool is_named = items[i].vm == SIM_NONE || inquiry->relations[items[i].vm] == SUBJECT;
+        for (uint32_t j = 0; j < count && !is_named; j++) {
+            is_named = has_part(&items[raised[j]].parts, items[i].vm);
+        }
+        scores[i] += is_named || step_is_input(&items[i]) ? 0 : SCORE_WENT_WELL;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        scores[raised[i]] = scores[raised[i]] > SCORE_SETBACK ? scores[raised[i]] : SCORE_SETBACK;
+    }
+    return true;
+}
+
+/* Makes room in the story for the steps at which the last orders gave up. */
+static void score_setbacks(const struct inquiry *inquiry, int32_t *scores)
+{
+    const struct step *items = inquiry->steps->items;
+    uint32_t end = inquiry->steps->count, orders = 0;
+    while (end > 0 && !items[end - 1].is_setback) {
+        end--;
+    }
+    for (uint32_t i = inquiry->before; i-- > 0 && orders < ORDERS_RAISED;) {
+        orders += items[i].role == STEP_ORDER && score_order(inquiry, i, end, scores);
+    }
+}
+
 int32_t *scores_new(const struct steps *steps, const struct history_mark *failure,
                     sim_time wrong_at)
 {
@@ -298,6 +364,7 @@ int32_t *scores_new(const struct steps *steps, const struct history_mark *failur
     }
     if (failure == NULL || !failure->is_oracle) {
         score_waits(&inquiry, scores);
+        score_setbacks(&inquiry, scores);
     }
     free(inquiry.relations);
     free(inquiry.is_cause);

@@ -3,6 +3,9 @@
 
 #include "base/report_text.h"
 #include "cluster/migration/migration_records.h"
+#include "cluster/orders/orders_records.h"
+#include "records/fault_words.h"
+#include "records/run_records.h"
 #include "sim/assert.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_clusters.h"
@@ -114,26 +117,33 @@ static bool is_kind(const struct step *step, const char *name)
     return strcmp(step->kind, name) == 0;
 }
 
-/* Describes the step as a fault. Returns false if the history has no fault for the record. */
-static bool tell_fault(struct reader *reader, const struct record *record, struct step *step)
+/* Returns the fault that the record begins, or NULL. */
+static const struct history_fault *fault_of(struct reader *reader, const struct record *record)
 {
     const struct history *history = reader->steps->history;
     while (reader->fault < history->fault_count && history->faults[reader->fault].id < record->id) {
         reader->fault++;
     }
-    if (reader->fault == history->fault_count || history->faults[reader->fault].id != record->id) {
+    return reader->fault < history->fault_count && history->faults[reader->fault].id == record->id
+               ? &history->faults[reader->fault]
+               : NULL;
+}
+
+/* Describes the step as a fault. Returns false if the history has no fault for the record. */
+static bool tell_fault(struct reader *reader, const struct record *record, struct step *step)
+{
+    const struct history_fault *fault = fault_of(reader, record);
+    struct report_text text = {0};
+    if (fault == NULL) {
         return false;
     }
-    const struct history_fault *fault = &history->faults[reader->fault];
-    struct report_text text = {0};
-    char lasted[REPORT_FIGURE_BYTES];
-    report_add(&text, "%s %s", fault->where, fault->what);
-    step->shape = shape_of(text.bytes);
-    if (fault->until != SIM_NEVER && fault->until > fault->from) {
-        report_add(&text, " for %s", report_time(fault->until - fault->from, lasted));
-    }
+    report_add(&text, "%s", fault->words);
+    fault_words_add_duration(&text, fault->from, fault->until,
+                             fault->lasts && reader->steps->history->complete);
+    step->shape = shape_of(fault->words);
     step->role = STEP_FAULT;
     step->sentence = history_text(reader->book, text.bytes);
+    add_named(&step->parts, reader->steps->history, fault->where, false);
     return true;
 }
 
@@ -150,6 +160,55 @@ static bool is_final_round(const struct history_book *book, const struct record 
     const struct history_move *move = index != SIM_NONE ? &book->history.moves[index] : NULL;
     return move != NULL && move->round_count > 0 && move->rounds[move->round_count - 1].last &&
            move->rounds[move->round_count - 1].number == said->round;
+}
+
+/* Returns the last patch that was under way at `at`, or SIM_NONE. */
+static uint32_t patch_at(const struct history *history, sim_time at)
+{
+    for (uint32_t i = history->action_count; i-- > 0;) {
+        const struct history_action *action = &history->actions[i];
+        if (action->from <= at && at <= action->until && strcmp(action->what, "patch") == 0) {
+            return i;
+        }
+    }
+    return SIM_NONE;
+}
+
+/* Names the node that a patch gives up or skips, which its record has only as a number. */
+static void tell_patch_setback(struct reader *reader, const struct record *record,
+                               struct step *step)
+{
+    const struct history *history = reader->steps->history;
+    const struct record declared = history_as_declared(reader->book, record);
+    const struct patch_step_fields *said = record_fields(&declared);
+    struct report_text text = {0};
+    if ((uint64_t)said->host < history->machine_count) {
+        report_add(&text, "The patch %s %s: %s",
+                   said->step == PATCH_FAILED ? "gives up on" : "skips",
+                   history->machines[said->host].name, record->text);
+        step->sentence = history_text(reader->book, text.bytes);
+    }
+    step->action = patch_at(history, step->at);
+}
+
+/* Marks a step at which an order fails or gives something up. */
+static void find_setback(struct reader *reader, const struct record *record, struct step *step)
+{
+    const struct history *history = reader->steps->history;
+    const struct record declared = history_as_declared(reader->book, record);
+    if (is_kind(step, "patch.step")) {
+        tell_patch_setback(reader, record, step);
+    } else if (is_kind(step, "drain.stays")) {
+        const struct drain_stays_fields *said = record_fields(&declared);
+        step->action = history_map_find(&reader->book->actions, (uint64_t)said->drain);
+    } else if (is_kind(step, "action.ends")) {
+        const uint32_t action = history_action_of(reader->book, record->origin);
+        step->action =
+            action != SIM_NONE && history->actions[action].has_failed ? action : SIM_NONE;
+    } else {
+        return;
+    }
+    step->is_setback = step->action != SIM_NONE;
 }
 
 /* Fills in a step from its record: its duration, VM, sentence, shape and the parts concerned, and
@@ -181,6 +240,7 @@ static void describe(struct reader *reader, const struct record *record, struct 
             step->role = STEP_FAULT_END;
         }
     }
+    find_setback(reader, record, step);
     add_part(&step->parts, step->vm);
     add_named(&step->parts, history, step->sentence, false);
 }
@@ -239,7 +299,7 @@ static uint32_t add_step(struct reader *reader, const struct step *step, uint32_
     if (step_is_input(step)) {
         reader->barrier = steps->count;
     } else if (like != SIM_NONE && like >= reader->barrier && step->rule->weight != STEP_MAJOR &&
-               step->lasted_ns / 2 <= steps->items[like].lasted_ns &&
+               !step->is_setback && step->lasted_ns / 2 <= steps->items[like].lasted_ns &&
                (is_symptom || history_map_find(&reader->by_actor, actor) == like)) {
         steps->items[like].count++;
         steps->items[like].until = step->at;
@@ -276,7 +336,15 @@ static uint32_t take(struct reader *reader, const struct record *record, uint32_
         reader->book->bytes > 2 * (uint64_t)HISTORY_BYTES_MAX) {
         return step.cause;
     }
+    const struct history_fault *fault = fault_of(reader, record);
+    if (fault != NULL && fault->is_further && event > 0) {
+        return steps->of_event[event - 1];
+    }
     describe(reader, record, &step);
+    if (step.is_setback && is_redundant(steps, &step)) { /* Its cause tells of it. */
+        steps->items[step.cause].is_setback = true;
+        steps->items[step.cause].action = step.action;
+    }
     return is_redundant(steps, &step) || is_of_standby(reader, record, &step)
                ? step.cause
                : add_step(reader, &step, record->origin);

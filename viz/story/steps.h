@@ -29,9 +29,11 @@ struct step {
     uint64_t shape;
     uint32_t event; /* The index of the step's first event in the history. */
     uint32_t count;
-    uint32_t cause;   /* the nearest step among its recorded causes, or SIM_NONE */
-    uint32_t vm;      /* the origin of the VM that it concerns, or SIM_NONE */
-    uint32_t action;  /* For an order, the index of its action in the history. */
+    uint32_t cause; /* the nearest step among its recorded causes, or SIM_NONE */
+    uint32_t vm;    /* the origin of the VM that it concerns, or SIM_NONE */
+    /* For an order and for a setback, the index of the action in the history. */
+    uint32_t action;
+    bool is_setback;  /* The action, or a part of it, fails or gives something up here. */
     const char *kind; /* the name of its records' kind */
     const struct step_rule *rule;
     enum step_role role;

@@ -298,7 +298,7 @@ static void draw_controls(struct display *display, const struct view *view, stru
     char at[REPORT_FIGURE_BYTES];
     parts_write(display, parts_cut_right(&row, 2 * parts_moment_width(view)), &clock,
                 report_moment(view->selection->at, at));
-    view_buttons(display, view, &row);
+    view_buttons(display, view, &row, 0);
     const struct text_style dim = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_MIDDLE);
     char speed[64];
     view_speed_words(view->selection->speed, speed);

@@ -3,7 +3,7 @@
 #include "viz/views/views.h"
 
 /* In tenths of an em. */
-enum { PADDING = 6, GAP = 3, SIGN = 8, WORDS_LEAST = 620 };
+enum { PADDING = 6, GAP = 3, SIGN = 8, WORDS_LEAST = 620, WORDS_WIDTH = 370 };
 
 struct button {
     const char *words, *brief; /* `brief` is NULL if a narrow window does without the button. */
@@ -51,9 +51,10 @@ static void draw_button(struct display *display, const struct view *view,
                  button->hint);
 }
 
-void view_buttons(struct display *display, const struct view *view, struct box *row)
+void view_buttons(struct display *display, const struct view *view, struct box *row, int32_t kept)
 {
-    const bool is_narrow = row->width < parts_em(view, WORDS_LEAST);
+    const bool is_narrow =
+        row->width < parts_em(view, WORDS_LEAST) || row->width - kept < parts_em(view, WORDS_WIDTH);
     for (size_t i = sizeof buttons / sizeof *buttons; i-- > 0;) {
         const char *words = is_narrow ? buttons[i].brief : buttons[i].words;
         if (words != NULL && (!buttons[i].shift || view->history->move_count > 0)) {

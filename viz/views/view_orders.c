@@ -132,7 +132,7 @@ static void add_row_words(struct report_text *text, const struct history *histor
         report_add(text, "%s", offers[row].words);
     } else {
         const struct history_fault *fault = &history->faults[row - OFFERS];
-        report_add(text, "End: %s %s", fault->where, fault->what);
+        report_add(text, "End: %s", fault->words);
     }
 }
 

@@ -184,7 +184,6 @@ static void draw_tabs(struct display *display, const struct view *view, struct b
     const struct view_row *tabs[VIEW_KINDS + 1], *present = view_rows[shown(view->selection)];
     uint32_t count = 0;
     int32_t wide = 0;
-    view_buttons(display, view, &row);
     for (enum view_kind kind = 0; kind < VIEW_KINDS; kind++) {
         if (view_rows[kind] == present ||
             view_rows[kind]->claim(view->history, view->selection).weight != WEIGHT_EMPTY)
@@ -194,8 +193,10 @@ static void draw_tabs(struct display *display, const struct view *view, struct b
         tabs[count++] = &automatic;
     for (uint32_t i = 0; i < count; i++)
         wide += parts_width(view, PARTS_SMALL, tabs[i]->title) + parts_em(view, 31);
+    view_buttons(display, view, &row, wide);
+    const bool is_brief = wide > row.width;
     for (uint32_t i = 0; i < count; i++)
-        draw_tab(display, view, &row, tabs[i], tabs[i] == present, wide > row.width);
+        draw_tab(display, view, &row, tabs[i], tabs[i] == present, is_brief);
 }
 
 static void draw_notice(struct display *display, const struct view *view, struct box box)

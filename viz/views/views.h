@@ -69,7 +69,8 @@ void view_sentence(const struct view *view, char *out, size_t capacity);
 void view_migration_activity(struct display *display, const struct view *view, struct box rest);
 void view_help(struct display *display, const struct view *view, struct box box);
 /* Draws the buttons for steps, playing and speed, and takes their room from the right of `row`. */
-void view_buttons(struct display *display, const struct view *view, struct box *row);
+/* They are brief if they would otherwise leave less than `kept` of it. */
+void view_buttons(struct display *display, const struct view *view, struct box *row, int32_t kept);
 /* Writes "real time", "1/8 of real time" or "4 × real time". */
 void view_speed_words(uint32_t speed, char out[64]);
 /* Says in one line what the mouse can do. */

@@ -25,8 +25,8 @@ static struct history_event events[] = {
     {.at = 700 * MS, .id = 5, .kind = 0, .words = "five"},
 };
 static struct history_fault faults[] = {
-    {.what = "is down", .where = "a", .from = 250 * MS, .until = 260 * MS, .id = 2},
-    {.what = "is down", .where = "b", .from = 800 * MS, .until = 900 * MS, .id = 5},
+    {.words = "a is down", .where = "a", .from = 250 * MS, .until = 260 * MS, .id = 2},
+    {.words = "b is down", .where = "b", .from = 800 * MS, .until = 900 * MS, .id = 5},
 };
 static struct history_round rounds[] = {
     {.number = 1, .from = 420 * MS, .until = 500 * MS},

@@ -46,11 +46,13 @@ static const struct row {
      "node1 and node2 cannot reach each other; the migration of web waits."},
     {"partition", "web", 1720000, "Round 2: sending the 465 pages dirtied during round 1."},
     {"partition", "web", 1800000,
-     "node1 and node2 cannot reach each other; web runs nowhere: node1 handed it over to node2, "
+     "node1 cannot send to node2 (one direction only); web runs nowhere: node1 handed it over to "
+     "node2, "
      "and the two have not reconnected since."},
     {"partition", "web", 2300000, "web is paused: node1 has committed, and node2 takes over."},
     {"partition", NULL, 3000000, "web runs on node2, and no fault affects it."},
-    {"partition", NULL, 4200000, "The path between alice and node1, node2 takes 3ms longer."},
+    {"partition", NULL, 4200000,
+     "The path between alice on one side and node1 and node2 on the other takes 3ms longer."},
     {"lying-disk", "db", 2700000,
      "db runs on node1, and its disks have not answered for 200 ms; node1/disk1 is stuck."},
     {"lying-disk", "db", 3200000, "db runs on node1."},
@@ -81,7 +83,8 @@ static const struct row {
     {"target-hangs", NULL, 2000000, "node2 hangs; the migration of web waits."},
     {"target-hangs", NULL, 10000000, "node2 hangs."},
     {"broken-connections", NULL, 350000, "web runs on node1, and no fault affects it."},
-    {"broken-connections", NULL, 650000, "alice -> web has new connections refused."},
+    {"broken-connections", NULL, 650000,
+     "New connections from alice to port 80 of web are refused."},
     {"ping", NULL, 500000, "No VM exists, and no fault is active."},
 };
 

@@ -9,10 +9,14 @@
 
 Test(fault_words, agree_with_the_kinds)
 {
-    char words[FAULT_WORDS_BYTES], figure[QUANTITY_TEXT_BYTES];
+    char figure[QUANTITY_TEXT_BYTES];
     for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
         const struct fault_row *row = &fault_table[kind];
-        fault_words(kind, 1500000000, FAULT_DOES, "its", words);
+        struct fault_facts facts = fault_facts_empty();
+        struct report_text text = {0};
+        const char *words = text.bytes;
+        facts.value[kind] = 1500000000;
+        fault_words_add(&text, &facts, FAULT_PRESENT);
         cr_expect_null(strstr(words, "a fault"), "%s has words", row->key->name);
         if (row->key->type == SCHEMA_QUANTITY) {
             quantity_print(row->key->unit, 1500000000, figure);
@@ -26,24 +30,31 @@ Test(fault_words, agree_with_the_kinds)
     }
 }
 
-Test(fault_words, have_three_forms)
+Test(fault_words, follow_tense_and_number)
 {
     static const struct {
         enum fault_kind kind;
-        int64_t value;
         enum fault_tense tense;
-        const char *whose, *words;
+        bool is_plural;
+        const char *words;
     } rows[] = {
-        {FAULT_DOWN, 1, FAULT_DID, "its", "was down"},
-        {FAULT_DOWN, 1, FAULT_DOES, "its", "is down"},
-        {FAULT_DOWN, 1, FAULT_DO, "their", "are down"},
-        {FAULT_LOSS, 20000000, FAULT_DID, "its", "lost 2% of its frames"},
-        {FAULT_LOSS, 20000000, FAULT_DO, "their", "lose 2% of their frames"},
-        {FAULT_KINDS, 1, FAULT_DOES, "its", "has a fault"},
+        {FAULT_DOWN, FAULT_PAST, false, "a was down"},
+        {FAULT_DOWN, FAULT_PAST, true, "a were down"},
+        {FAULT_DOWN, FAULT_PRESENT, false, "a is down"},
+        {FAULT_DOWN, FAULT_PRESENT, true, "a are down"},
+        {FAULT_LOSS, FAULT_PAST, false, "a lost 2% of its frames"},
+        {FAULT_LOSS, FAULT_PRESENT, true, "a lose 2% of their frames"},
+        {FAULT_KINDS, FAULT_PRESENT, false, "a has a fault"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        char words[FAULT_WORDS_BYTES];
-        fault_words(rows[i].kind, rows[i].value, rows[i].tense, rows[i].whose, words);
-        cr_expect_str_eq(words, rows[i].words);
+        struct fault_facts facts = fault_facts_empty();
+        struct report_text text = {0};
+        facts.target = "a";
+        facts.is_plural = rows[i].is_plural;
+        if (rows[i].kind < FAULT_KINDS) {
+            facts.value[rows[i].kind] = 20000000;
+        }
+        fault_words_add(&text, &facts, rows[i].tense);
+        cr_expect_str_eq(text.bytes, rows[i].words);
     }
 }

@@ -193,8 +193,8 @@ void told(FILE *out, const struct history *history, bool all)
     }
     for (uint32_t i = 0; i < history->fault_count; i++) {
         const struct history_fault *fault = &history->faults[i];
-        fprintf(out, "fault %s: %s to %s, %s %s\n", action(history, fault->action),
-                at(fault->from, from), at(fault->until, until), fault->where, fault->what);
+        fprintf(out, "fault %s: %s to %s, %s\n", action(history, fault->action),
+                at(fault->from, from), at(fault->until, until), fault->words);
     }
     for (uint32_t i = 0; i < history->move_count; i++) {
         tell_move(out, history, &history->moves[i]);

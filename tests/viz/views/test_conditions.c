@@ -1,5 +1,6 @@
 /* Tests that trouble with drives, mirrors, hosts and sites is in the headline and in the picture. */
 #include "tests/viz/views/seen.h"
+#include "viz/panels/view_scene.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
@@ -50,4 +51,65 @@ Test(conditions, a_drained_host_and_a_site_without_power)
         expect_told(&seen, (late ? 4 : 2) * SIM_S, late, "site farm has no power", "no power");
     }
     seen_close(&seen);
+}
+
+static int32_t width_of_node(struct seen *seen, const char *name)
+{
+    uint32_t node = 0;
+    while (strcmp(seen->history->machines[node].name, name) != 0) {
+        node++;
+    }
+    return scene_place(&seen->view, (struct box){0, 0, 1400, 400}).boxes[node].width;
+}
+
+Test(conditions, a_drain_that_waits_for_a_backup)
+{
+    struct seen seen;
+    seen_open(&seen, "networks: {lan: 100Mbit/s, sync: 10Gbit/s}\n"
+                     "nodes: {far1..far3: {memory: 1GiB, nics: [lan]},\n"
+                     "        hv1..hv2: {memory: 1GiB, nics: [lan, sync], disks: [20GiB]},\n"
+                     "        vault: {memory: 1GiB, nics: [lan], disks: [20GiB]}}\n"
+                     "clusters: {far: {nodes: far*}, prod: {nodes: hv*, pool: hv*/disk*,\n"
+                     "           volumes: {Data: {size: 2GiB, mirror: 2}}}}\n"
+                     "vms: {web: {cluster: far, node: far1, memory: 4MiB},\n"
+                     "      db: {cluster: prod, node: hv1, memory: 4MiB,\n"
+                     "           disks: [{size: 64MiB, used: 48MiB, place: prod/Data}]}}\n"
+                     "timeline: [{at: 3s, backup: {volume: prod/Data, to: vault}, as: nightly},\n"
+                     "           {at: 5s, drain: hv1}]\n"
+                     "end: {at: 15s}\n");
+    for (int late = 0; late < 2; late++) {
+        expect_told(&seen, (late ? 14 : 6) * SIM_S, !late,
+                    "hv1 is being drained, and waits for the backup of Data", "waits for a backup");
+    }
+    cr_expect_gt(width_of_node(&seen, "hv1"), 2 * width_of_node(&seen, "far1"));
+    seen_draw(&seen, 1440, 900, 13);
+    cr_expect(seen_says(&seen.display, "nightly") && seen_says(&seen.display, "backup, other"));
+    /* The tabs keep their titles for as long as the buttons can give way. */
+    for (int32_t width = 800; width <= 1440; width += 40) {
+        seen_draw(&seen, width, 900, 13);
+        cr_expect(seen_says(&seen.display, "Live migration") && seen_says(&seen.display, "Storage"),
+                  "%d", width);
+    }
+    seen_close(&seen);
+}
+
+/* The target of a nested guest's migration runs it, and from 0.877 s on the source does too. */
+Test(conditions, a_guest_that_runs_twice)
+{
+    char why[256];
+    struct seen seen = {.selection = {.move = SIM_NONE, .vm = SIM_NONE}};
+    seen.recording = recording_open("tests/data/released/nested-guest-twice.orr", why, sizeof why);
+    cr_assert_not_null(seen.recording, "%s", why);
+    seen.history = history_open(seen.recording);
+    seen.view = (struct view){.history = seen.history, .selection = &seen.selection, .text = 13};
+    for (int late = 0; late < 2; late++) {
+        char sentence[512];
+        expect_told(&seen, (late ? 900 : 800) * SIM_MS, late,
+                    "inner runs twice, on node2 and on node1", "runs twice");
+        view_sentence(&seen.view, sentence, sizeof sentence);
+        cr_expect_null(strstr(sentence, "frees its copy"), "%s", sentence);
+    }
+    display_free(&seen.display);
+    history_close(seen.history);
+    recording_close(seen.recording);
 }

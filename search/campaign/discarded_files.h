@@ -1,0 +1,32 @@
+/* search/campaign/discarded_files.h - the power cuts of a failed run and the files that they put at
+ * risk, in a form that a child process can send. */
+#ifndef ORRERY_SEARCH_DISCARDED_FILES_H
+#define ORRERY_SEARCH_DISCARDED_FILES_H
+
+#include "sim/types.h"
+
+#define DISCARDED_CUTS_MAX   8U
+#define DISCARDED_FILES_MAX  16U
+#define DISCARDED_NAME_BYTES 160U
+
+struct run_result;
+struct server_cause;
+
+struct discarded_files {
+    uint32_t cut_count, count;
+    struct discarded_cut {
+        char vm[DISCARDED_NAME_BYTES / 2];
+        sim_time at;
+    } cuts[DISCARDED_CUTS_MAX]; /* The last ones before the failure. */
+    struct discarded_file {
+        /* The path, with `*` for what varies if the entry stands for several files. */
+        char path[DISCARDED_NAME_BYTES];
+        bool matters;
+    } files[DISCARDED_FILES_MAX]; /* In the order of report/lost_files.h. */
+};
+
+/* Fills in the zeroed `out` from the cause of a failure. */
+void discarded_files_of(const struct run_result *result, const struct server_cause *cause,
+                        struct discarded_files *out);
+
+#endif
