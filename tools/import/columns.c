@@ -100,7 +100,9 @@ struct column_match column_match(const struct table_kind *kind, const struct col
     struct column_match match = {0};
     for (size_t i = 0; i < 2 && title->plain[0] != '\0'; i++) {
         for (match.rule = lists[i]; match.rule->names != NULL; match.rule++) {
-            if (find_name(kind, title, match.rule->names, "", &match)) {
+            /* "Storage (GB)" is a size, and not the name of a storage. */
+            if (find_name(kind, title, match.rule->names, "", &match) &&
+                (match.rule->field != FIELD_STORAGE || match.unit_bytes == 0)) {
                 return match;
             }
         }
@@ -193,9 +195,8 @@ static void print_kinds(FILE *out, const char *heading, const struct table_kind 
 void columns_print(FILE *out)
 {
     fputs("# What an import does with each column\n\n"
-          "[`orrery new --from`](../../guides/cluster/import.md) makes one of three decisions for "
-          "each column of "
-          "RVTools and for each property of Hyper-V.\n\n"
+          "[`orrery import`](../../guides/cluster/import.md) makes one of three decisions for each "
+          "column of a spreadsheet or of RVTools, and for each property of Hyper-V.\n\n"
           "- A **mapped** one goes into the scenario. A value that Orrery cannot express is "
           "marked.\n"
           "- A **marked** one gives a comment `# left out`, unless it is empty or has a usual "
@@ -207,6 +208,8 @@ void columns_print(FILE *out)
           "the name of their table, as in `vHostMemorySize`, and end in a unit, such as MB or MiB. "
           "Here `?` stands for a digit, and `*` for any text.\n",
           out);
+    fputs("\n## A spreadsheet\n\nIt may also have the columns of [Get-VM](#get-vm).\n", out);
+    print_rules(out, "Its columns", spreadsheet_table.rules);
     print_kinds(out, "RVTools", rvtools_tables);
     print_rules(out, "All tables about VMs", rvtools_vm_columns);
     print_rules(out, "All other tables", rvtools_other_columns);

@@ -39,11 +39,14 @@ enum field {
     FIELD_EVC,
     FIELD_BEST_EVC,
     FIELD_TYPE,
+    FIELD_STORAGE,
+    FIELD_CPU_TEXT,
     /* Whole numbers. */
     FIELD_CPUS,
     FIELD_LOAD,
     FIELD_SPEED,
     FIELD_COUNT,
+    FIELD_HOST_CORES,
     /* Sizes. */
     FIELD_MEMORY,
     FIELD_ASSIGNED,
@@ -52,12 +55,14 @@ enum field {
     FIELD_DEMAND,
     FIELD_CAPACITY,
     FIELD_USED,
+    FIELD_HOST_MEMORY,
     /* True or false. */
     FIELD_DYNAMIC,
     FIELD_CLUSTERED,
     FIELD_TEMPLATE,
     FIELD_PLACEHOLDER,
     FIELD_THIN,
+    FIELD_HA,
     FIELDS
 };
 #define FIELD_FIRST_NUMBER FIELD_CPUS
@@ -110,7 +115,8 @@ struct table_kind {
     const struct column_rule *rules; /* NULL if the whole table is irrelevant to the import. */
     /* The rules shared with other kinds, which are tried after `rules`. */
     const struct column_rule *shared;
-    int64_t unit_bytes; /* The unit of a size that names no unit itself. */
+    /* The unit of a size that names no unit itself. It is 0 in a table that a person has made. */
+    int64_t unit_bytes;
     /* Returns whether to skip the row regardless of its other values, as for a template. May be
      * NULL. */
     bool (*omits)(struct inventory *inventory, const struct row *row);
@@ -125,7 +131,9 @@ extern const struct table_kind rvtools_tables[];
 extern const struct column_rule rvtools_vm_columns[], rvtools_other_columns[];
 /* The objects of Hyper-V. The first is Get-VM, which may also come as a table. */
 extern const struct table_kind hyperv_objects[];
-extern const struct column_rule hyperv_shared_columns[];
+extern const struct column_rule hyperv_vm_columns[], hyperv_shared_columns[];
+/* A plain spreadsheet with one row for each VM. */
+extern const struct table_kind spreadsheet_table;
 
 #define COLUMN_TITLE_BYTES 64u
 

@@ -22,7 +22,7 @@ const struct column_rule hyperv_shared_columns[] = {
     {0},
 };
 
-static const struct column_rule vm[] = {
+const struct column_rule hyperv_vm_columns[] = {
     MAPPED(VM_NAME, FIELD_NAME, "The VM"),
     MAPPED("VMId|Id", FIELD_ID, "Finds a row that is there twice"),
     MAPPED("ComputerName|Host|VMHost|OwnerNode", FIELD_HOST, "`node`"),
@@ -204,7 +204,7 @@ static const struct column_rule cluster[] = {
 #define OBJECT(own_name, own_rules) {.name = (own_name), .rules = (own_rules), .shared = hyperv_shared_columns}
 
 const struct table_kind hyperv_objects[] = {
-    {"Get-VM", VM_NAME ";" STARTUP "|" ASSIGNED, STARTUP, vm, hyperv_shared_columns, 1, omits_replicas, true, read_get_vm},
+    {"Get-VM", VM_NAME ";" STARTUP "|" ASSIGNED, STARTUP, hyperv_vm_columns, hyperv_shared_columns, 1, omits_replicas, true, read_get_vm},
     OBJECT("Get-VMProcessor", processor),
     OBJECT("Get-VMMemory", memory),
     OBJECT("Get-VMHardDiskDrive", drive),

@@ -56,7 +56,12 @@ static char *decode(struct inventory *inventory, const struct import_file *file)
     if (error.cause[0] != '\0') {
         text_file_explain(file->name, &error, inventory->error, sizeof inventory->error);
     } else if (strlen(text) < length) {
-        inventory_fail(inventory, "%s: it is not text: it has a zero byte", file->name);
+        uint32_t line = 1;
+        for (const char *at = text; *at != '\0'; at++) {
+            line += *at == '\n';
+        }
+        inventory_fail(inventory, "%s: it is not text: it has a zero byte in line %u", file->name,
+                       line);
     } else if (!is_utf8(text, length)) {
         char *converted = from_code_page(inventory, file->name, text, length);
         free(text);

@@ -1,7 +1,7 @@
 /* tools/import/import.h - makes a scenario of the files that describe a real cluster.
  *
  * Each file is the JSON of tools/powershell/Export-OrreryInventory.ps1, or a workbook or a CSV table
- * of Get-VM or of RVTools. The format is detected from the file's content, not from its name.
+ * of VMs, of Get-VM or of RVTools. The format is detected from the file's content, not from its name.
  *
  *  M1. A scenario that is returned has been loaded without an error.
  *  M2. The same files give the same text. */
@@ -15,6 +15,9 @@
 /* A line in each generated question, which distinguishes it from a file that somebody else
  * wrote. */
 #define IMPORT_QUESTION_MARK "# Written by `orrery new --from`; its --force replaces this file.\n"
+
+/* A spreadsheet of VMs to fill in, as CSV. */
+extern const char import_template[];
 
 struct import_file {
     const char *name; /* The name to use in messages and comments. */

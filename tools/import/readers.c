@@ -1,5 +1,7 @@
 #include "tools/import/readers.h"
 
+#include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -56,6 +58,11 @@ bool omits_templates(struct inventory *inventory, const struct row *row)
         inventory_note(inventory, &inventory->whole, "left out: templates and placeholders");
     }
     return is_template;
+}
+
+bool omits_replicas_and_templates(struct inventory *inventory, const struct row *row)
+{
+    return omits_replicas(inventory, row) || omits_templates(inventory, row);
 }
 
 /* ---- clusters and hosts ---- */
@@ -174,6 +181,29 @@ struct inventory_part *read_vdatastore(struct inventory *inventory, struct row *
 
 /* ---- VMs ---- */
 
+/* Returns whether the row's power state is one of the words, whatever its case and punctuation. */
+static bool is_in_state(const struct row *row, const char *const *words)
+{
+    const struct column_title state = column_title_of(row_text(row, FIELD_STATE));
+    while (*words != NULL && strcmp(state.plain, *words) != 0) {
+        words++;
+    }
+    return *words != NULL;
+}
+
+static bool is_stopped(const struct row *row)
+{
+    return is_in_state(row, (const char *const[]){"stopped", "shutoff", "shutdown", "halted",
+                                                  "down", "poweredoff", "poweroff", "turnedoff",
+                                                  "notrunning", "inactive", "aus", NULL});
+}
+
+static bool is_running(const struct row *row)
+{
+    return is_in_state(row, (const char *const[]){"running", "poweredon", "poweron", "on", "online",
+                                                  "up", "started", "active", NULL});
+}
+
 /* Notes a guess if the row's power state is missing or is not plainly running or off. It does not
  * set `vm->off`. */
 static void read_state(struct inventory *inventory, const struct row *row, struct inventory_vm *vm)
@@ -181,10 +211,9 @@ static void read_state(struct inventory *inventory, const struct row *row, struc
     const char *state = row_text(row, FIELD_STATE);
     if (*state == '\0') {
         inventory_note(inventory, &vm->part, "guess: it runs");
-    } else if (vm->off && strcasestr(state, "off") == NULL) {
+    } else if (vm->off && strcasestr(state, "off") == NULL && !is_stopped(row)) {
         inventory_note(inventory, &vm->part, "guess: it is off, though its state is %s", state);
-    } else if (!vm->off && !row_says(row, FIELD_STATE, "running") &&
-               !row_says(row, FIELD_STATE, "poweredon")) {
+    } else if (!vm->off && !is_running(row)) {
         inventory_note(inventory, &vm->part, "guess: it runs, though its state is %s", state);
     }
 }
@@ -192,7 +221,7 @@ static void read_state(struct inventory *inventory, const struct row *row, struc
 static bool is_off(const struct row *row)
 {
     struct column_title state = column_title_of(row_text(row, FIELD_STATE));
-    return strncmp(state.plain, "off", 3) == 0 || strcmp(state.plain, "poweredoff") == 0 ||
+    return strncmp(state.plain, "off", 3) == 0 || is_stopped(row) ||
            strcmp(state.plain, "suspended") == 0 || strstr(state.plain, "saved") != NULL;
 }
 
@@ -267,6 +296,80 @@ struct inventory_part *read_get_vm(struct inventory *inventory, struct row *row)
     if (row_says(row, FIELD_REPLICATION, "primary")) {
         inventory_note(inventory, &vm->part, "left out: its replica; the table does not say where");
     }
+    return &vm->part;
+}
+
+/* Sets a figure of a host, which each row of its VMs may repeat. */
+static void set_host_figure(struct inventory *inventory, struct inventory_host *host,
+                            const char *what, int64_t *figure, int64_t value)
+{
+    if (*figure == 0) {
+        *figure = value;
+    } else if (value != 0 && value != *figure) {
+        inventory_note(inventory, &host->part, "guess: %s; the rows differ, and the first counts",
+                       what);
+    }
+}
+
+/* Puts the VM's disk on the storage that the row names. A VM on its host's own storage cannot fail
+ * over, so it is not clustered. */
+static void read_storage(struct inventory *inventory, const struct row *row,
+                         struct inventory_vm *vm)
+{
+    const char *name = row_text(row, FIELD_STORAGE), *type = row_text(row, FIELD_TYPE);
+    const char *protocol = strncasecmp(type, "nfs", 3) == 0 ? "nfs"
+                           : strncasecmp(type, "smb", 3) == 0 || strcasecmp(type, "cifs") == 0
+                               ? "smb"
+                               : NULL;
+    if (strncasecmp(*type != '\0' ? type : name, "local", 5) == 0) {
+        inventory_note(inventory, &vm->part,
+                       "guess: it is on a disk of its host, and so outside the cluster");
+        vm->clustered = false;
+        return;
+    }
+    if (isdigit((unsigned char)*name) && column_unit(name + strspn(name, "0123456789.,' ")) != 0) {
+        inventory_note(inventory, &vm->part,
+                       "left out: a size in place of its storage; sizes go into Disk (GB)");
+        return;
+    }
+    name = *name == '\0' && protocol != NULL ? protocol : name;
+    if (*name == '\0') {
+        return;
+    }
+    vm->path = strchr(name, '\\') != NULL ? row_kept(row, FIELD_STORAGE)
+                                          : arena_print(&inventory->arena, "[%s]", name);
+    if (protocol != NULL) {
+        struct inventory_volume *share = inventory_find_or_add(inventory, INVENTORY_VOLUMES, name);
+        share->protocol = protocol;
+    } else if (*type != '\0' && strcasecmp(type, "iscsi") != 0) {
+        inventory_note(inventory, &vm->part,
+                       "left out: that its storage is %s; it is a shared volume over iSCSI here",
+                       type);
+    }
+}
+
+struct inventory_part *read_spreadsheet(struct inventory *inventory, struct row *row)
+{
+    struct inventory_vm *vm = (struct inventory_vm *)read_get_vm(inventory, row);
+    if (vm == NULL) {
+        return NULL;
+    }
+    struct inventory_host *host = vm->host;
+    if (host != NULL) {
+        set_host_figure(inventory, host, "memory", &host->hardware.memory_bytes,
+                        row_value(row, FIELD_HOST_MEMORY));
+        set_host_figure(inventory, host, "cores", &host->hardware.cores,
+                        row_value(row, FIELD_HOST_CORES));
+    }
+    /* A column CPU may as well have a load or a model. */
+    const char *cpu = row_text(row, FIELD_CPU_TEXT);
+    if (vm->vcpus == 0 && strlen(cpu) <= 3 && cpu[strspn(cpu, "0123456789")] == '\0') {
+        vm->vcpus = strtol(cpu, NULL, 10);
+    }
+    vm->capacity_bytes = row_value(row, FIELD_CAPACITY);
+    vm->used_bytes = row_value(row, FIELD_USED);
+    vm->priority = row_says(row, FIELD_HA, "False") ? "no-auto-start" : NULL;
+    read_storage(inventory, row, vm);
     return &vm->part;
 }
 

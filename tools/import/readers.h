@@ -9,8 +9,10 @@
 
 bool omits_replicas(struct inventory *inventory, const struct row *row);
 bool omits_templates(struct inventory *inventory, const struct row *row);
+bool omits_replicas_and_templates(struct inventory *inventory, const struct row *row);
 
 struct inventory_part *read_get_vm(struct inventory *inventory, struct row *row);
+struct inventory_part *read_spreadsheet(struct inventory *inventory, struct row *row);
 struct inventory_part *read_vhost(struct inventory *inventory, struct row *row);
 struct inventory_part *read_vinfo(struct inventory *inventory, struct row *row);
 struct inventory_part *read_vcluster(struct inventory *inventory, struct row *row);

@@ -13,6 +13,7 @@
 #define CELL_BYTES      512u /* Longer cells are truncated. */
 #define COMPLAINT_BYTES 768u
 #define NAMES_IN_A_NOTE 6u
+#define MEMORY_MIB_MIN  256 /* A smaller number without a unit may as well be in GB. */
 
 struct column {
     struct column_match match;
@@ -152,6 +153,24 @@ static const char *multiply(const struct numeral *number, int64_t unit, int64_t 
     return NULL;
 }
 
+/* Returns the unit of a size without one in a table that a person has made, or 0 if the number does
+ * not show it. */
+static int64_t evident_unit(struct row *row, enum field field, const struct numeral *number)
+{
+    const bool is_memory = field <= FIELD_DEMAND;
+    int64_t value = 0;
+    if (multiply(number, 1, &value) != NULL || number->mantissa == 0 ||
+        value >= (is_memory ? INVENTORY_MIB : INVENTORY_GIB)) {
+        return 1;
+    }
+    if (!is_memory || value < MEMORY_MIB_MIN) {
+        return 0;
+    }
+    inventory_note(row->inventory, &row->inventory->whole, "guess: the column %s is in MB",
+                   row->fields[field]->title);
+    return INVENTORY_MIB;
+}
+
 /* Converts a size to bytes, using the unit of the cell, of the title or of the table. Returns a
  * complaint, or NULL. */
 static const char *scan_size(struct row *row, enum field field, const struct numeral *number)
@@ -162,9 +181,10 @@ static const char *scan_size(struct row *row, enum field field, const struct num
     int64_t *bytes = &row->values[field];
     int64_t unit = *rest != '\0'                   ? column_unit(rest)
                    : column->match.unit_bytes != 0 ? column->match.unit_bytes
-                                                   : row->kind->unit_bytes;
+                   : row->kind->unit_bytes != 0    ? row->kind->unit_bytes
+                                                   : evident_unit(row, field, number);
     if (unit == 0) {
-        return "is not a size";
+        return *rest != '\0' ? "is not a size" : "has no unit; end the column's name in MB or GB";
     }
     if (unit > INVENTORY_MIB && number->doubtful_mark != 0) {
         return "may have thousands or a fraction; write it without the mark, or with two decimals";
@@ -356,6 +376,29 @@ static const char *remark_of(const struct row *row)
     return is_alone || (filled <= 2 && first[strlen(first) - 1] == ':') ? first : NULL;
 }
 
+/* Parses the row's numbers, sizes and flags. A cell that cannot be read makes the row bad (R1), or
+ * is left out alone (R4). */
+static void scan_all(struct row *row)
+{
+    for (enum field field = FIELD_FIRST_NUMBER; field < FIELDS; field++) {
+        const bool is_optional =
+            row->kind->unit_bytes == 0 &&
+            (field == FIELD_CPUS || field == FIELD_CAPACITY || field == FIELD_USED ||
+             field == FIELD_HOST_MEMORY || field == FIELD_HOST_CORES || field == FIELD_HA ||
+             field == FIELD_TEMPLATE);
+        const char *complaint = scan(row, field);
+        if (complaint == NULL || row->complaint[0] != '\0') {
+            continue;
+        }
+        row_refuse(row, field, complaint);
+        if (is_optional) {
+            inventory_warn(row->inventory, "left out: a cell; %s", row->complaint);
+            row->complaint[0] = row->fields[field]->cell[0] = '\0';
+            row->values[field] = 0;
+        }
+    }
+}
+
 void row_take(struct row *row, uint32_t line, struct inventory_part *subject)
 {
     row->line = line;
@@ -366,12 +409,7 @@ void row_take(struct row *row, uint32_t line, struct inventory_part *subject)
                        diagnostics_quote(remark, quoted));
     } else if (has_values(row) &&
                (row->kind->omits == NULL || !row->kind->omits(row->inventory, row))) {
-        for (enum field field = FIELD_FIRST_NUMBER; field < FIELDS; field++) {
-            const char *complaint = scan(row, field);
-            if (complaint != NULL) {
-                row_refuse(row, field, complaint);
-            }
-        }
+        scan_all(row);
         if (row->complaint[0] == '\0' && subject == NULL) {
             subject = row->kind->read != NULL ? row->kind->read(row->inventory, row)
                                               : &row->inventory->whole;
@@ -435,7 +473,15 @@ void row_close(struct row *row)
     }
     for (uint32_t i = 0; i < row->width; i++) {
         const struct column *column = &row->columns[i];
-        if (column->marked_count > 0) {
+        const struct column *read =
+            column->match.rule != NULL ? row->fields[column->match.rule->field] : NULL;
+        if (row->kind->unit_bytes == 0 && read != NULL && read != column &&
+            column->filled_count > 0) {
+            inventory_note(inventory, &inventory->whole,
+                           "left out: column %u, %s; the column %s is read in its place", i + 1,
+                           column->title, read->title);
+        }
+        if (column->match.rule != NULL && column->marked_count > 0) {
             inventory_note(inventory, &inventory->whole,
                            "left out: %s of %s in %u row%s, such as %.120s; %s", column->title,
                            row->kind->name, column->marked_count,

@@ -6,7 +6,9 @@
  *  R2. If that happens to most rows of a table of VMs, the table is wrong, and the first complaint
  *      is an error of the inventory.
  *  R3. A lone cell, or a label with a colon and one value, is a remark and names no part. In a
- *      table of VMs it is a bad row, because it may be a VM whose cells have run together. */
+ *      table of VMs it is a bad row, because it may be a VM whose cells have run together.
+ *  R4. In a table that a person has made, a cell that cannot be read is left out alone, with a
+ *      warning, if the VM can do without it. */
 #ifndef ORRERY_TOOLS_ROW_H
 #define ORRERY_TOOLS_ROW_H
 

@@ -59,6 +59,21 @@ static bool has_columns(const struct reading *reading, const struct table_kind *
            columns_include(kind, names, reading->header.reduced, reading->header.count);
 }
 
+/* Returns the number of different fields that the header's columns have in a table of this kind. */
+static uint32_t count_fields(const struct reading *reading, const struct table_kind *kind)
+{
+    bool has_field[FIELDS] = {[FIELD_NONE] = true};
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < reading->header.count; i++) {
+        const struct column_rule *rule = column_match(kind, &reading->header.reduced[i]).rule;
+        if (rule != NULL && !has_field[rule->field]) {
+            has_field[rule->field] = true;
+            count++;
+        }
+    }
+    return count;
+}
+
 static const struct table_kind *kind_of_header(const struct reading *reading)
 {
     const struct table_kind *get_vm = &hyperv_objects[0];
@@ -66,12 +81,14 @@ static const struct table_kind *kind_of_header(const struct reading *reading)
         return get_vm;
     }
     for (const struct table_kind *kind = rvtools_tables; kind->name != NULL; kind++) {
-        if (has_columns(reading, kind, kind->telling)) {
-            return kind;
+        const bool fits = has_columns(reading, kind, kind->telling);
+        /* A table with names and memory is a spreadsheet, unless vInfo gets as much out of it. */
+        if (kind->lists_vms && has_columns(reading, &spreadsheet_table, "") &&
+            (!fits || count_fields(reading, &spreadsheet_table) > count_fields(reading, kind))) {
+            return &spreadsheet_table;
         }
-        /* Any other table with names and memory is read as the output of Get-VM. */
-        if (kind->lists_vms && has_columns(reading, get_vm, "")) {
-            return get_vm;
+        if (fits) {
+            return kind;
         }
     }
     return NULL;
@@ -267,6 +284,9 @@ void table_read_all(struct inventory *inventory, struct inventory_list tables)
     read_those_of(reading, tables, &hyperv_objects[0]);
     for (const struct table_kind *kind = rvtools_tables; kind->name != NULL; kind++) {
         read_those_of(reading, tables, kind);
+        if (kind->lists_vms) {
+            read_those_of(reading, tables, &spreadsheet_table);
+        }
     }
     free(reading);
 }
