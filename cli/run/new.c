@@ -30,7 +30,7 @@ static const struct argp_option options[] = {
      "write it there instead of to TEMPLATE.yaml; - for standard output", 0},
     {"force", OPTION_FORCE, NULL, 0, "overwrite an existing file", 0},
     {"from", OPTION_FROM, "FILE", 0,
-     "do what 'orrery import' does, with this file and those that follow", 0},
+     "import this file and those that follow into one scenario; see 'orrery import'", 0},
     {0}};
 
 static error_t parse_option(int key, char *arg, struct argp_state *state)

@@ -229,8 +229,9 @@ static bool write_files(const struct import_result *result, const char *output, 
     terminal_print(stdout, "wrote %s with %u host%s and %u VM%s\n", output, result->host_count,
                    result->host_count == 1 ? "" : "s", result->vm_count,
                    result->vm_count == 1 ? "" : "s");
-    for (uint32_t i = 0; i < result->question_count && is_regular(output); i++) {
-        if (!write_question(&result->questions[i], output, force)) {
+    for (uint32_t i = 0; i < IMPORT_QUESTIONS_MAX && is_regular(output); i++) {
+        if (result->questions[i].text != NULL &&
+            !write_question(&result->questions[i], output, force)) {
             return false;
         }
     }
@@ -274,23 +275,27 @@ static bool write_composed(struct inputs *inputs, const struct new_from *from, b
     return error == 0 || whole_file_complain(output, error);
 }
 
-/* Converts the input files to a scenario and writes it. Returns false after printing an error. */
-static bool write_scenario(struct inputs *inputs, const struct new_from *from, bool force)
+/* Converts the input files to a scenario and writes it. Returns the exit status. */
+static int write_scenario(struct inputs *inputs, const struct new_from *from, bool force)
 {
     if (from->cluster == NULL && compose_recognizes(inputs->files->name, inputs->files->bytes)) {
-        return write_composed(inputs, from, force);
+        return write_composed(inputs, from, force) ? COMMAND_HELD : COMMAND_WRONG_INPUT;
     }
     if (from->env_files[0] != NULL || from->profiles[0] != NULL) {
         terminal_complain("--env-file and --profile are for Compose files");
-        return false;
+        return COMMAND_WRONG_INPUT;
     }
     struct import_result result = import_scenario(inputs->files, inputs->count, from->cluster);
+    int status = COMMAND_WRONG_INPUT;
     if (result.error != NULL) {
         terminal_complain("%s", result.error);
+    } else if (from->write_inventory != NULL) {
+        status = from->write_inventory(&result, inputs->output, force);
+    } else if (write_files(&result, inputs->output, force)) {
+        status = COMMAND_HELD;
     }
-    bool written = result.error == NULL && write_files(&result, inputs->output, force);
     import_close(&result);
-    return written;
+    return status;
 }
 
 int new_from_write(const struct new_from *from, const char *output, bool force)
@@ -305,10 +310,10 @@ int new_from_write(const struct new_from *from, const char *output, bool force)
     for (uint32_t i = 0; i < inputs.count && done; i++) {
         done = read_file(&inputs.files[i]);
     }
-    done = done && write_scenario(&inputs, from, force);
+    const int status = done ? write_scenario(&inputs, from, force) : COMMAND_WRONG_INPUT;
     for (uint32_t i = 0; i < inputs.count; i++) {
         free((void *)inputs.files[i].bytes);
     }
     arena_close(&inputs.arena);
-    return done ? COMMAND_HELD : COMMAND_WRONG_INPUT;
+    return status;
 }

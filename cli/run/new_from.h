@@ -3,7 +3,7 @@
 #ifndef ORRERY_CLI_NEW_FROM_H
 #define ORRERY_CLI_NEW_FROM_H
 
-#include "sim/types.h"
+#include "tools/import/import.h"
 
 #include <argp.h>
 
@@ -17,6 +17,9 @@ struct new_from {
         *profiles[NEW_FROM_FILES_MAX + 1];
     uint32_t count;
     const char *cluster; /* The cluster to import, or NULL for all clusters. */
+    /* Writes the files of an inventory, and returns the exit status. If it is NULL, the scenario is
+     * one file, as `orrery new --from` writes it. */
+    int (*write_inventory)(const struct import_result *result, const char *output, bool force);
 };
 
 /* An argp child parser for the options that both commands have. Its input is a struct new_from. */

@@ -9,7 +9,7 @@
 #define EXTENDS "\nextends: "
 
 struct question {
-    const char *text, *base;
+    const char *text, *base_path;
 };
 
 const char *question_file_base_in(const char *text)
@@ -29,11 +29,9 @@ bool question_file_path(const char *base_path, const char *suffix, char out[PATH
     return length >= 0 && length < PATH_MAX;
 }
 
-/* Prints the question's text, with the value of `extends` replaced by the base's name. */
-static bool print_question(const void *context, FILE *out)
+bool question_file_print(FILE *out, const char *text, const char *base_path)
 {
-    const char *text = ((const struct question *)context)->text;
-    const char *base = ((const struct question *)context)->base;
+    const char *slash = strrchr(base_path, '/'), *base = slash != NULL ? slash + 1 : base_path;
     const char *value = question_file_base_in(text);
     if (strncmp(value, base, strlen(base)) == 0 && value[strlen(base)] == '\n') {
         return fputs(text, out) >= 0;
@@ -46,10 +44,15 @@ static bool print_question(const void *context, FILE *out)
     return ferror(out) == 0;
 }
 
+static bool print_question(const void *context, FILE *out)
+{
+    const struct question *question = context;
+    return question_file_print(out, question->text, question->base_path);
+}
+
 bool question_file_write(const char *path, const char *text, const char *base_path, bool replaces)
 {
-    const char *slash = strrchr(base_path, '/');
-    struct question question = {text, slash != NULL ? slash + 1 : base_path};
+    struct question question = {text, base_path};
     int error = whole_file_write(path, replaces, print_question, &question);
     if (error != 0) {
         return whole_file_complain(path, error);

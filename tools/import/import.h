@@ -29,7 +29,8 @@ struct import_file {
  * its line "extends: ". */
 struct import_question {
     /* `suffix`, such as "-drain", is appended to the imported scenario's name. */
-    const char *suffix, *text;
+    const char *suffix;
+    const char *text; /* NULL if the question cannot be asked of this inventory. */
 };
 
 /* The result of an import. Its strings are valid until import_close. */
@@ -39,7 +40,6 @@ struct import_result {
     const char *const *warnings; /* Each warning is also a comment in the scenario. */
     uint32_t warning_count;
     struct import_question questions[IMPORT_QUESTIONS_MAX];
-    uint32_t question_count;
     struct inventory *inventory;
 };
 

@@ -31,8 +31,13 @@
 #define INVENTORY_IO_SPAN (256 * INVENTORY_MIB)
 
 #define INVENTORY_NO_HEADER                                                                        \
-    "no row is a header that Orrery knows: Get-VM has the columns Name and MemoryStartup, and "    \
-    "RVTools' vInfo has VM and Memory"
+    "no row is a header that Orrery knows: a spreadsheet has the columns Name and Memory (GB), "   \
+    "Get-VM has Name and MemoryStartup, and RVTools' vInfo has VM and Memory"
+
+/* The comment at the top of the scenario, before the notes. */
+#define INVENTORY_HEADING                                                                          \
+    "# An imported inventory. Correct each guess, above all `dirty` and `io`: they decide how\n"   \
+    "# long migrations and replication take (docs/guides/cluster/describe-your-vm.md).\n"
 
 struct inventory_list {
     void **items;

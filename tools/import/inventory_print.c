@@ -478,11 +478,7 @@ char *inventory_print(const struct inventory *inventory)
     size_t length = 0;
     FILE *out = open_memstream(&text, &length);
     SIM_ASSERT(out != NULL);
-    fputs(
-        "# yaml-language-server: $schema=orrery.schema.json\n"
-        "# An imported inventory. Correct each guess, above all `dirty` and `io`: they decide how\n"
-        "# long migrations and replication take (docs/guides/cluster/describe-your-vm.md).\n",
-        out);
+    fputs("# yaml-language-server: $schema=orrery.schema.json\n" INVENTORY_HEADING, out);
     print_notes(out, "", &inventory->whole);
     fputs("\nnetworks:\n", out);
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {

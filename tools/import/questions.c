@@ -148,21 +148,16 @@ void questions_write(struct inventory *inventory, struct import_result *result)
     } questions[IMPORT_QUESTIONS_MAX] = {
         {"-drain", ask_drain}, {"-host-dies", ask_host_dies}, {"-switch-dies", ask_switch_dies}};
     struct subject subject = {inventory, fullest_hosts(inventory)};
-    if (subject.hosts.count == 0) {
-        return;
-    }
     for (uint32_t i = 0; i < IMPORT_QUESTIONS_MAX; i++) {
         char *text = NULL;
         size_t length = 0;
         FILE *out = open_memstream(&text, &length);
         SIM_ASSERT(out != NULL);
-        bool is_asked = questions[i].ask(out, &subject);
+        bool is_asked = subject.hosts.count > 0 && questions[i].ask(out, &subject);
         int failed = fclose(out);
         SIM_ASSERT(failed == 0);
-        if (is_asked) {
-            result->questions[result->question_count++] = (struct import_question){
-                questions[i].suffix, arena_copy(&inventory->arena, text, length)};
-        }
+        result->questions[i] = (struct import_question){
+            questions[i].suffix, is_asked ? arena_copy(&inventory->arena, text, length) : NULL};
         free(text);
     }
 }

@@ -1,0 +1,381 @@
+#include "cli/run/import_files.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/program.h"
+#include "base/terminal.h"
+#include "base/text_file.h"
+#include "base/whole_file.h"
+#include "cli/base/command.h"
+#include "cli/run/question_file.h"
+#include "language/load/cells.h"
+#include "language/yaml/yaml_extends.h"
+#include "sim/assert.h"
+#include "sim/crc32c.h"
+#include "tools/import/changes.h"
+#include "tools/import/marks.h"
+
+#define STAMP "# `orrery import` renews this file unless it is edited. Checksum: %08" PRIx32 "\n"
+
+/* A file as it was before the import. */
+struct file {
+    const char *path;
+    bool exists;
+    const char *bytes; /* NULL unless it is a regular file that could be read. */
+    size_t length;
+    const char *unedited; /* The text behind its checksum if that fits (F2), or else NULL. */
+};
+
+struct files {
+    struct arena arena;
+    struct diagnostics *diagnostics;
+    const struct import_result *result;
+    struct file imported, corrections;
+    bool is_extended; /* The corrections extend the imported file. */
+};
+
+/* ---- single files ---- */
+
+/* Returns the text with the line of its checksum before it. */
+static const char *stamped(struct arena *arena, const char *text)
+{
+    return arena_print(arena, STAMP "%s", crc32c(0, text, strlen(text)), text);
+}
+
+/* Returns the text behind the file's checksum if that fits. The line ends and the encoding do not
+ * count, because Git and editors change them. */
+static const char *unedited_text(struct arena *arena, const struct file *file)
+{
+    struct text_error error;
+    size_t length = file->length;
+    char *text = text_decode(file->bytes, &length, TEXT_LENIENT, &error);
+    const char *end = error.cause[0] == '\0' && strlen(text) == length ? strchr(text, '\n') : NULL;
+    const char *rest = end != NULL && strcmp(stamped(arena, end + 1), text) == 0
+                           ? arena_print(arena, "%s", end + 1)
+                           : NULL;
+    free(text);
+    return rest;
+}
+
+static struct file look_at(struct arena *arena, const char *path)
+{
+    struct stat status;
+    struct text_error error;
+    struct file file = {.path = arena_print(arena, "%s", path),
+                        .exists = lstat(path, &status) == 0};
+    char *bytes = stat(path, &status) == 0 && S_ISREG(status.st_mode)
+                      ? text_file_bytes(path, IMPORT_FILE_BYTES_MAX, &file.length, &error)
+                      : NULL;
+    if (bytes != NULL) {
+        file.bytes = arena_copy(arena, bytes, file.length);
+        file.unedited = unedited_text(arena, &file);
+    }
+    free(bytes);
+    return file;
+}
+
+static bool print_bytes(const void *context, FILE *out)
+{
+    const struct file *file = context;
+    return fwrite(file->bytes, 1, file->length, out) == file->length;
+}
+
+static bool write_text(const struct file *file, const char *text)
+{
+    const struct file content = {.bytes = text, .length = strlen(text)};
+    const int error = whole_file_write(file->path, file->exists, print_bytes, &content);
+    return error == 0 || whole_file_complain(file->path, error);
+}
+
+/* Copies a file to the first free name of PATH.1.bak, PATH.2.bak and so on. */
+static bool keep_copy(struct arena *arena, const struct file *file)
+{
+    struct stat status;
+    const char *path;
+    unsigned number = 1;
+    do {
+        path = arena_print(arena, "%s.%u.bak", file->path, number++);
+    } while (lstat(path, &status) == 0);
+    const int error = whole_file_write(path, false, print_bytes, file);
+    if (error != 0) {
+        return whole_file_complain(path, error);
+    }
+    terminal_print(stdout, "kept what was in %s as %s\n", file->path, path);
+    return true;
+}
+
+/* Returns the text with its empty `extends` pointing to `base_path`. */
+static const char *extending(struct arena *arena, const char *text, const char *base_path)
+{
+    char *bytes = NULL;
+    size_t length = 0;
+    FILE *out = open_memstream(&bytes, &length);
+    SIM_ASSERT(out != NULL);
+    (void)question_file_print(out, text, base_path);
+    const int failed = fclose(out);
+    SIM_ASSERT(failed == 0);
+    const char *copy = arena_copy(arena, bytes, length);
+    free(bytes);
+    return copy;
+}
+
+/* ---- the corrections ---- */
+
+static const char *folder_of(struct arena *arena, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash != NULL ? arena_copy(arena, path, (size_t)(slash - path) + 1) : ".";
+}
+
+/* Notes whether a file that the corrections extend is the imported one, which need not exist. */
+static void on_extended(void *context, const char *path)
+{
+    struct files *files = context;
+    const char *own = files->imported.path;
+    struct stat a, b;
+    files->is_extended |= strcmp(basename(path), basename(own)) == 0 &&
+                          stat(folder_of(&files->arena, path), &a) == 0 &&
+                          stat(folder_of(&files->arena, own), &b) == 0 && a.st_dev == b.st_dev &&
+                          a.st_ino == b.st_ino;
+}
+
+static struct yaml_node *tree_of(struct files *files, struct diagnostics *diagnostics,
+                                 const char *path, const char *bytes, size_t length)
+{
+    struct yaml_node *root = yaml_tree_read(&files->arena, diagnostics, path, bytes, length, NULL);
+    return root != NULL && root->kind == YAML_NODE_MAPPING ? root : NULL;
+}
+
+/* Sets `is_extended`. Errors in the extended files show later, when the scenario is loaded. */
+static void follow_extends(struct files *files)
+{
+    const struct file *file = &files->corrections;
+    struct diagnostics *unheard = diagnostics_new();
+    struct yaml_node *root = tree_of(files, unheard, file->path, file->bytes, file->length);
+    const struct yaml_extends_options options = {.file = file->path,
+                                                 .directory = folder_of(&files->arena, file->path),
+                                                 .reads = on_extended,
+                                                 .context = files};
+    if (root != NULL) {
+        (void)yaml_extends(&files->arena, unheard, root, &options);
+    }
+    diagnostics_free(unheard);
+}
+
+static const char *first_key(const struct yaml_node *root, const char *section, const char *instead)
+{
+    const struct yaml_node *parts = yaml_tree_get(root, section);
+    return parts != NULL && parts->first_child != NULL ? parts->first_child->key : instead;
+}
+
+static bool write_corrections(struct files *files, const struct yaml_node *imported)
+{
+    const char *text = arena_print(
+        &files->arena,
+        "# yaml-language-server: $schema=orrery.schema.json\n"
+        "# Your corrections of the inventory. `orrery import` never changes this file.\n"
+        "# Maps are merged key by key, a list replaces the imported one, and null removes a key.\n"
+        "extends: \n\n"
+        "# nodes:\n#   %s: {memory: 256GiB}\n"
+        "# vms:\n#   %s: {guest: {dirty: 5MB/s}}\n",
+        first_key(imported, "nodes", "host1"), first_key(imported, "vms", "web"));
+    if (!write_text(&files->corrections, extending(&files->arena, text, files->imported.path))) {
+        return false;
+    }
+    terminal_print(stdout, "wrote %s, which extends it and is for your corrections\n",
+                   files->corrections.path);
+    return true;
+}
+
+/* Returns whether the corrected scenario loads, and prints its errors if not. */
+static bool loads(const char *path)
+{
+    struct diagnostics *diagnostics = diagnostics_new();
+    struct scenario_cells *cells = scenario_cells_load_file(path, NULL, diagnostics);
+    const bool is_loaded = cells != NULL;
+    if (is_loaded) {
+        scenario_cells_free(cells);
+    } else {
+        diagnostics_print(diagnostics, stderr);
+        terminal_complain("%s: mend these errors; the import itself is complete", path);
+    }
+    diagnostics_free(diagnostics);
+    return is_loaded;
+}
+
+/* ---- the import ---- */
+
+/* Returns whether the import may write its two main files, after it has made the copies of F3. */
+static bool make_room(struct files *files, bool force)
+{
+    const struct file *imported = &files->imported, *corrections = &files->corrections;
+    const bool is_edited = imported->exists && imported->unedited == NULL;
+    const bool is_foreign = corrections->exists && !files->is_extended;
+    const struct file *unread = is_edited && imported->bytes == NULL       ? imported
+                                : is_foreign && corrections->bytes == NULL ? corrections
+                                                                           : NULL;
+    if (unread != NULL) {
+        terminal_complain("%s: is in the way, and cannot be read as a file", unread->path);
+        return false;
+    }
+    if (is_foreign && !force) {
+        diagnostics_print(files->diagnostics, stderr);
+        terminal_complain("%s: already exists, and does not extend %s; choose another name with "
+                          "-o, or --force replaces it and keeps a copy",
+                          corrections->path, basename(imported->path));
+        return false;
+    }
+    if (is_edited && !force) {
+        terminal_complain("%s: was edited, or no import wrote it; move your changes to %s, and "
+                          "then --force replaces it and keeps a copy",
+                          imported->path, corrections->path);
+        return false;
+    }
+    return (!is_foreign || keep_copy(&files->arena, corrections)) &&
+           (!is_edited || keep_copy(&files->arena, imported));
+}
+
+/* Writes or renews one question. Without `text`, it can no longer be asked, and is removed. */
+static bool write_question(struct files *files, const char *suffix, const char *text)
+{
+    char path[PATH_MAX];
+    if (!question_file_path(files->corrections.path, suffix, path)) {
+        return whole_file_complain(path, ENAMETOOLONG);
+    }
+    const struct file file = look_at(&files->arena, path);
+    if (file.exists && file.unedited == NULL) {
+        terminal_print(stdout, "kept %s, which is not as an import wrote it\n", path);
+        return true;
+    }
+    if (text == NULL) {
+        if (file.exists && unlink(path) == 0) {
+            terminal_print(stdout, "removed %s, which no longer fits the inventory\n", path);
+        }
+        return true;
+    }
+    /* With the mark, `orrery new --from --force` would replace the file even after an edit. */
+    const char *mark = strstr(text, IMPORT_QUESTION_MARK);
+    text = arena_print(&files->arena, "%.*s%s", (int)(mark - text), text,
+                       mark + strlen(IMPORT_QUESTION_MARK));
+    text = extending(&files->arena, text, files->corrections.path);
+    if (file.exists && strcmp(file.unedited, text) == 0) {
+        return true;
+    }
+    if (!write_text(&file, stamped(&files->arena, text))) {
+        return false;
+    }
+    terminal_print(stdout, "wrote %s, a question about it\n", path);
+    return true;
+}
+
+static bool write_questions(struct files *files)
+{
+    for (uint32_t i = 0; i < IMPORT_QUESTIONS_MAX; i++) {
+        const struct import_question *question = &files->result->questions[i];
+        if (!write_question(files, question->suffix, question->text)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Writes the imported file, and says what has changed. `corrections` may be NULL. */
+static bool write_imported(struct files *files, const struct yaml_node *corrections,
+                           const struct yaml_node *after)
+{
+    const struct import_result *result = files->result;
+    const struct file *file = &files->imported;
+    const struct yaml_node *before =
+        file->unedited != NULL
+            ? tree_of(files, files->diagnostics, file->path, file->bytes, file->length)
+            : NULL;
+    struct changes_review review = {&files->arena, files->diagnostics,
+                                    before != NULL ? file->unedited : "", ""};
+    if (corrections != NULL) {
+        changes_review(&review, corrections, before, after);
+    }
+    const char *text =
+        arena_print(&files->arena, "# Corrections go into the file that extends this one.\n%s%s",
+                    result->scenario, review.lost);
+    if (!write_text(file, stamped(&files->arena, text))) {
+        return false;
+    }
+    terminal_print(stdout, "wrote %s with %u host%s and %u VM%s\n", file->path, result->host_count,
+                   result->host_count == 1 ? "" : "s", result->vm_count,
+                   result->vm_count == 1 ? "" : "s");
+    if (before != NULL && changes_print(&files->arena, before, after) == 0) {
+        terminal_print(stdout, "nothing has changed since the last import\n");
+    }
+    return true;
+}
+
+static int write_all(struct files *files, bool force)
+{
+    const struct file *own = &files->corrections;
+    const char *scenario = files->result->scenario;
+    const struct yaml_node *corrections = NULL;
+    if (own->bytes != NULL) {
+        corrections = tree_of(files, files->diagnostics, own->path, own->bytes, own->length);
+        follow_extends(files);
+    }
+    /* A mistake in the corrections does not make them a file that `force` may replace. */
+    if (files->imported.exists && diagnostics_count(files->diagnostics) > 0) {
+        diagnostics_print(files->diagnostics, stderr);
+        return COMMAND_WRONG_INPUT;
+    }
+    if (!make_room(files, force)) {
+        return COMMAND_WRONG_INPUT;
+    }
+    const struct yaml_node *after =
+        tree_of(files, files->diagnostics, files->imported.path, scenario, strlen(scenario));
+    marks_warn(scenario);
+    if (!write_imported(files, files->is_extended ? corrections : NULL, after) ||
+        (!files->is_extended && !write_corrections(files, after)) || !write_questions(files)) {
+        return COMMAND_WRONG_INPUT;
+    }
+    fflush(stdout);
+    if (files->is_extended) {
+        diagnostics_print(files->diagnostics, stderr);
+    }
+    if (!loads(own->path)) {
+        return COMMAND_FAILED;
+    }
+    terminal_print(stdout, "next: correct the guesses in %s, and run '%s validate' on it\n",
+                   own->path, program_name());
+    return COMMAND_HELD;
+}
+
+static bool is_stream(const char *path)
+{
+    struct stat status;
+    return strcmp(path, "-") == 0 || strncmp(path, "/dev/fd/", 8) == 0 ||
+           strcmp(path, "/dev/stdout") == 0 ||
+           (stat(path, &status) == 0 && (S_ISFIFO(status.st_mode) || S_ISCHR(status.st_mode)));
+}
+
+int import_files_write(const struct import_result *result, const char *output, bool force)
+{
+    char path[PATH_MAX];
+    if (is_stream(output)) {
+        marks_warn(result->scenario);
+        const struct file stream = {.path = strcmp(output, "/dev/stdout") == 0 ? "-" : output};
+        return write_text(&stream, result->scenario) ? COMMAND_HELD : COMMAND_WRONG_INPUT;
+    }
+    if (!question_file_path(output, "-imported", path)) {
+        (void)whole_file_complain(output, ENAMETOOLONG);
+        return COMMAND_WRONG_INPUT;
+    }
+    struct files files = {.diagnostics = diagnostics_new(), .result = result};
+    arena_init(&files.arena);
+    files.imported = look_at(&files.arena, path);
+    files.corrections = look_at(&files.arena, output);
+    const int status = write_all(&files, force);
+    diagnostics_free(files.diagnostics);
+    arena_close(&files.arena);
+    return status;
+}

@@ -1,0 +1,20 @@
+/* cli/run/import_files.h - the files that `orrery import` writes for an inventory.
+ *
+ *     prod-imported.yaml  <--extends--  prod.yaml  <--extends--  prod-drain.yaml, ...
+ *     the inventory                     the corrections          the questions
+ *
+ *  F1. The corrections are written once, and never changed.
+ *  F2. Each other file begins with a checksum of its text. It is replaced or removed only while the
+ *      checksum fits, which shows that nobody has edited it.
+ *  F3. A question that somebody has edited is kept. Any other file that is in the way stops the
+ *      import before it writes; with `force`, a copy of that file is made, and it is replaced. */
+#ifndef ORRERY_CLI_IMPORT_FILES_H
+#define ORRERY_CLI_IMPORT_FILES_H
+
+#include "tools/import/import.h"
+
+/* Writes the files, says what has changed, and returns the exit status. `output` is the path of the
+ * corrections. If it is "-", a pipe or a device, it gets the inventory's scenario alone. */
+int import_files_write(const struct import_result *result, const char *output, bool force);
+
+#endif

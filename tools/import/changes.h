@@ -1,0 +1,29 @@
+/* tools/import/changes.h - what has changed between two imports, and what that means for the
+ * user's corrections.
+ *
+ * All trees are those of scenarios. The corrections are the file that extends the import. */
+#ifndef ORRERY_TOOLS_CHANGES_H
+#define ORRERY_TOOLS_CHANGES_H
+
+#include "language/yaml/yaml_tree.h"
+
+/* Prints a line on standard output for each key that was added, removed or changed, and returns
+ * their number. */
+uint32_t changes_print(struct arena *arena, const struct yaml_node *before,
+                       const struct yaml_node *after);
+
+struct changes_review {
+    struct arena *arena;
+    struct diagnostics *diagnostics; /* This gets a warning for each correction that is affected. */
+    const char *earlier_text;        /* The text of the earlier import, or "". */
+    /* Comment lines for the new import, which name the corrected keys that the inventory has lost.
+     * With them, each later import can repeat the warning. */
+    const char *lost;
+};
+
+/* Warns of each correction whose subject is gone, that the inventory now agrees with, or that hides
+ * a value that has changed. `before` may be NULL. */
+void changes_review(struct changes_review *review, const struct yaml_node *corrections,
+                    const struct yaml_node *before, const struct yaml_node *after);
+
+#endif
