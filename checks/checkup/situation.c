@@ -321,9 +321,18 @@ static bool lies_at(const char *file, const char *path)
            (file[length] == '\0' || file[length] == '/');
 }
 
-/* Marks as damaged each VM that depends on the file that an order has deleted or renamed. A parent
- * from a volume's image may have any other file of that volume as its own parent. The
- * scenario does not name the files of snapshots, so there the VM's failed start decides. */
+/* Returns whether the disk may depend on the file at `path` of its volume. A parent from a volume's
+ * image may have any other file of that volume as its own parent. */
+static bool disk_may_need(const struct scenario_vm_disk *disk, const struct scenario_volume *volume,
+                          const char *path)
+{
+    return lies_at(disk->path, path) || lies_at(disk->parent, path) ||
+           (disk->parent != NULL && volume->image != NULL);
+}
+
+/* Marks as damaged each VM that depends on the file that an order has deleted, renamed or resized.
+ * A VM may do without a file in its snapshot folder, and may bear a new size. In those cases it
+ * counts as damaged only while it fails to start for lack of a file. */
 static void mark_file_users_damaged(struct situation *s, const struct scenario_item *order)
 {
     const struct scenario_part volume = {SCENARIO_VOLUME, item_index(order, "volume")};
@@ -331,12 +340,14 @@ static void mark_file_users_damaged(struct situation *s, const struct scenario_i
     char path[CSV_PATH_BYTES];
     (void)volume_path_normalise(config, item_text(order, "path"), path);
     for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
+        const char *folder = s->vms[vm].at_site->folder.path;
+        const bool is_in_folder = folder != NULL && lies_at(path, folder);
         const struct scenario_vm_disk *disk;
         for (uint32_t cursor = 0; (disk = situation_next_disk(s, vm, &cursor)) != NULL;) {
+            const bool is_needed = disk_may_need(disk, config, path);
             if (scenario_same_part(disk->on, volume) &&
-                (lies_at(disk->path, path) || lies_at(disk->parent, path) ||
-                 (disk->parent != NULL && config->image != NULL) ||
-                 s->health->vms[vm].lacked_file)) {
+                (s->health->vms[vm].lacked_file ? is_needed || is_in_folder
+                                                : is_needed && order->kind != SCENARIO_PUT_FILE)) {
                 s->vms[vm].skip_reason = SKIP_DAMAGED;
             }
         }
@@ -359,7 +370,8 @@ static void read_order(struct situation *s, const struct scenario_item *item,
         item_each_part(item, mark_overridden, s);
     } else if (action_has(item, ACTION_EVICTS) || item->kind == SCENARIO_JOIN) {
         item_each_part(item, mark_membership_changed, s);
-    } else if (item->kind == SCENARIO_DELETE_FILE || item->kind == SCENARIO_RENAME_FILE) {
+    } else if (item->kind == SCENARIO_DELETE_FILE || item->kind == SCENARIO_RENAME_FILE ||
+               item->kind == SCENARIO_PUT_FILE) {
         mark_file_users_damaged(s, item);
     }
     if (index == SIM_NONE || scenario_action_moves_one(item->kind)) {

@@ -61,7 +61,7 @@ static void take_created(void *context, const struct record *record)
 {
     struct judge_vm_health *vm = context;
     vm->placed_at = vm->is_left_off ? record->time : vm->placed_at;
-    vm->is_left_off = vm->has_failed = vm->is_handled = false;
+    vm->is_left_off = vm->has_failed = vm->is_handled = vm->lacked_file = false;
 }
 
 static void take_gone(void *context, const struct record *record)

@@ -21,7 +21,7 @@ struct judge_vm_health {
     char hindrance[JUDGE_HINDRANCE_BYTES];
     sim_time hindered_at;
     bool lacked_room; /* The storage of the VM or of its replica was full at some time. */
-    bool lacked_file; /* A start of the VM failed because a file was missing or damaged. */
+    bool lacked_file; /* Since its last instance, a start has found a file missing or damaged. */
     bool is_handled;  /* A user's service has changed the VM's latest instance. */
     /* The longest I/O stall, and whether any I/O failed, since a fault last began or ended. */
     sim_time longest_stall;

@@ -41,6 +41,16 @@ static const char office[] =
     "clusters: {office: {nodes: node*, " keys "}}\n"                                               \
     "vms: {db: {cluster: office, node: node1, memory: 1MiB}, till: {node: node2, memory: 1MiB}}\n" \
     "timeline:\n"
+#define SNAPSHOTTED                                                                                \
+    "networks: {lan: 1Gbit/s}\n"                                                                   \
+    "sans: {array: {portals: [lan], disks: [1GiB], luns: {vms: 64MiB}}}\n"                         \
+    "nodes: {node1: {memory: 16MiB, nics: [lan]}}\n"                                               \
+    "clusters: {office: {nodes: node*, volumes: {One: array/vms}}}\n"                              \
+    "vms: {db: {cluster: office, memory: 1MiB, guest: {io: [{rate: 1/s}]},\n"                      \
+    "           starts-without-disk: false, disks: [{size: 2MiB, place: office/One, as: vhd}]}}\n" \
+    "timeline:\n" AT("2s", "snapshot: {vm: db, memory: false}")                                    \
+        AT("5s", "power: {machine: db, do: power-off}")
+#define POWER(time, verb) AT(time, "power: {machine: db, do: " verb "}")
 #define IN_TURN                                                                                    \
     FAULT("machine: node2, crash: true, for: 40s")                                                 \
     AT("40s", "fault: {machine: node1, crash: true}") AT("51s", "checkup: {}")
@@ -113,6 +123,20 @@ static const struct {
      AT("5s", "put-file: {volume: office/One, path: old.vhd, size: 1MiB}")
          FAULT("machine: db, freeze: true")
              AT("15s", "delete-file: {volume: office/One, path: old.vhd}") CHECKUP,
+     SKIP_LASTING_FAULT},
+    {"a disk is cut to nothing", SNAPSHOTTED,
+     AT("7s", "put-file: {volume: office/One, path: db/disk1.vhd, size: 0B}")
+         POWER("9s", "power-on") CHECKUP,
+     SKIP_DAMAGED},
+    {"a file of the snapshots is cut to nothing", SNAPSHOTTED,
+     AT("7s", "put-file: {volume: office/One, path: db/snapshots.bin, size: 0B}")
+         POWER("9s", "power-on") CHECKUP,
+     SKIP_DAMAGED},
+    {"a file of the snapshots is back", SNAPSHOTTED,
+     AT("7s", "rename-file: {volume: office/One, path: db/snapshots.bin, to: old.bin}")
+         POWER("9s", "power-on")
+             AT("11s", "rename-file: {volume: office/One, path: old.bin, to: db/snapshots.bin}")
+                 POWER("13s", "power-on") POWER("15s", "freeze") CHECKUP,
      SKIP_LASTING_FAULT},
     {"no node may form the cluster", office,
      FAULT("machine: node*, crash: true, for: 2s") AT("12001ms", "prevent-quorum: node1")
@@ -312,7 +336,8 @@ Test(checkup, a_disk_that_lies_skips_only_its_own_vms)
                           both ? FAULT("disk: node*/disk1, phantom-writes: 50%, for: 5s")
                                : FAULT("disk: node1/disk1, phantom-writes: 50%, for: 5s"));
         cr_expect_eq(verdict_word_of(&run, ORACLE_BLOCKS).held, both ? TRUTH_UNKNOWN : TRUTH_TRUE);
-        cr_expect_eq(verdict_word_of(&run, ORACLE_SNAPSHOTS).held, both ? TRUTH_UNKNOWN : TRUTH_TRUE);
+        cr_expect_eq(verdict_word_of(&run, ORACLE_SNAPSHOTS).held,
+                     both ? TRUTH_UNKNOWN : TRUTH_TRUE);
         scenario_run_close(&run);
     }
 }
