@@ -615,6 +615,16 @@ static void take_group_offline(void *context, const struct record *record)
 
 /* ---- drains ----------------------------------------------------------------------------------------------------------------------------- */
 
+/* Forgets how far an attempt got that paused the VM and then failed. */
+static void forget_last_steps(struct judge_migration *m)
+{
+    m->has_final = false;
+    m->rule[0] = '\0';
+    for (uint32_t step = JUDGE_CONFIGURE; step < JUDGE_DONE; step++) {
+        m->step_at[step] = SIM_NEVER;
+    }
+}
+
 static void take_drain_move(void *context, const struct record *record)
 {
     const struct drain_moves_fields *said = record_fields(record);
@@ -622,6 +632,9 @@ static void take_drain_move(void *context, const struct record *record)
     if (item != NULL) {
         /* What it has sent to an earlier target is void. */
         item->migration.round_count = 0;
+        if (item->migration.step >= JUDGE_STOP_COPY) {
+            forget_last_steps(&item->migration);
+        }
         item->migration.pages_sent = item->migration.zero_pages = item->migration.bytes_sent = 0;
         item->migration.to_node = judge_part_of(context, (uint32_t)said->node).index;
         item->migration.from_node = judge_part_of(context, (uint32_t)said->from).index;
