@@ -1,9 +1,11 @@
-/* guests/agent/sdk_files.h - forwards what programs write to
- * $ANTITHESIS_SDK_LOCAL_OUTPUT.
+/* guests/agent/sdk_files.h - forwards what programs write to $ANTITHESIS_SDK_LOCAL_OUTPUT,
+ * and to files of their own in $ANTITHESIS_OUTPUT_DIR.
  *
- * The SDKs of Antithesis write to that file when they cannot load libvoidstar.so. They truncate
+ * The SDKs of Antithesis write to the former when they cannot load libvoidstar.so. They truncate
  * the file, which fails on a pipe, and write from its start. So each command gets a path of its
- * own, and a file is unlinked as it is opened, so that the next process creates a new file. */
+ * own, and a file is unlinked as it is opened, so that the next process creates a new file.
+ *
+ * A program's own file stays as it is. Only its lines that begin with a brace are forwarded. */
 #ifndef ORRERY_GUESTS_AGENT_SDK_FILES_H
 #define ORRERY_GUESTS_AGENT_SDK_FILES_H
 
@@ -13,7 +15,7 @@
 
 #define SDK_FILES_FOLDER AGENT_SDK_FOLDER "/local"
 
-/* Starts watching SDK_FILES_FOLDER, and returns the descriptor to poll. */
+/* Starts watching both folders, and returns the descriptor to poll. */
 int sdk_files_open(void);
 /* Handles the pending events, and sends newly written lines on the channel. `buffer` is scratch
  * space. */

@@ -12,6 +12,7 @@ enum system_call {
     SYS_OPEN = 2,
     SYS_CLOSE = 3,
     SYS_STAT = 4,
+    SYS_FSTAT = 5,
     SYS_POLL = 7,
     SYS_LSEEK = 8,
     SYS_SIGPROCMASK = 14,

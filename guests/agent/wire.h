@@ -20,6 +20,8 @@
 #define CHANNEL_BYTES_MAX (UINT32_C(1) << 20)
 #define CHANNEL_ABSENT    (-1)
 #define CHANNEL_REFUSED   (-2)
+/* The number of a CHANNEL_SAY whose line comes from a program's own file in AGENT_SDK_FOLDER. */
+#define CHANNEL_FROM_FILE 1U
 
 #define AGENT_SERVICES_MAX 32U
 #define AGENT_JOBS_MAX     128U    /* The most jobs that can run at a time. */
