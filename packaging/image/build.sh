@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh, archive.sh, kernel.sh
-# and packages.sh. language/files/image_store.h describes the cache.
+# and packages.sh, and with a function that prints catalog.py. language/files/image_store.h describes the cache.
 #
 # usage: build ID CACHE NAME TAG kernel [xfs] | linux KERNEL | modules KERNEL FILE-SYSTEM MODULE...
 #        build ID CACHE NAME TAG debian PACKAGE... | oci ARCHIVE | folder FOLDER | files PATH...
@@ -57,6 +57,19 @@ tree_of_files() { # PATH...
     done
 }
 
+# Lists the assertions of /opt/antithesis/catalog beside the root, and tells a container's SDK for Python where they are.
+add_catalog() {
+    local folder=$tree/root/opt/antithesis
+    [[ -L ${folder%/*} || -L $folder || -L $folder/catalog || -e $folder/catalog ]] || return 0
+    if ! type -P python3 >/dev/null; then
+        step "warning: there is no python3, so the assertions of /opt/antithesis/catalog are not listed"
+        return
+    fi
+    catalog_py | python3 -I - "$tree/root" "$tree/catalog" || fail "cannot list the assertions of /opt/antithesis/catalog"
+    [[ ! -d $tree/catalog/python || ! -f $tree/settings ]] ||
+        printf 'VANTITHESIS_ASSERTION_CATALOG=/.orrery/image/catalog\0' >>"$tree/settings"
+}
+
 # The same tree makes the same bytes.
 make_disk() {
     local blocks inodes uuid=6f727265-7279-4000-8000-000000000001
@@ -76,6 +89,7 @@ build_disk() { # ARGUMENT...
     [[ $source != oci ]] || step "unpacking the layers"
     "tree_of_$source" "$@" || fail "cannot make the tree"
     list_packages >"$out/versions"
+    add_catalog
     step "writing the file system"
     make_disk
 }
