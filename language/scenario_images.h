@@ -144,6 +144,7 @@ struct scenario_workload {
     /* A test template takes the place of all commands, and `vm` may then be SIM_NONE. */
     const char *template, *first;
     int64_t setup_ns;
+    bool runs_entrypoints, has_sdk_events;
     int isolation; /* enum txn_isolation */
     enum scenario_servers_checkup checkup;
     int64_t checkup_ns;

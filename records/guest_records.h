@@ -32,7 +32,8 @@
          "The next list or step has read these values.")                                           \
     KIND(GUEST_ASSERTION, guest_assertion, "guest.assertion",                                      \
          FIELD(kind, NUMBER) FIELD(hit, FLAG) FIELD(condition, FLAG),                              \
-         "A program declared an assertion, or met it in a new way.", .text = "message")            \
+         "A program declared an assertion, or met it in a new way. A declaration has `condition` " \
+         "if the assertion may stay unreached.", .text = "message")                                \
     KIND(GUEST_EVENT, guest_event, "guest.event", ,                                                \
          "A program said something else on the channel; or the details of the assertion that "     \
          "has just failed.", .text = "json")                                                       \

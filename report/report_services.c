@@ -229,6 +229,9 @@ static void tell(const struct teller *teller)
 static const char *result_of(const struct judge_assertion *assertion)
 {
     bool is_hope = assertion->kind == GUEST_SOMETIMES || assertion->kind == GUEST_REACHABLE;
+    if (!assertion->is_hit && assertion->is_optional && assertion->kind != GUEST_UNREACHABLE) {
+        return "not reached, and optional";
+    }
     return assertion->has_failed ? "FAILED"
            : !assertion->is_hit  ? "not reached"
            : !is_hope            ? "held"

@@ -3,6 +3,7 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_templates.h"
 #include "language/scenario_timeline.h"
+#include "language/scenario_vms.h"
 #include "report/report_services.h"
 
 #include <string.h>
@@ -25,6 +26,28 @@ static void add_commands(struct report_text *text, const struct judge_template *
     }
 }
 
+static void add_entrypoints(struct report_text *text, const struct teller *teller, uint32_t item)
+{
+    const struct judge_template *facts = judge_template(teller->judge, item);
+    const struct scenario_workload *as = scenario_workload_of(&teller->scenario->timeline[item]);
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(text, "found no test template");
+    if (facts->schedule_at == 0) {
+        report_add(text, ", and waited for `setup_complete`");
+        return;
+    }
+    report_add(text, ", and gave the containers %s to work", report_time(as->for_ns, figure));
+    report_add(text, " from %s on", report_time(facts->schedule_at, figure));
+    if (facts->is_set_up) {
+        report_add(text, ", after `setup_complete`");
+    } else if (as->setup_ns > 0) {
+        report_add(text, ", after waiting in vain for `setup_complete` (see `setup-timeout`)");
+    }
+    if (facts->client != SIM_NONE && as->servers.count == 0) {
+        report_add(text, "; %s counts as their client", teller->scenario->vms[facts->client].name);
+    }
+}
+
 void report_tell_template(const struct teller *teller, uint32_t item)
 {
     const struct judge_template *facts = judge_template(teller->judge, item);
@@ -35,7 +58,9 @@ void report_tell_template(const struct teller *teller, uint32_t item)
     bool is_stuck = !has_ended || judge_result(teller->judge, item).outcome != OUTCOME_SUCCEEDED;
     report_add_subject(&text, teller->scenario->timeline[item].name);
     report_add(&text, " ");
-    if (facts != NULL) {
+    if (facts != NULL && facts->runs_entrypoints) {
+        add_entrypoints(&text, teller, item);
+    } else if (facts != NULL) {
         add_commands(&text, facts);
     } else {
         report_add(&text, is_stuck ? "ran no command" : "found no test template, and ran nothing");

@@ -317,6 +317,7 @@ static void take_assertion(void *context, const struct record *record)
             part.kind == SCENARIO_VM ? judge_scenario(state->judge)->vms[part.index].name : "";
     }
     assertion->is_hit |= said->hit != 0;
+    assertion->is_optional |= said->kind == GUEST_UNREACHABLE || (!said->hit && said->condition);
     assertion->is_met |= guest_assertion_is_met(said);
 }
 

@@ -75,6 +75,7 @@ struct judge_assertion {
     const char *met_in;  /* the VM in which it was first met */
     sim_time met_at;
     bool is_hit, is_met, has_failed;
+    bool is_optional; /* It was declared as one that may stay unreached. */
 };
 
 /* Returns the facts about the software inside a VM. */

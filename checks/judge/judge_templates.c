@@ -2,6 +2,7 @@
 
 #include "base/min_max.h"
 #include "checks/judge/facts.h"
+#include "checks/judge/judge_services.h"
 #include "language/action.h"
 
 #include <stdio.h>
@@ -14,7 +15,8 @@ struct state {
     struct judge *judge;
     struct arena *arena;
     struct judge_template **templates; /* by item */
-    bool is_set_up;
+    bool is_set_up, has_sdk_message;
+    uint32_t setup_reporter;
     sim_time quiet_until;
 };
 
@@ -28,6 +30,25 @@ bool judge_setup_is_complete(const struct judge *judge)
 {
     const struct state *state = judge_facts(judge, &facts_templates);
     return state->is_set_up;
+}
+
+uint32_t judge_setup_reporter(const struct judge *judge)
+{
+    const struct state *state = judge_facts(judge, &facts_templates);
+    return state->setup_reporter;
+}
+
+bool judge_uses_sdk(const struct judge *judge)
+{
+    const struct state *state = judge_facts(judge, &facts_templates);
+    return state->has_sdk_message || judge_assertions(judge) != NULL;
+}
+
+bool judge_lacks_setup(const struct judge *judge, uint32_t item)
+{
+    const struct judge_template *facts = judge_template(judge, item);
+    return facts != NULL && facts->runs_entrypoints && !facts->is_set_up && judge_uses_sdk(judge) &&
+           scenario_workload_of(&judge_scenario(judge)->timeline[item])->setup_ns > 0;
 }
 
 sim_time judge_quiet_until(const struct judge *judge)
@@ -49,12 +70,12 @@ static void add_name(struct template_names *names, const char *name)
     }
 }
 
-static void *find_template(void *context, const struct record *record)
+static struct judge_template *find_template(struct state *state, const struct record *record)
 {
-    struct state *state = context;
     uint32_t item = judge_touch(state->judge, record, SCENARIO_ACTION);
     if (item != SIM_NONE && state->templates[item] == NULL) {
         state->templates[item] = arena_alloc(state->arena, sizeof **state->templates);
+        state->templates[item]->client = SIM_NONE;
     }
     return item != SIM_NONE ? state->templates[item] : NULL;
 }
@@ -62,12 +83,12 @@ static void *find_template(void *context, const struct record *record)
 static void take_test(void *context, const struct record *record)
 {
     const struct guest_test_fields *said = record_fields(record);
-    struct judge_template *facts = context;
-    struct test_commands *commands = &facts->commands;
-    enum test_kind kind = test_kind_of(record->text);
-    if (said->event < 0 || said->event >= GUEST_TEST_EVENTS) {
+    struct judge_template *facts = find_template(context, record);
+    if (facts == NULL || said->event < 0 || said->event >= GUEST_TEST_EVENTS) {
         return;
     }
+    struct test_commands *commands = &facts->commands;
+    enum test_kind kind = test_kind_of(record->text);
     facts->counts[said->event]++;
     facts->failures += said->event == GUEST_TEST_ENDS && said->status != 0;
     facts->ended_after_first += said->event == GUEST_TEST_ENDS && kind != TEST_FIRST;
@@ -81,6 +102,7 @@ static void take_test(void *context, const struct record *record)
         snprintf(command->name, sizeof command->name, "%s", record->text);
     } else if (said->event == GUEST_SCHEDULE_BEGINS) {
         facts->schedule_at = record->time;
+        facts->is_set_up = ((const struct state *)context)->is_set_up;
     } else if (said->event == GUEST_TEST_BEGINS && test_is_last(kind)) {
         snprintf(facts->last, sizeof facts->last, "%s", record->text);
     } else if (said->event >= GUEST_TEST_ENDS && kind != TEST_FIRST && !test_is_last(kind) &&
@@ -89,13 +111,26 @@ static void take_test(void *context, const struct record *record)
     }
 }
 
+static void take_guest_event(struct state *state, struct scenario_part part, const char *text)
+{
+    state->has_sdk_message |= strstr(text, "\"antithesis_") != NULL;
+    if (!state->is_set_up && strstr(text, "\"antithesis_setup\"") != NULL) {
+        state->is_set_up = true;
+        state->setup_reporter = part.kind == SCENARIO_VM ? part.index : SIM_NONE;
+    }
+}
+
 static void take_event(void *context, const struct record *record)
 {
     struct state *state = context;
     const struct scenario_part part = judge_part_of(state->judge, record->origin);
     const char *text = record->text;
-    if (part.kind != SCENARIO_ACTION || state->templates[part.index] == NULL) {
-        state->is_set_up |= strstr(text, "\"antithesis_setup\"") != NULL;
+    if (part.kind == SCENARIO_ACTION && strcmp(text, JUDGE_ENTRYPOINTS_EVENT) == 0) {
+        find_template(state, record)->runs_entrypoints = true;
+    } else if (part.kind != SCENARIO_ACTION || state->templates[part.index] == NULL) {
+        take_guest_event(state, part, text);
+    } else if (strcmp(text, JUDGE_CLIENT_EVENT) == 0) {
+        state->templates[part.index]->client = state->setup_reporter;
     } else if (strncmp(text, JUDGE_MATCH_EVENT, strlen(JUDGE_MATCH_EVENT)) == 0) {
         add_name(&state->templates[part.index]->names, text + strlen(JUDGE_MATCH_EVENT));
     } else if (strncmp(text, JUDGE_UNUSABLE_EVENT, strlen(JUDGE_UNUSABLE_EVENT)) == 0) {
@@ -109,7 +144,7 @@ static void take_event(void *context, const struct record *record)
 }
 
 static const struct reading readings[] = {
-    READS_INTO(guest_record_kinds[GUEST_TEST], find_template, take_test),
+    READS(guest_record_kinds[GUEST_TEST], take_test),
     READS(guest_record_kinds[GUEST_EVENT], take_event),
     {0},
 };
@@ -119,6 +154,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     struct state *state = arena_alloc(arena, sizeof *state);
     *state = (struct state){.judge = judge,
                             .arena = arena,
+                            .setup_reporter = SIM_NONE,
                             .templates = (struct judge_template **)arena_alloc(
                                 arena, scenario_item_capacity(scenario) * sizeof(void *))};
     return state;

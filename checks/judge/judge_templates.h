@@ -11,6 +11,9 @@
 #define JUDGE_MATCH_EVENT    "the pattern also matches the template "
 #define JUDGE_QUIET_EVENT    "faults are held back for "
 #define JUDGE_UNUSABLE_EVENT "these commands cannot be executed: "
+/* The whole texts of two further events. */
+#define JUDGE_ENTRYPOINTS_EVENT "there is no test template, so the containers are the workload"
+#define JUDGE_CLIENT_EVENT      "the VM that reported the setup listens on no port"
 
 struct judge_template {
     char name[RECORD_TEXT_MAX + 1];
@@ -26,12 +29,23 @@ struct judge_template {
     bool has_last_ended;            /* That command has ended by itself. */
     uint32_t ended_after_first;     /* The commands but `first` that have ended by themselves. */
     char unusable[RECORD_TEXT_MAX + 1]; /* The commands that cannot be executed, or "". */
+    bool runs_entrypoints; /* There is no template, and the containers are the workload. */
+    bool is_set_up;        /* `setup_complete` had come when the schedule began. */
+    uint32_t client;       /* The VM of such a container that is only a client, or SIM_NONE. */
 };
 
-/* Returns the item's facts, or NULL unless it is a workload that has found a template. */
+/* Returns the item's facts, or NULL unless it is a workload that has found a template or runs the
+ * entrypoints. */
 const struct judge_template *judge_template(const struct judge *judge, uint32_t item);
 /* Returns whether a program has reported `setup_complete`. */
 bool judge_setup_is_complete(const struct judge *judge);
+/* Returns the VM that first did so, or SIM_NONE. */
+uint32_t judge_setup_reporter(const struct judge *judge);
+/* Returns whether a program has sent any message of the SDKs' protocol. */
+bool judge_uses_sdk(const struct judge *judge);
+/* Returns whether the entrypoints of this item use an SDK, and their work began without the
+ * `setup_complete` that the item has waited for. */
+bool judge_lacks_setup(const struct judge *judge, uint32_t item);
 /* Returns the end of the latest quiet period that a command has got, or 0. */
 sim_time judge_quiet_until(const struct judge *judge);
 /* Returns whether an item is of a kind that must not act during a quiet period. */

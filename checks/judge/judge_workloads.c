@@ -2,6 +2,7 @@
 
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_servers.h"
+#include "checks/judge/judge_templates.h"
 #include "checks/judge/values.h"
 #include "language/scenario_images.h"
 #include "language/scenario_timeline.h"
@@ -267,7 +268,8 @@ enum {
     DUPLICATED,
     VANISHED,
     LINEARIZABLE,
-    ISOLATED
+    ISOLATED,
+    SET_UP
 };
 
 static const struct property_row rows[] = {
@@ -320,6 +322,11 @@ static const struct property_row rows[] = {
      .id = ISOLATED,
      .meaning = "Its transactions show no anomaly that its `isolation` forbids. Unknown if they "
                 "read nothing."},
+    {.name = "set-up",
+     .type = PROPERTY_FLAG,
+     .id = SET_UP,
+     .meaning = "With a `template`: the wait for `setup_complete` and the `first` command are "
+                "over, so faults may begin."},
     {0},
 };
 
@@ -334,7 +341,9 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
     enum register_verdict verdict = workload->registers.verdict;
     enum txn_verdict isolation = workload->transactions.verdict;
     bool is_listed = workload->is_checked && set->list != HISTORY_NEVER;
+    const struct judge_template *template = judge_template(judge, part.index);
     const struct expression_value values[] = {
+        [SET_UP] = {.known = true, .number = template != NULL && template->schedule_at > 0},
         [OPERATIONS] = {.known = true, .number = workload->invoked},
         [ACKNOWLEDGED] = {.known = true, .number = workload->acknowledged},
         [READS] = {.known = true, .number = workload->reads},

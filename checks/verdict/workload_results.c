@@ -152,12 +152,55 @@ static bool lacks_final_check(const struct work *work, const struct judge_templa
     return offered > 0 && !template->has_last_ended && !was_not_wanted;
 }
 
+/* Returns whether the programs have assertions that a run has to reach. */
+static bool has_required_assertion(const struct judge *judge)
+{
+    const struct judge_assertion *each = judge_assertions(judge);
+    while (each != NULL && each->is_optional) {
+        each = each->next;
+    }
+    return each != NULL;
+}
+
+/* Containers that show no sign of an SDK are only services, so their result is not required. */
+static struct verdict_result judge_entrypoints(const struct work *work, struct report_text *reason)
+{
+    const struct judge *judge = work->run->judge;
+    const bool has_begun = judge_template(judge, work->item)->schedule_at > 0;
+    struct verdict_result result = {
+        .kind = VERDICT_WORKLOAD, .state = VERDICT_NOT_JUDGED, .is_required = true};
+    for (const struct judge_assertion *each = judge_assertions(judge); each != NULL;
+         each = each->next) {
+        result.seen += each->is_hit;
+    }
+    if (!judge_uses_sdk(judge)) {
+        result.is_required = false;
+        report_add(reason, "no guest has a test template, and no program uses an SDK");
+    } else if (!has_begun && !judge_setup_is_complete(judge)) {
+        report_add(reason, "the run ended before a program reported `setup_complete`");
+    } else if (has_begun && judge_lacks_setup(judge, work->item)) {
+        report_add(reason, "its programs use an SDK, but none reported `setup_complete` within "
+                           "`setup-timeout`; raise that, or set it to 0s if none does");
+    } else if (!has_begun || (!work->has_ended && work->run->ending == RUN_ENDS_AT_LIMIT)) {
+        report_add(reason, "it had not ended when the run did");
+    } else if (result.seen == 0) {
+        result.is_required = has_required_assertion(judge);
+        report_add(reason, "its programs reached no assertion; a longer `for` may help");
+    } else {
+        result.state = VERDICT_HELD;
+    }
+    return result;
+}
+
 /* A command that fails does so through the oracle `assertions`, and so does a template that cannot
  * run. */
 static struct verdict_result judge_test_template(const struct work *work,
                                                  struct report_text *reason)
 {
     const struct judge_template *template = judge_template(work->run->judge, work->item);
+    if (template != NULL && template->runs_entrypoints) {
+        return judge_entrypoints(work, reason);
+    }
     const struct result end = judge_result(work->run->judge, work->item);
     struct verdict_result result = {
         .kind = VERDICT_TEMPLATE, .state = VERDICT_NOT_JUDGED, .is_required = true};

@@ -89,7 +89,8 @@ static const struct argp_option options[] = {
      0},
     {"oracles-only", OPTION_ORACLES_ONLY, NULL, 0, "ignore the scenario's expectations", 0},
     {"set", OPTION_SET, "PATH=VALUE", 0, "change a value of the scenario, as 'orrery run' does", 0},
-    {"cell", OPTION_CELL, "NAME=VALUE,...", 0, "with `vary`: only these cells", 0},
+    {"cell", OPTION_CELL, "NAME=VALUE,...", 0,
+     "only these cells of `vary`; template=NAME chooses a test template", 0},
     {"scale", OPTION_SCALE, "N", 0, COMMAND_LINE_KEPT_SCALE_HELP, 0},
     {NULL, 0, NULL, 0, "Output:", 3},
     {"artifacts", OPTION_ARTIFACTS, "DIR", 0,
@@ -299,6 +300,7 @@ static int search(struct fuzz_arguments *a)
         return COMMAND_WRONG_INPUT;
     }
     fuzz->options.baseline = a->results.baseline;
+    fuzz->options.requires_assertions |= a->results.requires_assertions;
     fuzz_results_enable_saves(&a->results, fuzz);
     command_line_catch_signals(on_signal);
     fuzz_run(fuzz, fuzz_results_quiet(&a->results) ? NULL : fuzz_output_subject);

@@ -13,7 +13,14 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { OPTION_JUNIT = 512, OPTION_JSON, OPTION_HTML, OPTION_BASELINE, OPTION_WRITE_BASELINE };
+enum {
+    OPTION_JUNIT = 512,
+    OPTION_JSON,
+    OPTION_HTML,
+    OPTION_BASELINE,
+    OPTION_WRITE_BASELINE,
+    OPTION_REQUIRE_ASSERTIONS
+};
 
 static const struct argp_option options[] = {
     {NULL, 0, NULL, 0, "Results:", 4},
@@ -22,6 +29,8 @@ static const struct argp_option options[] = {
     {"html", OPTION_HTML, "OUT", 0, "write a page of what was found, covered and never reached", 0},
     {"baseline", OPTION_BASELINE, "FILE", 0, "do not fail for the known findings in FILE", 0},
     {"write-baseline", OPTION_WRITE_BASELINE, "FILE", 0, "add all findings to FILE as known", 0},
+    {"require-assertions", OPTION_REQUIRE_ASSERTIONS, NULL, 0,
+     "fail if no plan met a `sometimes` of the guests, or reached a `reachable` or an `always`", 0},
     {0},
 };
 
@@ -29,6 +38,10 @@ static const struct argp_option options[] = {
 static error_t parse_option(int key, char *arg, struct argp_state *state)
 {
     struct fuzz_results *r = state->input;
+    if (key == OPTION_REQUIRE_ASSERTIONS) {
+        r->requires_assertions = true;
+        return 0;
+    }
     if (key < OPTION_JUNIT || key > OPTION_WRITE_BASELINE) {
         return ARGP_ERR_UNKNOWN;
     }

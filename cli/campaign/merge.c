@@ -94,6 +94,7 @@ static int merge(const struct merge_arguments *a, struct fuzz *fuzz)
     if (fuzz->subjects == NULL) {
         return COMMAND_WRONG_INPUT;
     }
+    fuzz->options.requires_assertions |= a->results.requires_assertions;
     fuzz_json_join_findings(fuzz);
     fuzz_shards_judge(fuzz);
     for (int i = 0; i < a->count; i++) {

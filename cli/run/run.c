@@ -23,6 +23,7 @@
 #include "cli/run/run_real.h"
 #include "cli/run/run_status.h"
 #include "cli/run/run_volumes.h"
+#include "language/load/template_choice.h"
 #include "language/files/image_store.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
@@ -91,7 +92,7 @@ static const struct argp_option options[] = {
      "end the run at this simulated time at the latest, as in 4.9s (units: ns us ms s min h)", 0},
     {"point", OPTION_POINT, "N", 0, "with `sweep`: run only this point, counted from 1", 0},
     {"cell", OPTION_CELL, "NAME=VALUE,...", 0,
-     "with `vary`: run only these cells, as in rate=1Gbit/s,memory=4GiB; may be repeated", 0},
+     "with `vary`: run only these cells, as in rate=1Gbit/s,memory=4GiB; may be repeated. " "template=NAME chooses a test template", 0},
     {"jobs", OPTION_JOBS, "N", 0,
      "run N cells, or N runs of a sweep, at once; default: as many as there are processors", 0},
     {NULL, 0, NULL, 0, "Output:", 2},
@@ -853,6 +854,26 @@ static int run_file(struct run_arguments *a)
     return status;
 }
 
+/* Runs the file with the test template that its only --cell chooses, if it does. */
+static int run_chosen_template(struct run_arguments *a)
+{
+    struct arena arena = {0};
+    const struct scenario_arguments given = a->scenario;
+    const struct template_choice choice = template_choice_split(
+        &arena, a->file, &(struct scenario_options){.set = given.set, .set_count = given.set_count},
+        a->cell_count == 1 ? a->cell[0] : NULL);
+    if (choice.name != NULL) {
+        a->scenario.set = (const char **)choice.options.set;
+        a->scenario.set_count = choice.options.set_count;
+        a->cell[0] = choice.cell;
+        a->cell_count = choice.cell != NULL;
+    }
+    const int status = run_file(a);
+    a->scenario = given;
+    arena_close(&arena);
+    return status;
+}
+
 int cmd_run(int argc, char **argv)
 {
     struct run_arguments a = {
@@ -864,7 +885,7 @@ int cmd_run(int argc, char **argv)
     int status = COMMAND_WRONG_INPUT;
     SIM_ASSERT(a.cell != NULL && a.volumes != NULL && a.exports != NULL);
     if (argp_parse(&parser, argc, argv, 0, NULL, &a) == 0) {
-        status = run_file(&a);
+        status = run_chosen_template(&a);
     }
     scenario_arguments_close(&a.scenario);
     free(a.cell);

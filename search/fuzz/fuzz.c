@@ -5,11 +5,13 @@
 #include "base/utf8.h"
 #include "language/files/image_store.h"
 #include "language/load/cells.h"
+#include "language/load/template_choice.h"
 #include "language/scenario_images.h"
 #include "language/scenario_vms.h"
 #include "report/scale_note.h"
 #include "search/campaign/scenario_name.h"
 #include "search/campaign/test_child.h"
+#include "search/fuzz/fuzz_assertions.h"
 #include "search/fuzz/fuzz_templates.h"
 #include "search/fuzz/trials/observer.h"
 
@@ -68,12 +70,14 @@ static struct fuzz_series *new_series(struct fuzz *fuzz, const struct plan_rules
 }
 
 /* Adds one cell of a scenario as a subject. Returns false if its worlds are invalid. The last
- * subject of a file owns `cells`. */
+ * subject of a file owns `cells`. `template` is the one that `--cell` has chosen, or NULL. */
 static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
-                        struct scenario_cells *cells, uint32_t cell)
+                        struct scenario_cells *cells, uint32_t cell, const char *template)
 {
+    const char *text = scenario_cell_text(cells, cell);
     struct fuzz_subject *subject =
-        fuzz_subject(fuzz, scenario->file, scenario_cell_text(cells, cell), NULL);
+        fuzz_subject(fuzz, scenario->file,
+                     template != NULL ? fuzz_templates_cell(fuzz, text, template) : text, NULL);
     subject->cell_number = subject->cell[0] != '\0' ? cell + 1 : 0;
     subject->scale = scale_note_of(scenario);
     subject->rules = fuzz->options.rules;
@@ -112,13 +116,15 @@ static bool check_images(const struct scenario *scenario, bool is_skipped)
 static bool load_file(struct fuzz *fuzz, const struct scenario_file *file)
 {
     struct diagnostics *diagnostics = diagnostics_new();
+    const struct template_choice chosen =
+        template_choice_split(&fuzz->arena, file->path, &fuzz->options.load, fuzz->options.cell);
     struct scenario_cells *cells =
-        scenario_cells_load_file(file->path, &fuzz->options.load, diagnostics);
+        scenario_cells_load_file(file->path, &chosen.options, diagnostics);
     bool may_be_profile = file->walked && !test_child_has_story(file->path, cells != NULL);
     bool ok = cells != NULL;
     bool has_subject = false;
     bool has_images = true;
-    const char *choice = fuzz->options.cell;
+    const char *choice = chosen.cell;
     const char *refusal = ok && choice != NULL ? scenario_cells_refuse(cells, choice) : NULL;
     if (refusal != NULL) {
         terminal_complain("%s: --cell %s: %s", file->path, choice, refusal);
@@ -134,7 +140,7 @@ static bool load_file(struct fuzz *fuzz, const struct scenario_file *file)
              (scenario->vm_count > 0 || scenario->cluster_count > 0 || !may_be_profile);
         has_images = !ok || check_images(scenario, file->walked);
         if (ok && has_images) {
-            ok = add_subject(fuzz, scenario, cells, i);
+            ok = add_subject(fuzz, scenario, cells, i, chosen.name);
             has_subject = true;
             may_be_profile = false;
         }
@@ -229,6 +235,7 @@ static void resume_subject(struct fuzz_subject *subject, const struct fuzz_subje
 void fuzz_resume(struct fuzz *fuzz, struct fuzz *earlier, bool in_place)
 {
     fuzz_templates_add_earlier(fuzz, earlier);
+    fuzz_assertions_resume(fuzz, earlier);
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
         char *file = utf8_repair(subject->file); /* JSON stores the path as valid UTF-8. */
         resume_subject(subject, fuzz_subject(earlier, file, subject->cell, NULL), in_place);
@@ -259,6 +266,7 @@ void fuzz_close(struct fuzz *fuzz)
     for (struct fuzz_subject *subject = fuzz->subjects; subject != NULL; subject = subject->next) {
         sketch_close(&subject->sketch);
         coverage_close(&subject->coverage);
+        coverage_close(&subject->met_earlier);
         verdict_list_close(&subject->shards);
         if (subject->next == NULL || subject->next->worlds.cells != subject->worlds.cells) {
             scenario_cells_free(subject->worlds.cells);

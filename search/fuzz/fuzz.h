@@ -95,6 +95,7 @@ struct fuzz_subject {
     struct fuzz_finding *findings;
     struct fuzz_series *tried;
     struct coverage coverage;
+    struct coverage met_earlier; /* The assertions that a resumed campaign has met in this file. */
     uint64_t plans, mutated, failed, unknown, faults;
     uint64_t partly_judged; /* Plans that failed, and in which something else was not judged. */
     struct fuzz_unjudged unjudged[FUZZ_UNJUDGED_NAMED]; /* The lowest plans, in order. */
@@ -116,11 +117,11 @@ struct fuzz_subject {
     double fault_free_seconds; /* The CPU time of the scenario's run as it is written. */
     double wall_seconds;
     struct scale_note scale;
-    bool
-        runs_other_tests; /* The search has added it (fuzz_templates.h), so `--cell` cannot name it. */
-    bool is_searched;     /* The run without faults has allowed a search (Z7). */
-    bool is_expensive;    /* The run without faults predicts slow plans. */
-    bool out_of_time;     /* The campaign's time ran out before any plan ended. */
+    bool runs_other_tests; /* The search has added it (fuzz_templates.h). */
+    bool is_under_way;     /* Its plans are running. */
+    bool is_searched;      /* The run without faults has allowed a search (Z7). */
+    bool is_expensive;     /* The run without faults predicts slow plans. */
+    bool out_of_time;      /* The campaign's time ran out before any plan ended. */
 };
 
 struct fuzz_options {
@@ -133,6 +134,7 @@ struct fuzz_options {
     double cpu_limit; /* CPU seconds per run; 0 derives them from the run without faults. */
     uint32_t shard, shard_count; /* Shards are numbered from 0. */
     bool oracles_only, fail_fast, no_shrink, mutates, confirm;
+    bool requires_assertions;       /* See fuzz_assertions.h. */
     const char *cell;               /* The argument of --cell, or NULL. */
     struct test_baseline *baseline; /* The known findings, or NULL. */
     const char *artifacts;          /* The folder for findings, which must exist. */

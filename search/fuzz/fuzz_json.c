@@ -249,6 +249,9 @@ static json_t *campaign_json(const struct fuzz *fuzz)
     if (fuzz->unfinished || *fuzz->runner.signal != 0) {
         json_object_set_new(document, "unfinished", json_true());
     }
+    if (fuzz->options.requires_assertions) {
+        json_object_set_new(document, "requires_assertions", json_true());
+    }
     set_count(document, "seed", fuzz->options.rules.seed);
     set_count(document, "shard", fuzz->options.shard + 1);
     set_count(document, "shards", fuzz->options.shard_count);

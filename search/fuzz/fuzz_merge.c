@@ -490,6 +490,8 @@ bool fuzz_json_merge_document(struct fuzz *fuzz, json_t *document, const char *p
     expect(&reader, read_number(&reader, reader.document, "schema", COUNT_MAX) == FUZZ_JSON_SCHEMA,
            "schema");
     fuzz->merged = true;
+    fuzz->options.requires_assertions |=
+        json_is_true(json_object_get(document, "requires_assertions"));
     fuzz->options.rules.seed = read_number(&reader, reader.document, "seed", INT64_MAX);
     fuzz->runner.runs += read_number(&reader, reader.document, "run_count", COUNT_MAX);
     fuzz->runner.cpu_seconds += json_number_value(json_object_get(reader.document, "cpu_seconds"));

@@ -8,6 +8,7 @@
 #include "search/campaign/junit.h"
 #include "search/campaign/test_suite.h"
 #include "search/fuzz/finding.h"
+#include "search/fuzz/fuzz_assertions.h"
 #include "search/fuzz/fuzz_evidence.h"
 #include "search/fuzz/fuzz_verdict.h"
 
@@ -64,13 +65,24 @@ static struct report_text describe_plans(const struct verdict_list *results, uin
     return text;
 }
 
+static bool is_unmet_assertion(const struct verdict_result *result)
+{
+    return result->state == VERDICT_FAILED && result->kind == VERDICT_EXPECTATION;
+}
+
+bool fuzz_output_is_doubt(const struct verdict_result *result)
+{
+    return (result->state == VERDICT_NOT_JUDGED && result->kind != VERDICT_FINDING) ||
+           is_unmet_assertion(result);
+}
+
 void fuzz_output_doubts(const struct verdict_list *results, const struct verdict_result *told,
                         FILE *out, void (*print)(FILE *out, const char *text))
 {
     for (uint32_t i = 0; i < results->count; i++) {
         const struct verdict_result *each = &results->items[i];
         struct report_text text = {0};
-        if (each == told || each->state != VERDICT_NOT_JUDGED || each->kind == VERDICT_FINDING) {
+        if (each == told || !fuzz_output_is_doubt(each)) {
             continue;
         }
         if (is_named_plan(each)) {
@@ -193,12 +205,6 @@ static void print_remark(const struct feature *remark)
     putchar('\n');
 }
 
-static bool is_guest_assertion(const struct feature *feature)
-{
-    return feature->kind == FEATURE_MARK &&
-           strncmp(feature->name, FEATURE_GUEST_PREFIX, strlen(FEATURE_GUEST_PREFIX)) == 0;
-}
-
 /* Prints how many kinds of injection points were tried, the remarks on workloads, and the
  * expectations and guest assertions that were never reached. */
 static void print_coverage(const struct coverage *coverage)
@@ -215,9 +221,9 @@ static void print_coverage(const struct coverage *coverage)
                            plural_suffix(each->plans), each->name);
         } else if (each->kind == FEATURE_REMARK) {
             print_remark(each);
-        } else if (is_guest_assertion(each) && each->plans == 0) {
+        } else if (fuzz_assertions_message(each) != NULL && each->plans == 0) {
             terminal_print(stdout, "      assertion never reached, or never true: %s\n",
-                           each->name + strlen(FEATURE_GUEST_PREFIX));
+                           fuzz_assertions_message(each));
         }
     }
 }
@@ -420,11 +426,12 @@ static void put_search(FILE *out, const struct fuzz_subject *subject,
     if (obstacle != NULL) {
         struct report_text message = {0};
         verdict_describe(&message, obstacle);
-        fputs("<error", out);
+        const bool has_failed = is_unmet_assertion(obstacle);
+        fputs(has_failed ? "<failure" : "<error", out);
         junit_attribute(out, "message", message.bytes);
-        fputs(" type=\"unknown\">", out);
+        fputs(has_failed ? " type=\"expectation\">" : " type=\"unknown\">", out);
         fuzz_output_doubts(results, NULL, out, put_line);
-        fputs("</error>", out);
+        fputs(has_failed ? "</failure>" : "</error>", out);
     }
     fputs("</testcase>\n", out);
 }
@@ -438,7 +445,8 @@ static void put_subject(FILE *out, const struct fuzz *fuzz, const struct fuzz_su
     const struct verdict_result *obstacle = other_obstacle(subject, &results.list);
     const bool has_search_case = subject->findings == NULL || obstacle != NULL;
     struct junit_counts counts = {.tests = has_search_case,
-                                  .errors = obstacle != NULL,
+                                  .failures = obstacle != NULL && is_unmet_assertion(obstacle),
+                                  .errors = obstacle != NULL && !is_unmet_assertion(obstacle),
                                   .skipped =
                                       has_search_case && fuzz_verdict_is_skipped(&results.list),
                                   .seconds = subject->wall_seconds};

@@ -14,8 +14,10 @@ const char *fuzz_output_type(int status);
 
 /* Prints the results of one subject on standard output. */
 void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *subject);
-/* Calls `print` with a sentence for each result that was not judged and is no finding. Plans with
- * the same reason share one. The result `told` is left out, unless it is NULL. */
+/* Returns whether a result is no finding, and was not judged or is an assertion that no plan met. */
+bool fuzz_output_is_doubt(const struct verdict_result *result);
+/* Calls `print` with a sentence for each such result. Plans with the same reason share one.
+ * The result `told` is left out, unless it is NULL. */
 void fuzz_output_doubts(const struct verdict_list *results, const struct verdict_result *told,
                         FILE *out, void (*print)(FILE *out, const char *text));
 /* Returns one line for each finding that came first in some of the plans of this one. */

@@ -262,18 +262,17 @@ static void put_doubt(FILE *out, const char *text)
     put_text(out, "<li>", text, "</li>\n");
 }
 
-/* Writes a list of what was not judged, for each subject that has any. */
+/* Writes a list of what was not judged or not met, for each subject that has any. */
 static void put_doubts(FILE *out, const struct fuzz *fuzz)
 {
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         struct command_results results = fuzz_verdict_of_subject(fuzz, each);
         bool has_doubt = false;
         for (uint32_t i = 0; i < results.list.count; i++) {
-            has_doubt |= results.list.items[i].state == VERDICT_NOT_JUDGED &&
-                         results.list.items[i].kind != VERDICT_FINDING;
+            has_doubt |= fuzz_output_is_doubt(&results.list.items[i]);
         }
         if (has_doubt) {
-            put_text(out, "<section class=\"findings\"><h2>Not judged in ", each->name,
+            put_text(out, "<section class=\"findings\"><h2>Not judged or not met in ", each->name,
                      "</h2>\n<ul>\n");
             fuzz_output_doubts(&results.list, NULL, out, put_doubt);
             fputs("</ul></section>\n", out);
@@ -304,7 +303,7 @@ static void put_verdict(FILE *out, const struct fuzz *fuzz)
     put_count(out, " in ", totals.plans, totals.plans == 1 ? " plan</p>" : " plans</p>");
     put_new_findings(out, fuzz);
     const struct verdict_result *decider = verdict_decider(&results.list);
-    if (verdict == RUN_UNKNOWN && decider != NULL && decider->kind != VERDICT_FINDING) {
+    if (decider != NULL && fuzz_output_is_doubt(decider)) {
         struct report_text text = {0};
         verdict_describe(&text, decider);
         text.bytes[0] = (char)toupper((unsigned char)text.bytes[0]);

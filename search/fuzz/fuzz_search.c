@@ -775,6 +775,7 @@ void fuzz_run(struct fuzz *fuzz, fuzz_subject_done *done)
         fuzz->runner.deadline = interrupts_runs ? MIN(subject_deadline, end) + GRACE_SECONDS : 0;
         fuzz->line.subject = subject;
         fuzz->line.stage = FUZZ_PLANS;
+        subject->is_under_way = true;
         run_plans(&(struct search){.fuzz = fuzz,
                                    .subject = subject,
                                    .count = shard_plan_count(&fuzz->options),
@@ -782,6 +783,7 @@ void fuzz_run(struct fuzz *fuzz, fuzz_subject_done *done)
                                    .grace_seconds = GRACE_SHARE * (subject_deadline - now),
                                    .runs_before = fuzz->runner.runs,
                                    .cpu_before = fuzz->runner.cpu_seconds});
+        subject->is_under_way = false;
         subject->out_of_time = subject->plans == 0 && trial_is_overdue(&fuzz->runner);
         conclude_coverage(fuzz, subject);
         end += conclude_findings(fuzz, subject);

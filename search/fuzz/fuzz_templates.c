@@ -1,6 +1,7 @@
 #include "search/fuzz/fuzz_templates.h"
 
 #include "language/load/cells.h"
+#include "language/load/template_choice.h"
 #include "search/fuzz/trials/booted.h"
 
 #include <string.h>
@@ -40,11 +41,17 @@ static void set_key(struct fuzz_subject *subject, const char *key, const char *n
                   sketch_parse(sketch, arena_print(&sketch->arena, "'%.*s'", (int)length, name)));
 }
 
+const char *fuzz_templates_cell(struct fuzz *fuzz, const char *own, const char *choice)
+{
+    return arena_print(&fuzz->arena, "%s%s" TEMPLATE_CHOICE_PREFIX "%s", own,
+                       own[0] != '\0' ? "," : "", choice);
+}
+
 /* Returns the beginning of the cells that are added for this subject's cell of the scenario. */
 static const char *cell_prefix(struct fuzz *fuzz, const struct fuzz_subject *subject)
 {
-    const char *own = scenario_cell_text(subject->worlds.cells, subject->worlds.cell);
-    return arena_print(&fuzz->arena, "%s%stemplate=", own, own[0] != '\0' ? "," : "");
+    return fuzz_templates_cell(fuzz,
+                               scenario_cell_text(subject->worlds.cells, subject->worlds.cell), "");
 }
 
 /* Adds the subject for `choice`, which is "NAME" or "NAME/COMMAND", unless it exists. It goes behind
@@ -133,9 +140,13 @@ void fuzz_templates_add_earlier(struct fuzz *fuzz, const struct fuzz *earlier)
             continue;
         }
         const char *prefix = cell_prefix(fuzz, subject);
+        /* A template that `--cell` has chosen gets only its other `first` commands. */
+        const char *wanted = strncmp(subject->cell, prefix, strlen(prefix)) == 0
+                                 ? arena_print(&fuzz->arena, "%s/", subject->cell)
+                                 : prefix;
         for (const struct fuzz_subject *old = earlier->subjects; old != NULL; old = old->next) {
             if (strcmp(old->real_file, subject->real_file) == 0 &&
-                strncmp(old->cell, prefix, strlen(prefix)) == 0) {
+                strncmp(old->cell, wanted, strlen(wanted)) == 0) {
                 add_choice(fuzz, subject, old->cell + strlen(prefix));
             }
         }

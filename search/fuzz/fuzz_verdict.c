@@ -1,6 +1,8 @@
 /* search/fuzz/fuzz_verdict.c - gathers the results of a campaign. */
 #include "search/fuzz/fuzz_verdict.h"
 
+#include "search/fuzz/fuzz_assertions.h"
+
 #include <inttypes.h>
 #include <sys/param.h>
 
@@ -149,6 +151,7 @@ struct command_results fuzz_verdict_of_subject(const struct fuzz *fuzz,
         const struct verdict_result *shard = &subject->shards.items[i];
         require(&results, *shard, shard->name, shard->reason);
     }
+    fuzz_assertions_add_results(&results, fuzz, subject);
     return results;
 }
 

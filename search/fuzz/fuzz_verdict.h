@@ -9,6 +9,7 @@
  *     finding               One for each finding, in the order of the subject's list.
  *     plan N                One for each plan that was not judged and is named, and one for the rest.
  *     shard                 In a merge, one for each shard that is there, and for each gap.
+ *     expectation           With `--require-assertions`, those of fuzz_assertions.h.
  *
  * A shard that has more siblings than there are plans may get none. It then has a result of the kind
  * `shard` in place of the series, and counts as skipped. */

@@ -99,6 +99,20 @@ static const struct schema_key workload_keys[] = {
      .derived = "2min if a guest has a container, and else 0s",
      .after = "template",
      .meaning = "How long the template waits for a program to report `setup_complete`."},
+    {.name = "entrypoints",
+     AT(scenario_workload, runs_entrypoints),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .after = "template",
+     .meaning = "If `*` matches no template and there is no other workload, the commands of the "
+                "containers are the workload. They work for `for` after `setup_complete`."},
+    {.name = "sdk-events",
+     AT(scenario_workload, has_sdk_events),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .after = "template",
+     .meaning = "A message of any guest that has only the key `process` or `f` is an event of that "
+                "name, as an SDK sends it, and not a wrong operation."},
     {COMMAND(open, "A command such as `redis-cli -h {server}` that stays running. `add`, `list`, "
                    "`write`, `read` and `cas` are then lines for its input.")},
     {COMMAND(echo, "The line that makes it print `{mark}`, which ends each answer."),

@@ -6,8 +6,12 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Prints "x TEMPLATE/NAME" for each file that can be executed, and "- TEMPLATE/NAME" for any other. */
+/* The declarations of the image's assertions, as packaging/image/catalog.py writes them. */
+#define CATALOG_FILE "/.orrery/image/catalog/declarations.jsonl"
+/* Reports those. It then prints "x TEMPLATE/NAME" for each file that can be executed, and
+ * "- TEMPLATE/NAME" for any other. */
 #define LIST_COMMAND                                                                               \
+    "[ ! -e " CATALOG_FILE " ] || /.orrery/bin/orrery-report <" CATALOG_FILE "; "                  \
     "cd " TEST_TEMPLATES_FOLDER " 2>/dev/null || exit 0; for f in */*; do "                        \
     "if [ -d \"$f\" ]; then :; elif [ -x \"$f\" ]; then printf 'x %s\\n' \"$f\"; "                 \
     "else printf '%s %s\\n' - \"$f\"; fi; done"

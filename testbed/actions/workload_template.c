@@ -15,7 +15,23 @@
 #define LOOK_NS    (50 * SIM_MS) /* The interval for polling the setup and the services. */
 #define TAIL_BYTES 300U          /* So much of its output is in the details of a failed command. */
 
-enum stage { LISTS, AWAITS_SETUP, RUNS_FIRST, RUNS_SCHEDULE, AWAITS_SERVERS, RUNS_LAST };
+/* Exits with status 1 if the guest has no listening TCP socket and no unconnected UDP socket. */
+#define LISTENS_COMMAND                                                                            \
+    "PATH=/.orrery/bin; cat /proc/net/tcp* | grep -q ' 0A ' || cat /proc/net/udp* | grep -q ' 07 " \
+    "'"
+
+enum stage {
+    LISTS,
+    AWAITS_SETUP,
+    RUNS_FIRST,
+    RUNS_SCHEDULE,
+    AWAITS_SERVERS,
+    RUNS_LAST,
+    /* The stages that only entrypoints have. */
+    FINDS_CLIENT,
+    LETS_WORK,
+    LETS_CHECK
+};
 
 struct slot {
     struct agent_job job; /* Must be the first member: on_ended casts the job to its slot. */
@@ -40,6 +56,8 @@ struct template_run {
     uint32_t begun[TEST_KINDS], running[TEST_KINDS];
     struct quiet_request *quiet_requests;
     bool has_driver_ended;
+    bool runs_entrypoints;
+    struct agent_job listens;    /* T6 */
     const char *killed;          /* The name of the first command that was killed, or NULL. */
     const char *unknown;         /* A command of a burst that the template lacks, or NULL. */
     struct report_text left_out; /* T5 */
@@ -339,6 +357,28 @@ static bool is_unfit(const struct template_run *t, struct report_text *why)
     return why->length > 0;
 }
 
+static bool is_only_workload(const struct template_run *t)
+{
+    const struct scenario *scenario = t->world->scenario;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (i != t->item->number && scenario_workload_of(&scenario->timeline[i]) != NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static sim_time go_without_template(struct template_run *t)
+{
+    t->runs_entrypoints = t->as->runs_entrypoints && is_only_workload(t);
+    if (!t->runs_entrypoints) {
+        timeline_say_done(t->item, "done");
+        return SIM_NEVER;
+    }
+    agents_say(t->world->agents, GUEST_EVENT, t->origin, NULL, JUDGE_ENTRYPOINTS_EVENT);
+    return enter(t, AWAITS_SETUP);
+}
+
 static sim_time list(struct template_run *t)
 {
     struct template_listing *listing = &t->listing;
@@ -353,8 +393,7 @@ static sim_time list(struct template_run *t)
     }
     template_listing_read(listing);
     if (listing->name[0] == '\0' && strcmp(t->as->template, TEST_ANY_TEMPLATE) == 0) {
-        timeline_say_done(t->item, "done");
-        return SIM_NEVER;
+        return go_without_template(t);
     }
     if (is_unfit(t, &why)) {
         return refuse(t, &why);
@@ -384,12 +423,38 @@ static sim_time list(struct template_run *t)
     return enter(t, AWAITS_SETUP);
 }
 
+static void on_listens_ended(struct agent_job *job)
+{
+    const struct template_run *t = job->context;
+    sim_event_arm(t->world->sim, t->item->event, now_of(t));
+}
+
+/* Asks the VM that reported the setup whether it listens (T6). */
+static sim_time ask_for_client(struct template_run *t)
+{
+    const uint32_t vm = judge_setup_reporter(t->judge);
+    if (vm != SIM_NONE && t->world->scenario->vms[vm].guest.program_count == 1) {
+        t->listens = (struct agent_job){
+            .vm = vm,
+            .origin = t->origin,
+            .command = agents_command(t->world->agents, vm, LISTENS_COMMAND, NULL),
+            .ended = on_listens_ended,
+            .context = t};
+        agents_run(t->world->agents, &t->listens);
+    }
+    return enter(t, FINDS_CLIENT);
+}
+
 static sim_time await_setup(struct template_run *t)
 {
-    if (t->as->setup_ns > 0 && !judge_setup_is_complete(t->judge)) {
-        if (now_of(t) < t->stage_at + t->as->setup_ns) {
-            return now_of(t) + LOOK_NS;
-        }
+    const bool is_awaited = t->as->setup_ns > 0 && !judge_setup_is_complete(t->judge);
+    if (is_awaited && now_of(t) < t->stage_at + t->as->setup_ns) {
+        return now_of(t) + LOOK_NS;
+    }
+    if (t->runs_entrypoints) {
+        return ask_for_client(t);
+    }
+    if (is_awaited) {
         report_add(leave_out(t), "the setup, for no program reported `setup_complete`");
     }
     uint32_t first = t->as->first != NULL ? find_command(t, t->as->first, SIM_NONE)
@@ -492,6 +557,9 @@ static sim_time await_servers(struct template_run *t)
     if (judge_servers_have_skip_reason(t->judge, &text)) {
         return conclude(t, GUEST_CHECKUP_NOT_JUDGED, &text);
     }
+    if (t->runs_entrypoints) {
+        return enter(t, LETS_CHECK);
+    }
     uint32_t last = choose_last(t);
     t->killed = NULL;
     if (last != SIM_NONE) {
@@ -518,6 +586,37 @@ static sim_time await_last(struct template_run *t)
     return await_command(t, finish);
 }
 
+static sim_time find_client(struct template_run *t)
+{
+    const struct agent_job *job = &t->listens;
+    if (job->command != NULL && job->state != JOB_EXITED && job->state != JOB_LOST &&
+        now_of(t) < t->stage_at + t->as->checkup_ns) {
+        return t->stage_at + t->as->checkup_ns;
+    }
+    if (job->state == JOB_EXITED && job->status == 1) {
+        agents_say(t->world->agents, GUEST_EVENT, t->origin, NULL, JUDGE_CLIENT_EVENT);
+    }
+    say(t, GUEST_SCHEDULE_BEGINS, SIM_NONE, 0);
+    return enter(t, LETS_WORK);
+}
+
+static sim_time let_work(struct template_run *t)
+{
+    const sim_time until = t->stage_at + t->as->for_ns;
+    if (now_of(t) < until) {
+        return until;
+    }
+    return workload_others_go_on(t->item) ? SIM_NEVER : enter(t, AWAITS_SERVERS);
+}
+
+/* T7 */
+static sim_time let_check(struct template_run *t)
+{
+    const bool had_faults = judge_servers_disturbances(t->judge).first != SIM_NEVER;
+    const sim_time until = t->stage_at + (had_faults ? t->as->for_ns / 2 : 0);
+    return now_of(t) < until ? until : finish(t);
+}
+
 /* Gives up the commands whose VM has gone off, because its agent can tell that only after a boot. */
 static void forget_lost(struct template_run *t)
 {
@@ -537,7 +636,10 @@ void workload_template_go_on(struct timeline_item *item)
                                                                 [RUNS_FIRST] = await_first,
                                                                 [RUNS_SCHEDULE] = run_schedule,
                                                                 [AWAITS_SERVERS] = await_servers,
-                                                                [RUNS_LAST] = await_last};
+                                                                [RUNS_LAST] = await_last,
+                                                                [FINDS_CLIENT] = find_client,
+                                                                [LETS_WORK] = let_work,
+                                                                [LETS_CHECK] = let_check};
     struct template_run *t = item->state;
     sim_time next = now_of(t);
     forget_lost(t);
@@ -581,6 +683,7 @@ void workload_template_close(struct timeline_item *item)
 {
     struct template_run *t = item->state;
     template_listing_close(&t->listing);
+    agents_forget(t->world->agents, &t->listens);
     for (int64_t i = 0; i < t->as->clients; i++) {
         agents_forget(t->world->agents, &t->slots[i].job);
     }

@@ -10,7 +10,14 @@
  *      that has ended, and that no command was killed; otherwise `eventually` takes its place.
  *  T4. Each command has an assertion that it exits with status 0. A command whose VM goes off, or
  *      whose own disk fails, counts as killed.
- *  T5. What the run has left out or could not judge is in the record of its checkup. */
+ *  T5. What the run has left out or could not judge is in the record of its checkup.
+ *
+ * With `entrypoints` and without a template, the commands of the containers are the workload:
+ *
+ *     setup_complete ──► they work for `for` ──► the other items end ──► the services are ready
+ *
+ *  T6. The VM that reported the setup is a client if it has one service and listens on no port.
+ *  T7. After faults, the containers work for another half of `for`, so that they see the result. */
 #ifndef ORRERY_TESTBED_WORKLOAD_TEMPLATE_H
 #define ORRERY_TESTBED_WORKLOAD_TEMPLATE_H
 

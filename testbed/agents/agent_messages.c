@@ -4,10 +4,13 @@
  *     {"process": 0, "type": "invoke", "f": "write", "value": 5}
  *
  * The first form is an assertion as the Antithesis SDKs write it, and the second is an
- * operation. Any other object is recorded as an event. */
+ * operation. Any other object is recorded as an event. A program's own file in
+ * $ANTITHESIS_OUTPUT_DIR may be any log, so it has only assertions and events. */
 #include "testbed/agents/agents_private.h"
 
 #include "base/utf8.h"
+#include "language/scenario_images.h"
+#include "language/scenario_timeline.h"
 #include "sim/assert.h"
 
 #include <ctype.h>
@@ -141,10 +144,12 @@ static void hear_assertion(struct agent *agent, const json_t *assertion, struct 
     if (strcmp(said, GO_WITHOUT_CGO) == 0) {
         return;
     }
-    if (kind == GUEST_REACHABLE && json_is_false(json_object_get(assertion, "must_hit"))) {
+    const bool is_optional = json_is_false(json_object_get(assertion, "must_hit"));
+    if (kind == GUEST_REACHABLE && is_optional) {
         kind = GUEST_UNREACHABLE;
     }
-    const struct guest_assertion_fields fields = {kind, is_hit, json_is_true(condition)};
+    const struct guest_assertion_fields fields = {kind, is_hit,
+                                                  is_hit ? json_is_true(condition) : is_optional};
     if (is_news(agent, &fields, agent_clean(said, strlen(said), message))) {
         agents_say(agent->all, GUEST_ASSERTION, agent->origin,
                    (const int64_t[]){fields.kind, fields.hit, fields.condition}, message);
@@ -257,7 +262,41 @@ static json_t *read_leniently(const char *bytes, size_t length, struct span deta
     return message;
 }
 
-void agent_hear_message(struct agent *agent, const char *bytes, size_t length)
+/* Returns whether the message is meant as an operation. An event of an SDK has its name as its only
+ * key, which counts if a workload has `sdk-events`. */
+static bool is_operation(const struct scenario *scenario, const json_t *message)
+{
+    if (json_object_get(message, "process") == NULL && json_object_get(message, "f") == NULL) {
+        return false;
+    }
+    for (uint32_t i = 0; i < scenario->item_count && json_object_size(message) == 1; i++) {
+        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
+        if (workload != NULL && workload->has_sdk_events) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Handles a message in one of Orrery's own forms, and returns whether it has one. */
+static bool hear_own_form(struct agent *agent, const json_t *message)
+{
+    if (agent->vm->guest.fence_agent.source != NULL &&
+        json_object_get(message, "orrery_fence") != NULL) {
+        agent_hear_fence(agent, message);
+    } else if (agent->all->scenario->resource_count > 0 &&
+               (json_object_get(message, "holds") != NULL ||
+                json_object_get(message, "releases") != NULL)) {
+        agent_hear_resource(agent, message);
+    } else if (is_operation(agent->all->scenario, message)) {
+        agent_hear_operation(agent, message);
+    } else {
+        return agent_hear_migration(agent, message);
+    }
+    return true;
+}
+
+void agent_hear_message(struct agent *agent, const char *bytes, size_t length, bool is_from_file)
 {
     char text[RECORD_TEXT_MAX + 1];
     const struct span details = find_details(bytes, is_assertion(bytes, length) ? length : 0);
@@ -266,21 +305,13 @@ void agent_hear_message(struct agent *agent, const char *bytes, size_t length)
         message = read_leniently(bytes, length, details);
     }
     if (!json_is_object(message)) {
-        agent_drop_message(agent, bytes, length, "a message that is no JSON object");
+        if (!is_from_file || is_assertion(bytes, length)) {
+            agent_drop_message(agent, bytes, length, "a message that is no JSON object");
+        }
     } else if (json_object_get(message, "antithesis_assert") != NULL) {
         hear_assertion(agent, json_object_get(message, "antithesis_assert"), details);
-    } else if (agent->vm->guest.fence_agent.source != NULL &&
-               json_object_get(message, "orrery_fence") != NULL) {
-        agent_hear_fence(agent, message);
-    } else if (agent->all->scenario->resource_count > 0 &&
-               (json_object_get(message, "holds") != NULL ||
-                json_object_get(message, "releases") != NULL)) {
-        agent_hear_resource(agent, message);
-    } else if (json_object_get(message, "process") != NULL ||
-               json_object_get(message, "f") != NULL) {
-        agent_hear_operation(agent, message);
     } else if (json_object_get(message, "antithesis_guidance") == NULL &&
-               !agent_hear_migration(agent, message)) {
+               (is_from_file || !hear_own_form(agent, message))) {
         agents_say(agent->all, GUEST_EVENT, agent->origin, NULL, agent_clean(bytes, length, text));
     }
     json_decref(message);

@@ -435,7 +435,7 @@ static bool hear(struct agent *agent, enum channel_call what, uint32_t number, s
         return false;
     }
     if (what == CHANNEL_SAY) {
-        agent_hear_message(agent, bytes, length);
+        agent_hear_message(agent, bytes, length, number == CHANNEL_FROM_FILE);
     } else if (what == CHANNEL_BOOTED) {
         hear_booted(agent, length);
     } else if (what == CHANNEL_SERVICE) {

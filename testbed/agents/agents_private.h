@@ -122,7 +122,7 @@ bool agent_hear_migration(struct agent *agent, const struct json_t *message);
 /* Ends the migrations that a service was leading, in doubt. SIM_NONE means that the guest boots. */
 void agent_end_migrations(struct agent *agent, uint32_t service);
 /* Parses a JSON message, and records it as an assertion, an operation or an event. */
-void agent_hear_message(struct agent *agent, const char *bytes, size_t length);
+void agent_hear_message(struct agent *agent, const char *bytes, size_t length, bool is_from_file);
 /* Rejects a message that begins with these bytes (A1). It counts as a lost operation, and also
  * as a failed assertion if it looks like one. */
 void agent_drop_message(struct agent *agent, const char *bytes, size_t length, const char *what);

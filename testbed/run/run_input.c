@@ -6,6 +6,7 @@
 #include "base/terminal.h"
 #include "base/text_file.h"
 #include "language/load/cells.h"
+#include "language/load/template_choice.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
 #include "records/run_records.h"
@@ -135,14 +136,17 @@ bool run_input_open_cell(struct run_input *input, const char *path, const char *
     }
     *input = (struct run_input){.path = path, .until = SIM_NEVER, .until_text = ""};
     struct diagnostics *diagnostics = diagnostics_new();
-    struct scenario_cells *cells = scenario_cells_load_file(path, options, diagnostics);
-    uint32_t chosen = cells != NULL ? only_cell(cells, path, cell, errors) : SIM_NONE;
+    struct arena arena = {0};
+    const struct template_choice choice = template_choice_split(&arena, path, options, cell);
+    struct scenario_cells *cells = scenario_cells_load_file(path, &choice.options, diagnostics);
+    uint32_t chosen = cells != NULL ? only_cell(cells, path, choice.cell, errors) : SIM_NONE;
     if (chosen != SIM_NONE) {
         input->scenario = scenario_cell_load(cells, chosen, diagnostics);
     }
     diagnostics_print(diagnostics, errors);
     diagnostics_free(diagnostics);
     scenario_cells_free(cells);
+    arena_close(&arena);
     return input->scenario != NULL;
 }
 

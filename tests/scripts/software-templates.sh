@@ -112,6 +112,16 @@ done
 expect_exit 5 "$orrery" run two/*-plan0/plan.yaml
 expect_said 'the second fails'
 
+# ---- --cell selects a template, also for --plan and for a run ----
+expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 1 --faults network --no-shrink --cell template=two-b --json two.json
+[[ $(jq -c '[.scenarios[].cell]' two.json) == '["template=two-b","template=two-b/first_y"]' ]] || fail "--cell has not selected two-b: $(<out)"
+expect_exit 0 "$orrery" fuzz it.yaml --cell template=two-b/first_x --plan 2
+mv out chosen.yaml
+expect_exit 0 "$orrery" run chosen.yaml
+expect_said 'test template two-b'
+expect_exit 5 "$orrery" run it.yaml --cell template=two-b/first_y
+expect_said 'the second fails'
+
 # ---- Compose: commands wait for setup_complete, and have the user, variables and folder of the container ----
 type -P umoci >/dev/null || skip 'there is no umoci'
 rm -r $templates && mkdir root/work

@@ -63,8 +63,10 @@ static const char *write_timeline(struct compose_writer *writer, const char *rea
         writer->arena,
         "end: {after-last: 0s, at-most: 10min}\ntimeline:\n"
         "  - {when: %s, as: %s, exec: {vm: \"%.*s\", run: \"true\"}}\n"
-        "  - {when: %s.end, as: %s, workload: {template: \"*\", for: 10s}}   # runs a test "
-        "template, if an image has one\n"
+        "# After `setup_complete`, this runs a test template, or else lets the containers work.\n"
+        "# Add `setup-timeout: 0s` if no program reports that.\n"
+        "  - {when: %s.end, as: %s, workload: {template: \"*\", for: 10s, entrypoints: true, "
+        "sdk-events: true}}\n"
         "  # - when: %s.end\n"
         "  #   as: %s\n"
         "  #   workload: {vm: VM, servers: VM, every: 100ms, for: 3s, add: COMMAND, list: "

@@ -29,11 +29,12 @@ static bool has_driver(const struct test_commands *commands, uint32_t vm)
 }
 
 /* Lists the servers by M4 as YAML, unless there are none or their names do not fit. */
-static void find_servers(struct template_window *tests, const struct scenario *scenario)
+static void find_servers(struct template_window *tests, const struct scenario *scenario,
+                         uint32_t client)
 {
     size_t used = 0;
     for (uint32_t vm = 0; vm < scenario->vm_count && used < sizeof tests->servers; vm++) {
-        if (servers_is_server(scenario, vm) && !has_driver(&tests->commands, vm)) {
+        if (servers_is_server(scenario, vm) && vm != client && !has_driver(&tests->commands, vm)) {
             used += (size_t)snprintf(tests->servers + used, sizeof tests->servers - used, "'%s', ",
                                      scenario->vms[vm].name);
             tests->server_count++;
@@ -63,6 +64,17 @@ static void add_forks(struct servers_window *window, const struct judge_template
     }
 }
 
+/* Ends the window of entrypoints just before their work ends, and spreads its forks evenly (M5). */
+static void add_even_forks(struct servers_window *window, sim_time work_ns)
+{
+    window->end = window->begin + MAX(work_ns - SIM_MS, 1);
+    window->ack_count = SERVERS_ACKS_MAX;
+    for (uint32_t i = 0; i < SERVERS_ACKS_MAX; i++) {
+        window->ack_times[i] =
+            window->begin + 1 + ((window->end - window->begin) / SERVERS_ACKS_MAX * i);
+    }
+}
+
 void server_templates_measure(struct servers_window *window, const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;
@@ -72,16 +84,26 @@ void server_templates_measure(struct servers_window *window, const struct run_re
         if (facts != NULL) {
             tests->names = facts->names;
         }
-        if (facts == NULL || facts->end_count == 0) {
+        if (judge_lacks_setup(result->judge, i)) {
+            snprintf(window->obstacle, sizeof window->obstacle,
+                     "no program reported `setup_complete` within `setup-timeout`");
+        }
+        if (facts == NULL ||
+            (facts->runs_entrypoints ? facts->schedule_at : facts->end_count) == 0) {
             continue;
         }
+        const struct scenario_workload *as = scenario_workload_of(&scenario->timeline[i]);
         tests->item = i;
         tests->schedule_at = window->begin = facts->schedule_at;
         tests->commands = facts->commands;
-        window->end = facts->ends[facts->end_count - 1];
-        add_forks(window, facts);
-        if (scenario_workload_of(&scenario->timeline[i])->servers.count == 0) {
-            find_servers(tests, scenario);
+        if (facts->runs_entrypoints) {
+            add_even_forks(window, as->for_ns);
+        } else {
+            window->end = facts->ends[facts->end_count - 1];
+            add_forks(window, facts);
+        }
+        if (as->servers.count == 0) {
+            find_servers(tests, scenario, facts->client);
         }
         return;
     }

@@ -7,7 +7,9 @@
  *  M3. Some plans fork before the first step, and begin their faults later. Only these can choose
  *      between a singleton driver and the other drivers.
  *  M4. Unless the workload names its `servers`, a VM that has a driver is a client, and gets no
- *      faults. That does not hold if it leaves no server. */
+ *      faults. That does not hold if it leaves no server.
+ *  M5. If the entrypoints are the workload, the window is their time of work, and the client is the
+ *      one that the run has found. Plans have no schedule. */
 #ifndef ORRERY_SEARCH_SERVER_TEMPLATES_H
 #define ORRERY_SEARCH_SERVER_TEMPLATES_H
 

@@ -260,7 +260,7 @@ struct servers_window booted_window(const struct run_result *result, uint32_t le
     }
     skip_sync(&window, result);
     window.begin = MIN(window.begin + 1, window.end);
-    if (window.may_settle && window.tests.commands.count == 0) {
+    if (window.may_settle && window.tests.schedule_at == 0) {
         find_early_pause(&window, result);
     }
     window.has_leader = leader != SIM_NONE;

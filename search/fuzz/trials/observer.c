@@ -299,13 +299,13 @@ static sim_time assertion_reached_at(const struct judge_assertion *assertion)
 }
 
 /* Writes the guests' assertions as coverage marks. They are taken from the judge, which also
- * knows the assertions reached during the boot. */
+ * knows the assertions reached during the boot. An optional one is written only if it was reached. */
 static void write_assertions(const struct run_result *result, FILE *out)
 {
     for (const struct judge_assertion *each = judge_assertions(result->judge); each != NULL;
          each = each->next) {
         struct sighting sighting = {.kind = FEATURE_MARK, .at = assertion_reached_at(each)};
-        if (each->kind != GUEST_UNREACHABLE) {
+        if (!each->is_optional || sighting.at != SIM_NEVER) {
             snprintf(sighting.name, sizeof sighting.name, FEATURE_GUEST_PREFIX "%.200s",
                      each->message);
             snprintf(sighting.machine, sizeof sighting.machine, "%s", each->met_in);
