@@ -48,7 +48,7 @@ expect_import odd.yaml 'not shared with db-one' 'writable: ["/system/x", "/new"]
     'memory: 1632MiB' 'memory: 1536MiB' 'aliases: ["db.one"' 'tmpfs: ["/scratch"]' "exec echo '{''name}'" 'owner: "5:0", mode: "440"' \
     'left out: "'{ports,/docker.sock,healthcheck.retries,deploy.mode,/outer,web}'"'
 ! grep -q two.tar out || fail 'one image is to be saved twice'
-expect_import 'odd.yaml more.yaml --env-file other.env --profile site' 'two.tar "a:6"' '{vm: "two-2", until: started}' 'web:latest' 'left out: "restart"'
+expect_import 'odd.yaml more.yaml --env-file other.env --profile site' 'two.tar a:6' '{vm: "two-2", until: started}' 'web:latest' 'left out: "restart"'
 ! grep -qE 'db.one|JAVA' out || fail '!reset leaves something'
 
 cat >fixed.yaml <<'END'
@@ -75,7 +75,7 @@ done <<END
 END
 
 echo "services: {a: {image: 'x\`id\`'}}" >name.yaml
-expect_import name.yaml 'a.tar "IMAGE-OF-a"'
+expect_import name.yaml 'a.tar IMAGE-OF-a'
 
 echo 'services: {a: {image: a, env_file: ~/other.env}}' >folder/home.yaml
 expect_import folder/home.yaml '"TAG": "6"'
