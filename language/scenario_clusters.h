@@ -5,6 +5,8 @@
 #define ORRERY_LANGUAGE_SCENARIO_CLUSTERS_H
 
 #include "language/scenario_groups.h"
+#include "language/scenario_ha.h"
+#include "language/scenario_policy.h"
 #include "language/scenario_version.h"
 
 /* The folder in which every node shows the volumes, each under its given name. */
@@ -131,6 +133,8 @@ struct scenario_cluster {
     struct scenario_pool pool;
     struct scenario_placement placement;
     struct scenario_balance balance;
+    struct scenario_ha_manager ha;
+    struct scenario_policy policy;
     /* After loading, every network on which a member has a NIC, in the order of
      * scenario.networks. */
     struct scenario_cluster_network *networks;

@@ -1,8 +1,9 @@
-/* language/scenario_version.h - the versions of Windows Server that a cluster or node may name. */
+/* language/scenario_version.h - the products and versions that a cluster or node may name. */
 #ifndef ORRERY_LANGUAGE_SCENARIO_VERSION_H
 #define ORRERY_LANGUAGE_SCENARIO_VERSION_H
 
-/* The versions, in the order of their release. versions.h says what each stands for. */
+/* The versions of Windows Server in the order of their release, and then Proxmox VE. versions.h
+ * says what each stands for. */
 enum scenario_version {
     SCENARIO_VERSION_NONE,
     SCENARIO_VERSION_2008_R2,
@@ -12,6 +13,7 @@ enum scenario_version {
     SCENARIO_VERSION_2019,
     SCENARIO_VERSION_2022,
     SCENARIO_VERSION_2025,
+    SCENARIO_VERSION_PROXMOX,
     SCENARIO_VERSIONS
 };
 

@@ -4,6 +4,7 @@
 #ifndef ORRERY_LANGUAGE_SCENARIO_VMS_H
 #define ORRERY_LANGUAGE_SCENARIO_VMS_H
 
+#include "language/scenario_ha.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_memory.h"
 #include "language/scenario_phases.h"
@@ -303,6 +304,7 @@ struct scenario_vm {
     bool starts_without_disk;
     struct scenario_snapshots snapshots;
     struct scenario_failover failover;
+    struct scenario_ha_resource ha;
     int64_t startup_bytes; /* The value of the key `memory`. */
     struct scenario_dynamic_memory dynamic;
     int64_t memory_bytes; /* Derived: the most memory that the VM can ever have. */

@@ -12,6 +12,7 @@
  *     schema_sans.c       storage arrays
  *     schema_shares.c     file servers
  *     schema_clusters.c   failover clusters and their shared volumes
+ *     schema_ha.c         the HA manager of Proxmox VE
  *     schema_replica.c    replicas of VMs
  *     schema_timeline.c   items; what each action takes is in testbed/actions/
  *     schema_faults.c     faults
@@ -82,6 +83,7 @@ extern const struct schema_choice schema_pc_resets[], schema_pc_watchdogs[];
 extern const struct schema_map schema_fence_agent;
 extern const struct schema_map schema_site, schema_line;       /* schema_sites.c */
 extern const struct schema_map schema_cluster;                 /* schema_clusters.c */
+extern const struct schema_map schema_ha_manager, schema_ha_resource; /* schema_ha.c */
 extern const struct schema_map schema_replica;                 /* schema_replica.c */
 extern const struct schema_map schema_segment;                 /* schema_segments.c */
 extern const struct schema_choice scenario_phase_choices[];    /* language/scenario_segments.c */

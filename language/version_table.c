@@ -152,9 +152,11 @@ static const struct version_source maintenance = {
     "Savill on maintenance mode",
     "http://windowsitpro.com/windows/"
     "q-whats-difference-between-redirected-access-and-maintenance-mode-cluster-shared-volume-csv"};
+static const struct version_source ha_manager = {"Proxmox VE",
+                                                 "https://github.com/proxmox/pve-ha-manager"};
 
 /* Each row lists its defaults in this order: without a version, 2008 R2, 2012, 2012 R2, 2016,
- * 2019, 2022, 2025. */
+ * 2019, 2022, 2025, Proxmox VE. */
 const struct version_row version_rows[] = {
     /* ---- heartbeats and votes ---- */
     {"clusters",
@@ -184,7 +186,8 @@ const struct version_row version_rows[] = {
     {"clusters",
      "quorum",
      "DynamicQuorum",
-     {"static", "static", "dynamic-nodes", "dynamic", "dynamic", "dynamic", "dynamic", "dynamic"},
+     {"static", "static", "dynamic-nodes", "dynamic", "dynamic", "dynamic", "dynamic", "dynamic",
+      "static"},
      .new_words = {{"dynamic-nodes", SCENARIO_VERSION_2012}, {"dynamic", SCENARIO_VERSION_2012_R2}},
      .source = &new_2012_r2,
      .test = "votes"},
@@ -196,9 +199,10 @@ const struct version_row version_rows[] = {
     {"clusters",
      "isolation",
      "ResiliencyDefaultPeriod",
-     {NULL, NULL, NULL, NULL, "4min", "4min", "4min", "4min"},
+     {NULL, NULL, NULL, NULL, "4min", "4min", "4min", "4min", "55s"},
      .since = SCENARIO_VERSION_2016,
      .source = &resiliency,
+     .also = &ha_manager,
      .test = "isolation"},
     {"clusters",
      "when-isolated",
@@ -224,8 +228,10 @@ const struct version_row version_rows[] = {
     {"clusters",
      "without-quorum",
      NULL,
-     {NULL, "turn-off", "turn-off", "turn-off", "turn-off", "turn-off", "turn-off", "turn-off"},
+     {NULL, "turn-off", "turn-off", "turn-off", "turn-off", "turn-off", "turn-off", "turn-off",
+      "reset"},
      .source = &savill,
+     .also = &ha_manager,
      .test = "without-quorum"},
     /* ---- shared volumes ---- */
     {"clusters",
@@ -478,6 +484,12 @@ const struct version_row version_rows[] = {
      {NULL, "1h", "1h", "1h", "1h", "1h", "1h", "1h"},
      .source = &retry,
      .test = "retry"},
+    {"vms",
+     "failover.restarts",
+     NULL,
+     {[SCENARIO_VERSION_PROXMOX] = "1000000"},
+     .source = &ha_manager,
+     .test = "proxmox-restarts"},
     {"vms", "failover.priority", "Priority", .since = SCENARIO_VERSION_2012, .source = &drain,
      .test = "refused"},
     {"clusters",
@@ -529,7 +541,7 @@ const struct version_row version_rows[] = {
     {"clusters",
      "balance.mode",
      "AutoBalancerMode",
-     {"none", "none", "none", "none", "move", "move", "move", "move"},
+     {"none", "none", "none", "none", "move", "move", "move", "move", "none"},
      .since = SCENARIO_VERSION_2016,
      .implied = true,
      .source = &balancing,

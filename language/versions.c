@@ -21,6 +21,7 @@ const struct schema_choice version_choices[] = {
     {"2019", SCENARIO_VERSION_2019, "Windows Server 2019"},
     {"2022", SCENARIO_VERSION_2022, "Windows Server 2022"},
     {"2025", SCENARIO_VERSION_2025, "Windows Server 2025"},
+    {"proxmox", SCENARIO_VERSION_PROXMOX, "Proxmox VE"},
     {0}};
 
 const char *version_name(enum scenario_version version)
@@ -172,7 +173,7 @@ static void find_version(const struct scenario *scenario, uint32_t index,
         setting->version = version_of_vm(scenario, &scenario->vms[index]);
     }
     bool lags = is_alone && row->alone_until != SCENARIO_VERSION_NONE &&
-                setting->version > row->alone_until;
+                setting->version > row->alone_until && setting->version != SCENARIO_VERSION_PROXMOX;
     setting->defaults_of = lags ? row->alone_until : setting->version;
 }
 
@@ -226,7 +227,9 @@ static const char introduction[] =
     "`2012`,\n"
     "`2012-r2`, `2016`, `2019`, `2022` or `2025` with the Hyper-V role. A node outside a cluster "
     "takes a\n"
-    "`version` of its own. Without one, Orrery's own defaults apply.\n\n"
+    "`version` of its own. Without one, Orrery's own defaults apply.\n"
+    "[`proxmox`](../guides/cluster/proxmox.md) has Orrery's own too, except where a row names "
+    "it.\n\n"
     "Each key overrides its default. A value that the version would refuse gives a warning, and "
     "is\n"
     "used. The last lines of a report name the version, and the defaults that decided an outcome.\n"
@@ -250,7 +253,7 @@ static void print_value(FILE *out, const char *text)
 /* Prints the row's defaults, naming each version in which the value changes. */
 static void print_defaults(FILE *out, const struct version_row *row)
 {
-    for (enum scenario_version version = 1; version < SCENARIO_VERSIONS; version++) {
+    for (enum scenario_version version = 1; version <= SCENARIO_VERSION_2025; version++) {
         const char *text = version_default(row, version);
         if (version == 1 || !are_equal(text, version_default(row, version - 1))) {
             if (version > 1) {
@@ -261,6 +264,9 @@ static void print_defaults(FILE *out, const struct version_row *row)
     }
     if (row->alone_until != SCENARIO_VERSION_NONE) {
         (void)fputs(" in a cluster", out);
+    }
+    if (row->defaults[SCENARIO_VERSION_PROXMOX] != NULL) {
+        (void)fprintf(out, "; with `proxmox` `%s`", row->defaults[SCENARIO_VERSION_PROXMOX]);
     }
 }
 
@@ -279,7 +285,7 @@ static void print_refusals(FILE *out, const struct version_row *row)
     if (range->most != NULL) {
         (void)fprintf(out, "%s to %s", range->least, range->most);
     }
-    if (range->most != NULL && range->until + 1 < SCENARIO_VERSIONS) {
+    if (range->most != NULL && range->until < SCENARIO_VERSION_2025) {
         (void)fprintf(out, " up to %s", version_choices[range->until].word);
     }
 }

@@ -1,10 +1,11 @@
-/* language/versions.h - the one table of what each version of Windows Server does.
+/* language/versions.h - the one table of what each version of Windows Server, and Proxmox VE, does.
  *
  * A row is a key of the language, with its default under each version. The loader fills in what a
  * scenario leaves out and warns of what the version would refuse (load/loader_versions.c), the
  * report names the rows that decided an outcome, and docs/reference/versions.md prints the table.
  *
  *  W1. A version is nothing but defaults: no code beyond this table asks which one a scenario has.
+ *      Only `proxmox` also switches on the rules of its HA manager (rules/ha_rules.h).
  *  W2. A default is written as a scenario would write it, and passes the same checks.
  *  W3. Each row has a source, and a scenario in scenarios/versions that shows it. */
 #ifndef ORRERY_LANGUAGE_VERSIONS_H

@@ -24,16 +24,20 @@ static void print_labelled(FILE *out, const char *label, const char *text)
 struct differences {
     FILE *out; /* NULL if they are only counted. */
     uint32_t count;
+    bool was_proxmox; /* of the last one */
 };
 
-static void take_difference(void *context, const char *text)
+static void take_difference(void *context, bool is_proxmox, const char *text)
 {
     struct differences *all = context;
     if (all->out != NULL) {
-        (void)fprintf(all->out, "%-*s", INDENT, all->count == 0 ? "windows" : "");
+        const char *product = is_proxmox ? "proxmox" : "windows";
+        const bool is_first = all->count == 0 || is_proxmox != all->was_proxmox;
+        (void)fprintf(all->out, "%-*s", INDENT, is_first ? product : "");
         report_wrap(all->out, INDENT, INDENT + 2, text);
     }
     all->count++;
+    all->was_proxmox = is_proxmox;
 }
 
 static void print_version(FILE *out, const struct run_result *result)

@@ -279,6 +279,7 @@ static void survey_volume(struct survey *s, uint32_t index)
     const struct scenario_volume *volume = s->scenario->volumes[index];
     s->version = s->scenario->clusters[volume->cluster].version;
     const struct judge_mirror *mirror = judge_mirror(s->judge, index);
+    note(s, MET_HA_VOLUME, true);
     note(s, MET_NEW_COORDINATOR, judge_volume(s->judge, index)->mounts > 1);
     note(s, MET_REPAIR, mirror->repaired_bytes > 0);
     note(s, MET_MIRROR_RETURNS,
@@ -334,12 +335,33 @@ static void survey_restart(struct survey *s, const struct outage *outage, uint32
              judge_cluster(s->judge, index)->without_quorum_ns > 0);
 }
 
+/* Records the circumstances of an outage of an HA resource of Proxmox VE. */
+static void survey_ha_outage(struct survey *s, const struct outage *outage)
+{
+    const bool was_stopped = outage->cause == OUTAGE_STOPPED;
+    const bool lost_host = outage->cause == OUTAGE_HOST_OFF || outage->cause == OUTAGE_WATCHDOG ||
+                           outage->cause == OUTAGE_HOST_FROZEN || outage->cause == OUTAGE_LEASE;
+    const bool was_shut_down = was_stopped && outage->reason == REASON_HOST_SHUT_DOWN;
+    const struct scenario_cluster *cluster =
+        &s->scenario->clusters[s->scenario->vms[outage->vm].cluster];
+    note(s, MET_HA_TIMERS, lost_host || (was_shut_down && outage->to != outage->from));
+    note(s, MET_HA_QUICK_RETURN, lost_host && outage->to == outage->from);
+    note(s, MET_HA_STUCK_SHUTDOWN,
+         was_shut_down && cluster->ha.shutdown_policy == SHUTDOWN_MIGRATE);
+    note(s, MET_HA_STORAGE_LOST, was_stopped && outage->reason == REASON_STORAGE_LOST);
+    note(s, MET_HA_NO_NODE,
+         outage->wait_cause == CAUSE_STORAGE_OFFLINE || outage->wait_cause == CAUSE_NO_SPACE);
+}
+
 static void survey_outage(struct survey *s, const struct outage *outage)
 {
     const struct scenario_vm *vm = &s->scenario->vms[outage->vm];
     const struct judge_owned_vm *owned = judge_owned_vm(s->judge, outage->vm);
     bool was_stopped = outage->cause == OUTAGE_STOPPED;
     look_from(s, outage->from);
+    if (vm->ha.rank > 0) {
+        survey_ha_outage(s, outage);
+    }
     note(s, MET_FULL_HOST, outage->wait_cause == CAUSE_NO_MEMORY);
     note(s, MET_DEAD_SERVICE, outage->service_died);
     note(s, MET_STORAGE_LOST, was_stopped && outage->reason == REASON_STORAGE_LOST);
@@ -373,6 +395,7 @@ static void survey_vm(struct survey *s, uint32_t vm)
                  judge_file_server(s->judge, san)->takeovers > 0 &&
                  s->scenario->sans[san].takeover_ns < TAKEOVER_NS_LEAST);
     }
+    note(s, MET_HA_OVERFILL, judge_overfilled_node(s->judge, vm) != SIM_NONE);
     note(s, MET_FULL_DISK, judge_owned_vm(s->judge, vm)->full_pauses > 0);
     note(s, MET_FULL_VOLUME, held != NULL && held->pauses > 0 && held->reason == CSV_VOLUME_FULL);
     note(s, MET_SMART_PAGING, judge_spell_ns(s->judge, &memory->paged) > 0);
@@ -406,6 +429,7 @@ struct circumstances circumstances_of(const struct run_result *result)
     }
     for (const struct own_move *m = judge_own_moves(s.judge); m != NULL; m = m->next) {
         look_from(&s, m->from);
+        note(&s, MET_HA_RULE_MOVE, m->reason == REASON_HA_RULE);
         note(&s, MET_BALANCING, m->completed && m->reason == REASON_BALANCE);
         if (m->completed && judge_patch_has_move(s.judge, m)) {
             survey_patch_move(&s, m);

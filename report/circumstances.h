@@ -1,4 +1,5 @@
-/* report/circumstances.h - what can happen in a run that makes a difference from Windows matter. */
+/* report/circumstances.h - what can happen in a run that makes a difference from Windows or
+ * Proxmox VE matter. */
 #ifndef ORRERY_REPORT_CIRCUMSTANCES_H
 #define ORRERY_REPORT_CIRCUMSTANCES_H
 
@@ -42,6 +43,14 @@ enum circumstance {
     MET_REPLICATING_HOST_SHUT_DOWN,
     MET_SMART_PAGING,
     MET_FULL_HOST,
+    MET_HA_TIMERS,
+    MET_HA_QUICK_RETURN,
+    MET_HA_OVERFILL,
+    MET_HA_STUCK_SHUTDOWN,
+    MET_HA_STORAGE_LOST,
+    MET_HA_NO_NODE,
+    MET_HA_RULE_MOVE,
+    MET_HA_VOLUME,
     CIRCUMSTANCES
 };
 

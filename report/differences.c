@@ -8,7 +8,7 @@
 #include <jansson.h>
 
 #define ONLY(version) (1U << SCENARIO_VERSION_##version)
-#define FROM(version) ((1U << SCENARIO_VERSIONS) - ONLY(version))
+#define FROM(version) (ONLY(PROXMOX) - ONLY(version))
 #define ALL           FROM(2008_R2)
 
 static const struct difference {
@@ -32,10 +32,10 @@ static const struct difference {
          "a node that is quarantined after isolation stays a member, without VMs or a vote",
          "a real cluster may show fewer members"},
     [MET_DEAD_SERVICE] =
-        {"cluster-service", ALL, "A VM stops because its cluster service has died",
+        {"cluster-service", ALL | ONLY(PROXMOX), "A VM stops because its cluster service has died",
          "a dead cluster service does not restart, and its VMs wait for the end of its lease",
          "the real outage may be shorter"},
-    [MET_PARTITION] = {"no-relay", ALL,
+    [MET_PARTITION] = {"no-relay", ALL | ONLY(PROXMOX),
                        "A partition parts only some members, and a node is isolated or removed",
                        "a node that cannot reach the leader is removed, even if others hear it",
                        "a real cluster may keep other nodes"},
@@ -139,7 +139,7 @@ static const struct difference {
                                 "mirrors have no checksums and no scrubbing",
                                 "a real pool may notice the damage and repair it"},
     [MET_TAKEOVER] =
-        {"share-takeover", FROM(2012),
+        {"share-takeover", FROM(2012) | ONLY(PROXMOX),
          "The file server of a VM changes its controller with a `takeover` under 20 s",
          "the `takeover` is shorter than the 20 to 90 s that were published for NAS devices",
          "the real stall may be longer"},
@@ -158,6 +158,37 @@ static const struct difference {
                        "A host has too little memory to start a VM, or to meet its demand",
                        "Windows sizes a host's `reserve` by a rule that is not published",
                        "a real host may have more or less room"},
+    [MET_HA_TIMERS] =
+        {"ha-timers", ONLY(PROXMOX), "An HA resource loses its node",
+         "the first node is the HA master at first, and timers do not wait for a round",
+         "real recovery may take 20 s more, and a minute more or less with another "
+         "master"},
+    [MET_HA_QUICK_RETURN] = {"ha-own-lock", ONLY(PROXMOX),
+                             "An HA resource restarts on a node that has crashed or was reset",
+                             "a node that is back before it is fenced starts its VMs at once",
+                             "a real one may first wait for its old lock, up to two minutes"},
+    [MET_HA_OVERFILL] = {"ha-overfill", ONLY(PROXMOX),
+                         "The node that Proxmox VE would choose for a VM lacks the memory",
+                         "a VM goes only to a node that has the memory for it",
+                         "a real node may swap, kill a VM, or fail the start"},
+    [MET_HA_STUCK_SHUTDOWN] = {"ha-stuck-shutdown", ONLY(PROXMOX),
+                               "A shutdown with the policy `migrate` stops a VM",
+                               "a VM that cannot migrate is stopped and frozen",
+                               "a real shutdown waits until somebody stops the VM"},
+    [MET_HA_STORAGE_LOST] = {"ha-storage", ONLY(PROXMOX),
+                             "The cluster turns an HA resource off for want of its storage",
+                             "a VM whose node has lost its storage fails over",
+                             "a real one stays on that node, with failing disks"},
+    [MET_HA_NO_NODE] = {"ha-failed-start", ONLY(PROXMOX),
+                        "An HA resource cannot start for want of its storage, or of room there",
+                        "a VM that cannot start is tried again without a limit",
+                        "a real one ends in `error` after `max_restart` and `max_relocate`"},
+    [MET_HA_RULE_MOVE] = {"ha-rule-moves", ONLY(PROXMOX), "An HA rule moves a VM",
+                          "rules move no VM during a drain, a patch or a partner's migration",
+                          "real VMs may be in place sooner"},
+    [MET_HA_VOLUME] = {"ha-volumes", ONLY(PROXMOX), "The cluster has `volumes`",
+                       "a volume is a Cluster Shared Volume, and not Ceph or shared LVM",
+                       "real storage stalls and recovers in other ways"},
 };
 
 static bool is_met(const struct circumstances *met, uint32_t row)
@@ -166,14 +197,14 @@ static bool is_met(const struct circumstances *met, uint32_t row)
 }
 
 void differences_tell(const struct run_result *result,
-                      void (*line)(void *context, const char *text), void *context)
+                      void (*line)(void *context, bool is_proxmox, const char *text), void *context)
 {
     const struct circumstances met = circumstances_of(result);
     for (uint32_t i = 0; i < CIRCUMSTANCES; i++) {
         if (is_met(&met, i)) {
             struct report_text text = {0};
             report_add(&text, "%s; %s", differences[i].what, differences[i].error);
-            line(context, text.bytes);
+            line(context, (met.versions[i] & differences[i].versions) == ONLY(PROXMOX), text.bytes);
         }
     }
 }
@@ -183,8 +214,9 @@ void differences_tell(const struct run_result *result,
 static void print_versions(FILE *out, uint32_t set)
 {
     uint32_t first = (uint32_t)__builtin_ctz(set);
-    if (set + (1U << first) == 1U << SCENARIO_VERSIONS) {
-        fprintf(out, "from %s", version_choices[first].word);
+    if (set != ONLY(PROXMOX) && (set & ALL) + (1U << first) == ONLY(PROXMOX)) {
+        fprintf(out, "from %s%s", version_choices[first].word,
+                (set & ONLY(PROXMOX)) != 0 ? ", proxmox" : "");
         return;
     }
     for (; set != 0; set &= set - 1) {
@@ -196,9 +228,11 @@ static void print_versions(FILE *out, uint32_t set)
 void differences_print(FILE *out)
 {
     fputs("# Differences that a report names\n\n"
-          "These [differences from Windows](hyper-v.md) can change a result. The report of a run "
+          "These differences from [Windows](hyper-v.md) and from [Proxmox VE](../guides/cluster/"
+          "proxmox.md) can change a result.\nThe report of a run "
           "with a `version` counts\n"
-          "those that it met, and `--verbose` lists them behind the word `windows`. `orrery docs "
+          "those that it met, and `--verbose` lists them behind the word `windows` or `proxmox`. "
+          "`orrery docs "
           "differences` prints this "
           "page.\n\n"
           "| Name | Versions | It matters when | Difference | Direction of the error |\n"
@@ -238,7 +272,8 @@ static const struct report_field difference_fields[] = {
 
 static const struct report_field fields[] = {
     {"differences", FIELD_OBJECTS,
-     "With a `version`: the differences from Windows that the run met.", difference_fields, true},
+     "With a `version`: the differences from Windows or Proxmox VE that the run met.",
+     difference_fields, true},
     {0},
 };
 

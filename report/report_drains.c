@@ -6,6 +6,7 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_owners.h"
 #include "checks/judge/judge_patch.h"
+#include "language/rules/ha_rules.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_vms.h"
 #include "report/name_list.h"
@@ -250,7 +251,7 @@ static void tell_stays(const struct teller *teller, const struct judge_drain *dr
         if (stay->why == NULL) {
             report_add(&text, " cannot move while %s on (`migration: none`)",
                        count > 1 ? "they are" : "it is");
-        } else if (count == 1) {
+        } else if (count == 1 && !ha_rules_ignore(teller->scenario, stay->vm)) {
             report_add(&text, " needs %s; %s", report_size(stay->memory_bytes, figure), stay->why);
         } else {
             report_add(&text, "; %s", stay->why);

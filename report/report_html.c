@@ -567,9 +567,9 @@ void html_begin(FILE *out, const char *verdict, const char *title)
     fputs("</h1></header>\n<main>\n", out);
 }
 
-static void print_difference(void *context, const char *text)
+static void print_difference(void *context, bool is_proxmox, const char *text)
 {
-    fputs("<p><b>Unlike Windows:</b> ", context);
+    fprintf(context, "<p><b>Unlike %s:</b> ", is_proxmox ? "Proxmox VE" : "Windows");
     html_text(context, text);
     fputs(".</p>\n", context);
 }

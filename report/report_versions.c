@@ -9,6 +9,7 @@
 #include "checks/judge/judge_volumes.h"
 #include "language/action.h"
 #include "language/item.h"
+#include "language/rules/ha_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_vms.h"
@@ -21,14 +22,16 @@
 #include <stdarg.h>
 #include <string.h>
 
-#define DECISIONS_MAX 24u
-#define WHAT_BYTES    400u
+#define DECISIONS_MAX   24u
+#define OVERFILLS_NAMED 6u
+#define WHAT_BYTES      400u
 /* Up to this many replicas on a node transfer at once in every version. */
 #define TRANSFERS_IN_WINDOWS 3
 
 struct decision {
     const struct version_row *row;
-    const char *value; /* NULL: the key is left out */
+    const char *value;    /* NULL: the key is left out */
+    const char *property; /* the name in Windows, or NULL */
     enum scenario_version version;
     char what[WHAT_BYTES]; /* the sentence up to the key */
 };
@@ -73,8 +76,9 @@ __attribute__((format(printf, 4, 5))) static void decided(struct decisions *all,
     }
     struct decision *decision = &all->items[all->count++];
     va_list arguments;
-    *decision =
-        (struct decision){row, version_default(row, finding.defaults_of), finding.version, ""};
+    *decision = (struct decision){
+        row, version_default(row, finding.defaults_of),
+        finding.version != SCENARIO_VERSION_PROXMOX ? row->property : NULL, finding.version, ""};
     va_start(arguments, format);
     (void)vsnprintf(decision->what, sizeof decision->what, format, arguments);
     va_end(arguments);
@@ -184,6 +188,9 @@ static void explain_outage(struct decisions *all, const struct outage *outage)
     if (cluster == SIM_NONE || cluster != vm->cluster) {
         return;
     }
+    if (vm->ha.rank > 0) { /* The outage's own account names the timers of Proxmox VE. */
+        return;
+    }
     explain_wait(all, outage, cluster);
     if (outage->cause == OUTAGE_STOPPED) {
         explain_stop(all, outage, cluster);
@@ -240,7 +247,7 @@ static void explain_own_move(struct decisions *all, const struct own_move *move)
         decided(all, "failover.follow-volume", cluster, "%s moved because of", name);
     } else if (move->reason == REASON_QUARANTINE) {
         decided(all, "quarantine.threshold", cluster, "%s moved because of", name);
-    } else if (move->reason == REASON_HOST_SHUT_DOWN &&
+    } else if (move->reason == REASON_HOST_SHUT_DOWN && all->scenario->vms[move->vm].ha.rank == 0 &&
                all->scenario->clusters[cluster].version != SCENARIO_VERSION_NONE) {
         decided(all, "on-shutdown", cluster, "%s moved because of", name);
     }
@@ -489,8 +496,8 @@ static void phrase(const struct decision *decision, struct report_text *text)
     bool has_value = !is_amount && decision->value != NULL;
     report_add(text, "%s `%s%s%s`", decision->what, decision->row->key, has_value ? ": " : "",
                has_value ? decision->value : "");
-    if (decision->row->property != NULL) {
-        report_add(text, " (%s)", decision->row->property);
+    if (decision->property != NULL) {
+        report_add(text, " (%s)", decision->property);
     }
 }
 
@@ -508,14 +515,47 @@ void report_versions_add_list(struct report_text *text, const struct run_result 
 {
     const uint32_t set = versions_in(result->scenario);
     const char *before = "the defaults of Windows Server ";
-    for (enum scenario_version version = 1; version < SCENARIO_VERSIONS; version++) {
+    for (enum scenario_version version = 1; version <= SCENARIO_VERSION_2025; version++) {
         if ((set >> version & 1) != 0) {
             report_add(text, "%s%s", before, version_choices[version].word);
             before = ", ";
         }
     }
+    if ((set & 1U << SCENARIO_VERSION_PROXMOX) != 0) {
+        report_add(text, "%s%s", text->length > 0 ? " and " : "the defaults of ",
+                   version_name(SCENARIO_VERSION_PROXMOX));
+    }
     if ((set & 1U << SCENARIO_VERSION_NONE) != 0) {
         report_add(text, text->length > 0 ? " and Orrery" : "Orrery's own defaults");
+    }
+}
+
+/* Tells of each node that Proxmox VE would have overfilled, and with which VMs. */
+static void tell_overfills(const struct run_result *result,
+                           void (*line)(void *context, const char *text), void *context)
+{
+    const struct scenario *scenario = result->scenario;
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        const char *names[OVERFILLS_NAMED];
+        uint32_t count = 0;
+        for (uint32_t vm = 0; ha_rules_govern(scenario, node) && vm < scenario->vm_count; vm++) {
+            if (judge_overfilled_node(result->judge, vm) == node && count++ < OVERFILLS_NAMED) {
+                names[count - 1] = scenario->vms[vm].label.shown;
+            }
+        }
+        if (count == 0) {
+            continue;
+        }
+        struct report_text text = {0};
+        report_add(&text, "Proxmox VE ignores memory, and would have overfilled %s with ",
+                   scenario->nodes[node].label.shown);
+        for (uint32_t i = 0; i < count && i < OVERFILLS_NAMED; i++) {
+            report_add(&text, "%s%s", i == 0 ? "" : i + 1 < count ? ", " : " and ", names[i]);
+        }
+        if (count > OVERFILLS_NAMED) {
+            report_add(&text, " and %u more", count - OVERFILLS_NAMED);
+        }
+        line(context, text.bytes);
     }
 }
 
@@ -526,6 +566,7 @@ void report_versions_tell(const struct run_result *result, uint32_t most,
     if (versions_in(result->scenario) == 0) {
         return;
     }
+    tell_overfills(result, line, context);
     gather(result, &all);
     for (uint32_t i = 0; i < all.count && i < most; i++) {
         struct report_text text = {0};
@@ -578,7 +619,7 @@ static void json(json_t *document, const struct run_result *result)
         json_array_append_new(defaults,
                               json_pack("{s:s, s:s?, s:s, s:s?, s:s}", "key", d->row->key, "value",
                                         d->value, "version", version_choices[d->version].word,
-                                        "property", d->row->property, "text", text.bytes));
+                                        "property", d->property, "text", text.bytes));
     }
     json_object_set_new(document, "versions", versions);
     json_object_set_new(document, "defaults", defaults);

@@ -163,6 +163,7 @@ static bool could_take_smb(const struct why_facts *facts, uint32_t index)
 {
     const struct scenario_node *node = &facts->result->scenario->nodes[index];
     return node->migration.transport != SCENARIO_TRANSPORT_SMB &&
+           node->version != SCENARIO_VERSION_PROXMOX &&
            (node->version == SCENARIO_VERSION_NONE ||
             node->version >= version_row_of("migration.transport")->new_words[0].since);
 }

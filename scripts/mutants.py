@@ -31,7 +31,7 @@ NEAR = {
     "cluster/base": f"base cluster @busy-cluster scenarios/cluster {REGRESS}",
     "cluster/disks": f"promises scenarios/disks {VOLUMES} @disks {LAYOUTS} @cluster-disks {REGRESS}",
     "cluster/ext4": f"promises {VOLUMES} @fragments ext4 {REGRESS}",
-    "cluster/groups": f"scenarios/disks vms @busy-cluster {VOLUMES} scenarios/cluster groups {REGRESS}",
+    "cluster/groups": f"scenarios/disks vms @busy-cluster {VOLUMES} scenarios/cluster scenarios/proxmox groups {REGRESS}",
     "cluster/members": f"promises raft @cluster {VOLUMES} scenarios/cluster members {REGRESS}",
     "cluster/memory": f"memory scenarios/memory tests/cluster/memory @memory {REGRESS}",
     "cluster/migration": f"promises tests/cluster/migration/cases cluster @migration {LAYOUTS} {REGRESS} migration",

@@ -15,6 +15,7 @@
 #include "language/action.h"
 #include "language/item.h"
 #include "language/rules/fault_rules.h"
+#include "language/rules/ha_rules.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
@@ -48,6 +49,9 @@ static sim_time failover_time(const struct scenario *scenario, const struct scen
 {
     sim_time total_ns = vm->failover.boot_ns + max_i64(vm->failover.isolation_ns, 0) +
                         max_i64(vm->failover.heartbeat_timeout_ns, 0);
+    if (vm->cluster != SIM_NONE) {
+        total_ns += ha_rules_recovery_wait(&scenario->clusters[vm->cluster]);
+    }
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const struct scenario_place place = scenario_place_of(scenario, &vm->disks[i]);
         total_ns += place.mount_ns + place.unmount_ns;

@@ -8,6 +8,7 @@
 #include "checks/judge/judge_layouts.h"
 #include "checks/judge/judge_replica.h"
 #include "checks/judge/judge_volumes.h"
+#include "language/rules/ha_rules.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
@@ -97,11 +98,12 @@ bool situation_is_bound(const struct situation *s, uint32_t node, uint32_t netwo
 static enum skip_reason host_obstacle(const struct situation *s, const struct scenario_vm *vm,
                                       uint32_t node)
 {
-    if (vm->cluster != SIM_NONE && !s->clusters[vm->cluster].works) {
+    const uint32_t needed = spare_cluster_needed(s->scenario, vm, node);
+    if (needed != SIM_NONE && !s->clusters[needed].works) {
         return SKIP_NO_QUORUM;
     }
-    bool is_available = vm->cluster != SIM_NONE ? situation_is_member(s, node)
-                                                : spare_is_up(&s->spare, node_part(node));
+    bool is_available =
+        needed != SIM_NONE ? situation_is_member(s, node) : spare_is_up(&s->spare, node_part(node));
     return is_available ? SKIP_NONE : SKIP_NO_HOST;
 }
 
@@ -185,6 +187,32 @@ static bool waits_for_share(const struct situation *s, uint32_t vm)
     return false;
 }
 
+/* Returns whether the VM was stopped by a shutdown of its node, after which Proxmox VE may leave it
+ * to that node for ever. */
+static bool may_be_frozen(const struct situation *s, uint32_t vm)
+{
+    const struct outage *outage = judge_outages(s->judge);
+    while (outage != NULL && (outage->vm != vm || outage->ended != SIM_NEVER)) {
+        outage = outage->next;
+    }
+    return s->scenario->vms[vm].ha.rank > 0 && outage != NULL && outage->cause == OUTAGE_STOPPED &&
+           outage->reason == REASON_HOST_SHUT_DOWN;
+}
+
+/* Returns whether Proxmox VE does not consider `node` for the VM, because a node of higher priority
+ * is up, although a rival may keep the VM away from that one. */
+static bool is_outranked(const struct situation *s, uint32_t vm, uint32_t node)
+{
+    const struct scenario_vm *own = s->vms[vm].at_site;
+    for (uint32_t i = 0; own->ha.has_rival && i < s->scenario->node_count; i++) {
+        if (ha_rules_priority(own, i) > ha_rules_priority(own, node) &&
+            situation_obstacle_on(s, vm, i) == SKIP_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum skip_reason situation_obstacle(const struct situation *s, uint32_t vm)
 {
     const struct situation_vm *status = &s->vms[vm];
@@ -201,9 +229,12 @@ enum skip_reason situation_obstacle(const struct situation *s, uint32_t vm)
         status->at_site->failover.priority == PRIORITY_NO_AUTO_START) {
         return local_obstacle;
     }
+    if (local_obstacle == SKIP_NO_HOST && may_be_frozen(s, vm)) {
+        return local_obstacle;
+    }
     for (uint32_t i = 0; i < s->scenario->node_count && status->at_site->cluster != SIM_NONE; i++) {
         if (s->scenario->nodes[i].cluster == status->at_site->cluster &&
-            situation_admits(s, vm, i)) {
+            situation_admits(s, vm, i) && !is_outranked(s, vm, i)) {
             return SKIP_NONE;
         }
     }

@@ -59,7 +59,7 @@ static struct scenario_item power_step(const struct scenario_item *checkup, uint
 static void make_migration(struct scenario *scenario, struct scenario_item *step, uint32_t vm,
                            uint32_t node)
 {
-    const struct scenario_policy policy = policy_rules_converging(scenario);
+    const struct scenario_policy policy = policy_rules_converging(scenario, vm);
     step->kind = SCENARIO_MIGRATE;
     step->action.migrate = (struct scenario_migrate){
         .source = step->source,

@@ -45,6 +45,7 @@ struct vm_facts {
     struct own_move *move;   /* The latest move, or NULL. */
     sim_time longest, total; /* The maximum and the sum of the finished outages. */
     uint64_t restarts, failovers, moves;
+    uint32_t overfilled;        /* 1 + the node of judge_overfilled_node, or 0. */
     struct second_copy *second; /* The second copy that is running now, or NULL. */
 };
 
@@ -528,6 +529,15 @@ static void take_offline(void *context, const struct record *record)
     }
 }
 
+static void take_overfills(void *context, const struct record *record)
+{
+    struct vm_facts *vm = context;
+    const struct group_overfills_fields *said = record_fields(record);
+    if (vm->overfilled == 0) {
+        vm->overfilled = 1 + node_of_member(vm->state, record, said->to);
+    }
+}
+
 static void take_applied(void *context, const struct record *record)
 {
     struct state *state = context;
@@ -628,6 +638,12 @@ const struct outage *judge_outages(const struct judge *judge)
 const struct second_copy *judge_second_copies(const struct judge *judge)
 {
     return state_of(judge)->seconds;
+}
+
+uint32_t judge_overfilled_node(const struct judge *judge, uint32_t vm)
+{
+    const uint32_t overfilled = state_of(judge)->vms[vm].overfilled;
+    return overfilled != 0 ? overfilled - 1 : SIM_NONE;
 }
 
 bool judge_node_is_paused(const struct judge *judge, uint32_t node)
@@ -783,6 +799,7 @@ static const struct reading readings[] = {
     READS_INTO(groups_record_kinds[GROUPS_LEASE_EXPIRED], find_group, take_lease),
     READS_INTO(groups_record_kinds[GROUPS_OWNED], find_group, take_owned),
     READS_INTO(groups_record_kinds[GROUPS_BOOTS], find_group, take_boots),
+    READS_INTO(groups_record_kinds[GROUPS_OVERFILLS], find_group, take_overfills),
     READS_INTO(groups_record_kinds[GROUPS_WAITS], find_group, take_waits),
     READS_INTO(groups_record_kinds[GROUPS_OFFLINE], find_group, take_offline),
     READS(members_record_kinds[CLUSTER_APPLIED], take_applied),

@@ -87,6 +87,10 @@ struct own_move {
 };
 const struct own_move *judge_own_moves(const struct judge *judge);
 
+/* Returns the first node to which Proxmox VE would have given the VM although the node lacked the
+ * memory, or SIM_NONE. */
+uint32_t judge_overfilled_node(const struct judge *judge, uint32_t vm);
+
 /* Returns whether the node is a paused cluster member, on which no VMs are placed. */
 bool judge_node_is_paused(const struct judge *judge, uint32_t node);
 

@@ -5,6 +5,7 @@
 #include "cluster/pool/pool_layout.h"
 #include "language/fault_parts.h"
 #include "language/fault_table.h"
+#include "language/rules/ha_rules.h"
 #include "language/rules/pc_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_layout.h"
@@ -475,6 +476,16 @@ bool spare_outlasts_election(const struct scenario_cluster *cluster)
            cluster->heartbeat.threshold >= ELECTIONS_HEARTBEATS;
 }
 
+uint32_t spare_cluster_needed(const struct scenario *scenario, const struct scenario_vm *vm,
+                              uint32_t node)
+{
+    const uint32_t around = node != SIM_NONE ? scenario->nodes[node].cluster : SIM_NONE;
+    const bool needs_quorum =
+        ha_rules_govern(scenario, node) ||
+        (around != SIM_NONE && scenario->clusters[around].without_quorum == WITHOUT_QUORUM_RESET);
+    return vm->cluster == SIM_NONE && needs_quorum ? around : vm->cluster;
+}
+
 sim_time spare_removal_time(const struct scenario_cluster *cluster)
 {
     return (REMOVAL_LEASES * cluster_lease_ns(cluster)) + cluster->isolation_ns;
@@ -623,6 +634,9 @@ int64_t spare_footprint(int64_t bytes)
 static bool are_kept_apart(const struct scenario *scenario, const struct scenario_vm *a,
                            const struct scenario_vm *b)
 {
+    if (a->ha.rank > 0) {
+        return ha_rules_keep_apart(scenario, a, b);
+    }
     return a->cluster != SIM_NONE &&
            scenario->clusters[a->cluster].placement.strict_anti_affinity &&
            a->failover.anti_affinity != NULL && b->failover.anti_affinity != NULL &&
@@ -660,7 +674,7 @@ bool spare_admits(const struct spare *spare, const struct spare_allocation *allo
 {
     const struct scenario *scenario = spare->scenario;
     const struct scenario_node *host = &scenario->nodes[node];
-    if (!is_possible_owner(vm, node)) {
+    if (!is_possible_owner(vm, node) || !ha_rules_allow(vm, node)) {
         return false;
     }
     int64_t free_bytes =

@@ -84,6 +84,10 @@ bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster
                         uint32_t quarantined);
 /* Returns whether the cluster's VMs keep their memory while the cluster elects a new leader. */
 bool spare_outlasts_election(const struct scenario_cluster *cluster);
+/* Returns the cluster whose quorum the VM needs on `node`, or SIM_NONE. A VM outside the cluster
+ * needs it too where a watchdog resets the node, or where no VM starts without it. */
+uint32_t spare_cluster_needed(const struct scenario *scenario, const struct scenario_vm *vm,
+                              uint32_t node);
 /* Returns the longest time that the cluster takes to remove a failed node and recount its votes. */
 sim_time spare_removal_time(const struct scenario_cluster *cluster);
 /* Returns whether the node can access the storage place, directly or through one of the

@@ -5,6 +5,7 @@
 
 #define FORMAT       1u
 #define FORMAT_SAVED 2u /* the same fields as FORMAT, for a group that is `saved` */
+#define FORMAT_FROZE 2u /* the same fields as FORMAT, for a host that `freezes` */
 #define FORMAT_ORDER 2u /* a power entry with `is_order` and `order_id` */
 #define FORMAT_START 3u /* a power entry that also names the request of a failover */
 #define NO_MEMBER    0xffu
@@ -68,7 +69,7 @@ void host_entry_encode(const struct host_entry *entry, uint8_t out[HOST_ENTRY_BY
 {
     struct encoder to = {.capacity = HOST_ENTRY_BYTES};
     to.bytes = out;
-    encode_u8(&to, FORMAT);
+    encode_u8(&to, entry->freezes ? FORMAT_FROZE : FORMAT);
     encode_u8(&to, entry->paused);
     encode_u64(&to, entry->stopping);
     encode_u64(&to, entry->foreign_pages);
@@ -82,7 +83,8 @@ bool host_entry_decode(const uint8_t *bytes, uint32_t length, struct host_entry 
     entry.paused = decode_below(&in, 2) != 0;
     entry.stopping = decode_u64(&in);
     entry.foreign_pages = decode_u64(&in);
-    if (format != FORMAT || !decode_finished(&in)) {
+    entry.freezes = format == FORMAT_FROZE;
+    if ((format != FORMAT && !entry.freezes) || !decode_finished(&in)) {
         return false;
     }
     *out = entry;

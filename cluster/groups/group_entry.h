@@ -49,6 +49,7 @@ struct host_entry {
     bool paused;
     uint64_t stopping;      /* the incarnation that shuts down; 0: none */
     uint64_t foreign_pages; /* memory of the host itself, and of VMs outside the cluster */
+    bool freezes;           /* no other member recovers the VMs that its last shutdown has left */
 };
 
 /* The last request for a VM's power that was committed. */

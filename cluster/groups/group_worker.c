@@ -201,7 +201,8 @@ RT_BLOCKS static void handle_end(struct group *group)
     bool moves = false;
     group_destroy_vm(group);
     group_entry_restart(&entry, group->end == GUEST_OFF ? REASON_ADMINISTRATOR : REASON_VM_FAILED);
-    if (group->end == GUEST_OFF) {
+    /* The HA manager also restarts a guest that has switched itself off. */
+    if (group->end == GUEST_OFF && !group->groups->settings->ha.is_on) {
         entry.state = GROUP_OFFLINE;
     } else if (entry.state == GROUP_ONLINE &&
                !count_within(&restarts, &group->restarts_since, rt_now(rt), own->restart_period_ns,

@@ -23,6 +23,9 @@
 
 #include "cluster/members/members.h"
 
+/* The keys of the orders that the cluster is carrying out (cluster/orders) begin with this. */
+#define GROUPS_ORDER_PREFIX "order/"
+
 struct groups;
 
 struct group_info {

@@ -217,6 +217,9 @@ static void picture_group(struct placement *placement, const struct group *group
                                  .booted_on = entry->booted_on,
                                  .preferred = &group->preferred,
                                  .online = online};
+    if (placement->settings->ha.is_on) {
+        group_ha_picture(group, &placement->groups[index]);
+    }
     if (!lives) {
         return;
     }
@@ -386,6 +389,10 @@ bool bundle_give(struct group *first, uint32_t member, enum group_reason reason)
             entry.saved = false; /* groups_saved.c S2 */
         }
         transaction_put(&transaction, group, &entry);
+    }
+    struct ha_move_note note;
+    if (first->groups->settings->ha.is_on && member != MEMBER_NONE) {
+        group_ha_note_move(&transaction, first, &note);
     }
     return transaction_commit(&transaction);
 }

@@ -86,10 +86,13 @@ static bool waits_for_owner(struct group *group)
     }
     struct member_info owner = groups_member(groups, entry->owner);
     group->orphan_since = group->orphan_since != 0 ? group->orphan_since : now;
+    if (groups->settings->ha.is_on && group_ha_waits(group, &owner)) {
+        return true;
+    }
     if (owner.state != MEMBER_FENCED) {
         return false;
     }
-    if (is_owner_expected(group, &owner)) {
+    if (!groups->settings->ha.is_on && is_owner_expected(group, &owner)) {
         group_record_wait(
             group, format_text(why, sizeof why,
                                is_late_for_start(group)
@@ -236,10 +239,11 @@ static void place(struct pass *pass, struct group *group)
     const struct group_entry *entry = &group->entry;
     enum group_reason reason = reason_of(entry);
     char nodes[PLACEMENT_WHY_BYTES], why[PLACEMENT_WHY_BYTES + 32];
+    const uint32_t old_owner = group_ha_owner_was_fenced(group) ? MEMBER_NONE : entry->owner;
     const struct placement_request request = {
         .group = group_index(group),
         .from = entry->owner != MEMBER_NONE ? entry->owner : entry->peer,
-        .favourite = entry->moving ? entry->peer : entry->owner,
+        .favourite = entry->moving ? entry->peer : old_owner,
         .volume_site = group_volume_site(group),
         /* A VM that fails by itself tries every node in turn. */
         .walks = reason == REASON_VM_FAILED || reason == REASON_STORAGE_LOST ||
@@ -249,6 +253,7 @@ static void place(struct pass *pass, struct group *group)
         pass->placement->groups[request.group].online = false;
     }
     uint32_t member = choose(pass, group, &request);
+    groups_note_overfill(pass->groups, pass->placement, &request);
     if (member == MEMBER_NONE) {
         member = preempt(pass, &request);
     }
@@ -269,9 +274,12 @@ static void place(struct pass *pass, struct group *group)
     }
 }
 
-/* The order in which orphans get memory: by priority, then the largest first. */
+/* The order in which orphans get memory: by HA rank, by priority, then the largest first. */
 static bool goes_before(const struct group_settings *a, const struct group_settings *b)
 {
+    if (a->ha.rank != b->ha.rank) {
+        return a->ha.rank < b->ha.rank;
+    }
     return a->priority != b->priority ? a->priority > b->priority : a->pages > b->pages;
 }
 

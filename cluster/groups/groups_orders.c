@@ -63,6 +63,7 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
         }
     }
     uint32_t member = placement_choose(placement, &request);
+    groups_note_overfill(first->groups, placement, &request);
     if (member == MEMBER_NONE) {
         char nodes[PLACEMENT_WHY_BYTES];
         placement_explain(placement, &request, nodes);
@@ -194,6 +195,7 @@ RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reaso
         bundle_leave(first, to, reason);
         return true;
     }
+    first->bound_for = 1u << to;
     for (struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         if (group->vm != NULL) {
             order_migration(group, to, reason, quick || running > 1, terms);
@@ -202,6 +204,7 @@ RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reaso
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         migration_service_await(first->groups->with.migration, group->settings->name);
     }
+    first->bound_for = 0;
     return !group_is_mine(first);
 }
 
@@ -303,6 +306,9 @@ RT_BLOCKS static bool evacuate_bundle(const struct evacuation *evacuation, struc
     excluded |= terms != NULL && group_is_mine(group) ? terms->tried(terms->context, own->name) : 0;
     bool quick = moves_quickly(group, evacuation->saves_all);
     migration_service_await(group->groups->with.migration, own->name);
+    if (group->groups->settings->ha.is_on && group->entry.state != GROUP_ONLINE) {
+        return true; /* Proxmox VE leaves a VM that is off with its node. */
+    }
     while (group_is_mine(group) && !group->leave.wanted) {
         uint32_t to = bundle_choose(group, excluded, true, why);
         if (to == MEMBER_NONE) {
@@ -319,7 +325,9 @@ RT_BLOCKS static void evacuate_in_turn(struct evacuation *evacuation)
     struct groups *groups = evacuation->groups;
     uint32_t count = groups->settings->count;
     while (evacuation->next < count * (PRIORITY_HIGH + 1)) {
-        struct group *group = &groups->all[evacuation->next % count];
+        const struct ha_settings *ha = &groups->settings->ha;
+        const uint32_t turn = evacuation->next % count;
+        struct group *group = &groups->all[ha->is_on ? ha->order[turn] : turn];
         uint32_t priority = PRIORITY_HIGH - evacuation->next++ / count;
         if (group->settings->priority == priority && !evacuate_bundle(evacuation, group)) {
             evacuation->empty = false;
@@ -419,6 +427,7 @@ RT_BLOCKS static bool announce_shutdown(struct groups *groups)
     while (!is_announced(groups) && rt_now(groups->rt) < deadline) {
         struct host_entry entry = host->entry;
         entry.stopping = groups->status.incarnation;
+        entry.freezes = groups->ha.freezes;
         if (!groups_have_lease(groups)) {
             (void)groups_wait(groups, deadline);
         } else if (host_commit(groups, groups->status.self, &entry, NULL)) {
@@ -444,6 +453,8 @@ static bool is_quiet(const struct groups *groups)
 
 bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
 {
+    const bool has_ha = groups->settings->ha.is_on;
+    groups->ha.freezes = has_ha && how != SHUTDOWN_FAIL_OVER && how != SHUTDOWN_CLUSTER;
     if (!announce_shutdown(groups)) {
         return false;
     }
@@ -451,7 +462,7 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
         (void)evacuate((struct evacuation){
             .groups = groups, .reason = REASON_HOST_SHUT_DOWN, .saves_all = how == SHUTDOWN_SAVE});
     }
-    groups->parks_here = how == SHUTDOWN_WAIT || how == SHUTDOWN_CLUSTER;
+    groups->parks_here = has_ha || how == SHUTDOWN_WAIT || how == SHUTDOWN_CLUSTER;
     groups->parks_saved = how != SHUTDOWN_WAIT && how != SHUTDOWN_FAIL_OVER;
     for (uint32_t i = 0; !groups->parks_here && i < groups->settings->count; i++) {
         if (group_is_mine(&groups->all[i]) && !groups->all[i].leave.wanted) {

@@ -43,6 +43,10 @@ void groups_adopt(struct groups *groups);
  * caller frees it with rt_free. */
 struct placement *groups_placement(const struct groups *groups);
 
+/* Records it if Proxmox VE would answer the request with a member that lacks the memory. */
+void groups_note_overfill(struct groups *groups, const struct placement *placement,
+                          const struct placement_request *request);
+
 /* Returns the index of a VM's group. The VM must be a group of this cluster. */
 uint32_t groups_index(const struct groups *groups, const char *vm);
 /* Whether this node is a member with quorum. */

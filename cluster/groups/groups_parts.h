@@ -14,6 +14,8 @@
  *   groups_monitor.c   what an owner does unasked: failback, lost networks and LUNs, sites
  *   groups_reach.c     members publish the VMs whose storage they do not reach
  *   groups_health.c    VMs that have outlived their lease, hang, or are due for another try
+ *   groups_ha_recovery.c  the timers by which Proxmox VE recovers VMs
+ *   groups_ha_moves.c  owners move VMs until the rules of Proxmox VE hold
  *   groups_balance.c   an overloaded node gives a VM away */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUPS_PARTS_H
 #define ORRERY_CLUSTER_GROUPS_GROUPS_PARTS_H
@@ -113,6 +115,9 @@ struct group {
     rt_time move_not_before;
     uint32_t move_cause;  /* why the cluster's last migration of the VM from here failed, or 0 */
     rt_time astray_since; /* since when the VM has been outside its volume's site, or 0 */
+    uint32_t bound_for;   /* the bit of the member to which this node is moving the VM, or 0 */
+    enum group_reason ha_reason; /* why groups_ha_moves.c moves it */
+    uint32_t told_overfills;     /* a bit for each member that GROUPS_OVERFILLS has named */
     rt_time owned_since;
     rt_time busy_ns;       /* the VM's busy time at the start of the balancing period */
     bool probing;          /* its LUN is being read */
@@ -140,7 +145,18 @@ struct groups {
         struct host_entry entry;
         uint64_t version;
         rt_time available_since; /* 0 while the host is unavailable */
+        /* The last time that the member was out of view; `until` is RT_FOREVER meanwhile. */
+        struct absence {
+            rt_time since, until;
+            bool was_master;
+        } absence;
     } hosts[MEMBERS_MAX];
+    struct {
+        rt_time leased_at; /* when this node was last seen to have a lease, or 0 */
+        uint32_t master;
+        uint32_t moves; /* the tasks of groups_ha_moves.c that move a VM */
+        bool freezes;   /* for the host entry of this node's shutdown */
+    } ha;
     struct {
         uint64_t incarnation;
         rt_time known_from; /* until then a missing connection may be a login in progress */
@@ -339,6 +355,28 @@ bool group_is_marked_stuck(const struct group *group);
 /* Returns whether the owner of an online VM has to set or remove that mark. */
 bool group_stuck_mark_is_wrong(const struct group *group);
 RT_BLOCKS void group_correct_stuck_mark(struct group *group);
+
+/* ---- groups_ha_recovery.c ---- */
+
+/* Notes which members are absent, and who is master. Call it after each event of the members. */
+void groups_ha_note_members(struct groups *groups);
+/* Returns whether an orphan is not to be recovered yet, and records why. */
+bool group_ha_waits(struct group *group, const struct member_info *owner);
+/* Returns whether an orphan's owner was away for so long that it has no claim to the VM. */
+bool group_ha_owner_was_fenced(const struct group *group);
+
+/* ---- groups_ha_moves.c ---- */
+
+struct ha_move_note {
+    char key[DB_KEY_BYTES];
+    uint8_t bytes[2];
+};
+/* Adds to the transaction that the group is being moved. `note` is borrowed until the commit. */
+void group_ha_note_move(struct transaction *transaction, const struct group *group,
+                        struct ha_move_note *note);
+/* Fills in what H1 to H6 need to know of the group. */
+void group_ha_picture(const struct group *group, struct placement_group *out);
+RT_BLOCKS void groups_ha_enforce(struct rt *rt, void *context);
 
 /* ---- groups_health.c ---- */
 

@@ -19,6 +19,8 @@ const char *const group_reason_words[GROUP_REASONS + 1] = {
     [REASON_QUORUM_LOST] = "the node lost quorum",
     [REASON_GUEST_HUNG] = "the guest hung",
     [REASON_VOLUME_SITE] = "its volume was at another site",
+    [REASON_HA_RULE] = "an HA rule asked for it",
+    [REASON_NODE_RETURNED] = "its node was back from a shutdown",
 };
 
 __extension__ const struct rt_record_kind groups_record_kinds[GROUPS_RECORDS] = {

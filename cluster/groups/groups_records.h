@@ -23,9 +23,11 @@ enum group_reason {
     REASON_BALANCE,
     REASON_NETWORK_LOST,
     REASON_QUARANTINE,
-    REASON_QUORUM_LOST, /* this reason and the following are never stored in an entry */
+    REASON_QUORUM_LOST, /* this reason and the next two are never stored in an entry */
     REASON_GUEST_HUNG,
     REASON_VOLUME_SITE,
+    REASON_HA_RULE,
+    REASON_NODE_RETURNED,
     GROUP_REASONS
 };
 /* For each reason, a clause that can follow "because". The array ends with NULL. */
@@ -72,7 +74,11 @@ extern const char *const group_reason_words[GROUP_REASONS + 1];
     KIND(GROUPS_REVERTED, group_reverted, "group.reverted",                                        \
          FIELD(vm, NUMBER) FIELD(epoch, NUMBER),                                                   \
          "The cluster database has taken back this epoch of the VM, or given it another owner. "   \
-         "Only a forced quorum may do that.", .text = "VM")
+         "Only a forced quorum may do that.", .text = "VM")                                        \
+    KIND(GROUPS_OVERFILLS, group_overfills, "group.overfills",                                     \
+         FIELD(vm, NUMBER) FIELD(to, NUMBER),                                                      \
+         "Proxmox VE would have given the VM to this member, which lacks the memory for it.",      \
+         .text = "VM")
 /* clang-format on */
 
 enum groups_record { RECORD_CONSTANTS(GROUPS_RECORD_LIST) GROUPS_RECORDS };

@@ -27,6 +27,8 @@ enum obstacle {
     OBSTACLE_PAUSED,
     OBSTACLE_QUARANTINED,
     OBSTACLE_ANTI_AFFINITY,
+    OBSTACLE_RIVAL,
+    OBSTACLE_STRICT_RULE, /* what OBSTACLE_NOT_POSSIBLE is called in Proxmox VE */
     OBSTACLE_NO_MIGRATION,
     OBSTACLE_MEMORY,
 };
@@ -41,6 +43,17 @@ struct vm_settings_change {
     bool sets_preferred;
     struct preferred_owners preferred;
     struct rt_memory_limits limits; /* as for memory_limits_change */
+};
+
+/* A VM under the HA manager of Proxmox VE. */
+struct ha_resource {
+    uint32_t rank;                   /* VMs of lower rank are placed first */
+    int32_t priorities[MEMBERS_MAX]; /* node affinity: the highest wins */
+    uint32_t together;               /* the class of its partners in positive affinity; 0: none */
+    const uint32_t *rivals;          /* the groups in negative affinity with it */
+    uint32_t rival_count;
+    bool fails_back;
+    bool is_disabled; /* while it is off, it stays with an owner that has failed */
 };
 
 struct group_settings {
@@ -88,6 +101,7 @@ struct group_settings {
     uint32_t protected_count;
     bool any_processor;  /* the VM does not depend on the processor that it booted on */
     bool any_generation; /* the VM depends only on the maker of that processor */
+    struct ha_resource ha;
 };
 
 enum place_by { PLACE_BY_FREE_MEMORY, PLACE_BY_FEWEST_VMS };
@@ -112,6 +126,15 @@ enum groups_shutdown {
     SHUTDOWN_FAIL_OVER, /* VMs shut down and boot elsewhere */
     SHUTDOWN_WAIT,      /* VMs shut down and wait for this node */
     SHUTDOWN_CLUSTER,   /* like SHUTDOWN_WAIT on all nodes; a VM stops after those that need it */
+};
+
+/* The HA manager of Proxmox VE (placement.h H1 to H6, groups_ha_*.c). With it, every bundle is one
+ * group. SHUTDOWN_FAIL_OVER leaves the VMs to the node for the fence delay, and the other kinds of
+ * a node's shutdown leave it those that have not moved for ever. */
+struct ha_settings {
+    bool is_on;
+    rt_time fence_delay_ns, lock_ns, round_ns;
+    const uint32_t *order; /* all groups, by rank */
 };
 
 struct groups_settings {
@@ -143,6 +166,7 @@ struct groups_settings {
     /* the policy for migrations that the cluster starts by itself */
     struct migration_policy policy;
     struct balance_settings balance;
+    struct ha_settings ha;
     /* The addresses of the domain controllers. If there are any, a node that has rebooted starts
      * no VM until one of them has answered. */
     const uint32_t *domain_controllers;

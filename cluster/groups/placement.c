@@ -31,6 +31,10 @@ static const struct {
     [OBSTACLE_PAUSED] = {"is paused", "end its drain with `return`", "are paused"},
     [OBSTACLE_ANTI_AFFINITY] = {"runs a VM of the same anti-affinity class", "move that VM first",
                                 "run VMs of the same anti-affinity class"},
+    [OBSTACLE_RIVAL] = {"has a VM in negative affinity with it", "move that VM first",
+                        "have VMs in negative affinity with it"},
+    [OBSTACLE_STRICT_RULE] = {"is not in its strict HA rule", "add it to the rule's `nodes`",
+                              "are not in its strict HA rule"},
     [OBSTACLE_MEMORY] = {"has too little free memory", "move or stop other VMs there",
                          "have too little free memory"},
 };
@@ -172,6 +176,10 @@ enum obstacle placement_obstacle(const struct placement *placement,
         classmates_on(placement, group, member).conflicts > 0) {
         return OBSTACLE_ANTI_AFFINITY;
     }
+    if (placement->settings->ha.is_on &&
+        (placement_ha_rivals(placement, group) >> member & 1) != 0) {
+        return OBSTACLE_RIVAL;
+    }
     int64_t need = bundle_need(placement, group, member, request->migrates);
     return need > 0 && need > placement->members[member].free_pages ? OBSTACLE_MEMORY
                                                                     : OBSTACLE_NONE;
@@ -240,10 +248,13 @@ static bool is_excluded(const struct placement_request *request, uint32_t member
     return (request->excluded >> member & 1) != 0;
 }
 
-/* Returns the best candidate by P1 to P6, or MEMBER_NONE. */
+/* Returns the best candidate by P1 to P6 or by H1 to H6, or MEMBER_NONE. */
 static uint32_t best_candidate(const struct placement *placement,
                                const struct placement_request *request)
 {
+    if (placement->settings->ha.is_on) {
+        return placement_ha_choose(placement, request);
+    }
     uint32_t best = MEMBER_NONE;
     int64_t ranks[RANKS], best_ranks[RANKS] = {0};
     for (uint32_t member = 0; member < placement->member_count; member++) {
@@ -406,6 +417,7 @@ void placement_assign(struct placement *placement, uint32_t group, uint32_t memb
             placement->members[member].free_pages -= placement_brings(placement, group);
         }
         placement->groups[group].member = member;
+        placement->groups[group].was_assigned = true;
         group = settings_of(placement, group)->next_in_bundle;
     } while (group != first);
 }

@@ -16,6 +16,17 @@
  *
  *  P7. A member that is cut off from the bundle's storage is chosen only if there is no other.
  *
+ * Under the HA manager of Proxmox VE these rules replace P1 to P6 (placement_ha.c):
+ *
+ *  H1. The favourite, as in P1; and the member that the VM has just left only if there is no other.
+ *  H2. Only the candidates of the highest priority count. Of those, members with a rival are out,
+ *      even if none is left then.
+ *  H3. The member of its partners: where one is going or was moved last, else where most are.
+ *  H4. The member whose shutdown it has evaded.
+ *  H5. Its present member, if it may stay. A VM that does not fail back stays on any candidate,
+ *      unless it has to follow a partner.
+ *  H6. The fewest active VMs, which count at both ends of a migration; then the name.
+ *
  * Source of P4: Microsoft KB 299631, on failover in clusters of three or more nodes. */
 #ifndef ORRERY_CLUSTER_GROUPS_PLACEMENT_H
 #define ORRERY_CLUSTER_GROUPS_PLACEMENT_H
@@ -42,6 +53,11 @@ struct placement {
         /* For a running VM with dynamic memory, the pages that it has and the pages that cannot
          * be reclaimed. 0 stands for its startup memory. */
         uint64_t assigned_pages, committed_pages;
+        /* For H1 to H6. The first three are sets of at most one member: the other end of its
+         * migration, the target of a move that is known or planned, and the member of H4. */
+        uint32_t also_on, bound_for, home;
+        uint64_t moved_at; /* grows with each move in the cluster; 0: never moved */
+        bool was_assigned; /* this plan has moved it, so it is active even if it is off */
     } groups[];
 };
 
@@ -52,6 +68,8 @@ struct placement_request {
     bool walks;               /* take the next member after `from` in the list of P4 */
     bool migrates;            /* the VM keeps running, so the processor has to be compatible */
     uint32_t volume_site; /* the set of members at the volume's site (P5); 0: no volume to follow */
+    bool may_stay;        /* H5 */
+    bool overcommits;     /* for placement_ha_choose: a lack of memory is no obstacle */
 };
 
 /* The memory that a host gives to a VM of so many pages: large pages, and tables for them. */
@@ -84,6 +102,22 @@ bool placement_lacks_memory(const struct placement *placement,
 bool placement_suits(const struct placement *placement, uint32_t group, uint32_t member);
 /* Moves the group's bundle within the model, to a member or to MEMBER_NONE. */
 void placement_assign(struct placement *placement, uint32_t group, uint32_t member);
+
+/* ---- placement_ha.c ---- */
+
+/* Returns the best candidate by H1 to H6, or MEMBER_NONE. */
+uint32_t placement_ha_choose(const struct placement *placement,
+                             const struct placement_request *request);
+/* Returns the set of members on which a rival of the group is active. */
+uint32_t placement_ha_rivals(const struct placement *placement, uint32_t group);
+/* Returns the member of the one among the group and its partners that was moved last, or
+ * MEMBER_NONE. */
+uint32_t placement_ha_leading_member(const struct placement *placement, uint32_t group);
+/* Returns the member that Proxmox VE would choose although it lacks the memory, or MEMBER_NONE. */
+uint32_t placement_ha_overfilled(const struct placement *placement,
+                                 const struct placement_request *request);
+
+/* ---- preemption ---- */
 
 /* The groups of lower priority, the lowest first, that have to stop so that the bundle fits. */
 struct preemption {

@@ -68,6 +68,8 @@ struct members_settings {
      * threshold of a node is higher. */
     rt_time heartbeat_interval_ns;
     uint32_t heartbeat_threshold;
+    /* The lowest voter leads whenever it can, so that its half gets the witness in a tie. */
+    bool lowest_leads;
     bool reports_crash; /* other members learn at once when a cluster service dies */
     /* The isolation period: the extra time for which a silent member stays IN. All leases are
      * longer by this time. */

@@ -18,6 +18,7 @@
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
 #define ORRERY_CLUSTER_ORDERS_ORDERS_PARTS_H
 
+#include "cluster/groups/groups.h"
 #include "cluster/orders/orders.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/storage/parting.h"
@@ -29,7 +30,7 @@
 #define ORDERS_SETTLE_NS     (ORDERS_S / 10) /* the time for the other members to apply a commit */
 #define ORDERS_STANDSTILL_NS (300 * ORDERS_S)
 /* with the id, an order's key in the database and in the store */
-#define ORDER_PREFIX     "order/"
+#define ORDER_PREFIX     GROUPS_ORDER_PREFIX
 #define ORDER_KEY_BYTES  32U
 #define ORDER_WHY_BYTES  200U
 #define ORDERS_NO_MEMORY REASON(NO_MEMORY, "the node has no memory for the order")

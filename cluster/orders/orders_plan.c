@@ -57,6 +57,7 @@ static uint32_t place(const struct job *job, struct placement *picture,
         .migrates = true,
     };
     uint32_t member = placement_choose(picture, &request);
+    groups_note_overfill(job->orders->with.groups, picture, &request);
     if (member == MEMBER_NONE) {
         placement_explain(picture, &request, why);
     } else {

@@ -100,6 +100,8 @@ struct vms_service *vms_start(struct rt *rt, const struct vms_settings *settings
 /* Starts the VMs that start with their host (E2). It is the last step of a boot, when all
  * services run. */
 void vms_start_with_host(struct vms_service *service);
+/* Postpones those starts, or lets them happen. */
+void vms_hold_starts(struct vms_service *service, bool holds);
 /* Returns the named VM, or NULL if the settings have no such VM or `service` is NULL. */
 struct vms_vm *vms_find(struct vms_service *service, const char *name);
 

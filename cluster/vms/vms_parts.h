@@ -71,6 +71,7 @@ struct vms_service {
         *spares;        /* each stays open from its first use, for it can be opened only once */
     bool is_recalled;   /* The entries have been read (E1). */
     bool has_booted;    /* vms_start_with_host has been called. */
+    bool holds_starts;  /* vms_hold_starts */
     bool is_stopping;   /* vms_stop_host has been called. */
     bool is_listening;  /* The task for hypervisor events is running. */
     char objection[96]; /* Why the hypervisor last refused to create an instance. */

@@ -10,6 +10,7 @@
 #include "language/loader.h"
 #include "language/part_names.h"
 #include "language/rules/cluster_networks.h"
+#include "language/rules/ha_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/rules/timeline_rules.h"
 #include "language/scenario_layout.h"
@@ -244,7 +245,9 @@ void cluster_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
             scenario->luns[scenario->volumes[i]->lun]->shared = true;
         }
     }
+    ha_rules_relate(scenario, diagnostics);
     deal_vms(scenario, diagnostics);
+    ha_rules_release_ignored(scenario);
 }
 
 /* ---- LUNs ---- */

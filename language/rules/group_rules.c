@@ -1,6 +1,7 @@
 /* language/rules/group_rules.c - checks owners, start order and bundles of clustered VMs. */
 #include "base/follow_on_errors.h"
 #include "language/loader.h"
+#include "language/rules/ha_rules.h"
 #include "language/rules/pc_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/scenario_clusters.h"
@@ -32,7 +33,7 @@ enum obstacle group_rules_obstacle(const struct scenario *scenario, uint32_t vm,
 {
     const struct scenario_vm *own = scenario_site_vm(scenario, vm);
     const struct scenario_node *host = &scenario->nodes[node];
-    if (!is_possible(own, node)) {
+    if (!is_possible(own, node) || !ha_rules_allow(own, node)) {
         return OBSTACLE_NOT_POSSIBLE;
     }
     for (uint32_t i = 0; i < own->nics.count; i++) {
@@ -59,8 +60,11 @@ int64_t group_rules_dislike(const struct scenario *scenario, const struct scenar
     const struct scenario_failover *own = &vm->failover;
     int64_t apart = 0;
     bool together = false;
-    if (!is_possible(vm, node)) {
+    if (!is_possible(vm, node) || !ha_rules_allow(vm, node)) {
         return INT64_MAX - 1;
+    }
+    if (vm->ha.rank > 0) {
+        return ha_rules_dislike(scenario, vm, node);
     }
     for (uint32_t i = 0; own->source != NULL && i < scenario->vm_count; i++) {
         if (scenario->vms[i].node == node) {
@@ -263,6 +267,7 @@ void group_rules_apply(struct scenario *scenario, struct diagnostics *diagnostic
         decide_isolation(scenario, i, diagnostics);
     }
     check_start_order(scenario, diagnostics);
+    ha_rules_check(scenario, diagnostics);
     if (scenario->cluster_count > 0 && diagnostics_count(diagnostics) == 0) {
         check_bundles(scenario, diagnostics);
     }

@@ -4,6 +4,7 @@
 
 #include "language/loader.h"
 #include "language/part_names.h"
+#include "language/rules/ha_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
@@ -264,6 +265,28 @@ static void check_policy(const struct scenario_policy *policy, const struct yaml
     }
 }
 
+const struct scenario_policy *policy_rules_of_node(const struct scenario *scenario, uint32_t node)
+{
+    const uint32_t cluster = node != SIM_NONE ? scenario->nodes[node].cluster : SIM_NONE;
+    return cluster != SIM_NONE ? &scenario->clusters[cluster].policy : &scenario->policy;
+}
+
+const struct scenario_policy *policy_rules_of_vm(const struct scenario *scenario, uint32_t vm)
+{
+    return policy_rules_of_node(scenario, vm != SIM_NONE ? scenario->vms[vm].node : SIM_NONE);
+}
+
+static void decide_cluster(const struct scenario *scenario, struct scenario_cluster *cluster,
+                           struct diagnostics *diagnostics)
+{
+    const bool has_its_own =
+        cluster->version == SCENARIO_VERSION_PROXMOX && scenario->policy.source == NULL;
+    const struct scenario_policy base =
+        has_its_own ? named(SCENARIO_POLICY_PROXMOX) : scenario->policy;
+    decide(&cluster->policy, &base);
+    check_policy(&cluster->policy, NULL, diagnostics);
+}
+
 /* `rounds` and `threshold` of a migration are those of its policy in short. */
 static void decide_migration(struct scenario *scenario, struct scenario_migrate *migrate,
                              struct diagnostics *diagnostics)
@@ -279,7 +302,7 @@ static void decide_migration(struct scenario *scenario, struct scenario_migrate 
         diagnostics_error(diagnostics, loader_place(migrate->source, "threshold"),
                           "the policy has another 'threshold'");
     }
-    decide(policy, &scenario->policy);
+    decide(policy, policy_rules_of_vm(scenario, migrate->vm));
     overlay_quantity(&policy->rounds, migrate->rounds);
     overlay_quantity(&policy->threshold_ns, migrate->threshold_ns);
     migrate->rounds = policy->rounds > 0 ? policy->rounds : QUANTITY_ABSENT;
@@ -291,13 +314,13 @@ static void decide_quick(const struct scenario *scenario, struct scenario_migrat
 {
     migrate->rounds = migrate->threshold_ns = migrate->time_limit_ns = QUANTITY_ABSENT;
     migrate->when_busy = SCENARIO_QUEUE;
-    migrate->policy = scenario->policy;
+    migrate->policy = *policy_rules_of_vm(scenario, migrate->vm);
     migrate->compress = (struct scenario_compress){0};
 }
 
-struct scenario_policy policy_rules_converging(const struct scenario *scenario)
+struct scenario_policy policy_rules_converging(const struct scenario *scenario, uint32_t vm)
 {
-    struct scenario_policy policy = scenario->policy;
+    struct scenario_policy policy = *policy_rules_of_vm(scenario, vm);
     policy.rounds = 2;
     policy.remedy = SCENARIO_REMEDY_SWITCH;
     policy.limit_ns_per_gib = policy.progress_limit_ns = 0;
@@ -347,11 +370,15 @@ static bool has_own_limit(const struct scenario_node *node)
 }
 
 /* Decides `max-outgoing`. The limit for a pair of nodes counts both directions, and must not be the lower one. */
-static void decide_outgoing(const struct scenario *scenario, struct scenario_node *node)
+static void decide_outgoing(const struct scenario *scenario, uint32_t index)
 {
+    struct scenario_node *node = &scenario->nodes[index];
+    const int64_t usual = ha_rules_govern(scenario, index)
+                              ? scenario->clusters[node->cluster].ha.max_workers
+                              : preset(policy_rules_of_node(scenario, index)->like).outgoing_max;
     struct scenario_migration_rules *rules = &node->migration;
     if (yaml_tree_get(rules->source, "max-outgoing") == NULL) {
-        rules->max_outgoing = has_own_limit(node) ? 0 : preset(scenario->policy.like).outgoing_max;
+        rules->max_outgoing = has_own_limit(node) ? 0 : usual;
     }
     if (rules->max_outgoing > 0 && rules->max_at_once == 0 &&
         yaml_tree_get(rules->source, "max-per-pair") == NULL) {
@@ -382,10 +409,14 @@ void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
     check_quick_vms(scenario, diagnostics);
     decide(&scenario->policy, NULL);
     check_policy(&scenario->policy, scenario->policy.source, diagnostics);
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        decide_cluster(scenario, &scenario->clusters[i], diagnostics);
+    }
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        decide_outgoing(scenario, &scenario->nodes[i]);
+        decide_outgoing(scenario, i);
         if (scenario->nodes[i].disk_timeout_ns == QUANTITY_ABSENT) {
-            scenario->nodes[i].disk_timeout_ns = preset(scenario->policy.like).disk_timeout_ns;
+            scenario->nodes[i].disk_timeout_ns =
+                preset(policy_rules_of_node(scenario, i)->like).disk_timeout_ns;
         }
     }
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -403,7 +434,8 @@ void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
                              diagnostics);
             }
         } else if (scenario_action_moves_many(item->kind)) {
-            decide(&item->action.drain.policy, &scenario->policy);
+            decide(&item->action.drain.policy,
+                   policy_rules_of_node(scenario, item->action.drain.node));
             decide_parallel(scenario, item);
             check_policy(&item->action.drain.policy, item->action.drain.source, diagnostics);
         }

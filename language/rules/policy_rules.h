@@ -17,7 +17,12 @@ void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
 uint32_t policy_rules_parallel(const struct scenario_policy *policy, const struct scenario_node *node,
                                bool is_only_source);
 /* The scenario's policy, changed so that every migration converges. */
-struct scenario_policy policy_rules_converging(const struct scenario *scenario);
+struct scenario_policy policy_rules_converging(const struct scenario *scenario, uint32_t vm);
+/* Returns the default policy of a node: its cluster's, or else the scenario's. `node` may be
+ * SIM_NONE. */
+const struct scenario_policy *policy_rules_of_node(const struct scenario *scenario, uint32_t node);
+/* Returns the default policy of the node on which a VM starts. `vm` may be SIM_NONE. */
+const struct scenario_policy *policy_rules_of_vm(const struct scenario *scenario, uint32_t vm);
 /* A decided policy as node software takes it. */
 struct migration_policy policy_rules_policy(const struct scenario_policy *policy);
 /* Whether a decided policy has all the constants of the one that it is like; a bandwidth cap and time-outs do not count. */

@@ -2,6 +2,7 @@
 
 #include "base/min_max.h"
 #include "cluster/migration/migration_wire.h"
+#include "language/scenario_clusters.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
 #include "language/scenario_sites.h"
@@ -303,6 +304,9 @@ void scale_after_rules(struct scenario *small, const struct scenario *full)
         }
     }
     divide_policy(&small->policy, false, divisor);
+    for (uint32_t i = 0; i < small->cluster_count; i++) {
+        divide_policy(&small->clusters[i].policy, false, divisor);
+    }
     for (uint32_t i = 0; i < small->item_count; i++) {
         struct scenario_item *item = &small->timeline[i];
         if (scenario_action_moves_one(item->kind)) {

@@ -437,7 +437,8 @@ static const struct schema_key cluster_keys[] = {
      .default_text = "none",
      .safe = SCHEMA_WRITTEN,
      .meaning =
-         "One more vote: a LUN is a disk witness, a share or a client is a file-share witness."},
+         "One more vote: a LUN is a disk witness, a share or a client is a file-share witness. In "
+         "Proxmox VE a client is the QDevice."},
     {.name = "version",
      AT(scenario_cluster, version),
      .type = SCHEMA_CHOICE,
@@ -445,8 +446,9 @@ static const struct schema_key cluster_keys[] = {
      .default_text = "none",
      .safe = "2008-r2|2012|2012-r2|2016, isolation: 5s|2019, isolation: 5s|2022, isolation: "
              "5s|2025, isolation: 5s",
+     .undrawn = "`proxmox` needs a world that is written for it.",
      .meaning = "The version of Windows Server whose [defaults](../versions.md) the cluster, its "
-                "nodes and its VMs have."},
+                "nodes and its VMs have, or Proxmox VE."},
     {.name = "quorum",
      AT(scenario_cluster, quorum),
      .type = SCHEMA_CHOICE,
@@ -602,6 +604,18 @@ static const struct schema_key cluster_keys[] = {
      .map = &schema_balance,
      .safe = "{above: 1%, gain: 1%, every: 5s, cool-down: 60s}",
      .meaning = "Whether it moves VMs off overloaded nodes; left out, it does not."},
+    {.name = "ha",
+     AT(scenario_cluster, ha),
+     .type = SCHEMA_MAP,
+     .map = &schema_ha_manager,
+     .meaning = "With `version: proxmox`: its [shutdown policy and affinity "
+                "rules](../../guides/cluster/proxmox.md)."},
+    {.name = "policy",
+     AT(scenario_cluster, policy),
+     .type = SCHEMA_MAP,
+     .map = &schema_policy,
+     .meaning = "The migration policy of its nodes. It builds on the top-level `policy`, or if "
+                "there is none and the `version` is `proxmox`, on `proxmox`."},
     LABEL(scenario_cluster),
 };
 

@@ -392,7 +392,8 @@ static const struct schema_key migration_rules_keys[] = {
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_COUNT,
      .max = 500,
-     .derived = "2 if the top-level policy is like `kubevirt` and the node has no other limit, else 0",
+     .derived = "if the node has no other limit, `ha.max-workers` of its cluster, or 2 if its "
+                "policy is like `kubevirt`; else 0",
      .safe = "1|2",
      .meaning = "Simultaneous live migrations that leave this node. 0: no limit."},
     {.name = "when-busy",
@@ -604,6 +605,7 @@ static const struct schema_key node_keys[] = {
      .choices = version_choices,
      .default_text = "none",
      .safe = SCHEMA_ANY,
+     .undrawn = "`proxmox` needs a world that is written for it.",
      .meaning = "The version of Windows Server whose [defaults](../versions.md) the node and its "
                 "VMs have. With `none`, a node of a cluster has the cluster's."},
     {.name = "disk-timeout",
@@ -612,7 +614,7 @@ static const struct schema_key node_keys[] = {
      .unit = QUANTITY_TIME,
      .min = SIM_S,
      .max = 24 * HOURS,
-     .derived = "120s if the top-level policy is like `qemu`, `kubevirt` or `proxmox`, else 60s",
+     .derived = "120s if its policy is like `qemu`, `kubevirt` or `proxmox`, else 60s",
      .safe = "30s|3min",
      .meaning = "How long the node holds a guest's disk request while the storage does not answer. "
                 "Then the request fails."},

@@ -3,6 +3,7 @@
 
 #include "base/min_max.h"
 #include "language/load/yaml_set.h"
+#include "language/rules/ha_rules.h"
 #include "language/scale/scale.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_groups.h"
@@ -48,7 +49,8 @@ sim_time trial_recovery_time(const struct validator *v, const struct scenario *s
         sim_time isolation_ns = vm->cluster == v->cluster ? group_rules_isolation(scenario, vm) : 0;
         longest_ns = max_i64(isolation_ns, longest_ns);
     }
-    return trial_regroup_time(v) + longest_ns;
+    return trial_regroup_time(v) + longest_ns +
+           ha_rules_recovery_wait(&scenario->clusters[v->cluster]);
 }
 
 uint32_t trial_quorate_members(const struct trial *trial)

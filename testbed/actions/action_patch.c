@@ -241,8 +241,8 @@ static void start(struct timeline_item *item)
                                  .leaves_cluster = true,
                                  .how = SHUTDOWN_MIGRATE,
                                  .first_request = order_request(item)};
-    order.parallel =
-        policy_rules_parallel(&world->scenario->policy, &world->scenario->nodes[order.host], false);
+    order.parallel = policy_rules_parallel(policy_rules_of_node(world->scenario, order.host),
+                                           &world->scenario->nodes[order.host], false);
     list_vms(world, &order);
     if (order.move_count > ORDER_MOVES_MAX) {
         timeline_end_as(item, OUTCOME_REFUSED,

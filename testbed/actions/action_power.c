@@ -123,6 +123,13 @@ static void start(struct timeline_item *item)
         shutdown_start(item, power->machine, SCENARIO_SHUTDOWN_AS_CLUSTER, QUANTITY_ABSENT);
         return;
     }
+    struct world *world = item->timeline->world;
+    if (power->verb == SCENARIO_POWER_ON && power->machine.kind == SCENARIO_VM &&
+        world->scenario->vms[power->machine.index].cluster == SIM_NONE &&
+        world_is_read_only(world, world_home_of_vm(world, power->machine.index))) {
+        timeline_end_as(item, OUTCOME_REFUSED, WORLD_READ_ONLY);
+        return;
+    }
     const struct vm_order order = {.cause = item->cause, .item = item};
     item->state = fault_driver_power(item->timeline->faults, power, order);
     if (item->state != NULL) {

@@ -64,6 +64,11 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                           "'%s' is in no cluster; give its VMs a `stop-action` instead",
                           scenario_part_name(scenario, order->machine));
     }
+    if (order->machine.kind == SCENARIO_NODE && order->vms == SHUTDOWN_SAVE &&
+        scenario->nodes[order->machine.index].version == SCENARIO_VERSION_PROXMOX) {
+        diagnostics_error(diagnostics, loader_place(order->source, "vms"),
+                          "Proxmox VE has no quick migration; use `migrate`");
+    }
     if (order->machine.kind == SCENARIO_CLUSTER && order->vms != SCENARIO_SHUTDOWN_AS_CLUSTER &&
         order->vms != SCENARIO_SHUTDOWN_CONDITIONAL && order->vms != SHUTDOWN_WAIT) {
         diagnostics_error(

@@ -5,6 +5,7 @@
 #include "cluster/base/format.h"
 #include "cluster/migration/migration_run.h"
 #include "testbed/world/inventory.h"
+#include "testbed/world/service_groups.h"
 #include "testbed/world/service_orders.h"
 
 #define NO_SOURCE REASON(NOT_FOUND, "refused: no node has the VM")
@@ -115,6 +116,8 @@ void migration_order_start(struct timeline_item *item)
     uint32_t source = source_of(item->timeline->world, migrate->vm);
     if (source == SIM_NONE) {
         order_answer(item, result_of(OUTCOME_REFUSED, NO_SOURCE));
+    } else if (world_is_read_only(item->timeline->world, source)) {
+        order_answer(item, result_of(OUTCOME_REFUSED, WORLD_READ_ONLY));
     } else {
         prepare(item, STAGE_VOLATILE);
         order_call(item, source, take, NULL, 0);

@@ -2,11 +2,13 @@
 #include "testbed/run/drain_plan.h"
 
 #include "base/report_text.h"
+#include "language/rules/ha_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_places.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
+#include "rt/reason.h"
 #include "sim/assert.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_groups.h"
@@ -129,6 +131,9 @@ static bool is_to_move(const struct drain *drain, uint32_t vm)
 
 bool drain_plan_goes_before(const struct scenario_vm *a, const struct scenario_vm *b)
 {
+    if (a->ha.rank != b->ha.rank) {
+        return a->ha.rank < b->ha.rank;
+    }
     return a->failover.priority != b->failover.priority
                ? a->failover.priority > b->failover.priority
                : a->startup_bytes > b->startup_bytes;
@@ -205,6 +210,8 @@ void drain_plan_say_stays(struct timeline_item *item, struct drain_plan *plan, u
     const struct scenario_vm *own = &world->scenario->vms[vm];
     if (own->migration == SCENARIO_MIGRATES_NEVER) {
         report_add(&text, "%s cannot move while it is on (`migration: none`)", own->name);
+    } else if (ha_rules_ignore(world->scenario, vm)) {
+        report_add(&text, "%s is no HA resource; %s", own->name, reason_sentence(why));
     } else {
         report_add(&text, "%s needs %s; %s", own->name,
                    report_size(bytes * (uint64_t)world->scenario->divisor, figure),
@@ -270,10 +277,15 @@ static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
     }
 }
 
-/* Returns whether the VM or another one of its LUN group cannot migrate, and if so records that the
- * VM stays. */
+/* Returns whether the VM or another one of its LUN group cannot migrate, or the VM is one
+ * that Proxmox VE does not manage, and if so records that the VM stays. */
 static bool stays_by_setting(const struct drain *drain, const struct move *move)
 {
+    if (ha_rules_govern(scenario_of(drain), drain->order->node)) {
+        drain_plan_say_stays(drain->item, drain->plan, move->vm,
+                             REASON(NO_TARGET, "maintenance moves only HA resources"));
+        return true;
+    }
     for (const struct move *m = drain->moves; m < drain->moves + drain->count; m++) {
         const struct scenario_vm *vm = &scenario_of(drain)->vms[m->vm];
         if (vm->migration == SCENARIO_MIGRATES_NEVER && are_neighbours(drain, m->vm, move->vm)) {

@@ -3,6 +3,7 @@
 
 #include "language/action.h"
 #include "language/rules/fault_rules.h"
+#include "language/rules/ha_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "testbed/run/given_orders.h"
@@ -34,11 +35,15 @@ static enum groups_shutdown decide(const struct scenario *scenario, struct scena
     if (scenario->nodes[part.index].cluster == SIM_NONE) {
         return SHUTDOWN_WAIT; /* The value is not used outside a cluster. */
     }
+    const struct scenario_cluster *cluster =
+        &scenario->clusters[scenario->nodes[part.index].cluster];
+    const bool has_ha = ha_rules_govern(scenario, part.index);
     if (vms == SCENARIO_SHUTDOWN_AS_CLUSTER) {
-        vms = scenario->clusters[scenario->nodes[part.index].cluster].on_shutdown;
+        vms = has_ha ? cluster->ha.shutdown_policy : cluster->on_shutdown;
     }
     if (vms == SCENARIO_SHUTDOWN_CONDITIONAL) {
-        return comes_back ? SHUTDOWN_WAIT : SHUTDOWN_MIGRATE;
+        const enum groups_shutdown for_good = has_ha ? SHUTDOWN_FAIL_OVER : SHUTDOWN_MIGRATE;
+        return comes_back ? SHUTDOWN_WAIT : for_good;
     }
     return (enum groups_shutdown)vms;
 }

@@ -4,6 +4,7 @@
 #include "cluster/members/members_settings.h"
 #include "cluster/volumes/csv.h"
 #include "language/cpu_table.h"
+#include "language/rules/ha_rules.h"
 #include "language/rules/policy_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/scenario_clusters.h"
@@ -21,6 +22,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* A cluster that has run before the scenario begins forms again within this time. */
+#define FIRST_QUORUM_NS  SIM_S
 #define PPB_PER_PERMILLE (QUANTITY_WHOLE_PPB / 1000)
 
 /* ---- the settings of one group ---- */
@@ -171,6 +174,49 @@ static void relate(struct world *world, struct group_settings *groups, uint32_t 
     free(bundles);
 }
 
+/* Fills in the rules of an HA resource, given all groups of its cluster. */
+static void describe_resource(struct world *world, struct group_settings *groups, uint32_t count,
+                              struct group_settings *group)
+{
+    const struct scenario *scenario = world->scenario;
+    const struct scenario_vm *vm = &scenario->vms[group->number];
+    const struct scenario_parts *nodes = &scenario->clusters[vm->cluster].nodes;
+    uint32_t *rivals = vm->ha.has_rival ? arena_alloc(&world->arena, count * sizeof *rivals) : NULL;
+    group->ha = (struct ha_resource){.rank = vm->ha.rank,
+                                     .together = vm->ha.has_partner ? vm->ha.together : 0,
+                                     .rivals = rivals,
+                                     .fails_back = vm->ha.fails_back,
+                                     .is_disabled = vm->ha.state == SCENARIO_HA_DISABLED};
+    for (uint32_t member = 0; member < nodes->count; member++) {
+        group->ha.priorities[member] = ha_rules_priority(vm, nodes->items[member].index);
+        if (group->obstacles[member] == OBSTACLE_NOT_POSSIBLE) {
+            group->obstacles[member] = OBSTACLE_STRICT_RULE;
+        }
+    }
+    for (uint32_t i = 0; rivals != NULL && i < count; i++) {
+        if (ha_rules_keep_apart(scenario, vm, &scenario->vms[groups[i].number])) {
+            rivals[group->ha.rival_count++] = i;
+        }
+    }
+}
+
+/* Switches on the HA manager of a Proxmox VE cluster, whose groups are sorted by name. */
+static struct ha_settings describe_manager(struct world *world,
+                                           const struct scenario_cluster *cluster,
+                                           struct group_settings *groups, uint32_t count)
+{
+    uint32_t *order = arena_alloc(&world->arena, (count + 1) * sizeof *order);
+    for (uint32_t i = 0; i < count; i++) {
+        describe_resource(world, groups, count, &groups[i]);
+        order[groups[i].ha.rank - 1] = i;
+    }
+    return (struct ha_settings){.is_on = true,
+                                .fence_delay_ns = cluster_lease_ns(cluster) + cluster->isolation_ns,
+                                .lock_ns = cluster->ha.lock_ns,
+                                .round_ns = cluster->ha.round_ns,
+                                .order = order};
+}
+
 /* ---- the settings of a cluster ---- */
 
 /* Fills in the settings of all VMs and standbys of the cluster, including the relations between
@@ -187,6 +233,9 @@ static void describe_groups(struct world *world, uint32_t cluster, struct groups
         }
     }
     relate(world, groups, out->count);
+    if (scenario->clusters[cluster].version == SCENARIO_VERSION_PROXMOX) {
+        out->ha = describe_manager(world, &scenario->clusters[cluster], groups, out->count);
+    }
     /* Records identify a standby by the number of its original VM. */
     for (uint32_t i = 0; i < out->count; i++) {
         groups[i].number = scenario_vm_original(scenario, groups[i].number);
@@ -235,7 +284,7 @@ static const struct groups_settings *describe_cluster(struct world *world, uint3
         .follow_volume_ns = scenario_volumes_have_sites(scenario, cluster)
                                 ? cluster->placement.follow_volume_ns
                                 : 0,
-        .policy = policy_rules_policy(&scenario->policy),
+        .policy = policy_rules_policy(&cluster->policy),
         .without_quorum = cluster->without_quorum,
         .live_from = cluster->placement.live_from,
         .balance = {.mode = balance->mode,
@@ -382,6 +431,13 @@ bool world_groups_answers(const struct world *world, uint32_t node)
 bool world_has_quorum(const struct world *world, uint32_t node)
 {
     return world_groups_answers(world, node) && world_lease_of(world, node).quorum;
+}
+
+bool world_is_read_only(const struct world *world, uint32_t node)
+{
+    return ha_rules_govern(world->scenario, node) && world_groups_answers(world, node) &&
+           world->has_begun && sim_now(world->sim) >= FIRST_QUORUM_NS &&
+           !world_has_quorum(world, node);
 }
 
 uint32_t world_groups_contact(const struct world *world, uint32_t node)

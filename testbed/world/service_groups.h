@@ -12,6 +12,10 @@ struct groups *world_groups(const struct world *world, uint32_t node);
 bool world_groups_answers(const struct world *world, uint32_t node);
 /* Returns whether the node is running and holds a lease of its cluster. */
 bool world_has_quorum(const struct world *world, uint32_t node);
+/* Returns whether `node`, which may be SIM_NONE, is in a Proxmox VE cluster and runs without
+ * quorum. It then starts and migrates no VM. */
+bool world_is_read_only(const struct world *world, uint32_t node);
+#define WORLD_READ_ONLY REASON(NO_QUORUM, "its node has no quorum, so /etc/pve is read-only")
 /* Returns the node that takes orders for the cluster of `node`: `node` itself if it has quorum,
  * else the first node with quorum, else any running node. Returns SIM_NONE if none runs, or if
  * `node` is in no cluster. */

@@ -152,6 +152,8 @@ static void describe(struct world *world, const struct scenario_cluster *cluster
         .quorum = modes[cluster->quorum],
         .heartbeat_interval_ns = cluster->heartbeat.interval_ns,
         .heartbeat_threshold = (uint32_t)cluster->heartbeat.lease_threshold,
+        .lowest_leads = cluster->version == SCENARIO_VERSION_PROXMOX &&
+                        cluster->witness.kind != SCENARIO_NO_PART,
         .reports_crash = cluster->heartbeat.reports_crash,
         .isolation_ns = cluster->node_isolation_ns,
         .cold_isolation_ns = group_rules_cold_isolation(world->scenario, cluster),

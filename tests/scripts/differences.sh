@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests that a run with a Windows version reports exactly those differences from Windows that
+# Tests that a run with a version reports exactly those differences from Windows or Proxmox VE that
 # affected it. Each row of `orrery docs differences` must have a case here.
 . "${0%/*}/../lib/tools/script-test.sh"
 
@@ -70,6 +70,15 @@ meets planned-failover versions/saved-then-failed-over
 meets 'planned-failover replica-suspended' versions/saved-then-failed-over --set nodes.branch.version=2012-r2
 meets host-reserve versions/reserve --cell version=2022,memory=8000MiB
 meets 'smart-paging host-reserve' memory/smart-paging --set nodes.node1.version=2022
+
+meets ha-timers proxmox/host-crashes
+meets 'ha-timers ha-own-lock' proxmox/without-ha
+meets 'ha-timers ha-overfill' proxmox/overfill
+meets 'ha-timers ha-rule-moves' proxmox/rules-are-enforced
+meets '' proxmox/shutdown-policies --cell policy=migrate
+meets ha-stuck-shutdown proxmox/shutdown-policies --cell policy=migrate --set vms.db.migration=none
+in_office ha-volumes proxmox 'pause-node: node3' --set clusters.office.witness=none
+meets 'ha-storage ha-failed-start' proxmox/storage-is-lost
 
 # This PC's firmware consists of HLT instructions, and runs with interrupts off.
 head -c 65536 /dev/zero | tr '\0' '\364' >"$scratch/halts"

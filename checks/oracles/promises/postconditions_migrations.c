@@ -8,6 +8,7 @@
 #include "cluster/migration/migration_policy.h"
 #include "cluster/migration/migration_records.h"
 #include "language/item.h"
+#include "language/rules/policy_rules.h"
 #include "language/scenario_vms.h"
 #include "records/action_end.h"
 #include "records/run_records.h"
@@ -58,7 +59,8 @@ static void take_ordered(void *context, const struct record *record)
     if (vm.kind == SCENARIO_VM) {
         struct move *move = arena_alloc(oracle->arena, sizeof *move);
         *move = (struct move){state_of(oracle)->moves, fields->request, record->origin, vm.index,
-                              .policy = &scenario->policy};
+                              .policy = policy_rules_of_node(
+                                  scenario, oracle_index(oracle, record->origin, SCENARIO_NODE))};
         if (fields->request > 0 && fields->request <= scenario->item_count) {
             move->policy = &scenario->timeline[fields->request - 1].action.migrate.policy;
         }

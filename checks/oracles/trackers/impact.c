@@ -93,7 +93,8 @@ static sim_time last_dependency_disruption(const struct oracle_run *oracle,
     const struct scenario_vm *vm = scenario_vm_on(scenario, index, node);
     const struct scenario_vm_disk *disk;
     sim_time last = SETTLING_LONG_AGO, quorum = SETTLING_LONG_AGO;
-    bool needs_network = vm->cluster != SIM_NONE;
+    const uint32_t needed = spare_cluster_needed(scenario, vm, node);
+    bool needs_network = needed != SIM_NONE;
     for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
         const struct scenario_place place = scenario_place_of(scenario, disk);
         if (scenario_place_array(place) != SIM_NONE) {
@@ -105,8 +106,8 @@ static sim_time last_dependency_disruption(const struct oracle_run *oracle,
         }
         needs_network |= place.is_remote;
     }
-    if (vm->cluster != SIM_NONE) {
-        const struct scenario_cluster *cluster = &scenario->clusters[vm->cluster];
+    if (needed != SIM_NONE) {
+        const struct scenario_cluster *cluster = &scenario->clusters[needed];
         quorum = max_i64(last_quorum_disruption(scenario, state, cluster),
                          settling_of(oracle)->mirror_offline_at);
         if (scenario_is_place(cluster->witness)) {

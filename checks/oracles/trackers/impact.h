@@ -6,7 +6,8 @@
  *  T1. A disruption of a node affects the node's VMs. A VM that has a disk on an array or is in a
  *      cluster is also affected by disruptions of its node's links, of any switch, and of the
  *      arrays and lines that the VM or its cluster uses. A quarantine that may be keeping a mirror
- *      offline affects the VMs of clusters (settling.h C2).
+ *      offline affects the VMs of clusters (settling.h C2). Here and in T2, all VMs on a node that
+ *      its cluster's watchdog may reset count as VMs of that cluster.
  *  T2. A cluster with three votes or more must tolerate a disruption at one voter (a node or the
  *      witness). A disruption at a second voter affects all its VMs, and so does any disruption if
  *      short leases turn VMs off. If two nodes run but cannot reach each other, either may win the

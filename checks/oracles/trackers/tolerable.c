@@ -3,6 +3,7 @@
 #include "checks/oracles/trackers/tolerable.h"
 
 #include "base/min_max.h"
+#include "checks/spare/spare.h"
 #include "language/call_table.h"
 #include "language/fault_parts.h"
 #include "language/fault_table.h"
@@ -201,17 +202,21 @@ bool severity_justifies_harm(const struct severity *severity, const struct scena
     bool may_fail_requests = severity->may_fail_requests ||
                              exceeds_disk_timeout(severity, scenario) ||
                              exceeds_share_timeout(severity, scenario, vm);
+    const uint32_t needed = spare_cluster_needed(scenario, vm, vm->node);
     if (vm->cluster == SIM_NONE) {
         bool may_lose_memory = severity->may_lose_memory || severity->delays_ns > DISK_WAIT_MAX_NS;
-        return severity->reboots_nodes ||
-               (harm == HARM_TO_REQUESTS ? may_fail_requests : may_lose_memory);
+        bool is_justified = severity->reboots_nodes ||
+                            (harm == HARM_TO_REQUESTS ? may_fail_requests : may_lose_memory);
+        if (is_justified || needed == SIM_NONE) {
+            return is_justified;
+        }
     }
-    const struct scenario_cluster *cluster = &scenario->clusters[vm->cluster];
+    const struct scenario_cluster *cluster = &scenario->clusters[needed];
     sim_time noticed_ns =
         scenario_is_place(cluster->witness) ? severity->delays_ns : severity->node_delays_ns;
     /* The time from the first missed heartbeat to the one that reaches the threshold. */
     sim_time silence_limit_ns = cluster->heartbeat.interval_ns * (cluster->heartbeat.threshold - 1);
-    return may_fail_requests || exceeds_pause_limit(severity, scenario, vm->cluster) ||
+    return may_fail_requests || exceeds_pause_limit(severity, scenario, needed) ||
            (severity->reboots_nodes && severity->delays_ns > 0) ||
            noticed_ns > silence_limit_ns / HEARTBEAT_TIMEOUT_DIVISOR;
 }

@@ -25,7 +25,7 @@ Test(entries, only_the_exact_length_is_accepted)
     struct group_entry group_read;
     struct host_entry host_read;
     group_entry_encode(&sample, group);
-    host_entry_encode(&(struct host_entry){true, 3, 4}, host);
+    host_entry_encode(&(struct host_entry){true, 3, 4, false}, host);
     for (uint32_t length = 0; length <= sizeof group; length++) {
         cr_assert_eq(group_entry_decode(group, length, MEMBERS, &group_read),
                      length == GROUP_ENTRY_BYTES);

@@ -1,0 +1,146 @@
+/* cluster/groups/groups_ha_recovery.c - when Proxmox VE recovers the VMs of an absent member.
+ *
+ *     silent ── fence delay ──► reset and removed ── rest of its lock ──► recovered
+ *
+ * These waits come on top of G3, and are never needed for safety. Each node keeps its own account
+ * of absences and of the master, so that a new leader has one. The master is the first leader, and
+ * stays so until it is removed. Its successor has to wait for its lock before the fence delay
+ * begins. A member that shuts down in order releases its locks. */
+#include "cluster/groups/groups_parts.h"
+
+#include "cluster/base/format.h"
+#include "rt/reason.h"
+
+/* No manager has run if this node has lacked quorum for more than so many leases. */
+#define LAPSE_LEASES 3
+
+static rt_time later(rt_time a, rt_time b)
+{
+    return a > b ? a : b;
+}
+
+void groups_ha_note_members(struct groups *groups)
+{
+    const rt_time now = rt_now(groups->rt);
+    const rt_time lease_ns = groups->settings->lease_ns;
+    if (!groups->settings->ha.is_on || !groups_have_lease(groups)) {
+        return;
+    }
+    const bool begins =
+        groups->ha.leased_at == 0 || now - groups->ha.leased_at > LAPSE_LEASES * lease_ns;
+    groups->ha.leased_at = now;
+    if (begins || groups->ha.master == MEMBER_NONE ||
+        groups_member(groups, groups->ha.master).state != MEMBER_IN) {
+        groups->ha.master = groups->status.leader;
+    }
+    for (uint32_t member = 0; member < groups->status.count; member++) {
+        struct absence *absence = &groups->hosts[member].absence;
+        const bool is_seen = groups_member(groups, member).in_view;
+        if (begins) {
+            *absence = (struct absence){now, is_seen ? now : RT_FOREVER, false};
+        } else if (!is_seen && absence->until != RT_FOREVER) {
+            *absence = (struct absence){now - lease_ns, RT_FOREVER, member == groups->ha.master};
+        } else if (is_seen && absence->until == RT_FOREVER) {
+            absence->until = now;
+        }
+    }
+    vms_hold_starts(groups->with.vms, false);
+}
+
+/* Returns whether the VM was off when its owner left in order. */
+static bool was_left_in_order(const struct group *group)
+{
+    const struct group_entry *entry = &group->entry;
+    return entry->state == GROUP_PARKED ||
+           (entry->state != GROUP_ONLINE && entry->incarnation != 0 &&
+            group->groups->hosts[entry->owner].entry.stopping == entry->incarnation);
+}
+
+static bool is_frozen(const struct group *group)
+{
+    const enum group_state state = group->entry.state;
+    return (was_left_in_order(group) && group->groups->hosts[group->entry.owner].entry.freezes) ||
+           (group->settings->ha.is_disabled && state != GROUP_ONLINE && state != GROUP_PARKED);
+}
+
+/* Returns how long the group's owner has to be absent for the manager to fence it. A watchdog
+ * fires a little before the fence delay is over, and no real node boots in that time. */
+static rt_time fence_ns(const struct group *group)
+{
+    const struct groups_settings *settings = group->groups->settings;
+    if (was_left_in_order(group)) {
+        return settings->ha.fence_delay_ns + settings->ha.round_ns;
+    }
+    return group->groups->hosts[group->entry.owner].absence.was_master
+               ? settings->ha.lock_ns + settings->ha.fence_delay_ns
+               : settings->ha.fence_delay_ns - (settings->lease_ns / 2);
+}
+
+bool group_ha_owner_was_fenced(const struct group *group)
+{
+    if (!group->groups->settings->ha.is_on || group->entry.owner == MEMBER_NONE ||
+        is_frozen(group)) {
+        return false;
+    }
+    const struct absence *absence = &group->groups->hosts[group->entry.owner].absence;
+    const rt_time until = absence->until != RT_FOREVER ? absence->until : rt_now(group->groups->rt);
+    return absence->until >= group->owned_since && until - absence->since >= fence_ns(group);
+}
+
+/* Returns when the group is recovered if its owner stays away. Members that fail together are
+ * recovered in one round, so that their VMs are placed in the order of their ranks. Nothing is
+ * recovered while there is no master. */
+static rt_time recovery_at(const struct group *group)
+{
+    const struct groups *groups = group->groups;
+    const struct ha_settings *ha = &groups->settings->ha;
+    const rt_time since = groups->hosts[group->entry.owner].absence.since;
+    const rt_time lock_ns = was_left_in_order(group) ? 0 : ha->lock_ns;
+    const rt_time wait_ns = later(lock_ns, fence_ns(group));
+    rt_time at = since + wait_ns;
+    for (uint32_t member = 0; member < groups->status.count; member++) {
+        const struct absence *other = &groups->hosts[member].absence;
+        if (other->until == RT_FOREVER && other->since < since + groups->settings->lease_ns) {
+            at = later(at, other->since + wait_ns);
+        }
+        if (other->until == RT_FOREVER && other->was_master) {
+            at = later(at, other->since + ha->lock_ns + ha->fence_delay_ns);
+        }
+    }
+    return at;
+}
+
+/* Says why the group waits for an owner of that name. */
+static const char *explain_wait(const struct group *group, const char *owner,
+                                char why[PLACEMENT_WHY_BYTES])
+{
+    if (is_frozen(group)) {
+        return format_text(why, PLACEMENT_WHY_BYTES,
+                           REASON(NODE_DOWN, "it is frozen until %s is back"), owner);
+    }
+    if (was_left_in_order(group)) {
+        return format_text(why, PLACEMENT_WHY_BYTES,
+                           REASON(UNREACHABLE, "the cluster expects %s back"), owner);
+    }
+    return format_text(why, PLACEMENT_WHY_BYTES,
+                       group->groups->hosts[group->entry.owner].absence.was_master
+                           ? REASON(NOT_FENCED, "a new HA master has to take over and fence %s")
+                           : REASON(NOT_FENCED, "the lock of %s has to expire"),
+                       owner);
+}
+
+bool group_ha_waits(struct group *group, const struct member_info *owner)
+{
+    const bool is_back = owner->state == MEMBER_IN;
+    char why[PLACEMENT_WHY_BYTES];
+    if (owner->is_evicted || owner->state == MEMBER_ABSENT) {
+        return false;
+    }
+    const bool waits = is_frozen(group) ? !is_back
+                                        : (!is_back || group_ha_owner_was_fenced(group)) &&
+                                              rt_now(group->groups->rt) < recovery_at(group);
+    if (waits && (group->entry.state == GROUP_ONLINE || group->entry.state == GROUP_PARKED)) {
+        group_record_wait(group, explain_wait(group, owner->name, why));
+    }
+    return waits;
+}

@@ -1,0 +1,191 @@
+/* cluster/groups/placement_ha.c - the rules H1 to H6 of placement.h. */
+#include "cluster/groups/placement.h"
+
+#include <string.h>
+
+/* A partner that is on its way, or was moved last, outweighs any number of others (H3). */
+#define WEIGHT_OF_LEADER (INT64_C(1) << 32)
+
+static const struct ha_resource *resource_of(const struct placement *placement, uint32_t group)
+{
+    return &placement->settings->groups[group].ha;
+}
+
+static uint32_t set_of_member(uint32_t member)
+{
+    return member != MEMBER_NONE ? 1U << member : 0;
+}
+
+/* Returns the set of members on which the group counts as an active resource. */
+static uint32_t active_on(const struct placement_group *group)
+{
+    return group->online || group->was_assigned
+               ? set_of_member(group->member) | group->also_on | group->bound_for
+               : 0;
+}
+
+uint32_t placement_ha_rivals(const struct placement *placement, uint32_t group)
+{
+    const struct ha_resource *own = resource_of(placement, group);
+    uint32_t members = 0;
+    for (uint32_t i = 0; i < own->rival_count; i++) {
+        members |= active_on(&placement->groups[own->rivals[i]]);
+    }
+    return members;
+}
+
+static bool are_partners(const struct placement *placement, uint32_t a, uint32_t b)
+{
+    const uint32_t together = resource_of(placement, a)->together;
+    return together != 0 && together == resource_of(placement, b)->together;
+}
+
+/* Returns the one among the group and its partners that was moved last, or UINT32_MAX. */
+static uint32_t leader_of(const struct placement *placement, uint32_t group)
+{
+    uint32_t leader = UINT32_MAX;
+    uint64_t latest = 0;
+    for (uint32_t i = 0; i < placement->settings->count; i++) {
+        if (are_partners(placement, group, i) && placement->groups[i].moved_at > latest) {
+            leader = i;
+            latest = placement->groups[i].moved_at;
+        }
+    }
+    return leader;
+}
+
+uint32_t placement_ha_leading_member(const struct placement *placement, uint32_t group)
+{
+    const uint32_t leader = leader_of(placement, group);
+    return leader != UINT32_MAX ? placement->groups[leader].member : MEMBER_NONE;
+}
+
+static bool comes_first(const struct placement *placement, uint32_t a, uint32_t b)
+{
+    return b == MEMBER_NONE || strcmp(placement->members[a].name, placement->members[b].name) < 0;
+}
+
+/* Returns the member of `candidates` to which the group's partners draw it, or MEMBER_NONE. */
+static uint32_t member_of_partners(const struct placement *placement, uint32_t group,
+                                   uint32_t candidates)
+{
+    const uint32_t leader = leader_of(placement, group);
+    uint32_t best = MEMBER_NONE;
+    int64_t most = 0;
+    for (uint32_t member = 0; member < placement->member_count; member++) {
+        int64_t weight = 0;
+        for (uint32_t i = 0; i < placement->settings->count && (candidates >> member & 1) != 0;
+             i++) {
+            const struct placement_group *other = &placement->groups[i];
+            const uint32_t on = other->bound_for != 0 ? other->bound_for : active_on(other);
+            if (i != group && are_partners(placement, group, i) && (on >> member & 1) != 0) {
+                weight += other->bound_for != 0 || i == leader ? WEIGHT_OF_LEADER : 1;
+            }
+        }
+        if (weight > most || (weight == most && most > 0 && comes_first(placement, member, best))) {
+            best = member;
+            most = weight;
+        }
+    }
+    return best;
+}
+
+static uint32_t least_used(const struct placement *placement, uint32_t candidates)
+{
+    uint32_t best = MEMBER_NONE;
+    uint32_t fewest = UINT32_MAX;
+    for (uint32_t member = 0; member < placement->member_count; member++) {
+        if ((candidates >> member & 1) == 0) {
+            continue;
+        }
+        uint32_t count = 0;
+        for (uint32_t i = 0; i < placement->settings->count; i++) {
+            count += active_on(&placement->groups[i]) >> member & 1;
+        }
+        if (count < fewest || (count == fewest && comes_first(placement, member, best))) {
+            best = member;
+            fewest = count;
+        }
+    }
+    return best;
+}
+
+/* Returns the set of members that could take the group if it had no rivals. */
+static uint32_t usable_members(const struct placement *placement,
+                               const struct placement_request *request)
+{
+    uint32_t usable = 0;
+    for (uint32_t member = 0; member < placement->member_count; member++) {
+        const enum obstacle obstacle = placement_obstacle(placement, request, member);
+        if (obstacle == OBSTACLE_NONE || obstacle == OBSTACLE_RIVAL ||
+            (obstacle == OBSTACLE_MEMORY && request->overcommits)) {
+            usable |= 1U << member;
+        }
+    }
+    return usable & ~request->excluded;
+}
+
+static uint32_t of_top_priority(const struct ha_resource *own, uint32_t members)
+{
+    uint32_t top = 0;
+    int32_t highest = INT32_MIN;
+    for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
+        if ((members >> member & 1) != 0 && own->priorities[member] >= highest) {
+            top = (own->priorities[member] == highest ? top : 0) | 1U << member;
+            highest = own->priorities[member];
+        }
+    }
+    return top;
+}
+
+/* Chooses among `usable` by H2 to H6. */
+static uint32_t choose_among(const struct placement *placement,
+                             const struct placement_request *request, uint32_t usable)
+{
+    const uint32_t group = request->group;
+    const struct ha_resource *own = resource_of(placement, group);
+    const uint32_t present = request->may_stay ? placement->groups[group].member : MEMBER_NONE;
+    const uint32_t leading =
+        request->may_stay ? placement_ha_leading_member(placement, group) : MEMBER_NONE;
+    const uint32_t allowed = usable & ~placement_ha_rivals(placement, group);
+    const uint32_t candidates = of_top_priority(own, usable) & allowed;
+    if (request->may_stay && !own->fails_back && (allowed & set_of_member(present)) != 0) {
+        return (allowed & set_of_member(leading)) != 0 ? leading : present;
+    }
+    uint32_t member = (candidates & set_of_member(leading)) != 0 ? leading : MEMBER_NONE;
+    if (member == MEMBER_NONE && own->together != 0) {
+        member = member_of_partners(placement, group, candidates);
+    }
+    if (member != MEMBER_NONE) {
+        return member;
+    }
+    if ((candidates & placement->groups[group].home) != 0) {
+        return (uint32_t)__builtin_ctz(placement->groups[group].home);
+    }
+    return (candidates & set_of_member(present)) != 0 ? present : least_used(placement, candidates);
+}
+
+uint32_t placement_ha_choose(const struct placement *placement,
+                             const struct placement_request *request)
+{
+    const uint32_t usable = usable_members(placement, request);
+    const uint32_t from = set_of_member(request->from);
+    if ((usable & set_of_member(request->favourite)) != 0) {
+        return request->favourite; /* H1 */
+    }
+    const uint32_t other = choose_among(placement, request, usable & ~from);
+    return other != MEMBER_NONE ? other : choose_among(placement, request, usable & from);
+}
+
+uint32_t placement_ha_overfilled(const struct placement *placement,
+                                 const struct placement_request *request)
+{
+    struct placement_request heedless = *request;
+    heedless.overcommits = true;
+    const uint32_t member =
+        placement->settings->ha.is_on ? placement_ha_choose(placement, &heedless) : MEMBER_NONE;
+    return member != MEMBER_NONE &&
+                   placement_obstacle(placement, request, member) == OBSTACLE_MEMORY
+               ? member
+               : MEMBER_NONE;
+}

@@ -1,0 +1,157 @@
+/* language/schema/schema_ha.c - rows of the schema: the HA manager of Proxmox VE, its rules and its
+ * resources. */
+#include "language/scenario_groups.h"
+#include "language/scenario_ha.h"
+#include "language/schema_maps.h"
+
+static const struct schema_choice affinities[] = {
+    {"none", SCENARIO_HA_NO_AFFINITY, "the rule has `nodes`"},
+    {"positive", SCENARIO_HA_POSITIVE, "they run on the same node, and follow each other"},
+    {"negative", SCENARIO_HA_NEGATIVE, "they run on different nodes, or not at all"},
+    {0}};
+
+static const struct schema_key rule_keys[] = {
+    {.name = "name",
+     AT(scenario_ha_rule, name),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .undrawn = UNDRAWN_NAME,
+     .meaning = "Its name in `rules.cfg`."},
+    {.name = "resources",
+     AT(scenario_ha_rule, resources),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_VM),
+     .required = true,
+     .meaning = "The VMs that it concerns."},
+    {.name = "nodes",
+     AT(scenario_ha_rule, nodes),
+     .type = SCHEMA_TEXT_MAP,
+     .derived = "none",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "Node affinity: nodes with their priorities from 0 to 1000, as in `{pve1: 2, "
+                "pve2: 1}`. The highest wins, and all other nodes come last."},
+    {.name = "strict",
+     AT(scenario_ha_rule, is_strict),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "Whether the VMs stay off rather than go to a node outside `nodes`."},
+    {.name = "affinity",
+     AT(scenario_ha_rule, affinity),
+     .type = SCHEMA_CHOICE,
+     .choices = affinities,
+     .default_text = "none",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "Resource affinity: how the VMs are placed relative to each other."},
+};
+
+static const struct schema_map rule_map = {
+    .name = "clusters.NAME.ha.rules",
+    .bytes = sizeof(struct scenario_ha_rule),
+    KEYS(rule_keys),
+    .meaning = "An HA rule, with either `nodes` or an `affinity`. The cluster migrates VMs until "
+               "its rules hold.",
+};
+
+static const struct schema_choice shutdown_policies[] = {
+    {"conditional", SCENARIO_SHUTDOWN_CONDITIONAL,
+     "`freeze` if the node comes back by `for`, else `failover`"},
+    {"freeze", SHUTDOWN_WAIT, "they shut down, and wait for the node however long it is away"},
+    {"failover", SHUTDOWN_FAIL_OVER,
+     "they shut down, and boot elsewhere unless the node is back within 70 s"},
+    {"migrate", SHUTDOWN_MIGRATE, "they migrate, and return when the node is back"},
+    {0}};
+
+static const struct schema_key manager_keys[] = {
+    {.name = "shutdown-policy",
+     AT(scenario_ha_manager, shutdown_policy),
+     .type = SCHEMA_CHOICE,
+     .choices = shutdown_policies,
+     .default_text = "conditional",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "What becomes of the HA resources of a node that is shut down or rebooted in "
+                "order."},
+    {.name = "max-workers",
+     AT(scenario_ha_manager, max_workers),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = 500,
+     .default_text = "4",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "How many VMs leave a node at once, unless the node's `migration` has a limit."},
+    {.name = "lock-timeout",
+     AT(scenario_ha_manager, lock_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = 24 * HOURS,
+     .default_text = "2min",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "How long the locks of a silent node last. Its VMs are recovered no sooner. "
+                "Proxmox VE cannot change this."},
+    {.name = "round",
+     AT(scenario_ha_manager, round_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_S,
+     .max = HOURS,
+     .default_text = "10s",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "How often the rules are enforced. Proxmox VE cannot change this."},
+    {.name = "rules",
+     LIST_AT(scenario_ha_manager, rules, rule_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &rule_map,
+     .derived = "none",
+     .meaning = "Its node and resource affinity rules."},
+};
+
+const struct schema_map schema_ha_manager = {
+    .name = "clusters.NAME.ha",
+    .bytes = sizeof(struct scenario_ha_manager),
+    KEYS(manager_keys),
+    .source_marks = true,
+    .meaning = "The HA manager of a Proxmox VE cluster.",
+};
+
+static const struct schema_choice states[] = {
+    {"started", SCENARIO_HA_STARTED, "it runs at the start, unless it has `running: false`"},
+    {"stopped", SCENARIO_HA_STOPPED, "it is off, and gets a new node when its own fails"},
+    {"disabled", SCENARIO_HA_DISABLED, "it is off, and stays with its node while it is"},
+    {"ignored", SCENARIO_HA_IGNORED,
+     "it is no HA resource: it stays with its node, like a VM without a `cluster`"},
+    {0}};
+
+static const struct schema_key resource_keys[] = {
+    {.name = "state",
+     AT(scenario_ha_resource, state),
+     .type = SCHEMA_CHOICE,
+     .choices = states,
+     .default_text = "started",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "Its state in `resources.cfg`."},
+    {.name = "sid",
+     AT(scenario_ha_resource, sid),
+     .type = SCHEMA_TEXT,
+     .derived = "its name",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "Its resource ID, such as `vm:100`. Resources are placed in the order of these "
+                "texts."},
+    {.name = "failback",
+     AT(scenario_ha_resource, fails_back),
+     .type = SCHEMA_FLAG,
+     .default_text = "true",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "Whether it leaves an allowed node for one of higher priority, or for the node "
+                "that it left in a shutdown."},
+};
+
+const struct schema_map schema_ha_resource = {
+    .name = "vms.NAME.ha",
+    .bytes = sizeof(struct scenario_ha_resource),
+    KEYS(resource_keys),
+    .shorthand = "state",
+    .source_marks = true,
+    .meaning = "The VM as a resource of a Proxmox VE cluster. A "
+               "state may stand in place of the map.",
+};
