@@ -62,7 +62,9 @@ static const struct argp parser = {
     .args_doc = "FILE...\n--template",
     .doc = "Write a scenario from the inventory of a real cluster, or from a Compose file.\v"
            "An inventory is a spreadsheet of VMs, or what Export-OrreryInventory.ps1, 'Get-VM | "
-           "Export-Csv' or RVTools wrote, as JSON, .xlsx or CSV. A folder stands for its CSV "
+           "Export-Csv' or RVTools wrote, as JSON, .xlsx or CSV. For Proxmox VE it is the JSON of "
+           "'pvesh get "
+           "/cluster/resources', a copy of /etc/pve, or both. Another folder stands for its CSV "
            "files. The inventory goes into NAME-imported.yaml. NAME.yaml extends that and is for "
            "your corrections, which a later import leaves alone. A Compose file gives a VM for "
            "each service, and further ones override it.\n\n"

@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
+#include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -20,6 +21,7 @@
 #include "tools/import/import.h"
 
 #define TOTAL_BYTES_MAX    ((size_t)256 << 20)
+#define PROXMOX_FILES_MAX  16384u
 #define WARNINGS_SHOWN     10u
 #define QUESTION_BYTES_MAX ((size_t)4 << 20)
 
@@ -77,11 +79,17 @@ const struct argp new_from_parser = {.options = options, .parser = parse_option}
 
 struct inputs {
     struct arena arena;
-    struct import_file files[NEW_FROM_FILES_MAX];
-    uint32_t count;
+    struct import_file *files; /* There is room for NEW_FROM_FILES_MAX and PROXMOX_FILES_MAX. */
+    uint32_t count, proxmox_count;
     size_t total_bytes;
     const char *output;
 };
+
+static bool is_regular(const char *path)
+{
+    struct stat status;
+    return strcmp(path, "-") != 0 && lstat(path, &status) == 0 && S_ISREG(status.st_mode);
+}
 
 static bool is_same_file(const char *a, const char *b)
 {
@@ -92,22 +100,26 @@ static bool is_same_file(const char *a, const char *b)
 
 /* Adds a file to the inputs without reading it, so that the limits on number and size are
  * checked before any file is read. Prints a message and returns false if the file is refused. */
-static bool add_file(struct inputs *inputs, const char *path)
+static bool add_file(struct inputs *inputs, const char *path, const char *inner)
 {
     struct stat status;
     bool has_size = stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
                     (size_t)status.st_size <= IMPORT_FILE_BYTES_MAX;
     inputs->total_bytes += has_size ? (size_t)status.st_size : 0;
-    if (inputs->count == NEW_FROM_FILES_MAX || inputs->total_bytes > TOTAL_BYTES_MAX) {
-        terminal_complain("%s: an import reads at most %u files and %zu MiB", path,
-                          NEW_FROM_FILES_MAX, TOTAL_BYTES_MAX >> 20);
+    const uint32_t most = inner != NULL ? PROXMOX_FILES_MAX : NEW_FROM_FILES_MAX;
+    const uint32_t count =
+        inner != NULL ? inputs->proxmox_count : inputs->count - inputs->proxmox_count;
+    if (count == most || inputs->total_bytes > TOTAL_BYTES_MAX) {
+        terminal_complain("%s: an import reads at most %u files and %zu MiB", path, most,
+                          TOTAL_BYTES_MAX >> 20);
         return false;
     }
     if (is_same_file(path, inputs->output)) {
         terminal_complain("%s: the scenario would replace its own inventory", path);
         return false;
     }
-    inputs->files[inputs->count++] = (struct import_file){.name = path};
+    inputs->files[inputs->count++] = (struct import_file){.name = path, .inner = inner};
+    inputs->proxmox_count += inner != NULL;
     return true;
 }
 
@@ -126,21 +138,75 @@ static int is_table(const struct dirent *entry)
     return fnmatch("*.csv", entry->d_name, FNM_CASEFOLD | FNM_PERIOD) == 0;
 }
 
-/* Adds a file, or all CSV files of a folder, to the inputs. */
+static int stop_unless_missing(const char *path, int error)
+{
+    if (error != ENOENT && error != ENOTDIR) {
+        terminal_complain("%s: %s", path, strerror(error));
+    }
+    return error != ENOENT && error != ENOTDIR;
+}
+
+/* Adds the files of a copy of /etc/pve that match a pattern. A symbolic link among them is
+ * refused, because it may lead to a secret. */
+static bool add_proxmox_files(struct inputs *inputs, const char *folder, const char *pattern)
+{
+    char *escaped = arena_alloc(&inputs->arena, (2 * strlen(folder)) + 1), *end = escaped;
+    for (const char *at = folder; *at != '\0'; at++) {
+        end = mempcpy(stpcpy(end, strchr("*?[\\", *at) != NULL ? "\\" : ""), at, 1);
+    }
+    glob_t found = {0};
+    const int result = glob(arena_print(&inputs->arena, "%s/%s", escaped, pattern), 0,
+                            stop_unless_missing, &found);
+    bool is_added = result == 0 || result == GLOB_NOMATCH;
+    size_t depth = 1;
+    for (const char *at = pattern; *at != '\0'; at++) {
+        depth += *at == '/';
+    }
+    for (size_t i = 0; i < found.gl_pathc && is_added; i++) {
+        const char *path = arena_print(&inputs->arena, "%s", found.gl_pathv[i]);
+        const char *slash = path + strlen(path);
+        for (size_t k = 0; k < depth; k++) {
+            slash = memrchr(path, '/', (size_t)(slash - path));
+        }
+        if (!is_regular(path)) {
+            terminal_complain("%s: it is a link or a folder, and not a file", path);
+        }
+        is_added = is_regular(path) && add_file(inputs, path, slash + 1);
+    }
+    globfree(&found);
+    return is_added;
+}
+
+/* Adds a file, the files of a copy of /etc/pve, or else all CSV files of a folder to the inputs. */
 static bool add_path(struct inputs *inputs, const char *path)
 {
+    const uint32_t before = inputs->proxmox_count;
+    for (const char *const *each = import_proxmox_files; *each != NULL && *path != '\0'; each++) {
+        if (!add_proxmox_files(inputs, path, *each)) {
+            return false;
+        }
+    }
+    if (inputs->proxmox_count > before) {
+        if (before > 0) {
+            terminal_complain("%s: an import reads one copy of /etc/pve", path);
+        }
+        return before == 0;
+    }
     struct dirent **entries;
     int count = strcmp(path, "-") != 0 ? scandir(path, &entries, is_table, versionsort) : -1;
     if (count < 0) {
-        return add_file(inputs, path);
+        return add_file(inputs, path, NULL);
     }
     bool read = count > 0;
     if (count == 0) {
-        terminal_complain("%s: the folder has no file *.csv; name a workbook itself", path);
+        terminal_complain(
+            "%s: the folder has no file *.csv, and is no copy of /etc/pve; name a workbook itself",
+            path);
     }
     for (int i = 0; i < count; i++) {
-        read = read &&
-               add_file(inputs, arena_print(&inputs->arena, "%s/%s", path, entries[i]->d_name));
+        read =
+            read &&
+            add_file(inputs, arena_print(&inputs->arena, "%s/%s", path, entries[i]->d_name), NULL);
         free(entries[i]);
     }
     free(entries);
@@ -177,12 +243,6 @@ static void print_warnings(const struct import_result *result)
     if (result->warning_count > WARNINGS_SHOWN) {
         terminal_complain("warning: the others are at the top of the scenario");
     }
-}
-
-static bool is_regular(const char *path)
-{
-    struct stat status;
-    return strcmp(path, "-") != 0 && lstat(path, &status) == 0 && S_ISREG(status.st_mode);
 }
 
 /* Returns whether the file is a question that an earlier import wrote. */
@@ -278,7 +338,8 @@ static bool write_composed(struct inputs *inputs, const struct new_from *from, b
 /* Converts the input files to a scenario and writes it. Returns the exit status. */
 static int write_scenario(struct inputs *inputs, const struct new_from *from, bool force)
 {
-    if (from->cluster == NULL && compose_recognizes(inputs->files->name, inputs->files->bytes)) {
+    if (from->cluster == NULL && inputs->proxmox_count == 0 &&
+        compose_recognizes(inputs->files->name, inputs->files->bytes)) {
         return write_composed(inputs, from, force) ? COMMAND_HELD : COMMAND_WRONG_INPUT;
     }
     if (from->env_files[0] != NULL || from->profiles[0] != NULL) {
@@ -303,6 +364,8 @@ int new_from_write(const struct new_from *from, const char *output, bool force)
     struct inputs inputs = {0};
     bool done = true;
     arena_init(&inputs.arena);
+    inputs.files =
+        arena_alloc(&inputs.arena, (NEW_FROM_FILES_MAX + PROXMOX_FILES_MAX) * sizeof *inputs.files);
     inputs.output = output != NULL ? output : output_for(&inputs.arena, from->paths[0]);
     for (uint32_t i = 0; i < from->count && done; i++) {
         done = add_path(&inputs, from->paths[i]);

@@ -15,12 +15,21 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct import_file files[FILES_MAX];
+    static const char *const inner[FILES_MAX] = {"nodes/a/qemu-server/100.conf",
+                                                 "corosync.conf",
+                                                 "storage.cfg",
+                                                 "ha/resources.cfg",
+                                                 "ha/rules.cfg",
+                                                 "datacenter.cfg"};
+    const bool is_proxmox = size > 5 && memcmp(data, "name:", 5) == 0;
     uint32_t count = 0;
     const char *at = (const char *)data, *end = at + size;
     do {
         const char *next = memmem(at, (size_t)(end - at), BETWEEN, strlen(BETWEEN));
         next = next != NULL ? next + 1 : end;
-        files[count++] = (struct import_file){"RVTools_tab.csv", at, (size_t)(next - at)};
+        files[count] = (struct import_file){"RVTools_tab.csv", at, (size_t)(next - at),
+                                            is_proxmox ? inner[count] : NULL};
+        count++;
         at = next < end ? next + strlen(BETWEEN) - 1 : end;
     } while (at < end && count < FILES_MAX);
     struct import_result first = import_scenario(files, count, NULL);

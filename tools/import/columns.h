@@ -40,6 +40,7 @@ enum field {
     FIELD_BEST_EVC,
     FIELD_TYPE,
     FIELD_STORAGE,
+    FIELD_PLATFORM,
     FIELD_CPU_TEXT,
     /* Whole numbers. */
     FIELD_CPUS,

@@ -10,15 +10,16 @@
 
 /* clang-format off */
 const char import_template[] =
-    "Name,Host,Cluster,State,vCPUs,Memory (GB),Disk (GB),Used (GB),Storage,Storage type,HA,Host memory (GB),Host cores,Notes\n"
-    "web,host1,office,running,2,4,60,20,vms,NFS,yes,64,16,Only Name and Memory are required\n"
-    "db,host2,office,running,4,8,200,80,vms,NFS,yes,64,16,Storage type is NFS or SMB or iSCSI or local\n"
-    "test,host2,office,stopped,1,2,40,10,vms,NFS,no,,,One row of a host is enough for its memory and cores\n";
+    "Name,Host,Cluster,Platform,State,vCPUs,Memory (GB),Disk (GB),Used (GB),Storage,Storage type,HA,Host memory (GB),Host cores,Notes\n"
+    "web,host1,office,Hyper-V,running,2,4,60,20,vms,NFS,yes,64,16,Only Name and Memory are required. Platform is Hyper-V or Proxmox\n"
+    "db,host2,office,Hyper-V,running,4,8,200,80,vms,NFS,yes,64,16,Storage type is NFS or SMB or iSCSI or local\n"
+    "test,host2,office,Hyper-V,stopped,1,2,40,10,vms,NFS,no,,,One row of a host is enough for its memory and cores\n";
 
 static const struct column_rule columns[] = {
     MAPPED(VM_NAME, FIELD_NAME, "The VM"),
     MAPPED("ComputerName|Host|VMHost|OwnerNode|Node|Hypervisor|Runs on", FIELD_HOST, "`node`"),
     MAPPED("Cluster|ClusterName", FIELD_CLUSTER, "`cluster`"),
+    MAPPED("Platform", FIELD_PLATFORM, "`Proxmox` gives the cluster of its host `version: proxmox`"),
     MAPPED("Datacenter", FIELD_DATACENTER, "Tells apart clusters of one name"),
     MAPPED("State|PowerState|Power|Status", FIELD_STATE, "`running`"),
     MAPPED("ProcessorCount|CPUs|vCPUs|NumCpu|vCPU|Cores|CPU cores|CPU count|Processors|maxcpu", FIELD_CPUS, "`vcpus`"),
@@ -30,7 +31,7 @@ static const struct column_rule columns[] = {
     MAPPED("Disk|Disk size|Disks|Storage|Storage size|Provisioned|Capacity|HDD|Bootdisk|Bootdisk size|maxdisk",
            FIELD_CAPACITY, "The `size` of its disk"),
     MAPPED("Used|Disk used|Used disk|Used space|In use", FIELD_USED, "`used` of its disk"),
-    MAPPED("HA|High availability|Highly available", FIELD_HA, "`no` gives `failover.priority: no-auto-start`"),
+    MAPPED("HA|High availability|Highly available", FIELD_HA, "`no` gives `failover.priority: no-auto-start`, or in Proxmox VE `ha: ignored`"),
     MAPPED("Host memory|Host RAM|Node memory", FIELD_HOST_MEMORY, "`memory` of its host"),
     MAPPED("Host cores|Node cores", FIELD_HOST_CORES, "`cores` of its host"),
     MAPPED("Template", FIELD_TEMPLATE, "A template is left out"),

@@ -10,6 +10,7 @@
 #include "language/scenario_load.h"
 #include "sim/assert.h"
 #include "tools/import/inventory.h"
+#include "tools/import/proxmox.h"
 #include "tools/import/questions.h"
 #include "tools/import/table.h"
 #include "tools/import/workbook.h"
@@ -81,11 +82,43 @@ static bool begins_with(const struct import_file *file, const char signature[4])
     return file->length >= 4 && memcmp(file->bytes, signature, 4) == 0;
 }
 
-/* Reads a JSON file into the inventory, or appends the tables of a workbook or CSV file to
- * `tables`. */
-static void read_file(struct inventory *inventory, const struct import_file *file,
-                      struct inventory_list *tables)
+/* Reads a JSON file into the inventory, or keeps it in `proxmox` if pvesh wrote it. */
+static void read_json(struct inventory *inventory, const char *file, const char *text,
+                      struct proxmox_sources *proxmox)
 {
+    json_t *document = inventory_parse_json(inventory, file, text);
+    json_t *resources = proxmox_resources_in(document);
+    if (resources != NULL && proxmox->resources != NULL) {
+        inventory_fail(inventory, "%s: an import reads one output of pvesh", file);
+    } else if (resources != NULL) {
+        proxmox->json_file = file;
+        proxmox->resources = json_incref(resources);
+    } else if (document != NULL) {
+        inventory_read_json(inventory, file, document);
+    }
+    json_decref(document);
+}
+
+/* Keeps the text of a file of /etc/pve. */
+static void keep_proxmox_file(struct inventory *inventory, const struct import_file *file,
+                              struct proxmox_sources *proxmox)
+{
+    struct inventory_text *kept = arena_alloc(&inventory->arena, sizeof *kept);
+    char *text = decode(inventory, file);
+    *kept = (struct inventory_text){file->name, file->inner,
+                                    arena_copy(&inventory->arena, text, strlen(text))};
+    free(text);
+    inventory_append(inventory, &proxmox->files, kept);
+}
+
+/* Reads a JSON file into the inventory, or keeps a file for later in `tables` or `proxmox`. */
+static void read_file(struct inventory *inventory, const struct import_file *file,
+                      struct inventory_list *tables, struct proxmox_sources *proxmox)
+{
+    if (file->inner != NULL) {
+        keep_proxmox_file(inventory, file, proxmox);
+        return;
+    }
     if (begins_with(file, "PK\3\4")) {
         workbook_read(inventory, file->name, file->bytes, file->length, table_is_without_bearing,
                       tables);
@@ -108,7 +141,7 @@ static void read_file(struct inventory *inventory, const struct import_file *fil
         return;
     }
     if (!inventory_failed(inventory)) {
-        inventory_read_json(inventory, file->name, text);
+        read_json(inventory, file->name, text, proxmox);
     }
     free(text);
 }
@@ -116,15 +149,21 @@ static void read_file(struct inventory *inventory, const struct import_file *fil
 static void read_files(struct inventory *inventory, const struct import_file *files, uint32_t count)
 {
     struct inventory_list tables = {0};
+    struct proxmox_sources proxmox = {0};
     bool has_known_table = false;
     for (uint32_t i = 0; i < count && !inventory_failed(inventory); i++) {
-        read_file(inventory, &files[i], &tables);
+        read_file(inventory, &files[i], &tables, &proxmox);
     }
     table_read_all(inventory, tables);
     INVENTORY_EACH(table, table, tables) {
         has_known_table |= table->kind != NULL;
         free(table->text);
     }
+    if (!inventory_failed(inventory)) {
+        inventory_match_hosts(inventory);
+        proxmox_read(inventory, &proxmox);
+    }
+    json_decref(proxmox.resources);
     if (inventory->parts[INVENTORY_VMS].count + inventory->parts[INVENTORY_HOSTS].count == 0) {
         inventory_fail(inventory, "%s: %s%s", files[0].name,
                        tables.count > 0 && !has_known_table ? INVENTORY_NO_HEADER
@@ -168,9 +207,6 @@ struct import_result import_scenario(const struct import_file *files, uint32_t c
     struct import_result result = {.inventory = inventory};
     inventory_init(inventory);
     read_files(inventory, files, count);
-    if (!inventory_failed(inventory)) {
-        inventory_match_hosts(inventory);
-    }
     if (cluster != NULL && !inventory_failed(inventory)) {
         inventory_keep_cluster(inventory, cluster);
     }

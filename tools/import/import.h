@@ -1,6 +1,6 @@
 /* tools/import/import.h - makes a scenario of the files that describe a real cluster.
  *
- * Each file is the JSON of tools/powershell/Export-OrreryInventory.ps1, or a workbook or a CSV table
+ * Each file is one of /etc/pve, the JSON of pvesh or of Export-OrreryInventory.ps1, or a workbook or a CSV table
  * of VMs, of Get-VM or of RVTools. The format is detected from the file's content, not from its name.
  *
  *  M1. A scenario that is returned has been loaded without an error.
@@ -23,7 +23,12 @@ struct import_file {
     const char *name; /* The name to use in messages and comments. */
     const char *bytes;
     size_t length;
+    /* Its path within a copy of /etc/pve, which matches one of import_proxmox_files; or NULL. */
+    const char *inner;
 };
+
+/* The patterns of the only files of /etc/pve that an import reads, up to a NULL. */
+extern const char *const import_proxmox_files[];
 
 /* A small scenario that extends the imported scenario. The caller must fill in the file name in
  * its line "extends: ". */

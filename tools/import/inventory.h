@@ -18,11 +18,12 @@
 #include "base/arena.h"
 #include "sim/types.h"
 
-#define INVENTORY_PARTS_MAX  16384u /* The maximum number of parts of each kind. */
-#define INVENTORY_ERROR_SIZE 1024u
-#define INVENTORY_MIB        (INT64_C(1) << 20)
-#define INVENTORY_GIB        (INT64_C(1) << 30)
-#define INVENTORY_TIB        (INT64_C(1) << 40)
+#define INVENTORY_PARTS_MAX         16384u /* The maximum number of parts of each kind. */
+#define INVENTORY_CLUSTER_HOSTS_MAX 16u
+#define INVENTORY_ERROR_SIZE        1024u
+#define INVENTORY_MIB               (INT64_C(1) << 20)
+#define INVENTORY_GIB               (INT64_C(1) << 30)
+#define INVENTORY_TIB               (INT64_C(1) << 40)
 
 /* The memory that a host may need for a VM on top of the VM's own, even in a scaled run. */
 #define INVENTORY_VM_OVERHEAD (256 * INVENTORY_MIB)
@@ -96,6 +97,14 @@ enum inventory_witness {
 #define INVENTORY_MIRROR_KEY  "volumes.mirror" /* the setting of a cluster that has a pool */
 #define INVENTORY_POOL_DRIVES 4                /* The number of a pool's drives in each host. */
 
+/* An HA rule of Proxmox VE, which has either `hosts` or an `affinity`. */
+struct inventory_rule {
+    const char *name, *affinity;
+    struct inventory_list vms, hosts;
+    int64_t priorities[INVENTORY_CLUSTER_HOSTS_MAX]; /* One for each of `hosts`. */
+    bool is_strict;
+};
+
 struct inventory_cluster {
     struct inventory_part part;
     const char *datacenter;
@@ -103,6 +112,8 @@ struct inventory_cluster {
     bool has_agreed_host; /* At least one of its hosts appears in both vInfo and vHost. */
     int64_t listed_host_count;
     int64_t build; /* The build number of Windows. */
+    bool is_proxmox;
+    struct inventory_list rules;
     enum inventory_witness witness;
     int64_t heartbeat_ms, heartbeat_threshold;
     int64_t isolation_s; /* Negative if unknown. */
@@ -130,7 +141,7 @@ struct inventory_host {
     struct inventory_cluster *cluster;
     struct inventory_hardware hardware;
     int64_t migrations_max;
-    bool no_vote;
+    bool no_vote, runs_proxmox;
     /* Whether vHost lists the host, and whether it does so without a cluster. */
     bool is_listed, stands_alone;
     bool has_vms;
@@ -159,6 +170,7 @@ struct inventory_disk {
     const char *path;
     int64_t size_bytes, used_bytes;
     bool fixed, is_scsi, is_raw;
+    bool is_local;                   /* The disk is on the host, even if the VM is clustered. */
     struct inventory_volume *volume; /* NULL if the disk is in the host's local storage. */
 };
 
@@ -168,6 +180,7 @@ struct inventory_vm {
     struct inventory_host *host;
     struct inventory_cluster *cluster; /* Used only if the VM's host is not known. */
     bool clustered, off, compatible, is_dynamic;
+    bool is_ignored; /* The VM is no HA resource of its Proxmox VE cluster. */
     int64_t memory_bytes, minimum_bytes, maximum_bytes, demand_bytes, assigned_bytes;
     int64_t vcpus, load_percent;
     /* The totals of all the VM's disks, for when the disks are not listed. */
@@ -265,9 +278,11 @@ size_t inventory_short_length(const char *name);
 
 /* ---- the steps ---- */
 
-/* Reads the JSON of Export-OrreryInventory.ps1. `text` is UTF-8, and `file` is the name to use
- * in messages. */
-void inventory_read_json(struct inventory *inventory, const char *file, const char *text);
+/* Parses UTF-8 text as JSON, which the caller releases. Returns NULL after an error. `file` is the
+ * name to use in messages. */
+json_t *inventory_parse_json(struct inventory *inventory, const char *file, const char *text);
+/* Reads the JSON of Export-OrreryInventory.ps1. */
+void inventory_read_json(struct inventory *inventory, const char *file, json_t *document);
 
 /* Merges the hosts that the tables name differently, and warns where the tables disagree. */
 void inventory_match_hosts(struct inventory *inventory);

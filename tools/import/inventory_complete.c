@@ -7,10 +7,9 @@
 #include "base/min_max.h"
 #include "base/quantity.h"
 
-#define CLUSTER_HOSTS_MAX 16u
-#define NETWORKS_MAX      6u /* a cluster has at most 8, and two may be added for storage */
-#define BUILD_2022        20348
-#define GUESSED_BPS       INT64_C(10000000000)
+#define NETWORKS_MAX 6u /* a cluster has at most 8, and two may be added for storage */
+#define BUILD_2022   20348
+#define GUESSED_BPS  INT64_C(10000000000)
 
 /* ---- VMs ---- */
 
@@ -86,14 +85,17 @@ static void add_hosts(struct inventory *inventory, struct inventory_cluster *clu
  * that a VM is clustered, but not in which cluster, and a table may lack the VM's host too. */
 static void gather_unnamed_cluster(struct inventory *inventory)
 {
-    struct inventory_cluster *unnamed = NULL;
+    struct inventory_cluster *by_platform[2] = {NULL, NULL};
     struct inventory_list homeless = {0};
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         if (!vm->clustered || (vm->host != NULL && vm->host->cluster != NULL)) {
             continue;
         }
+        const bool is_proxmox = vm->host != NULL && vm->host->runs_proxmox;
+        struct inventory_cluster *unnamed = by_platform[is_proxmox];
         if (unnamed == NULL && vm->cluster == NULL) {
-            unnamed = inventory_add(inventory, INVENTORY_CLUSTERS, "cluster1");
+            unnamed = inventory_add(inventory, INVENTORY_CLUSTERS, is_proxmox ? "pve" : "cluster1");
+            by_platform[is_proxmox] = unnamed;
             inventory_note(inventory, &unnamed->part, "guess: its name, and which hosts it has");
         }
         if (vm->host != NULL) {
@@ -106,6 +108,7 @@ static void gather_unnamed_cluster(struct inventory *inventory)
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         if (host->cluster != NULL) {
             inventory_append(inventory, &host->cluster->hosts, host);
+            host->cluster->is_proxmox |= host->runs_proxmox;
         }
     }
     INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
@@ -118,11 +121,12 @@ static void gather_unnamed_cluster(struct inventory *inventory)
     }
 }
 
-/* Splits a cluster that has more than CLUSTER_HOSTS_MAX hosts into clusters of nearly equal
+/* Splits a cluster that has more than INVENTORY_CLUSTER_HOSTS_MAX hosts into clusters of nearly equal
  * size. */
 static void split_cluster(struct inventory *inventory, struct inventory_cluster *cluster)
 {
-    uint32_t parts = (cluster->hosts.count + CLUSTER_HOSTS_MAX - 1) / CLUSTER_HOSTS_MAX;
+    uint32_t parts =
+        (cluster->hosts.count + INVENTORY_CLUSTER_HOSTS_MAX - 1) / INVENTORY_CLUSTER_HOSTS_MAX;
     for (; parts > 1; parts--) {
         struct inventory_cluster *other =
             inventory_add(inventory, INVENTORY_CLUSTERS, cluster->part.name);
@@ -140,7 +144,7 @@ static void split_cluster(struct inventory *inventory, struct inventory_cluster 
         cluster->hosts.count = stay;
         inventory_note(inventory, &other->part,
                        "guess: split off %s, since a cluster has at most %u nodes here",
-                       cluster->part.name, CLUSTER_HOSTS_MAX);
+                       cluster->part.name, INVENTORY_CLUSTER_HOSTS_MAX);
     }
 }
 
@@ -149,7 +153,11 @@ static void split_cluster(struct inventory *inventory, struct inventory_cluster 
 static void complete_cluster(struct inventory *inventory, struct inventory_cluster *cluster)
 {
     struct inventory_part *part = &cluster->part;
-    if (cluster->build == 0) {
+    if (cluster->is_proxmox && cluster->witness == INVENTORY_WITNESS_UNKNOWN) {
+        inventory_note(inventory, part, "guess: no QDevice, and no HA rules");
+        cluster->witness = INVENTORY_WITNESS_NONE;
+    }
+    if (cluster->build == 0 && !cluster->is_proxmox) {
         inventory_note(inventory, part, "guess: version, which decides how soon VMs fail over");
         cluster->build = BUILD_2022;
     }
@@ -184,6 +192,10 @@ static void keep_members(struct inventory *inventory, struct inventory_vm *vm,
  * anti-affinity rule as left out if the VM is not clustered. */
 static void complete_rules(struct inventory *inventory, struct inventory_vm *vm)
 {
+    if (vm->clustered && vm->host->cluster->is_proxmox && vm->priority != NULL) {
+        vm->is_ignored = strcmp(vm->priority, "no-auto-start") == 0;
+        vm->priority = NULL;
+    }
     keep_members(inventory, vm, &vm->preferred_owners);
     keep_members(inventory, vm, &vm->possible_owners);
     struct inventory_list settings = vm->part.settings;

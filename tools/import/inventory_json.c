@@ -427,17 +427,24 @@ static bool is_within_limits(struct inventory *inventory, const char *file, cons
     return true;
 }
 
-void inventory_read_json(struct inventory *inventory, const char *file, const char *text)
+json_t *inventory_parse_json(struct inventory *inventory, const char *file, const char *text)
 {
     json_error_t error;
     if (!is_within_limits(inventory, file, text)) {
-        return;
+        return NULL;
     }
     json_t *document = json_loads(text, JSON_REJECT_DUPLICATES, &error);
     if (document == NULL) {
-        inventory_fail(inventory, "%s:%d:%d: %s", file, error.line, error.column, error.text);
-        return;
+        /* The text that jansson quotes may be a secret. */
+        const char *quote = strstr(error.text, " near '");
+        inventory_fail(inventory, "%s:%d:%d: %.*s", file, error.line, error.column,
+                       (int)(quote != NULL ? (size_t)(quote - error.text) : strlen(error.text)),
+                       error.text);
     }
+    return document;
+}
+
+void inventory_read_json(struct inventory *inventory, const char *file, json_t *document)
+{
     read_document(&(struct entry){.inventory = inventory, .file = file, .object = document});
-    json_decref(document);
 }

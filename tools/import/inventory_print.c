@@ -291,18 +291,49 @@ static void print_volume(FILE *out, const struct inventory_cluster *cluster,
     fputs("}\n", out);
 }
 
+static void print_rule(FILE *out, const struct inventory_rule *rule)
+{
+    fputs("        - name: ", out);
+    print_text(out, rule->name, true);
+    fputc('\n', out);
+    print_keys(out, "          resources", rule->vms);
+    if (rule->affinity != NULL) {
+        fprintf(out, "          affinity: %s\n", rule->affinity);
+        return;
+    }
+    INVENTORY_EACH(host, host, rule->hosts) {
+        fprintf(out, "%s%s: %" PRId64, host_at == 0 ? "          nodes: {" : ", ", host->part.key,
+                rule->priorities[host_at]);
+    }
+    fputs(rule->is_strict ? "}\n          strict: true\n" : "}\n", out);
+}
+
+/* Prints the settings and rules of a Proxmox VE cluster's HA manager, if it has any. */
+static void print_ha(FILE *out, const struct inventory_cluster *cluster)
+{
+    const bool has_settings =
+        print_settings(out, &cluster->part, "ha.", "    ha:\n      ", "\n      ");
+    fputs(has_settings ? "\n" : cluster->rules.count > 0 ? "    ha:\n" : "", out);
+    INVENTORY_EACH(rule, rule, cluster->rules) {
+        fputs(rule_at == 0 ? "      rules:\n" : "", out);
+        print_rule(out, rule);
+    }
+}
+
 static void print_cluster(FILE *out, const struct inventory *inventory,
                           const struct inventory_cluster *cluster)
 {
     const char *heading = "    networks:\n";
     print_head(out, &cluster->part);
     print_keys(out, "    nodes", cluster->hosts);
-    fprintf(out, "    version: %s\n", version_of(cluster->build));
+    fprintf(out, "    version: %s\n", cluster->is_proxmox ? "proxmox" : version_of(cluster->build));
     print_quorum(out, cluster);
     print_setting_lines(out, &cluster->part, "", "    ");
     print_setting_map(out, &cluster->part, "quarantine");
     print_setting_map(out, &cluster->part, "failover");
     print_setting_map(out, &cluster->part, "balance");
+    print_setting_map(out, &cluster->part, "policy");
+    print_ha(out, cluster);
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         if (network->carrier == NULL && network->role != NULL) {
             fprintf(out, "%s      %s: %s\n", heading, network->part.key, network->role);
@@ -409,9 +440,12 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
     print_keys(out, "    nics", vm->networks);
     print_disks(out, vm);
     print_guest(out, vm, dirty_max);
-    if (vm->clustered) {
+    if (vm->clustered && !vm->is_ignored) {
         print_failover(out, vm);
-    } else {
+        print_setting_map(out, &vm->part, "ha");
+    }
+    fputs(vm->is_ignored ? "    ha: ignored\n" : "", out);
+    if (!vm->clustered || vm->host->cluster->is_proxmox) {
         print_setting_lines(out, &vm->part, "", "    ");
     }
     if (vm->replica_host != NULL) {

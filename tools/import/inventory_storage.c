@@ -182,6 +182,10 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
     volume->protocol = share_in(inventory, name) != NULL ? "smb"
                        : datastore != NULL               ? datastore->protocol
                                                          : NULL;
+    if (volume->protocol == NULL && cluster->is_proxmox) {
+        inventory_note(inventory, &volume->part, "guess: it is an NFS share");
+        volume->protocol = "nfs";
+    }
     inventory_append(inventory, volume->protocol != NULL ? &cluster->shares : &cluster->volumes,
                      volume);
     if (overflows) {
@@ -238,13 +242,13 @@ static void place_disks(struct inventory *inventory, struct inventory_vm *vm)
         /* A dynamic disk needs room for its tables, its log, and a partly filled block. */
         int64_t stored_bytes = (disk->fixed ? disk->size_bytes : disk->used_bytes) +
                                disk->size_bytes / 1024 + 64 * INVENTORY_MIB;
-        const char *name = place_of(inventory, vm, disk);
+        const char *name = disk->is_local ? NULL : place_of(inventory, vm, disk);
         if (vm->replica_host != NULL) {
             /* This includes the replica's journal. */
             vm->replica_host->stored_bytes += 3 * disk->size_bytes;
             stored_bytes += 64 * INVENTORY_MIB;
         }
-        if (!vm->clustered) {
+        if (!vm->clustered || name == NULL) {
             vm->host->stored_bytes += disk->size_bytes + disk->size_bytes / 8 + INVENTORY_GIB;
             continue;
         }

@@ -21,7 +21,7 @@ struct subject {
 
 static bool is_kept_running(const struct inventory_vm *vm)
 {
-    return vm->clustered && !vm->off &&
+    return vm->clustered && !vm->is_ignored && !vm->off &&
            (vm->priority == NULL || strcmp(vm->priority, "no-auto-start") != 0);
 }
 

@@ -355,7 +355,15 @@ struct inventory_part *read_spreadsheet(struct inventory *inventory, struct row 
         return NULL;
     }
     struct inventory_host *host = vm->host;
+    const char *platform = row_text(row, FIELD_PLATFORM);
+    const bool is_proxmox =
+        strncasecmp(platform, "proxmox", 7) == 0 || strcasecmp(platform, "pve") == 0;
+    if (*platform != '\0' && (is_proxmox ? host == NULL : strncasecmp(platform, "hyper", 5) != 0)) {
+        inventory_note(inventory, &vm->part, "left out: its platform %s%s", platform,
+                       is_proxmox ? ", since it has no host" : "");
+    }
     if (host != NULL) {
+        host->runs_proxmox |= is_proxmox;
         set_host_figure(inventory, host, "memory", &host->hardware.memory_bytes,
                         row_value(row, FIELD_HOST_MEMORY));
         set_host_figure(inventory, host, "cores", &host->hardware.cores,

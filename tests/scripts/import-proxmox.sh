@@ -1,0 +1,102 @@
+#!/usr/bin/env bash
+# Tests that `orrery import` reads a Proxmox VE cluster from pvesh and from /etc/pve, and passes on
+# none of its secrets.
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip "there is no program"
+cd "$scratch" || exit 1
+pve='etc [pve]'
+
+put() { # FILE LINE...
+    mkdir -p "$(dirname "$pve/$1")"
+    printf '%b\n' "${@:2}" >"$pve/$1"
+}
+
+import() { # STATUS FILE...
+    expect_exit "$1" "$orrery" import "${@:2}" -o site.yaml
+    ! grep -l 'SECRET\|192\.0\.2' out site*.yaml || fail "a secret or an address has got out"
+}
+
+has() { # TEXT...
+    local text
+    for text in "$@"; do
+        grep -qF -- "$text" site-imported.yaml || fail "the scenario lacks: $text"
+    done
+}
+
+member() { # NAME ID
+    printf '  node {\\n    name: %s\\n    nodeid: %s\\n    quorum_votes: 1\\n    ring0_addr: 192.0.2.%s\\n    ring1_addr: 192.0.2.1%s\\n  }' "$1" "$2" "$2" "$2"
+}
+
+put corosync.conf 'nodelist {' "$(member ash 2)" "$(member birch 1)" '}' 'quorum {' '  device {' '    model: net' '    net {' '      host: 192.0.2.9' '    }' \
+    '  }' '  provider: corosync_votequorum' '}' 'totem {' '  cluster_name: wood' '}'
+put datacenter.cfg 'http_proxy: http://me:SECRET@192.0.2.8' 'ha: shutdown_policy=migrate' 'migration: secure,network=192.0.2.0/24' \
+    'bwlimit: default=1000,migration=500000' 'max_workers: 2' 'crs: ha=static'
+put storage.cfg 'lvmthin: local-lvm' '\tcontent rootdir,images' '' 'nfs: tank' '\tserver 192.0.2.7' '\tcontent images' '' 'rbd: ceph' '\tkeyring SECRET' '\tkrbd'
+put ha/resources.cfg 'vm: 100' '\tcomment SECRET' '' 'vm: 101' '\tgroup left' '' 'vm: 102' '\tstate stopped' '' 'ct: 200' '\tstate started'
+put ha/groups.cfg 'group: left' '\tnodes birch:2,ash' '\trestricted 1' '\tnofailback 1'
+put ha/rules.cfg 'resource-affinity: apart' '\tresources vm:100,vm:102' '\taffinity negative' '' 'node-affinity: unused' '\tdisable 1' '\tnodes ash' '\tresources vm:100'
+put nodes/ash/qemu-server/100.conf '#root password SECRET' 'name: web' 'memory: current=1024' 'sockets: 2' 'cores: 3' 'cipassword: SECRET' 'SECRET: 1' \
+    'scsi0: tank:100/vm-100-disk-0.qcow2,size=1.5G' 'ide2: none,media=cdrom' 'net0: virtio=BC:24:11:00:00:01,bridge=vmbr1' '' '[before]' 'memory: 9999'
+put nodes/birch/qemu-server/101.conf 'name: db # SECRET' 'virtio0: ceph:vm-101-disk-0,size=8G'
+put nodes/birch/qemu-server/102.conf 'name: spare' 'memory: 256'
+put nodes/birch/qemu-server/103.conf 'name: dongle' 'memory: 256' 'onboot: 1' 'usb0: host=1234:5678' 'sata0: tank:103/d.raw,size=2G'
+put nodes/ash/qemu-server/900.conf 'name: golden' 'template: 1'
+put nodes/gone/qemu-server/104.conf 'name: orphan'
+put nodes/birch/lxc/200.conf 'hostname: dns' 'memory: 128' 'cores: 1' 'rootfs: local-lvm:vm-200-disk-0,size=4G' 'lxc.environment: KEY=SECRET'
+# An import that opened another file would wait here for ever.
+mkdir "$pve/priv" && mkfifo "$pve"/{priv/token.cfg,user.cfg,vms.csv,nodes/ash/pve-ssl.key}
+cat >resources.json <<'END'
+[{"id": "qemu/101", "type": "qemu", "vmid": 101, "name": "db", "node": "birch", "status": "running", "maxmem": 536870912, "maxcpu": 1, "maxdisk": 8589934592, "hastate": "started"},
+ {"id": "qemu/103", "type": "qemu", "vmid": "103", "name": "dongle", "node": "birch", "status": "stopped", "maxmem": 268435456, "maxcpu": 1, "tags": "SECRET"},
+ {"id": "node/birch", "type": "node", "node": "birch", "status": "online", "maxmem": 17179869184, "maxcpu": 8},
+ {"id": "node/ash", "type": "node", "node": "ash", "status": "online", "maxmem": 25769803776, "maxcpu": 12},
+ {"id": "storage/ash/tank", "type": "storage", "storage": "tank", "node": "ash", "plugintype": "nfs", "shared": 1, "content": "images", "maxdisk": 536870912000},
+ {"id": "sdn/ash/localnetwork", "type": "sdn", "node": "ash"}]
+END
+
+import 0 "$pve" resources.json
+has 'version: proxmox' 'nodes: [birch, ash]' 'witness: witness' 'memory: 24GiB' 'cores: 12' 'shutdown-policy: migrate' 'max-workers: 2' \
+    'policy: {bandwidth: 500000KiB/s}' 'migration-networks: [migration]' 'corosync1: cluster' 'tank: {protocol: nfs, size: 500GiB}' \
+    'memory: 1GiB' 'vcpus: 6' 'size: 1536MiB' 'nics: [vmbr1]' "ha: {sid: 'vm:101', state: started, failback: false}" 'state: stopped' \
+    'nodes: {birch: 2, ash: 0}' 'strict: true' 'resources: [web, spare]' 'migration: none' 'starts-with-node: true'
+! grep -q 'golden\|orphan\|unused' site-imported.yaml || fail "a template, an orphan or a disabled rule was imported"
+[[ $(grep -c 'ha: ignored' site-imported.yaml) == 2 ]] || fail "not just the dongle and the local container are outside HA"
+for text in 'left out: crs' 'its type is rbd' 'vm:104, whose node gone' 'no pvesr (vms: dns)' 'snapshots or pending changes (vms: web)'; do
+    expect_said "$text"
+done
+expect_exit 0 "$orrery" run site-drain.yaml
+# Proxmox VE waits two minutes for the locks of a dead node.
+expect_exit 0 "$orrery" run site-host-dies.yaml --set 'expect=[web.restarts == 1, web.away > 2min]'
+
+import 0 "$pve"
+expect_said 'guess: it runs, unless HA has stopped it'
+echo "{\"data\": $(<resources.json)}" >api.json
+import 0 api.json
+has 'version: proxmox' 'nodes: [ash, birch]' 'place: filer/tank' 'running: false' 'ha: ignored'
+expect_exit 0 "$orrery" run site-drain.yaml
+
+printf '%s\n' 'Name,Node,Platform,RAM GB,HA,Storage' a,n1,Proxmox,1,yes,tank b,n2,pve,1,no,tank c,w1,,1,yes,csv d,w2,Hyper-V,1,yes,csv >sheet.csv
+import 0 sheet.csv
+has 'version: proxmox' 'nodes: [n1, n2]' 'version: 2022' 'nodes: [w1, w2]' 'ha: ignored' 'place: filer/tank'
+
+while IFS='|' read -r file content said; do
+    mv "$pve/$file" kept
+    put "$file" "$content"
+    import 2 "$pve"
+    expect_said "$file:$said"
+    mv kept "$pve/$file"
+done <<'CASES'
+nodes/ash/qemu-server/100.conf|name: web\nSECRET|2: expected 'key: value'
+nodes/ash/qemu-server/100.conf|name: web\nmemory: SECRET|2: memory needs a whole number
+nodes/ash/qemu-server/100.conf|scsi0: tank:d,size=SECRET|1: scsi0 needs a size
+storage.cfg|\tpassword SECRET|1: this line is in no section
+ha/resources.cfg|vm: 100\n\tstate SECRET|2: state needs
+corosync.conf|totem {\n  key: SECRET|1: this brace is never closed
+CASES
+echo '[{"id": SECRET' >cut.json
+import 2 cut.json
+expect_said 'cut.json:1:'
+import 2 "$pve" "$pve"
+ln -s ../../../priv/token.cfg "$pve/nodes/ash/qemu-server/105.conf"
+import 2 "$pve"
+expect_said '105.conf: it is a link'

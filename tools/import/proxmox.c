@@ -1,0 +1,430 @@
+/* tools/import/proxmox.c - the nodes, storages, networks and settings of a Proxmox VE cluster. */
+#include "tools/import/proxmox.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/import/import.h"
+#include "tools/import/proxmox_parts.h"
+
+#define LINKS_MAX  8 /* Corosync has the links 0 to 7. */
+#define NUMBER_MAX 4.5e15
+
+const char *const import_proxmox_files[] = {"corosync.conf",
+                                            "datacenter.cfg",
+                                            "storage.cfg",
+                                            "ha/resources.cfg",
+                                            "ha/rules.cfg",
+                                            "ha/groups.cfg",
+                                            "nodes/*/qemu-server/[0-9]*.conf",
+                                            "nodes/*/lxc/[0-9]*.conf",
+                                            NULL};
+
+/* ---- the sources ---- */
+
+json_t *proxmox_resources_in(json_t *document)
+{
+    json_t *array = json_is_object(document) ? json_object_get(document, "data") : document;
+    const json_t *first = json_array_get(array, 0);
+    return json_is_string(json_object_get(first, "type")) &&
+                   strchr(proxmox_json_text(first, "id"), '/') != NULL
+               ? array
+               : NULL;
+}
+
+const char *proxmox_json_text(const json_t *entry, const char *key)
+{
+    const char *text = json_string_value(json_object_get(entry, key));
+    return text != NULL ? text : "";
+}
+
+int64_t proxmox_json_number(struct proxmox *pve, const json_t *entry, const char *key)
+{
+    const json_t *value = json_object_get(entry, key);
+    const char *text = json_string_value(value);
+    char *end = NULL;
+    if (value == NULL || json_is_null(value) || json_is_boolean(value)) {
+        return json_is_true(value);
+    }
+    /* Perl writes some numbers as strings. */
+    const double number = text != NULL ? strtod(text, &end) : json_number_value(value);
+    if ((text != NULL ? *end != '\0' : !json_is_number(value)) ||
+        !(number >= 0 && number <= NUMBER_MAX)) {
+        inventory_fail(pve->inventory, "%s: %s of %.80s has to be a number from 0 to %g",
+                       pve->sources->json_file, key, proxmox_json_text(entry, "id"), NUMBER_MAX);
+        return 0;
+    }
+    return (int64_t)number;
+}
+
+struct inventory_list proxmox_sections(struct proxmox *pve, const char *inner,
+                                       enum proxmox_syntax syntax)
+{
+    INVENTORY_EACH(text, file, pve->sources->files) {
+        if (strcmp(file->inner, inner) == 0) {
+            return proxmox_text_parse(pve->inventory, file->file, file->text, syntax);
+        }
+    }
+    return (struct inventory_list){0};
+}
+
+/* ---- nodes ---- */
+
+struct inventory_host *proxmox_host(struct proxmox *pve, const char *name)
+{
+    INVENTORY_EACH(host, host, pve->hosts) {
+        if (strcmp(host->part.name, name) == 0) {
+            return host;
+        }
+    }
+    if (pve->knows_nodes || inventory_failed(pve->inventory)) {
+        return NULL;
+    }
+    if (pve->hosts.count == INVENTORY_CLUSTER_HOSTS_MAX) {
+        inventory_fail(pve->inventory, "the Proxmox VE cluster has more than %u nodes",
+                       INVENTORY_CLUSTER_HOSTS_MAX);
+        return NULL;
+    }
+    struct inventory_host *host = inventory_add(pve->inventory, INVENTORY_HOSTS, name);
+    host->cluster = pve->cluster;
+    host->runs_proxmox = true;
+    inventory_append(pve->inventory, &pve->hosts, host);
+    return host;
+}
+
+static int64_t number_of(struct proxmox *pve, const struct inventory_section *section,
+                         const char *key, int64_t absent)
+{
+    return proxmox_text_number(pve->inventory, section, key, proxmox_text_get(section, key),
+                               absent);
+}
+
+static int by_node_id(const void *left, const void *right)
+{
+    const struct inventory_section *a = *(void *const *)left, *b = *(void *const *)right;
+    const char *x = proxmox_text_get(a, "nodeid"), *y = proxmox_text_get(b, "nodeid");
+    const int order = strverscmp(x != NULL ? x : "", y != NULL ? y : "");
+    return order != 0 ? order : (a->line > b->line) - (a->line < b->line);
+}
+
+/* Adds a node of corosync.conf, and returns the number of its links. */
+static uint32_t read_member(struct proxmox *pve, const struct inventory_section *node)
+{
+    struct inventory *inventory = pve->inventory;
+    const char *name = proxmox_text_get(node, "name");
+    const int64_t votes = number_of(pve, node, "quorum_votes", 1);
+    uint32_t links = 0;
+    if (name == NULL || *name == '\0') {
+        proxmox_text_refuse(inventory, node, "name", "is missing in this node");
+        return 0;
+    }
+    struct inventory_host *host = proxmox_host(pve, name);
+    if (host != NULL) {
+        host->no_vote = votes == 0;
+    }
+    if (host != NULL && votes > 1) {
+        inventory_note(inventory, &host->part,
+                       "left out: that it has %" PRId64 " votes; it has one here", votes);
+    }
+    for (int i = 0; i < LINKS_MAX; i++) {
+        links += proxmox_text_get(node, arena_print(&inventory->arena, "ring%d_addr", i)) != NULL;
+    }
+    return links;
+}
+
+static void read_qdevice(struct proxmox *pve)
+{
+    uint32_t voters = 0;
+    INVENTORY_EACH(host, host, pve->hosts) {
+        voters += !host->no_vote;
+    }
+    if (voters % 2 == 0) {
+        pve->cluster->witness = INVENTORY_WITNESS_SHARE;
+    } else {
+        inventory_note(pve->inventory, &pve->cluster->part,
+                       "left out: the QDevice, which has several votes beside an odd number of "
+                       "nodes");
+    }
+}
+
+/* Adds the cluster with the nodes of corosync.conf, in the order of their IDs. Returns the number
+ * of its links, or 0 if that is unknown. */
+static uint32_t read_corosync(struct proxmox *pve)
+{
+    struct inventory *inventory = pve->inventory;
+    const struct inventory_list sections = proxmox_sections(pve, "corosync.conf", PROXMOX_BRACES);
+    struct inventory_list nodes = {0};
+    const char *name = NULL;
+    bool has_qdevice = false, has_options = false;
+    uint32_t links = 0;
+    INVENTORY_EACH(section, section, sections) {
+        if (strcmp(section->type, "node") == 0) {
+            inventory_append(inventory, &nodes, section);
+        }
+        name = name != NULL ? name : proxmox_text_get(section, "cluster_name");
+        has_qdevice |= strcmp(section->type, "device") == 0;
+        has_options |= strcmp(section->type, "quorum") == 0 &&
+                       section->properties.count > (proxmox_text_get(section, "provider") != NULL);
+    }
+    pve->cluster = inventory_add(inventory, INVENTORY_CLUSTERS, name != NULL ? name : "pve");
+    pve->cluster->witness = INVENTORY_WITNESS_NONE;
+    if (nodes.count == 0) {
+        inventory_note(inventory, &pve->cluster->part,
+                       "guess: its name, one vote for each node, and no QDevice; corosync.conf "
+                       "has them");
+        return 0;
+    }
+    qsort((void *)nodes.items, nodes.count, sizeof nodes.items[0], by_node_id);
+    INVENTORY_EACH(section, node, nodes) {
+        const uint32_t own = read_member(pve, node);
+        links = own > links ? own : links;
+    }
+    pve->knows_nodes = true;
+    if (has_qdevice) {
+        read_qdevice(pve);
+    }
+    if (has_options) {
+        inventory_note(inventory, &pve->cluster->part,
+                       "left out: the options of corosync's quorum, such as two_node; a majority "
+                       "of all votes decides here");
+    }
+    return links;
+}
+
+static int by_node_name(const void *left, const void *right)
+{
+    return strverscmp(proxmox_json_text(*(void *const *)left, "node"),
+                      proxmox_json_text(*(void *const *)right, "node"));
+}
+
+/* Reads the nodes of the JSON, whose order changes from one call of pvesh to the next. */
+static void read_listed_nodes(struct proxmox *pve)
+{
+    struct inventory *inventory = pve->inventory;
+    struct inventory_list nodes = {0};
+    for (size_t i = 0; i < json_array_size(pve->sources->resources); i++) {
+        json_t *entry = json_array_get(pve->sources->resources, i);
+        if (strcmp(proxmox_json_text(entry, "type"), "node") == 0) {
+            inventory_append(inventory, &nodes, entry);
+        }
+    }
+    if (nodes.count == 0) {
+        return;
+    }
+    qsort((void *)nodes.items, nodes.count, sizeof nodes.items[0], by_node_name);
+    for (uint32_t i = 0; i < nodes.count; i++) {
+        const char *name = proxmox_json_text(nodes.items[i], "node");
+        struct inventory_host *host = proxmox_host(pve, name);
+        if (host == NULL) {
+            inventory_warn(inventory, "left out: the node %s, which corosync.conf lacks", name);
+            continue;
+        }
+        host->hardware.memory_bytes = proxmox_json_number(pve, nodes.items[i], "maxmem");
+        host->hardware.cores = proxmox_json_number(pve, nodes.items[i], "maxcpu");
+        if (strcmp(proxmox_json_text(nodes.items[i], "status"), "online") != 0) {
+            inventory_note(inventory, &host->part,
+                           "left out: that it is not online; it is up here");
+        }
+    }
+    pve->knows_nodes = true;
+}
+
+/* ---- storages ---- */
+
+struct inventory_storage *proxmox_storage(const struct proxmox *pve, const char *name)
+{
+    INVENTORY_EACH(storage, storage, pve->storages) {
+        if (strcmp(storage->name, name) == 0) {
+            return storage;
+        }
+    }
+    return NULL;
+}
+
+/* Adds a storage. It is shared if it says so, or if its type always is. */
+static struct inventory_storage *add_storage(struct proxmox *pve, const char *name,
+                                             const char *type, bool is_shared, const char *content)
+{
+    static const char *const shared_types[] = {"nfs",   "cifs",        "glusterfs", "cephfs",
+                                               "iscsi", "iscsidirect", "rbd",       "zfs"};
+    struct inventory *inventory = pve->inventory;
+    struct inventory_storage *storage = arena_alloc(&inventory->arena, sizeof *storage);
+    for (size_t i = 0; i < sizeof shared_types / sizeof shared_types[0]; i++) {
+        is_shared |= strcmp(type, shared_types[i]) == 0;
+    }
+    *storage = (struct inventory_storage){.name = arena_print(&inventory->arena, "%s", name),
+                                          .is_shared = is_shared,
+                                          .has_images = content == NULL || *content == '\0' ||
+                                                        strstr(content, "images") != NULL ||
+                                                        strstr(content, "rootdir") != NULL};
+    inventory_append(inventory, &pve->storages, storage);
+    if (is_shared && storage->has_images) {
+        storage->volume = inventory_add(inventory, INVENTORY_VOLUMES, name);
+        storage->volume->protocol = strcmp(type, "cifs") == 0 ? "smb" : "nfs";
+    }
+    if (storage->volume != NULL && strcmp(type, "nfs") != 0 && strcmp(type, "cifs") != 0) {
+        inventory_note(inventory, &storage->volume->part,
+                       "left out: that its type is %.32s; it is an NFS share here, which no "
+                       "node's failure touches",
+                       *type != '\0' ? type : "unknown");
+    }
+    return storage;
+}
+
+static void read_storages(struct proxmox *pve)
+{
+    struct inventory *inventory = pve->inventory;
+    const struct inventory_list sections = proxmox_sections(pve, "storage.cfg", PROXMOX_SECTIONS);
+    INVENTORY_EACH(section, section, sections) {
+        const struct inventory_storage *storage =
+            add_storage(pve, section->name, section->type,
+                        proxmox_text_flag(inventory, section, "shared", false),
+                        proxmox_text_get(section, "content"));
+        if (storage->volume != NULL && proxmox_text_get(section, "nodes") != NULL) {
+            inventory_note(inventory, &storage->volume->part,
+                           "left out: the list of nodes that have it; all have it here");
+        }
+    }
+    for (size_t i = 0; i < json_array_size(pve->sources->resources); i++) {
+        const json_t *entry = json_array_get(pve->sources->resources, i);
+        if (strcmp(proxmox_json_text(entry, "type"), "storage") != 0) {
+            continue;
+        }
+        const char *name = proxmox_json_text(entry, "storage");
+        const struct inventory_storage *storage = proxmox_storage(pve, name);
+        const int64_t bytes = proxmox_json_number(pve, entry, "maxdisk");
+        if (storage == NULL) {
+            storage = add_storage(pve, name, proxmox_json_text(entry, "plugintype"),
+                                  proxmox_json_number(pve, entry, "shared") != 0,
+                                  proxmox_json_text(entry, "content"));
+        }
+        if (storage->volume != NULL && bytes > storage->volume->size_bytes) {
+            storage->volume->size_bytes = bytes;
+        }
+    }
+}
+
+/* ---- networks and settings ---- */
+
+static struct inventory_network *add_network(struct proxmox *pve, const char *name,
+                                             const char *role)
+{
+    struct inventory_network *network = inventory_add(pve->inventory, INVENTORY_NETWORKS, name);
+    network->role = role;
+    return network;
+}
+
+/* Adds the networks of the nodes. /etc/pve does not say which addresses share a NIC. */
+static void add_networks(struct proxmox *pve, uint32_t links)
+{
+    struct inventory *inventory = pve->inventory;
+    pve->lan = add_network(pve, "vmbr0", "cluster-and-client");
+    inventory_note(inventory, &pve->lan->part, "guess: it carries corosync's %s link",
+                   links > 1 ? "first" : "only");
+    add_network(pve, "storage", "none");
+    for (uint32_t i = 1; i < links; i++) {
+        struct inventory_network *link =
+            add_network(pve, arena_print(&inventory->arena, "corosync%u", i), "cluster");
+        inventory_note(inventory, &link->part, "guess: this link has a network of its own");
+    }
+}
+
+static void read_ha_settings(struct proxmox *pve, const struct inventory_section *keys)
+{
+    static const char *const policies[] = {"conditional", "freeze", "failover", "migrate"};
+    struct inventory *inventory = pve->inventory;
+    struct inventory_part *part = &pve->cluster->part;
+    const char *policy =
+        proxmox_text_option(inventory, proxmox_text_get(keys, "ha"), "shutdown_policy", false);
+    const char *crs = proxmox_text_get(keys, "crs"), *fencing = proxmox_text_get(keys, "fencing");
+    int64_t workers = number_of(pve, keys, "max_workers", 0);
+    for (size_t i = 0; policy != NULL && i < sizeof policies / sizeof policies[0]; i++) {
+        if (strcmp(policy, policies[i]) == 0) {
+            inventory_set(inventory, part, "ha.shutdown-policy", policies[i]);
+        }
+    }
+    if (policy != NULL && !inventory_has_setting(part, "ha.shutdown-policy")) {
+        proxmox_text_refuse(inventory, keys, "ha",
+                            "needs a shutdown_policy of conditional, freeze, failover or migrate");
+    }
+    inventory_limit(inventory, part, "max-workers", &workers, 1, 500);
+    if (workers > 0) {
+        inventory_set(inventory, part, "ha.max-workers",
+                      arena_print(&inventory->arena, "%" PRId64, workers));
+    }
+    if (crs != NULL && strcmp(crs, "ha=basic") != 0) {
+        inventory_note(inventory, part,
+                       "left out: crs; the node with the fewest HA resources gets a VM here");
+    }
+    if (fencing != NULL && strcmp(fencing, "watchdog") != 0) {
+        inventory_note(inventory, part, "left out: fencing by hardware; the watchdog fences here");
+    }
+}
+
+static void read_datacenter(struct proxmox *pve)
+{
+    struct inventory *inventory = pve->inventory;
+    const struct inventory_list sections = proxmox_sections(pve, "datacenter.cfg", PROXMOX_KEYS);
+    struct inventory_network *way = pve->lan;
+    if (pve->sources->files.count == 0) {
+        inventory_note(inventory, &pve->cluster->part,
+                       "guess: no HA rules, and the default shutdown policy and migration network; "
+                       "/etc/pve has them");
+    }
+    INVENTORY_EACH(section, keys, sections) {
+        const char *limits = proxmox_text_get(keys, "bwlimit");
+        const char *limit = proxmox_text_option(inventory, limits, "migration", false);
+        limit = limit != NULL ? limit : proxmox_text_option(inventory, limits, "default", false);
+        /* The limit is in KiB/s, and may have a fraction. */
+        limit = limit != NULL ? arena_copy(&inventory->arena, limit, strcspn(limit, ".")) : NULL;
+        int64_t bps = proxmox_text_number(inventory, keys, "bwlimit", limit, 0) * 8192;
+        inventory_limit(inventory, &pve->cluster->part, "bandwidth", &bps, 1000000,
+                        INT64_C(1000000000000));
+        if (bps > 0) {
+            inventory_set(inventory, &pve->cluster->part, "policy.bandwidth",
+                          arena_print(&inventory->arena, "%" PRId64 "KiB/s", (bps + 8191) / 8192));
+        }
+        if (proxmox_text_option(inventory, proxmox_text_get(keys, "migration"), "network", false)) {
+            way = add_network(pve, "migration", "cluster");
+            inventory_note(inventory, &way->part,
+                           "guess: it has a NIC of its own, and is a further link of corosync");
+        }
+        read_ha_settings(pve, keys);
+    }
+    inventory_append(inventory, &pve->cluster->migration_networks, way);
+}
+
+/* Makes a single node a host without a cluster. */
+static void dissolve_cluster(struct proxmox *pve)
+{
+    INVENTORY_EACH(host, host, pve->hosts) {
+        host->cluster = NULL;
+    }
+    INVENTORY_EACH(guest, guest, pve->guests) {
+        guest->vm->clustered = false;
+    }
+    pve->cluster->part.is_dropped = true;
+    inventory_sweep(pve->inventory);
+}
+
+void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sources)
+{
+    struct proxmox pve = {.inventory = inventory, .sources = sources};
+    if (sources->resources == NULL && sources->files.count == 0) {
+        return;
+    }
+    add_networks(&pve, read_corosync(&pve));
+    read_listed_nodes(&pve);
+    read_storages(&pve);
+    read_datacenter(&pve);
+    proxmox_read_guests(&pve);
+    if (!pve.knows_nodes) {
+        inventory_note(inventory, &inventory->whole, "guess: each node has a guest");
+    }
+    if (pve.hosts.count < 2) {
+        dissolve_cluster(&pve);
+    } else {
+        proxmox_read_ha(&pve);
+    }
+}

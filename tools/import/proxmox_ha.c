@@ -1,0 +1,240 @@
+/* tools/import/proxmox_ha.c - the HA resources, groups and rules of a Proxmox VE cluster. */
+#include <string.h>
+
+#include "tools/import/proxmox_parts.h"
+
+#define PRIORITY_MAX 1000
+
+/* Returns the guest with an ID such as "vm:100" or "100", or NULL. */
+static struct inventory_guest *guest_of(const struct proxmox *pve, const char *sid)
+{
+    const char *id = strchr(sid, ':') != NULL ? strchr(sid, ':') + 1 : sid;
+    INVENTORY_EACH(guest, guest, pve->guests) {
+        if (strcmp(strchr(guest->sid, ':') + 1, id) == 0) {
+            return guest;
+        }
+    }
+    return NULL;
+}
+
+/* ---- resources ---- */
+
+/* Returns the scenario's word for a requested state, or NULL. */
+static const char *state_named(const char *word)
+{
+    static const char *const states[] = {"started", "stopped", "disabled", "ignored"};
+    for (size_t i = 0; i < sizeof states / sizeof states[0]; i++) {
+        if (strcmp(word, states[i]) == 0) {
+            return states[i];
+        }
+    }
+    return strcmp(word, "enabled") == 0 ? states[0] : NULL;
+}
+
+static void read_resource(struct proxmox *pve, const struct inventory_section *section)
+{
+    static const char *const limits[] = {"max_restart", "max_relocate"};
+    struct inventory *inventory = pve->inventory;
+    struct inventory_guest *guest = guest_of(pve, section->name);
+    const char *state = proxmox_text_get(section, "state");
+    if (guest == NULL) {
+        inventory_warn(inventory, "left out: the HA resource of %s:%u, which has no guest here",
+                       section->file, section->line);
+        return;
+    }
+    guest->ha_state = state_named(state != NULL ? state : "started");
+    guest->group = proxmox_text_get(section, "group");
+    guest->stays_away = !proxmox_text_flag(inventory, section, "failback", true);
+    if (guest->ha_state == NULL) {
+        proxmox_text_refuse(inventory, section, "state",
+                            "needs started, stopped, disabled or ignored");
+    }
+    for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
+        const char *limit = proxmox_text_get(section, limits[i]);
+        if (limit != NULL && strcmp(limit, "1") != 0) {
+            inventory_note(inventory, &guest->vm->part,
+                           "left out: its %s; failed starts have no limit here", limits[i]);
+        }
+    }
+}
+
+/* Decides whether the guest is an HA resource here. If resources.cfg lacks it, the JSON decides. */
+static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
+{
+    struct inventory *inventory = pve->inventory;
+    const char *listed = proxmox_json_text(guest->listed, "hastate");
+    if (guest->ha_state == NULL && *listed != '\0') {
+        guest->ha_state = state_named(listed);
+        if (guest->ha_state == NULL) {
+            inventory_note(inventory, &guest->vm->part, "guess: its HA state, which is changing");
+            guest->ha_state = guest->vm->off ? "stopped" : "started";
+        }
+    }
+    if (guest->ha_state != NULL && strcmp(guest->ha_state, "ignored") == 0) {
+        guest->ha_state = NULL;
+    }
+    if (guest->ha_state != NULL) {
+        guest->vm->off |= strcmp(guest->ha_state, "started") != 0;
+    }
+    if (guest->ha_state != NULL && guest->has_local_disk) {
+        inventory_note(inventory, &guest->vm->part,
+                       "left out: that it is an HA resource; it has a local disk, and Orrery has "
+                       "no pvesr");
+        guest->ha_state = NULL;
+    }
+    guest->vm->is_ignored = guest->ha_state == NULL;
+}
+
+/* ---- rules ---- */
+
+static struct inventory_rule *new_rule(struct proxmox *pve, const struct inventory_section *section)
+{
+    struct inventory_rule *rule = arena_alloc(&pve->inventory->arena, sizeof *rule);
+    rule->name = section->name;
+    return rule;
+}
+
+/* Reads a list such as "pve1:2,pve2" into the rule. */
+static void read_nodes(struct proxmox *pve, const struct inventory_section *section,
+                       struct inventory_rule *rule)
+{
+    struct inventory *inventory = pve->inventory;
+    const struct inventory_list items =
+        proxmox_text_list(inventory, proxmox_text_get(section, "nodes"));
+    if (items.count == 0) {
+        proxmox_text_refuse(inventory, section, "nodes", "is missing");
+    }
+    for (uint32_t i = 0; i < items.count; i++) {
+        char *name = items.items[i], *colon = strchr(name, ':');
+        int64_t priority =
+            proxmox_text_number(inventory, section, "nodes", colon != NULL ? colon + 1 : NULL, 0);
+        name[strcspn(name, ":")] = '\0';
+        struct inventory_host *host = proxmox_host(pve, name);
+        if (host == NULL) {
+            inventory_note(inventory, &pve->cluster->part,
+                           "left out: a node of the rule %s that is not in the cluster",
+                           rule->name);
+            continue;
+        }
+        inventory_limit(inventory, &pve->cluster->part, "a priority", &priority, 0, PRIORITY_MAX);
+        const uint32_t index = rule->hosts.count;
+        inventory_append_once(inventory, &rule->hosts, host);
+        if (rule->hosts.count > index) {
+            rule->priorities[index] = priority;
+        }
+    }
+}
+
+/* Adds the rule to the cluster, unless too little is left of it. */
+static void add_rule(struct proxmox *pve, struct inventory_rule *rule)
+{
+    if (rule->affinity != NULL ? rule->vms.count >= 2
+                               : rule->vms.count > 0 && rule->hosts.count > 0) {
+        inventory_append(pve->inventory, &pve->cluster->rules, rule);
+    } else {
+        inventory_note(pve->inventory, &pve->cluster->part,
+                       "left out: the rule %s, which has too few HA resources or nodes here",
+                       rule->name);
+    }
+}
+
+static void read_rule(struct proxmox *pve, const struct inventory_section *section)
+{
+    struct inventory *inventory = pve->inventory;
+    struct inventory_rule *rule = new_rule(pve, section);
+    const char *affinity = proxmox_text_get(section, "affinity");
+    const bool is_negative = affinity != NULL && strcmp(affinity, "negative") == 0;
+    const bool has_nodes = strcmp(section->type, "node-affinity") == 0 && !is_negative;
+    if (proxmox_text_flag(inventory, section, "disable", false)) {
+        return;
+    }
+    if (has_nodes) {
+        rule->is_strict = proxmox_text_flag(inventory, section, "strict", false);
+        read_nodes(pve, section, rule);
+    } else if (strcmp(section->type, "resource-affinity") != 0) {
+        inventory_note(inventory, &pve->cluster->part,
+                       "left out: the rule %s, whose kind Orrery does not know", rule->name);
+        return;
+    } else if (!is_negative && (affinity == NULL || strcmp(affinity, "positive") != 0)) {
+        proxmox_text_refuse(inventory, section, "affinity", "needs positive or negative");
+    } else {
+        rule->affinity = is_negative ? "negative" : "positive";
+    }
+    const struct inventory_list sids =
+        proxmox_text_list(inventory, proxmox_text_get(section, "resources"));
+    for (uint32_t i = 0; i < sids.count; i++) {
+        struct inventory_guest *guest = guest_of(pve, sids.items[i]);
+        if (guest != NULL && guest->ha_state != NULL) {
+            guest->has_node_rule |= has_nodes;
+            inventory_append_once(inventory, &rule->vms, guest->vm);
+        } else {
+            inventory_note(inventory, &pve->cluster->part,
+                           "left out: the members of the rule %s that are no HA resources here",
+                           rule->name);
+        }
+    }
+    add_rule(pve, rule);
+}
+
+/* Reads a group of older versions as a rule of node affinity, for those members that have none. */
+static void read_group(struct proxmox *pve, const struct inventory_section *section)
+{
+    struct inventory *inventory = pve->inventory;
+    struct inventory_rule *rule = new_rule(pve, section);
+    INVENTORY_EACH(guest, guest, pve->guests) {
+        if (guest->ha_state != NULL && !guest->has_node_rule && guest->group != NULL &&
+            strcmp(guest->group, section->name) == 0) {
+            guest->has_node_rule = true;
+            guest->stays_away |= proxmox_text_flag(inventory, section, "nofailback", false);
+            inventory_append(inventory, &rule->vms, guest->vm);
+        }
+    }
+    if (rule->vms.count > 0) {
+        rule->is_strict = proxmox_text_flag(inventory, section, "restricted", false);
+        read_nodes(pve, section, rule);
+        add_rule(pve, rule);
+    }
+}
+
+static void set_resource(struct inventory *inventory, const struct inventory_guest *guest)
+{
+    struct inventory_part *part = &guest->vm->part;
+    inventory_set(inventory, part, "ha.sid", arena_print(&inventory->arena, "'%s'", guest->sid));
+    inventory_set(inventory, part, "ha.state", guest->ha_state);
+    if (guest->stays_away) {
+        inventory_set(inventory, part, "ha.failback", "false");
+    }
+    if (guest->group != NULL && !guest->has_node_rule) {
+        inventory_note(inventory, part, "left out: its HA group, which groups.cfg lacks");
+    }
+}
+
+void proxmox_read_ha(struct proxmox *pve)
+{
+    struct inventory_list sections = proxmox_sections(pve, "ha/resources.cfg", PROXMOX_SECTIONS);
+    bool has_resources = false;
+    INVENTORY_EACH(section, section, sections) {
+        read_resource(pve, section);
+    }
+    INVENTORY_EACH(guest, guest, pve->guests) {
+        settle_state(pve, guest);
+    }
+    sections = proxmox_sections(pve, "ha/rules.cfg", PROXMOX_SECTIONS);
+    INVENTORY_EACH(section, section, sections) {
+        read_rule(pve, section);
+    }
+    sections = proxmox_sections(pve, "ha/groups.cfg", PROXMOX_SECTIONS);
+    INVENTORY_EACH(section, section, sections) {
+        read_group(pve, section);
+    }
+    INVENTORY_EACH(guest, guest, pve->guests) {
+        if (guest->ha_state != NULL) {
+            set_resource(pve->inventory, guest);
+            has_resources = true;
+        }
+    }
+    if (!has_resources) {
+        inventory_note(pve->inventory, &pve->cluster->part,
+                       "no guest is an HA resource, so none fails over or leaves a drained node");
+    }
+}

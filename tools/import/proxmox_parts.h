@@ -1,0 +1,48 @@
+/* tools/import/proxmox_parts.h - what the steps of proxmox_read share. */
+#ifndef ORRERY_TOOLS_PROXMOX_PARTS_H
+#define ORRERY_TOOLS_PROXMOX_PARTS_H
+
+#include "tools/import/proxmox.h"
+#include "tools/import/proxmox_text.h"
+
+struct inventory_storage {
+    const char *name;
+    bool is_shared, has_images;
+    struct inventory_volume *volume; /* NULL unless it is shared. */
+};
+
+struct inventory_guest {
+    struct inventory_vm *vm;
+    int64_t id;
+    const char *sid;      /* "vm:100" or "ct:100" */
+    const json_t *listed; /* Its entry in the JSON, or NULL. */
+    const char *ha_state; /* NULL unless it is an HA resource. */
+    const char *group;
+    bool has_local_disk, has_node_rule, stays_away;
+};
+
+struct proxmox {
+    struct inventory *inventory;
+    const struct proxmox_sources *sources;
+    struct inventory_cluster *cluster;
+    struct inventory_network *lan;
+    struct inventory_list hosts, storages, guests;
+    bool knows_nodes; /* `hosts` has all nodes of the cluster. */
+};
+
+/* Returns the sections of a file of /etc/pve, or none if that is missing. */
+struct inventory_list proxmox_sections(struct proxmox *pve, const char *inner,
+                                       enum proxmox_syntax syntax);
+/* Returns the node of this name. If the cluster has none, adds it unless `knows_nodes` is set, and
+ * otherwise returns NULL. */
+struct inventory_host *proxmox_host(struct proxmox *pve, const char *name);
+/* Returns the storage of this name, or NULL. */
+struct inventory_storage *proxmox_storage(const struct proxmox *pve, const char *name);
+/* Return a field of an entry of the JSON, or "" or 0 if the entry is NULL or lacks it. */
+const char *proxmox_json_text(const json_t *entry, const char *key);
+int64_t proxmox_json_number(struct proxmox *pve, const json_t *entry, const char *key);
+
+void proxmox_read_guests(struct proxmox *pve);
+void proxmox_read_ha(struct proxmox *pve);
+
+#endif
