@@ -99,8 +99,9 @@ void setup_keep_steps(struct yaml_node *root, enum setup_step last)
         yaml_tree_remove(root, "sites");
         yaml_tree_remove(root, "file-servers");
     }
-    if (last < STEP_VMS) { /* A cluster's `failover` may name VMs as domain controllers. */
+    if (last < STEP_VMS) { /* These keys of a cluster may name VMs. */
         setup_remove_key(root, "clusters", "failover");
+        setup_remove_key(root, "clusters", "ha");
     }
 }
 
