@@ -65,6 +65,7 @@ for text in 'left out: crs' 'its type is rbd' 'vm:104, whose node gone' 'no pves
     expect_said "$text"
 done
 expect_exit 0 "$orrery" run site-drain.yaml
+expect_exit 0 "$orrery" validate site.yaml --only setup.steps
 # Proxmox VE waits two minutes for the locks of a dead node.
 expect_exit 0 "$orrery" run site-host-dies.yaml --set 'expect=[web.restarts == 1, web.away > 2min]'
 
