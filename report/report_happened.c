@@ -6,6 +6,7 @@
 #include "checks/judge/judge_memory.h"
 #include "checks/judge/judge_patch.h"
 #include "language/action.h"
+#include "language/item.h"
 #include "language/expression/expectation_reads.h"
 #include "language/fault_table.h"
 #include "language/scenario_places.h"
@@ -469,6 +470,27 @@ bool report_never_ran(const struct run_result *result, uint32_t vm)
     return result->scenario->vms[vm].running && judge_vm(result->judge, vm)->node == SIM_NONE;
 }
 
+static bool is_under_way(const struct teller *teller, uint32_t item)
+{
+    const char *how = NULL;
+    return judge_action_start(teller->judge, item) != SIM_NEVER &&
+           judge_action_end(teller->judge, item, &how) == SIM_NEVER;
+}
+
+/* Returns the order under way that has stopped the VM in order to revert its disks, or NULL. */
+static const struct scenario_item *reverting_order(const struct teller *teller, uint32_t vm)
+{
+    for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
+        const struct scenario_item *item = &teller->scenario->timeline[i];
+        if (action_has(item, ACTION_REVERTS_DISKS) && item_target_vm(item) == vm &&
+            is_under_way(teller, i) &&
+            judge_action_start(teller->judge, i) <= judge_vm(teller->judge, vm)->gone_at) {
+            return item;
+        }
+    }
+    return NULL;
+}
+
 static void tell_vm(const struct teller *teller, uint32_t vm)
 {
     struct report_text text = {0};
@@ -496,6 +518,9 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
     } else if (v->state == JUDGE_VM_RUNNING || was_told(teller, vm) ||
                report_tells_outage(teller->result, vm)) {
         return;
+    } else if (v->state == JUDGE_VM_LOST && reverting_order(teller, vm) != NULL) {
+        report_add(&text, " was stopped at %s for %s, which had not ended when the run did", figure,
+                   reverting_order(teller, vm)->name);
     } else if (v->state == JUDGE_VM_LOST) {
         report_add(&text, " was lost with %s at %s", teller_node(teller, v->lost_with), figure);
     } else if (v->state == JUDGE_VM_FROZEN) {
@@ -732,13 +757,6 @@ static void tell_item(const struct teller *teller, uint32_t item)
     if (action_of(i)->tell != NULL) {
         action_of(i)->tell(teller, item);
     }
-}
-
-static bool is_under_way(const struct teller *teller, uint32_t item)
-{
-    const char *how = NULL;
-    return judge_action_start(teller->judge, item) != SIM_NEVER &&
-           judge_action_end(teller->judge, item, &how) == SIM_NEVER;
 }
 
 /* Names the step at which the timeline is stuck, and returns whether there is one. Moves and

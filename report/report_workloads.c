@@ -14,7 +14,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define RUNS_SHOWN 12U
+#define RUNS_SHOWN       12U
+#define ANSWER_BYTES_MAX 300U /* What fits into the message of a finding beside its expectation. */
 
 /* Appends a list such as " (the values 3, 21 to 50 and 7 more)". */
 static void add_values(struct report_text *text, const struct set_values *all)
@@ -321,11 +322,14 @@ static void tell_wrong_answers(const struct teller *teller, uint32_t item,
     tell_transactions(teller, name, &workload->transactions);
 }
 
-static void keep_first_clause(void *context, const char *sentence)
+/* Appends the worst of the sentences, or only its gist if it is long. */
+static void add_worst(struct report_text *text, struct sentences *all)
 {
-    struct report_text *text = context;
-    if (text->length == 0) {
-        report_add(text, "%.*s", (int)strcspn(sentence, ";"), sentence);
+    sentences_sort(all);
+    if (all->count > 0 && text->length == 0) {
+        const struct sentence *worst = &all->items[0];
+        const bool is_long = strlen(worst->text) > ANSWER_BYTES_MAX;
+        report_add(text, "%s", is_long ? worst->gist.text : worst->text);
     }
 }
 
@@ -343,7 +347,8 @@ struct report_text report_wrong_answer(const struct run_result *result,
                                           .judge = result->judge,
                                           .sentences = &all};
             tell_wrong_answers(&teller, i, workload);
-            sentences_tell(&all, keep_first_clause, &text);
+            add_worst(&text, &all);
+            sentences_close(&all);
         }
     }
     return text;

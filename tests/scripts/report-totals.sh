@@ -109,3 +109,15 @@ end: {at: 2min}
 END
 ask shares.yaml '{at: 10s, fault: {machine: nas, crash: true, for: 1min}}'
 page_has '>nas/used on hv1<' && page_lacks '>nas/unused on hv1<' && page_lacks 'busy, of 100%'
+
+# ---- a VM that an order has stopped was not lost with its node ----
+cat >revert.yaml <<'END'
+nodes: {n1: {memory: 1GiB, disks: [100GiB]}}
+vms: {db: {node: n1, memory: 64MiB, disks: [64MiB], guest: {writers: [{pages: 48MiB, touch: 100000/s}]}}}
+timeline:
+  - {at: 1s, snapshot: db, as: before}
+  - {at: 3s, apply-snapshot: {vm: db, name: before}, as: back}
+end: {at: 3020ms}
+END
+expect_exit 0 "$orrery" run revert.yaml
+expect_said 'db was stopped at 3.000 s for back'
