@@ -238,7 +238,11 @@ void rig_client_init(struct rig *rig, struct rig_client *out, enum rig_protocol 
                      const char *name)
 {
     out->portal = (struct rt_address){rig->ip4, protocol == RIG_SMB ? SMB_PORT : NFS_PORT};
-    out->options = (struct share_client_options){&out->portal, 1, "filer", "vms", name, 0};
+    out->options = (struct share_client_options){.portals = &out->portal,
+                                                 .portal_count = 1,
+                                                 .server = "filer",
+                                                 .share = "vms",
+                                                 .name = name};
     out->client = (protocol == RIG_SMB ? smb_client_new : nfs_client_new)(rig->rt, &out->options);
     SIM_ASSERT(out->client != NULL);
 }

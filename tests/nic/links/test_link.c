@@ -156,7 +156,7 @@ static void break_down(struct link *link)
 }
 static void break_loss(struct link *link)
 {
-    link_begin_fault(link, &(struct link_fault_setting){LINK_LOSS, 2, {GBIT}, NULL, NULL});
+    link_begin_fault(link, &(struct link_fault_setting){LINK_LOSS, 2, {GBIT}, NULL, NULL, NULL});
 }
 static void break_nth(struct link *link)
 {
@@ -169,7 +169,7 @@ static bool is_frame_4(void *context, const struct frame *frame)
 }
 static void break_matching(struct link *link)
 {
-    link_begin_fault(link, &(struct link_fault_setting){LINK_LOSS, 4, {0}, is_frame_4, NULL});
+    link_begin_fault(link, &(struct link_fault_setting){LINK_LOSS, 4, {0}, is_frame_4, NULL, NULL});
 }
 static void break_nothing(struct link *link)
 {

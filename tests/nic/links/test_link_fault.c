@@ -64,8 +64,8 @@ Test(link_fault, a_repaired_frame_has_one_byte_changed)
     static const uint32_t sizes[] = {60, 61, 590, 1514, 9014};
     struct rig rig;
     rig_open(&rig, 3);
-    link_faults_begin(&rig.faults,
-                      &(struct link_fault_setting){LINK_CORRUPT_REPAIRED, 9, {WHOLE}, NULL, NULL});
+    link_faults_begin(&rig.faults, &(struct link_fault_setting){
+                                       LINK_CORRUPT_REPAIRED, 9, {WHOLE}, NULL, NULL, NULL});
     for (uint32_t i = 0; i < 500; i++) {
         uint8_t before[FRAME_BYTES_MAX];
         struct frame *frame = fixture_frame(rig.fixture, (uint16_t)i, sizes[i % 5], from, to);
@@ -92,8 +92,8 @@ Test(link_fault, what_cannot_be_repaired_is_left_alone)
 {
     struct rig rig;
     rig_open(&rig, 3);
-    link_faults_begin(&rig.faults,
-                      &(struct link_fault_setting){LINK_CORRUPT_REPAIRED, 9, {WHOLE}, NULL, NULL});
+    link_faults_begin(&rig.faults, &(struct link_fault_setting){
+                                       LINK_CORRUPT_REPAIRED, 9, {WHOLE}, NULL, NULL, NULL});
     struct frame *frame = fixture_frame(rig.fixture, 1, 590, from, to);
     frame->fragment_offset = 1480;
     (void)decide(&rig, frame);
@@ -248,6 +248,7 @@ Test(link_fault, bursts_are_as_long_and_as_many_as_the_model_says)
                                            {bursts[i].begin * 1000, bursts[i].end * 1000,
                                             bursts[i].loss * 1000, bursts[i].between * 1000},
                                            NULL,
+                                           NULL,
                                            NULL});
         struct frame *frame = fixture_frame(rig.fixture, 1, 60, from, to);
         for (uint32_t k = 0; k < ARRIVALS; k++) {
@@ -283,8 +284,9 @@ Test(link_fault, jitter_is_spread_as_its_shape_says)
         struct rig rig;
         uint32_t counts[10] = {0};
         rig_open(&rig, 7);
-        link_faults_begin(&rig.faults, &(struct link_fault_setting){
-                                           LINK_JITTER, 1, {up_to, jitters[i].shape}, NULL, NULL});
+        link_faults_begin(&rig.faults,
+                          &(struct link_fault_setting){
+                              LINK_JITTER, 1, {up_to, jitters[i].shape}, NULL, NULL, NULL});
         struct frame *frame = fixture_frame(rig.fixture, 1, 60, from, to);
         for (uint32_t k = 0; k < ARRIVALS; k++) {
             uint64_t ns = (uint64_t)decide(&rig, frame).hold_ns;

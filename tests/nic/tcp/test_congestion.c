@@ -117,13 +117,13 @@ static const struct rough {
     struct link_fault_setting there, back; /* of data, of ACKs; without a share: none */
     uint64_t least_recoveries, most_recoveries;
 } roughs[] = {
-    {"all data twice", {LINK_DUPLICATE, 0, {1000000000}, NULL, NULL}, {0}, 0, 0},
-    {"all ACKs twice", {0}, {LINK_DUPLICATE, 0, {1000000000}, NULL, NULL}, 0, 0},
-    {"overtaken by two", {LINK_REORDER, 0, {10000000, 25000}, NULL, NULL}, {0}, 0, 0},
-    {"overtaken by eight", {LINK_REORDER, 0, {1000000, 100000}, NULL, NULL}, {0}, 10, 60},
-    {"ACKs overtaken", {0}, {LINK_REORDER, 0, {100000000, 100000}, NULL, NULL}, 0, 0},
-    {"jitter, in order", {LINK_JITTER, 0, {500000}, NULL, NULL}, {0}, 0, 0},
-    {"jitter of ACKs", {0}, {LINK_JITTER, 0, {500000, LINK_JITTER_NORMAL}, NULL, NULL}, 0, 0},
+    {"all data twice", {LINK_DUPLICATE, 0, {1000000000}, NULL, NULL, NULL}, {0}, 0, 0},
+    {"all ACKs twice", {0}, {LINK_DUPLICATE, 0, {1000000000}, NULL, NULL, NULL}, 0, 0},
+    {"overtaken by two", {LINK_REORDER, 0, {10000000, 25000}, NULL, NULL, NULL}, {0}, 0, 0},
+    {"overtaken by eight", {LINK_REORDER, 0, {1000000, 100000}, NULL, NULL, NULL}, {0}, 10, 60},
+    {"ACKs overtaken", {0}, {LINK_REORDER, 0, {100000000, 100000}, NULL, NULL, NULL}, 0, 0},
+    {"jitter, in order", {LINK_JITTER, 0, {500000}, NULL, NULL, NULL}, {0}, 0, 0},
+    {"jitter of ACKs", {0}, {LINK_JITTER, 0, {500000, LINK_JITTER_NORMAL}, NULL, NULL, NULL}, 0, 0},
 };
 
 Test(congestion, what_is_late_is_not_lost)
