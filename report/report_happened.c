@@ -552,10 +552,10 @@ static void tell_detour(const struct teller *teller, uint32_t vm)
     char figure[REPORT_FIGURE_BYTES], until[REPORT_FIGURE_BYTES];
     const struct judge_detour *detour = &judge_vm(teller->judge, vm)->detour;
     if (detour->lasted >= DETOUR_TOLD) {
-        report_add(&text, "for another %s the switch of %s still sent to %s the frames for %s",
-                   report_time(detour->lasted, figure),
+        report_add(&text, "the switch of %s sent the frames for %s to %s for another %s",
                    teller->scenario->networks[detour->network].label.shown,
-                   teller_node(teller, detour->node), teller->scenario->vms[vm].label.shown);
+                   teller->scenario->vms[vm].label.shown, teller_node(teller, detour->node),
+                   report_time(detour->lasted, figure));
         report_end_gist(&text);
         report_add(&text, "; at %s it learnt the new port of %s",
                    report_when(teller->result, detour->until, until),

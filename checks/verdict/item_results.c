@@ -158,16 +158,14 @@ static bool is_missed(const struct run_evidence *run, uint32_t item, struct star
     }
     const struct scenario_sweep *sweep = &run->scenario->sweep;
     const bool is_sweep_without_fault = sweep->source != NULL && sweep->point == QUANTITY_ABSENT;
-    if (run->ending == RUN_ENDS_AT_UNTIL || is_sweep_without_fault || kind == VERDICT_TRAFFIC ||
-        kind == VERDICT_EVENT) {
+    /* The user has asked about an earlier instant. A saved session ends in this way too. */
+    const bool is_cut_off =
+        run->ending == RUN_ENDS_AT_UNTIL ||
+        (own->trigger == SCENARIO_AT && run->scenario->end.kind == SCENARIO_END_AT);
+    if (is_cut_off || is_sweep_without_fault || kind == VERDICT_TRAFFIC || kind == VERDICT_EVENT) {
         return false;
     }
-    if (kind == VERDICT_FAULT) {
-        return !started.fault;
-    }
-    const bool is_cut_off =
-        own->trigger == SCENARIO_AT && run->scenario->end.kind == SCENARIO_END_AT;
-    return !started.work && !is_cut_off;
+    return kind == VERDICT_FAULT ? !started.fault : !started.work;
 }
 
 static void add_unstarted(struct verdict_list *list, const struct run_evidence *run, uint32_t item,

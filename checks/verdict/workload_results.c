@@ -55,6 +55,22 @@ static bool has_client_failed(const struct work *work)
            judge_servers_disturbances(work->run->judge).first == SIM_NEVER;
 }
 
+/* Returns what the checks of the history have found, or NULL if they found nothing. */
+static const char *wrong_answer(const struct judge_workload *facts)
+{
+    const struct set_check *set = &facts->set;
+    if (set->lost.count > 0) {
+        return "it lost acknowledged values";
+    }
+    if (set->invented.count + set->duplicated.count + set->vanished.count + set->stale.count > 0) {
+        return "a list had wrong values";
+    }
+    if (facts->registers.verdict == REGISTER_NOT_LINEARIZABLE) {
+        return "it is not linearizable";
+    }
+    return facts->transactions.verdict > TXN_ISOLATED ? "it is not isolated" : NULL;
+}
+
 /* Returns whether the workload has shown anything. A client of the user's may report assertions
  * instead of operations, or only make a load and end well. */
 static bool has_worked(const struct work *work)
@@ -62,7 +78,7 @@ static bool has_worked(const struct work *work)
     const struct judge_workload *facts = work->facts;
     const struct judge_command *client = judge_command(work->run->judge, work->item);
     if (facts->invoked > 0) {
-        return facts->acknowledged + facts->reads > 0 ||
+        return facts->acknowledged + facts->reads > 0 || wrong_answer(facts) != NULL ||
                (facts->unanswered > 0 && (expects(work, "acknowledged") ||
                                           expects(work, "unanswered") || expects(work, "reads")));
     }
@@ -92,22 +108,6 @@ static bool is_vain(const struct work *work, struct report_text *reason)
         report_add(reason, "it had not ended at the run's `at-most`");
     }
     return reason->length > 0;
-}
-
-/* Returns what the checks of the history have found, or NULL if they found nothing. */
-static const char *wrong_answer(const struct judge_workload *facts)
-{
-    const struct set_check *set = &facts->set;
-    if (set->lost.count > 0) {
-        return "it lost acknowledged values";
-    }
-    if (set->invented.count + set->duplicated.count + set->vanished.count + set->stale.count > 0) {
-        return "a list had wrong values";
-    }
-    if (facts->registers.verdict == REGISTER_NOT_LINEARIZABLE) {
-        return "it is not linearizable";
-    }
-    return facts->transactions.verdict > TXN_ISOLATED ? "it is not isolated" : NULL;
 }
 
 /* Wrong answers fail a run only through an expectation (R2). */

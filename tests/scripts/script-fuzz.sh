@@ -55,7 +55,7 @@ expect_exit 1 fuzz --may-fail -- -Broken
 
 expect_exit 4 fuzz --json needs.json -- -Needy
 expect_said 'the script needs what is not simulated'
-[[ $(grep -c 'check.ps1:2: this is not simulated' out) == 1 ]] || fail "the need is not named once"
+[[ $(grep -c '^orrery: check.ps1:2: this is not simulated' out) == 1 ]] || fail "the need is not named once"
 expect_exit 4 "$orrery" merge needs.json
 
 expect_exit 4 fuzz --cpu-limit 0.5s --no-shrink -- -Spins

@@ -128,7 +128,8 @@ for steps in 7 '[["w", 1, 1]]' '[["r", "x", []]]' '[["r", 1, [1.5]]]' '[["append
 done
 # Another job stands for a client that has outlived its workload's `for`.
 late=$(jq -Rs . <<<"say $(event 7 invoke add 8)")
-expect_run 0 "{at: 0s, as: c, workload: {vm: db, servers: db, for: 1s, run: hang, list: print 8}}, {at: 2s, exec: {vm: db, run: $late}}" 'c.invented == 0'
+expect_run 4 "{at: 0s, as: c, workload: {vm: db, servers: db, for: 1s, run: hang, list: print 8}}, {at: 2s, exec: {vm: db, run: $late}}" 'c.invented == 0'
+expect_said 'c.invented == 0 pass'
 
 # ---- assertions ----
 assertion() { # TYPE MUST_HIT HIT CONDITION

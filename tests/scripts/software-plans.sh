@@ -33,7 +33,7 @@ expect_said 'the repair e has not succeeded'
 # ---- the start limit: the workload's commands make the service end ----
 stutter='{at: 300ms, fault: {machine: other, stutter: 1us, for: 100ms}}'
 while IFS='#' read -r status command items; do
-    expect_run "$status" "$(work "add: \"if {server} db $command|add {value}\", list: print"), $items" db.ready --set $service.start-limit=3
+    expect_run "$status" "$(work "add: \"if {server} db $command|add {value}\", list: print 1"), $items" db.ready --set $service.start-limit=3
     ((status == 0)) || expect_said 'the service store of db ended 3 times'
 done <<END
 5#after 50 die 1#$stutter

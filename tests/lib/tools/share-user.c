@@ -42,8 +42,13 @@ static void use(struct rt *rt, void *context)
     struct job *job = context;
     const bool is_smb = strcmp(job->words[0], "smb") == 0;
     const struct rt_address portal = {INADDR_LOOPBACK, is_smb ? SMB_PORT : NFS_PORT};
-    const struct share_client_options options = {
-        &portal, 1, "127.0.0.1", job->words[1], "user", (uint16_t)strtoul(job->words[2], NULL, 10)};
+    const struct share_client_options options = {.portals = &portal,
+                                                 .portal_count = 1,
+                                                 .server = "127.0.0.1",
+                                                 .share = job->words[1],
+                                                 .name = "user",
+                                                 .mount_port =
+                                                     (uint16_t)strtoul(job->words[2], NULL, 10)};
     struct share_client *client = (is_smb ? smb_client_new : nfs_client_new)(rt, &options);
     RT_ASSERT(rt, client != NULL);
     job->failed = job->words[3] != NULL ? write_to(client, job->words[3]) : user_exercise(client);
