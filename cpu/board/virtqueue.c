@@ -56,12 +56,19 @@ struct table {
     uint32_t entries;
 };
 
-static bool add_piece(struct virtqueue_chain *chain, const uint8_t entry[ENTRY_BYTES])
+/* Returns whether an address lies above both 4 GiB and the VM's RAM. */
+static bool is_beyond_memory(const struct guest_mmu *memory, struct gpa gpa)
+{
+    return gpa.v > UINT32_MAX && gpa.v >= guest_mmu_ram_bytes(memory);
+}
+
+static bool add_piece(const struct guest_mmu *memory, struct virtqueue_chain *chain,
+                      const uint8_t entry[ENTRY_BYTES])
 {
     struct virtqueue_piece piece = {{get_le64(entry)}, get_le32(entry + 8)};
     bool writable = (get_le16(entry + 12) & FLAG_WRITE) != 0;
     /* 2.6.4.2: what the device writes comes behind all that it reads. */
-    if (chain->count == VIRTQUEUE_PIECES_MAX || piece.gpa.v > UINT32_MAX ||
+    if (chain->count == VIRTQUEUE_PIECES_MAX || is_beyond_memory(memory, piece.gpa) ||
         (!writable && chain->count > chain->readable)) {
         return false;
     }
@@ -89,10 +96,10 @@ static bool walk(struct guest_mmu *memory, struct table table, uint32_t number, 
         if ((flags & FLAG_INDIRECT) != 0) {
             /* 2.6.5.3.1: no table in a table, and none with a successor. */
             struct table inner = {{get_le64(entry)}, get_le32(entry + 8) / ENTRY_BYTES};
-            return !indirect && (flags & FLAG_NEXT) == 0 && inner.at.v <= UINT32_MAX &&
+            return !indirect && (flags & FLAG_NEXT) == 0 && !is_beyond_memory(memory, inner.at) &&
                    walk(memory, inner, 0, true, chain);
         }
-        if (!add_piece(chain, entry)) {
+        if (!add_piece(memory, chain, entry)) {
             return false;
         }
         if ((flags & FLAG_NEXT) == 0) {
