@@ -372,6 +372,10 @@ const struct fault_row fault_table[FAULT_KINDS] = {
     ROW(FAULT_FENCE_LIES, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST | FAULT_OF_FENCING,
         .name = "fence-lies", .type = SCHEMA_MARK, .undrawn = "No cluster can survive it.",
         .meaning = "Fence agents report success without switching this VM."),
+    ROW(FAULT_CUT_OFF, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_GUEST, .name = "cut-off",
+        .type = SCHEMA_MARK, .undrawn = UNDRAWN_SERVERS,
+        .meaning = "All packets from and to a VM's `service`, which has an `image` of its own, are "
+                   "lost. Its volumes and their Unix sockets still work."),
 };
 
 const struct schema_key *fault_table_key(uint32_t index)

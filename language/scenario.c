@@ -208,6 +208,25 @@ uint64_t scenario_mac(uint32_t network, uint32_t host)
     return UINT64_C(2) << 40 | (uint64_t)(network & 0xffff) << 24 | host;
 }
 
+uint32_t scenario_address(const struct scenario *scenario, uint32_t network, uint32_t host)
+{
+    const struct scenario_network *own = &scenario->networks[network];
+    uint32_t address = own->subnet.address + host;
+    if (own->reserved_count == 0) {
+        return address;
+    }
+    const struct scenario_part owner =
+        scenario_machine_of_mac(scenario, scenario_mac(network, host));
+    const struct scenario_vm *vm = owner.kind == SCENARIO_VM ? &scenario->vms[owner.index] : NULL;
+    if (vm != NULL && vm->guest.ip4 != 0 && vm->nics.items[0] == network) {
+        return vm->guest.ip4;
+    }
+    for (uint32_t i = 0; i < own->reserved_count; i++) {
+        address += own->reserved[i] <= address;
+    }
+    return address;
+}
+
 struct scenario_part scenario_machine_of_mac(const struct scenario *scenario, uint64_t mac)
 {
     const struct {

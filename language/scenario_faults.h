@@ -85,7 +85,7 @@ struct scenario_fault {
     int64_t hold_ns;                  /* How long FAULT_REORDER holds a frame. */
     enum scenario_jitter_shape shape; /* The distribution of FAULT_JITTER. */
     struct scenario_part claims;      /* The machine whose address FAULT_CLAIMS claims. */
-    /* The target of FAULT_KILL and FAULT_PAUSE; NULL for all services of the VM. */
+    /* The target of FAULT_KILL, FAULT_PAUSE and FAULT_CUT_OFF; NULL for all services of the VM. */
     const char *service;
     int64_t for_ns; /* QUANTITY_ABSENT: to the end of the run */
     enum scenario_direction direction;

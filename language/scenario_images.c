@@ -74,6 +74,24 @@ bool scenario_guest_has_container(const struct scenario_guest *guest)
     return has;
 }
 
+bool scenario_guest_is_packed(const struct scenario_guest *guest)
+{
+    bool is = guest->image->kind == SCENARIO_PACKED;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        is |= guest->programs[i].image != NULL && guest->programs[i].image->kind == SCENARIO_PACKED;
+    }
+    return is;
+}
+
+bool scenario_guest_has_spared(const struct scenario_guest *guest)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        has |= guest->programs[i].is_spared;
+    }
+    return has;
+}
+
 uint32_t scenario_dependency_services(const struct scenario *scenario,
                                       const struct scenario_dependency *dependency)
 {

@@ -14,6 +14,9 @@
 /* The default time in which servers must recover. */
 #define SCENARIO_CHECKUP_NS (60 * SIM_S)
 
+/* After so long, a `ready` that is optional and has never succeeded holds back nothing. */
+#define SCENARIO_UNHEALTHY_NS (30 * SIM_S)
+
 /* An element of a list of texts. */
 struct scenario_word {
     const struct yaml_node *source;
@@ -71,6 +74,7 @@ struct scenario_image {
     const char *digest; /* The image's digest when the scenario was written, or NULL. */
     bool resumes;
     bool needs_xfs, has_containers; /* Derived: true if it holds for any guest with this image. */
+    bool needs_veth; /* Derived: it is used by a guest that has isolated containers. */
     /* The folders of the image's parts, if a caller has chosen them; otherwise NULL. */
     const char *const *folders;
 };
@@ -98,7 +102,21 @@ struct scenario_offer {
     int64_t timeout_ns;
 };
 
-/* A service of a guest with an image. Its texts may be NULL. Without `run` it is a container. */
+/* A command that follows each start of a service. `user` may be NULL. */
+struct scenario_hook {
+    const struct yaml_node *source;
+    const char *run, *user;
+};
+
+/* A file or folder of the guest that an isolated container sees. Without `from` it is a tmpfs. */
+struct scenario_mount {
+    const struct yaml_node *source;
+    const char *from, *to;
+    bool is_read_only, is_seeded;
+};
+
+/* A service of a guest with an image. Its texts may be NULL. Without `run` it is a container. With
+ * an `image` of its own it is an isolated container, which has its own root, names and address. */
 struct scenario_program {
     const struct yaml_node *source;
     const char *name;
@@ -111,7 +129,17 @@ struct scenario_program {
     int64_t start_limit; /* QUANTITY_ABSENT if not given. */
     enum scenario_service_restart restart;
     enum scenario_service_failures may_fail;
-    bool may_crash;
+    bool may_crash, has_init, is_spared, is_ready_optional;
+    struct scenario_hook *hooks;
+    uint32_t hook_count;
+    /* The settings of an isolated container. */
+    const char *image_name, *hostname, *address;
+    struct scenario_word *aliases;
+    struct scenario_mount *mounts;
+    uint32_t alias_count, mount_count;
+    const struct scenario_image *image; /* Derived from `image_name`. */
+    uint32_t root; /* Derived: the index of `image` among the guest's `root_count` images. */
+    uint32_t ip4;  /* Derived: its address, in host byte order. */
 };
 
 struct scenario_exec {
@@ -184,6 +212,10 @@ bool scenario_boots_images(const struct scenario *scenario);
 /* Returns the index of the guest's service with this name, or SIM_NONE. */
 uint32_t scenario_program_find(const struct scenario_guest *guest, const char *name);
 bool scenario_guest_has_container(const struct scenario_guest *guest);
+/* Returns whether the image of the guest, or of one of its services, is a packed one. */
+bool scenario_guest_is_packed(const struct scenario_guest *guest);
+/* Returns whether a search must spare a service of the guest. */
+bool scenario_guest_has_spared(const struct scenario_guest *guest);
 /* Returns a mask of the services of dependency->vm that the dependency waits for. */
 uint32_t scenario_dependency_services(const struct scenario *scenario,
                                       const struct scenario_dependency *dependency);

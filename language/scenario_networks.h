@@ -57,6 +57,9 @@ struct scenario_network {
     /* The network's subnet in scenario.routes, or SIM_NONE if no line ends here. */
     uint32_t router;
     uint32_t site; /* The network's site, as scenario_site_holding returns it. */
+    /* The fixed addresses of guests and the addresses of isolated containers, in rising order. */
+    uint32_t *reserved;
+    uint32_t reserved_count;
 };
 
 /* Returns whether the network is a storage fabric, which carries only storage traffic and drops
@@ -73,6 +76,9 @@ const struct scenario_indices *scenario_part_nics(const struct scenario *scenari
 /* Returns the MAC for the `host`-th address of a network, counted from 1. Nodes have the first
  * addresses, followed by clients, controllers and VMs. */
 uint64_t scenario_mac(uint32_t network, uint32_t host);
+/* Returns the IP address that belongs to that MAC: its guest's fixed one, or else the `host`-th of the
+ * subnet that is not reserved. */
+uint32_t scenario_address(const struct scenario *scenario, uint32_t network, uint32_t host);
 /* Returns the machine that has this MAC, or SCENARIO_NO_PART. */
 struct scenario_part scenario_machine_of_mac(const struct scenario *scenario, uint64_t mac);
 /* Returns the link of a node, client or controller on a network, or SIM_NONE if the machine has

@@ -167,8 +167,10 @@ struct scenario_guest {
     uint32_t program_count;
     struct scenario_word *writable, *tmpfs, *aliases;
     uint32_t writable_count, tmpfs_count, alias_count;
-    const char *hostname;
-    int file_system; /* enum scenario_file_system */
+    const char *hostname, *address;
+    uint32_t ip4;        /* Derived from `address`, in host byte order; 0 without it. */
+    uint32_t root_count; /* Derived: how many different images its isolated containers have. */
+    int file_system;     /* enum scenario_file_system */
     /* The settings of a model guest. */
     struct scenario_content content;
     struct scenario_load *writers;

@@ -40,7 +40,7 @@ enum test_kind {
 struct test_commands {
     uint32_t count;
     struct test_command {
-        uint32_t vm;
+        uint32_t vm, service; /* `service` is the container that has it, or SIM_NONE. */
         char name[TEST_NAME_BYTES];
     } items[TEST_COMMANDS_MAX];
 };

@@ -100,6 +100,7 @@ enum fault_kind {
     /* Faults of the TCP connections of PC guests. */
     FAULT_TCP_DROP,  /* the segment at which the item starts is lost */
     FAULT_TCP_STALL, /* all segments are lost */
+    FAULT_CUT_OFF,   /* VM: all packets of an isolated container are lost */
     FAULT_KINDS
 };
 

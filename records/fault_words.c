@@ -142,6 +142,7 @@ static const struct words {
                              " longer to write to @ store"},
     [FAULT_KILL] = {{"had", "has", "have"}, NO_VALUE, " @ software killed"},
     [FAULT_PAUSE] = {{"had", "has", "have"}, NO_VALUE, " @ software paused"},
+    [FAULT_CUT_OFF] = {{"had", "has", "have"}, NO_VALUE, " a container cut off"},
     [FAULT_DISK_FULL] = {{"had", "has", "have"}, NO_VALUE, " a full disk"},
     [FAULT_DAMAGE] = {{"had", "has", "have"}, NO_VALUE, " a file damaged"},
     [FAULT_WATCHDOG_FAILS] = {{"had", "has", "have"}, NO_VALUE, " a broken watchdog"},
@@ -241,9 +242,13 @@ static void add_object(const struct clause *clause, enum fault_kind kind)
         add_bursts(clause);
     } else if (kind == FAULT_CLAIMS && fault->claimed != NULL) {
         report_add(clause->text, " the address of %s", fault->claimed);
-    } else if ((kind == FAULT_KILL || kind == FAULT_PAUSE) && fault->service != NULL) {
+    } else if ((kind == FAULT_KILL || kind == FAULT_PAUSE || kind == FAULT_CUT_OFF) &&
+               fault->service != NULL) {
         add_words(clause, " @ service ");
-        report_add(clause->text, "%s %s", fault->service, kind == FAULT_KILL ? "killed" : "paused");
+        report_add(clause->text, "%s %s", fault->service,
+                   kind == FAULT_KILL    ? "killed"
+                   : kind == FAULT_PAUSE ? "paused"
+                                         : "cut off");
     } else {
         add_words(clause, words_of[kind].behind);
     }

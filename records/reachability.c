@@ -86,6 +86,7 @@ bool reachability_depends_on(enum fault_kind kind)
     case FAULT_DISK_DEAD:
     case FAULT_KILL:
     case FAULT_PAUSE:
+    case FAULT_CUT_OFF:
     case FAULT_STUTTER:
     case FAULT_DISK_FULL:
     case FAULT_DAMAGE:

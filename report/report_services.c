@@ -153,8 +153,11 @@ static void tell_service(const struct teller *teller, const struct server_cause 
         report_add_last_lines(&text, &service->output);
     } else if (!service->was_ready && program->dependency_count > 0) {
         for (uint32_t i = 0; i < program->dependency_count; i++) {
+            const struct scenario_dependency *each = &program->dependencies[i];
+            const struct scenario_vm *other = &teller->scenario->vms[each->vm];
             report_add(&text, "%s%s", i == 0 ? "never started; it waits for " : ", ",
-                       teller->scenario->vms[program->dependencies[i].vm].label.shown);
+                       other->guest.root_count > 0 && each->service != NULL ? each->service
+                                                                            : other->label.shown);
         }
     } else {
         return;
@@ -165,6 +168,57 @@ static void tell_service(const struct teller *teller, const struct server_cause 
         say_stuck(teller, &text);
     }
     teller_explain(teller, vm->label.shown, "*");
+}
+
+/* Returns whether a line of the kernel or of a program says that memory has run out. */
+static bool tells_of_memory(const char *line)
+{
+    return strcasestr(line, "out of memory") != NULL ||
+           strstr(line, "deadlocked on memory") != NULL;
+}
+
+/* Names the key to raise if the guest's kernel, or a service as it ended, has complained of memory. */
+static void tell_memory(const struct teller *teller, uint32_t index)
+{
+    const struct scenario_vm *vm = &teller->scenario->vms[index];
+    const struct judge_pc *pc = judge_pc(teller->judge, index);
+    bool kernel_says = false, service_says = false;
+    for (uint32_t i = 0; i < JUDGE_PC_LINES && i < pc->line_count && vm->guest.image != NULL; i++) {
+        kernel_says |= tells_of_memory(pc->lines[i]);
+    }
+    for (uint32_t k = 0; k < vm->guest.program_count; k++) {
+        const struct judge_lines *last =
+            &judge_inside(teller->judge, index)->services[k].last_words;
+        for (uint32_t i = 0; i < JUDGE_LAST_LINES && i < last->count; i++) {
+            service_says |= tells_of_memory(last->lines[i]);
+        }
+    }
+    if (kernel_says || service_says) {
+        struct report_text text = {0};
+        char size[REPORT_FIGURE_BYTES];
+        report_add(&text, "%s %s out of memory; raise `vms.%s.memory`, which is %s",
+                   vm->label.shown, kernel_says ? "ran" : "may have run", vm->name,
+                   report_size((uint64_t)vm->startup_bytes, size));
+        say_stuck(teller, &text);
+    }
+}
+
+/* Names the isolated containers of a VM, since no power cut can strike one of them alone. */
+static void tell_neighbours(const struct teller *teller, const struct scenario_vm *vm)
+{
+    struct report_text names = {0}, text = {0};
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < vm->guest.program_count; i++) {
+        if (vm->guest.programs[i].image != NULL) {
+            report_add(&names, "%s%s", count++ > 0 ? ", " : "", vm->guest.programs[i].name);
+        }
+    }
+    if (count > 1) {
+        report_add(&text,
+                   "the containers of %s share its kernel and disk, and lose power together: %s",
+                   vm->label.shown, names.bytes);
+        teller_say(teller, &text);
+    }
 }
 
 /* Reports the first output of a guest that was rejected and dropped, and whether there was more. */
@@ -219,6 +273,8 @@ static void tell(const struct teller *teller)
         for (uint32_t k = 0; k < teller->scenario->vms[i].guest.program_count; k++) {
             tell_service(teller, &cause, i, k);
         }
+        tell_memory(teller, i);
+        tell_neighbours(teller, &teller->scenario->vms[i]);
         tell_refusals(teller, i);
         tell_busiest(teller, i);
     }

@@ -3,6 +3,7 @@
 #include "base/report_text.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_groups.h"
+#include "checks/judge/judge_templates.h"
 #include "checks/judge/values.h"
 #include "language/scenario_vms.h"
 
@@ -50,14 +51,27 @@ const struct judge_happening *judge_happenings(const struct judge *judge)
     return state_of(judge)->happenings;
 }
 
+/* Returns whether the service has an optional `ready` that has never succeeded, and for which nothing
+ * waits any more. */
+static bool goes_on_unready(const struct judge *judge, const struct scenario_program *program,
+                            const struct judge_service *service)
+{
+    return program->is_ready_optional && !service->was_ready && service->state == AGENT_STARTED &&
+           service->probe_status != 0 &&
+           (judge_setup_is_complete(judge) ||
+            service->probed_at - service->started_at >= SCENARIO_UNHEALTHY_NS);
+}
+
 bool judge_is_ready(const struct judge *judge, uint32_t vm)
 {
     const struct judge_inside *inside = judge_inside(judge, vm);
     const struct judge_vm *own = judge_vm(judge, vm);
     bool is = inside->is_booted && (own->state == JUDGE_VM_RUNNING ||
                                     own->state == JUDGE_VM_PAUSED || own->state == JUDGE_VM_FROZEN);
-    for (uint32_t i = 0; i < judge_scenario(judge)->vms[vm].guest.program_count; i++) {
-        is = is && inside->services[i].state == AGENT_READY;
+    const struct scenario_guest *guest = &judge_scenario(judge)->vms[vm].guest;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        is = is && (inside->services[i].state == AGENT_READY ||
+                    goes_on_unready(judge, &guest->programs[i], &inside->services[i]));
     }
     return is;
 }
@@ -205,6 +219,7 @@ static void take_service(void *context, const struct record *record)
         service->last_words = service->output;
     } else if (said->state == AGENT_STARTED) {
         service->output.count = 0;
+        service->started_at = record->time;
     }
 }
 
@@ -236,6 +251,7 @@ static void take_probe(void *context, const struct record *record)
     const struct guest_probe_fields *said = record_fields(record);
     struct judge_service *service = &((struct judge_inside *)context)->services[said->service];
     service->probe_status = said->status;
+    service->probed_at = record->time;
     snprintf(service->probe, sizeof service->probe, "%s", record->text);
 }
 
@@ -321,8 +337,20 @@ static void take_assertion(void *context, const struct record *record)
     assertion->is_met |= guest_assertion_is_met(said);
 }
 
+/* Lets conditions see that `setup_complete` may have made a VM count as ready. */
+static void note_setup(struct judge *judge, const struct record *event)
+{
+    if (strstr(event->text, "antithesis_setup") == NULL) {
+        return;
+    }
+    for (uint32_t vm = 0; vm < judge_scenario(judge)->vm_count; vm++) {
+        judge_changed(judge, (struct scenario_part){SCENARIO_VM, vm});
+    }
+}
+
 static void take_event(void *context, const struct record *record)
 {
+    note_setup(((struct state *)context)->judge, record);
     struct state *state = context;
     if (state->failed != NULL && record->id == state->failed_id + 1) {
         state->failed->details = arena_copy(state->arena, record->text, strlen(record->text));

@@ -31,6 +31,7 @@ struct judge_service {
     char probe[RECORD_TEXT_MAX + 1];
     /* The status of the last failed `ready` probe since the last start, or 0. */
     int64_t probe_status;
+    sim_time started_at, probed_at; /* The times of that start and of that probe. */
 };
 
 struct judge_inside {

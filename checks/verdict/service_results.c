@@ -38,6 +38,8 @@ static void add_service(struct verdict_list *list, const struct run_evidence *ru
         result.is_required = own->running;
     } else if (!service->was_ready) {
         add_why_unready(&reason, inside, service);
+        result.is_required = !own->guest.programs[number].is_ready_optional || service->ends > 0 ||
+                             service->probed_at == 0;
     } else if (is_undisturbed && service->ends > 0 && service->status != 0 &&
                service->state != AGENT_READY && !own->guest.programs[number].may_crash) {
         report_add(&reason,

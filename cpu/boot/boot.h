@@ -16,7 +16,7 @@
 #include "cpu/board/board.h"
 
 #define BOOT_WHY_BYTES       160u
-#define BOOT_READ_ONLY_DISKS 2u
+#define BOOT_READ_ONLY_DISKS BOARD_DISKS_MAX
 
 struct boot_file {
     const uint8_t *bytes; /* borrowed during the call */
@@ -40,6 +40,7 @@ struct boot_options {
     /* Disks that every host has, behind the VM's own. Length 0: no such disk. */
     struct boot_file read_only[BOOT_READ_ONLY_DISKS];
     char digest[17];   /* of the image that all this comes from, or empty */
+    uint64_t further_digest; /* of the further images among `read_only`, or 0 */
     boot_store *saved; /* of vm/pc/saved_boot.h; NULL: each boot runs in full */
 };
 /* False: `why` is a whole clause for the user ("the kernel is 64-bit", "initrd needs 40 MiB of memory and there are 32"), and memory has not changed. */

@@ -120,7 +120,7 @@ static void reap(void)
 {
     int code = 0;
     for (long pid; (pid = SYSTEM(SYS_WAIT4, -1, &code, WNOHANG)) > 0;) {
-        uint32_t status = (uint32_t)((code & 0x7f) != 0 ? 128 + (code & 0x7f) : code >> 8 & 0xff);
+        uint32_t status = exit_status_of(code);
         for (struct child *child = children; child < children + CHILDREN_MAX; child++) {
             if (child->pid != pid) {
                 continue;

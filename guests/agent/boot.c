@@ -1,12 +1,12 @@
 #include "guests/agent/boot.h"
 
 #include "guests/agent/channel.h"
+#include "guests/agent/containers.h"
 #include "guests/agent/network.h"
 #include "guests/agent/resume.h"
+#include "guests/agent/steps.h"
 #include "guests/agent/system.h"
 
-#define BUSYBOX       "/.orrery/busybox"
-#define SCRIPT        "/.orrery/init"
 #define DISK          "/.orrery/disk"
 #define KEPT          DISK "/.orrery"
 #define RETRY_MS      200
@@ -18,8 +18,9 @@ enum { MS_BIND = 0x1000, MS_MOVE = 0x2000, MS_REC = 0x4000, MS_SILENT = 0x8000 }
 /* The settings, as far as the agent reads them (testbed/agents/agent_settings.c). */
 static struct {
     const char *name, *file_system, *hosts;
-    char device[16]; /* That of the disk for /data, or empty. */
-    char *network;   /* Lines for network_configure. */
+    char device[16];      /* That of the disk for /data, or empty. */
+    char *network;        /* Lines for network_configure. */
+    const char *isolated; /* For each service, 'y' if it is an isolated container. */
     bool has_other_devices, has_container, has_own_files;
 } vm;
 
@@ -52,24 +53,6 @@ static struct stat status_of(const char *path)
     return file;
 }
 
-/* Replaces the process with a step of the script. */
-static void become_step(const char *step, char *const *variables)
-{
-    SYSTEM(SYS_EXECVE, BUSYBOX, ((const char *[]){BUSYBOX, "sh", SCRIPT, step, NULL}), variables);
-}
-
-/* Runs a step of the script, and returns whether it has succeeded. */
-static bool run_step(const char *step)
-{
-    int status = -1;
-    long pid = SYSTEM(SYS_FORK);
-    if (pid == 0) {
-        become_step(step, (char *[]){NULL});
-        exit_with(1);
-    }
-    return pid > 0 && SYSTEM(SYS_WAIT4, pid, &status) == pid && status == 0;
-}
-
 /* ---- the settings ---- */
 
 /* Returns what stands between the next `before` in `*text` and the character `end`, and steps over it. */
@@ -97,6 +80,7 @@ static void read_settings(void)
     vm.has_other_devices |= *take(&rest, "modules='", '\'') != '\0';
     vm.hosts = take(&rest, "hosts='", '\'');
     vm.network = take(&rest, "set_up_network() {\n:\n", '}');
+    vm.isolated = take(&rest, "isolated=", '\n');
     vm.has_container = *take(&rest, "has_container=", '\n') != '\0';
     vm.has_own_files = *take(&rest, "add_own_files() {\n:\n", '}') != '\0';
 }
@@ -187,7 +171,7 @@ static bool mount_disk(void)
     if (vm.device[0] == '\0') {
         return mount("memory", DISK, "tmpfs", 0, NULL);
     }
-    return status_of(vm.device).mode != 0 && (!is_blank(is_xfs) || run_step("format_disk")) &&
+    return status_of(vm.device).mode != 0 && (!is_blank(is_xfs) || step_run("format_disk", NULL)) &&
            mount(vm.device, DISK, vm.file_system, 0, is_xfs ? NULL : "noinit_itable,commit=30");
 }
 
@@ -242,12 +226,12 @@ static void enter_root(void)
 /* A container has /data, /tmp and /run in its root, as any other folder. */
 static void add_folders(void)
 {
-    require((status_of(KEPT).mode & STICKY) != 0 || run_step("fill_disk"));
+    require((status_of(KEPT).mode & STICKY) != 0 || step_run("fill_disk", NULL));
     require(vm.has_container || (mount(DISK, "/data", NULL, MS_BIND, NULL) &&
                                  mount("/.orrery/tmp", "/tmp", NULL, MS_BIND, NULL) &&
                                  mount("/.orrery/run", "/run", NULL, MS_BIND, NULL)));
     require((!vm.has_own_files && status_of("/.orrery/image/volumes").bytes == 0) ||
-            run_step("add_files"));
+            step_run("add_files", NULL));
 }
 
 static char **with_host_name(char **inherited)
@@ -268,7 +252,7 @@ char **boot_complete(char **inherited)
     write_file("/etc/hosts", vm.hosts, "\n");
     write_file("/etc/hostname", vm.name, "\n");
     require(SYSTEM(SYS_SETHOSTNAME, vm.name, text_length(vm.name)) == 0);
-    require(!vm.has_other_devices || run_step("add_devices"));
+    require(!vm.has_other_devices || step_run("add_devices", NULL));
     while (!mount_root()) {
         SYSTEM(SYS_POLL, NULL, 0, RETRY_MS);
     }
@@ -279,9 +263,14 @@ char **boot_complete(char **inherited)
     for (char *rest = vm.network; *rest != '\0';) {
         require(network_configure(take(&rest, "", '\n')));
     }
+    for (uint32_t i = 0; vm.isolated[i] != '\0'; i++) {
+        while (vm.isolated[i] == 'y' && !container_create(i)) {
+            SYSTEM(SYS_POLL, NULL, 0, RETRY_MS);
+        }
+    }
     char **variables = with_host_name(inherited);
     if (status_of("/.orrery/image/environment").mode != 0) {
-        become_step("start_format_1", variables);
+        step_become("start_format_1", NULL, variables);
     }
     SYSTEM(SYS_CHDIR, "/data");
     return variables;

@@ -97,7 +97,7 @@ static int start_process(const struct child *child, struct process *process,
         for (int fd = 0; fd < 3; fd++) {
             SYSTEM(SYS_DUP2, descriptors[fd], fd);
         }
-        if (child->output == CHANNEL_LOG) {
+        if (child->output == CHANNEL_LOG || child->is_hook) {
             control_group_join(child->number);
         }
         process_run(process, sdk_file);
@@ -119,8 +119,13 @@ struct child *child_start(enum channel_call output, uint32_t number, struct proc
                       SYSTEM(SYS_PIPE2, process->is_fed ? in : errors, O_CLOEXEC) == 0);
     const int descriptors[] = {process->is_fed ? in[0] : 0, out[1],
                                errors[1] >= 0 ? errors[1] : out[1]};
-    *child = (struct child){
-        0, {out[0], errors[0]}, in[1], output, number, process->is_job && !process->is_repeated};
+    *child = (struct child){0,
+                            {out[0], errors[0]},
+                            in[1],
+                            output,
+                            number,
+                            process->is_job && !process->is_repeated,
+                            process->is_hook};
     child->pid = has_pipes ? start_process(child, process, descriptors) : -1;
     SYSTEM(SYS_CLOSE, in[0]);
     SYSTEM(SYS_FCNTL, child->input, F_SETFL, O_NONBLOCK);
@@ -140,8 +145,8 @@ bool child_drain(struct child *child, uint32_t pipe)
     static char bytes[PIPE_BYTES];
     long length = SYSTEM(SYS_READ, child->pipes[pipe], bytes, sizeof bytes);
     if (length > 0) {
-        channel_send(pipe == 0 ? child->output : CHANNEL_ERRORS, child->number, bytes,
-                     (size_t)length);
+        const enum channel_call output = child->is_hook ? CHANNEL_LOG : child->output;
+        channel_send(pipe == 0 ? output : CHANNEL_ERRORS, child->number, bytes, (size_t)length);
     } else if (length != -EAGAIN) {
         SYSTEM(SYS_CLOSE, child->pipes[pipe]);
         child->pipes[pipe] = -1;

@@ -14,6 +14,7 @@ struct child {
     enum channel_call output; /* CHANNEL_LOG, CHANNEL_PROBE, or CHANNEL_OUTPUT of a job */
     uint32_t number;          /* The number of the child's service or job. */
     bool is_single_job;       /* It is a job that is not repeated. */
+    bool is_hook;             /* As in struct process. */
 };
 extern struct child children[CHILDREN_MAX];
 

@@ -1,5 +1,6 @@
 #include "guests/agent/process.h"
 
+#include "guests/agent/containers.h"
 #include "guests/agent/elf.h"
 #include "guests/agent/spares.h"
 
@@ -9,6 +10,7 @@
 #define PATH_BYTES 8448U
 #define NOT_FOUND  127
 #define WRAPPED    "ORRERY_VARIABLE_"
+#define SETTINGS   "/.orrery/image/settings"
 #define OWN_TOOLS  ":/.orrery/bin"
 #define OWN_PYTHON "/.orrery/python"
 
@@ -48,11 +50,13 @@ static char *join(char out[PATH_BYTES], const char *first, const char *second, c
     return out;
 }
 
-/* Reads a file into `out`, which must be zeroed, and returns `out`. */
+/* Reads a file into `out`, ends it with two zeros, and returns `out`. */
 static char *read_file(const char *path, char out[FILE_BYTES])
 {
     long fd = SYSTEM(SYS_OPEN, path, O_RDONLY);
-    SYSTEM(SYS_READ, fd, out, FILE_BYTES - 2);
+    long length = SYSTEM(SYS_READ, fd, out, FILE_BYTES - 2);
+    length = length > 0 ? length : 0;
+    out[length] = out[length + 1] = '\0';
     SYSTEM(SYS_CLOSE, fd);
     return out;
 }
@@ -62,7 +66,7 @@ static char *read_file(const char *path, char out[FILE_BYTES])
 void process_init(char **environment)
 {
     inherited = environment;
-    read_file("/.orrery/image/settings", image);
+    read_file(SETTINGS, image);
 }
 
 const char *setting_find(const char *settings, enum agent_setting kind)
@@ -73,9 +77,10 @@ const char *setting_find(const char *settings, enum agent_setting kind)
     return *settings != '\0' ? settings + 1 : NULL;
 }
 
-bool process_image_has(enum agent_setting kind)
+bool process_may_have_check(const char *settings)
 {
-    return setting_find(image, kind) != NULL;
+    return setting_find(settings, AGENT_ISOLATED) != NULL ||
+           setting_find(image, AGENT_HEALTH_CHECK) != NULL;
 }
 
 static bool is_container(const struct process *process)
@@ -217,7 +222,7 @@ static void become(const struct process *process)
 {
     static char file[FILE_BYTES], user[PATH_BYTES], home[PATH_BYTES], login[PATH_BYTES];
     const char *given =
-        *process->user == '\0' && is_container(process) && process_image_has(AGENT_USER)
+        *process->user == '\0' && is_container(process) && setting_find(image, AGENT_USER) != NULL
             ? setting_find(image, AGENT_USER)
             : process->user;
     const char *group = text_cut(join(user, given, "", ""), ':');
@@ -398,20 +403,69 @@ static bool use_namespace_of(int pid)
     return does;
 }
 
+/* Moves the caller into its isolated container, if it has one, and reads the settings of that image. */
+static void enter_container(const struct process *process)
+{
+    const char *number = setting_find(process->settings, AGENT_ISOLATED);
+    if (number == NULL) {
+        return;
+    }
+    if (!container_enter((uint32_t)(*number - '0'))) {
+        give_up(PROCESS_CANNOT_RUN, "cannot enter the container", "");
+    }
+    read_file(SETTINGS, image);
+}
+
 int process_fork(const struct process *process)
 {
-    if (!is_container(process) || process->is_job) {
-        return (int)SYSTEM(SYS_FORK);
+    const bool has_own_pids = is_container(process) && !process->is_job;
+    const bool may_fork =
+        !has_own_pids || (process->checks != 0 ? use_namespace_of(process->checks)
+                                               : SYSTEM(SYS_UNSHARE, CLONE_NEWPID) == 0);
+    int pid = may_fork ? (int)SYSTEM(SYS_FORK) : -1;
+    if (pid == 0) {
+        enter_container(process);
     }
-    bool has_namespace = process->checks != 0 ? use_namespace_of(process->checks)
-                                              : SYSTEM(SYS_UNSHARE, CLONE_NEWPID) == 0;
-    int pid = has_namespace ? (int)SYSTEM(SYS_FORK) : -1;
-    if (pid != 0) {
+    if (has_own_pids && pid != 0) {
         (void)use_namespace_of(1);
-    } else if (SYSTEM(SYS_UNSHARE, CLONE_NEWNS) == 0) {
+    } else if (has_own_pids && SYSTEM(SYS_UNSHARE, CLONE_NEWNS) == 0) {
         SYSTEM(SYS_MOUNT, "proc", "/proc", "proc");
     }
     return pid;
+}
+
+/* Forks, and returns in the child. The parent stays the container's first process: it reaps orphans,
+ * passes signals on, and exits as the child does. A shutdown signals all processes from outside the
+ * container, where the sender has the ID 0, so that signal is not passed on a second time. */
+static void leave_init_behind(void)
+{
+    const uint64_t all = UINT64_MAX, none = 0;
+    SYSTEM(SYS_SIGPROCMASK, SIG_SETMASK, &all, NULL, sizeof all);
+    const long child = SYSTEM(SYS_FORK);
+    if (child == 0) {
+        SYSTEM(SYS_SIGPROCMASK, SIG_SETMASK, &none, NULL, sizeof none);
+        SYSTEM(SYS_SETPGID, 0, 0);
+        return;
+    }
+    if (child < 0) {
+        give_up(PROCESS_CANNOT_RUN, "init cannot fork", "");
+    }
+    SYSTEM(SYS_CLOSE_RANGE, 3, UINT32_MAX);
+    for (;;) {
+        struct {
+            int unused[4], sender, rest[27];
+        } info = {0};
+        int code = 0;
+        const long signal = SYSTEM(SYS_SIGTIMEDWAIT, &all, &info, NULL, sizeof all);
+        if (signal > 0 && signal != SIGCHLD && info.sender != 0) {
+            SYSTEM(SYS_KILL, child, signal);
+        }
+        for (long pid; (pid = SYSTEM(SYS_WAIT4, -1, &code, WNOHANG)) > 0;) {
+            if (pid == child) {
+                exit_with((int)exit_status_of(code));
+            }
+        }
+    }
 }
 
 /* Appends the folder of the module `orrery` to Python's search path. */
@@ -443,8 +497,13 @@ void process_run(const struct process *process, const char *variable)
         run_shell(process);
     }
     if (process->checks != 0) {
-        (void)add_words(image, AGENT_HEALTH_CHECK);
+        if (!add_words(image, AGENT_HEALTH_CHECK)) {
+            exit_with(0);
+        }
         run_words();
+    }
+    if (setting_find(process->settings, AGENT_HAS_INIT) != NULL) {
+        leave_init_behind();
     }
     bool is_own = add_words(process->settings, AGENT_ENTRYPOINT);
     (void)add_words(is_own ? "" : image, AGENT_ENTRYPOINT);

@@ -22,11 +22,12 @@ struct process {
     /* The command for sh. If it is empty, the container's program or health check runs. */
     const char *command;
     const char *settings;
-    int checks;       /* For a `ready` check, the process ID of the checked service; otherwise 0. */
-    bool is_job;      /* It never gets a PID namespace, even with the settings of a container. */
-    bool is_fed;      /* The process is a job of AGENT_OPEN. */
-    bool is_repeated; /* Similar jobs follow, so it may come from a spare (spares.h). */
-    int spare_socket; /* The socket for the spare that the job is to leave, or 0. */
+    int checks;   /* For a `ready` check, the process ID of the checked service; otherwise 0. */
+    bool is_hook; /* It runs as a check does, but its output and control group are the service's. */
+    bool is_job;  /* It never gets a PID namespace, even with the settings of a container. */
+    bool is_fed;  /* The process is a job of AGENT_OPEN. */
+    bool is_repeated;    /* Similar jobs follow, so it may come from a spare (spares.h). */
+    int spare_socket;    /* The socket for the spare that the job is to leave, or 0. */
     const char *program; /* The first word of a repeated command that has only words, or NULL. */
 };
 
@@ -34,8 +35,8 @@ struct process {
 void process_init(char **environment);
 /* Returns the text of the first setting of the given kind, or NULL. */
 const char *setting_find(const char *settings, enum agent_setting kind);
-/* Returns whether the image has a setting of the given kind. */
-bool process_image_has(enum agent_setting kind);
+/* Returns whether the image of a service with these settings may have a health check. */
+bool process_may_have_check(const char *settings);
 /* Returns a digest of the files from which process_run takes the user, the folder and the shell. */
 uint64_t process_digest(const struct process *process);
 /* Forks as fork(2) does. A container becomes the first process of a new PID namespace, which its

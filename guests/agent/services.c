@@ -1,5 +1,7 @@
 #include "guests/agent/services.h"
 
+#include "guests/agent/containers.h"
+
 #define RESTART_MS_MIN 250
 #define RESTART_MS_MAX 8000
 #define PROBE_MS_MIN   100
@@ -10,7 +12,9 @@ struct service {
     const char *user, *setup, *run, *ready; /* `run` is NULL if the slot holds no service. */
     const char *settings;
     struct child *main, *probe;
+    const char *hook; /* The hook that runs or is due, or NULL if all of this start have run. */
     bool is_set_up, is_ready;
+    bool has_passed_hooks; /* All its hooks have once succeeded, so a failure may come of that. */
     uint32_t holds;
     int64_t probe_lasts_ms; /* The readiness probe's timeout, which doubles each time it expires. */
     int64_t started_at, start_at, restart_ms;
@@ -55,6 +59,7 @@ void service_add(uint32_t number, const char *texts)
         finish(number);
     }
     service->is_set_up = service->setup[0] == '\0';
+    service->has_passed_hooks = setting_find(service->settings, AGENT_HAS_PASSED_HOOKS) != NULL;
     service->probe_lasts_ms = PROBE_LASTS_MS;
     service->restart_ms = RESTART_MS_MIN;
 }
@@ -68,6 +73,9 @@ void service_lend(uint32_t number, struct process *job)
 void service_hold(uint32_t number, uint32_t holds)
 {
     struct service *service = &services[number];
+    if (((holds ^ service->holds) & AGENT_CUT_OFF) != 0) {
+        container_cut_off(number, (holds & AGENT_CUT_OFF) != 0);
+    }
     service->holds = holds | (service->holds & AGENT_KILLED);
     if ((holds & AGENT_KILLED) != 0 && service->main != NULL) {
         child_kill(service->main);
@@ -96,6 +104,7 @@ static void start(uint32_t number, int64_t now)
                     &(struct process){
                         .user = service->user, .command = command, .settings = service->settings});
     service->started_at = now;
+    service->hook = setting_find(service->settings, AGENT_HOOK);
     /* The time of the retry, in case the process could not be started. */
     service->start_at = now + RESTART_MS_MAX;
     service->probe_ms = PROBE_MS_MIN;
@@ -135,6 +144,31 @@ static void hear_main(uint32_t number, uint32_t status, int64_t now)
     service->restart_ms = least(2 * service->restart_ms, RESTART_MS_MAX);
 }
 
+static void delay_probe(struct service *service, int64_t now)
+{
+    service->probe_at = now + service->probe_ms;
+    service->probe_ms = least(2 * service->probe_ms, PROBE_MS_MAX);
+}
+
+/* Handles the exit of a hook. A failed one is repeated, unless it may have failed because an earlier
+ * start has done its work. */
+static void hear_hook(uint32_t number, uint32_t status, int64_t now)
+{
+    struct service *service = &services[number];
+    if (status != 0) {
+        char line[64];
+        char *end = text_number(text_copy(line, "post-start ended with status "), status);
+        channel_send(CHANNEL_LOG, number, line, (size_t)(text_copy(end, "\n") - line));
+    }
+    if (status != 0 && !service->has_passed_hooks) {
+        delay_probe(service, now);
+        return;
+    }
+    service->hook = setting_find(text_behind(service->hook), AGENT_HOOK);
+    service->has_passed_hooks |= service->hook == NULL;
+    service->probe_at = now;
+}
+
 void service_hear(enum channel_call output, uint32_t number, uint32_t status, int64_t now)
 {
     struct service *service = &services[number];
@@ -143,15 +177,31 @@ void service_hear(enum channel_call output, uint32_t number, uint32_t status, in
         return;
     }
     service->probe = NULL;
-    if (service->main != NULL) {
+    if (service->main != NULL && service->hook != NULL) {
+        hear_hook(number, status, now);
+    } else if (service->main != NULL) {
         service->is_ready = status == 0;
         tell(number, status == 0 ? AGENT_READY : AGENT_NOT_READY, status);
-        service->probe_at = now + service->probe_ms;
-        service->probe_ms = least(2 * service->probe_ms, PROBE_MS_MAX);
+        delay_probe(service, now);
     }
 }
 
-/* Starts the service's readiness probe if it is due, or kills a probe that has timed out.
+/* Starts the hook that is due. It takes the place of the probe, and has no timeout. */
+static void start_hook(uint32_t number)
+{
+    static char user[AGENT_ORDER_BYTES];
+    struct service *service = &services[number];
+    text_copy(user, service->hook);
+    const char *command = text_cut(user, '\n');
+    service->probe = child_start(CHANNEL_PROBE, number,
+                                 &(struct process){.user = *user != '\0' ? user : service->user,
+                                                   .command = command,
+                                                   .settings = service->settings,
+                                                   .checks = service->main->pid,
+                                                   .is_hook = true});
+}
+
+/* Starts the service's next hook or its readiness probe if it is due, or kills a probe that has timed out.
  * Returns the time at which to call again. */
 static int64_t probe(uint32_t number, int64_t now)
 {
@@ -162,8 +212,12 @@ static int64_t probe(uint32_t number, int64_t now)
     if (now < service->probe_at) {
         return service->probe_at;
     }
-    if (service->ready[0] == '\0' &&
-        (service->run[0] != '\0' || !process_image_has(AGENT_HEALTH_CHECK))) {
+    if (service->hook != NULL) {
+        if (service->probe == NULL) {
+            start_hook(number);
+        }
+    } else if (service->ready[0] == '\0' &&
+               (service->run[0] != '\0' || !process_may_have_check(service->settings))) {
         service->is_ready = true;
         tell(number, AGENT_READY, 0);
     } else if (service->probe != NULL) {

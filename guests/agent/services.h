@@ -1,6 +1,6 @@
 /* guests/agent/services.h - keeps the services of a guest running. Times are milliseconds.
  *
- *     added ──► setup ──► run ──► `ready` until it succeeds
+ *     added ──► setup ──► run ──► hooks ──► `ready` until it succeeds
  *                          ▲ └── ended ── a pause that grows while it keeps ending at once
  *                          └──────────────┘ */
 #ifndef ORRERY_GUESTS_AGENT_SERVICES_H

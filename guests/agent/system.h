@@ -41,8 +41,10 @@ enum system_call {
     SYS_FCHOWN = 93,
     SYS_SETUID = 105,
     SYS_SETGID = 106,
+    SYS_SETPGID = 109,
     SYS_SETSID = 112,
     SYS_SETGROUPS = 116,
+    SYS_SIGTIMEDWAIT = 128,
     SYS_STATFS = 137,
     SYS_PRCTL = 157,
     SYS_ADJTIMEX = 159,
@@ -70,6 +72,7 @@ enum system_call {
     SYS_SETNS = 308,
     SYS_GETRANDOM = 318,
     SYS_PIDFD_OPEN = 434,
+    SYS_CLOSE_RANGE = 436,
 };
 
 enum { O_RDONLY = 0, O_WRONLY = 1, O_RDWR = 2, O_NOCTTY = 0400, O_NONBLOCK = 04000 };
@@ -196,6 +199,12 @@ static inline bool text_begins(const char *text, const char *start)
         text++, start++;
     }
     return *start == '\0';
+}
+
+/* Returns the exit status that a shell reports for a result of wait4(2). */
+static inline uint32_t exit_status_of(int code)
+{
+    return (uint32_t)((code & 0x7f) != 0 ? 128 + (code & 0x7f) : code >> 8 & 0xff);
 }
 
 /* Ends the text at `separator`, and returns what follows. */

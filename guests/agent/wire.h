@@ -92,12 +92,17 @@ enum agent_setting {
     AGENT_HAS_FINISHED = 'f', /* The service finished in an earlier boot. */
     AGENT_SETUP_MARK = 's',   /* The file that exists once the service's setup has succeeded. */
     AGENT_IS_REPEATED = 'r',  /* The job is one of many similar ones. */
+    AGENT_ISOLATED = 'I', /* The one character '0' + n: the service is the isolated container n. */
+    AGENT_HAS_INIT = 'i', /* The container's program is a child of its first process. */
+    AGENT_HOOK = 'P',     /* A command that follows each start: USER, a line break, COMMAND. */
+    AGENT_HAS_PASSED_HOOKS = 'p', /* Its hooks have succeeded in an earlier boot. */
 };
 
 enum agent_hold {
     AGENT_KILLED = 1, /* The service's processes are killed now. */
     AGENT_DOWN = 2,   /* The service does not start. */
     AGENT_PAUSED = 4,
+    AGENT_CUT_OFF = 8, /* The packets of an isolated container are lost. */
 };
 
 /* The faults that apply to the guest from now on. All fields are zero after a boot. */

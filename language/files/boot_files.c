@@ -149,16 +149,38 @@ static bool read_files(struct replay_files *files, const struct scenario *scenar
     return read;
 }
 
+/* Appends the root of each image that the guest's isolated containers have to the read-only disks. */
+static bool add_roots(const struct scenario *scenario, const struct scenario_guest *guest,
+                      struct boot_options *out, char *why, size_t why_capacity)
+{
+    const uint32_t first = out->read_only[1].length > 0 ? 2 : 1;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        const struct scenario_program *program = &guest->programs[i];
+        struct boot_options own;
+        if (program->image == NULL || out->read_only[first + program->root].length > 0) {
+            continue;
+        }
+        if (!image_store_boot(scenario, program->image, &own, why, why_capacity)) {
+            return false;
+        }
+        out->read_only[first + program->root] = own.read_only[0];
+        out->further_digest = chance_identifier((struct chance){out->further_digest},
+                                                page_digest(own.digest, strlen(own.digest)));
+    }
+    return true;
+}
+
 static bool get_image(const struct scenario *scenario, const struct scenario_vm *vm,
                       struct boot_options *out, char *why, size_t why_capacity)
 {
     char reason[BOOT_WHY_BYTES];
-    if (!image_store_boot(scenario, vm->guest.image, out, why, why_capacity)) {
+    if (!image_store_boot(scenario, vm->guest.image, out, why, why_capacity) ||
+        !add_roots(scenario, &vm->guest, out, why, why_capacity)) {
         return false;
     }
     out->command_line = vm->guest.boot.cmdline;
     out->saved = !vm->guest.image->resumes                  ? NULL
-                 : vm->guest.image->kind == SCENARIO_PACKED ? derived_store_packed_boot
+                 : scenario_guest_is_packed(&vm->guest) ? derived_store_packed_boot
                                                             : derived_store_boot;
     bool loads = try_out(vm, out, reason);
     if (!loads) {
@@ -225,8 +247,15 @@ void boot_files_check(struct replay_files *files, const struct scenario *scenari
     char why[WHY_BYTES];
     struct boot_options options;
     for (uint32_t i = 0; i < scenario->image_count; i++) {
-        if (!image_store_boot(scenario, &scenario->images[i], &options, why, sizeof why)) {
-            diagnostics_warning(diagnostics, scenario->images[i].source->key_place, "%s", why);
+        const struct scenario_image *image = &scenario->images[i];
+        if (!image_store_boot(scenario, image, &options, why, sizeof why)) {
+            diagnostics_warning(diagnostics, image->source->key_place, "%s", why);
+        } else if (image->needs_veth && image->digest != NULL &&
+                   strcmp(image->digest, options.digest) != 0) {
+            /* A run records, and its report compares, only the digest of a guest's own image. */
+            diagnostics_warning(diagnostics, image->source->key_place,
+                                "the image %s has changed from %s to %s", image->name,
+                                image->digest, options.digest);
         }
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {

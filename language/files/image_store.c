@@ -120,8 +120,9 @@ static struct image_part packages_part(struct arena *arena, const char *kind,
 static struct image_part kernel_part(struct arena *arena, const struct scenario_image *image)
 {
     if (!scenario_image_has_modules(image)) {
-        return packages_part(arena, "kernel", &(struct scenario_word){.text = "xfs"},
-                             image->needs_xfs);
+        const struct scenario_word extras[] = {{.text = "xfs"}, {.text = "veth"}};
+        return packages_part(arena, "kernel", extras + !image->needs_xfs,
+                             (uint32_t)image->needs_xfs + image->needs_veth);
     }
     const char *kernel = image->kernel == SCENARIO_GENERIC_KERNEL ? "generic" : "cloud";
     const char *file_system = image->needs_xfs ? "xfs" : "ext4";
@@ -132,7 +133,8 @@ static struct image_part kernel_part(struct arena *arena, const struct scenario_
     set_name(arena, whole,
              arena_print(arena, "linux-1-%s", kernel)); /* kernel.sh knows this name. */
 
-    struct image_part part = new_part(arena, "modules", 2 + image->module_count);
+    struct image_part part =
+        new_part(arena, "modules", 2 + image->module_count + image->needs_veth);
     const char **source = &part.arguments[ARGUMENT_SOURCES];
     uint64_t sum = 0;
     *source++ = kernel;
@@ -140,6 +142,10 @@ static struct image_part kernel_part(struct arena *arena, const struct scenario_
     for (uint32_t i = 0; i < image->module_count; i++) {
         *source++ = image->modules[i].text;
         sum += mix_text(0, image->modules[i].text);
+    }
+    if (image->needs_veth) {
+        *source = "veth";
+        sum += mix_text(0, *source);
     }
     name_part(arena, &part, FORMAT, mix_text(mix_text(sum, kernel), file_system));
     part.made_from = whole;
@@ -272,8 +278,9 @@ static bool say_unbuilt(struct arena *arena, const struct scenario *scenario,
                  scenario_image_has_modules(image) ? " with its present kernel, modules and files"
                  : image->kind != SCENARIO_DEBIAN || image->file_count > 0
                      ? " from its files as they are now"
-                 : image->needs_xfs ? " with XFS"
-                                    : "",
+                 : image->needs_xfs  ? " with XFS"
+                 : image->needs_veth ? " for isolated containers"
+                                     : "",
                  build_command(arena, scenario));
     }
     return false;

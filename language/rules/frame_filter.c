@@ -81,8 +81,16 @@ static bool is_unused_address(const struct scenario *scenario, const char *word)
     }
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         uint32_t host = ntohl(parsed.s_addr) - scenario->networks[i].subnet.address;
-        if (host >> 24 == 0 &&
-            scenario_machine_of_mac(scenario, scenario_mac(i, host)).kind != SCENARIO_NO_PART) {
+        if (host >> 24 != 0) {
+            continue;
+        }
+        for (uint32_t k = scenario->networks[i].reserved_count; k-- > 0;) {
+            if (scenario->networks[i].reserved[k] == ntohl(parsed.s_addr)) {
+                return false;
+            }
+            host -= scenario->networks[i].reserved[k] < ntohl(parsed.s_addr);
+        }
+        if (scenario_machine_of_mac(scenario, scenario_mac(i, host)).kind != SCENARIO_NO_PART) {
             return false;
         }
     }
@@ -116,7 +124,7 @@ static void put_addresses(struct translation *t, struct scenario_part machine)
         }
         uint32_t host = host_number(t->scenario, machine, network);
         uint64_t address = t->expects_mac ? scenario_mac(network, host)
-                                          : t->scenario->networks[network].subnet.address + host;
+                                          : scenario_address(t->scenario, network, host);
         for (int shift = t->expects_mac ? 40 : 24; shift >= 0; shift -= 8) {
             fprintf(t->out, t->expects_mac ? "%s%02x" : "%s%u", separator,
                     (unsigned)(address >> shift & 255));

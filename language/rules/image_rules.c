@@ -24,6 +24,7 @@
 #define CLOCK_HZ           INT64_C(2000000000)
 #define KERNEL_HZ          250
 #define READ_AHEAD_BYTES   512U
+#define IMAGE_DISKS        2U /* The root and the files. */
 
 /* ---- images ---- */
 
@@ -216,17 +217,24 @@ static void check_host_name(const char *name, uint32_t bytes_max, struct source_
     }
 }
 
+static void check_names(const struct yaml_node *source, const char *hostname,
+                        const struct scenario_word *aliases, uint32_t alias_count,
+                        struct diagnostics *diagnostics)
+{
+    if (hostname != NULL) {
+        check_host_name(hostname, HOSTNAME_BYTES_MAX, loader_place(source, "hostname"),
+                        diagnostics);
+    }
+    for (uint32_t i = 0; i < alias_count; i++) {
+        check_host_name(aliases[i].text, ALIAS_BYTES_MAX, loader_place(source, "aliases"),
+                        diagnostics);
+    }
+}
+
 static void check_names_and_folders(const struct scenario_guest *guest,
                                     struct diagnostics *diagnostics)
 {
-    if (guest->hostname != NULL) {
-        check_host_name(guest->hostname, HOSTNAME_BYTES_MAX,
-                        loader_place(guest->source, "hostname"), diagnostics);
-    }
-    for (uint32_t i = 0; i < guest->alias_count; i++) {
-        check_host_name(guest->aliases[i].text, ALIAS_BYTES_MAX,
-                        loader_place(guest->source, "aliases"), diagnostics);
-    }
+    check_names(guest->source, guest->hostname, guest->aliases, guest->alias_count, diagnostics);
     for (uint32_t i = 0; i < guest->writable_count + guest->tmpfs_count; i++) {
         bool is_volume = i < guest->writable_count;
         const char *path =
@@ -269,10 +277,12 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         on_ide += vm->disks[i].bus != SCENARIO_SCSI;
     }
-    if (on_ide > BOARD_DISKS_MAX - BOOT_READ_ONLY_DISKS) {
+    if (on_ide + guest->root_count > BOARD_DISKS_MAX - IMAGE_DISKS) {
         diagnostics_error(diagnostics, loader_place(vm->source, "disks"),
-                          "a guest with an image has at most %u disks without `bus: scsi`",
-                          BOARD_DISKS_MAX - BOOT_READ_ONLY_DISKS);
+                          "a guest with an image has at most %u disks without `bus: scsi`%s",
+                          BOARD_DISKS_MAX - IMAGE_DISKS,
+                          guest->root_count > 0 ? ", and each image of its services takes one"
+                                                : "");
     } else if (vm->disk_count > 0 && vm->disks[0].size_bytes != QUANTITY_ABSENT &&
                vm->disks[0].size_bytes < DATA_BYTES_MIN) {
         diagnostics_error(diagnostics, loader_place(vm->source, "disks"),
@@ -333,7 +343,7 @@ static const char *read_ahead_argument(struct arena *arena, const struct scenari
     for (uint32_t i = 0; i < vm->guest.program_count; i++) {
         const struct scenario_program *service = &vm->guest.programs[i];
         const char *program = service->run != NULL ? last_program(service->run) : "entrypoint";
-        size_t length = strspn(program, plain);
+        size_t length = service->image_name == NULL ? strspn(program, plain) : 0;
         if (length > 0 && strlen(list) + length < READ_AHEAD_BYTES) {
             list = arena_print(arena, "%s%s%.*s", list,
                                list[0] != '\0' ? "," : " read_ahead=", (int)length, program);
@@ -387,33 +397,89 @@ static void make_pc(struct scenario *scenario, struct scenario_vm *vm)
         guest->clock_hz = CLOCK_HZ;
     }
     guest->boot.cmdline = kernel_arguments(&scenario->arena, guest->image, guest->clock_hz);
+    if (guest->root_count > 0) {
+        guest->boot.cmdline =
+            arena_print(&scenario->arena, "%s roots=%u", guest->boot.cmdline, guest->root_count);
+    }
     if (resumes_boots(vm)) {
         guest->boot.cmdline = arena_print(&scenario->arena, "%s%s", guest->boot.cmdline,
                                           read_ahead_argument(&scenario->arena, vm));
     }
 }
 
-/* Resolves the guest's image and records in it whether XFS or containers are needed. Then makes the
- * guest a PC and checks its settings. */
+/* Returns the image with the name that `source` has under "image", or NULL after an error. */
+static struct scenario_image *find_image(struct scenario *scenario, const struct yaml_node *source,
+                                         const char *name, struct diagnostics *diagnostics)
+{
+    char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES];
+    struct nearest_word nearest;
+    nearest_word_init(&nearest, name);
+    for (uint32_t i = 0; i < scenario->image_count; i++) {
+        nearest_word_offer(&nearest, scenario->images[i].name);
+        if (strcmp(scenario->images[i].name, name) == 0) {
+            return &scenario->images[i];
+        }
+    }
+    diagnostics_error(diagnostics, loader_place(source, "image"), "'images' has no %s%s",
+                      diagnostics_quote(name, quoted), nearest_word_hint(&nearest, hint));
+    return NULL;
+}
+
+/* Resolves the image of the VM's isolated container `number`, and checks its settings. */
+static void apply_to_container(struct scenario *scenario, struct scenario_vm *vm, uint32_t number,
+                               struct diagnostics *diagnostics)
+{
+    struct scenario_program *program = &vm->guest.programs[number];
+    struct scenario_image *image =
+        find_image(scenario, program->source, program->image_name, diagnostics);
+    const struct scenario_program *first = vm->guest.programs;
+    program->image = image;
+    while (first < program && first->image != image) {
+        first++;
+    }
+    program->root = first < program ? first->root : vm->guest.root_count++;
+    if (image != NULL) {
+        image->has_containers = image->needs_veth = true;
+    }
+    const char *mistake =
+        program->run != NULL  ? "has a `command`, and no `run`"
+        : vm->nics.count == 0 ? "needs a VM with a NIC"
+        : image != NULL && image != vm->guest.image && image->file_count > 0
+            ? "sees no `files` of that image; give them to the guest's, and use `mounts`"
+            : NULL;
+    if (mistake != NULL) {
+        diagnostics_error(diagnostics, loader_place(program->source, "image"),
+                          "image: a service with an image of its own %s", mistake);
+    }
+    check_names(program->source, program->hostname, program->aliases, program->alias_count,
+                diagnostics);
+    for (uint32_t i = 0; i < program->mount_count; i++) {
+        const struct scenario_mount *mount = &program->mounts[i];
+        const struct source_place place =
+            mount->source != NULL ? mount->source->place : loader_place(program->source, "mounts");
+        check_guest_path(mount->to != NULL ? mount->to : "", place, diagnostics);
+        check_guest_path(mount->from, place, diagnostics);
+    }
+}
+
+/* Resolves the guest's images and records in them what their kernel and root must provide. Then makes
+ * the guest a PC and checks its settings. */
 static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
                            struct diagnostics *diagnostics)
 {
     struct scenario_guest *guest = &vm->guest;
-    char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES];
-    struct nearest_word nearest;
-    nearest_word_init(&nearest, guest->image_name);
-    for (uint32_t i = 0; i < scenario->image_count; i++) {
-        nearest_word_offer(&nearest, scenario->images[i].name);
-        if (strcmp(scenario->images[i].name, guest->image_name) == 0) {
-            guest->image = &scenario->images[i];
-            scenario->images[i].needs_xfs |= guest->file_system == SCENARIO_XFS;
-            scenario->images[i].has_containers |= scenario_guest_has_container(guest);
+    struct scenario_image *image =
+        find_image(scenario, guest->source, guest->image_name, diagnostics);
+    guest->image = image;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        if (guest->programs[i].image_name != NULL) {
+            apply_to_container(scenario, vm, i, diagnostics);
         }
     }
-    if (guest->image == NULL) {
-        diagnostics_error(diagnostics, loader_place(guest->source, "image"), "'images' has no %s%s",
-                          diagnostics_quote(guest->image_name, quoted),
-                          nearest_word_hint(&nearest, hint));
+    if (image != NULL) {
+        image->needs_xfs |= guest->file_system == SCENARIO_XFS;
+        image->has_containers |= scenario_guest_has_container(guest);
+        image->needs_veth |= guest->root_count > 0;
     }
     make_pc(scenario, vm);
     check_equipment(vm, diagnostics);
@@ -486,14 +552,16 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
                              struct diagnostics *diagnostics)
 {
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
-    bool of_services =
-        fault->value[FAULT_KILL] != QUANTITY_ABSENT || fault->value[FAULT_PAUSE] != QUANTITY_ABSENT;
+    bool cuts_off = fault->value[FAULT_CUT_OFF] != QUANTITY_ABSENT;
+    bool of_services = cuts_off || fault->value[FAULT_KILL] != QUANTITY_ABSENT ||
+                       fault->value[FAULT_PAUSE] != QUANTITY_ABSENT;
     bool of_threads = fault->value[FAULT_PREEMPT] != QUANTITY_ABSENT;
     check_clock_and_disk(scenario, fault, diagnostics);
     fencing_rules_check_fault(scenario, fault, diagnostics);
     if (fault->service != NULL && !of_services && !of_threads) {
-        diagnostics_error(diagnostics, loader_place(fault->source, "service"),
-                          "'service' makes sense only beside 'kill', 'pause' or 'preempt'");
+        diagnostics_error(
+            diagnostics, loader_place(fault->source, "service"),
+            "'service' makes sense only beside 'kill', 'pause', 'cut-off' or 'preempt'");
     }
     for (uint32_t i = 0; i < fault->machines.count && fault_is(fault, FAULT_OF_GUEST); i++) {
         struct scenario_part part = fault->machines.items[i];
@@ -512,6 +580,13 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
             diagnostics_error(diagnostics, loader_place(fault->source, "service"),
                               "'%s' has no service %s", name,
                               diagnostics_quote(fault->service, quoted));
+        } else if (cuts_off &&
+                   (fault->service == NULL ||
+                    guest->programs[scenario_program_find(guest, fault->service)].image_name ==
+                        NULL)) {
+            diagnostics_error(diagnostics, loader_place(fault->source, "cut-off"),
+                              "cut-off: it needs a `service` with an image of its own; "
+                              "`partition` cuts off a node");
         }
     }
 }

@@ -66,6 +66,23 @@ static size_t check_variables(const struct scenario_program *program,
     return bytes;
 }
 
+/* Checks a service's `post-start`. Returns the most bytes that it takes in an order. */
+static size_t check_hooks(const struct scenario_program *program, struct diagnostics *diagnostics)
+{
+    size_t bytes = 0;
+    for (uint32_t i = 0; i < program->hook_count; i++) {
+        const struct scenario_hook *hook = &program->hooks[i];
+        if (hook->run == NULL || (hook->user != NULL && strchr(hook->user, '\n') != NULL)) {
+            diagnostics_error(diagnostics, loader_place(program->source, "post-start"),
+                              "post-start: expected a command, and at most one user for it");
+            continue;
+        }
+        image_rules_check_command(hook->source, "run", diagnostics);
+        bytes += bytes_of(hook->run) + (hook->user != NULL ? bytes_of(hook->user) : 1);
+    }
+    return bytes;
+}
+
 static void check_dependency(const struct scenario *scenario,
                              const struct scenario_dependency *dependency,
                              struct source_place place, struct diagnostics *diagnostics)
@@ -107,7 +124,7 @@ static void check_program(const struct scenario *scenario, const struct scenario
             image_rules_check_command(program->offers[i].source, "user", diagnostics);
         }
     }
-    size_t bytes = check_variables(program, diagnostics);
+    size_t bytes = check_variables(program, diagnostics) + check_hooks(program, diagnostics);
     bytes += check_words(program, "entrypoint", program->entrypoint, program->entrypoint_count,
                          diagnostics);
     bytes += check_words(program, "command", program->command, program->command_count, diagnostics);
@@ -116,6 +133,10 @@ static void check_program(const struct scenario *scenario, const struct scenario
         diagnostics_error(diagnostics, program->source->place,
                           "its variables and words have more than %u bytes",
                           SCENARIO_SETTINGS_BYTES_MAX);
+    }
+    if (program->has_init && program->run != NULL) {
+        diagnostics_error(diagnostics, loader_place(program->source, "init"),
+                          "init: a service with 'run' is not process 1, and needs none");
     }
     if (program->directory != NULL && program->directory[0] != '/') {
         diagnostics_error(diagnostics, loader_place(program->source, "directory"),
@@ -131,14 +152,16 @@ static void check_guest(const struct scenario *scenario, const struct scenario_g
                         struct diagnostics *diagnostics)
 {
     struct source_place place = loader_place(guest->source, "services");
-    bool may_have_program = guest->image == NULL || guest->image->kind == SCENARIO_OCI ||
-                            guest->image->kind == SCENARIO_PACKED;
     if (guest->program_count > AGENT_SERVICES_MAX) {
         diagnostics_error(diagnostics, place, "a guest has at most %u services",
                           AGENT_SERVICES_MAX);
     }
     for (uint32_t i = 0; i < guest->program_count; i++) {
         const struct scenario_program *program = &guest->programs[i];
+        const struct scenario_image *image =
+            program->image_name != NULL ? program->image : guest->image;
+        bool may_have_program =
+            image == NULL || image->kind == SCENARIO_OCI || image->kind == SCENARIO_PACKED;
         if (program->source == NULL || (!may_have_program && program->run == NULL &&
                                         program->entrypoint_count + program->command_count == 0)) {
             diagnostics_error(diagnostics, place, "the service '%s' needs 'run'%s", program->name,

@@ -13,6 +13,7 @@
 #include "language/cpu_table.h"
 #include "language/expression/expression.h"
 #include "language/loader.h"
+#include "language/rules/address_rules.h"
 #include "language/part_labels.h"
 #include "language/rules/fabric_rules.h"
 #include "language/rules/image_rules.h"
@@ -133,7 +134,7 @@ static void check_networks(struct scenario *scenario, struct diagnostics *diagno
                               "the cable '%s' has %u NICs of machines on it; a cable has two ends",
                               network->name, (unsigned)wired[i]);
         }
-        all[i] += network->router != SIM_NONE;
+        all[i] += (network->router != SIM_NONE) + network->reserved_count;
         /* Network and broadcast address are nobody's. */
         uint32_t hosts =
             network->subnet.prefix == 0 ? UINT32_MAX : (UINT32_MAX >> network->subnet.prefix) - 1;
@@ -496,6 +497,7 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
     replica_rules_add_standbys(scenario, diagnostics);
     decide_subnets(scenario, diagnostics);
     site_rules_apply(scenario, diagnostics);
+    address_rules_apply(scenario, diagnostics);
     fabric_rules_decide(scenario, diagnostics);
     check_networks(scenario, diagnostics);
     check_machines(scenario, diagnostics);

@@ -223,7 +223,7 @@ static const struct schema_key fault_keys[] = {
      .derived = "all of them",
      .after = "machine",
      .undrawn = UNDRAWN_SERVERS,
-     .meaning = "The service of the VM that `kill`, `pause` or `preempt` strikes."},
+     .meaning = "The service of the VM that `kill`, `pause`, `cut-off` or `preempt` strikes."},
     {.name = "for",
      AT(scenario_fault, for_ns),
      .type = SCHEMA_QUANTITY,

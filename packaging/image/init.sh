@@ -109,19 +109,24 @@ read_programs() { # BYTES-AT-MOST
     }
 }
 
+# Fills /.orrery/added with what the image lacks, and prints the mounts that its root needs.
+add_missing() { # EMPTY-FOLDER BYTES-TO-READ-AHEAD
+    mount_overlay /.orrery/image/root /.orrery/added "$1"
+    mkdir "$1/.orrery"
+    mount --rbind /.orrery "$1/.orrery"
+    chroot "$1" /.orrery/busybox sh /.orrery/init complete_image "$2" 3>/dev/null
+    umount -l "$1"
+}
+
 prepare_image() {
-    # The image has the last disk, or the last two.
+    # The last disks are the image's root, its files if it has any, and the roots of isolated containers.
     set -- /dev/vd?
-    shift $(($# - 1 - ${has_files:-0}))
+    shift $(($# - 1 - ${has_files:-0} - ${roots:-0}))
     mount_image "$1" image
-    [ $# = 1 ] || mount_image "$2" files
-    mount_overlay /.orrery/image/root /.orrery/added /new
-    mkdir /new/.orrery
+    [ -z "${has_files:-}" ] || mount_image "$2" files
     mv /init /.orrery/init
-    mount --rbind /.orrery /new/.orrery
     { read -r _ && read -r _ free_kib _; } </proc/meminfo
-    chroot /new /.orrery/busybox sh /.orrery/init complete_image $((free_kib * 1024 / 3)) >/.orrery/mounts 3>/dev/null
-    umount -l /new
+    add_missing /new $((free_kib * 1024 / 3)) >/.orrery/mounts
     set -- /.orrery/image/root/tmp
     [ -L "$1" ] || [ ! -d "$1" ] || [ -z "$(ls -A "$1")" ] || mount_overlay "$1" /.orrery/tmp /.orrery/tmp
     chmod 1777 /.orrery/tmp /.orrery/run
@@ -132,6 +137,12 @@ prepare_image() {
         cp /.orrery/image/entrypoint /.orrery/bin/
         chmod 755 /.orrery/bin/entrypoint
     fi
+}
+
+prepare_network() {
+    ip link set lo up
+    echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start
+    echo 0 2147483647 >/proc/sys/net/ipv4/ping_group_range
 }
 
 boot() {
@@ -146,15 +157,13 @@ boot() {
     # shellcheck disable=SC2086
     rm -f $loaded
     prepare_image
-    ip link set lo up
-    echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start
-    echo 0 2147483647 >/proc/sys/net/ipv4/ping_group_range
+    prepare_network
     echo 32768 >/proc/sys/kernel/threads-max
     echo 0 >/sys/kernel/rcu_expedited
     stty -F /dev/ttyS1 raw -echo
     # shellcheck disable=SC3045
     ulimit -n 65536 && ulimit -u unlimited && ulimit -i 65536
-    unset HOME TERM has_files read_ahead OLDPWD PWD SHLVL
+    unset HOME TERM has_files roots read_ahead OLDPWD PWD SHLVL
     PATH=$usual_path exec /.orrery/agent boot </dev/null
 }
 
@@ -254,6 +263,86 @@ start_format_1() {
     exec /.orrery/agent
 }
 
+# ---- steps for an isolated container (guests/agent/containers.h) ----
+
+# In the container's namespaces: makes its root, as the guest's was made, and enters that.
+make_container() {
+    local new=/.orrery/new source target
+    set -- /dev/vd?
+    shift $(($# - root_from_end))
+    umount -l /.orrery/image /.orrery/added /dev/shm /dev/mqueue
+    mount -t ext4 -o ro,noatime "$1" /.orrery/image
+    mount -t mqueue mqueue /dev/mqueue
+    for target in /.orrery/added /.orrery/run /dev/shm; do
+        mount -t tmpfs memory $target
+    done
+    mkdir -p $new /.orrery/guest
+    echo "$name" >/.orrery/added/hostname
+    mount --bind /.orrery/added/hostname /etc/hostname
+    add_missing $new 0 >/.orrery/added/mounts
+    mount_overlay /.orrery/added/root:/.orrery/image/root "$kept" $new
+    while read -r source target; do
+        target=$new${target#/new}
+        if [ "$source" = /sys ]; then # A new one shows the container's network.
+            mount -t sysfs sys "$target"
+            source=/sys/fs/cgroup target=$target/fs/cgroup
+        fi
+        mount --rbind "$source" "$target"
+    done </.orrery/added/mounts
+    mount --rbind / $new/.orrery/guest
+    cd $new
+    mount --move $new /
+    exec chroot . /.orrery/busybox sh /.orrery/init furnish_container "$number"
+}
+
+provide() { # SOURCE PATH
+    [ -e "$1" ] || mkdir -p "$1"
+}
+
+# At the first boot, gives an empty folder of the guest what the container's image has.
+seed() { # SOURCE PATH
+    [ -e "$kept/seeded" ] || [ ! -d "$1" ] || [ ! -d "$2" ] || [ -n "$(ls -A "$1")" ] || cp -a "$2/." "$1"
+}
+
+# Within the container's root: adds its mounts, its name and its end of a link to the guest.
+furnish_container() {
+    [ ! -e /.orrery/image/volumes ] || add_volumes
+    add_mounts
+    [ -e "$kept/seeded" ] || { sync && : >"$kept/seeded" && sync; }
+    umount -l /.orrery/guest
+    hostname "$name"
+    prepare_network
+    ip link add type veth
+    ip link set veth1 name "container$number"
+    ip link set "container$number" netns 1
+    ip link set veth0 name eth0 mtu "$mtu"
+    ip address add "$address/$prefix" broadcast + dev eth0
+    ip link set eth0 up
+    ip route add default via "$guest_address"
+}
+
+# The guest routes the container's packets. It answers ARP for the container, and to it for all others.
+route_container() {
+    ip link set "container$number" mtu "$mtu" up
+    for device in eth0 "container$number"; do
+        echo 1 >"/proc/sys/net/ipv4/conf/$device/forwarding"
+        echo 1 >"/proc/sys/net/ipv4/conf/$device/proxy_arp"
+        echo 0 >"/proc/sys/net/ipv4/neigh/$device/proxy_delay"
+    done
+    ip route add "$address/32" dev "container$number" src "$guest_address" metric 1
+}
+
+# Packets are dropped without an answer in both directions, as behind a broken switch.
+cut_off_container() {
+    echo 0 >"/proc/sys/net/ipv4/conf/container$number/forwarding"
+    ip route add blackhole "$address/32"
+}
+
+reconnect_container() {
+    echo 1 >"/proc/sys/net/ipv4/conf/container$number/forwarding"
+    ip route del blackhole "$address/32"
+}
+
 # Linux passes on the words of its command line that it does not know.
 case ${1:-} in
 complete_image)
@@ -262,6 +351,12 @@ complete_image)
     ;;
 add_devices | format_disk | fill_disk | add_files | start_format_1)
     . /.orrery/settings
+    "$1"
+    ;;
+make_container | furnish_container | route_container | cut_off_container | reconnect_container)
+    . /.orrery/settings
+    number=$2
+    "container_$number"
     "$1"
     ;;
 *) boot ;;

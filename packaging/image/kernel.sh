@@ -37,15 +37,17 @@ copy_tools() { # FOLDER [xfs]
 }
 
 # Makes the cloud kernel with only the modules that a boot needs.
-build_kernel() { # [xfs]
-    local tools=$work/initrd/.orrery
-    fetch_kernel cloud-amd64 ${1:+"${xfs_packages[@]}"}
+build_kernel() { # [xfs] [veth]
+    local tools=$work/initrd/.orrery xfs='' veth=''
+    [[ $* != *xfs* ]] || xfs=xfs
+    [[ $* != *veth* ]] || veth=veth
+    fetch_kernel cloud-amd64 ${xfs:+"${xfs_packages[@]}"}
     unpack_kernel "$fetched"/boot/vmlinuz-* "$out/vmlinux"
     copy_modules "$fetched" "$tools/modules" virtio virtio_ring virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci \
         virtio_blk overlay failover net_failover virtio_net virtio_balloon button evdev \
-        scsi_common scsi_mod sd_mod virtio_scsi ${1:+libcrc32c xfs}
+        scsi_common scsi_mod sd_mod virtio_scsi ${xfs:+libcrc32c xfs} ${veth:+veth}
     strip_modules "$tools/modules" || exit 1
-    copy_tools "$tools" "$@"
+    copy_tools "$tools" "$xfs"
     pack_initrd "$work/initrd" "$out/initrd"
 }
 

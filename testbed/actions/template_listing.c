@@ -26,20 +26,20 @@ struct listed_file {
     bool is_usable;
 };
 
-struct agent_job template_job(struct timeline_item *item, uint32_t vm, char *command)
+struct agent_job template_job(struct timeline_item *item, uint32_t vm, uint32_t service,
+                              char *command)
 {
-    const struct world *world = item->timeline->world;
     const struct scenario_workload *as = timeline_arguments(item);
-    const struct scenario_guest *guest = &world->scenario->vms[vm].guest;
-    uint32_t service = 0;
-    while (service < guest->program_count && guest->programs[service].run != NULL) {
-        service++;
-    }
     return (struct agent_job){.vm = vm,
-                              .origin = world->action_origins[item->number],
+                              .origin = item->timeline->world->action_origins[item->number],
                               .user = as->user,
                               .command = command,
-                              .like_service = service < guest->program_count ? service + 1 : 0};
+                              .like_service = service != SIM_NONE ? service + 1 : 0};
+}
+
+static uint32_t service_of(const struct agent_job *job)
+{
+    return job->like_service > 0 ? job->like_service - 1 : SIM_NONE;
 }
 
 static void on_listed(struct agent_job *job)
@@ -48,26 +48,50 @@ static void on_listed(struct agent_job *job)
     sim_event_arm(item->timeline->world->sim, item->event, sim_now(item->timeline->world->sim));
 }
 
-static void ask(struct template_listing *listing, uint32_t vm)
+static void ask(struct template_listing *listing, struct agent_job *job, uint32_t vm,
+                uint32_t service)
 {
     struct agents *agents = listing->item->timeline->world->agents;
-    struct agent_job *job = &listing->jobs[vm];
     agents_forget(agents, job);
-    *job = template_job(listing->item, vm, agents_command(agents, vm, LIST_COMMAND, NULL));
+    *job = template_job(listing->item, vm, service, agents_command(agents, vm, LIST_COMMAND, NULL));
     job->ended = on_listed;
     job->context = listing->item;
     agents_run(agents, job);
+}
+
+/* Asks each isolated container of the VM, and the guest's own root as its first other container sees
+ * it. A root that only carries isolated containers is not asked. */
+static void ask_guest(struct template_listing *listing, uint32_t vm)
+{
+    const struct scenario_guest *guest = &listing->item->timeline->world->scenario->vms[vm].guest;
+    bool uses_root = guest->program_count == 0;
+    uint32_t first = SIM_NONE;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        if (guest->programs[i].image != NULL) {
+            ask(listing, &listing->jobs[listing->job_count++], vm, i);
+        } else {
+            uses_root = true;
+            first = first == SIM_NONE && guest->programs[i].run == NULL ? i : first;
+        }
+    }
+    if (uses_root) {
+        ask(listing, &listing->jobs[listing->job_count++], vm, first);
+    }
 }
 
 void template_listing_begin(struct template_listing *listing, struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
     const struct scenario_workload *as = timeline_arguments(item);
+    size_t most = 0;
+    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
+        most += 1 + world->scenario->vms[vm].guest.program_count;
+    }
     listing->item = item;
-    listing->jobs = arena_alloc(&world->arena, world->scenario->vm_count * sizeof *listing->jobs);
+    listing->jobs = arena_alloc(&world->arena, most * sizeof *listing->jobs);
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         if (world->scenario->vms[vm].guest.image != NULL && (as->vm == SIM_NONE || as->vm == vm)) {
-            ask(listing, vm);
+            ask_guest(listing, vm);
         }
     }
 }
@@ -75,14 +99,25 @@ void template_listing_begin(struct template_listing *listing, struct timeline_it
 uint32_t template_listing_awaited(struct template_listing *listing)
 {
     uint32_t awaited = SIM_NONE;
-    for (uint32_t vm = 0; vm < listing->item->timeline->world->scenario->vm_count; vm++) {
-        const struct agent_job *job = &listing->jobs[vm];
+    for (struct agent_job *job = listing->jobs; job < listing->jobs + listing->job_count; job++) {
         if (job->state == JOB_LOST) {
-            ask(listing, vm);
+            ask(listing, job, job->vm, service_of(job));
         }
-        awaited = job->command != NULL && job->state != JOB_EXITED ? vm : awaited;
+        awaited = job->state != JOB_EXITED ? job->vm : awaited;
     }
     return awaited;
+}
+
+/* Returns whether the VM has a command with this name already. A plan names a command by these two, so
+ * it runs in the first container of the VM that has it. */
+static bool is_listed(const struct test_commands *commands, uint32_t vm, const char *name)
+{
+    for (uint32_t i = 0; i < commands->count; i++) {
+        if (commands->items[i].vm == vm && strcmp(commands->items[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Copies a name, with `?` for what is no printable ASCII. Returns whether it can be used as it is. */
@@ -145,19 +180,18 @@ static void add_match(struct template_names *matches, const char name[TEST_NAME_
 void template_listing_read(struct template_listing *listing)
 {
     const struct scenario_workload *as = timeline_arguments(listing->item);
-    const uint32_t vm_count = listing->item->timeline->world->scenario->vm_count;
     struct test_commands *commands = &listing->commands;
     struct listed_file file;
-    for (uint32_t vm = 0; vm < vm_count; vm++) {
-        for (const char *text = listing->jobs[vm].output; next_file(&text, &file);) {
+    for (uint32_t i = 0; i < listing->job_count; i++) {
+        for (const char *text = listing->jobs[i].output; next_file(&text, &file);) {
             if (fnmatch(as->template, file.template, 0) == 0 &&
                 (listing->name[0] == '\0' || strcmp(file.template, listing->name) < 0)) {
                 memcpy(listing->name, file.template, sizeof listing->name);
             }
         }
     }
-    for (uint32_t vm = 0; vm < vm_count; vm++) {
-        for (const char *text = listing->jobs[vm].output; next_file(&text, &file);) {
+    for (uint32_t i = 0; i < listing->job_count; i++) {
+        for (const char *text = listing->jobs[i].output; next_file(&text, &file);) {
             if (strcmp(file.template, listing->name) != 0) {
                 note(&listing->others, file.template);
                 if (fnmatch(as->template, file.template, 0) == 0) {
@@ -165,8 +199,9 @@ void template_listing_read(struct template_listing *listing)
                 }
             } else if (!file.is_usable || commands->count == TEST_COMMANDS_MAX) {
                 note(&listing->unusable, file.name);
-            } else {
-                commands->items[commands->count].vm = vm;
+            } else if (!is_listed(commands, listing->jobs[i].vm, file.name)) {
+                commands->items[commands->count].vm = listing->jobs[i].vm;
+                commands->items[commands->count].service = service_of(&listing->jobs[i]);
                 memcpy(commands->items[commands->count++].name, file.name, sizeof file.name);
             }
         }
@@ -176,7 +211,7 @@ void template_listing_read(struct template_listing *listing)
 void template_listing_close(struct template_listing *listing)
 {
     const struct world *world = listing->item->timeline->world;
-    for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
-        agents_forget(world->agents, &listing->jobs[vm]);
+    for (uint32_t i = 0; i < listing->job_count; i++) {
+        agents_forget(world->agents, &listing->jobs[i]);
     }
 }

@@ -9,7 +9,9 @@
 
 struct template_listing {
     struct timeline_item *item;
-    struct agent_job *jobs; /* One for each VM; it has a command if the VM is asked. */
+    struct agent_job
+        *jobs; /* One for each VM that is asked, and each of its isolated containers. */
+    uint32_t job_count;
     /* The results. */
     char name[TEST_NAME_BYTES];    /* The template's name, or "" if none matches. */
     struct template_names matches; /* The other templates that the pattern matches. */
@@ -18,9 +20,10 @@ struct template_listing {
     struct report_text unusable; /* The files that are named as commands and cannot be run. */
 };
 
-/* Returns a job of the workload for a VM. It runs with the user, variables and folder of the VM's
- * first container, if there is one. It takes ownership of `command`. */
-struct agent_job template_job(struct timeline_item *item, uint32_t vm, char *command);
+/* Returns a job of the workload for a VM. It runs with the user, variables and files of `service`,
+ * unless that is SIM_NONE. It takes ownership of `command`. */
+struct agent_job template_job(struct timeline_item *item, uint32_t vm, uint32_t service,
+                              char *command);
 
 /* Asks the guests for their templates. Each answer arms the item's event. */
 void template_listing_begin(struct template_listing *listing, struct timeline_item *item);

@@ -180,8 +180,8 @@ static void begin(struct template_run *t, uint32_t command)
              "export " TEMPLATE_QUIET_VARIABLE "; exec '" TEST_TEMPLATES_FOLDER "/%s/%s' 2>&1",
              t->listing.name, own->name);
     slot->command = command;
-    slot->job =
-        template_job(t->item, own->vm, agents_command(t->world->agents, own->vm, text, NULL));
+    slot->job = template_job(t->item, own->vm, own->service,
+                             agents_command(t->world->agents, own->vm, text, NULL));
     slot->job.logs_output = true;
     slot->job.ended = on_ended;
     slot->job.context = t;

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *dotted(uint32_t address, char out[INET_ADDRSTRLEN])
+const char *agent_dotted(uint32_t address, char out[INET_ADDRSTRLEN])
 {
     const struct in_addr wire = {htonl(address)};
     return inet_ntop(AF_INET, &wire, out, INET_ADDRSTRLEN);
@@ -51,9 +51,10 @@ static void print_filled_in(FILE *out, const struct scenario_vm *vm, const struc
     char address[INET_ADDRSTRLEN];
     const char *const own[] = {
         "{name}", vm->name, "{address}",
-        dotted(spec->nic_count > 0 ? spec->nics[0].address.v : INADDR_LOOPBACK, address), NULL};
+        agent_dotted(spec->nic_count > 0 ? spec->nics[0].address.v : INADDR_LOOPBACK, address),
+        NULL};
     for (const char *at = text; *at != '\0';) {
-        const char *const *pair = pair_at(at, own) != NULL ? pair_at(at, own) : pair_at(at, more);
+        const char *const *pair = pair_at(at, more) != NULL ? pair_at(at, more) : pair_at(at, own);
         if (pair != NULL && (at == text || at[-1] != '$')) {
             fputs(pair[1], out);
             at += strlen(pair[0]);
@@ -91,41 +92,82 @@ char *agents_command(const struct agents *agents, uint32_t vm, const char *text,
     return fill_in(&agents->scenario->vms[vm], &agents->vms->specs[vm], text, more);
 }
 
-static void print_setting(FILE *out, const struct agent *agent, const struct vm_spec *spec,
-                          enum agent_setting kind, const char *name, const char *text)
+/* The placeholders that have another value, or only exist, in the texts of a service. */
+struct service_words {
+    char address[INET_ADDRSTRLEN];
+    const char *pairs[7];
+    const char *const *of_commands; /* The end of `pairs`, without the escapes. */
+};
+
+static void fill_service_words(const struct scenario_program *program, struct service_words *words)
 {
-    static const char *const escapes[] = {"{{name}}", "{name}", "{{address}}", "{address}", NULL};
-    fprintf(out, "%c%s%s", kind, name, name[0] != '\0' ? "=" : "");
-    print_filled_in(out, agent->vm, spec, text, escapes);
-    fputc('\0', out);
+    *words = (struct service_words){.pairs = {"{{name}}", "{name}", "{{address}}", "{address}",
+                                              program->image != NULL ? "{address}" : NULL,
+                                              words->address},
+                                    .of_commands = words->pairs + 4};
+    agent_dotted(program->ip4, words->address);
 }
 
-static void print_service_settings(const struct agent *agent, const struct vm_spec *spec,
-                                   uint32_t service, FILE *out)
+/* Where the settings of one service are printed. */
+struct setting_printer {
+    FILE *out;
+    const struct scenario_vm *vm;
+    const struct vm_spec *spec;
+    struct service_words words;
+};
+
+static void print_setting(const struct setting_printer *printer, enum agent_setting kind,
+                          const char *name, const char *text)
+{
+    fprintf(printer->out, "%c%s%s", kind, name, name[0] != '\0' ? "=" : "");
+    print_filled_in(printer->out, printer->vm, printer->spec, text, printer->words.pairs);
+    fputc('\0', printer->out);
+}
+
+static void print_service_settings(const struct agent *agent, uint32_t service,
+                                   const struct setting_printer *printer)
 {
     const struct scenario_program *program = &agent->vm->guest.programs[service];
+    FILE *out = printer->out;
+    if (program->image != NULL) {
+        fprintf(out, "%c%c%c", AGENT_ISOLATED, (char)('0' + service), '\0');
+        print_setting(printer, AGENT_VARIABLE, "HOSTNAME",
+                      program->hostname != NULL ? program->hostname : program->name);
+    }
     for (const struct yaml_node *each = program->env != NULL ? program->env->first_child : NULL;
          each != NULL; each = each->next) {
-        print_setting(out, agent, spec, AGENT_VARIABLE, each->key, each->text);
+        print_setting(printer, AGENT_VARIABLE, each->key, each->text);
     }
     for (uint32_t i = 0; i < program->entrypoint_count; i++) {
-        print_setting(out, agent, spec, AGENT_ENTRYPOINT, "", program->entrypoint[i].text);
+        print_setting(printer, AGENT_ENTRYPOINT, "", program->entrypoint[i].text);
     }
     for (uint32_t i = 0; i < program->command_count; i++) {
-        print_setting(out, agent, spec, AGENT_ARGUMENT, "", program->command[i].text);
+        print_setting(printer, AGENT_ARGUMENT, "", program->command[i].text);
     }
     if (program->directory != NULL) {
-        print_setting(out, agent, spec, AGENT_DIRECTORY, "", program->directory);
+        print_setting(printer, AGENT_DIRECTORY, "", program->directory);
+    }
+    for (uint32_t i = 0; i < program->hook_count; i++) {
+        const struct scenario_hook *hook = &program->hooks[i];
+        fprintf(out, "%c%s\n", AGENT_HOOK, hook->user != NULL ? hook->user : "");
+        print_filled_in(out, printer->vm, printer->spec, hook->run, printer->words.of_commands);
+        fputc('\0', out);
+    }
+    if (program->hook_count > 0 && (agent->reached[SCENARIO_HAS_STARTED] >> service & 1U) != 0) {
+        print_setting(printer, AGENT_HAS_PASSED_HOOKS, "", "");
+    }
+    if (program->has_init) {
+        print_setting(printer, AGENT_HAS_INIT, "", "");
     }
     if (program->setup != NULL) {
         fprintf(out, "%c/.orrery/disk/.orrery/%s.done%c", AGENT_SETUP_MARK, program->name, '\0');
     }
     if (program->run == NULL) {
-        print_setting(out, agent, spec, AGENT_IS_CONTAINER, "", "");
+        print_setting(printer, AGENT_IS_CONTAINER, "", "");
     }
     if (program->restart == SCENARIO_RESTARTS_ON_FAILURE) {
         bool has = (agent->reached[SCENARIO_HAS_FINISHED] >> service & 1U) != 0;
-        print_setting(out, agent, spec, has ? AGENT_HAS_FINISHED : AGENT_MAY_FINISH, "", "");
+        print_setting(printer, has ? AGENT_HAS_FINISHED : AGENT_MAY_FINISH, "", "");
     }
     fputc('\0', out);
 }
@@ -135,9 +177,12 @@ void agent_print_service(const struct agent *agent, const struct vm_spec *spec, 
 {
     const struct scenario_program *program = &agent->vm->guest.programs[service];
     const char *commands[] = {program->setup, program->run, program->ready};
+    struct setting_printer printer = {.out = out, .vm = agent->vm, .spec = spec};
+    fill_service_words(program, &printer.words);
     fprintf(out, "%s%c", program->user != NULL ? program->user : "", '\0');
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
-        char *command = fill_in(agent->vm, spec, commands[i] != NULL ? commands[i] : "", NULL);
+        char *command = fill_in(agent->vm, spec, commands[i] != NULL ? commands[i] : "",
+                                printer.words.of_commands);
         if (i == 0 && command[0] != '\0') {
             /* The `.done` marker becomes durable only after everything that the setup wrote. The
              * agent of a guest that an earlier release has saved does not look for it, and one
@@ -153,7 +198,7 @@ void agent_print_service(const struct agent *agent, const struct vm_spec *spec, 
         fputc('\0', out);
         free(command);
     }
-    print_service_settings(agent, spec, service, out);
+    print_service_settings(agent, service, &printer);
 }
 
 /* ---- the network ---- */
@@ -177,19 +222,34 @@ static const struct vm_nic_spec *nic_on(const struct vm_spec *spec, uint32_t net
     return NULL;
 }
 
-/* Prints a newline and the VM's entry for the hosts file: the address, host name, VM name and
- * aliases. */
-static void print_host(FILE *out, uint32_t address, const struct scenario_vm *vm)
+/* Prints a newline and an entry for the hosts file. `hostname` may be NULL. */
+static void print_entry(FILE *out, uint32_t address, const char *hostname, const char *name,
+                        const struct scenario_word *aliases, uint32_t alias_count)
 {
     char text[INET_ADDRSTRLEN];
-    fprintf(out, "\n%s", dotted(address, text));
-    if (vm->guest.hostname != NULL) {
-        fprintf(out, " %s", vm->guest.hostname);
+    fprintf(out, "\n%s", agent_dotted(address, text));
+    if (hostname != NULL) {
+        fprintf(out, " %s", hostname);
     }
-    fprintf(out, " %s", vm->name);
-    for (uint32_t i = 0; i < vm->guest.alias_count; i++) {
-        fprintf(out, " %s", vm->guest.aliases[i].text);
+    fprintf(out, " %s", name);
+    for (uint32_t i = 0; i < alias_count; i++) {
+        fprintf(out, " %s", aliases[i].text);
     }
+}
+
+/* Prints the entries of a VM's isolated containers, and then that of the VM. So a container that is
+ * named like its VM is found first. */
+static void print_host(FILE *out, uint32_t address, const struct scenario_vm *vm)
+{
+    const struct scenario_guest *guest = &vm->guest;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        const struct scenario_program *each = &guest->programs[i];
+        if (each->image != NULL) {
+            print_entry(out, each->ip4, each->hostname, each->name, each->aliases,
+                        each->alias_count);
+        }
+    }
+    print_entry(out, address, guest->hostname, vm->name, guest->aliases, guest->alias_count);
 }
 
 struct agent_portal {
@@ -223,8 +283,8 @@ static void print_portals(const struct agents *agents, const struct scenario_ind
         if (scenario_nic_towards(scenario, own, portal->network) == SIM_NONE) {
             continue;
         }
-        fprintf(out, "\n%s %s-controller%u-%s", dotted(portal->address, text), san->name, number,
-                network);
+        fprintf(out, "\n%s %s-controller%u-%s", agent_dotted(portal->address, text), san->name,
+                number, network);
         if (number == 1) {
             fprintf(out, " %s-%s", san->name, network);
         }
@@ -272,16 +332,16 @@ static void print_network(const struct scenario *scenario, const struct vm_spec 
                     byte > 0 ? ':' : '\n');
         }
         fprintf(out, "ip address add %s/%u broadcast + dev eth%u\nip link set eth%u mtu %u up\n",
-                dotted(spec->nics[i].address.v, address), spec->nics[i].prefix_bits, i, i,
+                agent_dotted(spec->nics[i].address.v, address), spec->nics[i].prefix_bits, i, i,
                 spec->nics[i].mtu);
     }
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         const struct scenario_subnet *subnet = &scenario->networks[i].subnet;
         const struct vm_nic_spec *nic = nic_on(spec, scenario_nic_towards(scenario, &own, i));
         if (nic != NULL && nic->network != i) {
-            fprintf(out, "ip route add %s/%u via %s\n", dotted(subnet->address, address),
+            fprintf(out, "ip route add %s/%u via %s\n", agent_dotted(subnet->address, address),
                     subnet->prefix,
-                    dotted((nic->address.v | UINT32_MAX >> nic->prefix_bits) - 1, router));
+                    agent_dotted((nic->address.v | UINT32_MAX >> nic->prefix_bits) - 1, router));
         }
     }
     fputs("}\n", out);
@@ -290,8 +350,8 @@ static void print_network(const struct scenario *scenario, const struct vm_spec 
 /* ---- disks and files ---- */
 
 /* Prints two shell variables: the devices of the non-SCSI disks after the first disk, and the
- * kernel modules needed for SCSI disks and the balloon. */
-static void print_disks(const struct vm_spec *spec, FILE *out)
+ * kernel modules needed for SCSI disks, the balloon and isolated containers. */
+static void print_disks(const struct scenario_guest *guest, const struct vm_spec *spec, FILE *out)
 {
     bool has_scsi = false;
     fputs("further_disks='", out);
@@ -301,8 +361,9 @@ static void print_disks(const struct vm_spec *spec, FILE *out)
             fprintf(out, " /dev/vd%c", (int)letter);
         }
     }
-    fprintf(out, "'\nmodules='%s%s'\n", has_scsi ? " scsi_common scsi_mod sd_mod virtio_scsi" : "",
-            spec->memory != NULL ? " virtio_balloon" : "");
+    fprintf(out, "'\nmodules='%s%s%s'\n",
+            has_scsi ? " scsi_common scsi_mod sd_mod virtio_scsi" : "",
+            spec->memory != NULL ? " virtio_balloon" : "", guest->root_count > 0 ? " veth" : "");
 }
 
 struct mount {
@@ -443,11 +504,17 @@ void agent_print_settings(const struct agent *agent, const struct vm_spec *spec,
             !has_data                ? ""
             : spec->disks[0].is_scsi ? "sda"
                                      : "vda");
-    print_disks(spec, out);
+    print_disks(&vm->guest, spec, out);
     if (scenario_image_has_modules(vm->guest.image)) {
         fputs("load() { [ $# = 0 ] || /.orrery/bin/modprobe -a \"$@\"; }\n", out);
     }
     print_hosts(agent, spec, out);
     print_network(agent->all->scenario, spec, out);
+    fputs("isolated=", out);
+    for (uint32_t i = 0; i < vm->guest.program_count; i++) {
+        fputc(vm->guest.programs[i].image != NULL ? 'y' : 'n', out);
+    }
+    fputc('\n', out);
     print_files(agent, out);
+    agent_print_containers(agent, spec, out);
 }

@@ -327,8 +327,19 @@ static void hear_probe(struct agent_service *service, const char *bytes, size_t 
     }
 }
 
+/* Returns true once in a start, when an optional `ready` has failed for SCENARIO_UNHEALTHY_NS. */
+static bool turns_unhealthy(struct agent *agent, uint32_t number)
+{
+    struct agent_service *service = &agent->services[number];
+    const sim_time now = sim_now(recorder_sim(agent->all->recorder));
+    const bool turns = agent->vm->guest.programs[number].is_ready_optional &&
+                       !service->is_unhealthy && now - service->started_at >= SCENARIO_UNHEALTHY_NS;
+    service->is_unhealthy |= turns;
+    return turns;
+}
+
 /* Handles and records a change in a service's state. A failed probe is recorded only if its
- * output has changed. */
+ * output has changed, or if the service turns unhealthy. */
 static void hear_service(struct agent *agent, uint32_t number, const struct agent_news *news)
 {
     struct agent_service *service = &agent->services[number];
@@ -339,6 +350,12 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
     }
     if (news->state == AGENT_STARTED) {
         agent_heal_disk(agent, number);
+        service->started_at = sim_now(recorder_sim(agent->all->recorder));
+        service->is_unhealthy = false;
+    }
+    /* The first probe follows the last hook. */
+    if (news->state ==
+        (agent->vm->guest.programs[number].hook_count > 0 ? AGENT_NOT_READY : AGENT_STARTED)) {
         note_milestone(agent, number, SCENARIO_HAS_STARTED);
     } else if (news->state == AGENT_READY || news->state == AGENT_DONE) {
         note_milestone(agent, number,
@@ -348,7 +365,7 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
         agents_say(agent->all, GUEST_SERVICE, agent->origin,
                    (const int64_t[]){number, news->state, news->status},
                    agent->vm->guest.programs[number].name);
-    } else if (digest != service->probed_before) {
+    } else if (turns_unhealthy(agent, number) || digest != service->probed_before) {
         agents_say(agent->all, GUEST_PROBE, agent->origin, (const int64_t[]){number, news->status},
                    service->probed);
     }
@@ -455,7 +472,7 @@ static bool has_started(const struct agent *agent)
 {
     bool has_started = !agent->is_booting;
     for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
-        has_started &= agent->services[i].was_ready;
+        has_started &= agent->services[i].was_ready || agent->services[i].is_unhealthy;
     }
     return has_started;
 }
@@ -643,7 +660,7 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
         end->channel.tap = &agent->tap;
         /* A packed image may claim any digest. */
         end->channel.memo_store =
-            agent->vm->guest.image->kind != SCENARIO_PACKED ? &agents->memo_store : NULL;
+            !scenario_guest_is_packed(&agent->vm->guest) ? &agents->memo_store : NULL;
     }
     return &end->channel;
 }

@@ -4,7 +4,8 @@
  *     agent_settings.c   what a guest is told         agent_operations.c   operations of clients
  *     agent_faults.c     its clock and its disks      agent_output.c       bytes become lines
  *     guest_calls.c      its calls and threads        linux_*.c            what its kernel knows of them
- *     guest_files.c      the changes of its files that are not synced */
+ *     guest_files.c      the changes of its files that are not synced
+ *     agent_containers.c what a guest is told of its isolated containers */
 #ifndef ORRERY_TESTBED_AGENTS_PRIVATE_H
 #define ORRERY_TESTBED_AGENTS_PRIVATE_H
 
@@ -13,13 +14,16 @@
 #include "san/disk/disk_request.h"
 #include "testbed/agents/agents.h"
 
+#include <netinet/in.h>
 #include <stdio.h>
 
 struct agent_service {
     uint32_t holds;
-    bool is_told;   /* The guest has received the current `holds`. */
-    bool waits;     /* The service waits for other services before its first start. */
-    bool is_probed; /* The service has started, and its `ready` has not yet succeeded. */
+    bool is_told;      /* The guest has received the current `holds`. */
+    bool waits;        /* The service waits for other services before its first start. */
+    bool is_probed;    /* The service has started, and its `ready` has not yet succeeded. */
+    bool is_unhealthy; /* Its optional `ready` has failed for SCENARIO_UNHEALTHY_NS. */
+    sim_time started_at;
     bool was_ready; /* It has been ready or has finished since the guest booted. */
     struct agent_line log, probe;
     char probed[RECORD_TEXT_MAX + 1]; /* The last output line of the current readiness probe. */
@@ -150,6 +154,10 @@ void agent_print_quoted(FILE *out, const char *text);
  * relies on the order and form of its lines (guests/agent/boot.c). A guest that an earlier release has
  * saved during its boot runs all of it. */
 void agent_print_settings(const struct agent *agent, const struct vm_spec *spec, FILE *out);
+/* Prints the shell functions that describe the guest's isolated containers. */
+void agent_print_containers(const struct agent *agent, const struct vm_spec *spec, FILE *out);
+/* Writes an IPv4 address, given in host byte order, to `out`, and returns `out`. */
+const char *agent_dotted(uint32_t address, char out[INET_ADDRSTRLEN]);
 /* Prints the strings that describe a service in an AGENT_ADD order. */
 void agent_print_service(const struct agent *agent, const struct vm_spec *spec, uint32_t service,
                          FILE *out);

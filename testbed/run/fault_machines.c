@@ -240,6 +240,7 @@ static void apply_holds(struct fault_machines *machines, uint32_t vm, const stru
             holds |= has(fault, FAULT_KILL) && a == begun ? AGENT_KILLED : 0;
             holds |= has(fault, FAULT_KILL) && fault->for_ns != QUANTITY_ABSENT ? AGENT_DOWN : 0;
             holds |= has(fault, FAULT_PAUSE) ? AGENT_PAUSED : 0;
+            holds |= has(fault, FAULT_CUT_OFF) ? AGENT_CUT_OFF : 0;
         }
         agents_hold(machines->world->agents, vm, service, holds);
     }
@@ -449,7 +450,7 @@ static void apply(struct fault_machines *machines, const struct acting *acting)
         if (has(fault, FAULT_PREEMPT)) {
             apply_preemption(machines, part);
         }
-        if (has(fault, FAULT_KILL) || has(fault, FAULT_PAUSE)) {
+        if (has(fault, FAULT_KILL) || has(fault, FAULT_PAUSE) || has(fault, FAULT_CUT_OFF)) {
             apply_holds(machines, part.index, acting);
         }
         if (fault_is(fault, FAULT_OF_IMAGE)) {

@@ -169,7 +169,7 @@ struct ip4 world_next_address(struct world *world, uint32_t network, struct mac 
     uint32_t host = ++world->networks[network].next_host;
     SIM_ASSERT(host < (UINT32_C(1) << (32 - subnet->prefix)) - 1);
     mac->v = scenario_mac(network, host);
-    return (struct ip4){subnet->address + host};
+    return (struct ip4){scenario_address(world->scenario, network, host)};
 }
 
 static struct link_options link_options_of(const struct scenario_network *network)

@@ -39,13 +39,13 @@ services:
     volumes: [both:/system/x, ./folder:/folder, ./key:/key:ro, ./new:/new, /var/run/docker.sock:/docker.sock]
     healthcheck: {test: [CMD, echo, "{name}"], retries: 3}
     configs: [{source: text, mode: 0440, uid: "5"}, outer]
-  two: {image: "a:${TAG:-7}", environment: {JAVA_OPTS: -Xms512m -Xmx1g}, volumes: [both:/b], deploy: {replicas: 2, mode: global}}
+  two: {image: "a:${TAG:-7}", environment: {JAVA_OPTS: -Xms512m -Xmx1g}, volumes: [other:/b:ro], deploy: {replicas: 2, mode: global}}
   web: {build: ., depends_on: [two], profiles: [site], restart: "no"}
 configs: {text: {content: x}, outer: {external: true}}
 END
 echo 'services: {db.one: !reset null, two: {environment: {JAVA_OPTS: !reset null}}}' >more.yaml
-expect_import odd.yaml 'not shared with db-one' 'writable: ["/system/x", "/new"]' 'to: "/folder", writable: true' 'mode: "600"' 'it is empty' \
-    'memory: 1632MiB' 'memory: 1536MiB' 'aliases: ["db.one"' 'tmpfs: ["/scratch"]' "exec echo '{''name}'" 'owner: "5:0", mode: "440"' \
+expect_import odd.yaml 'writable: ["/system/x", "/new"]' 'to: "/folder", writable: true' 'mode: "600"' 'it is empty' \
+    'note: db-one gets 1632MiB of memory' vms.two-2.memory 'memory: 1632MiB' 'memory: 1536MiB' 'aliases: ["db.one"' 'tmpfs: ["/scratch"]' "exec echo '{''name}'" 'owner: "5:0", mode: "440"' \
     'left out: "'{ports,/docker.sock,healthcheck.retries,deploy.mode,/outer,web}'"'
 ! grep -q two.tar out || fail 'one image is to be saved twice'
 expect_import 'odd.yaml more.yaml --env-file other.env --profile site' 'two.tar a:6' '{vm: "two-2", until: started}' 'web:latest' 'left out: "restart"'
@@ -53,11 +53,43 @@ expect_import 'odd.yaml more.yaml --env-file other.env --profile site' 'two.tar 
 
 cat >fixed.yaml <<'END'
 services:
-  a: {image: a, volumes: [both:/a], networks: {net: {ipv4_address: 10.0.0.1}}}
-  b: {image: a, volumes: [both:/b:ro], networks: {net: {ipv4_address: 10.0.0.10}}, command: [ping, 10.0.0.10]}
+  a: {image: a, networks: {net: {ipv4_address: 10.0.0.1}, far: {ipv4_address: 10.9.0.1}}}
+  b: {image: a, networks: {far: {ipv4_address: 192.168.0.10}}, command: [ping, 192.168.0.10]}
+  c: {image: a, networks: {near: {ipv4_address: 10.0.1.7}}}
+networks: {net: {ipam: {config: [{subnet: 10.0.0.0/28}]}}}
 END
-expect_import fixed.yaml 'warning: b does not share "/b" with a' 'warning: b does not get the address "10.0.0.10"'
+expect_import fixed.yaml 'subnet: 10.0.0.0/23' 'is widened' 'address: "10.0.0.1"' 'address: "10.0.1.7"' \
+    'left out: "networks.far.ipv4_address"' 'warning: b does not get the address "192.168.0.10"'
 ! grep -q 'warning: a ' out || fail 'an address that nothing uses gets a warning'
+
+# Which services come into one VM.
+while IFS='|' read -r first second vms; do
+    echo "services: {a: {image: a, $first}, b: {image: b, $second}}" >groups.yaml
+    expect_exit 0 isolated "$orrery" new --from groups.yaml -fo it.yaml
+    expect_said "with $vms VM"
+done <<'END'
+volumes: [v:/a]|volumes: [v:/b:ro]|1
+volumes: [v:/a:ro]|volumes: [v:/b:ro]|2
+volumes: [v:/a]|volumes: [w:/a]|2
+volumes: [/a]|volumes: [/a]|2
+volumes: [/a]|volumes_from: [a:ro]|1
+volumes: [v:/a], scale: 3|scale: 2|3
+volumes: [./folder:/a]|volumes: [./folder:/b]|1
+volumes: [./folder:/a:ro]|volumes: [./folder/new:/b]|1
+volumes: [./folder:/a]|volumes: [./folder2:/b]|2
+volumes: [./key:/a]|volumes: [./key:/b]|2
+volumes: [/no/such/folder:/a]|volumes: [/no/such/folder:/b:ro]|1
+volumes: [/var/run/docker.sock:/a]|volumes: [/var/run/docker.sock:/b]|2
+END
+
+cat >hooks.yaml <<'END'
+services:
+  a: {image: a, labels: [com.antithesis.exclude_from_faults=kill], post_start: [{command: 'x "a b"', working_dir: /w, environment: [K=v]}]}
+  b: {image: a, annotations: {com.antithesis.exclude.faults: all}, depends_on: {a: {condition: service_healthy}}}
+  c: {image: a, labels: {com.antithesis.exclude_from_faults: ""}}
+END
+expect_import hooks.yaml "cd /w && exec env K=v x 'a b'" 'warning: a is spared all faults'
+[[ $(grep -c 'spared: true' out) == 2 && $(grep -c ready-is-optional out) == 2 ]] || fail 'wrong services are spared, or need no health'
 
 # What a restart policy says of an exit with a status other than 0.
 job=', b: {image: a, restart: always, depends_on: {a: {condition: service_completed_successfully}}}'
@@ -143,5 +175,7 @@ done <<'END'
 {a: {image: a}}\ninclude: [bad.yaml, bad.yaml]|includes itself
 {a: {image: a, depends_on: [b]}}|no active service
 {a: {image: a, depends_on: [b]}, b: {image: a, depends_on: [a]}}|in a circle
+{a: {image: a, post_start: [x]}}|services.a.post_start
+{a: {image: a, volumes_from: [b]}}|no other active service
 {a: {image: a, secrets: [b]}}|`secrets` has no 'b'
 END

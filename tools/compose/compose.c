@@ -90,12 +90,12 @@ static const char *write_scenario(struct compose_writer *writer,
     }
     compose_reserve_names(writer);
     writer->network = compose_new_name(writer, "compose-net");
+    compose_survey_volumes(writer);
     writer->date = compose_date(writer);
     write_head(writer, request->environment);
+    const char *network = compose_choose_network(writer);
     json_object_foreach(writer->services, name, service)
     {
-        writer->reader->place =
-            arena_print(writer->arena, "%s: services.%s", request->files[0], name);
         compose_write_service(writer, name);
     }
     writer->reader->place = request->files[0];
@@ -110,8 +110,9 @@ static const char *write_scenario(struct compose_writer *writer,
         "# (docs/guides/testing/containers.md).\n"
         "# Clocks start at `date`, after the project's last change. Newer certificates need a "
         "later date.\n"
-        "%snetworks: {%s: 1Gbit/s}\nnodes:\n%simages:\n%svms:\n%s%s",
-        texts[0], writer->network, texts[1], texts[2], texts[3], write_timeline(writer, texts[4]));
+        "%snetworks: {%s: %s}\nnodes:\n%simages:\n%svms:\n%s%s",
+        texts[0], writer->network, network, texts[1], texts[2], texts[3],
+        write_timeline(writer, texts[4]));
 }
 
 /* Loads the generated scenario, and fails the import if it is invalid (C2). */
@@ -145,9 +146,12 @@ struct compose_result compose_import(struct arena *arena, const struct compose_r
         .arena = arena,
         .project = project,
         .services = json_object_get(project, "services"),
+        .file = request->files[0],
         .here = here,
         .folder = host_folder_join(arena, host_folder_join(arena, here, request->output), ".."),
-        .volumes = compose_own(&reader, json_object()),
+        .host_files = compose_own(&reader, json_object()),
+        .written = compose_own(&reader, json_object()),
+        .groups = compose_own(&reader, json_object()),
         .warnings = "",
         .archives = compose_own(&reader, json_object()),
     };

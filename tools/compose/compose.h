@@ -1,4 +1,5 @@
 /* tools/compose/compose.h - makes a scenario of a Compose project: a VM for each container, each on a host of its own.
+ * Containers that share a volume become the isolated containers of one VM.
  *
  *     files ──► compose_tree ──► compose_forms ──► compose_project ──► compose_writer.h ──► scenario
  *               compose_variables                  merges
@@ -26,7 +27,8 @@ struct compose_request {
 struct compose_result {
     const char *scenario, *error; /* Exactly one of the two is set. The arena owns it. */
     uint32_t vm_count, left_out;
-    /* A line for each thing that is left out and that the project probably needs. */
+    /* A line for each thing that is left out and that the project probably needs, and for each
+     * choice that the user should know. */
     const char *warnings;
 };
 

@@ -134,7 +134,7 @@ static void add_volume(struct item item)
     }
     if (strcmp(compose_member(volume, "type"), "bind") == 0) {
         const char *source = compose_member(volume, "source"),
-                   *path = host_folder_join(reader->arena, item.folder, source);
+                   *path = compose_host_path(reader, item.folder, source);
         if (source[0] == '~' ||
             (source[0] == '/' && host_folder_within(reader->folder, path) == NULL)) {
             json_object_set_new(volume, "type", json_string("host"));
@@ -154,6 +154,8 @@ static const struct form {
     void (*add)(struct item item);
 } forms[] = {
     {"environment", LIST | MAP, TEXT, add_variable},
+    {"labels", LIST | MAP, TEXT, add_variable},
+    {"annotations", LIST | MAP, TEXT, add_variable},
     {"env_file", TEXT | LIST, TEXT | MAP, add_env_file},
     {"networks", LIST | MAP, TEXT, add_network},
     {"depends_on", LIST | MAP, TEXT, add_dependency},
@@ -164,6 +166,8 @@ static const struct form {
     {"entrypoint", TEXT | LIST, TEXT, NULL},
     {"tmpfs", TEXT | LIST, TEXT, NULL},
     {"links", LIST, TEXT, NULL},
+    {"volumes_from", LIST, TEXT, NULL},
+    {"post_start", LIST, MAP, NULL},
     {"profiles", LIST, TEXT, NULL},
     {"healthcheck", MAP, 0, NULL},
     {"image", TEXT, 0, NULL},

@@ -1,19 +1,23 @@
-/* tools/compose/compose_service.c - a service of Compose becomes VMs that each run one container. */
+/* tools/compose/compose_service.c - a service of Compose becomes containers, in VMs of their own or
+ * in that of their group. */
 #include "base/shell_word.h"
 #include "tools/compose/compose_writer.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define VMS_MAX        64U
-#define MEMORY_MIB     512U
-#define MEMORY_MIB_MAX 60000
-#define KERNEL_MIB     96U /* The memory that is added to a container's limit for the kernel. */
-#define HOST_MIB       4096U
-#define CPU            "intel/icelake" /* images are built for processors with AVX */
-#define GUEST          "      "
-#define SERVICE        "          "
+#define VMS_MAX            64U
+#define MEMORY_MIB         512U
+#define MEMORY_MIB_MAX     60000
+#define KERNEL_MIB         96U /* The memory that is added to a container's limit for the kernel. */
+#define DISK_GIB           4U
+#define SHARED_DISK_FACTOR 4U /* A VM with several containers has so much more. */
+#define HOST_MIB           4096U
+#define CPU                "intel/icelake" /* images are built for processors with AVX */
+#define GUEST              "      "
+#define SERVICE            "          "
 
 static const char *take_text(struct compose_writer *writer, json_t *map, const char *key)
 {
@@ -77,9 +81,7 @@ static void print_list(struct compose_writer *writer, FILE *out, const char *key
 
 /* ---- names ---- */
 
-/* Returns the service's number of containers from `scale` or `deploy.replicas`, by default 1.
- * Returns 0 for an unknown service, or after reporting an invalid number. */
-static uint32_t replicas_of(struct compose_writer *writer, const char *name)
+uint32_t compose_replicas(struct compose_writer *writer, const char *name)
 {
     const json_t *service = json_object_get(writer->services, name);
     const char *count = compose_member(service, "scale");
@@ -96,7 +98,7 @@ static uint32_t replicas_of(struct compose_writer *writer, const char *name)
  * for the service as a whole. */
 static const char *vm_name(struct compose_writer *writer, const char *given, uint32_t replica)
 {
-    return compose_vm_name(writer, given, replicas_of(writer, given) > 1 ? replica : 0);
+    return compose_vm_name(writer, given, compose_replicas(writer, given) > 1 ? replica : 0);
 }
 
 /* Appends the alias unless it is empty, a duplicate or the VM's own name. An invalid host name is
@@ -147,29 +149,6 @@ static json_t *aliases_of(struct compose_writer *writer, const char *name, uint3
         }
     }
     return aliases;
-}
-
-/* Warns of each fixed address of the service that occurs a second time in the project. */
-static void check_addresses(struct compose_writer *writer, json_t *service)
-{
-    const char *key = NULL;
-    const json_t *network = NULL;
-    json_object_foreach(json_object_get(service, "networks"), key, network)
-    {
-        const char *address = compose_member(network, "ipv4_address");
-        char *project = address[0] != '\0' ? json_dumps(writer->services, JSON_COMPACT) : NULL;
-        uint32_t count = 0;
-        for (const char *at = project; at != NULL && (at = strstr(at, address)) != NULL; at++) {
-            count += !isdigit((unsigned char)at[strlen(address)]);
-        }
-        if (project != NULL && compose_spend(writer->reader, strlen(project)) && count > 1) {
-            compose_warn(writer, arena_print(writer->arena,
-                                             "does not get the address %s, which the project uses; "
-                                             "write its name there",
-                                             compose_quoted(writer, address)));
-        }
-        free(project);
-    }
 }
 
 /* ---- the container ---- */
@@ -239,6 +218,76 @@ static bool print_ready(struct compose_writer *writer, FILE *out, json_t *check)
     return true;
 }
 
+/* Prints the hooks of `post_start` as commands of sh, and removes that key. */
+static void print_hooks(struct compose_writer *writer, FILE *out, json_t *service)
+{
+    const json_t *hooks = compose_take(writer->reader, service, "post_start");
+    for (size_t i = 0; i < json_array_size(hooks); i++) {
+        json_t *hook = json_array_get(hooks, i), *value = NULL;
+        compose_normalize(writer->reader, hook, writer->reader->folder);
+        const json_t *command = compose_take(writer->reader, hook, "command");
+        json_t *environment = compose_take(writer->reader, hook, "environment");
+        const char *folder = take_text(writer, hook, "working_dir"), *name = NULL;
+        const char *user = take_text(writer, hook, "user");
+        struct compose_text words;
+        if (json_array_size(command) == 0) {
+            compose_fail(writer->reader, "each hook of `post_start` needs a `command`");
+        }
+        compose_text_open(&words);
+        if (folder[0] != '\0') {
+            fputs("cd", words.out);
+            print_word(words.out, folder);
+            fputs(" && ", words.out);
+        }
+        fputs(json_object_size(environment) > 0 ? "exec env" : "exec", words.out);
+        json_object_foreach(environment, name, value)
+        {
+            if (json_is_string(value)) {
+                print_word(words.out,
+                           arena_print(writer->arena, "%s=%s", name, compose_string(value)));
+            }
+        }
+        for (size_t k = 0; k < json_array_size(command); k++) {
+            print_word(words.out, compose_string(json_array_get(command, k)));
+        }
+        fprintf(out, "%s" SERVICE "  - {run: %s%s%s}\n", i == 0 ? SERVICE "post-start:\n" : "",
+                compose_quoted(writer, compose_text_close(writer->arena, &words)),
+                user[0] != '\0' ? ", user: " : "",
+                user[0] != '\0' ? compose_quoted(writer, user) : "");
+        compose_leave_rest(writer, "post_start.", hook);
+    }
+}
+
+/* Prints `spared` if a label or an annotation excludes the service from faults, and removes those. */
+static void print_exclusion(struct compose_writer *writer, FILE *out, json_t *service)
+{
+    static const char *const sections[] = {"labels", "annotations"};
+    static const char *const keys[] = {"com.antithesis.exclude_from_faults",
+                                       "com.antithesis.exclude.faults"};
+    const char *faults = "";
+    for (size_t i = 0; i < 2; i++) {
+        json_t *map = json_object_get(service, sections[i]);
+        for (size_t k = 0; k < 2; k++) {
+            const char *value = take_text(writer, map, keys[k]);
+            if (fnmatch("?(false|none)", value, FNM_EXTMATCH | FNM_CASEFOLD) != 0) {
+                faults = arena_print(writer->arena, "%s %s", faults, value);
+            }
+        }
+        if (json_object_size(map) == 0) {
+            json_object_del(service, sections[i]);
+        }
+    }
+    if (faults[0] == '\0') {
+        return;
+    }
+    fputs(SERVICE "spared: true\n", out);
+    if (strstr(faults, "all") == NULL && strstr(faults, "true") == NULL &&
+        (!strstr(faults, "network") || !strstr(faults, "kill") || !strstr(faults, "pause"))) {
+        compose_warn(writer, arena_print(writer->arena, "is spared all faults, not only %s",
+                                         compose_quoted(writer, faults + 1)));
+    }
+}
+
 /* Translates a condition of `depends_on` into a value of `until`. Returns NULL if Compose has no
  * such condition. */
 static const char *milestone_of(const json_t *dependency)
@@ -250,27 +299,35 @@ static const char *milestone_of(const json_t *dependency)
                                                                       : NULL;
 }
 
+/* Returns whether another service waits for this one to reach a milestone. */
+static bool is_awaited(struct compose_writer *writer, const char *name, const char *milestone)
+{
+    const char *key = NULL;
+    const json_t *other = NULL;
+    bool is = false;
+    json_object_foreach(writer->services, key, other)
+    {
+        const char *until =
+            milestone_of(json_object_get(json_object_get(other, "depends_on"), name));
+        is |= until != NULL && strcmp(until, milestone) == 0;
+    }
+    return is;
+}
+
 /* Prints the restart policy. A server must come back after a fault, whatever its policy in
  * Compose, so only a service that may be a job is allowed to finish. Also prints `may-fail`: a
  * project that restarts a service may rely on that to get it started, or to get a job done. */
 static void print_restart(struct compose_writer *writer, FILE *out, const char *name,
                           json_t *service, bool has_check)
 {
-    const char *policy = take_text(writer, service, "restart"), *key = NULL;
+    const char *policy = take_text(writer, service, "restart");
     const char *condition = take_text(
         writer, json_object_get(json_object_get(service, "deploy"), "restart_policy"), "condition");
-    const json_t *other = NULL;
     policy = condition[0] != '\0' ? condition : policy;
     bool is_always = strcmp(policy, "always") == 0 || strcmp(policy, "unless-stopped") == 0 ||
                      strcmp(policy, "any") == 0;
     bool is_retried = is_always || strncmp(policy, "on-failure", strlen("on-failure")) == 0;
-    bool is_job = false;
-    json_object_foreach(writer->services, key, other)
-    {
-        const char *until =
-            milestone_of(json_object_get(json_object_get(other, "depends_on"), name));
-        is_job |= until != NULL && strcmp(until, "finished") == 0;
-    }
+    bool is_job = is_awaited(writer, name, "finished");
     bool may_finish = is_job || (!is_always && !has_check);
     if (policy[0] != '\0' && (may_finish ? strcmp(policy, "on-failure") != 0 : !is_always)) {
         compose_leave_out(writer, "restart",
@@ -304,12 +361,31 @@ static void print_dependencies(struct compose_writer *writer, FILE *out, json_t 
                                        : "which is no active service");
             return;
         }
-        for (uint32_t i = 1; i <= replicas_of(writer, name); i++) {
-            fprintf(out, "%s" SERVICE "  - {vm: \"%s\", until: %s}\n", heading,
-                    vm_name(writer, name, i), until);
+        for (uint32_t i = 1; i <= compose_replicas(writer, name); i++) {
+            const char *group = compose_member(writer->groups, name);
+            fprintf(out, "%s" SERVICE "  - {vm: \"%s%s%s\", until: %s}\n", heading, group,
+                    group[0] != '\0' ? "\", service: \"" : "", vm_name(writer, name, i), until);
             heading = "";
         }
     }
+}
+
+/* Prints what a container runs and when, and removes those keys from `service`. */
+static void print_container(struct compose_writer *writer, FILE *out, const char *name,
+                            json_t *service)
+{
+    print_program(writer, out, service);
+    if (compose_is_true(compose_take(writer->reader, service, "init"))) {
+        fputs(SERVICE "init: true\n", out);
+    }
+    print_hooks(writer, out, service);
+    bool has_check = print_ready(writer, out, json_object_get(service, "healthcheck"));
+    if (!is_awaited(writer, name, "ready")) { /* Its image may have a check too. */
+        fputs(SERVICE "ready-is-optional: true\n", out);
+    }
+    print_restart(writer, out, name, service, has_check);
+    print_exclusion(writer, out, service);
+    print_dependencies(writer, out, service);
 }
 
 /* ---- the VM ---- */
@@ -338,26 +414,41 @@ static uint32_t heap_of(const char *text)
     return most;
 }
 
-/* Returns the VM's memory in MiB: the container's limit plus room for the kernel, or else a
- * default plus the JVM's heap. */
-static uint32_t memory_of(struct compose_writer *writer, json_t *service, const char *guest)
+/* A VM that is being written. */
+struct vm {
+    struct compose_mounts mounts;
+    struct compose_text services;
+    uint32_t memory_mib, container_count;
+};
+
+/* Adds a container's memory to its VM, and says how much that is: its limit plus room for the kernel,
+ * or else a default plus the JVM's heap. `text` has its variables and words. */
+static void add_memory(struct compose_writer *writer, struct vm *vm, json_t *service,
+                       const char *text)
 {
     json_t *limits =
         json_object_get(json_object_get(json_object_get(service, "deploy"), "resources"), "limits");
     const char *limit = take_text(writer, service, "mem_limit");
     limit = limit[0] != '\0' ? limit : take_text(writer, limits, "memory");
-    if (mebibytes_of(limit) > 0) {
-        return mebibytes_of(limit) + KERNEL_MIB;
-    }
-    if (limit[0] != '\0') {
+    const bool has_limit = mebibytes_of(limit) > 0;
+    const uint32_t memory =
+        has_limit ? mebibytes_of(limit) + KERNEL_MIB : MEMORY_MIB + heap_of(text);
+    if (!has_limit && limit[0] != '\0') {
         compose_leave_out(writer, limit, "this limit of memory");
     }
-    return MEMORY_MIB + heap_of(guest);
+    vm->memory_mib += memory;
+    compose_note(writer,
+                 arena_print(writer->arena, "%s gets %uMiB of memory (%s), %s `vms.%s.memory`",
+                             writer->vm, memory,
+                             has_limit             ? "its limit, and room for the kernel"
+                             : memory > MEMORY_MIB ? "the default, and its JVM's heap"
+                                                   : "the default",
+                             vm->mounts.paths != NULL ? "as a part of" : "by", vm->mounts.vm));
 }
 
-/* Prints the VM's image, with the `docker save` command that creates its archive. A missing tag
- * becomes `latest`, because `docker save` would otherwise write all tags of the name. */
-static void print_image(struct compose_writer *writer, const char *name, json_t *service)
+/* Consumes and returns the name of a service's image. A missing tag becomes `latest`, because
+ * `docker save` would otherwise write all tags of the name. */
+static const char *take_image(struct compose_writer *writer, const char *name, json_t *service)
 {
     const char *image = take_text(writer, service, "image");
     image = image[0] != '\0' ? image
@@ -371,8 +462,16 @@ static void print_image(struct compose_writer *writer, const char *name, json_t 
         image = arena_print(writer->arena, "IMAGE-OF-%s",
                             writer->vm); /* users paste the comment into a shell */
     }
+    return image;
+}
+
+/* Begins an entry of `images`. The first entry of a container image has the `docker save` command that
+ * creates its archive, which is called after the service `name`. */
+static void print_image(struct compose_writer *writer, const char *entry, const char *image,
+                        const char *name)
+{
     const char *first = compose_member(writer->archives, image), *own = vm_name(writer, name, 0);
-    fprintf(writer->images.out, "  \"%s\":\n    oci: \"%s.tar\"", writer->vm,
+    fprintf(writer->images.out, "  \"%s\":\n    oci: \"%s.tar\"", entry,
             first[0] != '\0' ? first : own);
     if (first[0] == '\0') {
         fprintf(writer->images.out, "   # docker save -o %s.tar ", own);
@@ -382,61 +481,191 @@ static void print_image(struct compose_writer *writer, const char *name, json_t 
     fputc('\n', writer->images.out);
 }
 
-/* Writes the VM for one replica of a service, with its image, a node of its own, and its term of
- * the readiness condition. It removes the converted keys from `service`. */
-static void write_vm(struct compose_writer *writer, const char *name, uint32_t replica,
-                     json_t *service)
+/* Prints a container's host name, aliases and address, each after `indent`. */
+static void print_names(struct compose_writer *writer, FILE *out, const char *indent,
+                        const char *name, uint32_t replica, json_t *service)
 {
-    json_t *writable = compose_own(writer->reader, json_array()),
-           *tmpfs = compose_own(writer->reader, json_array());
-    const char *vm = writer->vm;
-    struct compose_text guest;
-    fprintf(writer->vms.out, "  \"%s\":\n", vm);
-    print_image(writer, name, service);
-    check_addresses(writer, service);
-    compose_write_mounts(writer, service, writable, tmpfs);
-    compose_text_open(&guest);
-    print_text(writer, guest.out, GUEST "image", vm);
-    fputs(GUEST "cpu: " CPU "-v3\n", guest.out);
-    print_text(writer, guest.out, GUEST "date", writer->date);
-    print_text(writer, guest.out, GUEST "hostname", take_text(writer, service, "hostname"));
-    print_list(writer, guest.out, GUEST "aliases", aliases_of(writer, name, replica, service));
-    print_list(writer, guest.out, GUEST "writable", writable);
-    print_list(writer, guest.out, GUEST "tmpfs", tmpfs);
-    fprintf(guest.out, GUEST "services:\n" GUEST "  \"%s\":\n", vm_name(writer, name, 0));
-    print_program(writer, guest.out, service);
-    bool has_check = print_ready(writer, guest.out, json_object_get(service, "healthcheck"));
-    print_restart(writer, guest.out, name, service, has_check);
-    print_dependencies(writer, guest.out, service);
-    const char *text = compose_text_close(writer->arena, &guest);
-    uint32_t memory = memory_of(writer, service, text);
+    struct arena *arena = writer->arena;
+    print_text(writer, out, arena_print(arena, "%shostname", indent),
+               take_text(writer, service, "hostname"));
+    print_list(writer, out, arena_print(arena, "%saliases", indent),
+               aliases_of(writer, name, replica, service));
+    print_text(writer, out, arena_print(arena, "%saddress", indent),
+               compose_take_address(writer, service));
+}
+
+static void set_place(struct compose_writer *writer, const char *service)
+{
+    writer->reader->place = arena_print(writer->arena, "%s: services.%s", writer->file, service);
+}
+
+static void begin_vm(struct compose_writer *writer, struct vm *vm, const char *name)
+{
+    *vm = (struct vm){.mounts = {.vm = name,
+                                 .writable = compose_own(writer->reader, json_array()),
+                                 .tmpfs = compose_own(writer->reader, json_array())}};
+    compose_text_open(&vm->mounts.files);
+    compose_text_open(&vm->services);
+    fprintf(writer->vms.out, "  \"%s\":\n", name);
+    writer->vm_count++;
+}
+
+/* Returns a copy of the service for one of its containers, which becomes the current one. Returns NULL
+ * after an error. */
+static json_t *begin_container(struct compose_writer *writer, const char *name, uint32_t replica)
+{
+    const json_t *service = json_object_get(writer->services, name);
+    if (++writer->container_count > VMS_MAX) {
+        compose_fail(writer->reader, "an import makes at most %u VMs or containers", VMS_MAX);
+    }
+    if (!compose_spend(writer->reader, json_dumpb(service, NULL, 0, JSON_INDENT(8)))) {
+        return NULL;
+    }
+    writer->vm = vm_name(writer, name, replica);
+    return compose_own(writer->reader, json_deep_copy(service));
+}
+
+/* Adds the rest of the current container to its VM, and marks the keys that remain. */
+static void end_container(struct compose_writer *writer, struct vm *vm, const char *name,
+                          json_t *service)
+{
+    struct compose_text keys;
+    compose_add_mounts(writer, service, &vm->mounts);
+    compose_text_open(&keys);
+    print_container(writer, keys.out, name, service);
+    const char *text = compose_text_close(writer->arena, &keys);
+    fprintf(vm->services.out, "%s%s%s", vm->mounts.lines[0] != '\0' ? SERVICE "mounts:\n" : "",
+            vm->mounts.lines, text);
+    add_memory(writer, vm, service, text);
+    vm->container_count++;
     json_object_del(service, "scale");
     json_object_del(json_object_get(service, "deploy"), "replicas");
     compose_leave_rest(writer, "", service);
-    const char *host = compose_new_name(writer, arena_print(writer->arena, "%s-host", vm));
+    writer->vm = NULL;
+}
+
+/* Writes the VM, a node of its own, its term of the readiness condition, and the `files` of its image,
+ * whose entry must be the last. `names` are further keys of its guest. */
+static void end_vm(struct compose_writer *writer, struct vm *vm, const char *names)
+{
+    const char *name = vm->mounts.vm, *files = compose_text_close(writer->arena, &vm->mounts.files);
+    const char *host = compose_new_name(writer, arena_print(writer->arena, "%s-host", name));
+    const uint32_t disk_gib = DISK_GIB * (vm->container_count > 1 ? SHARED_DISK_FACTOR : 1);
+    FILE *out = writer->vms.out;
+    fprintf(writer->images.out, "%s%s", files[0] != '\0' ? "    files:\n" : "", files);
     fprintf(writer->nodes.out, "  %s: {memory: %uMiB, cpu: " CPU ", nics: [%s], disks: [20GiB]}\n",
-            host, memory + HOST_MIB, writer->network);
-    fprintf(writer->vms.out,
-            "    node: %s\n    memory: %uMiB\n    nics: [%s]\n    disks: [4GiB]\n    guest:\n%s",
-            host, memory, writer->network, text);
-    fprintf(writer->ready.out, "%s%s.ready", ftell(writer->ready.out) > 0 ? " and " : "", vm);
+            host, vm->memory_mib + HOST_MIB, writer->network);
+    fprintf(out,
+            "    node: %s\n    memory: %uMiB\n    nics: [%s]\n    disks: [%uGiB]\n    guest:\n",
+            host, vm->memory_mib, writer->network, disk_gib);
+    print_text(writer, out, GUEST "image", name);
+    fputs(GUEST "cpu: " CPU "-v3\n", out);
+    print_text(writer, out, GUEST "date", writer->date);
+    fputs(names, out);
+    print_list(writer, out, GUEST "writable", vm->mounts.writable);
+    print_list(writer, out, GUEST "tmpfs", vm->mounts.tmpfs);
+    fprintf(out, GUEST "services:\n%s", compose_text_close(writer->arena, &vm->services));
+    fprintf(writer->ready.out, "%s%s.ready", ftell(writer->ready.out) > 0 ? " and " : "", name);
+}
+
+/* Writes the VM for one replica of a service. */
+static void write_vm(struct compose_writer *writer, const char *name, uint32_t replica)
+{
+    json_t *service = begin_container(writer, name, replica);
+    struct compose_text names;
+    struct vm vm;
+    if (service == NULL) {
+        return;
+    }
+    begin_vm(writer, &vm, writer->vm);
+    print_image(writer, writer->vm, take_image(writer, name, service), name);
+    compose_text_open(&names);
+    print_names(writer, names.out, GUEST, name, replica, service);
+    fprintf(vm.services.out, GUEST "  \"%s\":\n", vm_name(writer, name, 0));
+    end_container(writer, &vm, name, service);
+    end_vm(writer, &vm, compose_text_close(writer->arena, &names));
+}
+
+/* Adds the replicas of a service to a VM as isolated containers. `entries` maps the container images
+ * that the VM has to their names in `images`. */
+static void add_isolated(struct compose_writer *writer, struct vm *vm, const char *name,
+                         json_t *entries)
+{
+    json_t *service = NULL;
+    for (uint32_t i = 1; i <= compose_replicas(writer, name) &&
+                         (service = begin_container(writer, name, i)) != NULL;
+         i++) {
+        fprintf(writer->vms.out, "    # %s:\n", writer->vm);
+        const char *image = take_image(writer, name, service);
+        if (json_object_get(entries, image) == NULL) {
+            json_object_set_new(entries, image, json_string(writer->vm));
+            print_image(writer, writer->vm, image, name);
+        }
+        fprintf(vm->services.out, GUEST "  \"%s\":\n", writer->vm);
+        print_text(writer, vm->services.out, SERVICE "image", compose_member(entries, image));
+        print_names(writer, vm->services.out, SERVICE, name, i, service);
+        end_container(writer, vm, name, service);
+    }
+}
+
+/* Writes the VM of a group of services. The guest's own root is the image of the first. */
+static void write_group(struct compose_writer *writer, const char *group)
+{
+    const char *name = NULL, *members = "";
+    json_t *entries = compose_own(writer->reader, json_object());
+    const json_t *service = NULL;
+    struct vm vm;
+    begin_vm(writer, &vm, group);
+    vm.mounts.paths = compose_own(writer->reader, json_object());
+    json_object_foreach(writer->services, name, service)
+    {
+        if (strcmp(compose_member(writer->groups, name), group) == 0) {
+            members = arena_print(writer->arena, "%s%s%s", members, members[0] != '\0' ? ", " : "",
+                                  vm_name(writer, name, 0));
+            set_place(writer, name);
+            add_isolated(writer, &vm, name, entries);
+        }
+    }
+    if (json_object_size(entries) > 0) {
+        const char *image = json_object_iter_key(json_object_iter(entries));
+        fprintf(writer->images.out, "  \"%s\":\n    oci: \"%s.tar\"\n", group,
+                compose_member(writer->archives, image));
+    }
+    end_vm(writer, &vm, "");
+    if (vm.container_count > 1) {
+        compose_note(writer,
+                     arena_print(writer->arena,
+                                 "the containers of %s share volumes, so they run in the VM %s "
+                                 "and lose power together",
+                                 members, group));
+    }
+}
+
+/* Returns the first service of a group. */
+static const char *first_of(struct compose_writer *writer, const char *group)
+{
+    const char *name = NULL;
+    const json_t *service = NULL;
+    json_object_foreach(writer->services, name, service)
+    {
+        if (strcmp(compose_member(writer->groups, name), group) == 0) {
+            return name;
+        }
+    }
+    return "";
 }
 
 void compose_write_service(struct compose_writer *writer, const char *name)
 {
-    const json_t *service = json_object_get(writer->services, name);
-    if (replicas_of(writer, name) == 0) {
+    const char *group = compose_member(writer->groups, name);
+    set_place(writer, name);
+    if (compose_replicas(writer, name) == 0) {
         compose_leave_out(writer, name, "this service has no replicas");
     }
-    for (uint32_t i = 1;
-         i <= replicas_of(writer, name) &&
-         compose_spend(writer->reader, json_dumpb(service, NULL, 0, JSON_INDENT(8)));
-         i++) {
-        if (++writer->vm_count > VMS_MAX) {
-            compose_fail(writer->reader, "an import makes at most %u VMs", VMS_MAX);
-        }
-        writer->vm = vm_name(writer, name, i);
-        write_vm(writer, name, i, compose_own(writer->reader, json_deep_copy(service)));
-        writer->vm = NULL;
+    if (group[0] != '\0' && strcmp(first_of(writer, group), name) == 0) {
+        write_group(writer, group);
+    }
+    for (uint32_t i = 1; group[0] == '\0' && i <= compose_replicas(writer, name); i++) {
+        write_vm(writer, name, i);
     }
 }

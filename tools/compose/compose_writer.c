@@ -55,18 +55,24 @@ void compose_warn(struct compose_writer *writer, const char *text)
         arena_print(writer->arena, "%swarning: %s %s\n", writer->warnings, writer->vm, text);
 }
 
+void compose_note(struct compose_writer *writer, const char *text)
+{
+    writer->warnings = arena_print(writer->arena, "%snote: %s\n", writer->warnings, text);
+}
+
 void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_t *map)
 {
     static const char *const reasons[][2] = {
         {"@(ports|expose)", "guests reach all of each other's ports, and nothing else does"},
         {"network_mode", "each guest has an address and a localhost of its own"},
-        {"networks.*.ipv[46]_address", "the guest gets another address; its names lead there"},
+        {"networks.*.ipv[46]_address",
+         "a container has one address on the one network; its names lead there"},
         {"build", "build the image first"},
         {"healthcheck.*", "the check is tried until it first succeeds"},
         {"@(cap_add|cap_drop|privileged|security_opt)", "root has all capabilities"},
         {"read_only", "the root can be written"},
         {"shm_size", "/dev/shm may take half of the memory"},
-        {"init", "the service itself is process 1"},
+        {"pre_stop", "no service is stopped in an orderly way"},
         {"volumes.*.external", "the volume begins as the image has it"},
     };
     const char *key = NULL;
@@ -81,7 +87,8 @@ void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_
             continue;
         }
         if (json_is_object(value) &&
-            fnmatch("@(healthcheck|deploy|networks|volumes)?(.*)", path, FNM_EXTMATCH) == 0) {
+            fnmatch("@(healthcheck|deploy|networks|volumes|post_start)?(.*)", path, FNM_EXTMATCH) ==
+                0) {
             compose_leave_rest(writer, arena_print(writer->arena, "%s.", path), value);
         } else {
             compose_leave_out(writer, path, why);

@@ -9,18 +9,24 @@ struct compose_writer {
     struct compose_reader *reader;
     struct arena *arena;
     json_t *project, *services;
+    const char *file;          /* The first Compose file, as error messages name it. */
     const char *here, *folder; /* The working directory, and the scenario's folder. */
     struct compose_text head, nodes, images, vms, ready; /* the parts of the scenario */
-    uint32_t left_out, vm_count;
+    uint32_t left_out, vm_count, container_count;
     const char *warnings; /* As in struct compose_result. */
-    /* Maps the source of each volume to a VM that mounts it, and to whether that VM may write. */
-    json_t *volumes;
+    /* Maps each mounted file of the host to a VM that mounts it, and to whether that VM may write. */
+    json_t *host_files;
+    json_t *written; /* The keys are the stores that some container may write. */
+    json_t *groups;  /* Maps each service that shares a volume to the name of its VM. */
+    struct compose_subnet {
+        uint32_t address, prefix; /* The prefix is 0 if the project names no address. */
+    } subnet;
     json_t *archives; /* Maps each container image to the name of its archive. */
     json_t *names; /* The names in use. A host name that the user chose has its service as value. */
     json_t *vm_names;    /* The names made up for VMs, by "REPLICA SERVICE". */
     const char *network; /* The name of the one network. */
     const char *date;    /* The day on which the clocks of all guests start. */
-    const char *vm;      /* The name of the VM that is being written, or NULL. */
+    const char *vm;      /* The name of the container that is being written, or NULL. */
 };
 
 /* ---- compose_writer.c ---- */
@@ -35,6 +41,8 @@ const char *compose_quoted_path(struct compose_writer *writer, const char *path)
 void compose_leave_out(struct compose_writer *writer, const char *what, const char *why);
 /* Adds a line about the current VM to the warnings. */
 void compose_warn(struct compose_writer *writer, const char *text);
+/* Adds a line about a choice of the import to the warnings. */
+void compose_note(struct compose_writer *writer, const char *text);
 /* Marks all keys that remain in a map as left out. */
 void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_t *map);
 
@@ -57,16 +65,48 @@ const char *compose_permissions(struct compose_writer *writer, const char *path,
  * clock starts at midnight, so on the day of the change a new certificate would not be valid yet. */
 const char *compose_date(struct compose_writer *writer);
 
+/* ---- compose_volumes.c ---- */
+
+/* A store is what volumes show: a named volume, or a file or folder of the host. These keys are added
+ * to a volume: its store, the path within that, and "true" if the store is a folder that begins empty. */
+#define COMPOSE_STORE  "x-store"
+#define COMPOSE_WITHIN "x-within"
+#define COMPOSE_IS_NEW "x-is-new"
+
+/* Finds the store of each volume, and fills `written` and `groups`. */
+void compose_survey_volumes(struct compose_writer *writer);
+
+/* ---- compose_addresses.c ---- */
+
+/* Chooses the subnet of the one network, and returns the value of that network in the scenario. */
+const char *compose_choose_network(struct compose_writer *writer);
+/* Consumes and returns the service's fixed address, or returns "". Warns of any further one. */
+const char *compose_take_address(struct compose_writer *writer, json_t *service);
+
 /* ---- compose_mounts.c ---- */
 
-/* Consumes a service's volumes, secrets and configs. Writes the image's `files`, and appends
- * folders to the lists `writable` and `tmpfs`. */
-void compose_write_mounts(struct compose_writer *writer, json_t *service, json_t *writable,
-                          json_t *tmpfs);
+/* The files and folders of one VM. */
+struct compose_mounts {
+    const char *vm;
+    struct compose_text files; /* The lines of its image's `files`. */
+    json_t *writable, *tmpfs;
+    size_t entry_bytes;
+    /* If its containers are isolated, this maps stores to their paths in the guest. Else it is NULL. */
+    json_t *paths;
+    const char *lines; /* The `mounts` of the last isolated container. */
+};
+
+/* Consumes a service's volumes, secrets, configs and tmpfs, and adds them to its VM. */
+void compose_add_mounts(struct compose_writer *writer, json_t *service,
+                        struct compose_mounts *mounts);
 
 /* ---- compose_service.c ---- */
 
-/* Writes an image, a host and a VM for each replica of a service. */
+/* Returns the service's number of containers from `scale` or `deploy.replicas`, by default 1.
+ * Returns 0 for an unknown service, or after reporting an invalid number. */
+uint32_t compose_replicas(struct compose_writer *writer, const char *name);
+/* Writes an image, a host and a VM for each replica of a service. The first service of a group writes
+ * one VM for all of them. */
 void compose_write_service(struct compose_writer *writer, const char *name);
 
 #endif

@@ -220,6 +220,9 @@ uint64_t saved_boot_key(const struct board_options *o, const struct boot_options
     if (o->has_watchdog) {
         state_put_u8(&all, 1);
     }
+    if (boot->further_digest != 0) {
+        state_put_u64(&all, boot->further_digest);
+    }
     uint64_t key = page_digest(all.bytes, all.length);
     state_writer_close(&all);
     return key;

@@ -372,9 +372,9 @@ const struct catalog_row catalog[] = {
      "fault: {disk: $T, read-errors: 100%, write-errors: 100%, flush-errors: 100%, for: $D}"},
 
     {"service-kill", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
-     "fault: {machine: $T, kill: true, for: $D}"},
+     "fault: {machine: $T$F, kill: true, for: $D}"},
     {"service-pause", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
-     "fault: {machine: $T, pause: true, for: $D}"},
+     "fault: {machine: $T$F, pause: true, for: $D}"},
     {"stutter", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 2,
      "fault: {machine: $T, stutter: <100us|1ms|10ms|100ms>, for: $D}"},
     {"all-stutter", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
@@ -458,6 +458,8 @@ const struct catalog_row catalog[] = {
      "fault: {connection: $J, tcp-stall: true, for: $D}"},
     {"power-cut-at-segment", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {machine: $H, crash: true, for: $D}"},
+    {"service-cut-off", FAMILY_NETWORK, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_NEEDS_ISOLATED,
+     4, "fault: {machine: $T$F, cut-off: true, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

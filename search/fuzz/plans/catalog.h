@@ -48,6 +48,7 @@ enum catalog_trait {
     CATALOG_IN_ANY_FAMILY = 1 << 11,
     /* The target VM takes its LUNs to another node, so no other VM may have a disk on them. */
     CATALOG_TAKES_LUNS = 1 << 12,
+    CATALOG_NEEDS_ISOLATED = 1 << 13, /* The target VM needs isolated containers. */
 };
 
 struct catalog_row {
@@ -74,6 +75,7 @@ struct catalog_row {
      *     $Q  all servers or most of them, or their nodes   $X  all servers
      *     $J  the connection of the segment at which the item starts
      *     $Y  the keys of the command that the target offers as number `details`   $Z  those of its undo
+     *     $F  nothing, or for a target with isolated containers the key that names one of them
      *     $A  the action of the target, an item of the timeline
      *     $G  a disk of the target, and a larger size; the same all through the pattern
      *     $U  some use of a NIC; the same all through the pattern

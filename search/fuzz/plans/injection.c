@@ -141,6 +141,16 @@ static bool has_offers(const struct scenario *scenario)
     return false;
 }
 
+static bool has_containers(const struct scenario *scenario)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (servers_container(scenario, vm, 0) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether the scenario has what the row's traits require. */
 static bool supports_traits(const struct scenario *scenario, const struct catalog_row *row)
 {
@@ -151,6 +161,9 @@ static bool supports_traits(const struct scenario *scenario, const struct catalo
         return false;
     }
     if (catalog_has(row, CATALOG_NEEDS_IMAGE) && !scenario_boots_images(scenario)) {
+        return false;
+    }
+    if (catalog_has(row, CATALOG_NEEDS_ISOLATED) && !has_containers(scenario)) {
         return false;
     }
     if (catalog_has(row, CATALOG_TAKES_TWO_DOWN) && scenario->node_count < 2) {
@@ -251,6 +264,13 @@ static const char *guest_list(struct writer *w, enum scenario_part_kind kind, ui
         }
     }
     return arena_print(&w->sketch->arena, "[%s]", list);
+}
+
+/* Returns $F, the key that names one of the VM's isolated containers, or "" if it has none. */
+static const char *container_key(struct writer *w, uint32_t vm)
+{
+    const char *name = servers_container(w->scenario, vm, w->injection->details);
+    return name != NULL ? arena_print(&w->sketch->arena, ", service: '%s'", name) : "";
 }
 
 /* Returns $X, the YAML list of all server VMs. */
@@ -445,6 +465,8 @@ static const char *expand_variable(struct writer *w, char letter)
     case 'Y':
     case 'Z':
         return offer_keys(w, letter == 'Z');
+    case 'F':
+        return container_key(w, target.index);
     case 'X':
         return all_servers(w);
     case 'Q':
@@ -622,6 +644,8 @@ const char *injection_text(const struct injection *injection, const struct scena
     if ((catalog_uses(&catalog[injection->row], 'A') && expand_variable(&w, 'A') == NULL) ||
         (catalog_uses(&catalog[injection->row], 'J') && expand_variable(&w, 'J') == NULL) ||
         (catalog_uses(&catalog[injection->row], 'Y') && expand_variable(&w, 'Y') == NULL) ||
+        (catalog_has(&catalog[injection->row], CATALOG_NEEDS_ISOLATED) &&
+         *expand_variable(&w, 'F') == '\0') ||
         needs_missing_disk(injection, scenario)) {
         return NULL;
     }

@@ -148,6 +148,18 @@ static bool affects_only_client(const struct planner *p, const struct injection 
            servers_is_exempt(p->scenario, injection_target(next, p->scenario));
 }
 
+/* Returns whether the fault would strike a service that is `spared`. */
+static bool strikes_spared(const struct planner *p, const struct injection *next)
+{
+    const struct catalog_row *row = &catalog[next->row];
+    const struct scenario_part target = injection_target(next, p->scenario);
+    if (catalog_uses(row, 'F') && servers_container(p->scenario, target.index, 0) != NULL) {
+        return false;
+    }
+    return (catalog_uses(row, 'T') || catalog_uses(row, 'H')) &&
+           servers_holds_spared(p->scenario, target);
+}
+
 /* Returns whether, in a world with servers, the plan already has this fault at this time. With
  * few servers, a common-cause fault often draws the same target again. */
 static bool is_duplicate(const struct planner *p, const struct injection *next)
@@ -175,8 +187,8 @@ static bool is_allowed(const struct planner *p, const struct injection *next)
     if (!planner_allows_row(p, &catalog[next->row]) || !is_within_budget(p, next)) {
         return false;
     }
-    return !exhausts_restarts(p, next) && !affects_only_client(p, next) && !is_duplicate(p, next) &&
-           !planner_has_second_undo(p, next);
+    return !exhausts_restarts(p, next) && !affects_only_client(p, next) &&
+           !strikes_spared(p, next) && !is_duplicate(p, next) && !planner_has_second_undo(p, next);
 }
 
 /* Returns whether another VM has a disk in one of the places of VM `vm`, or may get one there from

@@ -66,10 +66,10 @@ static bool is_stopped(const struct question *q, struct scenario_part machine, e
     for (uint32_t i = q->first; i < q->scenario->item_count; i++) {
         const struct scenario_item *other = &q->scenario->timeline[i];
         const struct span span = span_of(q->scenario, i);
-        const bool stops =
-            crashes_vm(other)
-                ? scenario_same_part(other->action.power.machine, machine)
-                : has_kind(other, kind) && fault_has_part(&other->action.fault.machines, machine);
+        const bool stops = crashes_vm(other)
+                               ? scenario_same_part(other->action.power.machine, machine)
+                               : has_kind(other, kind) && other->action.fault.service == NULL &&
+                                     fault_has_part(&other->action.fault.machines, machine);
         if (i != q->item && stops && span.from <= q->span.from && q->span.until <= span.until) {
             return true;
         }

@@ -34,7 +34,9 @@ static void find_servers(struct template_window *tests, const struct scenario *s
 {
     size_t used = 0;
     for (uint32_t vm = 0; vm < scenario->vm_count && used < sizeof tests->servers; vm++) {
-        if (servers_is_server(scenario, vm) && vm != client && !has_driver(&tests->commands, vm)) {
+        const bool only_drives = scenario->vms[vm].guest.root_count == 0 &&
+                                 (vm == client || has_driver(&tests->commands, vm));
+        if (servers_is_server(scenario, vm) && !only_drives) {
             used += (size_t)snprintf(tests->servers + used, sizeof tests->servers - used, "'%s', ",
                                      scenario->vms[vm].name);
             tests->server_count++;

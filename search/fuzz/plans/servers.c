@@ -226,7 +226,7 @@ uint32_t servers_weight(const struct catalog_row *row)
         {"live-migrate", 2},      {"quick-migrate", 1},   {"shared-nothing", 1},
         {"servers-power-cut", 8}, {"servers-kill", 3},    {"preempt", 3},
         {"guest-clock", 5},       {"guest-drift", 1},     {"guest-disk-errors", 6},
-        {"guest-disk-full", 5},   {"burst", 5},
+        {"guest-disk-full", 5},   {"burst", 5},           {"service-cut-off", 12},
     };
     for (size_t i = 0; i < sizeof weights / sizeof *weights; i++) {
         if (strcmp(weights[i].name, row->name) == 0) {
@@ -237,9 +237,9 @@ uint32_t servers_weight(const struct catalog_row *row)
     return is_opt_in ? row->weight : 0;
 }
 
-/* Returns whether the VM is a set-up job: other services wait until all its services have
- * finished, so it is idle when the faults begin. */
-static bool is_setup_job(const struct scenario *scenario, uint32_t vm)
+/* Returns whether a service of the VM, or with NULL the VM, is a set-up job: other services wait until
+ * it has finished, so it is idle when the faults begin. */
+static bool is_setup_job(const struct scenario *scenario, uint32_t vm, const char *service)
 {
     for (const struct scenario_vm *other = scenario->vms;
          other < scenario->vms + scenario->vm_count; other++) {
@@ -247,8 +247,9 @@ static bool is_setup_job(const struct scenario *scenario, uint32_t vm)
             const struct scenario_program *program = &other->guest.programs[i];
             for (uint32_t k = 0; k < program->dependency_count; k++) {
                 const struct scenario_dependency *each = &program->dependencies[k];
-                if (each->vm == vm && each->service == NULL &&
-                    each->until == SCENARIO_HAS_FINISHED) {
+                if (each->vm == vm && each->until == SCENARIO_HAS_FINISHED &&
+                    (each->service == NULL ||
+                     (service != NULL && strcmp(each->service, service) == 0))) {
                     return true;
                 }
             }
@@ -295,11 +296,38 @@ static bool lists_all_servers(const struct scenario *scenario)
     return false;
 }
 
-/* Returns whether the VM only runs workloads or set-up jobs. A VM with a disk is no client if it
+static bool may_strike_alone(const struct scenario *scenario, uint32_t vm,
+                             const struct scenario_program *program)
+{
+    return program->image != NULL && !program->is_spared &&
+           !is_setup_job(scenario, vm, program->name);
+}
+
+const char *servers_container(const struct scenario *scenario, uint32_t vm, uint32_t index)
+{
+    const struct scenario_guest *guest = &scenario->vms[vm].guest;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        count += may_strike_alone(scenario, vm, &guest->programs[i]);
+    }
+    for (uint32_t i = 0, seen = 0; i < guest->program_count && count > 0; i++) {
+        if (may_strike_alone(scenario, vm, &guest->programs[i]) && seen++ == index % count) {
+            return guest->programs[i].name;
+        }
+    }
+    return NULL;
+}
+
+/* Returns whether the VM only runs workloads or set-up jobs, or can get no fault that leaves its spared
+ * services alone. A VM with a disk is no client if it
  * is the only VM or is listed among a workload's `servers`, because a store that is a library
  * uses the disk of its workload's VM. */
 static bool is_client(const struct scenario *scenario, uint32_t vm)
 {
+    if (scenario_guest_has_spared(&scenario->vms[vm].guest) &&
+        servers_container(scenario, vm, 0) == NULL) {
+        return true;
+    }
     if (lists_all_servers(scenario)) {
         return !is_listed_as_server(scenario, vm);
     }
@@ -310,7 +338,7 @@ static bool is_client(const struct scenario *scenario, uint32_t vm)
     if (scenario->vms[vm].guest.program_count == 0) {
         return runs_workload(scenario, vm);
     }
-    return is_setup_job(scenario, vm);
+    return is_setup_job(scenario, vm, NULL);
 }
 
 bool servers_is_server(const struct scenario *scenario, uint32_t vm)
@@ -344,7 +372,8 @@ bool servers_may_embed_store(const struct scenario *scenario, uint32_t vm)
 
 bool servers_keeps_data(const struct scenario *scenario, uint32_t vm)
 {
-    return servers_is_server(scenario, vm) && scenario->vms[vm].disk_count > 0;
+    return servers_is_server(scenario, vm) && scenario->vms[vm].disk_count > 0 &&
+           !scenario_guest_has_spared(&scenario->vms[vm].guest);
 }
 
 uint32_t servers_count_with_data(const struct scenario *scenario)
@@ -374,18 +403,35 @@ static bool hosts_only_clients(const struct scenario *scenario, uint32_t node)
     return has_vm;
 }
 
+/* Returns the machine of a link or a disk, and any other part itself. */
+static struct scenario_part machine_of(const struct scenario *scenario, struct scenario_part part)
+{
+    return part.kind == SCENARIO_LINK   ? scenario->links[part.index].machine
+           : part.kind == SCENARIO_DISK ? scenario->disks[part.index]->machine
+                                        : part;
+}
+
 bool servers_is_exempt(const struct scenario *scenario, struct scenario_part part)
 {
     if (part.kind == SCENARIO_VM) {
         return is_client(scenario, part.index);
     }
-    struct scenario_part machine = part;
-    if (part.kind == SCENARIO_LINK) {
-        machine = scenario->links[part.index].machine;
-    } else if (part.kind == SCENARIO_DISK) {
-        machine = scenario->disks[part.index]->machine;
-    }
+    const struct scenario_part machine = machine_of(scenario, part);
     return machine.kind == SCENARIO_NODE && hosts_only_clients(scenario, machine.index);
+}
+
+bool servers_holds_spared(const struct scenario *scenario, struct scenario_part part)
+{
+    const struct scenario_part machine = machine_of(scenario, part);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        bool holds = machine.kind == SCENARIO_VM
+                         ? machine.index == vm
+                         : machine.kind == SCENARIO_NODE && machine.index == scenario->vms[vm].node;
+        if (holds && scenario_guest_has_spared(&scenario->vms[vm].guest)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- offers ---- */

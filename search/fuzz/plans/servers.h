@@ -91,6 +91,11 @@ uint32_t servers_weight(const struct catalog_row *row);
 /* Returns whether the part is exempt from faults (V3): it is a client VM, which only runs
  * workloads against others, or belongs to a node that hosts only such VMs. */
 bool servers_is_exempt(const struct scenario *scenario, struct scenario_part part);
+/* Returns whether a fault of the whole part would strike a service that is `spared`. */
+bool servers_holds_spared(const struct scenario *scenario, struct scenario_part part);
+/* Returns the VM's isolated container number `index`, modulo their count, or NULL if it has none.
+ * Spared containers and set-up jobs do not count. */
+const char *servers_container(const struct scenario *scenario, uint32_t vm, uint32_t index);
 
 /* Returns whether the VM is a server: it boots an image and is not a mere client. */
 bool servers_is_server(const struct scenario *scenario, uint32_t vm);

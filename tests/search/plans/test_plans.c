@@ -81,6 +81,7 @@ Test(plans, every_row_of_the_catalog_loads_in_a_shipped_world)
     cr_assert_eq(glob("scenarios/software/redis-sentinel.yaml", GLOB_APPEND, NULL, &files), 0);
     cr_assert_eq(glob("scenarios/templates/pacemaker.yaml", GLOB_APPEND, NULL, &files), 0);
     cr_assert_eq(glob("scenarios/software/sbd-watchdog.yaml", GLOB_APPEND, NULL, &files), 0);
+    cr_assert_eq(glob("tests/data/software/isolated.yaml", GLOB_APPEND, NULL, &files), 0);
     for (size_t i = 0; i < files.gl_pathc; i++) {
         struct scenario *world = load_first_cell(files.gl_pathv[i]);
         for (uint32_t row = 0; row < catalog_count && world != NULL; row++) {

@@ -112,6 +112,9 @@ Test(reach, every_fault_on_every_kind_of_target)
     static struct fault_coverage reached[FAULT_KINDS][TARGET_KEYWORDS_MAX];
     struct sketch sketch;
     sketch_from_text(&sketch, world_text, 0);
+    yaml_tree_put(yaml_tree_get(yaml_tree_get(yaml_tree_get(sketch.root, "vms"), "etcd"), "guest"),
+                  "services", (struct source_place){0},
+                  sketch_parse(&sketch, "{etcd: {image: own, command: [etcd]}}"));
     struct scenario *world = sketch_load(&sketch, stderr);
     cr_assert_not_null(world);
     for (uint32_t row = 0; row < catalog_count; row++) {

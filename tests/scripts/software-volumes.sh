@@ -1,0 +1,129 @@
+#!/usr/bin/env bash
+# A Compose project runs in Linux: shared volumes, fixed addresses, hooks, `init`, health checks that nothing awaits,
+# and services that are excluded from faults.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+type -P umoci >/dev/null || skip 'there is no umoci'
+((EUID == 0)) || skip 'only root can make its image'
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images} PATH=$PATH:/usr/sbin
+cd "$scratch" && mkdir -p {server,client}/bin server/store client/opt/antithesis/test/v1/main conf || exit 1
+echo 'images: {it: {folder: conf}}' >kernel.yaml
+"$orrery" image kernel.yaml >built 2>&1 || skip "images cannot be built here: $(tail -n 1 built)"
+
+echo server >server/kind && echo client >client/kind && echo seeded >server/store/seed && echo given >conf/file
+chown -R 7:7 server/store
+cat >client/opt/antithesis/test/v1/main/parallel_driver_look <<'END'
+#!/bin/sh
+sleep 0.3
+[ "$(cat /kind) $(hostname)" = 'client reader' ] && [ -e /view/seed ]
+END
+chmod -R +x client/opt
+for image in server client; do
+    umoci init --layout $image.tar && umoci new --image $image.tar:it && umoci insert --image $image.tar:it $image / || exit 1
+done
+umoci config --image server.tar:it --config.env KIND=server
+
+cat >compose.yaml <<'END'
+services:
+  server:
+    image: server
+    user: "7"
+    init: true
+    hostname: server.test
+    command: [sh, -c, 'echo $$$$ $$KIND $$HOSTNAME >/store/self; echo start >>/store/starts; exec httpd -f -p 80 -h /store']
+    post_start: [{command: sh -c 'id -u >>/store/hooks', user: root}, {command: mkdir /store/once}]
+    volumes: [store:/store]
+    networks: {lan: {ipv4_address: 172.30.0.2}}
+  logger:
+    image: server
+    command: [sh, -c, 'ln -sf /sockets/log /dev/log; exec syslogd -n -O /sockets/heard']
+    volumes: [/no/such/sockets:/sockets]
+    healthcheck: {test: [CMD, "false"]}
+  reader:
+    image: client
+    labels: ["com.antithesis.exclude_from_faults=network,kill,pause,stop"]
+    command: [sh, /conf/reader.sh]
+    depends_on: [server, logger]
+    volumes: [store:/view:ro, /no/such/sockets:/sockets, ./conf:/conf:ro]
+    tmpfs: /scratch
+  outside:
+    image: server
+    command: [httpd, -f, -p, "80", -h, /store]
+    networks: {lan: {ipv4_address: 172.30.0.1}}
+networks: {lan: {ipam: {config: [{subnet: 172.30.0.0/24}]}}}
+END
+cat >conf/reader.sh <<'END'
+say() { orrery-report "$(printf '{"antithesis_assert":{"assert_type":"always","message":"%s","hit":true,"condition":%s}}' "$1" "$2")"; }
+check() { if eval "$2"; then say "$1" true; else say "$1" false; fi; }
+check 'the spared service starts once' '[ ! -e /sockets/started ]'
+touch /sockets/started && sync
+check 'a dependant waits for the hooks' '[ -d /view/once ] && [ "$(cat /view/hooks)" = 0 ]'
+check 'the server has its image, its name and an init' '[ "$(cat /view/self)" = "2 server server.test" ]'
+check 'a volume begins as the image has it' '[ "$(stat -c %u /view) $(cat /view/seed)" = "7 seeded" ]'
+check 'read-only mounts are so' '! touch /view/x && ! touch /conf/x && touch /scratch/x'
+check 'names and fixed addresses lead to containers and to VMs' \
+    '(for host in server server.test 172.30.0.2 outside 172.30.0.1; do wget -q -O - http://$host/seed || exit; done)'
+check 'localhost is its own' '! wget -q -O - http://localhost/seed'
+ln -sf /sockets/log /dev/log && logger through the socket && sleep 0.1
+check 'a Unix socket is shared' '[ -S /sockets/log ] && grep -q "through the socket" /sockets/heard'
+echo '{"antithesis_setup":{"status":"complete"}}' >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
+exec sleep 100000
+END
+expect_exit 0 "$orrery" new --from compose.yaml -o it.yaml
+expect_said 'server, logger, reader share volumes'
+sed -i 's/reader.tar/client.tar/; s/memory: 1536MiB/memory: 128MiB/; s/memory: 512MiB/memory: 96MiB/; s/for: 10s/for: 2s/' it.yaml
+expect_exit 0 "$orrery" image it.yaml
+expect_exit 0 "$orrery" run it.yaml --set end.at-most=25s
+expect_said 'the containers of shared share its kernel and disk, and lose power'
+expect_said 'a Unix socket is shared'
+expect_said parallel_driver_look
+
+# Each fault strikes one container. A hook that fails after a restart holds nothing up.
+sed '/^end:/,$d' it.yaml >faults.yaml
+cat >>faults.yaml <<'END'
+end: {when: last.end, at-most: 60s}
+timeline:
+  - {when: shared.ready and outside.ready, as: up, exec: {vm: outside, run: 'ping -c 1 -W 1 server'}}
+  - {when: up.end, as: cut, fault: {machine: shared, service: server, cut-off: true, for: 4s}}
+  - {when: cut.start, delay: 200ms, as: far, exec: {vm: outside, run: '! ping -c 1 -W 1 server && ping -c 1 -W 1 reader'}}
+  - {when: cut.start, delay: 200ms, as: near, exec: {vm: shared, run: '! ping -c 1 -W 1 server && ping -c 1 -W 1 logger'}}
+  - {when: cut.end, delay: 2s, as: healed, exec: {vm: outside, run: 'wget -q -O - http://server/seed'}}
+  - {when: healed.end, as: killed, fault: {machine: shared, service: server, kill: true}}
+  - {when: killed.start, delay: 1s, as: last, exec: {vm: outside, run: '[ "$$(wget -q -O - http://server/starts http://server/hooks | xargs)" = "start start 0 0" ]'}}
+expect: [up.status == 0, far.status == 0, near.status == 0, healed.status == 0, last.status == 0, shared.ready]
+END
+expect_exit 0 "$orrery" run faults.yaml
+expect_said 'shared had its service server cut off'
+
+# The containers come back after a power cut, with their files, and a cut that lasts goes on.
+sed '/^end:/,$d; s,"sh". "/conf/reader.sh",sleep\, "1000",' it.yaml >power.yaml
+cat >>power.yaml <<'END'
+end: {when: last.end, at-most: 60s}
+timeline:
+  - {at: 2s, as: saved, exec: {vm: shared, run: 'rm /volumes/1/seed && sync'}}
+  - {when: saved.end, fault: {machine: shared, service: reader, cut-off: true}}
+  - {when: saved.end, delay: 1s, fault: {machine: shared, reboot: true, for: 100ms}}
+  - {at: 7s, as: last, exec: {vm: outside, run: 'wget -q -O - http://server/self && ! wget -q http://server/seed && ! ping -c 1 -W 1 reader'}}
+expect: [last.status == 0]
+END
+expect_exit 0 "$orrery" run power.yaml
+
+# A search strikes single containers, and neither the spared one nor its VM.
+expect_exit 0 "$orrery" fuzz it.yaml --runs 12 --jobs 1 --no-shrink --json search.json
+jq -e '[.. | .injected? // empty | .["service-cut-off"] + .["service-kill"] + .["service-pause"]] | add > 0' search.json >/dev/null ||
+    fail 'the search strikes no container'
+
+cat >memory.yaml <<'END'
+nodes: {node1: {memory: 1GiB, disks: [1GiB]}}
+images: {it: {oci: server.tar}}
+vms: {box: {node: node1, memory: 96MiB, guest: {image: it, services: {it: {command: [dd, if=/dev/zero, of=/dev/null, bs=50M, count=1], restart: on-failure}}}}}
+end: {at: 2s}
+END
+"$orrery" run memory.yaml >out 2>&1
+expect_said 'box ran out of memory; raise'
+expect_said vms.box.memory
+
+# With more than 4 GiB, Linux gives its disks buffers above that address.
+expect_exit 0 "$orrery" run memory.yaml --set nodes.node1.memory=8GiB --set vms.box.memory=4608MiB
+! grep -q 'out of memory' out || fail 'a guest with enough memory is told to raise it'
