@@ -1,6 +1,7 @@
 #include "cli/run/import_files.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +11,7 @@
 #include "base/program.h"
 #include "base/terminal.h"
 #include "base/text_file.h"
+#include "base/utf8.h"
 #include "base/whole_file.h"
 #include "cli/base/command.h"
 #include "cli/run/question_file.h"
@@ -25,9 +27,10 @@
 /* A file as it was before the import. */
 struct file {
     const char *path;
-    bool exists;
+    bool exists, is_link;
     const char *bytes; /* NULL unless it is a regular file that could be read. */
     size_t length;
+    mode_t mode;
     const char *unedited; /* The text behind its checksum if that fits (F2), or else NULL. */
 };
 
@@ -68,11 +71,13 @@ static struct file look_at(struct arena *arena, const char *path)
     struct text_error error;
     struct file file = {.path = arena_print(arena, "%s", path),
                         .exists = lstat(path, &status) == 0};
+    file.is_link = file.exists && S_ISLNK(status.st_mode);
     char *bytes = stat(path, &status) == 0 && S_ISREG(status.st_mode)
                       ? text_file_bytes(path, IMPORT_FILE_BYTES_MAX, &file.length, &error)
                       : NULL;
     if (bytes != NULL) {
         file.bytes = arena_copy(arena, bytes, file.length);
+        file.mode = status.st_mode;
         file.unedited = unedited_text(arena, &file);
     }
     free(bytes);
@@ -92,7 +97,8 @@ static bool write_text(const struct file *file, const char *text)
     return error == 0 || whole_file_complain(file->path, error);
 }
 
-/* Copies a file to the first free name of PATH.1.bak, PATH.2.bak and so on. */
+/* Copies a file to the first free name of PATH.1.bak, PATH.2.bak and so on. The copy has no
+ * permission that the file lacks. */
 static bool keep_copy(struct arena *arena, const struct file *file)
 {
     struct stat status;
@@ -101,7 +107,10 @@ static bool keep_copy(struct arena *arena, const struct file *file)
     do {
         path = arena_print(arena, "%s.%u.bak", file->path, number++);
     } while (lstat(path, &status) == 0);
+    const mode_t mask = umask(0);
+    (void)umask(mask | (~file->mode & (S_IRWXG | S_IRWXO)));
     const int error = whole_file_write(path, false, print_bytes, file);
+    (void)umask(mask);
     if (error != 0) {
         return whole_file_complain(path, error);
     }
@@ -151,20 +160,34 @@ static struct yaml_node *tree_of(struct files *files, struct diagnostics *diagno
     return root != NULL && root->kind == YAML_NODE_MAPPING ? root : NULL;
 }
 
-/* Sets `is_extended`. Errors in the extended files show later, when the scenario is loaded. */
-static void follow_extends(struct files *files)
+/* Reads the corrections with all that they extend, and sets `is_extended`. */
+static void follow_extends(struct files *files, struct diagnostics *diagnostics)
 {
     const struct file *file = &files->corrections;
-    struct diagnostics *unheard = diagnostics_new();
-    struct yaml_node *root = tree_of(files, unheard, file->path, file->bytes, file->length);
+    struct yaml_node *root = tree_of(files, diagnostics, file->path, file->bytes, file->length);
     const struct yaml_extends_options options = {.file = file->path,
                                                  .directory = folder_of(&files->arena, file->path),
                                                  .reads = on_extended,
                                                  .context = files};
     if (root != NULL) {
-        (void)yaml_extends(&files->arena, unheard, root, &options);
+        (void)yaml_extends(&files->arena, diagnostics, root, &options);
     }
+}
+
+/* Returns the corrections, or NULL. Errors in the files that they extend are kept only if the
+ * imported file was not reached, since they may be the cause. Others show when the scenario loads. */
+static const struct yaml_node *read_corrections(struct files *files)
+{
+    const struct file *file = &files->corrections;
+    const struct yaml_node *root =
+        tree_of(files, files->diagnostics, file->path, file->bytes, file->length);
+    struct diagnostics *unheard = diagnostics_new();
+    follow_extends(files, unheard);
     diagnostics_free(unheard);
+    if (!files->is_extended && diagnostics_count(files->diagnostics) == 0) {
+        follow_extends(files, files->diagnostics);
+    }
+    return root;
 }
 
 static const char *first_key(const struct yaml_node *root, const char *section, const char *instead)
@@ -221,6 +244,13 @@ static bool make_room(struct files *files, bool force)
                                                                            : NULL;
     if (unread != NULL) {
         terminal_complain("%s: is in the way, and cannot be read as a file", unread->path);
+        return false;
+    }
+    if ((is_edited && imported->is_link) || (is_foreign && corrections->is_link)) {
+        diagnostics_print(files->diagnostics, stderr);
+        terminal_complain(
+            "%s: is in the way, and is a link, whose target even --force does not replace",
+            is_edited && imported->is_link ? imported->path : corrections->path);
         return false;
     }
     if (is_foreign && !force) {
@@ -318,11 +348,7 @@ static int write_all(struct files *files, bool force)
 {
     const struct file *own = &files->corrections;
     const char *scenario = files->result->scenario;
-    const struct yaml_node *corrections = NULL;
-    if (own->bytes != NULL) {
-        corrections = tree_of(files, files->diagnostics, own->path, own->bytes, own->length);
-        follow_extends(files);
-    }
+    const struct yaml_node *corrections = own->bytes != NULL ? read_corrections(files) : NULL;
     /* A mistake in the corrections does not make them a file that `force` may replace. */
     if (files->imported.exists && diagnostics_count(files->diagnostics) > 0) {
         diagnostics_print(files->diagnostics, stderr);
@@ -353,9 +379,22 @@ static int write_all(struct files *files, bool force)
 static bool is_stream(const char *path)
 {
     struct stat status;
-    return strcmp(path, "-") == 0 || strncmp(path, "/dev/fd/", 8) == 0 ||
-           strcmp(path, "/dev/stdout") == 0 ||
+    return strcmp(path, "-") == 0 ||
+           fnmatch("@(/dev/std@(out|err)|/dev/fd/*|/proc/*/fd/*)", path, FNM_EXTMATCH) == 0 ||
            (stat(path, &status) == 0 && (S_ISFIFO(status.st_mode) || S_ISCHR(status.st_mode)));
+}
+
+/* Returns whether `extends` can name a file: its name is UTF-8 without control characters. */
+static bool can_be_extended(const char *path)
+{
+    const char *name = basename(path);
+    for (size_t at = 0, length = strlen(name), taken; at < length; at += taken) {
+        const uint32_t code = utf8_decode(name + at, length - at, &taken);
+        if (code == UTF8_INVALID || utf8_is_control(code)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 int import_files_write(const struct import_result *result, const char *output, bool force)
@@ -363,8 +402,15 @@ int import_files_write(const struct import_result *result, const char *output, b
     char path[PATH_MAX];
     if (is_stream(output)) {
         marks_warn(result->scenario);
-        const struct file stream = {.path = strcmp(output, "/dev/stdout") == 0 ? "-" : output};
+        const struct file stream = {.path = strcmp(output, "/dev/stdout") == 0 ? "-" : output,
+                                    .exists = true};
         return write_text(&stream, result->scenario) ? COMMAND_HELD : COMMAND_WRONG_INPUT;
+    }
+    if (!can_be_extended(output)) {
+        terminal_complain("%s: the name has a control character or is not UTF-8; choose another "
+                          "with -o",
+                          output);
+        return COMMAND_WRONG_INPUT;
     }
     if (!question_file_path(output, "-imported", path)) {
         (void)whole_file_complain(output, ENAMETOOLONG);

@@ -7,7 +7,8 @@
  *  F2. Each other file begins with a checksum of its text. It is replaced or removed only while the
  *      checksum fits, which shows that nobody has edited it.
  *  F3. A question that somebody has edited is kept. Any other file that is in the way stops the
- *      import before it writes; with `force`, a copy of that file is made, and it is replaced. */
+ *      import before it writes; with `force`, a copy of that file is made, and it is replaced.
+ *      A symbolic link that is in the way always stops it. */
 #ifndef ORRERY_CLI_IMPORT_FILES_H
 #define ORRERY_CLI_IMPORT_FILES_H
 

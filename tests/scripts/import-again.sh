@@ -69,3 +69,32 @@ sed -i '$s/.*/name: mine/' "$own"
 rm "$imported"
 expect_exit 0 "$orrery" import vms.csv -o "$own" --force
 grep -q 'name: mine' "$own" || fail "the corrections of a missing import were replaced"
+
+# Nor does a mistake in a file between the corrections and the import.
+echo 'extends: between.yaml' >"$own"
+printf '%s\n' 'extends: site-imported.yaml' 'vms: [' >"it's/between.yaml"
+expect_exit 2 "$orrery" import vms.csv -o "$own" --force
+expect_said 'between.yaml:'
+grep -q between "$own" || fail "corrections that extend a file with a mistake were replaced"
+
+# The copy of a private file is private.
+umask 022
+echo 'name: mine' >private.yaml
+chmod 600 private.yaml
+expect_exit 0 "$orrery" import vms.csv -o private.yaml --force
+[[ $(stat -c %a private.yaml.1.bak private-imported.yaml) == $'600\n644' ]] || fail "wrong permissions: $(ls -l private*)"
+
+# A pipe or an open file gets the scenario alone, and loses nothing.
+expect_exit 0 "$orrery" import vms.csv -o /dev/null
+echo '# mine' >open.yaml
+expect_exit 0 "$orrery" import vms.csv -o /dev/fd/7 7>>open.yaml
+[[ $(grep -c '^# mine\|^vms:' open.yaml) == 2 ]] || fail "the open file has: $(cat open.yaml)"
+
+expect_exit 2 "$orrery" import vms.csv -o $'two\nlines.yaml'
+! compgen -G 'two*' >/dev/null || fail "files that cannot extend each other were written"
+
+# --force does not write through a link.
+cp vms.csv vms.before
+ln -s vms.csv linked-imported.yaml
+expect_exit 2 "$orrery" import vms.csv -o linked.yaml --force
+cmp -s vms.csv vms.before || fail "the inventory was replaced through a link"
