@@ -7,7 +7,7 @@
 #include "sim/assert.h"
 #include "tools/import/import.h"
 
-#define FILES_MAX 6u
+#define FILES_MAX 8u
 #define BETWEEN   "\n%%\n"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -20,7 +20,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                                  "storage.cfg",
                                                  "ha/resources.cfg",
                                                  "ha/rules.cfg",
-                                                 "datacenter.cfg"};
+                                                 "datacenter.cfg",
+                                                 "ha/groups.cfg",
+                                                 "nodes/b/lxc/200.conf"};
     const bool is_proxmox = size > 5 && memcmp(data, "name:", 5) == 0;
     uint32_t count = 0;
     const char *at = (const char *)data, *end = at + size;

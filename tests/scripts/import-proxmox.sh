@@ -28,7 +28,7 @@ member() { # NAME ID
 }
 
 put corosync.conf 'nodelist {' "$(member ash 2)" "$(member birch 1)" '}' 'quorum {' '  device {' '    model: net' '    net {' '      host: 192.0.2.9' '    }' \
-    '  }' '  provider: corosync_votequorum' '}' 'totem {' '  cluster_name: wood' '}'
+    '  }' '  provider: corosync_votequorum' '}' 'totem {' '  cluster_name: wood # SECRET' '}'
 put datacenter.cfg 'http_proxy: http://me:SECRET@192.0.2.8' 'ha: shutdown_policy=migrate' 'migration: secure,network=192.0.2.0/24' \
     'bwlimit: default=1000,migration=500000' 'max_workers: 2' 'crs: ha=static'
 put storage.cfg 'lvmthin: local-lvm' '\tcontent rootdir,images' '' 'nfs: tank' '\tserver 192.0.2.7' '\tcontent images' '' 'rbd: ceph' '\tkeyring SECRET' '\tkrbd'
@@ -36,13 +36,14 @@ put ha/resources.cfg 'vm: 100' '\tcomment SECRET' '' 'vm: 101' '\tgroup left' ''
 put ha/groups.cfg 'group: left' '\tnodes birch:2,ash' '\trestricted 1' '\tnofailback 1'
 put ha/rules.cfg 'resource-affinity: apart' '\tresources vm:100,vm:102' '\taffinity negative' '' 'node-affinity: unused' '\tdisable 1' '\tnodes ash' '\tresources vm:100'
 put nodes/ash/qemu-server/100.conf '#root password SECRET' 'name: web' 'memory: current=1024' 'sockets: 2' 'cores: 3' 'cipassword: SECRET' 'SECRET: 1' \
-    'scsi0: tank:100/vm-100-disk-0.qcow2,size=1.5G' 'ide2: none,media=cdrom' 'net0: virtio=BC:24:11:00:00:01,bridge=vmbr1' '' '[before]' 'memory: 9999'
+    'scsi0: tank:100/vm-100-disk-0.qcow2,size=1.5G' 'ide2: none,media=cdrom' 'net0: virtio=BC:24:11:00:00:01,bridge=vmbr1 # SECRET' '' '[before]' 'memory: 9999'
 put nodes/birch/qemu-server/101.conf 'name: db # SECRET' 'virtio0: ceph:vm-101-disk-0,size=8G'
 put nodes/birch/qemu-server/102.conf 'name: spare' 'memory: 256'
 put nodes/birch/qemu-server/103.conf 'name: dongle' 'memory: 256' 'onboot: 1' 'usb0: host=1234:5678' 'sata0: tank:103/d.raw,size=2G'
 put nodes/ash/qemu-server/900.conf 'name: golden' 'template: 1'
 put nodes/gone/qemu-server/104.conf 'name: orphan'
-put nodes/birch/lxc/200.conf 'hostname: dns' 'memory: 128' 'cores: 1' 'rootfs: local-lvm:vm-200-disk-0,size=4G' 'lxc.environment: KEY=SECRET'
+put nodes/birch/lxc/200.conf 'hostname: dns' 'memory: 128' 'cores: 1' 'rootfs: local-lvm:vm-200-disk-0,size=4G' 'lxc.environment: KEY=SECRET' \
+    'lxc.environment = KEY=SECRET' 'env: A=1\0B=SECRET'
 # An import that opened another file would wait here for ever.
 mkdir "$pve/priv" && mkfifo "$pve"/{priv/token.cfg,user.cfg,vms.csv,nodes/ash/pve-ssl.key}
 cat >resources.json <<'END'
@@ -80,6 +81,27 @@ printf '%s\n' 'Name,Node,Platform,RAM GB,HA,Storage' a,n1,Proxmox,1,yes,tank b,n
 import 0 sheet.csv
 has 'version: proxmox' 'nodes: [n1, n2]' 'version: 2022' 'nodes: [w1, w2]' 'ha: ignored' 'place: filer/tank'
 
+# A negative rule of node affinity stands for the other nodes.
+put ha/rules.cfg 'node-affinity: away' '\taffinity negative' '\tnodes birch' '\tresources vm:100'
+import 0 "$pve"
+has 'nodes: {ash: 0}'
+
+# Only what a single node has bars a migration.
+while IFS='|' read -r line barred said; do
+    put nodes/birch/qemu-server/103.conf 'name: dongle' "$line"
+    import 0 "$pve"
+    [[ $(grep -c 'migration: none' site-imported.yaml) == "$barred" ]] || fail "$line: not $barred VMs are barred"
+    has "$said"
+done <<'CASES'
+ide2: local-lvm:iso/a.iso,media=cdrom|1|a CD of its node
+ide2: cdrom,media=cdrom|1|a CD of its node
+ide2: tank:iso/a.iso,media=cdrom|0|dongle
+ide2: local-lvm:vm-103-cloudinit,media=cdrom|0|dongle
+scsi1: /dev/mapper/lun|1|a device or folder of its node
+scsi1: /dev/mapper/lun,shared=1|0|that all nodes share
+efidisk0: local-lvm:vm-103-disk-1,size=4M|0|its local EFI
+CASES
+
 while IFS='|' read -r file content said; do
     mv "$pve/$file" kept
     put "$file" "$content"
@@ -91,6 +113,7 @@ nodes/ash/qemu-server/100.conf|name: web\nSECRET|2: expected 'key: value'
 nodes/ash/qemu-server/100.conf|name: web\nmemory: SECRET|2: memory needs a whole number
 nodes/ash/qemu-server/100.conf|scsi0: tank:d,size=SECRET|1: scsi0 needs a size
 storage.cfg|\tpassword SECRET|1: this line is in no section
+ha/rules.cfg|node-affinity: a\n\tcomment: SECRET|2: expected 'type: name'
 ha/resources.cfg|vm: 100\n\tstate SECRET|2: state needs
 corosync.conf|totem {\n  key: SECRET|1: this brace is never closed
 CASES

@@ -48,12 +48,29 @@ static char *from_code_page(struct inventory *inventory, const char *file, char 
     return converted;
 }
 
+/* Replaces the zero bytes that separate the variables of a container's `env` by blanks. */
+static void join_variables(char *text, size_t length)
+{
+    bool is_env = false;
+    for (size_t at = 0; at < length; at++) {
+        if (at == 0 || text[at - 1] == '\n') {
+            is_env = strncmp(text + at, "env:", 4) == 0;
+        }
+        if (is_env && text[at] == '\0') {
+            text[at] = ' ';
+        }
+    }
+}
+
 /* Returns the file's text as UTF-8. The caller frees the text, even after an error. */
 static char *decode(struct inventory *inventory, const struct import_file *file)
 {
     struct text_error error;
     size_t length = file->length;
     char *text = text_decode(file->bytes, &length, TEXT_LENIENT, &error);
+    if (file->inner != NULL) {
+        join_variables(text, length);
+    }
     if (error.cause[0] != '\0') {
         text_file_explain(file->name, &error, inventory->error, sizeof inventory->error);
     } else if (strlen(text) < length) {

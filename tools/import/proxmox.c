@@ -112,7 +112,7 @@ static int by_node_id(const void *left, const void *right)
 static uint32_t read_member(struct proxmox *pve, const struct inventory_section *node)
 {
     struct inventory *inventory = pve->inventory;
-    const char *name = proxmox_text_get(node, "name");
+    const char *name = proxmox_text_name(inventory, proxmox_text_get(node, "name"));
     const int64_t votes = number_of(pve, node, "quorum_votes", 1);
     uint32_t links = 0;
     if (name == NULL || *name == '\0') {
@@ -162,7 +162,9 @@ static uint32_t read_corosync(struct proxmox *pve)
         if (strcmp(section->type, "node") == 0) {
             inventory_append(inventory, &nodes, section);
         }
-        name = name != NULL ? name : proxmox_text_get(section, "cluster_name");
+        name = name != NULL
+                   ? name
+                   : proxmox_text_name(inventory, proxmox_text_get(section, "cluster_name"));
         has_qdevice |= strcmp(section->type, "device") == 0;
         has_options |= strcmp(section->type, "quorum") == 0 &&
                        section->properties.count > (proxmox_text_get(section, "provider") != NULL);

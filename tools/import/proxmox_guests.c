@@ -93,17 +93,42 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
     const char *volume =
         proxmox_text_option(inventory, disk->value, guest->sid[0] == 'c' ? "volume" : "file", true);
     const char *media = proxmox_text_option(inventory, disk->value, "media", false);
+    const char *shared = proxmox_text_option(inventory, disk->value, "shared", false);
+    const bool has_storage = volume != NULL && strchr(volume, ':') != NULL && volume[0] != '/';
+    const struct inventory_storage *storage =
+        has_storage
+            ? proxmox_storage(pve, arena_copy(&inventory->arena, volume, strcspn(volume, ":")))
+            : NULL;
+    const bool is_local = storage != NULL && !storage->is_shared;
     if (media != NULL && strcmp(media, "cdrom") == 0) {
+        /* Proxmox VE makes a drive of cloud-init anew on the other node. */
+        if (volume != NULL &&
+            (strcmp(volume, "cdrom") == 0 || (is_local && !is_key(volume, "*-cloudinit?(.*)")))) {
+            inventory_note(inventory, &guest->vm->part,
+                           "guess: a CD of its node bars its migration");
+            inventory_set(inventory, &guest->vm->part, "migration", "none");
+        }
         return;
     }
-    if (volume == NULL || strchr(volume, ':') == NULL || volume[0] == '/') {
+    if (is_key(disk->key, "@(efidisk|tpmstate)*")) {
+        if (is_local) {
+            inventory_note(
+                inventory, &guest->vm->part,
+                "left out: its local EFI or TPM disk, which another node lacks after a failure");
+        }
+        return;
+    }
+    if (!has_storage && shared != NULL && is_key(shared, "@(1|yes|on|true)")) {
+        inventory_note(inventory, &guest->vm->part,
+                       "left out: a device or folder that all nodes share");
+        return;
+    }
+    if (!has_storage) {
         inventory_note(inventory, &guest->vm->part,
                        "left out: a device or folder of its node; it cannot migrate here");
         inventory_set(inventory, &guest->vm->part, "migration", "none");
         return;
     }
-    const struct inventory_storage *storage =
-        proxmox_storage(pve, arena_copy(&inventory->arena, volume, strcspn(volume, ":")));
     if (storage == NULL) {
         inventory_note(inventory, &guest->vm->part,
                        "guess: a disk is local, since storage.cfg lacks its storage");
@@ -117,7 +142,8 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
 static void read_nic(struct proxmox *pve, struct inventory_vm *vm, const char *value)
 {
     struct inventory *inventory = pve->inventory;
-    const char *bridge = proxmox_text_option(inventory, value, "bridge", false);
+    const char *bridge =
+        proxmox_text_name(inventory, proxmox_text_option(inventory, value, "bridge", false));
     if (bridge == NULL) {
         inventory_note(inventory, &vm->part, "left out: a NIC without a bridge");
         return;
@@ -138,7 +164,7 @@ static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
     struct inventory_vm *vm = guest->vm;
     vm->lists_disks = vm->lists_networks = true;
     INVENTORY_EACH(property, each, keys->properties) {
-        if (is_key(each->key, "@(ide|sata|scsi|virtio|mp)+([0-9])") ||
+        if (is_key(each->key, "@(ide|sata|scsi|virtio|efidisk|tpmstate|mp)+([0-9])") ||
             is_key(each->key, "rootfs")) {
             read_disk(pve, guest, keys, each);
         } else if (is_key(each->key, "net+([0-9])")) {
@@ -203,9 +229,8 @@ static void read_file(struct reading *reading, const struct inventory_text *file
         return;
     }
     node = arena_copy(&inventory->arena, node, strcspn(node, "/"));
-    /* A name has no blanks. What follows one is somebody's remark (P1). */
-    const char *name = proxmox_text_get(keys, is_container ? "hostname" : "name");
-    name = name != NULL ? arena_copy(&inventory->arena, name, strcspn(name, " \t#")) : NULL;
+    const char *name =
+        proxmox_text_name(inventory, proxmox_text_get(keys, is_container ? "hostname" : "name"));
     struct inventory_guest *guest = add_guest(pve, strtol(id, NULL, 10), is_container, name, node);
     if (guest == NULL) {
         return;

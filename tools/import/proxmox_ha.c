@@ -125,6 +125,23 @@ static void read_nodes(struct proxmox *pve, const struct inventory_section *sect
     }
 }
 
+/* Replaces the rule's nodes by all others, with equal priorities. */
+static void invert_nodes(struct proxmox *pve, struct inventory_rule *rule)
+{
+    const struct inventory_list avoided = rule->hosts;
+    rule->hosts = (struct inventory_list){0};
+    memset(rule->priorities, 0, sizeof rule->priorities);
+    INVENTORY_EACH(host, host, pve->hosts) {
+        bool is_avoided = false;
+        INVENTORY_EACH(host, other, avoided) {
+            is_avoided |= other == host;
+        }
+        if (!is_avoided) {
+            inventory_append(pve->inventory, &rule->hosts, host);
+        }
+    }
+}
+
 /* Adds the rule to the cluster, unless too little is left of it. */
 static void add_rule(struct proxmox *pve, struct inventory_rule *rule)
 {
@@ -144,13 +161,16 @@ static void read_rule(struct proxmox *pve, const struct inventory_section *secti
     struct inventory_rule *rule = new_rule(pve, section);
     const char *affinity = proxmox_text_get(section, "affinity");
     const bool is_negative = affinity != NULL && strcmp(affinity, "negative") == 0;
-    const bool has_nodes = strcmp(section->type, "node-affinity") == 0 && !is_negative;
+    const bool has_nodes = strcmp(section->type, "node-affinity") == 0;
     if (proxmox_text_flag(inventory, section, "disable", false)) {
         return;
     }
     if (has_nodes) {
         rule->is_strict = proxmox_text_flag(inventory, section, "strict", false);
         read_nodes(pve, section, rule);
+        if (is_negative) {
+            invert_nodes(pve, rule);
+        }
     } else if (strcmp(section->type, "resource-affinity") != 0) {
         inventory_note(inventory, &pve->cluster->part,
                        "left out: the rule %s, whose kind Orrery does not know", rule->name);

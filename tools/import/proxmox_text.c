@@ -14,6 +14,7 @@ struct parser {
     struct inventory *inventory;
     const char *file;
     uint32_t line, depth;
+    size_t indent, first_indent; /* Those of this line, and of the first section's head. */
     struct inventory_list sections;
     struct inventory_section *open[DEPTH_MAX];
 };
@@ -54,14 +55,21 @@ static void parse_line(struct parser *parser, const char *line, enum proxmox_syn
     const size_t length = strspn(line, KEY_LETTERS);
     const char *key = arena_copy(&parser->inventory->arena, line, length);
     const char *rest = line + length + strspn(line + length, BLANKS);
-    const char *value = *rest == ':' ? rest + 1 + strspn(rest + 1, BLANKS) : NULL;
+    /* A container's own keys for LXC may also have the form "lxc.key = value". */
+    const bool has_value = *rest == ':' || (*rest == '=' && strncmp(key, "lxc.", 4) == 0);
+    const char *value = has_value ? rest + 1 + strspn(rest + 1, BLANKS) : NULL;
+    if (parser->sections.count == 0) {
+        parser->first_indent = parser->indent;
+    }
     if (syntax == PROXMOX_BRACES && strcmp(line, "}") == 0 && parser->depth > 0) {
         parser->depth--;
     } else if (length > 0 && syntax == PROXMOX_BRACES && strcmp(rest, "{") == 0) {
         open_section(parser, key, "");
     } else if (length > 0 && syntax != PROXMOX_SECTIONS && value != NULL) {
         add_property(parser, key, value);
-    } else if (length > 0 && syntax == PROXMOX_SECTIONS && value != NULL && rest == line + length) {
+    } else if (length > 0 && syntax == PROXMOX_SECTIONS && value != NULL && rest == line + length &&
+               parser->indent <= parser->first_indent) {
+        /* An indented "password: word" is no head, whose name would be shown. */
         parser->depth = 0;
         if (*value == '\0' || value[strspn(value, KEY_LETTERS)] != '\0') {
             fail(parser, "a section begins with 'type: name'");
@@ -71,7 +79,7 @@ static void parse_line(struct parser *parser, const char *line, enum proxmox_syn
                (rest > line + length || *rest == '\0')) {
         add_property(parser, key, rest);
     } else {
-        fail(parser, syntax == PROXMOX_SECTIONS ? "expected 'type: name' or 'key value'"
+        fail(parser, syntax == PROXMOX_SECTIONS ? "expected 'type: name', or indented 'key value'"
                                                 : "expected 'key: value'");
     }
 }
@@ -84,7 +92,8 @@ struct inventory_list proxmox_text_parse(struct inventory *inventory, const char
         open_section(&parser, "", "");
     }
     for (; *text != '\0' && !inventory_failed(inventory); parser.line++) {
-        text += strspn(text, BLANKS);
+        parser.indent = strspn(text, BLANKS);
+        text += parser.indent;
         const char *end = strchrnul(text, '\n');
         size_t length = (size_t)(end - text);
         while (length > 0 && strchr(BLANKS, text[length - 1]) != NULL) {
@@ -121,6 +130,11 @@ const char *proxmox_text_get(const struct inventory_section *section, const char
 {
     const struct inventory_property *property = find(section, key);
     return property != NULL ? property->value : NULL;
+}
+
+const char *proxmox_text_name(struct inventory *inventory, const char *value)
+{
+    return value != NULL ? arena_copy(&inventory->arena, value, strcspn(value, BLANKS "#")) : NULL;
 }
 
 void proxmox_text_refuse(struct inventory *inventory, const struct inventory_section *section,

@@ -32,6 +32,9 @@ struct inventory_list proxmox_text_parse(struct inventory *inventory, const char
                                          const char *text, enum proxmox_syntax syntax);
 /* Returns the value of a key, or NULL. */
 const char *proxmox_text_get(const struct inventory_section *section, const char *key);
+/* Returns the name with which a value begins, or NULL if `value` is NULL. A name has no blanks, and
+ * what follows it is somebody's remark, which may be a secret. */
+const char *proxmox_text_name(struct inventory *inventory, const char *value);
 /* Records an error at the line of the key, or at that of the section if it lacks the key. */
 void proxmox_text_refuse(struct inventory *inventory, const struct inventory_section *section,
                          const char *key, const char *complaint);
