@@ -101,7 +101,7 @@ WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/
                checks/judge/readings.c search/fuzz/trials/observer.c \
                $(patsubst %,language/%.c,schema schema/schema_timeline load/loader load/loader_keys yaml/yaml_tree) \
                $(patsubst %,cluster/replica/%.c,site_receiver store/batch store/spool_index wire/replica_line wire/replica_wire) \
-               tools/bench/bench_yardstick.c testbed/world/stored_vm.c viz/pagemap/% viz/paint/raster%
+               tools/bench/bench_yardstick.c testbed/world/stored_vm.c language/files/blake2b.c viz/pagemap/% viz/paint/raster%
 LEVEL        = -O$(if $(filter $(WARM_FILES) $(HOT_FILES),$<),$O,$(COLD_O))
 if_taken     = $(shell echo 'int x;' | $(CC) $(1) -r -nostdlib -o /dev/null -x c - 2>/dev/null && echo $(1))
 HOT_SOURCES := $(if $(filter 1,$(LTO)),$(HOT_FILES))
@@ -204,9 +204,6 @@ endef
 ifeq ($(PCH),1)
 $(foreach name,$(PRECOMPILED_SETS),$(eval $(call PRECOMPILE,$(name),$(READERS_$(name)))))
 endif
-# Every byte of an image goes through this file. The precompiled headers fit only the level of cold files.
-$B/language/files/blake2b.o: LEVEL = -O$O
-$B/language/files/blake2b.o: private PRECOMPILED :=
 $B/headers/%.h.gch: $B/options.stamp
 	@mkdir -p $(@D); printf '#include <%s>\n' string.h $(if $(filter-out cluster,$*),inttypes.h stdio.h stdlib.h) $(wildcard $(HEADERS_$*)) >$(basename $@)
 	$Q$(CC) $(CFLAGS) -O$(COLD_O) -x c-header -c -o $@ $(basename $@)
