@@ -81,11 +81,11 @@ extern const struct schema_choice schema_machines[], schema_pc_cpus[], schema_pc
     schema_pc_nics[], schema_file_systems[], schema_pc_buses[], schema_guest_programs[];
 extern const struct schema_choice schema_pc_resets[], schema_pc_watchdogs[];
 extern const struct schema_map schema_fence_agent;
-extern const struct schema_map schema_site, schema_line;       /* schema_sites.c */
-extern const struct schema_map schema_cluster;                 /* schema_clusters.c */
+extern const struct schema_map schema_site, schema_line;              /* schema_sites.c */
+extern const struct schema_map schema_cluster;                        /* schema_clusters.c */
 extern const struct schema_map schema_ha_manager, schema_ha_resource; /* schema_ha.c */
-extern const struct schema_map schema_replica;                 /* schema_replica.c */
-extern const struct schema_map schema_segment;                 /* schema_segments.c */
+extern const struct schema_map schema_replica;                        /* schema_replica.c */
+extern const struct schema_map schema_segment;                        /* schema_segments.c */
 extern const struct schema_choice scenario_phase_choices[];    /* language/scenario_segments.c */
 extern const struct schema_map schema_call, schema_thresholds; /* schema_calls.c */
 extern const struct schema_map schema_software;                /* schema_software.c */

@@ -259,9 +259,9 @@ void report_add_actual(struct report_text *text, const struct run_result *result
     if (expectation->is_close) {
         report_add(text, "%s", expectation->actual);
     } else if (expectation->held == TRUTH_UNKNOWN) {
-        report_add(text, "%s",
-                   run_results_doubt(&result->scenario->expect[index], expectation,
-                                     result->interrupted));
+        report_add(
+            text, "%s",
+            run_results_doubt(&result->scenario->expect[index], expectation, result->interrupted));
     } else if (expectation->held == TRUTH_TRUE &&
                result->scenario->expect[index].kind == SCENARIO_EXPECT_NEVER) {
         report_add(text, "never happened"); /* its last value says nothing about the run */

@@ -20,13 +20,13 @@ struct run_result {
     const struct oracles *oracles;
     struct verdict_list results; /* The run owns them. */
     enum run_verdict verdict;    /* verdict_of(&results) */
-    const char *failed_by; /* "", "expectation", "oracle", "script" */
-    const char *ended;     /* why the run ended, in words */
+    const char *failed_by;       /* "", "expectation", "oracle", "script" */
+    const char *ended;           /* why the run ended, in words */
     enum run_ending ending;
-    bool interrupted;      /* by a signal */
-    const char *repeat;    /* the command */
-    bool formula;          /* rounds are printed beside V (D/R)^i too */
-    bool verbose;          /* the text has all sentences, tables and rows */
+    bool interrupted;   /* by a signal */
+    const char *repeat; /* the command */
+    bool formula;       /* rounds are printed beside V (D/R)^i too */
+    bool verbose;       /* the text has all sentences, tables and rows */
     uint64_t run_hash;
     char hash_text[17];
     sim_time simulated_ns;

@@ -215,7 +215,8 @@ static void compare_with_kubevirt(const struct run_result *result, struct report
         uint32_t count = 0;
         for (uint32_t n = 0; n < moves.count; n++) {
             const struct judge_migration *m = judge_migration(result->judge, moves.items[n]);
-            count += m->round_count > 0 && m->rounds[0].began <= at && (!m->ended || m->ended_at > at);
+            count +=
+                m->round_count > 0 && m->rounds[0].began <= at && (!m->ended || m->ended_at > at);
         }
         if (count > most) {
             snprintf(add(out, "parallel moves")->value, REPORT_FIGURE_BYTES,

@@ -23,8 +23,8 @@
 #include "cli/run/run_real.h"
 #include "cli/run/run_status.h"
 #include "cli/run/run_volumes.h"
-#include "language/load/template_choice.h"
 #include "language/files/image_store.h"
+#include "language/load/template_choice.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
 #include "language/scenario_vms.h"
@@ -92,7 +92,9 @@ static const struct argp_option options[] = {
      "end the run at this simulated time at the latest, as in 4.9s (units: ns us ms s min h)", 0},
     {"point", OPTION_POINT, "N", 0, "with `sweep`: run only this point, counted from 1", 0},
     {"cell", OPTION_CELL, "NAME=VALUE,...", 0,
-     "with `vary`: run only these cells, as in rate=1Gbit/s,memory=4GiB; may be repeated. " "template=NAME chooses a test template", 0},
+     "with `vary`: run only these cells, as in rate=1Gbit/s,memory=4GiB; may be repeated. "
+     "template=NAME chooses a test template",
+     0},
     {"jobs", OPTION_JOBS, "N", 0,
      "run N cells, or N runs of a sweep, at once; default: as many as there are processors", 0},
     {NULL, 0, NULL, 0, "Output:", 2},
@@ -773,17 +775,19 @@ static bool outputs_fit_cells(struct run_arguments *a, const struct scenario_cel
         good = false;
     }
     if (good && a->volume_count + a->export_count > 0) {
-        terminal_complain("%s is for one run; choose a cell, as in --cell %s",
-                          a->volume_count > 0 ? "--volume" : "--export",
-                          shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
+        terminal_complain(
+            "%s is for one run; choose a cell, as in --cell %s",
+            a->volume_count > 0 ? "--volume" : "--export",
+            shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
         good = false;
     }
     if (good && (a->run.formula || a->events || a->real.arguments.driver != NULL)) {
-        terminal_complain("%s needs a single run; choose a cell, as in --cell %s",
-                          a->real.arguments.driver != NULL ? "--real"
-                          : a->events                      ? "--events"
-                                                           : "--formula",
-                          shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
+        terminal_complain(
+            "%s needs a single run; choose a cell, as in --cell %s",
+            a->real.arguments.driver != NULL ? "--real"
+            : a->events                      ? "--events"
+                                             : "--formula",
+            shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
         good = false;
     }
     a->run.scenario = NULL;

@@ -237,7 +237,8 @@ static bool is_one_run(const struct viewing *viewing, const char *file)
             stderr,
             "orrery viz: %s: these are %u runs, and one can be shown; choose it, as in --cell "
             "%s\n",
-            file, chosen, shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
+            file, chosen,
+            shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
     }
     scenario_cells_free(cells);
     diagnostics_free(diagnostics);

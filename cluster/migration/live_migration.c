@@ -478,10 +478,10 @@ static bool is_leaving(const struct migration_source *m)
 static bool gives_way(const struct migration_source *m)
 {
     const struct migration_source *s = m->service->outgoing;
-    while (s != NULL && !(s->waited && !s->counted && s->order.priority > m->order.priority &&
-                          (m->service->settings.max_at_once > 0 ||
-                           m->service->settings.max_outgoing > 0 ||
-                           strcmp(s->order.target.name, m->order.target.name) == 0))) {
+    while (s != NULL &&
+           !(s->waited && !s->counted && s->order.priority > m->order.priority &&
+             (m->service->settings.max_at_once > 0 || m->service->settings.max_outgoing > 0 ||
+              strcmp(s->order.target.name, m->order.target.name) == 0))) {
         s = s->next;
     }
     return s != NULL;

@@ -101,7 +101,7 @@ struct migration_source {
     bool
         sure; /* GIVEN is durable, and nothing of the VM is written here any more: GO may be said */
     bool released, left; /* its disks; its LUNs */
-    bool is_taken_back; /* the target has discarded a VM that was given, and it runs here again */
+    bool is_taken_back;  /* the target has discarded a VM that was given, and it runs here again */
     bool cancel_asked;
     bool is_inherited;               /* from an earlier boot, by way of the journal */
     bool is_written_off;             /* its target, by an administrator */

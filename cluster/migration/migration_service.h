@@ -39,7 +39,7 @@ struct vms_service;
 struct migration_settings {
     uint32_t
         max_per_pair; /* migrations between this node and one other, both directions; at least 1 */
-    uint32_t max_at_once; /* the same with all other nodes together; 0: no limit */
+    uint32_t max_at_once;  /* the same with all other nodes together; 0: no limit */
     uint32_t max_outgoing; /* migrations that leave this node; 0: no limit */
     struct migration_transport transport;
     /* The time-out of a silent connection or disk where no policy gives one (0: 5 s). A slow link is

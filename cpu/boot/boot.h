@@ -39,9 +39,9 @@ struct boot_options {
     struct boot_file disk;
     /* Disks that every host has, behind the VM's own. Length 0: no such disk. */
     struct boot_file read_only[BOOT_READ_ONLY_DISKS];
-    char digest[17];   /* of the image that all this comes from, or empty */
+    char digest[17];         /* of the image that all this comes from, or empty */
     uint64_t further_digest; /* of the further images among `read_only`, or 0 */
-    boot_store *saved; /* of vm/pc/saved_boot.h; NULL: each boot runs in full */
+    boot_store *saved;       /* of vm/pc/saved_boot.h; NULL: each boot runs in full */
 };
 /* False: `why` is a whole clause for the user ("the kernel is 64-bit", "initrd needs 40 MiB of memory and there are 32"), and memory has not changed. */
 SIM_CHECKED bool boot_load(struct board *board, const struct boot_options *options,

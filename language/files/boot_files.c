@@ -179,9 +179,9 @@ static bool get_image(const struct scenario *scenario, const struct scenario_vm 
         return false;
     }
     out->command_line = vm->guest.boot.cmdline;
-    out->saved = !vm->guest.image->resumes                  ? NULL
+    out->saved = !vm->guest.image->resumes              ? NULL
                  : scenario_guest_is_packed(&vm->guest) ? derived_store_packed_boot
-                                                            : derived_store_boot;
+                                                        : derived_store_boot;
     bool loads = try_out(vm, out, reason);
     if (!loads) {
         snprintf(why, why_capacity, "%s cannot boot its image: %s", vm->name, reason);

@@ -386,8 +386,8 @@ static void decide_outgoing(const struct scenario *scenario, uint32_t index)
     }
 }
 
-uint32_t policy_rules_parallel(const struct scenario_policy *policy, const struct scenario_node *node,
-                               bool is_only_source)
+uint32_t policy_rules_parallel(const struct scenario_policy *policy,
+                               const struct scenario_node *node, bool is_only_source)
 {
     const struct migration_policy product = preset(policy->like);
     return has_own_limit(node) ? 0 : is_only_source ? product.outgoing_max : product.cluster_max;

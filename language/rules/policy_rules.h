@@ -14,8 +14,8 @@ void policy_rules_add_moves(struct scenario *scenario, struct diagnostics *diagn
 void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);
 /* Returns how many migrations from or to the node one order may run at once under a decided policy, or 0 for
  * any number. `is_only_source` says that they all leave that node. */
-uint32_t policy_rules_parallel(const struct scenario_policy *policy, const struct scenario_node *node,
-                               bool is_only_source);
+uint32_t policy_rules_parallel(const struct scenario_policy *policy,
+                               const struct scenario_node *node, bool is_only_source);
 /* The scenario's policy, changed so that every migration converges. */
 struct scenario_policy policy_rules_converging(const struct scenario *scenario, uint32_t vm);
 /* Returns the default policy of a node: its cluster's, or else the scenario's. `node` may be

@@ -767,8 +767,9 @@ static const struct schema_key vm_keys[] = {
      .default_text = "true",
      .safe = SCHEMA_ANY,
      .safe_beside = "cluster",
-     .meaning = "Whether it starts after a file of an attached disk was deleted, renamed or replaced. "
-                "If so, its guest gets I/O errors. If not, the cluster leaves it failed."},
+     .meaning =
+         "Whether it starts after a file of an attached disk was deleted, renamed or replaced. "
+         "If so, its guest gets I/O errors. If not, the cluster leaves it failed."},
     {.name = "snapshots",
      AT(scenario_vm, snapshots),
      .type = SCHEMA_MAP,

@@ -338,7 +338,8 @@ bool run_summary_take(const char *bytes, size_t length, struct run_summary *out)
     const size_t failures_at =
         sizeof summary + (summary.result_count * sizeof(struct verdict_result));
     const size_t texts_at = failures_at + (summary.failure_count * sizeof(struct failure));
-    size_t whole = texts_at + summary.report_length + summary.json_length + summary.extra_length + 3;
+    size_t whole =
+        texts_at + summary.report_length + summary.json_length + summary.extra_length + 3;
     if (whole != length) {
         return false;
     }

@@ -271,9 +271,8 @@ static void print_head(const struct table *table, FILE *out)
     static const char *const headlines[] = {
         [RUN_PASS] = "PASS", [RUN_FAIL] = "FAIL", [RUN_UNKNOWN] = "UNKNOWN"};
     char figure[REPORT_FIGURE_BYTES], held[REPORT_FIGURE_BYTES];
-    terminal_print(out, "%s  %s: %s",
-                   headlines[verdict_of(&table->results.list)],
-                   scenario->name, report_plural(points_of(table), "point", "points", figure));
+    terminal_print(out, "%s  %s: %s", headlines[verdict_of(&table->results.list)], scenario->name,
+                   report_plural(points_of(table), "point", "points", figure));
     terminal_print(out, ", %s", sweep->at);
     if (sweep->kind == SCENARIO_SWEEP_FRAMES) {
         fprintf(out, " on %s", scenario_part_name(scenario, sweep->link));
@@ -299,7 +298,8 @@ static bool print_table(const void *context, FILE *out)
     }
     const struct scenario *scenario = table->command->run->scenario;
     scale_note_print(out, scale_note_of(scenario), scenario);
-    if (run_auto_is_estimate(table->command->run) && verdict_of(&table->results.list) == RUN_UNKNOWN) {
+    if (run_auto_is_estimate(table->command->run) &&
+        verdict_of(&table->results.list) == RUN_UNKNOWN) {
         char *command = exact_run_command(table->command->repeat);
         terminal_print(out, "exact   %s\n", command);
         free(command);
@@ -341,15 +341,15 @@ static bool print_json(const void *context, FILE *out)
     for (uint32_t i = 0; i < table->group_count; i++) {
         json_array_append_new(groups, json_group(table, &table->groups[i]));
     }
-    json_t *json = json_pack(
-        "{s:i, s:s, s:o, s:s, s:I, s:s, s:s, s:{s:s, s:I, s:I, s:s, s:o}, s:{s:s}}", "schema", 1,
-        "orrery", run->version, "scenario", json_output_text(scenario->file), "name",
-        scenario->name, "seed", (json_int_t)scenario->seed, "verdict",
-        verdicts[verdict_of(&table->results.list)],
-        "run_hash", table->hash, "sweep", "at", scenario->sweep.at, "points",
-        (json_int_t)points_of(table), "held", (json_int_t)table->of_status[COMMAND_HELD],
-        "without_fault", table->count > 0 ? word_of(table->outcomes[0].status) : "not run",
-        "groups", groups, "repeat", "command", table->command->repeat);
+    json_t *json =
+        json_pack("{s:i, s:s, s:o, s:s, s:I, s:s, s:s, s:{s:s, s:I, s:I, s:s, s:o}, s:{s:s}}",
+                  "schema", 1, "orrery", run->version, "scenario", json_output_text(scenario->file),
+                  "name", scenario->name, "seed", (json_int_t)scenario->seed, "verdict",
+                  verdicts[verdict_of(&table->results.list)], "run_hash", table->hash, "sweep",
+                  "at", scenario->sweep.at, "points", (json_int_t)points_of(table), "held",
+                  (json_int_t)table->of_status[COMMAND_HELD], "without_fault",
+                  table->count > 0 ? word_of(table->outcomes[0].status) : "not run", "groups",
+                  groups, "repeat", "command", table->command->repeat);
     SIM_ASSERT(json != NULL);
     json_object_set_new(json, "results", verdict_list_json(&table->results.list));
     scale_note_json(json, scale_note_of(scenario), scenario);

@@ -14,7 +14,7 @@
 struct test_document {
     const struct test_suite *suite;
     const struct verdict_list *results; /* of the suite */
-    int status; /* exit status of the command */
+    int status;                         /* exit status of the command */
     double wall_seconds;
     int64_t began;                        /* seconds since 1970 */
     const struct test_baseline *baseline; /* NULL: none was given */

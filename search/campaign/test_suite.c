@@ -394,10 +394,10 @@ static void hold_against_baseline(struct test_suite *suite, struct test_run *run
 /* Gives a run the result of its message, for a crash, a limit or a tolerance. */
 static void explain_by_message(struct test_run *run)
 {
-    const struct verdict_result result = {
-        .kind = VERDICT_RUN,
-        .state = run->known ? VERDICT_KNOWN : command_results_state(run->status),
-        .is_required = true};
+    const struct verdict_result result = {.kind = VERDICT_RUN,
+                                          .state = run->known ? VERDICT_KNOWN
+                                                              : command_results_state(run->status),
+                                          .is_required = true};
     verdict_add(&run->results, result, "", run->message);
 }
 

@@ -123,7 +123,8 @@ static uint32_t only_cell(struct scenario_cells *cells, const char *path, const 
                        why != NULL ? why : "no cell has all of these values");
     } else if (count > 1) {
         terminal_print(errors, "orrery: %s: these are %u runs; choose one, as in --cell %s\n", path,
-                       count, shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
+                       count,
+                       shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
     }
     return count == 1 ? first : SIM_NONE;
 }
