@@ -108,7 +108,7 @@ expect_said 'would replace its own inventory'
 cmp -s <("$orrery" import "$root/scenarios/import/rvtools" --cluster lab -o - 2>/dev/null) \
     <("$orrery" new --from "$root/scenarios/import/rvtools" --cluster lab -o - 2>&1) || fail 'import differs from new --from'
 expect_exit 2 "$orrery" import
-echo 'services: {a: &s {image: x, volumes: ["v:/v", "w:/w"]}, b: *s}
-volumes: {v: {}, w: {}}' >shared.yaml
+: >both.conf
+echo 'services: {a: &s {image: x, volumes: ["./both.conf:/both.conf"]}, b: *s, c: *s}' >shared.yaml
 expect_exit 0 "$orrery" import shared.yaml
 [[ $(grep -c '^warning: ' out) -ge 2 && $(grep -c '^wrote shared-orrery.yaml' out) -eq 1 ]] || fail "the warnings share a line: $(cat out)"

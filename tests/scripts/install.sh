@@ -21,7 +21,7 @@ if [[ -n $orrery ]]; then
     expect_exit 0 "$scratch/destination/usr/bin/orrery" run "$scratch/destination/usr/share/orrery/scenarios/live-migration.yaml" --quiet
     # test and fuzz find a shipped folder, but not scenarios/ itself.
     mkdir "$scratch/destination/usr/share/orrery/scenarios/few"
-    echo '{nodes: {node1: {memory: 1GiB}}, vms: {a: {node: node1, memory: 1MiB}}, end: {at: 1s}, expect: [a.state == running]}' >"$scratch/destination/usr/share/orrery/scenarios/few/one.yaml"
+    echo '{nodes: {node1: {memory: 1GiB}}, vms: {a: {node: node1, memory: 1MiB}}, end: {at: 1s}, timeline: [{at: 0s, power: {machine: a, do: power-on}}]}' >"$scratch/destination/usr/share/orrery/scenarios/few/one.yaml"
     expect_exit 0 ../destination/usr/bin/orrery test scenarios/few
     expect_exit 0 ../destination/usr/bin/orrery fuzz scenarios/few/ --runs 5 --artifacts "$scratch/findings"
     for folder in scenarios scenarios/ scenarios// scenarios/. scenarios/few/.. scenarios/none; do
