@@ -59,7 +59,7 @@ static void show(struct report_page *page)
     if (!is_whole && count_untold(run) <= REPORT_RESULTS_LINES) {
         return;
     }
-    struct report_table *table = report_table_new("llr");
+    struct report_table *table = report_table_new("llrl");
     report_cell(table, "result of");
     report_cell(table, "state");
     report_cell(table, "seen");

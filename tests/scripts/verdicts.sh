@@ -40,3 +40,6 @@ done <<END
 0#$move#end: {when: web.state == lost, at-most: 1s}##run  not-judged false
 1#$move#end: {at: 1s};expect: [web.node == node1]##expectation web.node == node1 failed true
 END
+
+# The page's table of results has the reasons too.
+grep -q 'class="note"[^>]*>it was node2' it.html || fail 'the table of results lacks a reason'
