@@ -29,6 +29,7 @@ export PATH=$scratch/bin:$PATH TEST_LIMIT=600
 for script in matrix golden plants gross-bugs fuzz fuzz-worlds docs screenshots lint; do
     put "$tree/scripts/$script.sh" 'echo 0 passed, 0 failed'
 done
+put "$tree/scripts/released-scenarios.py" 'echo 0 passed, 0 failed'
 put "$tree/build/clang-O2-san/suites/one" 'summary 2 2 0'
 put "$tree/build/clang-O2-san/orrery" 'echo "0 passed, 0 failed  (0.1 s)"'
 

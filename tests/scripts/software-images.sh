@@ -37,7 +37,7 @@ echo '{extends: world.yaml, images: {plain: {folder: same, files: [{from: same/a
 expect_exit 0 "$orrery" image same.yaml
 for change in 'ln same/a/grün elsewhere' 'touch same/empty' 'mv same old && cp -a old same'; do
     eval "$change"
-    expect_exit 0 "$orrery" run same.yaml --until 1ms
+    expect_exit 0 "$orrery" run same.yaml --until 1s
 done
 chmod +x same/empty
 expect_exit 2 "$orrery" run same.yaml --until 1ms
