@@ -268,6 +268,7 @@ static void free_parts(struct history *history)
     for (uint32_t i = 0; i < history->vm_count; i++) {
         free(history->vms[i].stays);
         free(history->vms[i].outages);
+        free((void *)history->vms[i].places);
         reachability_close(&history->vms[i].reachability);
         free(history->vms[i].work);
         free(history->vms[i].memory.changes);
