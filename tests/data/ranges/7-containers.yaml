@@ -5,7 +5,7 @@ images: {plain: {folder: root}}
 vms:
   db:
     node: node1
-    memory: 128MiB
+    memory: 96MiB
     nics: [lan]
     guest:
       image: plain
