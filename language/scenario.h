@@ -19,6 +19,7 @@
 #include "language/scenario_faults.h"
 #include "language/scenario_parts.h"
 #include "language/scenario_policy.h"
+#include "language/scenario_prepare.h"
 
 /* A file includes the topics that it reads, so that a change to one does not recompile the readers of the others. */
 struct property_row;
@@ -109,6 +110,7 @@ struct scenario {
     uint32_t software_count;
     struct scenario_image *images;
     uint32_t image_count;
+    struct scenario_prepare prepare;
     struct scenario_resource *resources; /* scenario_resources.h */
     uint32_t resource_count;
     struct scenario_vm *vms;

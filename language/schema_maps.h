@@ -8,6 +8,7 @@
  *     schema_workload.c   phases and measured dirty rates
  *     schema_pcs.c        guests that are machines
  *     schema_images.c     images, and the services of their guests
+ *     schema_prepare.c    the script or playbook that sets guests up
  *     schema_storage.c    disks of nodes and VMs, and what guests do with them
  *     schema_sans.c       storage arrays
  *     schema_shares.c     file servers
@@ -68,6 +69,7 @@
 #define ANY_POWERED (ANY_MACHINE | PART(SCENARIO_SAN) | PART(SCENARIO_CONTROLLER))
 #define YEAR        (8760 * HOURS) /* longer than any run, and far from the end of sim_time */
 
+extern const struct schema_map schema_prepare;
 extern const struct schema_map schema_network, schema_node, schema_client,
     schema_tcp;                                                       /* schema_machines.c */
 extern const struct schema_map schema_qos, schema_share, schema_team; /* schema_qos.c */
