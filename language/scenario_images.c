@@ -65,11 +65,18 @@ uint32_t scenario_program_find(const struct scenario_guest *guest, const char *n
     return SIM_NONE;
 }
 
+int scenario_unit_length(const struct scenario_program *program)
+{
+    const char *dot = strrchr(program->unit, '.');
+    return dot != NULL && strcmp(dot, ".service") == 0 ? (int)(dot - program->unit)
+                                                       : (int)strlen(program->unit);
+}
+
 bool scenario_guest_has_container(const struct scenario_guest *guest)
 {
     bool has = false;
     for (uint32_t i = 0; i < guest->program_count; i++) {
-        has |= guest->programs[i].run == NULL;
+        has |= scenario_program_is_container(&guest->programs[i]);
     }
     return has;
 }

@@ -115,12 +115,12 @@ struct scenario_mount {
     bool is_read_only, is_seeded;
 };
 
-/* A service of a guest with an image. Its texts may be NULL. Without `run` it is a container. With
- * an `image` of its own it is an isolated container, which has its own root, names and address. */
+/* A service of a guest with an image. Its texts may be NULL. Without `run` or `unit` it is a container.
+ * With an `image` of its own it is an isolated container, which has its own root, names and address. */
 struct scenario_program {
     const struct yaml_node *source;
     const char *name;
-    const char *run, *setup, *ready, *user, *directory;
+    const char *run, *setup, *ready, *user, *directory, *unit;
     const struct yaml_node *env; /* a map, or NULL */
     struct scenario_word *entrypoint, *command;
     struct scenario_dependency *dependencies;
@@ -141,6 +141,13 @@ struct scenario_program {
     uint32_t root; /* Derived: the index of `image` among the guest's `root_count` images. */
     uint32_t ip4;  /* Derived: its address, in host byte order. */
 };
+
+static inline bool scenario_program_is_container(const struct scenario_program *program)
+{
+    return program->run == NULL && program->unit == NULL;
+}
+/* Returns the length of the service's `unit` without ".service". */
+int scenario_unit_length(const struct scenario_program *program);
 
 struct scenario_exec {
     const struct yaml_node *source;

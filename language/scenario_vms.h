@@ -139,6 +139,13 @@ struct scenario_fence_agent {
     struct scenario_parts targets;
 };
 
+/* The command that says whether a guest's software has recovered (testbed/run/health_check.h). */
+struct scenario_healthy {
+    const struct yaml_node *source;
+    const char *run; /* NULL if the guest has no such command. */
+    int64_t timeout_ns;
+};
+
 struct scenario_guest {
     const struct yaml_node *source;
     enum scenario_machine machine;
@@ -171,6 +178,9 @@ struct scenario_guest {
     uint32_t ip4;        /* Derived from `address`, in host byte order; 0 without it. */
     uint32_t root_count; /* Derived: how many different images its isolated containers have. */
     int file_system;     /* enum scenario_file_system */
+    bool has_systemd;    /* The rules also set it if a service is a unit. */
+    bool units_may_crash;
+    struct scenario_healthy healthy;
     /* The settings of a model guest. */
     struct scenario_content content;
     struct scenario_load *writers;

@@ -99,7 +99,7 @@ extern const struct schema_choice transport_choices[];         /* schema_machine
 extern const struct schema_map schema_policy, schema_compress; /* schema_policy.c */
 
 extern const struct schema_map schema_image, schema_program, schema_writable, schema_tmpfs,
-    schema_alias;                                                 /* schema_images.c */
+    schema_alias, schema_healthy;                                 /* schema_images.c */
 extern const struct schema_map schema_dirty, schema_writer_phase; /* schema_workload.c */
 
 #endif

@@ -5,6 +5,7 @@
  *     agent                  does the same when the boot is complete
  *     agent execute WORD...  executes a program; after `preload` it leaves a spare (spares.h)
  *     entrypoint [WORD...]   runs the program of the image
+ *     orrery-unit EVENT N    is the hook of a unit; a guest with units has systemd as process 1 (units.h)
  *     orrery-report JSON...  says each argument on the channel, or else each line of its input */
 #include "guests/agent/boot.h"
 #include "guests/agent/faults.h"
@@ -15,7 +16,7 @@
 #define SHUTDOWN_MS 10000
 
 /* The event sources that the agent polls, besides the pipes of its children. */
-enum source { SIGNALS, DOORBELL, SDK_LINES, SDK_FILES, POWER_BUTTON, SOURCES };
+enum source { SIGNALS, DOORBELL, SDK_LINES, SDK_FILES, POWER_BUTTON, JOURNAL, SOURCES };
 
 static char buffer[CHANNEL_BYTES_MAX];
 
@@ -103,7 +104,7 @@ static void take_orders(void)
         if (order.head.verb == AGENT_ADD) {
             service_add(number, order.texts);
         } else if (order.head.verb == AGENT_HOLD) {
-            service_hold(number, order.head.holds);
+            service_hold(number, order.head.holds, now_ms());
         } else if (order.head.verb == AGENT_CANCEL || order.head.verb == AGENT_FEED) {
             cancel_or_feed(&order.head, order.texts);
         } else if (order.head.verb == AGENT_RESEED) {
@@ -183,9 +184,14 @@ static void serve(void)
     waits[SDK_LINES] = open_source(AGENT_SDK_FOLDER "/sdk.jsonl");
     waits[POWER_BUTTON] = open_source("/dev/input/event0");
     waits[SDK_FILES] = (struct pollfd){sdk_files_open(), POLLIN, 0};
+    waits[JOURNAL] = (struct pollfd){units_socket(), POLLIN, 0};
     const int64_t wall_clock = clock_ns(CLOCK_REALTIME);
     channel_send(CHANNEL_BOOTED, 0, &wall_clock, sizeof wall_clock);
     take_orders();
+    if (units_socket() >= 0) {
+        (void)services_go_on(now_ms()); /* It allows the units that need not wait. */
+        units_start_rest();
+    }
     while (off_at == SERVICES_NEVER || (services_end() && now_ms() < off_at)) {
         int64_t now = now_ms(), refill_at = faults_go_on(now), due = services_go_on(now);
         due = due < refill_at ? due : refill_at;
@@ -196,13 +202,20 @@ static void serve(void)
         if (waits[SDK_FILES].revents != 0) {
             sdk_files_hear(waits[SDK_FILES].fd, buffer, sizeof buffer);
         }
+        for (struct unit_news news; waits[JOURNAL].revents != 0 && units_hear(&news);) {
+            service_hear_unit(news, now_ms());
+        }
         if (has_news(&waits[SIGNALS])) {
             reap();
         }
         if (has_news(&waits[DOORBELL])) {
             take_orders();
         }
-        if (has_news(&waits[POWER_BUTTON]) && off_at == SERVICES_NEVER) {
+        const bool is_pressed = has_news(&waits[POWER_BUTTON]);
+        if (is_pressed && units_socket() >= 0) {
+            (void)services_end();
+            units_power_off();
+        } else if (is_pressed && off_at == SERVICES_NEVER) {
             off_at = now_ms() + SHUTDOWN_MS;
             SYSTEM(SYS_KILL, -1, SIGTERM);
         }
@@ -229,6 +242,8 @@ _Noreturn void agent_main(long *stack)
     if (text_is(arguments[0], "entrypoint") || text_is(arguments[0], "/.orrery/bin/entrypoint")) {
         process_init(arguments + stack[0] + 1);
         process_run_entrypoint(arguments + 1);
+    } else if (text_is(arguments[0], UNITS_HOOK) && stack[0] == 3) {
+        unit_run_hook(arguments + 1, arguments + stack[0] + 1);
     } else if (!text_is(arguments[0], PROCESS_AGENT)) {
         report(arguments + 1);
     } else if (stack[0] > 2) {

@@ -6,6 +6,7 @@
 #include "guests/agent/resume.h"
 #include "guests/agent/steps.h"
 #include "guests/agent/system.h"
+#include "guests/agent/units.h"
 
 #define DISK          "/.orrery/disk"
 #define KEPT          DISK "/.orrery"
@@ -21,7 +22,7 @@ static struct {
     char device[16];      /* That of the disk for /data, or empty. */
     char *network;        /* Lines for network_configure. */
     const char *isolated; /* For each service, 'y' if it is an isolated container. */
-    bool has_other_devices, has_container, has_own_files;
+    bool has_systemd, has_other_devices, has_container, has_own_files;
 } vm;
 
 static void say(const char *text)
@@ -81,6 +82,7 @@ static void read_settings(void)
     vm.hosts = take(&rest, "hosts='", '\'');
     vm.network = take(&rest, "set_up_network() {\n:\n", '}');
     vm.isolated = take(&rest, "isolated=", '\n');
+    vm.has_systemd = *take(&rest, "has_systemd=", '\n') != '\0';
     vm.has_container = *take(&rest, "has_container=", '\n') != '\0';
     vm.has_own_files = *take(&rest, "add_own_files() {\n:\n", '}') != '\0';
 }
@@ -272,6 +274,7 @@ char **boot_complete(char **inherited)
     if (status_of("/.orrery/image/environment").mode != 0) {
         step_become("start_format_1", NULL, variables);
     }
+    require(!vm.has_systemd || units_boot());
     SYSTEM(SYS_CHDIR, "/data");
     return variables;
 }

@@ -15,6 +15,10 @@ struct service {
     const char *hook; /* The hook that runs or is due, or NULL if all of this start have run. */
     bool is_set_up, is_ready;
     bool has_passed_hooks; /* All its hooks have once succeeded, so a failure may come of that. */
+    bool is_unit, has_finished;
+    /* Of a unit. It is ASKED from the agent's command until its news of a start. */
+    enum { STOPPED, ASKED, ACTIVATING, ACTIVE } unit_state;
+    bool was_paused; /* Since its last start. */
     uint32_t holds;
     int64_t probe_lasts_ms; /* The readiness probe's timeout, which doubles each time it expires. */
     int64_t started_at, start_at, restart_ms;
@@ -36,8 +40,22 @@ static int64_t least(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
+/* Returns whether the service has started, so that its hooks and its check can run. */
+static bool is_up(const struct service *service)
+{
+    return service->is_unit ? service->unit_state == ACTIVE
+                            : service->main != NULL && service->is_set_up;
+}
+
+/* Returns the value of `checks` for the service's hooks and its check. */
+static int checked_process(const struct service *service)
+{
+    return service->is_unit ? 1 : service->main->pid;
+}
+
 static void finish(uint32_t number)
 {
+    services[number].has_finished = true;
     services[number].start_at = SERVICES_NEVER;
     tell(number, AGENT_DONE, 0);
 }
@@ -58,6 +76,8 @@ void service_add(uint32_t number, const char *texts)
     if (setting_find(service->settings, AGENT_HAS_FINISHED) != NULL) {
         finish(number);
     }
+    service->is_unit = setting_find(service->settings, AGENT_UNIT) != NULL;
+    unit_add(number, setting_find(service->settings, AGENT_UNIT));
     service->is_set_up = service->setup[0] == '\0';
     service->has_passed_hooks = setting_find(service->settings, AGENT_HAS_PASSED_HOOKS) != NULL;
     service->probe_lasts_ms = PROBE_LASTS_MS;
@@ -70,20 +90,6 @@ void service_lend(uint32_t number, struct process *job)
     job->settings = services[number].settings;
 }
 
-void service_hold(uint32_t number, uint32_t holds)
-{
-    struct service *service = &services[number];
-    if (((holds ^ service->holds) & AGENT_CUT_OFF) != 0) {
-        container_cut_off(number, (holds & AGENT_CUT_OFF) != 0);
-    }
-    service->holds = holds | (service->holds & AGENT_KILLED);
-    if ((holds & AGENT_KILLED) != 0 && service->main != NULL) {
-        child_kill(service->main);
-        control_group_set(number, "cgroup.kill", "1");
-    }
-    control_group_set(number, "cgroup.freeze", (holds & AGENT_PAUSED) != 0 ? "1" : "0");
-}
-
 /* Returns whether the disk has the mark of a setup that succeeded, even if it cannot be read. */
 static bool has_setup_mark(const struct service *service)
 {
@@ -92,33 +98,46 @@ static bool has_setup_mark(const struct service *service)
     return path != NULL && SYSTEM(SYS_STAT, path, &mark) != -ENOENT;
 }
 
+/* Reports a start, and schedules its hooks and its check. */
+static void note_start(uint32_t number, int64_t now)
+{
+    struct service *service = &services[number];
+    tell(number, service->is_set_up ? AGENT_STARTED : AGENT_SETS_UP, 0);
+    service->is_ready = false;
+    service->started_at = now;
+    service->hook = setting_find(service->settings, AGENT_HOOK);
+    service->probe_ms = PROBE_MS_MIN;
+    service->probe_at = now + PROBE_MS_MIN;
+}
+
 /* Starts the service's setup command or, once that has succeeded, its main command. */
 static void start(uint32_t number, int64_t now)
 {
     struct service *service = &services[number];
     service->is_set_up = service->is_set_up || has_setup_mark(service);
-    tell(number, service->is_set_up ? AGENT_STARTED : AGENT_SETS_UP, 0);
-    const char *command = service->is_set_up ? service->run : service->setup;
-    service->main =
-        child_start(CHANNEL_LOG, number,
-                    &(struct process){
-                        .user = service->user, .command = command, .settings = service->settings});
-    service->started_at = now;
-    service->hook = setting_find(service->settings, AGENT_HOOK);
+    struct process process = {.user = service->user,
+                              .command = service->is_set_up ? service->run : service->setup,
+                              .settings = service->settings};
+    if (service->is_unit && service->is_set_up) {
+        process.command = unit_start_command(number, (service->holds & AGENT_KILLED) != 0);
+        service->unit_state = ASKED;
+        unit_allow(number, true);
+    } else {
+        note_start(number, now);
+    }
+    service->main = child_start(CHANNEL_LOG, number, &process);
     /* The time of the retry, in case the process could not be started. */
     service->start_at = now + RESTART_MS_MAX;
-    service->probe_ms = PROBE_MS_MIN;
-    service->probe_at = now + PROBE_MS_MIN;
     service->holds &= ~(uint32_t)AGENT_KILLED;
 }
 
-/* Handles the exit of a service's setup or main process, and schedules the next start with
+/* Handles the end of a service's setup, main process or unit, and schedules the next start with
  * exponential backoff. */
-static void hear_main(uint32_t number, uint32_t status, int64_t now)
+static void hear_end(uint32_t number, uint32_t status, int64_t now)
 {
     struct service *service = &services[number];
     bool was_killed = (service->holds & AGENT_KILLED) != 0;
-    service->main = NULL;
+    service->unit_state = STOPPED;
     service->is_ready = false;
     control_group_set(number, "cgroup.kill", "1");
     if (!service->is_set_up && !was_killed) {
@@ -140,9 +159,101 @@ static void hear_main(uint32_t number, uint32_t status, int64_t now)
     if (was_killed || now - service->started_at > RESTART_MS_MAX) {
         service->restart_ms = RESTART_MS_MIN;
     }
-    service->start_at = now + service->restart_ms;
+    const bool stays_stopped = service->is_unit && status == 0 && !was_killed;
+    service->start_at = stays_stopped ? SERVICES_NEVER : now + service->restart_ms;
     service->restart_ms = least(2 * service->restart_ms, RESTART_MS_MAX);
 }
+
+/* ---- units and holds ---- */
+
+static bool may_run_unit(const struct service *service)
+{
+    return service->is_set_up && !service->has_finished &&
+           (service->holds & (AGENT_DOWN | AGENT_KILLED)) == 0;
+}
+
+static void apply_pause_to_unit(uint32_t number)
+{
+    const bool is_paused = (services[number].holds & AGENT_PAUSED) != 0;
+    services[number].was_paused |= is_paused;
+    unit_group_set(number, "cgroup.freeze", is_paused ? "1" : "0");
+}
+
+/* A kill can strike the unit's hook too, so this does not wait for its news. */
+static void kill_unit(uint32_t number, int64_t now)
+{
+    struct service *service = &services[number];
+    unit_allow(number, false);
+    unit_group_set(number, "cgroup.kill", "1");
+    if (service->unit_state != STOPPED) {
+        hear_end(number, 128 + SIGKILL, now);
+    } else if (service->start_at == SERVICES_NEVER) {
+        service->holds &= ~(uint32_t)AGENT_KILLED;
+    }
+}
+
+void service_hold(uint32_t number, uint32_t holds, int64_t now)
+{
+    struct service *service = &services[number];
+    if (((holds ^ service->holds) & AGENT_CUT_OFF) != 0) {
+        container_cut_off(number, (holds & AGENT_CUT_OFF) != 0);
+    }
+    service->holds = holds | (service->holds & AGENT_KILLED);
+    if ((holds & AGENT_KILLED) != 0 && service->main != NULL) {
+        child_kill(service->main);
+        control_group_set(number, "cgroup.kill", "1");
+    }
+    control_group_set(number, "cgroup.freeze", (holds & AGENT_PAUSED) != 0 ? "1" : "0");
+    if (service->is_unit && (holds & AGENT_KILLED) != 0) {
+        kill_unit(number, now);
+    }
+    if (service->is_unit) {
+        apply_pause_to_unit(number);
+    }
+}
+
+void service_hear_unit(struct unit_news news, int64_t now)
+{
+    struct service *service = &services[news.number];
+    if (news.event == UNIT_STARTS && (service->holds & AGENT_KILLED) != 0) {
+        unit_group_set(news.number, "cgroup.kill", "1"); /* It began just before the kill. */
+    } else if (news.event == UNIT_STARTS) {
+        note_start(news.number, now);
+        service->unit_state = ACTIVATING;
+        service->start_at = SERVICES_NEVER;
+        service->was_paused = false;
+        apply_pause_to_unit(news.number);
+    } else if (service->unit_state >= ACTIVATING && news.event == UNIT_IS_ACTIVE) {
+        service->unit_state = ACTIVE;
+    } else if (service->unit_state >= ACTIVATING) {
+        service->holds |= news.event == UNIT_TIMES_OUT && service->was_paused ? AGENT_KILLED : 0;
+        hear_end(news.number, news.status, now);
+    }
+}
+
+/* Handles the exit of the command that asked for a unit. Unless the unit has started, that is a start
+ * which has failed. */
+static void hear_asker(uint32_t number, uint32_t status, int64_t now)
+{
+    static const char skipped[] = "systemd has skipped the unit; see its conditions\n";
+    struct pollfd journal = {units_socket(), POLLIN, 0};
+    for (struct unit_news news;
+         services[number].unit_state == ASKED && SYSTEM(SYS_POLL, &journal, 1, 0) > 0;) {
+        if (units_hear(&news)) {
+            service_hear_unit(news, now);
+        }
+    }
+    if (services[number].unit_state != ASKED) {
+        return;
+    }
+    if (status == 0) {
+        channel_send(CHANNEL_LOG, number, skipped, sizeof skipped - 1);
+    }
+    services[number].started_at = now;
+    hear_end(number, status != 0 ? status : 1, now);
+}
+
+/* ---- hooks and checks ---- */
 
 static void delay_probe(struct service *service, int64_t now)
 {
@@ -173,13 +284,14 @@ void service_hear(enum channel_call output, uint32_t number, uint32_t status, in
 {
     struct service *service = &services[number];
     if (output == CHANNEL_LOG) {
-        hear_main(number, status, now);
+        service->main = NULL;
+        (service->is_unit && service->is_set_up ? hear_asker : hear_end)(number, status, now);
         return;
     }
     service->probe = NULL;
-    if (service->main != NULL && service->hook != NULL) {
+    if (is_up(service) && service->hook != NULL) {
         hear_hook(number, status, now);
-    } else if (service->main != NULL) {
+    } else if (is_up(service)) {
         service->is_ready = status == 0;
         tell(number, status == 0 ? AGENT_READY : AGENT_NOT_READY, status);
         delay_probe(service, now);
@@ -197,7 +309,7 @@ static void start_hook(uint32_t number)
                                  &(struct process){.user = *user != '\0' ? user : service->user,
                                                    .command = command,
                                                    .settings = service->settings,
-                                                   .checks = service->main->pid,
+                                                   .checks = checked_process(service),
                                                    .is_hook = true});
 }
 
@@ -206,7 +318,7 @@ static void start_hook(uint32_t number)
 static int64_t probe(uint32_t number, int64_t now)
 {
     struct service *service = &services[number];
-    if (service->main == NULL || !service->is_set_up || service->is_ready) {
+    if (!is_up(service) || service->is_ready) {
         return SERVICES_NEVER;
     }
     if (now < service->probe_at) {
@@ -216,8 +328,8 @@ static int64_t probe(uint32_t number, int64_t now)
         if (service->probe == NULL) {
             start_hook(number);
         }
-    } else if (service->ready[0] == '\0' &&
-               (service->run[0] != '\0' || !process_may_have_check(service->settings))) {
+    } else if (service->ready[0] == '\0' && (service->is_unit || service->run[0] != '\0' ||
+                                             !process_may_have_check(service->settings))) {
         service->is_ready = true;
         tell(number, AGENT_READY, 0);
     } else if (service->probe != NULL) {
@@ -228,7 +340,7 @@ static int64_t probe(uint32_t number, int64_t now)
                                      &(struct process){.user = service->user,
                                                        .command = service->ready,
                                                        .settings = service->settings,
-                                                       .checks = service->main->pid});
+                                                       .checks = checked_process(service)});
     }
     service->probe_at = now + service->probe_lasts_ms;
     return service->probe_at;
@@ -244,6 +356,9 @@ int64_t services_go_on(int64_t now)
         }
         if (may_start && services[i].main == NULL) {
             next = least(next, services[i].start_at);
+        }
+        if (services[i].is_unit) {
+            unit_allow(i, may_run_unit(&services[i]));
         }
         next = least(next, probe(i, now));
     }

@@ -2,20 +2,25 @@
  *
  *     added ──► setup ──► run ──► hooks ──► `ready` until it succeeds
  *                          ▲ └── ended ── a pause that grows while it keeps ending at once
- *                          └──────────────┘ */
+ *                          └──────────────┘
+ *
+ * For a unit, `run` is a command that asks systemd for it, and the unit's news tell when it starts and
+ * ends. After a success it stays stopped, unless systemd or a user starts it again. */
 #ifndef ORRERY_GUESTS_AGENT_SERVICES_H
 #define ORRERY_GUESTS_AGENT_SERVICES_H
 
 #include "guests/agent/children.h"
+#include "guests/agent/units.h"
 
 #define SERVICES_NEVER INT64_MAX
 
 /* Adds a service. `texts` are the strings of an AGENT_ADD order, and are copied. */
 void service_add(uint32_t number, const char *texts);
-void service_hold(uint32_t number, uint32_t holds);
+void service_hold(uint32_t number, uint32_t holds, int64_t now);
 /* Handles the exit of a service's process (CHANNEL_LOG) or of its readiness check
  * (CHANNEL_PROBE). */
 void service_hear(enum channel_call output, uint32_t number, uint32_t status, int64_t now);
+void service_hear_unit(struct unit_news news, int64_t now);
 /* Starts the services and checks that are due, and returns the time at which to call again. */
 int64_t services_go_on(int64_t now);
 /* Prevents any further starts of services. Returns whether any service is still running. */

@@ -22,10 +22,13 @@
 #define CHANNEL_REFUSED   (-2)
 /* The number of a CHANNEL_SAY whose line comes from a program's own file in AGENT_SDK_FOLDER. */
 #define CHANNEL_FROM_FILE 1U
+/* The number of a CHANNEL_LOG with whole lines of the journal that belong to no service. */
+#define CHANNEL_OF_GUEST 0xffffU
 
 #define AGENT_SERVICES_MAX 32U
 #define AGENT_JOBS_MAX     128U    /* The most jobs that can run at a time. */
 #define AGENT_ORDER_BYTES  131072U /* The maximum size of an order. */
+#define AGENT_UNIT_BYTES   200U    /* The longest name of a unit. */
 #define AGENT_SDK_FOLDER   "/.orrery/sdk"
 
 enum channel_call {
@@ -97,6 +100,7 @@ enum agent_setting {
     AGENT_SETUP_MARK = 's',   /* The file that exists once the service's setup has succeeded. */
     AGENT_IS_REPEATED = 'r',  /* The job is one of many similar ones. */
     AGENT_ISOLATED = 'I', /* The one character '0' + n: the service is the isolated container n. */
+    AGENT_UNIT = 'u',     /* The service is this unit of systemd, without ".service". */
     AGENT_HAS_INIT = 'i', /* The container's program is a child of its first process. */
     AGENT_HOOK = 'P',     /* A command that follows each start: USER, a line break, COMMAND. */
     AGENT_HAS_PASSED_HOOKS = 'p', /* Its hooks have succeeded in an earlier boot. */

@@ -4,5 +4,6 @@
 
 extern const char debian_sh[], archive_sh[], kernel_sh[], packages_sh[], build_sh[], catalog_py[];
 extern const char modules_sh[], init_sh[], fence_sh[], stop_faults_sh[], orrery_py[];
+extern const char systemd_sh[];
 
 #endif

@@ -370,6 +370,7 @@ static struct boot_file with_agent(struct boot_file initrd, bool loads_modules)
     add_entry(out, S_IFDIR, ".orrery/python", "", 0);
     add_member(out, ".orrery/python/orrery.py", orrery_py, strlen(orrery_py));
     add_member(out, ".orrery/stop-faults", stop_faults_sh, strlen(stop_faults_sh));
+    add_member(out, ".orrery/systemd", systemd_sh, strlen(systemd_sh));
     if (loads_modules) {
         add_member(out, ".orrery/first", modules_sh, strlen(modules_sh));
     }

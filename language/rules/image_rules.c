@@ -342,7 +342,9 @@ static const char *read_ahead_argument(struct arena *arena, const struct scenari
     const char *list = "";
     for (uint32_t i = 0; i < vm->guest.program_count; i++) {
         const struct scenario_program *service = &vm->guest.programs[i];
-        const char *program = service->run != NULL ? last_program(service->run) : "entrypoint";
+        const char *program = service->run != NULL    ? last_program(service->run)
+                              : service->unit != NULL ? "/lib/systemd/systemd"
+                                                      : "entrypoint";
         size_t length = service->image_name == NULL ? strspn(program, plain) : 0;
         if (length > 0 && strlen(list) + length < READ_AHEAD_BYTES) {
             list = arena_print(arena, "%s%s%.*s", list,
@@ -464,6 +466,22 @@ static void apply_to_container(struct scenario *scenario, struct scenario_vm *vm
 
 /* Resolves the guest's images and records in them what their kernel and root must provide. Then makes
  * the guest a PC and checks its settings. */
+/* Returns the name of a unit with the VM's `{name}` and `{number}` filled in. */
+static const char *fill_in_unit(struct arena *arena, const char *unit, const char *name)
+{
+    const char *number = name + strlen(name), *at = strstr(unit, "{name}");
+    while (number > name && number[-1] >= '0' && number[-1] <= '9') {
+        number--;
+    }
+    if (at != NULL) {
+        unit = arena_print(arena, "%.*s%s%s", (int)(at - unit), unit, name, strchr(at, '}') + 1);
+    }
+    at = strstr(unit, "{number}");
+    return at != NULL && *number != '\0'
+               ? arena_print(arena, "%.*s%s%s", (int)(at - unit), unit, number, strchr(at, '}') + 1)
+               : unit;
+}
+
 static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
                            struct diagnostics *diagnostics)
 {
@@ -475,7 +493,18 @@ static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
         if (guest->programs[i].image_name != NULL) {
             apply_to_container(scenario, vm, i, diagnostics);
         }
+        if (guest->programs[i].unit != NULL) {
+            guest->programs[i].unit =
+                fill_in_unit(&scenario->arena, guest->programs[i].unit, vm->name);
+            guest->has_systemd = true;
+        }
     }
+    if (guest->has_systemd && (guest->root_count > 0 || scenario_guest_has_container(guest))) {
+        diagnostics_error(diagnostics, loader_place(guest->source, "services"),
+                          "services: a guest with systemd has no containers, so each service needs "
+                          "'run' or 'unit', and no 'image'");
+    }
+    image_rules_check_command(guest->healthy.source, "run", diagnostics);
     if (image != NULL) {
         image->needs_xfs |= guest->file_system == SCENARIO_XFS;
         image->has_containers |= scenario_guest_has_container(guest);

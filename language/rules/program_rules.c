@@ -148,6 +148,44 @@ static void check_program(const struct scenario *scenario, const struct scenario
     }
 }
 
+static bool repeats_unit(const struct scenario_guest *guest, const struct scenario_program *program)
+{
+    const int length = scenario_unit_length(program);
+    for (const struct scenario_program *other = guest->programs; other < program; other++) {
+        if (other->unit != NULL && scenario_unit_length(other) == length &&
+            strncmp(other->unit, program->unit, (size_t)length) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void check_unit(const struct scenario_guest *guest, const struct scenario_program *program,
+                       struct diagnostics *diagnostics)
+{
+    const char *unit = program->unit, *mistake = NULL;
+    if (unit == NULL) {
+        return;
+    }
+    if (strlen(unit) > AGENT_UNIT_BYTES ||
+        fnmatch("[A-Za-z0-9]*([A-Za-z0-9:_.@-])", unit, FNM_EXTMATCH) != 0 ||
+        fnmatch(
+            "*@([@]?(.service)|.@(socket|target|timer|?(auto)mount|path|swap|device|slice|scope))",
+            unit, FNM_EXTMATCH) == 0) {
+        mistake = "expected the name of a service unit, as in redis-server or postgresql@15-main";
+    } else if (program->run != NULL || program->entrypoint_count + program->command_count > 0 ||
+               program->user != NULL || program->env != NULL || program->directory != NULL ||
+               program->has_init) {
+        mistake = "its file gives its command, user, variables and directory; a drop-in among the "
+                  "image's `files` can change them";
+    } else if (repeats_unit(guest, program)) {
+        mistake = "another service of the guest is this unit too";
+    }
+    if (mistake != NULL) {
+        diagnostics_error(diagnostics, loader_place(program->source, "unit"), "unit: %s", mistake);
+    }
+}
+
 static void check_guest(const struct scenario *scenario, const struct scenario_guest *guest,
                         struct diagnostics *diagnostics)
 {
@@ -162,14 +200,16 @@ static void check_guest(const struct scenario *scenario, const struct scenario_g
             program->image_name != NULL ? program->image : guest->image;
         bool may_have_program =
             image == NULL || image->kind == SCENARIO_OCI || image->kind == SCENARIO_PACKED;
-        if (program->source == NULL || (!may_have_program && program->run == NULL &&
-                                        program->entrypoint_count + program->command_count == 0)) {
+        if (program->source == NULL ||
+            (!may_have_program && scenario_program_is_container(program) &&
+             program->entrypoint_count + program->command_count == 0)) {
             diagnostics_error(diagnostics, place, "the service '%s' needs 'run'%s", program->name,
                               may_have_program ? ", or {} for the program of its image" : "");
         } else if (i > 0 && strcmp(program->name, program[-1].name) == 0) {
             diagnostics_error(diagnostics, place, "two services are called '%s'", program->name);
         } else {
             check_program(scenario, program, diagnostics);
+            check_unit(guest, program, diagnostics);
         }
     }
 }

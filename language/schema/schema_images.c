@@ -252,6 +252,30 @@ static const struct schema_choice failures[] = {
     {"never", SCENARIO_MAY_FAIL_NEVER, "not once it has been ready"},
     {0},
 };
+static const struct schema_key healthy_keys[] = {
+    {.name = "run",
+     AT(scenario_healthy, run),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "The command. Status 0 says that all is healthy."},
+    {.name = "timeout",
+     AT(scenario_healthy, timeout_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_S,
+     .max = 24 * HOURS,
+     .default_text = "2min",
+     .meaning = "For how long it is repeated. One attempt may take half of that."},
+};
+const struct schema_map schema_healthy = {
+    .name = "guest.healthy",
+    .bytes = sizeof(struct scenario_healthy),
+    KEYS(healthy_keys),
+    .shorthand = "run",
+    .meaning = "When the scenario's end is reached, the run goes on until this command succeeds in "
+               "the guest. If it never does, the oracle `services` fails.",
+};
+
 static const struct schema_key offer_keys[] = {
     {.name = "run",
      AT(scenario_offer, run),
@@ -349,6 +373,14 @@ static const struct schema_key program_keys[] = {
      .type = SCHEMA_TEXT,
      .derived = "it is a container",
      .meaning = "The command, which has to stay in the foreground."},
+    {.name = "unit",
+     AT(scenario_program, unit),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .meaning =
+         "Instead of `run`: a service unit of the image, such as `redis-server`. `{name}` is the "
+         "VM's name, and `{number}` the number at its end. The guest then "
+         "boots systemd (docs/guides/testing/systemd.md)."},
     {.name = "command",
      LIST_AT(scenario_program, command, command_count),
      .type = SCHEMA_MAP_LIST,

@@ -365,5 +365,10 @@ make_container | furnish_container | mount_container | route_container | cut_off
     "container_$number"
     "$1"
     ;;
+systemd_prepare | systemd_await | systemd_start_rest)
+    . /.orrery/settings
+    . /.orrery/systemd
+    "$1"
+    ;;
 *) boot ;;
 esac

@@ -72,7 +72,8 @@ static void ask_guest(struct template_listing *listing, uint32_t vm)
             ask(listing, &listing->jobs[listing->job_count++], vm, i);
         } else {
             uses_root = true;
-            first = first == SIM_NONE && guest->programs[i].run == NULL ? i : first;
+            first =
+                first == SIM_NONE && scenario_program_is_container(&guest->programs[i]) ? i : first;
         }
     }
     if (uses_root) {

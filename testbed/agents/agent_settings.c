@@ -162,7 +162,10 @@ static void print_service_settings(const struct agent *agent, uint32_t service,
     if (program->setup != NULL) {
         fprintf(out, "%c/.orrery/disk/.orrery/%s.done%c", AGENT_SETUP_MARK, program->name, '\0');
     }
-    if (program->run == NULL) {
+    if (program->unit != NULL) {
+        fprintf(out, "%c%.*s%c", AGENT_UNIT, scenario_unit_length(program), program->unit, '\0');
+    }
+    if (scenario_program_is_container(program)) {
         print_setting(printer, AGENT_IS_CONTAINER, "", "");
     }
     if (program->restart == SCENARIO_RESTARTS_ON_FAILURE) {
@@ -494,6 +497,19 @@ static void print_files(const struct agent *agent, FILE *out)
     fputs("}\n", out);
 }
 
+/* Prints whether the guest boots systemd, and the shell function that writes its drop-ins. */
+static void print_units(const struct scenario_guest *guest, FILE *out)
+{
+    fprintf(out, "has_systemd=%s\nadd_units() {\n:\n", guest->has_systemd ? "y" : "");
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        const struct scenario_program *program = &guest->programs[i];
+        if (program->unit != NULL) {
+            fprintf(out, "add_unit %u %.*s\n", i, scenario_unit_length(program), program->unit);
+        }
+    }
+    fputs("}\n", out);
+}
+
 void agent_print_settings(const struct agent *agent, const struct vm_spec *spec, FILE *out)
 {
     const struct scenario_vm *vm = agent->vm;
@@ -515,6 +531,7 @@ void agent_print_settings(const struct agent *agent, const struct vm_spec *spec,
         fputc(vm->guest.programs[i].image != NULL ? 'y' : 'n', out);
     }
     fputc('\n', out);
+    print_units(&vm->guest, out);
     print_files(agent, out);
     agent_print_containers(agent, spec, out);
 }

@@ -452,6 +452,10 @@ static bool hear(struct agent *agent, enum channel_call what, uint32_t number, s
     struct agent_news news = {0};
     bool is_news = what == CHANNEL_SERVICE || what == CHANNEL_ENDED;
     bool of_service = what == CHANNEL_SERVICE || what == CHANNEL_LOG || what == CHANNEL_PROBE;
+    if (what == CHANNEL_LOG && number == CHANNEL_OF_GUEST) {
+        agent_log(agent, agent->origin, -1, &(struct agent_line){0}, bytes, length);
+        return true;
+    }
     memcpy(&news, bytes, sizeof news);
     if ((is_news && (length != sizeof news || news.state >= AGENT_STATES)) ||
         (of_service && number >= agent->vm->guest.program_count)) {

@@ -54,11 +54,12 @@ bool linux_thread_program(const struct running_thread *thread, char out[LINUX_NA
     return field_of(thread, thread->task, TASK_MEMORY) != 0;
 }
 
-/* The control groups of services lie directly below the root, and guests/agent/children.c names them. */
+/* The control groups of services lie directly below the root. They are named "service-NN" by
+ * guests/agent/children.c, and "serviceN.slice" by packaging/image/systemd.sh. */
 uint32_t linux_thread_service(const struct running_thread *thread)
 {
-    static const char prefix[] = "service-";
-    char name[sizeof prefix + 2];
+    static const char prefix[] = "service";
+    char name[sizeof prefix + 3];
     uint64_t group =
         field_of(thread, field_of(thread, thread->task, TASK_CGROUPS), CGROUPS_DEFAULT);
     uint64_t node = field_of(thread, group, CGROUP_NODE), top = node;
@@ -71,9 +72,11 @@ uint32_t linux_thread_service(const struct running_thread *thread)
         node = parent;
     }
     text_at(thread, field_of(thread, top, KERNFS_NAME), name, sizeof name);
-    return strncmp(name, prefix, strlen(prefix)) == 0
-               ? (uint32_t)strtoul(name + strlen(prefix), NULL, 10)
-               : SIM_NONE;
+    if (strncmp(name, prefix, strlen(prefix)) != 0) {
+        return SIM_NONE;
+    }
+    const char *digits = name + strlen(prefix) + (name[strlen(prefix)] == '-');
+    return *digits >= '0' && *digits <= '9' ? (uint32_t)strtoul(digits, NULL, 10) : SIM_NONE;
 }
 
 /* ---- files ---- */

@@ -34,7 +34,10 @@ static uint32_t vm_of_command(const struct scenario *scenario, struct scenario_p
     return workload != NULL ? workload->vm : SIM_NONE;
 }
 
-/* Prints one log line, unless it is filtered out. `service` is -1 if the line is not from a
+/* In place of a service: the line is output of a command or, if its origin is a VM, of its journal. */
+enum { OF_JOURNAL = -2 };
+
+/* Prints one log line, unless it is filtered out. `service` is negative if the line is not from a
  * service. */
 static void print_line(const struct guest_log *log, const struct record *record, int64_t service,
                        const char *lead, const char *text)
@@ -42,9 +45,10 @@ static void print_line(const struct guest_log *log, const struct record *record,
     const char *path = sim_origin_path(log->world->sim, record->origin);
     struct scenario_part part = judge_part_named(log->world->scenario, path);
     bool of_service = service >= 0 && part.kind == SCENARIO_VM;
-    if (*log->out == NULL ||
-        (log->vm != SIM_NONE &&
-         (of_service ? part.index : vm_of_command(log->world->scenario, part, text)) != log->vm)) {
+    if (*log->out == NULL || (log->vm != SIM_NONE &&
+                              (of_service || (part.kind == SCENARIO_VM && service == OF_JOURNAL)
+                                   ? part.index
+                                   : vm_of_command(log->world->scenario, part, text)) != log->vm)) {
         return;
     }
     terminal_print(*log->out, "%4" PRId64 ".%06" PRId64 " %s%s%s%s%s\n", record->time / SIM_S,
@@ -57,7 +61,8 @@ static void print_line(const struct guest_log *log, const struct record *record,
 static void on_output(void *context, const struct record *record)
 {
     const struct guest_output_fields *said = record_fields(record);
-    print_line(context, record, said->service, ": ", record->text);
+    print_line(context, record, said->service >= 0 ? said->service : OF_JOURNAL, ": ",
+               record->text);
 }
 
 static void on_service(void *context, const struct record *record)

@@ -5,7 +5,7 @@ images: {plain: {folder: root, files: [{from: root/file, to: /added}, {program: 
 resources: {lock: {holders: 1}}
 vms:
   db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves, offers: [{run: print 1, timeout: 1s}]}, then: {run: serves, waits-for: [{vm: db, service: store}]}}}}
-  peer: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, fence-agent: {delay: 1s}}}
+  peer: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, fence-agent: {delay: 1s}, healthy: {run: print 1, timeout: 1s}}}
 timeline:
   - {at: 300ms, fault: {machine: db, fence-delay: 1s, for: 100ms}}
   - {segment: {from: peer, to: db, port: 80, connection: 1, phase: data, since: 1ms}, fault: {machine: db, kill: true}}

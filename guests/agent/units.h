@@ -1,0 +1,52 @@
+/* guests/agent/units.h - boots systemd, and follows the units that are services of the scenario.
+ *
+ *     process 1 ── the boot ──┬── systemd ── basic.target ──────────────── default.target
+ *                             └── the agent waits ──────┴── starts services ──┘
+ *
+ * Each such unit gets a drop-in (packaging/image/systemd.sh), and has the number of its service.
+ *
+ *  U1. It starts only while the agent allows that, whoever asks for it.
+ *  U2. Its processes are in a slice of their own, which is killed, frozen and traced as a whole.
+ *  U3. systemd runs UNITS_HOOK when it starts, has become active and has ended. The hook and the
+ *      journal write to one socket, so the agent hears of a start before its output.
+ *
+ * Spec: systemd.service(5), and $SERVICE_RESULT in systemd.exec(5). */
+#ifndef ORRERY_GUESTS_AGENT_UNITS_H
+#define ORRERY_GUESTS_AGENT_UNITS_H
+
+#include "guests/agent/system.h"
+
+#define UNITS_HOOK "/.orrery/bin/orrery-unit"
+
+/* The first letters of the hook's argument. UNIT_TIMES_OUT is an end by a time limit or watchdog. */
+enum unit_event { UNIT_STARTS = 's', UNIT_IS_ACTIVE = 'a', UNIT_ENDS = 'e', UNIT_TIMES_OUT = 't' };
+
+struct unit_news {
+    uint8_t event, number;
+    uint8_t status; /* Of an end: as a shell reports it, or 0 if systemd counts it as a success. */
+};
+
+/* Hands process 1 to systemd, and returns in a child when that has reached basic.target. Returns false
+ * on failure. */
+bool units_boot(void);
+/* Returns the socket to poll, or -1 in a guest without systemd. */
+int units_socket(void);
+/* Lets systemd start all enabled units. */
+void units_start_rest(void);
+void units_power_off(void);
+/* Forwards lines of the journal to the channel, up to the next news. Returns false if none is left. */
+bool units_hear(struct unit_news *news);
+
+/* Notes a unit's name, without ".service". It is borrowed. */
+void unit_add(uint32_t number, const char *name);
+void unit_allow(uint32_t number, bool may_start);
+/* Returns the command that starts the unit, which is valid until the next call. With `anew`, a unit
+ * that counts as active is stopped first. */
+const char *unit_start_command(uint32_t number, bool anew);
+/* Writes to a file of the control group of the unit's slice. */
+void unit_group_set(uint32_t number, const char *file, const char *value);
+
+/* Implements UNITS_HOOK, whose arguments are an event and the number. */
+void unit_run_hook(char **arguments, char **environment);
+
+#endif
