@@ -104,7 +104,14 @@
     KIND(GUEST_TEST, guest_test, "guest.test",                                                     \
          FIELD(event, NUMBER) FIELD(vm, NUMBER) FIELD(status, NUMBER),                             \
          "A workload finds a test template or one of its commands, or begins its schedule; or "    \
-         "a command begins, ends or is killed.", .text = "name")
+         "a command begins, ends or is killed.", .text = "name")                                   \
+    KIND(GUEST_HEALTH, guest_health, "guest.health", FIELD(event, NUMBER) FIELD(status, NUMBER),   \
+         "A step of a guest's `healthy`. An attempt that was given up has the status -1.",         \
+         .text = "line")                                                                           \
+    KIND(GUEST_UNIT_FAILS, guest_unit_fails, "guest.unit-fails",                                   \
+         FIELD(status, NUMBER) FIELD(is_crash, FLAG),                                              \
+         "The main process of a unit that is no service has failed. A crash is a signal of a "     \
+         "program error, which no watchdog or disk fault explains.", .text = "unit")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };
@@ -148,6 +155,15 @@ enum guest_checkup {
     GUEST_CHECKUP_FAILED,
     GUEST_CHECKUP_PARTIAL,
     GUEST_CHECKUP_NOT_JUDGED
+};
+
+enum guest_health {
+    GUEST_HEALTH_BEGINS,
+    GUEST_HEALTH_ATTEMPT_FAILS,
+    GUEST_HEALTH_LINE, /* A line of the output of that attempt. */
+    GUEST_HEALTH_HELD,
+    GUEST_HEALTH_FAILED,
+    GUEST_HEALTH_NOT_JUDGED
 };
 
 enum guest_test {

@@ -170,6 +170,65 @@ static void tell_service(const struct teller *teller, const struct server_cause 
     teller_explain(teller, vm->label.shown, "*");
 }
 
+static void tell_failed_units(const struct teller *teller, uint32_t vm)
+{
+    for (const struct judge_failed_unit *unit = judge_inside(teller->judge, vm)->failed_units;
+         unit != NULL; unit = unit->next) {
+        struct report_text text = {0};
+        char figure[REPORT_FIGURE_BYTES];
+        report_add(&text, "the unit %s of %s ended at %s with status %" PRId64, unit->name,
+                   teller->scenario->vms[vm].label.shown, report_moment(unit->at, figure),
+                   unit->how.status);
+        if (guest_signal_name(unit->how.status) != NULL) {
+            report_add(&text, " (%s)", guest_signal_name(unit->how.status));
+        }
+        if (unit->count > 1) {
+            report_add(&text, ", and failed %s times in all", report_count(unit->count, figure));
+        }
+        teller_say_as(
+            teller, &text,
+            (struct sentence_traits){.harm = unit->how.is_crash ? HARM_INTERRUPTION : HARM_NONE});
+    }
+}
+
+void report_add_unhealthy(struct report_text *text, const struct judge_healthy *healthy,
+                          const char *vm)
+{
+    report_add(text, "the last attempt of the `healthy` of %s ", vm);
+    if (healthy->status < 0) {
+        report_add(text, "did not end");
+    } else {
+        report_add(text, "ended with status %" PRId64, healthy->status);
+    }
+    report_add(text, ", and wrote %s", healthy->output[0] != '\0' ? healthy->output : "nothing");
+}
+
+/* Reports a `healthy` that has not failed. A failure is told with the cause (server_cause.h). */
+static void tell_health(const struct teller *teller, uint32_t index)
+{
+    const struct scenario_vm *vm = &teller->scenario->vms[index];
+    const struct judge_healthy *healthy = &judge_inside(teller->judge, index)->healthy;
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    if (vm->guest.healthy.run == NULL || healthy->outcome == GUEST_HEALTH_FAILED) {
+        return;
+    }
+    report_add(&text, "the `healthy` of %s ", vm->label.shown);
+    if (healthy->outcome == GUEST_HEALTH_HELD) {
+        report_add(&text, "succeeded at %s", report_moment(healthy->ended_at, figure));
+        if (healthy->failed_attempts > 0) {
+            report_add(&text, ", after %s",
+                       report_plural(healthy->failed_attempts, "failed attempt", "failed attempts",
+                                     figure));
+        }
+    } else {
+        report_add(&text, "was not judged: %s",
+                   healthy->outcome == GUEST_HEALTH_NOT_JUDGED ? healthy->remark
+                                                               : "the run ended too soon");
+    }
+    teller_say(teller, &text);
+}
+
 /* Returns whether a line of the kernel or of a program says that memory has run out. */
 static bool tells_of_memory(const char *line)
 {
@@ -273,6 +332,8 @@ static void tell(const struct teller *teller)
         for (uint32_t k = 0; k < teller->scenario->vms[i].guest.program_count; k++) {
             tell_service(teller, &cause, i, k);
         }
+        tell_failed_units(teller, i);
+        tell_health(teller, i);
         tell_memory(teller, i);
         tell_neighbours(teller, &teller->scenario->vms[i]);
         tell_refusals(teller, i);

@@ -7,5 +7,8 @@
 
 /* Appends "; its output ends with '...'", or nothing if there are no lines. */
 void report_add_last_lines(struct report_text *text, const struct judge_lines *lines);
+/* Appends how the last failed attempt of the `healthy` of `vm` ended, and its output. */
+void report_add_unhealthy(struct report_text *text, const struct judge_healthy *healthy,
+                          const char *vm);
 
 #endif

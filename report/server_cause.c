@@ -9,6 +9,7 @@
 #include "report/item_words.h"
 #include "report/report_fencing.h"
 #include "report/report_private.h"
+#include "report/report_services.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -413,6 +414,14 @@ void server_cause_tell(const struct run_result *result, const struct server_caus
     }
     if (!cause->files.entries[0].matters) {
         tell_faults(result, cause->until, say, context);
+    }
+    for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
+        const struct judge_healthy *healthy = &judge_inside(result->judge, i)->healthy;
+        if (healthy->outcome == GUEST_HEALTH_FAILED) {
+            report_add_unhealthy(&text, healthy, result->scenario->vms[i].label.shown);
+            say(context, CAUSE_OF_ERROR, text.bytes);
+            text = (struct report_text){0};
+        }
     }
     if (cause->suspect.suspicion != SUSPICION_NONE) {
         add_error(&text, result->scenario, &cause->suspect);

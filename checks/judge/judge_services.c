@@ -255,6 +255,53 @@ static void take_probe(void *context, const struct record *record)
     snprintf(service->probe, sizeof service->probe, "%s", record->text);
 }
 
+static void take_health(void *context, const struct record *record)
+{
+    const struct guest_health_fields *said = record_fields(record);
+    struct judge_healthy *healthy = &((struct judge_inside *)find_vm(context, record))->healthy;
+    struct arena *arena = ((struct state *)context)->arena;
+    if (said->event == GUEST_HEALTH_BEGINS) {
+        *healthy = (struct judge_healthy){.began_at = record->time, .remark = "", .output = ""};
+    } else if (said->event == GUEST_HEALTH_ATTEMPT_FAILS) {
+        healthy->failed_attempts++;
+        healthy->status = said->status;
+        healthy->output = "";
+    } else if (said->event == GUEST_HEALTH_LINE) {
+        healthy->output = arena_print(arena, "%s%s'%s'", healthy->output,
+                                      healthy->output[0] != '\0' ? ", " : "", record->text);
+    } else {
+        healthy->ended_at = record->time;
+        healthy->outcome = (enum guest_health)said->event;
+        healthy->remark = arena_print(arena, "%s", record->text);
+    }
+}
+
+static void take_unit_fails(void *context, const struct record *record)
+{
+    const struct guest_unit_fails_fields *said = record_fields(record);
+    struct judge_inside *inside = find_vm(context, record);
+    struct arena *arena = ((struct state *)context)->arena;
+    struct report_text text = {0};
+    if (inside == NULL) {
+        return;
+    }
+    struct judge_failed_unit **link = &inside->failed_units;
+    while (*link != NULL && strcmp((*link)->name, record->text) != 0) {
+        link = &(*link)->next;
+    }
+    if (*link == NULL) {
+        *link = arena_alloc(arena, sizeof **link);
+        (*link)->name = arena_print(arena, "%s", record->text);
+    }
+    (*link)->count++;
+    if (!(*link)->how.is_crash) {
+        (*link)->how = *said;
+        (*link)->at = record->time;
+    }
+    report_add(&text, "has its unit %s end with status %" PRId64, record->text, said->status);
+    keep(context, record, (struct judge_happening){.service = SIM_NONE, .text = text.bytes});
+}
+
 static void take_exit(void *context, const struct record *record)
 {
     const struct guest_exit_fields *said = record_fields(record);
@@ -379,6 +426,8 @@ static const struct reading readings[] = {
     READS_INTO(guest_record_kinds[GUEST_EXIT], find_command, take_exit),
     READS_INTO(guest_record_kinds[GUEST_REFUSED], find_vm, take_refused),
     READS_INTO(guest_record_kinds[GUEST_BUSIEST], find_vm, take_busiest),
+    READS(guest_record_kinds[GUEST_HEALTH], take_health),
+    READS(guest_record_kinds[GUEST_UNIT_FAILS], take_unit_fails),
     READS(guest_record_kinds[GUEST_RESOURCE], take_resource),
     READS(guest_record_kinds[GUEST_ASSERTION], take_assertion),
     READS(guest_record_kinds[GUEST_EVENT], take_event),

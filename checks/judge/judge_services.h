@@ -34,6 +34,26 @@ struct judge_service {
     sim_time started_at, probed_at; /* The times of that start and of that probe. */
 };
 
+/* What has become of a guest's `healthy`. Its texts are NULL until it begins. */
+struct judge_healthy {
+    sim_time began_at, ended_at; /* 0 until then. */
+    enum guest_health outcome;   /* GUEST_HEALTH_BEGINS until it has ended. */
+    const char *remark;
+    uint32_t failed_attempts;
+    int64_t status;     /* That of the last failed attempt, or -1 if that was given up. */
+    const char *output; /* The lines of that attempt, each in quotation marks. */
+};
+
+/* A unit of systemd that is no service, and whose main process has failed. */
+struct judge_failed_unit {
+    struct judge_failed_unit *next;
+    const char *name;
+    uint32_t count;
+    /* Its first crash or, if it has had none, its last failure. */
+    struct guest_unit_fails_fields how;
+    sim_time at;
+};
+
 struct judge_inside {
     char digest[24];   /* The digest of the guest's image; empty before the first boot. */
     sim_time boots_at; /* When the latest boot began. */
@@ -41,6 +61,8 @@ struct judge_inside {
     /* The end of the first boot, or the latest time at which a service first became ready. */
     sim_time first_ready_at;
     struct judge_service *services;
+    struct judge_failed_unit *failed_units;
+    struct judge_healthy healthy;
     bool has_disk_disruption;
     bool has_clock;
     sim_time first_clock;                /* The wall clock's offset after the first boot. */

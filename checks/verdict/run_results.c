@@ -2,8 +2,10 @@
 #include "checks/verdict/run_results.h"
 
 #include "checks/judge/judge_resources.h"
+#include "checks/judge/judge_services.h"
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_resources.h"
+#include "language/scenario_vms.h"
 
 static enum verdict_state state_of(enum truth truth)
 {
@@ -104,6 +106,29 @@ static void add_resources(struct verdict_list *list, const struct run_evidence *
     }
 }
 
+/* Appends a checkup for each guest with `healthy`. Its failure counts through the oracle `services`. */
+static void add_health(struct verdict_list *list, const struct run_evidence *run)
+{
+    for (uint32_t i = 0; i < run->scenario->vm_count; i++) {
+        if (run->scenario->vms[i].guest.healthy.run == NULL) {
+            continue;
+        }
+        const struct judge_healthy *healthy = &judge_inside(run->judge, i)->healthy;
+        const bool has_held = healthy->outcome == GUEST_HEALTH_HELD;
+        verdict_add(list,
+                    (struct verdict_result){.kind = VERDICT_CHECKUP,
+                                            .state = has_held ? VERDICT_HELD
+                                                     : healthy->outcome == GUEST_HEALTH_FAILED
+                                                         ? VERDICT_FAILED
+                                                         : VERDICT_NOT_JUDGED,
+                                            .seen = (uint64_t)healthy->failed_attempts + has_held},
+                    run->scenario->vms[i].name,
+                    healthy->outcome != GUEST_HEALTH_BEGINS
+                        ? healthy->remark
+                        : "the run ended before its `healthy` had succeeded");
+    }
+}
+
 /* Appends the result of the run itself. It comes last, because it objects to a list without
  * evidence. */
 static void add_run(struct verdict_list *list, const struct run_evidence *run)
@@ -131,6 +156,7 @@ void run_results_gather(struct verdict_list *list, const struct run_evidence *ru
     service_results_gather(list, run);
     add_resources(list, run);
     item_results_gather(list, run);
+    add_health(list, run);
     add_oracles(list, run);
     add_run(list, run);
 }

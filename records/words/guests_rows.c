@@ -26,6 +26,9 @@ const struct record_words guests_rows[] = {
            {"result=4", STEP_MAJOR, "{part} is told falsely that {text} has been switched"},
            {"action=2", STEP_ORDINARY, "{part} switches {text} on"},
            {NULL, STEP_MAJOR, "{part} fences {text}"})},
+    {"guest.health", NULL,
+     STEPS({"event=3", STEP_ORDINARY, "{part} is healthy"},
+           {"event=4", STEP_MAJOR, "{part} does not become healthy"}, {NULL, STEP_ROUTINE, NULL})},
     {"guest.listed", NULL, ROUTINE},
     {"guest.migration", NULL, STEP(STEP_MINOR, "{part} begins to migrate {text}")},
     {"guest.operation", NULL,
@@ -51,5 +54,7 @@ const struct record_words guests_rows[] = {
            {"event=4", STEP_ORDINARY, "The command {text} of {part} ends with status {status}"},
            {"event=5", STEP_ORDINARY, "The command {text} of {part} is killed"},
            {NULL, STEP_ROUTINE, NULL})},
+    {"guest.unit-fails", NULL,
+     STEP(STEP_MAJOR, "The unit {text} of {part} ends with status {status}")},
     {0},
 };

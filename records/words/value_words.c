@@ -72,6 +72,8 @@ static const struct value_words rows[] = {
     {"group.stops", "reason", group_reason_words},
     {"guest.assertion", "kind", WORDS("always", "sometimes", "reachable", "unreachable")},
     {"guest.checkup", "outcome", WORDS("held", "failed", "judged in part", "not judged")},
+    {"guest.health", "event",
+     WORDS("begins", "an attempt fails", "a line of its output", "held", "failed", "not judged")},
     {"guest.operation", "f",
      WORDS("add", "list", "write", "read", "cas", "txn", "enqueue", "dequeue", "increment", "count",
            "transfer", "balances")},

@@ -453,7 +453,7 @@ static bool hear(struct agent *agent, enum channel_call what, uint32_t number, s
     bool is_news = what == CHANNEL_SERVICE || what == CHANNEL_ENDED;
     bool of_service = what == CHANNEL_SERVICE || what == CHANNEL_LOG || what == CHANNEL_PROBE;
     if (what == CHANNEL_LOG && number == CHANNEL_OF_GUEST) {
-        agent_log(agent, agent->origin, -1, &(struct agent_line){0}, bytes, length);
+        agent_hear_journal(agent, bytes, length);
         return true;
     }
     memcpy(&news, bytes, sizeof news);
@@ -491,7 +491,8 @@ static bool has_started(const struct agent *agent)
  * guest. */
 static int64_t take(struct agent *agent, const struct pc_call *call, enum channel_call what)
 {
-    if (what == CHANNEL_LOG && agent->lines > AGENTS_LINES_MAX) {
+    if (what == CHANNEL_LOG && agent->lines > AGENTS_LINES_MAX &&
+        call->what >> 8 != CHANNEL_OF_GUEST) { /* The journal may still report a crash. */
         return 0;
     }
     agent->messages++;
@@ -555,7 +556,7 @@ static void on_boot(void *context)
     if (agent->vm->guest.image == NULL) {
         return;
     }
-    agent->added = agent->cancelled_count = 0;
+    agent->added = agent->cancelled_count = agent->watchdog_aborts = 0;
     agent->is_booting = true;
     agent->has_new_seed = agent->kernel_seed != 0;
     agent->has_new_faults = agent->faults.clock_offset_ns != 0 ||

@@ -98,6 +98,10 @@ void agents_watch(struct agents *agents, const struct agents_watcher *watcher);
 
 /* ---- jobs ---- */
 
+/* Copies the bytes to `out` as printable text: valid UTF-8 without control sequences. Returns
+ * `out`. */
+const char *agent_clean(const char *bytes, size_t length, char out[RECORD_TEXT_MAX + 1]);
+
 struct agent_line {
     const char *writer; /* A name to record before each line, or NULL. */
     char bytes[AGENTS_LINE_BYTES];

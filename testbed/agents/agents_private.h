@@ -60,6 +60,7 @@ struct agent {
     uint32_t met_full_disk;
     uint32_t disk_disrupted; /* The set of services affected by disk faults, as last recorded. */
     bool is_booting;
+    uint32_t watchdog_aborts; /* How many of them systemd has announced, and not yet reported. */
     /* Set when the guest is notified, and cleared when it asks for an order and none is left. */
     bool has_orders;
     struct agent_tap *inside; /* The state for observing calls and threads, or NULL. */
@@ -115,6 +116,9 @@ void agent_install_tap(struct agent *agent);
 /* Implements `worked` of struct pc_channel. */
 void agent_worked(struct agent *agent, struct guest_mmu *memory, uint32_t processors, sim_time ns);
 
+/* Records a message of the journal that belongs to no service, and the failure of a unit that it reports. */
+void agent_hear_journal(struct agent *agent, const char *bytes, size_t length);
+
 /* Returns the guest's next 63 random bits. */
 int64_t agent_draw(struct agent *agent);
 /* Prints the texts of an AGENT_RESEED order. */
@@ -144,9 +148,6 @@ void agent_hear_message(struct agent *agent, const char *bytes, size_t length, b
  * as a failed assertion if it looks like one. */
 void agent_drop_message(struct agent *agent, const char *bytes, size_t length, const char *what);
 
-/* Copies the bytes to `out` as printable text: valid UTF-8 without control sequences. Returns
- * `out`. */
-const char *agent_clean(const char *bytes, size_t length, char out[RECORD_TEXT_MAX + 1]);
 /* Appends bytes to `line` and advances `*bytes` past them. Returns true as soon as a line is
  * complete, which is then in `out`. */
 bool agent_next_line(struct agent_line *line, const char **bytes, const char *end,

@@ -96,6 +96,14 @@ static void on_test(void *context, const struct record *record)
     print_line(log, record, -1, lead, record->text);
 }
 
+static void on_health(void *context, const struct record *record)
+{
+    const struct guest_health_fields *said = record_fields(record);
+    if (said->event == GUEST_HEALTH_LINE) {
+        print_line(context, record, OF_JOURNAL, " healthy: ", record->text);
+    }
+}
+
 static void on_fault(void *context, const struct record *record)
 {
     print_line(context, record, -1, " begins: ", record->text);
@@ -116,6 +124,7 @@ void guest_log_open(struct world *world, uint32_t vm, FILE *const *out)
         {&guest_record_kinds[GUEST_SERVICE], on_service},
         {&guest_record_kinds[GUEST_EVENT], on_text},
         {&guest_record_kinds[GUEST_TEST], on_test},
+        {&guest_record_kinds[GUEST_HEALTH], on_health},
         {&pc_record_kinds[PC_LINE], on_text},
         {&run_record_kinds[RUN_FAULT_STARTS], on_fault},
         {&run_record_kinds[RUN_FAULT_STOPS], on_fault_end},

@@ -543,10 +543,27 @@ static enum sim_stop run_sampled(struct run *run, sim_time until)
     }
 }
 
+static const char at_limit_text[] = "the longest time that the scenario allows was reached";
+
+/* Runs until `until` or the run's limit, which the guests' `healthy` may move. */
+static enum sim_stop run_within_limit(struct run *run, sim_time until)
+{
+    for (;;) {
+        const sim_time limit = run_end_at_most(run);
+        const enum sim_stop stop = run_sampled(run, until < limit ? until : limit);
+        const bool knows_end = run_knows_end(run);
+        if (stop != SIM_STOP_UNTIL || until < limit || limit == run->options.until ||
+            !timeline_begin_overtime(run->timeline)) {
+            return stop;
+        }
+        run->ending = knows_end ? run->ending : RUN_ENDS_AT_LIMIT;
+    }
+}
+
 enum run_state run_go(struct run *run, sim_time until)
 {
+    enum sim_stop stop = run_within_limit(run, until);
     sim_time limit = run_end_at_most(run);
-    enum sim_stop stop = run_sampled(run, until < limit ? until : limit);
     while (run->halted && stop == SIM_STOP_ASKED && timeline_ended(run->timeline) == NULL) {
         run->halted = false;
         until = run_now(run);
@@ -556,7 +573,8 @@ enum run_state run_go(struct run *run, sim_time until)
         vm_host_catch_up(&run->world->nodes[i].vm_host);
     }
     if (timeline_ended(run->timeline) != NULL) {
-        run->ended = timeline_ended(run->timeline);
+        run->ended =
+            run->ending == RUN_ENDS_AT_LIMIT ? at_limit_text : timeline_ended(run->timeline);
         return RUN_OVER;
     }
     if (stop == SIM_STOP_ASKED) {
@@ -577,9 +595,8 @@ enum run_state run_go(struct run *run, sim_time until)
     }
     run->ending = run->options.until < timeline_at_most(run->timeline) ? RUN_ENDS_AT_UNTIL
                                                                        : RUN_ENDS_AT_LIMIT;
-    run->ended = run->ending == RUN_ENDS_AT_UNTIL
-                     ? "the time limit of the command was reached"
-                     : "the longest time that the scenario allows was reached";
+    run->ended = run->ending == RUN_ENDS_AT_UNTIL ? "the time limit of the command was reached"
+                                                  : at_limit_text;
     return RUN_OVER;
 }
 

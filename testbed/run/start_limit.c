@@ -5,6 +5,7 @@
 #include "checks/judge/judge_services.h"
 #include "language/scenario_images.h"
 #include "language/scenario_vms.h"
+#include "testbed/run/health_check.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/world/guest_tcp.h"
 
@@ -148,6 +149,7 @@ static void take_service(void *context, const struct record *record)
         report_add(&limit->failure,
                    "the service %s of %s did not become ready again in %s without faults",
                    program->name, vm->name, report_time(record->time - faults.last, figure));
+        health_check_close(timeline->health);
         timeline->end_armed = true;
         sim_event_arm(timeline->world->sim, timeline->end_event, record->time);
     }

@@ -11,6 +11,7 @@
 #include "sim/assert.h"
 #include "sim/planted.h"
 #include "testbed/run/given_orders.h"
+#include "testbed/run/health_check.h"
 #include "testbed/run/output_watch.h"
 #include "testbed/run/timeline_branch.h"
 #include "testbed/run/timeline_calls.h"
@@ -37,7 +38,10 @@ static void stop_run(struct timeline *timeline, const char *why)
 
 static void on_end(void *context)
 {
-    stop_run(context, "the scenario's end was reached");
+    struct timeline *timeline = context;
+    if (!health_check_goes_on(timeline->health)) {
+        stop_run(timeline, "the scenario's end was reached");
+    }
 }
 
 static void arm_end(struct timeline *timeline, sim_time after)
@@ -444,6 +448,7 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
     timeline->end_event = sim_event_new(world->sim, world->control_origin, on_end, timeline);
     timeline->look_event = sim_event_new(world->sim, world->control_origin, look, timeline);
     timeline->deliveries = deliveries_new(world);
+    timeline->health = health_check_new(timeline);
     /* "(timeline)" sorts before every name, so the world is powered on before anything else of instant 0. */
     sim_event_arm(world->sim, timeline->start_event, 0);
     if (world->scenario->sweep.source != NULL) {
@@ -580,6 +585,7 @@ void timeline_free(struct timeline *timeline)
     sim_event_free(sim, timeline->start_event);
     sim_event_free(sim, timeline->end_event);
     sim_event_free(sim, timeline->look_event);
+    health_check_close(timeline->health);
     deliveries_close(timeline->deliveries);
     given_orders_close(timeline->given_orders);
     fault_driver_free(timeline->faults);
@@ -602,7 +608,19 @@ void timeline_finish(struct timeline *timeline)
 sim_time timeline_at_most(const struct timeline *timeline)
 {
     int64_t at_most = timeline->world->scenario->end.at_most_ns;
-    return at_most == QUANTITY_ABSENT ? SIM_NEVER - 1 : at_most;
+    return at_most == QUANTITY_ABSENT ? SIM_NEVER - 1 : at_most + timeline->overtime_ns;
+}
+
+bool timeline_begin_overtime(struct timeline *timeline)
+{
+    struct sim *sim = timeline->world->sim;
+    if (timeline->health == NULL || timeline->overtime_ns > 0 || timeline->is_disarmed) {
+        return false;
+    }
+    timeline->overtime_ns = health_check_overtime(timeline->health);
+    timeline->end_armed = true;
+    sim_event_arm(sim, timeline->end_event, sim_now(sim) + 1);
+    return true;
 }
 
 bool timeline_is_pending(const struct timeline_item *item)

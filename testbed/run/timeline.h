@@ -33,6 +33,8 @@ void timeline_move_end(struct timeline *timeline, sim_time at);
 void timeline_free(struct timeline *timeline);
 /* The latest instant at which the run may end. */
 sim_time timeline_at_most(const struct timeline *timeline);
+/* Lets a run that has reached its `at-most` go on for the guests' `healthy`. Returns false if it does not. */
+bool timeline_begin_overtime(struct timeline *timeline);
 /* The run is over: records what actions still have to say. */
 void timeline_finish(struct timeline *timeline);
 /* No item is due, and none is under way that ends by itself. */

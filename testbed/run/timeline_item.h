@@ -40,6 +40,8 @@ struct timeline {
     struct deliveries *deliveries;
     struct given_orders *given_orders;
     struct timeline_calls *calls; /* NULL while nothing watches the calls of node software. */
+    struct health_check *health;  /* NULL if no guest has `healthy`. */
+    sim_time overtime_ns;         /* By so much the run outlasts its `at-most`, for that check. */
     struct timeline_item *items;
     /* A list, sorted by number, of all items in progress and some that have ended. */
     struct timeline_item *fired;

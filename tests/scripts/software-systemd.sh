@@ -74,6 +74,19 @@ echo 'timeline: [{when: db.ready, exec: {vm: db, run: systemctl kill -s SYS redi
 expect_exit 5 "$orrery" run it.yaml
 expect_said SIGSYS
 
+# ---- units that are no services: only a crash fails the run ----
+while IFS='|' read -r status keys command said; do
+    printf '%s\n' 'extends: base.yaml' "vms: {db: {guest: {systemd: true, $keys}}}" \
+        "timeline: [{when: db.ready, exec: {vm: db, run: \"systemd-run -u own $command\"}}]" >it.yaml
+    expect_exit "$status" "$orrery" run it.yaml
+    tr -s ' \n' ' ' <out >flat && mv flat out
+    expect_said "$said"
+done <<'END'
+5||sh -c 'kill -SEGV 0'|unit own of db died of SIGSEGV
+0|units-may-crash: true|sh -c 'kill -SEGV 0'|status 139 (SIGSEGV)
+0||-p WatchdogSec=200ms sleep 9|status 134 (SIGABRT)
+END
+
 echo 'images: {it: {debian: null, folder: empty}}' >>it.yaml
 build_images it.yaml
 "$orrery" run it.yaml | tr -s ' \n' ' ' >out

@@ -229,6 +229,26 @@ static void take_checkup(void *context, const struct record *record)
     }
 }
 
+static void take_health(void *context, const struct record *record)
+{
+    const struct guest_health_fields *fields = record_fields(record);
+    if (fields->event == GUEST_HEALTH_HELD || fields->event == GUEST_HEALTH_FAILED) {
+        oracle_check(context, record->time, fields->event == GUEST_HEALTH_HELD, "%s", record->text);
+    }
+}
+
+static void take_unit_fails(void *context, const struct record *record)
+{
+    const struct guest_unit_fails_fields *fields = record_fields(record);
+    struct oracle_run *oracle = context;
+    const uint32_t vm = oracle_index(oracle, record->origin, SCENARIO_VM);
+    if (vm != SIM_NONE && fields->is_crash && !oracle->scenario->vms[vm].guest.units_may_crash) {
+        oracle_check(oracle, record->time, false,
+                     "the unit %s of %s died of %s, which no fault sent", record->text,
+                     oracle_vm_name(oracle, vm), guest_signal_name(fields->status));
+    }
+}
+
 static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_STARTS], take_action_start),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_action_end),
@@ -238,6 +258,8 @@ static const struct reading readings[] = {
     READS(guest_record_kinds[GUEST_DISK_TROUBLE], take_disk_trouble),
     READS(guest_record_kinds[GUEST_SERVICE], take_service),
     READS(guest_record_kinds[GUEST_CHECKUP], take_checkup),
+    READS(guest_record_kinds[GUEST_HEALTH], take_health),
+    READS(guest_record_kinds[GUEST_UNIT_FAILS], take_unit_fails),
     {0},
 };
 

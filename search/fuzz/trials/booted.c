@@ -242,7 +242,9 @@ struct servers_window booted_window(const struct run_result *result)
     } else {
         window = (struct servers_window){.end = result->simulated_ns};
         for (uint32_t i = 0; i < scenario->vm_count; i++) {
-            window.begin = MAX(window.begin, judge_inside(result->judge, i)->first_ready_at);
+            const struct judge_inside *inside = judge_inside(result->judge, i);
+            window.begin = MAX(window.begin, inside->first_ready_at);
+            window.end = inside->healthy.began_at > 0 ? inside->healthy.began_at : window.end;
         }
         for (uint32_t i = 0; i < scenario->resource_count; i++) {
             window.begin = MAX(window.begin, judge_resource(result->judge, i)->first_held_at);

@@ -355,6 +355,13 @@ void observer_finish(struct observer *observer, const struct run_result *result,
             add_workload_remarks(observer, result, i);
         }
     }
+    for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
+        const struct judge_healthy *healthy = &judge_inside(result->judge, i)->healthy;
+        if (healthy->outcome == GUEST_HEALTH_NOT_JUDGED) {
+            add_remark(observer,
+                       arena_print(&observer->arena, "healthy: not judged: %s", healthy->remark));
+        }
+    }
     write_assertions(result, out);
     for (uint32_t i = 0; i < BUCKETS; i++) {
         for (const struct entry *entry = observer->buckets[i]; entry != NULL; entry = entry->next) {

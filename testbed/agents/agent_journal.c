@@ -1,0 +1,70 @@
+/* testbed/agents/agent_journal.c - finds the failures of units that are no services, in these lines:
+ *
+ *     systemd[1]: NAME.service: Watchdog timeout (limit 3min)!
+ *     systemd[1]: NAME.service: Main process exited, code=killed, status=6/ABRT */
+#include "testbed/agents/agents_private.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define STATUS_OF_SIGNAL 128 /* A shell adds this to the number of a signal. */
+
+/* Returns what follows `prefix`, or NULL if `text` does not begin with it. */
+static char *behind(char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
+}
+
+static bool is_service(const struct scenario_guest *guest, const char *unit)
+{
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        const struct scenario_program *program = &guest->programs[i];
+        if (program->unit != NULL && (size_t)scenario_unit_length(program) == strlen(unit) &&
+            strncmp(program->unit, unit, strlen(unit)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Records the end of a main process. `code` is as in "killed, status=6/ABRT". */
+static void hear_exit(struct agent *agent, const char *unit, char *code)
+{
+    static const char program_errors[] = "SIGILL SIGTRAP SIGABRT SIGBUS SIGFPE SIGSEGV SIGSYS";
+    const char *sign = strchr(code, '=');
+    const int64_t number = sign != NULL ? strtol(sign + 1, NULL, 10) : 0;
+    if (number <= 0 || number > UINT8_MAX) {
+        return;
+    }
+    const int64_t status = number + (behind(code, "exited") != NULL ? 0 : STATUS_OF_SIGNAL);
+    const char *signal = status != number ? guest_signal_name(status) : NULL;
+    const bool is_by_watchdog =
+        signal != NULL && strcmp(signal, "SIGABRT") == 0 && agent->watchdog_aborts > 0;
+    const bool is_crash = signal != NULL && strstr(program_errors, signal) != NULL &&
+                          !is_by_watchdog && agent->disk_disrupted == 0 && !agent->faults.is_full;
+    agent->watchdog_aborts -= is_by_watchdog;
+    agents_say(agent->all, GUEST_UNIT_FAILS, agent->origin, (const int64_t[]){status, is_crash},
+               unit);
+}
+
+void agent_hear_journal(struct agent *agent, const char *bytes, size_t length)
+{
+    char line[RECORD_TEXT_MAX + 1];
+    agent_log(agent, agent->origin, -1, &(struct agent_line){0}, bytes, length);
+    agent_clean(bytes, length, line);
+    char *unit = behind(line, "systemd[1]: ");
+    char *end = unit != NULL ? strstr(unit, ".service: ") : NULL;
+    if (end == NULL) {
+        return;
+    }
+    char *code = behind(end, ".service: Main process exited, code=");
+    const bool announces_abort = behind(end, ".service: Watchdog timeout") != NULL;
+    *end = '\0';
+    if (is_service(&agent->vm->guest, unit)) {
+        return;
+    }
+    agent->watchdog_aborts += announces_abort;
+    if (code != NULL) {
+        hear_exit(agent, unit, code);
+    }
+}
