@@ -3,6 +3,7 @@
 #include "base/terminal.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_pcs.h"
+#include "checks/judge/judge_services.h"
 #include "checks/judge/skip_reasons.h"
 #include "language/action.h"
 #include "language/scenario_clusters.h"
@@ -408,17 +409,27 @@ static sim_time failed_at(const struct run_result *result)
     return at < result->simulated_ns ? at : SIM_NEVER;
 }
 
-/* The PC most worth a look: one that has died, else one with services, else any. NULL if there is none. */
+static bool is_unhealthy_or_has_crashed(const struct judge_inside *inside)
+{
+    const struct judge_failed_unit *unit = inside->failed_units;
+    while (unit != NULL && !unit->how.is_crash) {
+        unit = unit->next;
+    }
+    return unit != NULL || inside->healthy.outcome == GUEST_HEALTH_FAILED;
+}
+
+/* The PC most worth a look: one that has died, else one whose software has failed, else one with services, else any. NULL if there is none. */
 static const struct scenario_vm *suspect_of(const struct run_result *result)
 {
     const struct scenario_vm *suspect = NULL;
     uint32_t best = 0;
     for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &result->scenario->vms[i];
-        uint32_t rank = vm->guest.machine != SCENARIO_PC              ? 0
-                        : judge_pc(result->judge, i)->state_count > 0 ? 3
-                        : vm->guest.program_count > 0                 ? 2
-                                                                      : 1;
+        uint32_t rank = vm->guest.machine != SCENARIO_PC                              ? 0
+                        : judge_pc(result->judge, i)->state_count > 0                 ? 4
+                        : is_unhealthy_or_has_crashed(judge_inside(result->judge, i)) ? 3
+                        : vm->guest.program_count > 0                                 ? 2
+                                                                                      : 1;
         suspect = rank > best ? vm : suspect;
         best = rank > best ? rank : best;
     }

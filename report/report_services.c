@@ -200,17 +200,23 @@ void report_add_unhealthy(struct report_text *text, const struct judge_healthy *
     } else {
         report_add(text, "ended with status %" PRId64, healthy->status);
     }
+    report_end_gist(text);
     report_add(text, ", and wrote %s", healthy->output[0] != '\0' ? healthy->output : "nothing");
 }
 
-/* Reports a `healthy` that has not failed. A failure is told with the cause (server_cause.h). */
+/* Reports how the guest's `healthy` has ended. */
 static void tell_health(const struct teller *teller, uint32_t index)
 {
     const struct scenario_vm *vm = &teller->scenario->vms[index];
     const struct judge_healthy *healthy = &judge_inside(teller->judge, index)->healthy;
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
-    if (vm->guest.healthy.run == NULL || healthy->outcome == GUEST_HEALTH_FAILED) {
+    if (vm->guest.healthy.run == NULL) {
+        return;
+    }
+    if (healthy->outcome == GUEST_HEALTH_FAILED) {
+        report_add_unhealthy(&text, healthy, vm->label.shown);
+        say_stuck(teller, &text);
         return;
     }
     report_add(&text, "the `healthy` of %s ", vm->label.shown);

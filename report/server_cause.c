@@ -419,7 +419,7 @@ void server_cause_tell(const struct run_result *result, const struct server_caus
         const struct judge_healthy *healthy = &judge_inside(result->judge, i)->healthy;
         if (healthy->outcome == GUEST_HEALTH_FAILED) {
             report_add_unhealthy(&text, healthy, result->scenario->vms[i].label.shown);
-            say(context, CAUSE_OF_ERROR, text.bytes);
+            say(context, CAUSE_OF_HEALTH, text.bytes);
             text = (struct report_text){0};
         }
     }

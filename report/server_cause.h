@@ -51,13 +51,14 @@ bool server_cause_quotes(const struct server_cause *cause, uint32_t vm, uint32_t
 
 enum server_cause_topic {
     CAUSE_OF_FAULT,
+    CAUSE_OF_HEALTH,
     CAUSE_OF_ERROR,
     CAUSE_OF_FILE,
     CAUSE_OF_OTHER_FILES,
     CAUSE_OF_OPERATIONS
 };
 /* Calls `say` with each sentence of a failed run's account: the faults, unless a file matters;
- * the suspect's error; the first files that matter; and how operations failed. */
+ * what `healthy` wrote; the suspect's error; the first files that matter; and how operations failed. */
 void server_cause_tell(const struct run_result *result, const struct server_cause *cause,
                        void (*say)(void *context, enum server_cause_topic topic,
                                    const char *sentence),

@@ -15,7 +15,7 @@
 #define PAUSE_NS  SIM_S
 #define DOUBLINGS 3U /* How often the pause is doubled, once per round. */
 /* Of a longer output, the first and the last half of so many bytes are recorded. */
-#define OUTPUT_BYTES 1200U
+#define OUTPUT_BYTES 800U
 
 /* The command of one guest. */
 struct command {

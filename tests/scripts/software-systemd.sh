@@ -62,6 +62,8 @@ for line in 'db/tick: tick-db' 'db: systemd[1]: Reached target multi-user.target
     grep -qF "$line" db.log || fail "the log lacks '$line'"
 done
 
+is_long 'units that fail, and searches of the example with systemd' || exit 0
+
 # ---- units that do not come up, and one that crashes although systemd starts it again ----
 with_services 'bad: {unit: bad}, skip: {unit: skip}, typo: {unit: redis-sever}'
 expect_exit 4 "$orrery" run it.yaml
@@ -92,7 +94,6 @@ build_images it.yaml
 "$orrery" run it.yaml | tr -s ' \n' ' ' >out
 expect_said 'lacks the package systemd'
 
-is_long 'searches of the example with systemd' || exit 0
 search=("$orrery" fuzz "$root/scenarios/software/redis-systemd.yaml" --jobs 1 --runs 30 --fail-fast --no-shrink)
 expect_exit 1 "${search[@]}" --cell log=no
 expect_exit 0 "${search[@]}" --cell log=yes
