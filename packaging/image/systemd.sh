@@ -40,11 +40,21 @@ unmount_file() { # NAME
         mount --bind "/.orrery/$1" "/etc/$1"
 }
 
+# systemd and its timesyncd would set the clock to the day on which they were built, and so turn it back at each reboot.
+keep_clock() {
+    : >/.orrery/clock-epoch
+    [ -L /usr/lib/clock-epoch ] || ln -sf /.orrery/clock-epoch /usr/lib/ || :
+    set -- /run/systemd/system/systemd-timesyncd.service.d
+    mkdir -p "$1"
+    printf '%s\n' '[Unit]' 'ConditionPathExists=!/.orrery' >"$1/orrery.conf"
+}
+
 systemd_prepare() {
     if [ ! -x /lib/systemd/systemd ]; then
         echo "the guest is to boot systemd, but the image lacks the package systemd"
         return 1
     fi
+    keep_clock
     unmount_file hosts
     unmount_file hostname
     chmod 755 /run

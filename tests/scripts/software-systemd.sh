@@ -53,7 +53,7 @@ timeline:
   - {when: again.end and db.ready, as: cut, fault: {machine: db, reboot: true, for: 100ms}}
   - {when: cut.end and db.ready, as: put, exec: {vm: db, run: redis-cli set key 7}}
   - {when: put.end, as: shut, shut-down: {machine: node1, for: 1s}}
-  - {when: shut.end and db.ready, as: last, exec: {vm: db, run: '[ "$$(cat /data/job)" = done ] && grep -q edited /etc/hosts && redis-cli get key'}}
+  - {when: shut.end and db.ready, as: last, exec: {vm: db, run: '[ "$$(cat /data/job)" = done ] && [ $$(date +%j) = 001 ] && grep -q edited /etc/hosts && redis-cli get key'}}
 expect: [up.status == 0, called.end, down.status == 0, waits.end > paused.end, stop.status == 0, last.value == 7]
 END
 build_images it.yaml
