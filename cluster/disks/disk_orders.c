@@ -2,6 +2,7 @@
 #include "cluster/disks/disk_orders.h"
 
 #include "cluster/base/format.h"
+#include "cluster/storage/storage_service.h"
 #include "rt/reason.h"
 
 enum rt_error disk_order_refuse(struct disk_order *order, const char *format, ...)
@@ -12,6 +13,14 @@ enum rt_error disk_order_refuse(struct disk_order *order, const char *format, ..
     va_end(arguments);
     order->refused = true;
     return RT_DENIED;
+}
+
+/* Returns whether RT_DENIED means that this node is giving up the VM. No other node can reserve a
+ * file of a shared volume. */
+static bool is_denied_by_node(const struct vm_layout *vm, uint32_t location)
+{
+    const struct storage_volume *volume = vm->settings->locations[location].volume;
+    return layout_is_closing(vm) || (volume != NULL && volume->kind == STORAGE_ON_VOLUME);
 }
 
 enum rt_error disks_blame(const struct vm_layout *vm, uint32_t location, enum rt_error err,
@@ -30,7 +39,9 @@ enum rt_error disks_blame(const struct vm_layout *vm, uint32_t location, enum rt
         return err;
     }
     const char *place = vm->settings->locations[location].place;
-    if (phrases[err] != NULL) {
+    if (err == RT_DENIED && is_denied_by_node(vm, location)) {
+        format_text(why, DISKS_WHY_BYTES, REASON(VM_LOST, "the VM was stopped, or failed over"));
+    } else if (phrases[err] != NULL) {
         format_text(why, DISKS_WHY_BYTES, "%s %s", place, phrases[err]);
     } else {
         format_text(why, DISKS_WHY_BYTES, "%s failed: %s", place, format_error_reason(err));
