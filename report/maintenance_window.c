@@ -12,6 +12,7 @@
 #include "language/scenario_machines.h"
 #include "language/scenario_vms.h"
 #include "report/order_totals.h"
+#include "report/placement_risks.h"
 #include "report/report_private.h"
 #include "viz/history/history_patches.h"
 
@@ -338,25 +339,51 @@ static void add_order(struct maintenance_window *window, uint32_t item)
 
 /* ---- risks ---- */
 
+struct risk_survey {
+    struct maintenance_window *window;
+    const char *cluster;
+    sim_time end;
+};
+
+/* Adds a risk if it touches the window, and returns whether it does. */
+static bool add_risk(const struct risk_survey *survey, sim_time from, sim_time until,
+                     const char *text)
+{
+    struct maintenance_window *window = survey->window;
+    const bool touches = until > window->from && from < window->until;
+    if (touches) {
+        insert(window, &window->risks,
+               (struct window_period){.name = survey->cluster,
+                                      .shown = survey->cluster,
+                                      .text = text,
+                                      .from = max_i64(from, window->from),
+                                      .until = until < survey->end ? until : SIM_NEVER});
+    }
+    return touches;
+}
+
+static void add_placement_risk(void *context, const struct placement_risk *risk)
+{
+    const struct risk_survey *survey = context;
+    struct report_text text = {0};
+    report_add(&text, "no other host may take %s",
+               survey->window->result->scenario->vms[risk->vm].label.shown);
+    survey->window->has_placement_risk |= add_risk(survey, risk->from, risk->until, text.bytes);
+}
+
 static void add_risks(struct maintenance_window *window, const struct history *history,
                       const struct history_cluster *cluster)
 {
     static const char *const texts[SPARE_LACKS] = {[SPARE_NO_COPY] = "a mirror lacks a copy",
                                                    [SPARE_NO_MEMORY] = "no memory to spare",
                                                    [SPARE_NO_VOTE] = "no vote to spare"};
+    struct risk_survey survey = {.window = window, .cluster = cluster->name, .end = history->end};
     for (enum spare_lack lack = SPARE_ENOUGH + 1; lack < SPARE_LACKS; lack++) {
         for (struct spare_span span = {0}; spare_next_of(history, cluster, lack, &span);) {
-            if (span.until > window->from && span.from < window->until) {
-                insert(window, &window->risks,
-                       (struct window_period){.name = cluster->name,
-                                              .shown = cluster->name,
-                                              .text = texts[lack],
-                                              .from = max_i64(span.from, window->from),
-                                              .until = span.until < history->end ? span.until
-                                                                                 : SIM_NEVER});
-            }
+            (void)add_risk(&survey, span.from, span.until, texts[lack]);
         }
     }
+    placement_risks_each(window->result->scenario, history, cluster, add_placement_risk, &survey);
 }
 
 /* ---- the whole ---- */

@@ -29,7 +29,8 @@ struct maintenance_window {
     sim_time clock;       /* the time of day at `from` */
     const char *why_open; /* W3; or NULL */
     bool is_blocked;      /* an order of maintenance has failed */
-    uint32_t down_count;  /* the number of VMs in `down` */
+    bool has_placement_risk;
+    uint32_t down_count; /* the number of VMs in `down` */
     /* The pauses of less than a second. */
     uint32_t pause_count, longest_pause_vm;
     sim_time longest_pause;

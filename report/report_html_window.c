@@ -181,14 +181,17 @@ static void print_risks(FILE *out, const struct maintenance_window *window)
     char figure[REPORT_FIGURE_BYTES];
     fputs("<section><h2>When the cluster is at risk</h2>\n", out);
     if (window->risks == NULL) {
-        fputs("<p>Its votes, its total memory and any mirrors always allow for the crash of one "
-              "more host.</p>\n",
+        fputs("<p>Its votes, its total memory, its placement rules and any mirrors always allow "
+              "for the crash of one more host.</p>\n",
               out);
     } else {
         fprintf(out, "<p>For %s of the window, one more crash could keep VMs down.</p>\n",
                 report_time(window_time_at_risk(window), figure));
     }
     print_periods(out, window, window->risks, (struct columns){"cluster", "risk", JOIN_TIMES});
+    if (window->has_placement_risk) {
+        fputs("<p>Only this table counts placement rules; the pictures do not.</p>\n", out);
+    }
     fputs("</section>\n", out);
 }
 

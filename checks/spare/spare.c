@@ -631,19 +631,6 @@ int64_t spare_footprint(int64_t bytes)
     return ((bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES) + page_table_bytes;
 }
 
-/* Returns whether strict anti-affinity forbids `a` to run on the same node as `b`. */
-static bool are_kept_apart(const struct scenario *scenario, const struct scenario_vm *a,
-                           const struct scenario_vm *b)
-{
-    if (a->ha.rank > 0) {
-        return ha_rules_keep_apart(scenario, a, b);
-    }
-    return a->cluster != SIM_NONE &&
-           scenario->clusters[a->cluster].placement.strict_anti_affinity &&
-           a->failover.anti_affinity != NULL && b->failover.anti_affinity != NULL &&
-           strcmp(a->failover.anti_affinity, b->failover.anti_affinity) == 0;
-}
-
 bool spare_is_guest_monitored(const struct scenario_vm *vm)
 {
     return vm->cluster != SIM_NONE && vm->failover.heartbeat_timeout_ns > 0;
@@ -684,7 +671,7 @@ bool spare_admits(const struct spare *spare, const struct spare_allocation *allo
         if (allocations[i].node != node) {
             continue;
         }
-        if (are_kept_apart(scenario, vm, &scenario->vms[i])) {
+        if (ha_rules_are_rivals(scenario, vm, &scenario->vms[i])) {
             return false;
         }
         free_bytes -= allocations[i].bytes;

@@ -75,6 +75,18 @@ bool ha_rules_keep_apart(const struct scenario *scenario, const struct scenario_
     return false;
 }
 
+bool ha_rules_are_rivals(const struct scenario *scenario, const struct scenario_vm *a,
+                         const struct scenario_vm *b)
+{
+    if (a->ha.rank > 0) {
+        return ha_rules_keep_apart(scenario, a, b);
+    }
+    return a->cluster != SIM_NONE &&
+           scenario->clusters[a->cluster].placement.strict_anti_affinity &&
+           a->failover.anti_affinity != NULL && b->failover.anti_affinity != NULL &&
+           strcmp(a->failover.anti_affinity, b->failover.anti_affinity) == 0;
+}
+
 int64_t ha_rules_dislike(const struct scenario *scenario, const struct scenario_vm *vm,
                          uint32_t node)
 {

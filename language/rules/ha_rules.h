@@ -24,6 +24,10 @@ bool ha_rules_allow(const struct scenario_vm *vm, uint32_t node);
 /* Returns whether two VMs, or partners of theirs, are in negative affinity. */
 bool ha_rules_keep_apart(const struct scenario *scenario, const struct scenario_vm *a,
                          const struct scenario_vm *b);
+/* Returns whether `a` must not share a node with `b`: by such a rule, or in another kind of cluster by
+ * strict anti-affinity. */
+bool ha_rules_are_rivals(const struct scenario *scenario, const struct scenario_vm *a,
+                         const struct scenario_vm *b);
 /* Like group_rules_dislike, for an HA resource. */
 int64_t ha_rules_dislike(const struct scenario *scenario, const struct scenario_vm *vm,
                          uint32_t node);

@@ -51,6 +51,21 @@ says 'The work is blocked' 'n2: gpu cannot move' 'n2: more2 cannot move' 'n3: mo
 night "$stops" --since "$released"
 says 'night: outcome failed succeeded' 'night: nodes patched 1 3' 'gpu: longest downtime none 2 min 3' 'risks are not compared'
 
+# With five nodes, only placement rules put web at risk. Each node is out for 2 min, in the order of the names.
+five=(--set 'nodes.n4={memory: 64MiB, nics: [lan]}' --set 'nodes.n5={memory: 64MiB, nics: [lan]}')
+db='vms.db={cluster: c, node: n3, memory: 1MiB'
+while IFS='|' read -r said one two three; do
+    night "${stops/reboot/nodes: [n4, n5], reboot}" "${five[@]}" --set "$one" ${two:+--set "$two"} ${three:+--set "$three"}
+    says "$said"
+done <<CASES
+always allow|vms.web.failover={possible-owners: [n1, n4, n5]}
+For 2 min.* 23:59:0. 00:01:0. [^:]* no other host may take web|vms.web.failover={possible-owners: [n1, n5]}
+For 2 min.* may take web|vms.web={cluster: c, node: n1, memory: 24MiB, failover: {possible-owners: [n1, n3, n5]}}|${db/1MiB/48MiB}}
+always allow|vms.web.failover={possible-owners: [n1, n3, n5], anti-affinity: a}|$db, failover: {anti-affinity: a}}
+For 2 min.* may take web|vms.web.failover={possible-owners: [n1, n3, n5], anti-affinity: a}|$db, failover: {anti-affinity: a}}|clusters.c.failover={strict-anti-affinity: true}
+For 2 min.* may take web|clusters.c={nodes: n*, version: proxmox, ha: {rules: [{resources: [web], nodes: {n1: 2, n5: 1}, strict: true}]}}
+CASES
+
 # A window is not over while a VM is down, and covers a procedure that the timeline spells out.
 night "${blocks/reboot/nodes: [n1], reboot}" --set 'vms.lone={node: n1, memory: 1MiB}'
 says 'is not over when the run ends at .*: lone is still down'

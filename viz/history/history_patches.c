@@ -106,21 +106,27 @@ static bool lacks_copy(const struct history *history, const struct history_clust
     return lacks;
 }
 
-static uint64_t memory_of_vm(const struct history_vm *vm, sim_time at)
+uint64_t spare_memory_of_vm(const struct history_vm *vm, sim_time at)
 {
     uint64_t assigned = history_memory_at(&vm->memory, at).assigned;
     return assigned > 0 ? assigned : vm->pages * RT_PAGE_BYTES;
 }
 
-/* Returns the memory that a host has for its cluster, without that of its unclustered VMs. */
-static uint64_t memory_of_host(const struct history *history, uint32_t machine, sim_time at)
+uint64_t spare_memory_of_member(const struct history *history, const struct history_member *member,
+                                sim_time at)
 {
+    const struct history_member_state state = cluster_member_at(history, member, at);
+    if (!state.quorum || state.paused) {
+        return 0;
+    }
+    const uint32_t machine = member->machine;
     const struct history_machine *host = &history->machines[machine];
     uint64_t taken = host->reserve_bytes;
     for (uint32_t i = 0; i < history->vm_count; i++) {
         const struct history_vm *vm = &history->vms[i];
         uint32_t stay = cluster_of_vm(history, i, at) == NULL ? history_stay_at(vm, at) : SIM_NONE;
-        taken += stay != SIM_NONE && vm->stays[stay].machine == machine ? memory_of_vm(vm, at) : 0;
+        taken +=
+            stay != SIM_NONE && vm->stays[stay].machine == machine ? spare_memory_of_vm(vm, at) : 0;
     }
     return host->memory_bytes > taken ? host->memory_bytes - taken : 0;
 }
@@ -132,7 +138,7 @@ static uint64_t memory_of_vms(const struct history *history, const struct histor
     for (uint32_t i = 0; i < history->vm_count; i++) {
         const struct history_vm *vm = &history->vms[i];
         if (cluster_of_vm(history, i, at) == cluster && needs_memory(history, i, at)) {
-            bytes += memory_of_vm(vm, at);
+            bytes += spare_memory_of_vm(vm, at);
         }
     }
     return bytes;
@@ -151,9 +157,7 @@ static uint32_t lacks_at(const struct history *history, const struct history_clu
         (status.leader != NULL && status.votes_heard <= status.votes_all / 2 + votes_at_risk);
     for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
         const struct history_member *member = &cluster->members[__builtin_ctz(set)];
-        const struct history_member_state state = cluster_member_at(history, member, at);
-        uint64_t bytes =
-            state.quorum && !state.paused ? memory_of_host(history, member->machine, at) : 0;
+        const uint64_t bytes = spare_memory_of_member(history, member, at);
         all += bytes;
         largest = bytes > largest ? bytes : largest;
     }
@@ -179,10 +183,8 @@ static sim_time sooner(sim_time next, const void *items, uint32_t count, size_t 
     return *when < next ? *when : next;
 }
 
-/* Returns the time of the next change of the votes, a host or a mirror. The memory of the VMs is
- * checked only at these times. */
-static sim_time next_change(const struct history *history, const struct history_cluster *cluster,
-                            sim_time at)
+sim_time spare_next_change(const struct history *history, const struct history_cluster *cluster,
+                           sim_time at)
 {
     sim_time next =
         sooner(history->end, cluster->votes, cluster->vote_count, sizeof *cluster->votes, at);
@@ -215,7 +217,7 @@ static bool next_lack(const struct history *history, const struct history_cluste
     while (at < history->end) {
         *span = (struct spare_span){at, at, lack_at(history, cluster, at, asked)};
         do {
-            at = span->until = next_change(history, cluster, at);
+            at = span->until = spare_next_change(history, cluster, at);
         } while (at < history->end && lack_at(history, cluster, at, asked) == span->lack);
         /* Ignore spans under a second, because votes and leases take a moment to follow a
          * change. */

@@ -34,6 +34,16 @@ enum spare_lack {
 /* Words that follow "One more crash could have". */
 extern const char *const spare_costs[SPARE_LACKS];
 
+uint64_t spare_memory_of_vm(const struct history_vm *vm, sim_time at);
+/* Returns the memory that a host has for its cluster, without that of its unclustered VMs. It is 0
+ * while the host is out of service. */
+uint64_t spare_memory_of_member(const struct history *history, const struct history_member *member,
+                                sim_time at);
+/* Returns the time of the next change of the votes, a host or a mirror. A span checks the memory of
+ * the VMs only at these times. */
+sim_time spare_next_change(const struct history *history, const struct history_cluster *cluster,
+                           sim_time at);
+
 struct spare_span {
     sim_time from, until;
     enum spare_lack lack; /* The worst lack during the span. */
