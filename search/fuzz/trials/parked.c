@@ -510,13 +510,13 @@ static bool find_route(const struct sketch *base, struct sketch *plan, sim_time 
 static bool await_result(int stream, struct trial_worker *worker,
                          const struct jobs_options *options)
 {
-    pid_t pid = 0;
+    pid_t pid = -1;
     size_t length = 0;
     struct job_end end;
     while (receive_all(stream, &pid, sizeof pid) && pid != 0) {
         worker->fork_pid = pid;
     }
-    char *bytes = receive_all(stream, &length, sizeof length) ? malloc(length) : NULL;
+    char *bytes = pid == 0 && receive_all(stream, &length, sizeof length) ? malloc(length) : NULL;
     const bool has_result = bytes != NULL && receive_all(stream, bytes, length) &&
                             checkpoint_read_end(bytes, length, &end) > 0;
     worker->fork_pid = 0;
