@@ -2,6 +2,7 @@
 #include "report/account.h"
 
 #include "language/scenario_expect.h"
+#include "report/leading_failure.h"
 #include "report/report_private.h"
 #include "report/report_results.h"
 #include "report/report_script.h"
@@ -96,7 +97,10 @@ static struct unmet find_unmet(struct account *account)
 {
     const struct run_result *result = account->result;
     struct unmet unmet = {.held = TRUTH_TRUE};
-    if (strcmp(result->failed_by, "oracle") != 0 && !result->interrupted) {
+    const uint32_t chosen = leading_failure_of(result).expectation;
+    if (chosen != SIM_NONE) {
+        unmet = (struct unmet){.indices = {chosen}, .count = 1, .held = TRUTH_FALSE};
+    } else if (strcmp(result->failed_by, "oracle") != 0 && !result->interrupted) {
         report_each_expectation(result, take_unmet, &unmet);
     }
     for (uint32_t i = 0; i < unmet.count; i++) {
@@ -199,8 +203,14 @@ static void arrange(struct account *account, const struct unmet *unmet)
 {
     const struct run_result *result = account->result;
     const struct sentences *all = &account->sentences;
+    const struct leading_failure lead = leading_failure_of(result);
+    if (lead.finding != NULL && lead.oracle == ORACLES && lead.expectation == SIM_NONE) {
+        add_text(account, HEADING_ALARM, lead.finding);
+    }
     report_script_tell(result, true, add_script_alarm, account);
-    add_heading(account, HEADING_ALARM);
+    if (lead.expectation == SIM_NONE) {
+        add_heading(account, HEADING_ALARM);
+    }
     if (result->verdict == RUN_UNKNOWN) {
         report_results_tell(result, add_script_alarm, account);
     }
@@ -212,6 +222,7 @@ static void arrange(struct account *account, const struct unmet *unmet)
             }
         }
     }
+    add_heading(account, HEADING_ALARM);
     if (result->verdict == RUN_FAIL && has_few_faults(all)) {
         add_heading(account, HEADING_FAULTS);
     }
@@ -265,9 +276,10 @@ void account_open(struct account *account, const struct run_result *result, bool
         }
     }
     const size_t of_script = report_script_sentence_count(result->script);
-    account->lines =
-        arena_alloc(&all->arena, (all->count + unmet.count + of_script + REPORT_RESULTS_LINES) *
-                                     sizeof *account->lines);
+    const size_t of_finding = 1;
+    account->lines = arena_alloc(
+        &all->arena, (all->count + unmet.count + of_script + of_finding + REPORT_RESULTS_LINES) *
+                         sizeof *account->lines);
     arrange(account, &unmet);
 }
 

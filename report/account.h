@@ -1,7 +1,8 @@
 /* report/account.h - the sentences at the top of a report, in the order in which they are read.
  *
  *  A1. What decided the verdict comes first: an oracle, a script or the failed expectations, each
- *      with its cause. The results of orders and each kind of harm follow.
+ *      with its cause. The results of orders and each kind of harm follow. A finding can choose
+ *      another failure (leading_failure.h).
  *  A2. A brief account joins similar sentences, and leaves out only those without news. It has
  *      every harm, however long it becomes.
  *  A3. If the scenario expects nothing, harm that lasts to the end of the run comes first.

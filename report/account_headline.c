@@ -1,6 +1,7 @@
 /* report/account_headline.c - says a run in one short sentence, for the top of its page. */
 #include "report/account.h"
 
+#include "report/leading_failure.h"
 #include "report/order_totals.h"
 #include "report/report_script.h"
 
@@ -25,7 +26,8 @@ static const struct account_line *main_line(const struct account *account)
     const struct account_line *worst = NULL;
     for (const struct account_line *line = account->lines; line < account->lines + account->count;
          line++) {
-        if (line->heading == HEADING_ALARM || line->heading == HEADING_CAUSE) {
+        if ((line->heading == HEADING_ALARM && line == account->lines) ||
+            line->heading == HEADING_CAUSE) {
             return line;
         }
         if (line->sentence != NULL && !is_minor(line->sentence) &&
@@ -99,7 +101,7 @@ static void add_decider(struct report_text *text, const struct account *account,
                         const struct account_line *line)
 {
     const struct verdict_result *decider = verdict_decider(&account->result->results);
-    if (decider == NULL) {
+    if (decider == NULL || leading_failure_of(account->result).finding != NULL) {
         report_add(text, "%s", line->text);
         return;
     }

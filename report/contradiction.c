@@ -6,6 +6,7 @@
 #include "language/scenario_vms.h"
 #include "records/log_lines.h"
 #include "report/item_words.h"
+#include "report/leading_failure.h"
 #include "report/report_private.h"
 #include "viz/paint/display.h"
 
@@ -364,12 +365,17 @@ static void add_workload(struct contradiction *out, const struct judge_workload 
     }
 }
 
-/* Returns when an oracle of the software in guests first failed, or SIM_NEVER if none did. */
+/* Returns when an oracle of the software in guests first failed, or SIM_NEVER if none did. The
+ * violation that a finding has chosen counts as the first. */
 static sim_time failure_of_oracles(const struct run_result *result)
 {
     static const enum oracle oracles[] = {ORACLE_SERVICES, ORACLE_ASSERTIONS, ORACLE_ONE_HOLDER};
     sim_time first = SIM_NEVER;
+    const struct leading_failure lead = leading_failure_of(result);
     for (size_t i = 0; i < sizeof oracles / sizeof *oracles; i++) {
+        if (lead.oracle == oracles[i]) {
+            return lead.at;
+        }
         struct oracle_verdict verdict;
         oracles_verdict(result->oracles, oracles[i], &verdict);
         first = MIN(first, verdict.held == TRUTH_FALSE ? verdict.at : SIM_NEVER);

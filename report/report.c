@@ -14,6 +14,7 @@
 #include "report/account.h"
 #include "report/caveats.h"
 #include "report/exact_run.h"
+#include "report/leading_failure.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
 #include "report/report_versions.h"
@@ -394,13 +395,12 @@ void report_headline(const struct run_result *result, char *out, size_t capacity
 /* The first moment at which something was wrong for good; SIM_NEVER: only the end. */
 static sim_time failed_at(const struct run_result *result)
 {
-    sim_time at = result->simulated_ns;
-    for (uint32_t i = 0; i < ORACLES; i++) {
-        struct oracle_verdict oracle;
-        oracles_verdict(result->oracles, (enum oracle)i, &oracle);
-        at = oracle.held == TRUTH_FALSE && oracle.at < at ? oracle.at : at;
-    }
+    const struct leading_failure lead = leading_failure_of(result);
+    sim_time at = lead.at;
     for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
+        if (lead.finding != NULL && i != lead.expectation) {
+            continue;
+        }
         struct judge_expectation expectation;
         judge_expectation(result->judge, i, &expectation);
         at = expectation.held == TRUTH_FALSE && expectation.decided_at < at ? expectation.decided_at

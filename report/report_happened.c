@@ -14,6 +14,7 @@
 #include "language/scenario_vms.h"
 #include "language/schema.h"
 #include "report/item_words.h"
+#include "report/leading_failure.h"
 #include "report/report_drains.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
@@ -900,24 +901,20 @@ static void tell_all(const struct teller *teller)
     tell_machines(teller);
 }
 
-/* A broken invariant comes before all else that happened; of several, the earliest. */
+/* A broken invariant comes before all else that happened; of several, the leading one. */
 static void tell_failed_oracle(const struct teller *teller)
 {
-    struct oracle_verdict first = {.held = TRUTH_TRUE};
-    for (uint32_t i = 0; i < ORACLES; i++) {
-        struct oracle_verdict verdict;
-        oracles_verdict(teller->result->oracles, (enum oracle)i, &verdict);
-        if (verdict.held == TRUTH_FALSE && (first.held != TRUTH_FALSE || verdict.at < first.at)) {
-            first = verdict;
-        }
+    struct leading_failure first = leading_failure_of(teller->result);
+    if (first.oracle == ORACLES) {
+        first = leading_failure_by_time(teller->result);
     }
-    if (first.held == TRUTH_FALSE) {
+    if (first.oracle != ORACLES) {
         struct report_text text = {0};
         char figure[REPORT_FIGURE_BYTES];
-        report_add(&text, "the oracle '%s' failed at %s", first.name,
+        report_add(&text, "the oracle '%s' failed at %s", oracle_name(first.oracle),
                    report_moment(first.at, figure));
         report_end_gist(&text);
-        report_add(&text, ": %s", first.what);
+        report_add(&text, ": %s", first.what.bytes);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_ORACLE});
     }
 }

@@ -7,6 +7,7 @@
 #include "language/scenario_vms.h"
 #include "report/account.h"
 #include "report/differences.h"
+#include "report/leading_failure.h"
 #include "report/maintenance_window.h"
 #include "report/order_totals.h"
 #include "report/report_html_private.h"
@@ -179,6 +180,16 @@ static void print_failed(void *context, uint32_t index, const struct judge_expec
     }
 }
 
+static void print_finding(const struct html_page *page)
+{
+    const char *finding = leading_failure_of(page->result).finding;
+    if (finding != NULL) {
+        fprintf(page->out, "<p class=\"judged fail\"><b>%s finding</b> ", sign_of(TRUTH_FALSE));
+        html_text(page->out, finding);
+        fputs("</p>\n<p>The run has several failures:</p>\n", page->out);
+    }
+}
+
 static void print_oracles(const struct html_page *page)
 {
     for (uint32_t i = 0; i < ORACLES; i++) {
@@ -290,6 +301,7 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
         window != NULL ? window_headline(window) : account_headline(&account);
     html_text(page->out, headline.bytes);
     fputs("</p>\n", page->out);
+    print_finding(page);
     print_oracles(page);
     report_each_expectation(page->result, print_failed, (void *)(uintptr_t)page);
     const uint32_t told = window == NULL ? print_account(page, &account) : 0;

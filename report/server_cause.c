@@ -7,6 +7,7 @@
 #include "language/scenario_vms.h"
 #include "records/fault_words.h"
 #include "report/item_words.h"
+#include "report/leading_failure.h"
 #include "report/report_fencing.h"
 #include "report/report_private.h"
 #include "report/report_services.h"
@@ -142,26 +143,14 @@ static void choose_key(const struct run_result *result, struct server_cause *cau
     }
 }
 
-/* Returns the oracle that failed first, or ORACLES, and sets the time of that failure. */
-static enum oracle first_failed_oracle(const struct run_result *result, sim_time *at)
-{
-    enum oracle first = ORACLES;
-    for (uint32_t i = 0; i < ORACLES; i++) {
-        struct oracle_verdict verdict;
-        oracles_verdict(result->oracles, (enum oracle)i, &verdict);
-        if (verdict.held == TRUTH_FALSE && (first == ORACLES || verdict.at < *at)) {
-            first = (enum oracle)i;
-            *at = verdict.at;
-        }
-    }
-    return first;
-}
-
 void server_cause_of(const struct run_result *result, struct server_cause *out)
 {
-    sim_time at = result->simulated_ns;
-    const enum oracle oracle = first_failed_oracle(result, &at);
-    server_cause_of_failure(result, oracle, at, out);
+    const struct leading_failure lead = leading_failure_of(result);
+    struct run_result alone = *result;
+    if (lead.expectation != SIM_NONE) {
+        alone.failed_by = verdict_kind_words[VERDICT_EXPECTATION];
+    }
+    server_cause_of_failure(&alone, lead.oracle, lead.at, out);
 }
 
 void server_cause_of_failure(const struct run_result *result, enum oracle oracle, sim_time at,

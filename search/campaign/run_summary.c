@@ -4,6 +4,7 @@
 #include "language/files/image_store.h"
 #include "language/scenario_images.h"
 #include "language/scenario_timeline.h"
+#include "report/leading_failure.h"
 #include "report/report_script.h"
 #include "report/scale_note.h"
 #include "search/campaign/command_status.h"
@@ -269,6 +270,23 @@ static struct run *play(const struct run_summary_options *options, const struct 
     return *good || image_store_is_intact(why, sizeof why) ? run : NULL;
 }
 
+/* Returns a copy of the result whose reports begin with the failure `signature`, which may be NULL.
+ * If the run has others too, the copy has a list of results of its own. */
+static struct run_result led_by(const struct run_result *result, const char *signature)
+{
+    const struct failures all = signature != NULL ? failures_of(result) : (struct failures){0};
+    struct run_result led = *result;
+    uint32_t i = 0;
+    while (i < all.count && !failure_matches(&all.items[i], signature)) {
+        i++;
+    }
+    if (all.count > 1 && i < all.count) {
+        led = leading_failure_choose(result, all.items[i].name, all.items[i].message);
+    }
+    free(all.items);
+    return led;
+}
+
 int run_summary_make(const struct run_summary_options *options, FILE *out)
 {
     char recording[PATH_MAX], captures[PATH_MAX], page[PATH_MAX];
@@ -308,12 +326,16 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
     if (options->script != NULL) {
         report_script_add(&judged, options->script);
     }
+    struct run_result shown = led_by(result, options->finding);
     if (options->artifacts != NULL) {
-        good = keep(result, options->artifacts, "report.txt", print_plain) && good;
-        good = keep(result, options->artifacts, "report.json", report_json) && good;
+        good = keep(&shown, options->artifacts, "report.txt", print_plain) && good;
+        good = keep(&shown, options->artifacts, "report.json", report_json) && good;
         good = keep_log(&log, options->artifacts) && good;
     }
-    good = html_output_write(&html, result) && good;
+    good = html_output_write(&html, &shown) && good;
+    if (shown.results.items != result->results.items) {
+        verdict_list_close(&shown.results);
+    }
     int status = report_script_has_failed(result) ? COMMAND_FAILED : run_result_exit_status(result);
     if (!good && (status == COMMAND_HELD || status == COMMAND_UNKNOWN)) {
         status = COMMAND_WRONG_INPUT;

@@ -24,6 +24,8 @@ struct run_summary_options {
     struct run *begun;      /* goes on with this run, which has no outputs; NULL: makes one */
     const char
         *artifacts; /* folder, which is there, for recording, captures and reports; NULL: none */
+    /* The signature of the failure with which the artifacts begin; NULL for the first. */
+    const char *finding;
     enum state_cache_role cache_role; /* That of a new run, unless it has `artifacts`. */
     const char *html;                 /* the page to write, or NULL */
     bool json;                        /* hand the JSON document on */

@@ -393,6 +393,7 @@ static void record_run(struct fuzz *fuzz, const struct fuzz_subject *subject,
                                    .done = look_for_failure,
                                    .context = &found,
                                    .artifacts = finding->folder,
+                                   .finding = verdict->failure.signature,
                                    .repeat = finding->repeat};
     booted_close(&fuzz->runner);
     const struct trial_verdict rerun = trial_run(&fuzz->runner, &recorded);

@@ -32,6 +32,7 @@ expect_exit 5 "$orrery" merge r.json
 
 # The story of a finding is about its own failure, with or without a recording.
 folder_of() { dirname "$(jq -r --arg part "$1" 'first(.scenarios[0].findings[] | select(.signature | contains($part))).file' r.json)"; }
+grep -q '^FAIL  expected .w.lost == 0' "$(folder_of w.lost)/report.txt" || fail "the report begins with another failure"
 for _ in recorded bare; do
     expect_exit 0 "$orrery" explain --story "$(folder_of w.lost)"
     expect_said "FAIL  The expectation 'w.lost == 0' failed"
@@ -43,6 +44,7 @@ expect_exit 5 "${fuzz[@]}" --no-shrink
 for rule in 'rule 1' 'rule 2'; do
     expect_exit 0 "$orrery" explain "$(folder_of "$rule")"
     grep -q "WRONG.*$rule" out || fail "the story is not about $rule: $(<out)"
+    head -n 2 "$(folder_of "$rule")/report.txt" | tr -s '\n ' ' ' | grep -q "$rule" || fail "the report does not begin with $rule"
 done
 
 # Assertions that differ only in a number are two findings.

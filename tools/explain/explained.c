@@ -121,20 +121,9 @@ bool explained_open(struct explained *run, const char *path, const char *version
     return true;
 }
 
-/* The message begins with the text of its mark, which may be cut short. One mark's text can be the
- * beginning of another's, so the longest is taken. */
 bool explained_choose_failure(struct explained *run, const char *message)
 {
-    const struct history_mark *chosen = NULL;
-    for (uint32_t i = 0; i < run->history->mark_count; i++) {
-        const struct history_mark *mark = &run->history->marks[i];
-        struct report_text start = {0};
-        report_add(&start, "%s %s", mark->is_oracle ? "oracle" : "expected", mark->text);
-        if (mark->verdict == HISTORY_FAILED && strncmp(message, start.bytes, start.length) == 0 &&
-            (chosen == NULL || strlen(mark->text) > strlen(chosen->text))) {
-            chosen = mark;
-        }
-    }
+    const struct history_mark *chosen = story_find_failure(run->history, message);
     if (chosen != NULL && chosen != run->story->failure) {
         story_free(run->story);
         run->story = story_of_failure(run->history, chosen);

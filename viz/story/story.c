@@ -246,6 +246,23 @@ void story_score(struct story *story)
     story_choose(story, STORY_LINES_MAX);
 }
 
+/* The message begins with the text of its mark, which may be cut short. One mark's text can be the
+ * beginning of another's, so the longest is taken. */
+const struct history_mark *story_find_failure(const struct history *history, const char *message)
+{
+    const struct history_mark *chosen = NULL;
+    for (uint32_t i = 0; i < history->mark_count; i++) {
+        const struct history_mark *mark = &history->marks[i];
+        struct report_text start = {0};
+        report_add(&start, "%s %s", mark->is_oracle ? "oracle" : "expected", mark->text);
+        if (mark->verdict == HISTORY_FAILED && strncmp(message, start.bytes, start.length) == 0 &&
+            (chosen == NULL || strlen(mark->text) > strlen(chosen->text))) {
+            chosen = mark;
+        }
+    }
+    return chosen;
+}
+
 struct story *story_new(struct history *history)
 {
     return story_of_failure(history, history_first_failure(history));

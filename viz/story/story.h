@@ -37,6 +37,8 @@ struct story {
 struct story *story_new(struct history *history);
 /* Does the same for one of the history's failed marks, instead of the first. */
 struct story *story_of_failure(struct history *history, const struct history_mark *failure);
+/* Returns the failed mark that the message of a finding is about, or NULL. */
+const struct history_mark *story_find_failure(const struct history *history, const char *message);
 void story_free(struct story *story);
 /* Scores the steps and chooses the lines again, after steps were changed. */
 void story_score(struct story *story);

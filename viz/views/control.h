@@ -63,6 +63,9 @@ void control_select_vm(struct selection *selection, uint32_t vm);
 /* How a window starts: at the instant that tells most (the translation that a run was made for, if there is one; a failure; the first failover; else the pause of the longest migration, the
  * longest wait for disks, or the start), with that migration on the axes. */
 struct selection control_begin(const struct history *history);
+/* Does the same with another failure than the first. It may be NULL. */
+struct selection control_begin_with(const struct history *history,
+                                    const struct history_mark *failure);
 /* Sets what follows the instant (selection->follows): the view that matters most, its VM and its
  * span of time, and the speed. Also for a history that has grown. */
 void control_follow(struct selection *selection, const struct history *history);

@@ -81,6 +81,12 @@ static void go_to_failure(struct selection *selection, const struct history *his
 
 struct selection control_begin(const struct history *history)
 {
+    return control_begin_with(history, history_first_failure(history));
+}
+
+struct selection control_begin_with(const struct history *history,
+                                    const struct history_mark *failure)
+{
     struct selection selection = {
         .until = history->end,
         .vm = history->vm_count > 0 ? 0 : SIM_NONE,
@@ -92,7 +98,6 @@ struct selection control_begin(const struct history *history)
         .mouse = {-1, -1},
     };
     uint32_t longest = longest_move(history);
-    const struct history_mark *failure = history_first_failure(history);
     const struct history_stall *stall =
         longest == SIM_NONE ? history_longest_stall(history, &selection.vm) : NULL;
     if (stall != NULL) {

@@ -363,7 +363,7 @@ int main(int argc, char **argv)
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGTERM, &action, NULL);
 
-    struct finding_files files;
+    struct finding_files files = {.failure = ""};
     if (finding_files_find(arguments.recording, false, &files) && files.failing[0] != '\0') {
         arguments.recording = files.failing;
         if (arguments.neighbour == NULL && files.passing[0] != '\0') {
@@ -375,6 +375,7 @@ int main(int argc, char **argv)
     if (!sdl_picture_open(&picture, arguments.recording, why, sizeof why)) {
         return wrong(why);
     }
+    sdl_picture_choose_failure(&picture, files.failure);
     if (arguments.neighbour != NULL &&
         !sdl_picture_add_neighbour(&picture, arguments.neighbour, why, sizeof why)) {
         sdl_picture_close(&picture);
@@ -382,7 +383,10 @@ int main(int argc, char **argv)
     }
     picture.theme = arguments.theme;
     picture.text = arguments.text > 0 ? arguments.text : text_for(&arguments);
-    struct selection selection = control_begin(picture.history);
+    const struct history_mark *failure = picture.story != NULL ? picture.story->failure : NULL;
+    struct selection selection = control_begin_with(picture.history, failure);
+    const bool stays = arguments.at == NULL || (failure != history_first_failure(picture.history) &&
+                                                strcmp(arguments.at, "failure") == 0);
     if (picture.story != NULL && !selection.walk && story_vm(picture.story) != SIM_NONE) {
         selection.vm = story_vm(picture.story);
         selection.follows &= ~(uint32_t)FOLLOW_VM;
@@ -390,10 +394,10 @@ int main(int argc, char **argv)
     if (arguments.plays) {
         begin_playing(&selection, &picture, &arguments);
     }
-    bool is_done = control_choose(&selection, picture.history, &arguments.names, why, sizeof why) &&
-                   (arguments.at == NULL || control_go_by_name(&selection, picture.history,
-                                                               arguments.at, why, sizeof why)) &&
-                   do_wanted(&picture, &selection, &arguments, why, sizeof why);
+    bool is_done =
+        control_choose(&selection, picture.history, &arguments.names, why, sizeof why) &&
+        (stays || control_go_by_name(&selection, picture.history, arguments.at, why, sizeof why)) &&
+        do_wanted(&picture, &selection, &arguments, why, sizeof why);
     sdl_picture_close(&picture);
     if (stopped != 0) {
         return EXIT_SIGNAL + stopped;

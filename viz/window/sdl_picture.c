@@ -58,6 +58,20 @@ void sdl_picture_show(struct sdl_picture *picture, struct history *history)
     find_story(picture);
 }
 
+void sdl_picture_choose_failure(struct sdl_picture *picture, const char *message)
+{
+    struct history_mark *marks = picture->history->marks;
+    const struct history_mark *found = story_find_failure(picture->history, message);
+    if (found != NULL) {
+        /* A caption names the first failure of the list. */
+        const struct history_mark chosen = *found;
+        memmove(marks + 1, marks, (size_t)(found - marks) * sizeof *marks);
+        marks[0] = chosen;
+        story_free(picture->story);
+        picture->story = story_of_failure(picture->history, marks);
+    }
+}
+
 bool sdl_picture_add_neighbour(struct sdl_picture *picture, const char *path, char *why,
                                size_t why_capacity)
 {

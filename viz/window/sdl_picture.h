@@ -36,6 +36,8 @@ bool sdl_picture_open(struct sdl_picture *picture, const char *path, char *why,
                       size_t why_capacity);
 /* Shows this history instead, and owns it and its recording. */
 void sdl_picture_show(struct sdl_picture *picture, struct history *history);
+/* Makes the story and the caption tell the failure of a finding, if the run has it. */
+void sdl_picture_choose_failure(struct sdl_picture *picture, const char *message);
 /* Shows a second recording beside the first from now on. Neither is followed if it grows. Unless the first has
  * failed, the longer one becomes `history`, so that time reaches the end of both. */
 bool sdl_picture_add_neighbour(struct sdl_picture *picture, const char *path, char *why,

@@ -132,6 +132,7 @@ struct trial_batch {
     bool finds_leader;  /* The variant has no faults, and its window names the server that leads. */
     const char *record; /* a file for the recording alone, or NULL */
     const char *artifacts; /* a folder for the recording and the reports, or NULL */
+    const char *finding;   /* The signature of the failure with which those begin, or NULL. */
     const char *repeat;    /* The command to reproduce the run, as shown in the reports. */
 };
 

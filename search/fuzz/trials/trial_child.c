@@ -542,6 +542,7 @@ int trial_child_run(struct trial_child *child, FILE *out)
         .run = trial_child_run_options(batch),
         .begun = has_ending ? NULL : checkpoint_branch(&child->checkpoint, scenario),
         .artifacts = batch->artifacts,
+        .finding = batch->finding,
         .cache_role = cache_role_of(batch),
         .add = write_verdict,
         .watch = variant.draft != NULL ? attach_observer : NULL,
