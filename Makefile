@@ -301,7 +301,8 @@ test-strict:                                ## set up, then the linter, and a bu
 	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test strict
 	@scripts/run-tests.sh --strict
 test-long:                                  ## all three, and the array of builds, large goldens, fuzzing and full sweeps (PARTS='suite ...', RESUME=1)
-	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test bench more image site strict deb long
+	@VIZ=$(WANTS_VIZ) scripts/deps.sh run test bench more image site strict deb qemu long
+	-@.ci/conda-tools
 	@RESUME=$(RESUME) scripts/run-tests.sh --long $(PARTS)
 bench: all                                  ## what orrery bench measures
 	@$B/orrery bench
