@@ -168,5 +168,6 @@ seaweedfs-socket.yaml   port=8080         port=8081       seaweedfs-4.18
 valkey-config.yaml      command=flushslots command=saveconfig valkey-9.1.2
 qemu-resumes.yaml       reset=late        reset=early     qemu-11.1.3
 qemu-stale.yaml         qemu=sid          qemu=backports  qemu-11.1.3
+ocfs2-append.yaml       size=stale        size=fresh      .
 END
 exit $status
