@@ -866,6 +866,11 @@ static inline uint64_t rt_vm_page_next(struct rt *rt, struct rt_vm *vm, uint64_t
 {
     return rt->memory != NULL ? rt->memory->next_present(rt, vm, page) : page;
 }
+/* The first page from `page` on that is in the balloon; at least rt_vm_info.pages if there is none. */
+static inline uint64_t rt_vm_page_next_absent(struct rt *rt, struct rt_vm *vm, uint64_t page)
+{
+    return rt->memory != NULL ? rt->memory->next_absent(rt, vm, page) : UINT64_MAX;
+}
 /* The balancer says how much it can make free. From the first offer on, an rt_vm_create that lacks
  * memory requests a new offer, and waits up to 15 s for the memory if that covers it. */
 static inline void rt_memory_offer(struct rt *rt, uint64_t pages)

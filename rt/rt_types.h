@@ -368,6 +368,7 @@ struct rt_memory_table {
     enum rt_error (*await_request)(struct rt *, rt_time);
     enum rt_error (*reserve)(struct rt *, struct rt_vm *, uint64_t);
     void (*limit)(struct rt *, struct rt_vm *, const struct rt_memory_limits *);
+    uint64_t (*next_absent)(struct rt *, struct rt_vm *, uint64_t);
 };
 struct rt_copy_table {
     void (*begin)(struct rt *);

@@ -297,21 +297,35 @@ static void throttle(struct migration_source *m)
     rt_record(m->service->rt, &migration_record_kinds[MIGRATION_THROTTLED], values, "");
 }
 
+/* Sets the bits from `first` up to `end`. Returns how many of them were clear. */
+static uint64_t mark_range(uint64_t *bitmap, uint64_t first, uint64_t end)
+{
+    uint64_t marked = 0;
+    while (first < end) {
+        const uint64_t room = WORD_BITS - first % WORD_BITS;
+        const uint64_t count = end - first < room ? end - first : room;
+        const uint64_t bits = UINT64_MAX >> (WORD_BITS - count) << first % WORD_BITS;
+        uint64_t clear = bits & ~bitmap[first / WORD_BITS];
+        bitmap[first / WORD_BITS] |= bits;
+        first += count;
+        if (clear == bits) {
+            marked += count;
+            continue;
+        }
+        for (; clear != 0; clear &= clear - 1) {
+            marked++;
+        }
+    }
+    return marked;
+}
+
 uint64_t migration_mark_pages(struct rt *rt, struct rt_vm *vm, uint64_t pages, uint64_t *bitmap)
 {
-    struct rt_vm_memory memory;
-    bool has_balloon = rt_vm_memory(rt, vm, &memory) == RT_OK;
     uint64_t marked = 0;
-    while (!has_balloon && marked + WORD_BITS <= pages && bitmap[marked / WORD_BITS] == 0) {
-        bitmap[marked / WORD_BITS] = UINT64_MAX;
-        marked += WORD_BITS;
-    }
-    for (uint64_t index = marked; index < pages; index++) {
-        index = has_balloon ? rt_vm_page_next(rt, vm, index) : index;
-        if (index < pages) {
-            marked += (bitmap[index / WORD_BITS] >> index % WORD_BITS & 1) == 0;
-            bitmap[index / WORD_BITS] |= UINT64_C(1) << index % WORD_BITS;
-        }
+    for (uint64_t end = 0; end < pages;) {
+        const uint64_t first = rt_vm_page_next(rt, vm, end);
+        end = rt_vm_page_next_absent(rt, vm, first);
+        marked += mark_range(bitmap, first, end < pages ? end : pages);
     }
     return marked;
 }

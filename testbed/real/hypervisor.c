@@ -322,6 +322,7 @@ TELL(memory, offer, stirred_side, (uint64_t pages), (pages))
 PASS(enum rt_error, memory, info, side, (struct rt_vm *vm, struct rt_vm_memory *out), (vm, out))
 PASS(uint32_t, memory, list, side, (struct rt_vm_memory *out, uint32_t capacity), (out, capacity))
 PASS(uint64_t, memory, next_present, side, (struct rt_vm *vm, uint64_t page), (vm, page))
+PASS(uint64_t, memory, next_absent, side, (struct rt_vm *vm, uint64_t page), (vm, page))
 PASS(enum rt_error, memory, set, stirred_side, (struct rt_vm *vm, uint64_t pages), (vm, pages))
 PASS(enum rt_error, memory, reserve, present_side, (struct rt_vm *vm, uint64_t pages), (vm, pages))
 PASS(enum rt_error, memory, await_request, present_side, (rt_time deadline), (deadline))
@@ -337,7 +338,7 @@ static const struct rt_vm_table vms_table = {
 };
 static const struct rt_memory_table memory_table = {
     memory_host, memory_info, memory_list, memory_set, memory_hold, memory_next_present,
-    memory_offer, memory_await_request, memory_reserve, memory_limit,
+    memory_offer, memory_await_request, memory_reserve, memory_limit, memory_next_absent,
 };
 /* clang-format on */
 

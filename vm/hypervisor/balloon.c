@@ -161,6 +161,21 @@ uint64_t balloon_next_present(const struct balloon *balloon, uint64_t page)
     return page;
 }
 
+uint64_t balloon_next_absent(const struct balloon *balloon, uint64_t page)
+{
+    if (balloon->driver == RT_BALLOON_STATIC) {
+        return UINT64_MAX;
+    }
+    if (balloon->spec->pc == NULL) {
+        return larger(page, balloon->usable);
+    }
+    const uint64_t pages = vm_memory_page_count(vm_instance_memory(balloon->instance));
+    while (page < pages && !balloon_pc_holds(balloon, page)) {
+        page++;
+    }
+    return page;
+}
+
 /* ---- the guest's turn ---- */
 
 /* Returns the share of its speed that paging leaves the guest. With the share s of its memory on

@@ -79,5 +79,6 @@ void balloon_info(const struct balloon *balloon, struct rt_vm_memory *out);
 SIM_CHECKED enum rt_error balloon_set_target(struct balloon *balloon, uint64_t pages);
 void balloon_hold(struct balloon *balloon, bool held);
 uint64_t balloon_next_present(const struct balloon *balloon, uint64_t page);
+uint64_t balloon_next_absent(const struct balloon *balloon, uint64_t page);
 
 #endif

@@ -86,6 +86,12 @@ static uint64_t next_present(struct rt *rt, struct rt_vm *vm, uint64_t page)
     return balloon != NULL ? balloon_next_present(balloon, page) : page;
 }
 
+static uint64_t next_absent(struct rt *rt, struct rt_vm *vm, uint64_t page)
+{
+    const struct balloon *balloon = balloon_of(rt, vm);
+    return balloon != NULL ? balloon_next_absent(balloon, page) : UINT64_MAX;
+}
+
 /* Stores how many pages the host's memory balancer can free, and wakes the tasks that wait for this
  * answer. */
 static void offer(struct rt *rt, uint64_t pages)
@@ -135,6 +141,7 @@ const struct rt_memory_table rt_memory_of_simulator = {
     .set = set,
     .hold = hold,
     .next_present = next_present,
+    .next_absent = next_absent,
     .offer = offer,
     .await_request = await_request,
     .reserve = reserve,
