@@ -3,6 +3,7 @@
 #include "cpu/boot/elf.h"
 #include "cpu/boot/guest_programs.h"
 #include "cpu/chipset/acpi_tables.h"
+#include "cpu/chipset/smbios.h"
 #include "sim/assert.h"
 
 #include <string.h>
@@ -116,12 +117,22 @@ static void leave_acpi_tables(struct board *board, const struct boot_options *op
     SIM_ASSERT(written);
 }
 
+void boot_write_smbios(struct board *board, const struct boot_options *options)
+{
+    const struct smbios table = smbios_make(options->identity);
+    bool written =
+        options->identity == 0 || guest_mmu_dma_write(board_memory(board), (struct gpa){SMBIOS_AT},
+                                                      table.bytes, sizeof table.bytes);
+    SIM_ASSERT(written);
+}
+
 bool boot_load(struct board *board, const struct boot_options *options, char why[BOOT_WHY_BYTES])
 {
     if (!load_image(board, options, why)) {
         return false;
     }
     leave_acpi_tables(board, options);
+    boot_write_smbios(board, options);
     return true;
 }
 

@@ -41,13 +41,16 @@ struct boot_options {
     struct boot_file read_only[BOOT_READ_ONLY_DISKS];
     char digest[17];         /* of the image that all this comes from, or empty */
     uint64_t further_digest; /* of the further images among `read_only`, or 0 */
-    boot_store *saved;       /* of vm/pc/saved_boot.h; NULL: each boot runs in full */
+    uint64_t identity; /* of cpu/chipset/smbios.h, for a kernel without firmware; 0: no SMBIOS */
+    boot_store *saved; /* of vm/pc/saved_boot.h; NULL: each boot runs in full */
 };
 /* False: `why` is a whole clause for the user ("the kernel is 64-bit", "initrd needs 40 MiB of memory and there are 32"), and memory has not changed. */
 SIM_CHECKED bool boot_load(struct board *board, const struct boot_options *options,
                            char why[BOOT_WHY_BYTES]);
 /* On a board that goes on with the state of one that has booted (board_load): what was read-only there is it here. */
 void boot_protect(struct board *board, const struct boot_options *options);
+/* Writes the SMBIOS table, as boot_load does. */
+void boot_write_smbios(struct board *board, const struct boot_options *options);
 /* Whether the image says that it is for x86-64. */
 bool boot_needs_64_bits(const struct boot_options *options);
 /* One of cpu/boot/guest_programs.h, which has to exist. */

@@ -179,6 +179,7 @@ static bool get_image(const struct scenario *scenario, const struct scenario_vm 
         return false;
     }
     out->command_line = vm->guest.boot.cmdline;
+    out->identity = page_digest(vm->name, strlen(vm->name)) | 1;
     out->saved = !vm->guest.image->resumes              ? NULL
                  : scenario_guest_is_packed(&vm->guest) ? derived_store_packed_boot
                                                         : derived_store_boot;

@@ -365,8 +365,12 @@ struct board *front_board(struct board_front *front)
 static uint64_t digest_of_making(const struct board_front *front, sim_time born_at)
 {
     const struct board_options *o = &front->options;
-    const uint64_t numbers[] = {saved_boot_key(o, front->boot), front->boot->saved != NULL,
-                                (uint64_t)o->wall_clock_s, o->entropy.key, (uint64_t)born_at};
+    const uint64_t numbers[] = {saved_boot_key(o, front->boot),
+                                front->boot->saved != NULL,
+                                (uint64_t)o->wall_clock_s,
+                                o->entropy.key,
+                                (uint64_t)born_at,
+                                front->boot->identity};
     struct state_writer all = {0};
     state_put_bytes(&all, numbers, sizeof numbers);
     for (uint32_t i = 0; i < o->nic_count; i++) {

@@ -1,8 +1,9 @@
 /* vm/pc/saved_boot.c - a saved boot consists of the guest's console output, the state of its
- * board, a table with the frame and the digest of each nonzero page, and those pages. A resumed
+ * board, the addresses of its UUID, a table with the frame and the digest of each nonzero page, and those pages. A resumed
  * board borrows the pages, so only those that its guest touches are ever read and copied. */
 #include "vm/pc/saved_boot.h"
 
+#include "cpu/chipset/smbios.h"
 #include "cpu/x86/x86_model.h"
 #include "san/disk/disk_request.h"
 #include "sim/assert.h"
@@ -16,6 +17,7 @@
 #define WALL_CLOCK_S     INT64_C(1767225600) /* 2026-01-01 */
 #define REQUESTS_MAX     1024u
 #define HOST_SPARE_BYTES (UINT64_C(64) << 20)
+#define PLACEHOLDER      UINT64_C(0x5d1c93e7a40b68f2) /* S4 */
 
 /* The board on which a boot is made. */
 struct maker {
@@ -117,6 +119,30 @@ static bool run_to_call(struct maker *m)
     return !m->has_strayed;
 }
 
+/* Writes the address of each copy of the placeholder's UUID, and then 0. A copy may span two pages. */
+static void save_uuid_addresses(const struct maker *m, struct vm_memory *memory,
+                                struct state_writer *out)
+{
+    enum { OVERLAP = SMBIOS_UUID_LENGTH - 1 };
+    const struct smbios table = smbios_make(PLACEHOLDER);
+    uint8_t window[OVERLAP + PAGE_BYTES] = {0};
+    for (uint64_t frame = 0; frame < vm_memory_page_count(memory); frame++) {
+        struct page page = vm_memory_peek(memory, frame);
+        if (page_is_zero(m->pages, page)) {
+            memset(window, 0, OVERLAP);
+            continue;
+        }
+        memcpy(window + OVERLAP, page_literal_bytes(m->pages, page), PAGE_BYTES);
+        for (const uint8_t *at = window; (at = memmem(at, sizeof window - (size_t)(at - window),
+                                                      table.uuid, SMBIOS_UUID_LENGTH)) != NULL;
+             at++) {
+            state_put_u64(out, (frame * PAGE_BYTES) + (uint64_t)(at - window) - OVERLAP);
+        }
+        memcpy(window, window + PAGE_BYTES, OVERLAP);
+    }
+    state_put_u64(out, 0);
+}
+
 /* Writes the console output, the board's state and all nonzero pages to `out`. It zeroes `memory`
  * as it goes. */
 static void save(const struct maker *m, struct vm_memory *memory, struct state_writer *out)
@@ -133,6 +159,7 @@ static void save(const struct maker *m, struct vm_memory *memory, struct state_w
     }
     state_put_bytes(out, m->printed.bytes, (uint32_t)m->printed.length);
     board_save(m->board, out);
+    save_uuid_addresses(m, memory, out);
     state_put_bytes(out, table.bytes, (uint32_t)table.length);
     state_writer_close(&table);
     for (uint64_t frame = 0; frame < frames; frame++) {
@@ -165,7 +192,9 @@ static void make(const void *context, struct state_writer *out)
     SIM_ASSERT(m != NULL);
     const uint64_t draws = chance_draws();
     uint64_t page_count = vm_memory_page_count(options.memory);
-    m->boot = order->boot;
+    struct boot_options boot = *order->boot;
+    boot.identity = boot.identity != 0 ? PLACEHOLDER : 0;
+    m->boot = &boot;
     m->pages = page_pool_new();
     m->first_read_only = options.disk_count;
     for (uint32_t i = 0; i < BOOT_READ_ONLY_DISKS; i++) {
@@ -249,6 +278,23 @@ static bool borrow_pages(struct guest_mmu *memory, struct state_reader *reader)
     return state_reader_done(&table) && end == reader->length;
 }
 
+/* Loads the memory that follows in `reader`, and gives it the VM's identity (S4). */
+static bool load_memory(struct board *board, const struct boot_options *boot,
+                        struct state_reader *reader)
+{
+    const struct smbios table = smbios_make(boot->identity);
+    struct state_reader addresses = *reader;
+    while (state_get_u64(reader) != 0) {
+    }
+    bool is_sound = borrow_pages(board_memory(board), reader);
+    for (uint64_t at = 0; is_sound && (at = state_get_u64(&addresses)) != 0;) {
+        is_sound = guest_mmu_dma_write(board_memory(board), (struct gpa){at}, table.uuid,
+                                       SMBIOS_UUID_LENGTH);
+    }
+    boot_write_smbios(board, boot);
+    return is_sound;
+}
+
 bool saved_boot_resume(struct board *board, const struct board_options *options,
                        const struct boot_options *boot)
 {
@@ -268,7 +314,7 @@ bool saved_boot_resume(struct board *board, const struct board_options *options,
         options->ports->console(options->context, bytes[i], bytes[i + 1]);
     }
     boot_protect(board, boot);
-    bool is_sound = board_load_booted(board, &reader) && borrow_pages(board_memory(board), &reader);
+    bool is_sound = board_load_booted(board, &reader) && load_memory(board, boot, &reader);
     SIM_ASSERT(is_sound); /* the store has checked that this very program wrote it */
     return true;
 }

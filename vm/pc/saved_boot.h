@@ -7,7 +7,9 @@
  *
  *  S1. A boot that is not in the store is made, and then resumed like one that was. So the store changes no result.
  *  S2. A resumed board is ahead of its VM by the time that the boot took, and waits. That time costs its host no processor.
- *  S3. A guest that writes to a disk, sends a frame, makes another call or stops before that point has no saved boot. */
+ *  S3. A guest that writes to a disk, sends a frame, makes another call or stops before that point has no saved boot.
+ *  S4. A boot is made with a placeholder as its SMBIOS identity. Linux keeps copies of that UUID as text, so a resumed board gets its
+ *      own UUID in the table and in each copy. */
 #ifndef ORRERY_VM_SAVED_BOOT_H
 #define ORRERY_VM_SAVED_BOOT_H
 
