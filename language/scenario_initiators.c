@@ -1,5 +1,7 @@
 #include "language/scenario_initiators.h"
 
+#include "language/scenario_shares.h"
+
 bool scenario_has_initiators(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->lun_count; i++) {
@@ -8,6 +10,16 @@ bool scenario_has_initiators(const struct scenario *scenario)
         }
     }
     return false;
+}
+
+bool scenario_has_guest_storage(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->share_count; i++) {
+        if (scenario->shares[i]->vms.count > 0) {
+            return true;
+        }
+    }
+    return scenario_has_initiators(scenario);
 }
 
 bool scenario_is_initiator(const struct scenario *scenario, uint32_t vm)

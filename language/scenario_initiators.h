@@ -10,6 +10,8 @@
 
 /* Returns whether any LUN is presented to a VM. */
 bool scenario_has_initiators(const struct scenario *scenario);
+/* Returns whether any LUN or share is presented to a VM. */
+bool scenario_has_guest_storage(const struct scenario *scenario);
 /* Returns whether any LUN is presented to this VM. */
 bool scenario_is_initiator(const struct scenario *scenario, uint32_t vm);
 

@@ -118,7 +118,8 @@ static void describe_share(const struct scenario *scenario, uint32_t index,
 
 static bool reaches_share(const struct scenario *scenario, uint32_t index, uint32_t node)
 {
-    return scenario_meeting(scenario, &scenario->nodes[node].nics,
+    return scenario->shares[index]->vms.count == 0 &&
+           scenario_meeting(scenario, &scenario->nodes[node].nics,
                             &scenario->sans[scenario->shares[index]->server].portals) != SIM_NONE;
 }
 

@@ -72,6 +72,7 @@ struct ext4_file {
     uint32_t inode;
     enum ext4_type type;
     uint64_t bytes;
+    uint32_t generation; /* It differs between the files that have had this inode. */
 };
 /* Looks up the file at `path`. Returns NOT_FOUND if there is none. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_lookup(struct ext4 *fs, const char *path,
@@ -88,6 +89,9 @@ RT_CHECKED RT_BLOCKS enum rt_error ext4_create(struct ext4 *fs, const char *path
 /* Renames `from` to `to`. Returns IN_USE if `to` exists. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_rename(struct ext4 *fs, const char *from, const char *to,
                                                rt_time deadline);
+/* Deletes `to`, which is not `from`, and renames `from` to it in the same transaction. */
+RT_CHECKED RT_BLOCKS enum rt_error ext4_replace(struct ext4 *fs, const char *from, const char *to,
+                                                rt_time deadline);
 /* Deletes a file or an empty directory. Returns IN_USE if the directory is not empty. */
 RT_CHECKED RT_BLOCKS enum rt_error ext4_delete(struct ext4 *fs, const char *path, rt_time deadline);
 /* Makes the file at least `bytes` long, and fills its holes and unwritten extents (E2). Blocks

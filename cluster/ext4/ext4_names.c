@@ -65,7 +65,8 @@ static struct ext4_file file_of(const struct ext4_inode *inode)
 {
     return (struct ext4_file){.inode = inode->number,
                               .type = ext4_inode_type(inode),
-                              .bytes = ext4_get(inode->bytes, INODE_SIZE)};
+                              .bytes = ext4_get(inode->bytes, INODE_SIZE),
+                              .generation = (uint32_t)ext4_get(inode->bytes, INODE_GENERATION)};
 }
 
 /* ---- reading ---- */
@@ -216,7 +217,8 @@ static bool fail_as_not_empty(struct ext4 *fs, const struct ext4_entry *entry, v
     return ext4_fail(fs, RT_IN_USE);
 }
 
-static bool delete_path(struct ext4 *fs, const char *path)
+/* Removes a name. A file that has no other one becomes an orphan. */
+static bool unlink_path(struct ext4 *fs, const char *path)
 {
     struct target target;
     struct ext4_inode *inode = &target.inode;
@@ -232,11 +234,19 @@ static bool delete_path(struct ext4 *fs, const char *path)
     if (links == 0) {
         ext4_orphan_push(fs, inode);
     }
-    return ext4_inode_write(fs, inode) && ext4_orphans_finish(fs);
+    return ext4_inode_write(fs, inode);
 }
 
 enum rt_error ext4_delete(struct ext4 *fs, const char *path, rt_time deadline)
 {
     enum rt_error err = ext4_enter(fs, EXT4_CHANGES, deadline);
-    return err != RT_OK ? err : ext4_leave(fs, delete_path(fs, path));
+    return err != RT_OK ? err : ext4_leave(fs, unlink_path(fs, path) && ext4_orphans_finish(fs));
+}
+
+enum rt_error ext4_replace(struct ext4 *fs, const char *from, const char *to, rt_time deadline)
+{
+    enum rt_error err = ext4_enter(fs, EXT4_CHANGES, deadline);
+    return err != RT_OK ? err
+                        : ext4_leave(fs, unlink_path(fs, to) && rename_path(fs, from, to) &&
+                                             ext4_orphans_finish(fs));
 }

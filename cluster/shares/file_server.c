@@ -189,7 +189,10 @@ static enum rt_error add_share(struct file_server *server, uint32_t index, struc
     unit->tracked.tracks_changes = settings->tracks_changes;
     const struct scsi_medium tracked = share_disk_medium(&unit->tracked);
     *out = (struct share){.name = settings->name,
-                          .files = ext4_files_new(server->rt, &tracked),
+                          .files = ext4_files_new(server->rt, &tracked,
+                                                  settings->guests.count > 0 ? EXT4_FILES_ORDINARY
+                                                                             : EXT4_FILES_OF_DISKS),
+                          .allowed = settings->guests,
                           .is_continuous = settings->is_continuous};
     unit->files = out->files;
     return out->files != NULL ? RT_OK : RT_NO_MEMORY;

@@ -17,6 +17,7 @@
 #define ORRERY_CLUSTER_SHARES_FILE_SERVER_H
 
 #include "cluster/members/witness_share.h"
+#include "san/share/share_files.h"
 
 /* The server closes a connection that is idle for this long, so that the handles of a dead node
  * expire. */
@@ -29,7 +30,8 @@ struct file_server_share {
     const char *disk; /* The node's disk that holds the share. It is already formatted. */
     enum share_protocol_kind protocol;
     bool is_continuous;
-    bool tracks_changes; /* Writes are noted, for incremental backups. */
+    bool tracks_changes;         /* Writes are noted, for incremental backups. */
+    struct share_clients guests; /* If there are any, the share holds their ordinary files. */
 };
 
 /* Maps a client's address to its number in records. */

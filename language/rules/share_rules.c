@@ -1,10 +1,13 @@
 /* language/rules/share_rules.c - checks shares against their protocols, and witnesses. */
 #include "language/rules/share_rules.h"
 
+#include "base/follow_on_errors.h"
 #include "cluster/members/members_settings.h"
 #include "language/loader.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_shares.h"
+#include "language/scenario_sites.h"
+#include "language/scenario_vms.h"
 
 #include <strings.h>
 
@@ -28,6 +31,37 @@ static void check_share(const struct scenario *scenario, const struct scenario_f
     }
 }
 
+/* Checks a share that has `vms`. */
+static void check_guests(const struct scenario *scenario, const struct scenario_file_share *share,
+                         struct diagnostics *diagnostics)
+{
+    const struct scenario_san *server = &scenario->sans[share->server];
+    if (share->protocol != SCENARIO_NFS) {
+        diagnostics_error(diagnostics, loader_place(share->source, "vms"),
+                          "vms: guests mount only NFS; give '%s' `protocol: nfs`", share->name);
+    } else if (share->mount == SCENARIO_MOUNT_SOFT) {
+        diagnostics_error(diagnostics, loader_place(share->source, "mount"),
+                          "mount: is for nodes; guests give `soft` to their own mount command");
+    } else if (server->controllers > 1) {
+        diagnostics_error(diagnostics, loader_place(share->source, "vms"),
+                          "vms: a guest cannot follow a takeover, because no address moves; give "
+                          "'%s' one controller",
+                          server->name);
+    }
+    for (uint32_t i = 0; i < share->vms.count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[share->vms.items[i].index];
+        if (vm->guest.machine != SCENARIO_PC) {
+            diagnostics_error(diagnostics, loader_place(share->source, "vms"),
+                              "'%s' has a model guest, which has no NFS client; give it an 'image'",
+                              vm->name);
+        } else if (scenario_meeting(scenario, &vm->nics, &server->portals) == SIM_NONE) {
+            diagnostics_unconnected(diagnostics, loader_place(share->source, "vms"),
+                                    "'%s' has no NIC on a network that '%s' has portals on",
+                                    vm->name, server->name);
+        }
+    }
+}
+
 static void check_witness(const struct scenario *scenario, const struct scenario_cluster *cluster,
                           struct diagnostics *diagnostics)
 {
@@ -47,6 +81,9 @@ void share_rules_check(const struct scenario *scenario, struct diagnostics *diag
 {
     for (uint32_t i = 0; i < scenario->share_count; i++) {
         check_share(scenario, scenario->shares[i], diagnostics);
+        if (scenario->shares[i]->vms.count > 0) {
+            check_guests(scenario, scenario->shares[i], diagnostics);
+        }
     }
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         if (scenario->clusters[i].witness.kind == SCENARIO_SHARE) {

@@ -53,6 +53,14 @@ static const struct schema_key share_keys[] = {
      .safe = "10s|30s",
      .meaning = "How long a guest's request waits before its VM is paused (SMB's SessionTimeout), "
                 "or before it fails on a soft mount."},
+    {.name = "vms",
+     AT(scenario_file_share, vms),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_VM),
+     .derived = "none",
+     .undrawn = UNDRAWN_GUEST,
+     .meaning = "NFS: the VMs whose guests can mount it, in place of the nodes "
+                "(docs/guides/testing/guest-storage.md). `*` is a wildcard."},
     LABEL(scenario_file_share),
 };
 

@@ -10,6 +10,16 @@
 
 /* ---- MOUNT ---- */
 
+static bool may_mount(const struct share *share, uint32_t ip4)
+{
+    for (uint32_t i = 0; i < share->allowed.count; i++) {
+        if (share->allowed.addresses[i] == ip4) {
+            return true;
+        }
+    }
+    return share->allowed.count == 0;
+}
+
 /* Parses the path of a MOUNT call, and resolves it to a directory of a share. Returns an NFS
  * status. */
 RT_BLOCKS static uint32_t find_directory(struct nfs_request *request, struct nfs_object *out)
@@ -30,7 +40,8 @@ RT_BLOCKS static uint32_t find_directory(struct nfs_request *request, struct nfs
             below += *below == '/';
             out->share = &options->shares[i];
             memcpy(out->path, below, strlen(below) + 1);
-            uint32_t status = nfs_look_up(out);
+            uint32_t status =
+                may_mount(out->share, request->connection->base.ip4) ? nfs_look_up(out) : NFS_ACCES;
             return status == NFS_OK && !out->status.is_directory ? NFS_NOTDIR : status;
         }
     }

@@ -75,6 +75,12 @@ struct share_files_kind {
     void (*close)(struct share_file *file);
 };
 
+/* The IPv4 addresses of some clients. */
+struct share_clients {
+    const uint32_t *addresses;
+    uint32_t count;
+};
+
 /* Borrowed, with all that it points to, for as long as its server runs. */
 struct share {
     const char *name;
@@ -83,6 +89,7 @@ struct share {
     bool is_continuous; /* SMB: handles outlast the server, and all writes go through */
     /* SMB: grant no oplocks, as another server's writes would not break them */
     bool has_other_server;
+    struct share_clients allowed; /* NFS: if there are any, no other client may mount it. */
 };
 
 /* Appends a name of `length` bytes. Returns false, with the path unchanged, if the name is

@@ -28,6 +28,20 @@ static void add_clients(struct world *world, struct file_server_settings *out)
     out->clients = clients;
 }
 
+static struct share_clients guests_of(struct world *world, const struct scenario_file_share *share)
+{
+    uint32_t *addresses =
+        arena_alloc(&world->arena, sizeof *addresses * VM_NICS_MAX * share->vms.count);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < share->vms.count; i++) {
+        const struct vm_spec *spec = &world->vm_specs[share->vms.items[i].index];
+        for (uint32_t k = 0; k < spec->nic_count; k++) {
+            addresses[count++] = spec->nics[k].address.v;
+        }
+    }
+    return (struct share_clients){addresses, count};
+}
+
 static const void *server_settings(struct world *world, struct scenario_part machine)
 {
     const struct scenario *scenario = world->scenario;
@@ -41,8 +55,9 @@ static const void *server_settings(struct world *world, struct scenario_part mac
         arena_alloc(&world->arena, server->share_count * sizeof *shares);
     for (uint32_t i = 0; i < server->share_count; i++) {
         const struct scenario_file_share *share = &server->shares[i];
-        shares[i] = (struct file_server_share){share->given, share->name, protocol_of(share),
-                                               share->is_continuous, share->tracks_changes};
+        shares[i] = (struct file_server_share){share->given,          share->name,
+                                               protocol_of(share),    share->is_continuous,
+                                               share->tracks_changes, guests_of(world, share)};
     }
     *settings = (struct file_server_settings){.shares = shares,
                                               .share_count = server->share_count,

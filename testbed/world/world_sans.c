@@ -122,7 +122,11 @@ static void fill_controller(struct world *world, uint32_t index)
     if (san->controllers > 1) {
         others = fill_portals(world, san->first_controller + 1 - number, portals + own);
     }
-    for (uint32_t i = 0; i < own && world->agents != NULL && san->lun_count > 0; i++) {
+    bool serves_guests = san->lun_count > 0;
+    for (uint32_t i = 0; i < san->share_count; i++) {
+        serves_guests |= san->shares[i].vms.count > 0;
+    }
+    for (uint32_t i = 0; i < own && world->agents != NULL && serves_guests; i++) {
         agents_add_portal(world->agents, index, controller->nics.items[i], m->addresses[i].v);
     }
     rt_disks_attach(m->side);

@@ -1,11 +1,13 @@
-/* search/fuzz/plans/initiator_faults.c - adds an outage between a guest and a LUN that is presented
- * to it: of one path, a portal, a controller or the array. */
+/* search/fuzz/plans/initiator_faults.c - adds an outage between a guest and a LUN or share that is
+ * presented to it: of one path, a portal, a controller or the array. */
 #include "search/fuzz/plans/planner.h"
 
 #include "language/scenario_initiators.h"
 #include "language/scenario_networks.h"
+#include "language/scenario_shares.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_vms.h"
+#include "sim/assert.h"
 
 /* An outage lasts from 8 s to about four minutes, with equal shares for each doubling. That covers
  * the timeouts of iSCSI's pings (10 s), of SCSI commands (30 s) and of a session's recovery (120 s). */
@@ -13,30 +15,42 @@
 #define OUTAGE_DOUBLINGS 5U
 
 struct path {
-    uint32_t lun, vm, controller;
+    uint32_t lun; /* SIM_NONE for a share. */
+    uint32_t san, vm, controller;
     uint32_t guest_network, portal_network;
 };
 
-/* Returns a random LUN that is presented to guests. */
-static uint32_t draw_lun(struct planner *p)
+/* Sets the path's end to a random LUN or share that is presented to guests, and returns those. */
+static struct scenario_parts draw_storage(struct planner *p, struct path *path)
 {
-    uint32_t lun = 0;
-    for (uint32_t i = 0, seen = 0; i < p->scenario->lun_count; i++) {
-        if (p->scenario->luns[i]->vms.count > 0 && one_in(p, ++seen)) {
-            lun = i;
+    struct scenario_parts vms = {0};
+    uint32_t seen = 0;
+    for (uint32_t i = 0; i < p->scenario->lun_count; i++) {
+        const struct scenario_lun *lun = p->scenario->luns[i];
+        if (lun->vms.count > 0 && one_in(p, ++seen)) {
+            *path = (struct path){.lun = i, .san = lun->san};
+            vms = lun->vms;
         }
     }
-    return lun;
+    for (uint32_t i = 0; i < p->scenario->share_count; i++) {
+        const struct scenario_file_share *share = p->scenario->shares[i];
+        if (share->vms.count > 0 && one_in(p, ++seen)) {
+            *path = (struct path){.lun = SIM_NONE, .san = share->server};
+            vms = share->vms;
+        }
+    }
+    SIM_ASSERT(vms.count > 0);
+    return vms;
 }
 
 /* Returns a random path of a guest. The loader has checked that each guest has one. */
 static struct path draw_path(struct planner *p)
 {
     const struct scenario *scenario = p->scenario;
-    struct path path = {.lun = draw_lun(p)};
-    const struct scenario_lun *lun = scenario->luns[path.lun];
-    const struct scenario_san *san = &scenario->sans[lun->san];
-    path.vm = lun->vms.items[draw(p, lun->vms.count)].index;
+    struct path path = {0};
+    const struct scenario_parts vms = draw_storage(p, &path);
+    const struct scenario_san *san = &scenario->sans[path.san];
+    path.vm = vms.items[draw(p, vms.count)].index;
     path.controller = san->first_controller + draw(p, (uint32_t)san->controllers);
     for (uint32_t i = 0, seen = 0; i < san->portals.count; i++) {
         uint32_t network =
@@ -58,7 +72,7 @@ static uint32_t target_on(const struct scenario *scenario, const struct path *pa
     case SCENARIO_LUN:
         return path->lun;
     case SCENARIO_SAN:
-        return scenario->luns[path->lun]->san;
+        return path->san;
     case SCENARIO_CONTROLLER:
         return path->controller;
     default:
@@ -77,12 +91,15 @@ bool planner_add_initiator_fault(struct planner *p)
                                        "path-lost",    "portal-down",     "portal-down",
                                        "array-route",  "controller-down", "array-crash",
                                        "target-reset", "lun-busy",        "lost-replies"};
-    if (!scenario_has_initiators(p->scenario)) {
+    if (!scenario_has_guest_storage(p->scenario)) {
         return false;
     }
     const struct path path = draw_path(p);
     uint32_t before = p->plan.count;
     struct injection next = {.row = catalog_named(rows[draw(p, sizeof rows / sizeof *rows)])};
+    if (path.lun == SIM_NONE && next.row == catalog_named("path-lost")) {
+        next.row = catalog_named("array-route"); /* The other row drops only iSCSI. */
+    }
     next.target = target_on(p->scenario, &path, next.row);
     if (next.target == SIM_NONE || !planner_allows_row(p, &catalog[next.row])) {
         return false;

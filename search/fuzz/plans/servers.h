@@ -69,7 +69,7 @@ struct servers_window {
     struct server_leaders leaders;
     bool may_settle;     /* A server has a disk, and the run had no settled start. */
     bool is_replicated;  /* The servers run on several nodes. */
-    bool has_initiators; /* A LUN is presented to guests. */
+    bool has_initiators; /* A LUN or share is presented to guests. */
     char obstacle[SERVERS_OBSTACLE_BYTES]; /* What did not work even without faults, or "". */
 };
 

@@ -268,7 +268,7 @@ struct servers_window booted_window(const struct run_result *result)
     }
     window.is_replicated = servers_count_nodes(scenario) > 1;
     window.is_replicated &= window.tests.server_count != 1;
-    window.has_initiators = scenario_has_initiators(scenario);
+    window.has_initiators = scenario_has_guest_storage(scenario);
     window.run_end = result->simulated_ns;
     window.checkup_ns = longest_checkup(scenario) + RESTART_NS;
     find_obstacle(result, window.obstacle, sizeof window.obstacle);
