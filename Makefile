@@ -237,7 +237,7 @@ $B/generated/page_texts.o: $B/generated/page_texts.c report/report_html.h $B/opt
 	$(compile)
 
 # Guest programs and firmware are committed as images, so that no run depends on this machine's compiler.
-GUEST_NAMES  := $(sort $(GUESTS) speed.rom bios.rom agent spare.so voidstar.so)
+GUEST_NAMES  := $(sort $(GUESTS) speed.rom bios.rom agent spare.so voidstar.so relay monitor.so)
 GUEST_IMAGES := $(GUEST_NAMES:%=$B/guests/%)
 include $(wildcard guests/guests.mk)
 guests:                                     ## compile guests/, and replace its committed images

@@ -51,6 +51,16 @@ $(GUEST_WORK)/spare.so: guests/agent/spare_library.c guests/agent/words.c $(wild
 	@mkdir -p $(@D)
 	$(call say,GUEST)
 	$Q$(GUEST_CC) $(AGENT_FLAGS) -fpic -shared -fvisibility=hidden -Wl,-z,initfirst,-z,noseparate-code,-z,norelro -o $@ $(filter %.c,$^)
+# The observer of QEMU. Its files are sent at each boot, so they have no padding.
+OBSERVER_FLAGS := $(AGENT_FLAGS) -Os -Wl,-z,noseparate-code,-z,norelro
+$(GUEST_WORK)/relay: guests/observer/relay.c $(wildcard guests/agent/*.h guests/observer/*.h)
+	@mkdir -p $(@D)
+	$(call say,GUEST)
+	$Q$(GUEST_CC) $(OBSERVER_FLAGS) -fno-pic -static -no-pie -o $@ $<
+$(GUEST_WORK)/monitor.so: guests/observer/monitor.c $(wildcard guests/agent/*.h guests/observer/*.h)
+	@mkdir -p $(@D)
+	$(call say,GUEST)
+	$Q$(GUEST_CC) $(OBSERVER_FLAGS) -fpic -shared -o $@ $<
 $(GUEST_WORK)/asserter: $(wildcard guests/agent/*.h)
 
 $(GUEST_NAMES:%=$(GUEST_WORK)/%): guests/guests.mk

@@ -369,7 +369,8 @@ static void add_workload(struct contradiction *out, const struct judge_workload 
  * violation that a finding has chosen counts as the first. */
 static sim_time failure_of_oracles(const struct run_result *result)
 {
-    static const enum oracle oracles[] = {ORACLE_SERVICES, ORACLE_ASSERTIONS, ORACLE_ONE_HOLDER};
+    static const enum oracle oracles[] = {ORACLE_SERVICES, ORACLE_ASSERTIONS, ORACLE_ONE_HOLDER,
+                                          ORACLE_SURVIVAL};
     sim_time first = SIM_NEVER;
     const struct leading_failure lead = leading_failure_of(result);
     for (size_t i = 0; i < sizeof oracles / sizeof *oracles; i++) {

@@ -56,6 +56,15 @@ static void tell(const struct teller *teller)
     for (uint32_t i = 0; i < teller->scenario->resource_count; i++) {
         tell_resource(teller, i);
     }
+    struct oracle_verdict survival;
+    oracles_verdict(teller->result->oracles, ORACLE_SURVIVAL, &survival);
+    if (survival.is_undecided) {
+        struct report_text text = {0};
+        report_add(&text, "the oracle 'survival' could not decide");
+        report_end_gist(&text);
+        report_add(&text, ": %s", survival.what);
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
+    }
 }
 
 const struct report_section report_section_resources = {.title = "Resources", .tell = tell};

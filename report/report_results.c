@@ -66,7 +66,8 @@ static void show(struct report_page *page)
     report_row(table, NULL);
     for (uint32_t i = 0; i < run->results.count; i++) {
         const struct verdict_result *each = &run->results.items[i];
-        const bool is_idle = each->kind == VERDICT_ORACLE && each->state == VERDICT_NOT_JUDGED;
+        const bool is_idle =
+            each->kind == VERDICT_ORACLE && each->state == VERDICT_NOT_JUDGED && !each->is_required;
         if (is_whole ? !is_idle : is_untold_obstacle(run, each)) {
             add_row(table, each);
         }

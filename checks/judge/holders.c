@@ -1,5 +1,7 @@
 #include "checks/judge/holders.h"
 
+#include "guests/agent/wire.h"
+
 struct hold {
     enum hold_state { RELEASED, HELD, SAVED } state;
     int64_t service; /* The service with which the hold ends, or -1. */
@@ -17,6 +19,7 @@ struct holders {
     struct holder *vms;
     uint32_t *counts; /* The number of holders of each resource. */
     holders_listener *listener;
+    holders_watcher *watcher; /* May be NULL. */
     void *context;
 };
 
@@ -33,6 +36,16 @@ struct holders *holders_new(struct arena *arena, const struct scenario *scenario
         all->vms[i].holds = arena_alloc(arena, resources * sizeof(struct hold));
     }
     return all;
+}
+
+void holders_watch(struct holders *holders, holders_watcher *watcher)
+{
+    holders->watcher = watcher;
+}
+
+int64_t holders_service(const struct holders *holders, uint32_t resource, uint32_t vm)
+{
+    return holders->vms[vm].holds[resource].service;
 }
 
 sim_time holders_since(const struct holders *holders, uint32_t resource, uint32_t vm)
@@ -58,6 +71,16 @@ void *holders_find(struct holders *holders, struct scenario_part origin)
 {
     bool can_hold = origin.kind == SCENARIO_VM && holders->scenario->resource_count > 0;
     return can_hold ? &holders->vms[origin.index] : NULL;
+}
+
+static void tell(const struct holder *holder, enum holder_event_kind kind, int64_t service,
+                 sim_time now)
+{
+    const struct holders *all = holder->all;
+    if (all->watcher != NULL) {
+        all->watcher(all->context,
+                     (struct holder_event){kind, (uint32_t)(holder - all->vms), service, now});
+    }
 }
 
 /* Sets the state of a hold, and tells the listener if the hold begins or ends. */
@@ -101,6 +124,9 @@ void holders_take_service(void *context, const struct record *record)
 {
     const struct guest_service_fields *said = record_fields(record);
     struct holder *holder = context;
+    if (said->state == AGENT_WAS_KILLED) {
+        tell(holder, HOLDER_LOSES_SERVICE, said->service, record->time);
+    }
     if (!guest_state_is_end(said->state)) {
         return;
     }
@@ -113,7 +139,13 @@ void holders_take_service(void *context, const struct record *record)
 
 void holders_take_stop(void *context, const struct record *record)
 {
+    tell(context, HOLDER_DIES, -1, record->time);
     set_all(context, RELEASED, record->time);
+}
+
+void holders_take_booted(void *context, const struct record *record)
+{
+    tell(context, HOLDER_RETURNS, -1, record->time);
 }
 
 void holders_take_runs(void *context, const struct record *record)
@@ -126,6 +158,7 @@ void holders_take_resumed(void *context, const struct record *record)
 {
     const struct vm_compared_fields *said = record_fields(record);
     ((struct holder *)context)->instance = said->instance;
+    tell(context, HOLDER_RETURNS, -1, record->time);
     set_all(context, HELD, record->time);
 }
 
@@ -133,6 +166,7 @@ void holders_take_gone(void *context, const struct record *record)
 {
     const struct vm_gone_fields *said = record_fields(record);
     if (said->instance == ((struct holder *)context)->instance) {
+        tell(context, said->was_running ? HOLDER_DIES : HOLDER_IS_SAVED, -1, record->time);
         set_all(context, said->was_running ? RELEASED : SAVED, record->time);
     }
 }

@@ -1,5 +1,5 @@
 /* checks/judge/holders.h - which VMs hold each of the scenario's `resources`. The judge and the
- * oracle `one-holder` both ask here.
+ * oracles `one-holder` and `survival` ask here.
  *
  *  H1. A VM holds a resource from its report `holds` until its report `releases`. To repeat a
  *      report changes nothing.
@@ -24,9 +24,30 @@ struct holder_change {
 
 typedef void holders_listener(void *context, struct holder_change change);
 
+/* What happens to a VM, whether it holds anything or not. It dies as in H2, and loses a service that a
+ * fault or its shutdown kills. It returns when it has booted or is resumed. */
+struct holder_event {
+    enum holder_event_kind {
+        HOLDER_DIES,
+        HOLDER_LOSES_SERVICE,
+        HOLDER_IS_SAVED,
+        HOLDER_RETURNS
+    } kind;
+    uint32_t vm;
+    int64_t service;
+    sim_time at;
+};
+
+typedef void holders_watcher(void *context, struct holder_event event);
+
 struct holders;
 struct holders *holders_new(struct arena *arena, const struct scenario *scenario,
                             holders_listener *listener, void *context);
+/* Has `watcher` called for each event, before the changes that follow from it. Its owner also needs a
+ * reading of guest.booted with holders_take_booted. */
+void holders_watch(struct holders *holders, holders_watcher *watcher);
+/* Returns the service with which the VM's hold ends, or -1. */
+int64_t holders_service(const struct holders *holders, uint32_t resource, uint32_t vm);
 /* Returns since when the VM has held the resource, or SIM_NEVER if it does not hold it. */
 sim_time holders_since(const struct holders *holders, uint32_t resource, uint32_t vm);
 /* Returns the VM that has held the resource for the longest, apart from `other`, or SIM_NONE. */
@@ -37,6 +58,7 @@ void *holders_find(struct holders *holders, struct scenario_part origin);
 void holders_take_report(void *context, const struct record *record);
 void holders_take_service(void *context, const struct record *record);
 void holders_take_stop(void *context, const struct record *record);
+void holders_take_booted(void *context, const struct record *record);
 void holders_take_runs(void *context, const struct record *record);
 void holders_take_resumed(void *context, const struct record *record);
 void holders_take_gone(void *context, const struct record *record);

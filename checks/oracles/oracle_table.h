@@ -52,6 +52,7 @@
     ROW(ASSERTIONS, assertions) \
     ROW(SERVICES, services) \
     ROW(ONE_HOLDER, one_holder) \
+    ROW(SURVIVAL, survival) \
     /* end of the table */
 
 /* Trackers keep state that several oracles need, and have no verdict of their own. ROW(name)

@@ -28,6 +28,7 @@ struct oracle_verdict {
     const char *meaning;
     const char *part_of;  /* the name of the oracle that sums it up with others, or NULL */
     bool is_told_by_part; /* its violation is that of another oracle, which is a part of it */
+    bool is_undecided;    /* unknown, for the reason in `what`; the run then does not pass */
     enum truth held;      /* unknown: judged nothing */
     uint64_t judged;      /* how often */
     sim_time at;          /* of the first violation */

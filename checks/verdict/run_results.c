@@ -22,13 +22,15 @@ static void add_oracles(struct verdict_list *list, const struct run_evidence *ru
         oracles_verdict(run->oracles, (enum oracle)i, &oracle);
         const char *reasons[] = {[TRUTH_FALSE] = oracle.what,
                                  [TRUTH_TRUE] = "",
-                                 [TRUTH_UNKNOWN] = "it had nothing to check"};
+                                 [TRUTH_UNKNOWN] =
+                                     oracle.is_undecided ? oracle.what : "it had nothing to check"};
         verdict_add(list,
                     (struct verdict_result){
                         .kind = VERDICT_ORACLE,
                         .state = state_of(oracle.held),
                         /* The part's own result has the same failure, and is required. */
-                        .is_required = oracle.held != TRUTH_UNKNOWN && !oracle.is_told_by_part,
+                        .is_required = (oracle.held != TRUTH_UNKNOWN || oracle.is_undecided) &&
+                                       !oracle.is_told_by_part,
                         .is_evidence = true,
                         .seen = oracle.judged,
                     },

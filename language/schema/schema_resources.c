@@ -11,6 +11,21 @@ static const struct schema_key resource_keys[] = {
      .max = 1000,
      .default_text = "1",
      .meaning = "How many VMs may hold it at once. With more, the oracle `one-holder` fails."},
+    {.name = "domain",
+     AT(scenario_resource, domain),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .meaning = "The name of a domain of libvirt, or the `-name` of a QEMU. Orrery then observes "
+                "where it runs and how it migrates (docs/guides/testing/libvirt.md)."},
+    {.name = "survives",
+     AT(scenario_resource, survives_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_MS,
+     .max = 24 * HOURS,
+     .derived = "it may be lost",
+     .meaning = "The oracle `survival` fails if it has no holder for this long without faults, "
+                "unless its last holder has died."},
 };
 
 const struct schema_map schema_resource = {

@@ -238,7 +238,7 @@ class Migration:
 
     def begin_step(self, step: str) -> None:
         self.step = step
-        report({"migration": GUEST, "step": step})
+        report({"migration": GUEST, "step": step, "port": self.port})
 
     def end_round(self) -> None:
         """Reports what QEMU has sent since the last round, if it has sent any page."""

@@ -10,6 +10,7 @@
 
 #include "base/utf8.h"
 #include "language/scenario_images.h"
+#include "language/scenario_resources.h"
 #include "language/scenario_timeline.h"
 #include "sim/assert.h"
 
@@ -286,6 +287,9 @@ static bool hear_own_form(struct agent *agent, const json_t *message)
     if (agent->vm->guest.fence_agent.source != NULL &&
         json_object_get(message, "orrery_fence") != NULL) {
         agent_hear_fence(agent, message);
+    } else if (scenario_has_domains(agent->all->scenario) &&
+               json_object_get(message, "orrery_qemu") != NULL) {
+        agent_hear_qemu(agent, message);
     } else if (agent->all->scenario->resource_count > 0 &&
                (json_object_get(message, "holds") != NULL ||
                 json_object_get(message, "releases") != NULL)) {

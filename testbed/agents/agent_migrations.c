@@ -1,6 +1,6 @@
 /* testbed/agents/agent_migrations.c - records the migrations that programs in guests report.
  *
- *     {"migration": "guest", "to": "host2", "memory": 4194304, "service": "qemu"}
+ *     {"migration": "guest", "to": "host2", "memory": 4194304, "service": "qemu", "port": 4444}
  *     {"migration": "guest", "step": "pre-copy"}
  *     {"migration": "guest", "round": {"pages": 1024, "bytes": 743517, "dirty-pages": 66}}
  *     {"migration": "guest", "outcome": "failed", "reason": "it made no progress"}
@@ -9,6 +9,7 @@
 #include "testbed/agents/agents_private.h"
 
 #include "cluster/migration/migration_records.h"
+#include "nic/frame.h"
 #include "records/reported_migration.h"
 #include "records/results.h"
 #include "sim/kernel/kernel.h"
@@ -25,6 +26,9 @@ struct agent_migration {
     int64_t request, rounds;
     sim_time round_began;
     uint64_t last_record;
+    /* Its two ends and the destination's port, or 0. They outlast it, as the bytes in a socket do. */
+    const struct scenario_vm *from, *to;
+    int64_t port;
 };
 
 static sim_time now_of(const struct agent *agent)
@@ -88,7 +92,12 @@ static const char *hear_start(struct agent *agent, struct agent_migration *move,
         say_end(move, OUTCOME_IN_DOUBT, "another migration began before its end was reported");
     }
     *move = (struct agent_migration){
-        .source = agent, .service = service, .request = -++agent->all->migration_count};
+        .source = agent,
+        .service = service,
+        .request = -++agent->all->migration_count,
+        .from = agent->vm,
+        .to = &agent->all->scenario->vms[scenario_find(agent->all->scenario, to).index],
+        .port = json_integer_value(json_object_get(message, "port"))};
     const int64_t values[] = {move->request, sim_origin_find(sim, name), sim_origin_find(sim, to),
                               memory};
     move->last_record = agents_say(agent->all, GUEST_MIGRATION, agent->origin, values, name);
@@ -163,12 +172,18 @@ static const char *hear(struct agent *agent, const json_t *message)
         1) {
         return "a message about a migration with several of `to`, `step`, `round` and `outcome`";
     }
+    int64_t port = move->port;
+    if (json_object_get(message, "port") != NULL &&
+        (!read_figure(message, "port", &port) || port > UINT16_MAX)) {
+        return "a migration whose `port` is no TCP port";
+    }
     if (to != NULL) {
         return hear_start(agent, move, message);
     }
     if (move->source != agent) {
         return "a message about a migration that it had not begun with `to`";
     }
+    move->port = port;
     return step != NULL    ? hear_step(move, agent_text_of(message, "step"))
            : round != NULL ? hear_round(move, round)
                            : hear_end(move, message);
@@ -197,4 +212,20 @@ void agent_end_migrations(struct agent *agent, uint32_t service)
                     service == SIM_NONE ? "its source booted again" : "its service ended");
         }
     }
+}
+
+bool agent_is_migration_frame(const struct agent *agent, const struct frame *frame)
+{
+    const struct agents *all = agent->all;
+    if (all->migrations == NULL || frame->protocol != IP_TCP || frame->fragment_offset != 0) {
+        return false;
+    }
+    for (uint32_t i = 0; i < all->scenario->resource_count; i++) {
+        const struct agent_migration *move = &all->migrations[i];
+        if ((agent->vm == move->from && frame->tcp.destination_port == move->port) ||
+            (agent->vm == move->to && frame->tcp.source_port == move->port)) {
+            return true;
+        }
+    }
+    return false;
 }

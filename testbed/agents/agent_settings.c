@@ -314,7 +314,7 @@ static void print_hosts(const struct agent *agent, const struct vm_spec *spec, F
             print_host(out, nic->address.v, &scenario->vms[i]);
         }
     }
-    if (scenario_has_initiators(scenario)) {
+    if (scenario_has_guest_storage(scenario)) {
         print_portals(agent->all, &own, out);
     }
     fputs("'\n", out);
@@ -402,6 +402,16 @@ static void print_copy_with_entries(const struct scenario_image_file *file, uint
     fprintf(out, "sync\nmv $kept/draft $kept/file-%u\nsync\nfi\n", number);
 }
 
+void agent_print_program(FILE *out, const char *name)
+{
+    const struct boot_file program = boot_program(name);
+    fputs("printf '", out);
+    for (uint64_t i = 0; i < program.length; i++) {
+        fprintf(out, "\\%o", program.bytes[i]);
+    }
+    fputc('\'', out);
+}
+
 /* Prints a command whose output is the file's text or built-in program. */
 static void print_content(const struct scenario_image_file *file, FILE *out)
 {
@@ -410,12 +420,7 @@ static void print_content(const struct scenario_image_file *file, FILE *out)
         agent_print_quoted(out, file->text);
         return;
     }
-    const struct boot_file program = boot_program(scenario_file_program(file));
-    fputs("printf '", out);
-    for (uint64_t i = 0; i < program.length; i++) {
-        fprintf(out, "\\%o", program.bytes[i]);
-    }
-    fputc('\'', out);
+    agent_print_program(out, scenario_file_program(file));
 }
 
 /* Prints the commands that prepare one of the image's added files, and returns how to mount it. */
@@ -494,6 +499,7 @@ static void print_files(const struct agent *agent, FILE *out)
         agent_print_quoted(out, mounts[i].path);
         fputc('\n', out);
     }
+    agent_print_observer(agent, out);
     fputs("}\n", out);
 }
 

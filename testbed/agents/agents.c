@@ -563,6 +563,7 @@ static void on_boot(void *context)
                             agent->faults.clock_drift_ppb != 0 || agent->faults.is_full;
     agent_heal_disk(agent, SIM_NONE);
     agent_end_migrations(agent, SIM_NONE);
+    agent_forget_qemus(agent);
     for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
         uint32_t holds = agent->services[i].holds & ~(uint32_t)AGENT_KILLED;
         agent_log(agent, agent->origin, i, &agent->services[i].log, NULL, 0);
@@ -600,6 +601,11 @@ static void on_work(void *context, struct board_front *front, uint32_t processor
 static void on_gone(void *context, const struct guest_mmu *memory, bool has_stopped)
 {
     guest_files_lose_memory(((struct link_end *)context)->agent->files, memory, has_stopped);
+}
+
+static bool on_frame(void *context, const struct frame *frame)
+{
+    return agent_is_migration_frame(((struct link_end *)context)->agent, frame);
 }
 
 static void on_disk_error(void *context)
@@ -663,6 +669,7 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
         end->channel.worked = on_work;
         end->channel.goes = on_gone;
         end->channel.disk_asked = on_disk_asked;
+        end->channel.migrates = on_frame;
         end->channel.tap = &agent->tap;
         /* A packed image may claim any digest. */
         end->channel.memo_store =

@@ -69,6 +69,7 @@ struct agent {
     struct guest_files *files;     /* NULL unless the guest has an image and a disk. */
     struct profile_entry *profile; /* The samples of agent_profile.c, or NULL. */
     sim_time unsampled_ns;
+    struct agent_qemu *qemus; /* By connection; NULL until the observer reports one. */
     /* The counters for the limits of A2. */
     uint64_t lines, messages, bytes, refusals;
     bool is_closed;
@@ -87,6 +88,7 @@ struct agents {
     struct agent **of_vm;
     struct agent_migration *migrations; /* By resource; NULL until one is reported. */
     int64_t migration_count;
+    struct agent_domain *domains;         /* By resource; NULL until the observer reports a QEMU. */
     const struct agents_watcher *watcher; /* May be NULL. */
     struct memo_store *memo_store;        /* May be NULL. */
     char *buffer; /* Scratch space for one call: CHANNEL_BYTES_MAX bytes and a NUL. */
@@ -142,6 +144,9 @@ void agent_refuse_resource(struct agent *agent, const char *what, const char *te
 bool agent_hear_migration(struct agent *agent, const struct json_t *message);
 /* Ends the migrations that a service was leading, in doubt. SIM_NONE means that the guest boots. */
 void agent_end_migrations(struct agent *agent, uint32_t service);
+struct frame;
+/* Implements `migrates` of struct pc_channel. */
+bool agent_is_migration_frame(const struct agent *agent, const struct frame *frame);
 /* Parses a JSON message, and records it as an assertion, an operation or an event. */
 void agent_hear_message(struct agent *agent, const char *bytes, size_t length, bool is_from_file);
 /* Rejects a message that begins with these bytes (A1). It counts as a lost operation, and also
@@ -162,6 +167,15 @@ void agent_hear_fence(struct agent *agent, const struct json_t *message);
 /* Prints the shell commands that install the fence agent. */
 void agent_print_fence_agent(const struct agent *agent, FILE *out);
 
+/* Prints the shell commands that install the observer of QEMU, if a resource has a `domain`. */
+void agent_print_observer(const struct agent *agent, FILE *out);
+/* Handles a message of that observer. */
+void agent_hear_qemu(struct agent *agent, const struct json_t *message);
+/* Forgets the QEMUs of a guest that boots. */
+void agent_forget_qemus(struct agent *agent);
+
+/* Prints a shell command whose output is a built-in program. */
+void agent_print_program(FILE *out, const char *name);
 /* Prints `text` quoted as a single shell word. */
 void agent_print_quoted(FILE *out, const char *text);
 /* Prints the guest's settings as shell code for packaging/image/init.sh. The agent reads it too, and

@@ -36,7 +36,7 @@ Test(oracle_table, each_oracle_has_a_planted_bug)
     cr_assert_eq(fclose(file), 0);
     /* These oracles check guest software, whose planted bugs are in
      * tests/scripts/software-checkup.sh and software-resources.sh. */
-    planted[ORACLE_SERVICES] = planted[ORACLE_ONE_HOLDER] = true;
+    planted[ORACLE_SERVICES] = planted[ORACLE_ONE_HOLDER] = planted[ORACLE_SURVIVAL] = true;
     for (uint32_t i = 0; i < ORACLES; i++) {
         cr_expect(planted[i], "no planted bug for '%s'", oracle_name((enum oracle)i));
     }

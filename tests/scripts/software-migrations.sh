@@ -23,6 +23,23 @@ mistakes() {
     begin && step precopy && round -1 0 && round 1 0 ', "zero": 1' && say '"outcome": "done"'
 }
 END
+cat >root/qmp <<'END'
+says() { orrery-report "{\"orrery_qemu\": 0, \"says\": $1}"; }
+answer() { says "{\"id\": $1, \"return\": {$2}}"; }
+event() { line="{\"event\": \"$1\", \"data\": {$2}}" && says "$line"; }
+sent() { answer "$line" "\"ram\": {\"normal\": $1, \"transferred\": $(($1 * 4096))}"; }
+status() { event MIGRATION "\"status\": \"$1\""; }
+answer '"name"' '"name": "Web.example"'
+listens() {
+    answer '"status"' '"status": "inmigrate"' && status setup && answer "$line" '"socket-address": [{"port": "49152"}]'
+    nc -l -p 49152 -e wc
+}
+sends() {
+    event RESUME && status setup && status active && seq 30000 | nc a2 49152
+    event MIGRATION_PASS '"pass": 2' && sent 100
+    event STOP && status pre-switchover && sent 120 && status device && status completed && sent 130
+}
+END
 # The cluster brings the oracles that count the migrations of nodes.
 cat >world.yaml <<'END'
 networks: {lan: 10Gbit/s}
@@ -70,3 +87,21 @@ END
 expect_exit 0 "$orrery" run wrong.yaml --record wrong.orr
 expect_exit 0 "$orrery" export wrong.orr --what guest.refused --jsonl -
 [[ $(grep -c migration out) == 8 ]] || fail "not all 8 mistakes are refused: $(<out)"
+
+# The observer of QEMU, with the lines that its relay would send. software-libvirt.sh has a real QEMU.
+cat >observed.yaml <<'END'
+extends: world.yaml
+resources: {inner: {domain: Web.example}}
+timeline:
+  - {when: each(a*.ready), exec: {vm: a2, run: . /qmp; listens}}
+  - {output: {vm: a2, has: MIGRATION setup}, delay: 100ms, exec: {vm: a1, run: . /qmp; sends}, as: sent}
+  - {when: sent.end, exec: {vm: $resumes, run: . /qmp; status completed; event RESUME}}
+vary: {resumes: [a1, a2]}
+expect:
+  - inner.holder == $resumes and inner.migration.rounds == 2 and inner.migration.pages-sent == 130
+  - (inner.moves == 1 and inner.migration.outcome == succeeded) or (inner.moves == 0 and inner.migration.outcome == failed)
+END
+expect_exit 0 "$orrery" run observed.yaml --cell resumes=a1
+expect_exit 0 "$orrery" run observed.yaml --cell resumes=a2 --record observed.orr
+expect_exit 0 "$orrery" export observed.orr --what sample.link --jsonl -
+jq -se 'map(.migration_bytes) | add > 100000' out >/dev/null || fail "no traffic counts as migration: $(tail -n 3 out)"

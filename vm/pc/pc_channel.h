@@ -39,6 +39,8 @@ struct pc_channel {
     /* Called before an instance is freed, while its memory can still be read. `has_stopped` says
      * that the guest had stopped by itself. May be NULL. */
     void (*goes)(void *context, const struct guest_mmu *memory, bool has_stopped);
+    /* Returns whether a frame that the guest sends belongs to a migration. May be NULL. */
+    bool (*migrates)(void *context, const struct frame *frame);
     /* Once `*tap` is set, all processors get that tap. May be NULL. */
     const struct x86_tap *const *tap;
     /* If `*memo_store` is set, each instance that boots gets a memo (vm/pc/memo.h). May be NULL. */

@@ -33,6 +33,11 @@ void pc_pass_frame(struct pc *pc, struct pc_frame frame)
         give_to_guest(pc, frame.nic, frame.frame);
     } else {
         const struct frame_sink *out = &pc->with.nics[frame.nic].out;
+        const struct pc_channel *channel = pc->with.spec->channel;
+        if (channel != NULL && channel->migrates != NULL &&
+            channel->migrates(channel->context, frame.frame)) {
+            frame.frame->traffic = FRAME_OF_MIGRATION;
+        }
         out->receive(out->context, frame.frame);
     }
 }

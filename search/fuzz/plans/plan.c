@@ -5,6 +5,7 @@
 #include "language/scenario_images.h"
 #include "language/scenario_load.h"
 #include "language/scenario_replica.h"
+#include "language/scenario_resources.h"
 #include "language/scenario_vms.h"
 #include "search/fuzz/plans/inputs.h"
 #include "search/fuzz/plans/planner.h"
@@ -203,8 +204,13 @@ struct plan plan_write(struct sketch *sketch, const struct worlds *worlds,
 
 sim_time plan_default_recovery(const struct scenario *scenario)
 {
+    sim_time survival = 0; /* It leaves time for a reboot, after which that of `survives` begins. */
+    for (uint32_t i = 0; i < scenario->resource_count; i++) {
+        const sim_time limit = scenario->resources[i].survives_ns;
+        survival = limit > 0 ? max_i64(survival, limit + RECOVERY_NS) : survival;
+    }
     if (scenario_boots_images(scenario) && !servers_need_recovery(scenario)) {
-        return 0;
+        return survival;
     }
     sim_time recovery = scenario->san_count > 0 ? RECOVERY_WITH_ARRAY_NS : RECOVERY_NS;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
@@ -214,5 +220,5 @@ sim_time plan_default_recovery(const struct scenario *scenario)
                                RECOVERY_REPLICA_INTERVALS * scenario_site(replica, site)->every_ns);
         }
     }
-    return recovery;
+    return max_i64(recovery, survival);
 }

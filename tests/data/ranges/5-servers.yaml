@@ -2,7 +2,7 @@
 networks: {lan: 1Gbit/s}
 nodes: {node1: {memory: 1GiB, nics: [lan]}}
 images: {plain: {folder: root, files: [{from: root/file, to: /added}, {program: checker, to: /checker}]}}
-resources: {lock: {holders: 1}}
+resources: {lock: {holders: 1, survives: 1min}}
 vms:
   db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves, offers: [{run: print 1, timeout: 1s}]}, then: {run: serves, waits-for: [{vm: db, service: store}]}}}}
   peer: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, fence-agent: {delay: 1s}, healthy: {run: print 1, timeout: 1s}}}
