@@ -71,7 +71,7 @@ PAGE_TEXTS   := $(sort $(wildcard report/*.css report/*.js))
 GUESTS       := $(filter-out guest,$(patsubst guests/%.c,%,$(sort $(wildcard guests/*.c))))
 LIB_OBJECTS  := $(LIB_SOURCES:%.c=$B/%.o) $(if $(PAGE_TEXTS),$B/generated/page_texts.o) $(if $(GUESTS),$B/generated/guest_programs.o $B/generated/image_scripts.o)
 TEMPLATES    := $(sort $(wildcard scenarios/templates/*.yaml))
-TEMPLATE_SCRIPTS := $(sort $(wildcard scenarios/templates/*.py))
+TEMPLATE_SCRIPTS := $(filter-out $(TEMPLATES),$(sort $(wildcard scenarios/templates/*.*)))
 CLI_OBJECTS  := $(CLI_SOURCES:%.c=$B/%.o) $(if $(TEMPLATES),$B/generated/templates.o) $(if $(wildcard packaging/commit.sh),$B/generated/commit.o)
 ORRERY       := $(if $(CLI_SOURCES),$B/orrery)
 WINDOW_OBJECTS := $(WINDOW_SOURCES:%.c=$B/%.o)
@@ -226,7 +226,7 @@ $B/hot.o: $(HOT_OBJECTS) $B/hot.stamp
 $B/generated/templates.c: $(TEMPLATES) $(TEMPLATE_SCRIPTS) scripts/embed-table.sh $B/names.stamp
 	@mkdir -p $(@D)
 	@scripts/embed-table.sh cli/run/templates.h template templates $(TEMPLATES) >$@
-	@scripts/embed-table.sh cli/run/templates.h template template_scripts $(TEMPLATE_SCRIPTS) >>$@
+	@scripts/embed-table.sh --endings cli/run/templates.h template template_scripts $(TEMPLATE_SCRIPTS) >>$@
 $B/generated/templates.o: $B/generated/templates.c cli/run/templates.h $B/options.stamp
 	$(compile)
 # So are the looks of the HTML report, and its script.

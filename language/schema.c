@@ -138,10 +138,13 @@ const char *schema_expected(const struct schema_key *key, char *out, size_t capa
         [SCHEMA_MAP] = "a map",
         [SCHEMA_INDEX_LIST] = "a list of names, as in [a, b]",
         [SCHEMA_PARTS] = "a map from names to maps",
-        [SCHEMA_TEXT_MAP] = "a map from names to texts",
     };
     out[0] = '\0';
     switch (key->type) {
+    case SCHEMA_TEXT_MAP:
+        append(out, capacity,
+               key->nests ? "a map from names to values or lists" : "a map from names to texts");
+        break;
     case SCHEMA_CHOICE:
         append_choices(key->choices, out, capacity);
         break;

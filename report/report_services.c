@@ -3,6 +3,7 @@
 #include "report/report_services.h"
 
 #include "checks/judge/judge_pcs.h"
+#include "language/files/prepared_store.h"
 #include "language/scenario_images.h"
 #include "language/scenario_vms.h"
 #include "report/sections.h"
@@ -47,6 +48,24 @@ static void tell_image(const struct teller *teller, const struct scenario_image 
             teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_ORACLE});
             return;
         }
+    }
+}
+
+/* Reports prepared disks whose digest differs from the one that the scenario gives. */
+static void tell_prepared_disks(const struct teller *teller)
+{
+    const char *expected = teller->scenario->prepare.digest;
+    struct prepared_disks disks;
+    char ignored[1];
+    if (expected != NULL &&
+        prepared_store_open(teller->scenario, &disks, ignored, sizeof ignored) &&
+        strcmp(basename(disks.folder), expected) != 0) {
+        struct report_text text = {0};
+        report_add(&text,
+                   "the prepared disks have changed from %s to %s, so this is not the run that the "
+                   "file was written for",
+                   expected, basename(disks.folder));
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_ORACLE});
     }
 }
 
@@ -333,6 +352,7 @@ static void tell(const struct teller *teller)
     for (uint32_t i = 0; i < teller->scenario->image_count; i++) {
         tell_image(teller, &teller->scenario->images[i]);
     }
+    tell_prepared_disks(teller);
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         tell_boot(teller, i);
         for (uint32_t k = 0; k < teller->scenario->vms[i].guest.program_count; k++) {

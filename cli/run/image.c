@@ -8,10 +8,13 @@
 #include "language/files/derived_store.h"
 #include "language/files/image_cache.h"
 #include "language/files/image_store.h"
+#include "language/files/prepare_inputs.h"
+#include "language/files/prepared_store.h"
 #include "language/load/cells.h"
 #include "language/scenario_load.h"
 #include "language/scenario_vms.h"
 #include "sim/assert.h"
+#include "tools/prepare/prepare.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -22,13 +25,13 @@
 #define DAY_S      86400
 #define PRUNE_DAYS 30
 
-enum { OPTION_UPDATE = 256, OPTION_VERSIONS, OPTION_LIST, OPTION_PRUNE };
+enum { OPTION_UPDATE = 256, OPTION_VERSIONS, OPTION_LIST, OPTION_PRUNE, OPTION_VERBOSE };
 
 struct builder {
     struct scenario_arguments scenario;
     char **files;
     int file_count;
-    bool updates, lists_all, lists_cache, prunes;
+    bool updates, lists_all, lists_cache, prunes, is_verbose;
     long days; /* The value of --prune, or -1 if no number was given. */
     struct arena arena;
     /* The names of the parts and images that this command has handled, each enclosed in <>. */
@@ -39,6 +42,8 @@ static const struct argp_option options[] = {
     {"update", OPTION_UPDATE, NULL, 0, "fetch the kernel and the packages again", 0},
     {"versions", OPTION_VERSIONS, NULL, 0, "list every package, and not only those that FILE names",
      0},
+    {"verbose", OPTION_VERBOSE, NULL, 0,
+     "show the consoles and journals of all hosts during a preparation", 0},
     {"list", OPTION_LIST, NULL, 0, "list what the cache holds", 0},
     {"prune", OPTION_PRUNE, "DAYS", OPTION_ARG_OPTIONAL,
      "remove from the cache what no FILE needs and no run has used for DAYS (default: 30, or 1 "
@@ -55,6 +60,8 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         argp_error(state, "give a scenario");
     } else if (key == ARGP_KEY_END && builder->prunes && builder->updates) {
         argp_error(state, "--prune builds nothing; run --update before it");
+    } else if (key == OPTION_VERBOSE) {
+        builder->is_verbose = true;
     } else if (key == OPTION_LIST) {
         builder->lists_cache = true;
     } else if (key == OPTION_PRUNE) {
@@ -87,14 +94,16 @@ static const struct argp parser = {
     .parser = parse_option,
     .args_doc = "FILE...\n--list\n--prune [FILE...]",
     .children = (const struct argp_child[]){{&scenario_arguments_parser, 0, NULL, 0}, {0}},
-    .doc = "Build the images that scenarios name, and list their packages' versions.\vWhat has "
+    .doc = "Build the images that scenarios name, list their packages' versions, and run their "
+           "`prepare`.\vWhat has "
            "been built is kept in $ORRERY_IMAGES, or else in ~/.cache/orrery/images. A damaged "
            "part is built again. Debian's "
            "kernel and packages come from the mirror that apt uses. It needs root or user "
            "namespaces, and mmdebstrap, umoci, jq, lz4, cpio and e2fsprogs.\n\n"
            "Example:\n"
            "  orrery image etcd.yaml && orrery run etcd.yaml\n\n"
-           "Exit status: 0 all are built, 2 wrong input, or an image could not be built.",
+           "Exit status: 0 all are built, 2 wrong input, an image could not be built, or a "
+           "preparation failed.",
 };
 
 /* Marks a name as handled. Returns true if it had not been marked before. */
@@ -251,6 +260,79 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
     return true;
 }
 
+/* ---- prepared disks ---- */
+
+/* Runs the scenario's preparation. Prints a message and returns false on failure. */
+static bool prepare(struct builder *builder, const struct scenario *scenario, const char *link)
+{
+    struct image_part parts[IMAGE_PARTS];
+    char why[WHY_BYTES];
+    terminal_print(stderr, "running the preparation of %s ...\n", scenario->file);
+    struct scenario *preparation = prepare_scenario(&builder->arena, scenario);
+    if (preparation == NULL) {
+        return false;
+    }
+    bool good = image_store_parts(&builder->arena, preparation,
+                                  preparation->vms[scenario->prepare.from].guest.image, parts, why,
+                                  sizeof why);
+    if (!good) {
+        terminal_complain("%s", why);
+    }
+    good =
+        good && provide_part(builder, &parts[IMAGE_FILES], "a disk with the inputs") &&
+        prepare_run(&builder->arena, &(struct prepare_request){.scenario = scenario,
+                                                               .preparation = preparation,
+                                                               .link = link,
+                                                               .is_verbose = builder->is_verbose});
+    scenario_free(preparation);
+    return good;
+}
+
+/* Prepares the disks if they are missing or damaged, and lists them. Prints a message and returns
+ * false on failure. */
+static bool provide_disks(struct builder *builder, const struct scenario *scenario)
+{
+    char why[WHY_BYTES], size[REPORT_FIGURE_BYTES];
+    struct prepared_disks disks;
+    const char *link = scenario->prepare.packed == NULL
+                           ? prepared_store_link(&builder->arena, scenario, why, sizeof why)
+                           : NULL;
+    if (link != NULL) {
+        const enum part_state state = check_part(
+            builder, &(struct image_part){.main_file = PART_DISK}, link, "the prepared disks");
+        if (state == PART_UNREADABLE ||
+            (state != PART_SOUND && !prepare(builder, scenario, link))) {
+            return false;
+        }
+    }
+    if (!prepared_store_open(scenario, &disks, why, sizeof why)) {
+        terminal_complain("%s", why);
+        return false;
+    }
+    const char *digest = basename(disks.folder), *expected = scenario->prepare.digest;
+    if (is_new(builder, digest)) {
+        terminal_print(stdout, "prepared disks: digest %s, %s\n", digest,
+                       report_size(disks.file.length, size));
+    }
+    if (expected != NULL && strcmp(expected, digest) != 0) {
+        terminal_print(stdout, "  They have changed: the scenario says %s.\n", expected);
+    }
+    return true;
+}
+
+/* Returns whether the inputs of a preparation exist, and otherwise says so before any long build. */
+static bool has_inputs(struct builder *builder, const struct scenario *scenario)
+{
+    char why[WHY_BYTES];
+    struct prepare_inputs inputs;
+    const bool has = scenario->prepare.source == NULL || scenario->prepare.packed != NULL ||
+                     prepare_inputs_find(&builder->arena, scenario, &inputs, why, sizeof why);
+    if (!has) {
+        terminal_complain("%s: %s", scenario->file, why);
+    }
+    return has;
+}
+
 /* ---- the cache ---- */
 
 /* Protects an image's parts from pruning. A finding needs both the parts that it was found with
@@ -270,6 +352,22 @@ static bool spare_image(struct builder *builder, const struct scenario *scenario
         (void)is_new(builder, now[i] != NULL ? basename(now[i]) : "");
         (void)is_new(builder, then[i] != NULL ? basename(then[i]) : "");
     }
+    return true;
+}
+
+/* Works like spare_image for the prepared disks. */
+static bool spare_disks(struct builder *builder, const struct scenario *scenario)
+{
+    char why[WHY_BYTES];
+    struct prepared_disks now;
+    const char *then = prepared_store_pinned(&builder->arena, scenario);
+    const bool is_prepared = prepared_store_open(scenario, &now, why, sizeof why);
+    if (!is_prepared && then == NULL) {
+        terminal_complain("nothing was removed, because %s", why);
+        return false;
+    }
+    (void)is_new(builder, is_prepared ? basename(now.folder) : "");
+    (void)is_new(builder, then != NULL ? basename(then) : "");
     return true;
 }
 
@@ -353,11 +451,14 @@ static bool build_file(struct builder *builder, const char *file)
     bool good = cells != NULL, has_images = false;
     for (uint32_t cell = 0; good && cell < scenario_cells_count(cells); cell++) {
         struct scenario *scenario = scenario_cell_load(cells, cell, diagnostics);
-        good = scenario != NULL;
+        good = scenario != NULL && (builder->prunes || has_inputs(builder, scenario));
         for (uint32_t i = 0; good && i < scenario->image_count; i++) {
             good = (builder->prunes ? spare_image : build_image)(builder, scenario,
                                                                  &scenario->images[i]);
             has_images = true;
+        }
+        if (good && scenario->prepare.source != NULL) {
+            good = (builder->prunes ? spare_disks : provide_disks)(builder, scenario);
         }
         scenario_free(scenario);
     }

@@ -1,6 +1,7 @@
 /* cli/run/new.c - `orrery new`: a commented scenario to start from. */
 #include <argp.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -169,8 +170,8 @@ static bool path_of(const struct template *file, const struct template *template
 static bool needs_script(const struct template *template, const struct template *script)
 {
     char mention[NAME_MAX + 16];
-    snprintf(mention, sizeof mention, "from: %s.py", script->name);
-    return strstr((const char *)template->bytes, mention) != NULL;
+    snprintf(mention, sizeof mention, "*[[ ]%s[],} \n]*", script->name);
+    return fnmatch(mention, (const char *)template->bytes, 0) == 0;
 }
 
 /* Writes the scripts that a template needs into the folder of `path`. Several scenarios can share
@@ -179,7 +180,7 @@ static bool write_scripts(const struct template *template, const char *path)
 {
     char own[PATH_MAX + NAME_MAX];
     for (const struct template *script = template_scripts; script->name != NULL; script++) {
-        snprintf(own, sizeof own, "%.*s%s.py", (int)(basename(path) - path), path, script->name);
+        snprintf(own, sizeof own, "%.*s%s", (int)(basename(path) - path), path, script->name);
         if (!needs_script(template, script) ||
             scenario_file_has(own, (const char *)script->bytes)) {
             continue;

@@ -15,7 +15,7 @@ struct template
 
 /* Ends with an entry whose name is NULL. */
 extern const struct template templates[];
-/* The Python programs that templates put into their images. Their names lack ".py". */
+/* The other files of that folder, with their endings. A template brings those that it names. */
 extern const struct template template_scripts[];
 
 #endif

@@ -6,6 +6,8 @@
 #include "language/files/derived_store.h"
 #include "language/files/image_format.h"
 #include "language/files/image_store.h"
+#include "language/files/prepare_inputs.h"
+#include "language/files/prepared_store.h"
 #include "language/files/vm_folder.h"
 #include "language/images/image_reader.h"
 #include "language/loader.h"
@@ -242,15 +244,35 @@ bool boot_files_get(struct replay_files *files, const struct scenario *scenario,
     return trouble == NULL;
 }
 
+/* Reports a missing input of `prepare` as an error, and missing disks as a warning. */
+static void check_prepared(const struct scenario *scenario, bool has_images,
+                           struct diagnostics *diagnostics)
+{
+    char why[WHY_BYTES];
+    struct prepare_inputs inputs;
+    struct prepared_disks disks;
+    struct arena arena;
+    arena_init(&arena);
+    if (scenario->prepare.packed == NULL &&
+        !prepare_inputs_find(&arena, scenario, &inputs, why, sizeof why)) {
+        diagnostics_error(diagnostics, scenario->prepare.source->key_place, "%s", why);
+    } else if (has_images && !prepared_store_open(scenario, &disks, why, sizeof why)) {
+        diagnostics_warning(diagnostics, scenario->prepare.source->key_place, "%s", why);
+    }
+    arena_close(&arena);
+}
+
 void boot_files_check(struct replay_files *files, const struct scenario *scenario,
                       struct diagnostics *diagnostics)
 {
     char why[WHY_BYTES];
     struct boot_options options;
+    bool has_images = true;
     for (uint32_t i = 0; i < scenario->image_count; i++) {
         const struct scenario_image *image = &scenario->images[i];
         if (!image_store_boot(scenario, image, &options, why, sizeof why)) {
             diagnostics_warning(diagnostics, image->source->key_place, "%s", why);
+            has_images = false;
         } else if (image->needs_veth && image->digest != NULL &&
                    strcmp(image->digest, options.digest) != 0) {
             /* A run records, and its report compares, only the digest of a guest's own image. */
@@ -258,6 +280,9 @@ void boot_files_check(struct replay_files *files, const struct scenario *scenari
                                 "the image %s has changed from %s to %s", image->name,
                                 image->digest, options.digest);
         }
+    }
+    if (scenario->prepare.source != NULL) {
+        check_prepared(scenario, has_images, diagnostics);
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         if (scenario->vms[i].guest.image == NULL &&

@@ -16,7 +16,7 @@
 
 #define HEX_4       "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
 #define HEX_16      HEX_4 HEX_4 HEX_4 HEX_4
-#define NAMES       "@(kernel|linux|modules|base|debian|oci|folder|files)-[0-9]*"
+#define NAMES       "@(kernel|linux|modules|base|debian|oci|folder|files|prepared)-[0-9]*"
 #define ABANDONED_S 86400
 
 static const char **paths_in(struct arena *arena, const char *folder, const char *pattern)

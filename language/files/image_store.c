@@ -257,8 +257,7 @@ static const char *folder_by_content(struct arena *arena, const struct image_par
                        : NULL;
 }
 
-/* Returns the command that builds the images of a scenario. */
-static const char *build_command(struct arena *arena, const struct scenario *scenario)
+const char *image_store_build_command(struct arena *arena, const struct scenario *scenario)
 {
     char program[SHELL_WORD_BYTES], file[SHELL_WORD_BYTES];
     return arena_print(arena, "%s image %s", shell_word(program_name(), program),
@@ -281,7 +280,7 @@ static bool say_unbuilt(struct arena *arena, const struct scenario *scenario,
                  : image->needs_xfs  ? " with XFS"
                  : image->needs_veth ? " for isolated containers"
                                      : "",
-                 build_command(arena, scenario));
+                 image_store_build_command(arena, scenario));
     }
     return false;
 }
@@ -416,7 +415,7 @@ static bool open_parts(struct arena *arena, const struct scenario *scenario,
             snprintf(why, capacity,
                      "the image '%s' is damaged: %s does not have the files that were built; %s%s",
                      image->name, folders[i], is_packed ? "unpack it again" : "build it with: ",
-                     is_packed ? "" : build_command(arena, scenario));
+                     is_packed ? "" : image_store_build_command(arena, scenario));
             return false;
         }
     }

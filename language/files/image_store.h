@@ -14,7 +14,7 @@
  *  I2. A name stands for a list of packages, or for files with their present sizes and times. So a
  *      run finds its image without reading the sources, and never finds a stale one. If no name has
  *      those times, the run reads the sources and finds the part by their content.
- *  I3. Only packaging/image/build.sh writes parts. A run may add a name, and downloads nothing.
+ *  I3. Only packaging/image/build.sh and prepared_store.h write parts. A run may add a name, and downloads nothing.
  *
  * A kernel with loadable modules lists them in its file `modules`. It is made from a further part,
  * which holds Debian's whole kernel package and which no run needs.
@@ -59,6 +59,8 @@ SIM_CHECKED bool image_store_parts(struct arena *arena, const struct scenario *s
 SIM_CHECKED bool image_store_locate(struct arena *arena, const struct scenario *scenario,
                                     const struct scenario_image *image,
                                     const char *folders[IMAGE_PARTS], char *why, size_t capacity);
+/* Returns the command that builds the images of a scenario. */
+const char *image_store_build_command(struct arena *arena, const struct scenario *scenario);
 /* Returns whether these parts make up the image that has this digest. */
 bool image_store_matches(const struct scenario_image *image, const char *const folders[IMAGE_PARTS],
                          const char *digest);

@@ -5,6 +5,8 @@
 #include "cluster/volumes/csv_wire.h"
 #include "language/disk_files.h"
 #include "language/files/boot_files.h"
+#include "language/files/prepared_store.h"
+#include "language/images/image_reader.h"
 #include "language/images/stored_disk.h"
 #include "language/images/volume_image.h"
 #include "language/loader.h"
@@ -48,7 +50,8 @@ struct maker {
     struct scenario_part on;              /* The volume that is being made, as a place. */
     const char *subject; /* The name of the volume or disk that is being made, for errors. */
     struct volume_image image;
-    bool only_checks; /* The volumes are made only to find errors. */
+    struct prepared_disks prepared; /* It is empty without `prepare`, and in a check. */
+    bool only_checks;               /* The volumes are made only to find errors. */
     /* The current volume's files have their real names, but are small and empty. */
     bool in_miniature;
     uint64_t most_bytes; /* The most space that the volume's files can need. */
@@ -70,6 +73,18 @@ __attribute__((format(printf, 4, 5))) static bool refuse(struct maker *maker,
     va_end(arguments);
     maker->place = loader_place(source, key);
     return false;
+}
+
+/* Finds what the preparation has left on a disk, LUN or share, which may be nothing. Returns false
+ * after reporting another size, which only an edited pack can have. */
+static bool get_prepared(struct maker *maker, const char *name, int64_t bytes,
+                         struct sparse_file *out)
+{
+    char size[QUANTITY_TEXT_BYTES];
+    *out = prepared_store_get(&maker->prepared, name);
+    return out->bytes == NULL || sparse_file_size(*out) == (uint64_t)bytes ||
+           refuse(maker, NULL, "", "it was prepared with a size of %s",
+                  quantity_print(QUANTITY_SIZE, (int64_t)sparse_file_size(*out), size));
 }
 
 /* ---- the disks of VMs ---- */
@@ -116,7 +131,35 @@ static bool for_each_disk(struct maker *maker,
     return true;
 }
 
-/* Describes the initial content of a disk: its used data, and with `with_image` its boot image, if
+static void mark_unknown(struct maker *maker, const struct lodger *lodger)
+{
+    maker->out->unknown_disks[lodger->vm][lodger->number / 64] |= UINT64_C(1)
+                                                                  << lodger->number % 64;
+}
+
+/* Describes the content of a disk of a preparation's host. Returns false after reporting an error. */
+static bool get_prepared_content(struct maker *maker, const struct lodger *lodger,
+                                 struct first_content *out)
+{
+    struct image_reader reader;
+    *out =
+        (struct first_content){.used = used_data_of(maker->scenario, lodger->vm, lodger->number)};
+    if (!get_prepared(maker, lodger->disk->name, lodger->disk->size_bytes, &out->image)) {
+        return false;
+    }
+    if (out->image.bytes == NULL) {
+        return lodger->number > 0 || refuse(maker, NULL, "", "it is not among the prepared disks");
+    }
+    mark_unknown(maker, lodger);
+    bool is_raw = image_reader_open(&reader, out->image);
+    if (is_raw) {
+        is_raw = reader.vhd == NULL;
+        image_reader_close(&reader);
+    }
+    return is_raw || refuse(maker, NULL, "", "a prepared disk cannot begin or end like a VHD file");
+}
+
+/* Describes the initial content of a disk: what was prepared, or its used data, and with `with_image` its boot image, if
  * it gets one. Returns false after reporting that the boot files cannot be loaded. */
 static bool get_content(struct maker *maker, const struct lodger *lodger, bool with_image,
                         struct first_content *out)
@@ -124,6 +167,9 @@ static bool get_content(struct maker *maker, const struct lodger *lodger, bool w
     const struct scenario *scenario = maker->scenario;
     const struct scenario_replica *replica = &scenario_site_vm(scenario, lodger->vm)->replica;
     struct boot_options boot = {0};
+    if (maker->prepared.file.length > 0 && scenario_prepares_vm(scenario, lodger->vm)) {
+        return get_prepared_content(maker, lodger, out);
+    }
     if (with_image && gets_boot_image(maker, lodger) &&
         !boot_files_get(maker->files, scenario, scenario_vm_original(scenario, lodger->vm), &boot,
                         maker->image.why, sizeof maker->image.why)) {
@@ -276,8 +322,7 @@ static bool look_in_image(struct maker *maker, const struct lodger *lodger)
                       "%s comes from the volume's image, so its replica cannot begin in step",
                       path);
     }
-    maker->out->unknown_disks[lodger->vm][lodger->number / 64] |= UINT64_C(1)
-                                                                  << lodger->number % 64;
+    mark_unknown(maker, lodger);
     return check_chain(maker, disk, path);
 }
 
@@ -466,7 +511,14 @@ static bool make_volume_of(struct maker *maker, struct memory_disk *disk, uint64
     const struct scenario_volume *volume = maker->volume;
     maker->disks_left = 0;
     memory_disk_init(disk, maker->out->pool, bytes);
-    if (volume->blank) {
+    struct sparse_file prepared;
+    if (!get_prepared(maker, volume->name, (int64_t)bytes, &prepared)) {
+        return false;
+    }
+    if (prepared.bytes != NULL) {
+        memory_disk_fill(disk, prepared);
+    }
+    if (volume->blank || prepared.bytes != NULL) {
         return true;
     }
     bool ok = volume->image != NULL
@@ -502,6 +554,37 @@ static bool make_volume(struct maker *maker, struct memory_disk *disk)
 
 /* ---- other places ---- */
 
+/* Adds an area of zeroes, and returns its content. */
+static struct memory_disk *add_area(struct maker *maker, struct volume_area where, int64_t bytes)
+{
+    struct volume_area *area = malloc(sizeof *area);
+    SIM_ASSERT(area != NULL);
+    *area = where;
+    area->next = maker->out->areas;
+    maker->out->areas = area;
+    memory_disk_init(&area->content, maker->out->pool, (uint64_t)bytes);
+    return &area->content;
+}
+
+/* Gives the LUNs of guests what the preparation has left. Returns false after reporting an error. */
+static bool make_luns(struct maker *maker)
+{
+    for (uint32_t i = 0; i < maker->scenario->lun_count; i++) {
+        const struct scenario_lun *lun = maker->scenario->luns[i];
+        const struct volume_area area = {
+            .name = lun->name, .disk = lun->disk, .start_bytes = lun->start_bytes};
+        struct sparse_file prepared;
+        maker->subject = lun->name;
+        if (!get_prepared(maker, lun->name, lun->size_bytes, &prepared)) {
+            return false;
+        }
+        if (prepared.bytes != NULL && lun->vms.count > 0) {
+            memory_disk_fill(add_area(maker, area, lun->size_bytes), prepared);
+        }
+    }
+    return true;
+}
+
 /* Makes the initial content of a disk whose place holds no files. Only a standby gets its boot
  * image here; the world writes the boot image of a VM itself. */
 static bool make_area(struct maker *maker, const struct lodger *lodger)
@@ -515,12 +598,11 @@ static bool make_area(struct maker *maker, const struct lodger *lodger)
     if (first_content_is_empty(&content)) {
         return true;
     }
-    struct volume_area *area = malloc(sizeof *area);
-    SIM_ASSERT(area != NULL);
-    *area = (struct volume_area){.next = maker->out->areas, .disk = disk};
-    maker->out->areas = area;
-    memory_disk_init(&area->content, maker->out->pool, (uint64_t)disk->takes_bytes);
-    return first_content_fill_area(&area->content, disk_file_shape(disk), &content) == RT_OK ||
+    const struct volume_area area = {.name = disk->name,
+                                     .disk = scenario_place_of(maker->scenario, disk).disk,
+                                     .start_bytes = disk->start_bytes};
+    return first_content_fill_area(add_area(maker, area, disk->takes_bytes), disk_file_shape(disk),
+                                   &content) == RT_OK ||
            refuse(maker, disk->source, "used", "its place has no room for what it begins with");
 }
 
@@ -558,9 +640,7 @@ static bool check_space(struct maker *maker, uint32_t index)
         }
     }
     for (const struct volume_area *area = maker->out->areas; area != NULL; area = area->next) {
-        bytes += scenario_place_of(scenario, area->disk).disk == index
-                     ? (int64_t)memory_disk_used_bytes(&area->content)
-                     : 0;
+        bytes += area->disk == index ? (int64_t)memory_disk_used_bytes(&area->content) : 0;
     }
     return bytes <= disk->space_bytes ||
            refuse(maker, disk->source, "space",
@@ -593,10 +673,10 @@ static bool make_all(struct maker *maker)
         ok = make_volume(maker, &out->volumes[out->volume_count++]) &&
              check_space(maker, scenario_place(scenario, maker->on).disk);
     }
-    ok = ok && make_areas(maker);
+    ok = ok && make_areas(maker) && make_luns(maker);
     for (const struct volume_area *area = out->areas; ok && area != NULL; area = area->next) {
-        maker->subject = area->disk->name;
-        ok = check_space(maker, scenario_place_of(scenario, area->disk).disk);
+        maker->subject = area->name;
+        ok = check_space(maker, area->disk);
     }
     return ok;
 }
@@ -605,6 +685,11 @@ bool volume_files_make(struct volume_files *out, struct replay_files *files,
                        const struct scenario *scenario, char *why, size_t why_capacity)
 {
     struct maker maker = {.out = out, .files = files, .scenario = scenario};
+    if (scenario->prepare.source != NULL &&
+        !prepared_store_open(scenario, &maker.prepared, why, why_capacity)) {
+        *out = (struct volume_files){0};
+        return false;
+    }
     bool ok = make_all(&maker);
     if (!ok) {
         snprintf(why, why_capacity, "%s: %s", maker.subject, maker.why);

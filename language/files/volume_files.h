@@ -23,7 +23,9 @@ struct volume_parent {
 /* An area of a disk or LUN that has initial content. */
 struct volume_area {
     struct volume_area *next;
-    const struct scenario_vm_disk *disk;
+    const char *name; /* That of the VM's disk or the LUN. */
+    uint32_t disk;    /* An index into scenario.disks. */
+    int64_t start_bytes;
     struct memory_disk content;
 };
 
@@ -32,7 +34,7 @@ struct volume_files {
     struct page_pool *pool;
     struct memory_disk *volumes; /* Indexed as in scenario_file_system_at. */
     uint32_t volume_count;
-    /* For each VM, a bit for each disk that comes from a volume's image. */
+    /* For each VM, a bit for each disk that comes from a volume's image or from a preparation. */
     uint64_t (*unknown_disks)[VM_DISKS_MAX / 64];
     struct volume_parent *parents;
 };

@@ -315,7 +315,7 @@ static void fill_text_map(struct loader *loader, const struct schema_key *key,
         return;
     }
     for (const struct yaml_node *each = node->first_child; each != NULL; each = each->next) {
-        if (each->kind != YAML_NODE_SCALAR || yaml_tree_is_null(each)) {
+        if (!key->nests && (each->kind != YAML_NODE_SCALAR || yaml_tree_is_null(each))) {
             LOADER_ERROR(loader, each->key_place, "%s: expected a text for %s, which may be \"\"",
                          key->name, diagnostics_quote(each->key, quoted));
             return;

@@ -1,5 +1,6 @@
 #include "language/load/resolved.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -125,9 +126,8 @@ static bool is_doubled(const unsigned char *at)
     return at[0] == '$' && (letter || at[1] == '{' || at[1] == '$');
 }
 
-static void print_text(FILE *out, const char *text)
+static void print_styled(FILE *out, const char *text, bool quoted)
 {
-    bool quoted = yaml_needs_quotes(text);
     uint32_t length;
     fputs(quoted ? "\"" : "", out);
     for (const unsigned char *at = (const unsigned char *)text; *at != '\0'; at += length) {
@@ -145,6 +145,33 @@ static void print_text(FILE *out, const char *text)
         }
     }
     fputs(quoted ? "\"" : "", out);
+}
+
+static void print_text(FILE *out, const char *text)
+{
+    print_styled(out, text, yaml_needs_quotes(text));
+}
+
+/* Prints any YAML on one line. A plain word stays plain, so that a number stays a number. */
+static void print_nested(FILE *out, const struct yaml_node *node)
+{
+    if (node->kind == YAML_NODE_SCALAR) {
+        const char *text = yaml_tree_is_null(node) ? "null" : node->text;
+        print_styled(out, text,
+                     node->style != YAML_STYLE_PLAIN ||
+                         fnmatch("?([-+])+([A-Za-z0-9_.])", text, FNM_EXTMATCH) != 0);
+        return;
+    }
+    fputc(node->kind == YAML_NODE_MAPPING ? '{' : '[', out);
+    for (const struct yaml_node *each = node->first_child; each != NULL; each = each->next) {
+        if (node->kind == YAML_NODE_MAPPING) {
+            print_styled(out, each->key, true);
+            fputs(": ", out);
+        }
+        print_nested(out, each);
+        fputs(each->next != NULL ? ", " : "", out);
+    }
+    fputc(node->kind == YAML_NODE_MAPPING ? '}' : ']', out);
 }
 
 static struct scenario_part part_of_index(const struct schema_key *key, uint32_t index)
@@ -294,13 +321,18 @@ static void print_parts(struct printer *printer, const struct schema_key *key, c
     }
 }
 
-static void print_texts(struct printer *printer, const struct yaml_node *map, uint32_t indent)
+static void print_texts(struct printer *printer, const struct yaml_node *map, bool nests,
+                        uint32_t indent)
 {
     for (const struct yaml_node *each = map->first_child; each != NULL; each = each->next) {
         start_line(printer, indent);
         print_text(printer->out, each->key);
         fputs(": ", printer->out);
-        print_text(printer->out, each->text);
+        if (nests) {
+            print_nested(printer->out, each);
+        } else {
+            print_text(printer->out, each->text);
+        }
         fputc('\n', printer->out);
     }
 }
@@ -330,7 +362,7 @@ static void print_key(struct printer *printer, const struct schema_key *key, con
         break;
     case SCHEMA_TEXT_MAP:
         fputc('\n', printer->out);
-        print_texts(printer, *(const struct yaml_node *const *)member, indent + 1);
+        print_texts(printer, *(const struct yaml_node *const *)member, key->nests, indent + 1);
         break;
     case SCHEMA_PARTS:
         fputc('\n', printer->out);

@@ -12,6 +12,7 @@
 #include "language/files/volume_files.h"
 #include "language/load/alternatives.h"
 #include "language/load/expect_sentences.h"
+#include "language/load/preparation_world.h"
 #include "language/load/scale_choice.h"
 #include "language/load/yaml_set.h"
 #include "language/loader.h"
@@ -140,6 +141,10 @@ struct scenario *scenario_tree_load_edited(const struct scenario_tree *tree, uin
         scenario_rules_apply(scenario, tree->ignore_files, diagnostics);
     }
     diagnostics_set_basis(diagnostics, BASIS_TEXT);
+    if (scenario->prepare.source != NULL && tree->good &&
+        diagnostics_reports(diagnostics) == errors_before) {
+        scenario->prepare.description = preparation_description(arena, scenario);
+    }
     if (tree->files != NULL && diagnostics_reports(diagnostics) == errors_before) {
         replay_files_check(tree->files, scenario, diagnostics);
         vm_folders_check(tree->files, scenario, diagnostics);

@@ -20,6 +20,7 @@
 #include "language/rules/layout_rules.h"
 #include "language/rules/pc_rules.h"
 #include "language/rules/pool_rules.h"
+#include "language/rules/prepare_rules.h"
 #include "language/rules/qos_rules.h"
 #include "language/rules/replica_rules.h"
 #include "language/rules/share_rules.h"
@@ -510,6 +511,7 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
     layout_rules_apply(scenario, diagnostics);
     cluster_rules_check_storage(scenario, diagnostics);
     share_rules_check(scenario, diagnostics);
+    prepare_rules_apply(scenario, diagnostics);
     software_rules_apply(scenario, diagnostics);
     pc_rules_apply(scenario, diagnostics);
     group_rules_apply(scenario, diagnostics);

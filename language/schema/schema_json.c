@@ -174,7 +174,8 @@ static json_t *value_schema(const struct schema_key *key)
     case SCHEMA_TEXT_MAP:
         schema = typed("object");
         put(schema, "additionalProperties",
-            json_pack("{s[sss]}", "type", "string", "number", "boolean"));
+            key->nests ? json_true()
+                       : json_pack("{s[sss]}", "type", "string", "number", "boolean"));
         return schema;
     case SCHEMA_STEP:
         return step_schema(key);

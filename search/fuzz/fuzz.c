@@ -4,6 +4,7 @@
 #include "base/terminal.h"
 #include "base/utf8.h"
 #include "language/files/image_store.h"
+#include "language/files/prepared_store.h"
 #include "language/load/cells.h"
 #include "language/load/template_choice.h"
 #include "language/scenario_images.h"
@@ -105,15 +106,18 @@ static bool check_images(const struct scenario *scenario, bool is_skipped)
 {
     struct boot_options boot;
     char why[PATH_MAX];
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+    struct prepared_disks disks;
+    bool good = true;
+    for (uint32_t i = 0; i < scenario->vm_count && good; i++) {
         const struct scenario_image *image = scenario->vms[i].guest.image;
-        if (image != NULL && !image_store_boot(scenario, image, &boot, why, sizeof why)) {
-            terminal_complain("%s: %s%s", scenario->file, is_skipped ? "skipped, because " : "",
-                              why);
-            return false;
-        }
+        good = image == NULL || image_store_boot(scenario, image, &boot, why, sizeof why);
     }
-    return true;
+    good = good && (scenario->prepare.source == NULL ||
+                    prepared_store_open(scenario, &disks, why, sizeof why));
+    if (!good) {
+        terminal_complain("%s: %s%s", scenario->file, is_skipped ? "skipped, because " : "", why);
+    }
+    return good;
 }
 
 /* Adds a subject for each selected cell of the file, and returns false on an error. A file that

@@ -320,10 +320,22 @@ static void print_hosts(const struct agent *agent, const struct vm_spec *spec, F
     fputs("'\n", out);
 }
 
-/* Prints the shell function that configures the guest's NICs and routes. A router has the last
- * host address of its subnet. */
-static void print_network(const struct scenario *scenario, const struct vm_spec *spec, FILE *out)
+static bool is_prepared(const struct agent *agent)
 {
+    const struct scenario *scenario = agent->all->scenario;
+    return scenario_prepares_vm(scenario, (uint32_t)(agent->vm - scenario->vms));
+}
+
+/* Returns the address of a NIC's router, which is the last host address of its subnet. */
+static const char *router_of(const struct vm_nic_spec *nic, char out[INET_ADDRSTRLEN])
+{
+    return agent_dotted((nic->address.v | UINT32_MAX >> nic->prefix_bits) - 1, out);
+}
+
+/* Prints the shell function that configures the guest's NICs and routes. */
+static void print_network(const struct agent *agent, const struct vm_spec *spec, FILE *out)
+{
+    const struct scenario *scenario = agent->all->scenario;
     uint32_t items[VM_NICS_MAX];
     const struct scenario_indices own = networks_of(spec, items);
     char address[INET_ADDRSTRLEN], router[INET_ADDRSTRLEN];
@@ -343,9 +355,11 @@ static void print_network(const struct scenario *scenario, const struct vm_spec 
         const struct vm_nic_spec *nic = nic_on(spec, scenario_nic_towards(scenario, &own, i));
         if (nic != NULL && nic->network != i) {
             fprintf(out, "ip route add %s/%u via %s\n", agent_dotted(subnet->address, address),
-                    subnet->prefix,
-                    agent_dotted((nic->address.v | UINT32_MAX >> nic->prefix_bits) - 1, router));
+                    subnet->prefix, router_of(nic, router));
         }
+    }
+    if (is_prepared(agent) && spec->nic_count > 0) { /* Scripts find a host's main address by it. */
+        fprintf(out, "ip route add 0.0.0.0/0 via %s\n", router_of(&spec->nics[0], router));
     }
     fputs("}\n", out);
 }
@@ -467,6 +481,11 @@ static void print_files(const struct agent *agent, FILE *out)
               "[ /sbin/modprobe -ef /bin/kmod ] || place rw /.orrery/first /sbin/modprobe\n",
               out);
     }
+    if (is_prepared(agent) && !guest->has_systemd) { /* A boot with systemd does this anyway. */
+        fputs(". /.orrery/systemd\nunmount_file hosts\nunmount_file hostname\nhostname -F "
+              "/etc/hostname\n",
+              out);
+    }
     if (guest->fence_agent.source != NULL) {
         agent_print_fence_agent(agent, out);
     }
@@ -531,7 +550,7 @@ void agent_print_settings(const struct agent *agent, const struct vm_spec *spec,
         fputs("load() { [ $# = 0 ] || /.orrery/bin/modprobe -a \"$@\"; }\n", out);
     }
     print_hosts(agent, spec, out);
-    print_network(agent->all->scenario, spec, out);
+    print_network(agent, spec, out);
     fputs("isolated=", out);
     for (uint32_t i = 0; i < vm->guest.program_count; i++) {
         fputc(vm->guest.programs[i].image != NULL ? 'y' : 'n', out);

@@ -82,6 +82,12 @@ static enum content read_disk(const struct world *world, const struct scenario_v
     return read ? CONTENT_READ : CONTENT_UNREADABLE;
 }
 
+bool world_copy_vm_disk(const struct world *world, const struct scenario_vm_disk *disk,
+                        struct memory_disk *out)
+{
+    return read_disk(world, disk, 0, out) == CONTENT_READ;
+}
+
 /* Writes the IO_MOVE_COMPARED record for the `struct comparison` in `context`. */
 static void say(void *context)
 {

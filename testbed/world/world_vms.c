@@ -124,6 +124,7 @@ const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const s
                                           [SCENARIO_NE2000] = BOARD_NE2000,
                                           [SCENARIO_VMBUS_NIC] = BOARD_VMBUS_NET};
     const struct scenario_guest *guest = &world->scenario->vms[index].guest;
+    const struct scenario_prepare *prepare = &world->scenario->prepare;
     struct world_pc *pc = &world->pcs[spec - world->vm_specs];
     SIM_ASSERT(world->boots != NULL);
     expand_command_line(world->boots[index].command_line, spec, pc->command_line);
@@ -142,7 +143,8 @@ const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const s
         .heartbeat_timeout_ns = guest->heartbeat_timeout_ns != QUANTITY_ABSENT
                                     ? guest->heartbeat_timeout_ns
                                     : 30 * SIM_S,
-        .date_ns = date_of(guest),
+        /* What a preparation leaves, such as a certificate, must not lie in the future of a run. */
+        .date_ns = date_of(guest) - (prepare->is_running ? prepare->timeout_ns : 0),
         .boot = world->boots[index],
         .frame_tap = guest_tcp_tap(world, index, spec),
     };

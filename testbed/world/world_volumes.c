@@ -36,11 +36,10 @@ void world_fill_volumes(struct world *world, const struct volume_files *volumes)
                         &volumes->volumes[i].pages, memory_disk_page_count(&volumes->volumes[i]));
     }
     for (const struct volume_area *area = volumes->areas; area != NULL; area = area->next) {
-        disk_fill_pages(world->disks[scenario_place_of(world->scenario, area->disk).disk].disk,
-                        (uint64_t)area->disk->start_bytes / PAGE_BYTES, &area->content.pages,
-                        memory_disk_page_count(&area->content));
+        disk_fill_pages(world->disks[area->disk].disk, (uint64_t)area->start_bytes / PAGE_BYTES,
+                        &area->content.pages, memory_disk_page_count(&area->content));
     }
-    for (uint32_t vm = 0; volumes->volume_count > 0 && vm < world->scenario->vm_count; vm++) {
+    for (uint32_t vm = 0; volumes->unknown_disks != NULL && vm < world->scenario->vm_count; vm++) {
         for (uint32_t disk = 0; disk < world->scenario->vms[vm].disk_count; disk++) {
             if ((volumes->unknown_disks[vm][disk / 64] >> disk % 64 & 1) != 0) {
                 block_witness_begin_unknown(

@@ -16,6 +16,10 @@ void world_copy_place(const struct world *world, struct scenario_part part,
 /* Works like world_copy_place for a byte range of the scenario's disk `index`. */
 void world_copy_area(const struct world *world, uint32_t index, int64_t start_bytes, int64_t bytes,
                      struct memory_disk *out);
+/* Works like world_copy_place for what a guest would read from a disk that has not moved or grown.
+ * Returns false if its file cannot be read; `out` must be closed in either case. */
+SIM_CHECKED bool world_copy_vm_disk(const struct world *world, const struct scenario_vm_disk *disk,
+                                    struct memory_disk *out);
 /* Notes an administrator's order to put or delete the file `path`, or to rename `from` to it;
  * otherwise `from` is NULL. Nothing writes to a file that belongs to no VM, so such a file must
  * hold zeroes. */

@@ -13,6 +13,8 @@ expect_exit 0 cc -std=c11 -D_GNU_SOURCE -I"$root" -o schema-ranges "$root/tests/
 ./schema-ranges >schema.json
 cp "$root"/tests/data/ranges/*.yaml "$root/scenarios/traces/idle.pwt.gz" .
 tar -xzf "$root/tests/data/released/0.3.0/export.tar.gz"
+# An empty disk of 16 MiB.
+mkdir prepared && printf 'orrery prepared disks 1\ndb/disk1\0\0\0\0\0\0\0\0\10\0\0\0\0\1\0\0\0' >prepared/disk
 # The stand-in also takes the place of the kernel with veth, which isolated containers need.
 ln -s ../parts/stand-in "$ORRERY_IMAGES/names/kernel-1-ed24923360372191"
 expect_exit 0 "$orrery" image world.yaml 5-servers.yaml 7-containers.yaml && rm world.yaml

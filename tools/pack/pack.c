@@ -8,6 +8,7 @@
 #include "base/text_file.h"
 #include "language/files/image_cache.h"
 #include "language/files/image_packed.h"
+#include "language/files/prepared_store.h"
 #include "language/files/vm_folder.h"
 #include "language/load/portable.h"
 #include "language/scenario_vms.h"
@@ -34,6 +35,7 @@ struct packed_scenario {
     const struct pack_recorded *recorded;
     bool is_recorded_run; /* False for a variant of that run, which may read further files. */
     const char *(*folders)[IMAGE_PARTS]; /* The folders of each image's parts. */
+    const char *prepared;                /* The folder of its prepared disks, or NULL. */
     struct pack_inputs inputs;
 };
 
@@ -161,6 +163,39 @@ static bool add_image(struct packer *packer, const struct scenario *scenario,
     return true;
 }
 
+/* Adds the prepared disks, and rewrites `node` to name them. Returns their folder, or NULL after a message. */
+static const char *add_prepared(struct packer *packer, const struct scenario *scenario,
+                                struct yaml_node *node)
+{
+    static const char *const sources[] = {"script", "playbook",  "inventory", "groups",
+                                          "vars",   "arguments", "files"};
+    struct prepared_disks disks;
+    char why[WHY_BYTES];
+    const char *digest = scenario->prepare.digest;
+    const char *folder = prepared_store_open(scenario, &disks, why, sizeof why)
+                             ? arena_print(packer->arena, "%s", disks.folder)
+                             : NULL;
+    /* --set may have changed an input, and then the disks of the digest are the wrong ones. */
+    if (digest != NULL && packer->request->load.set_count == 0 &&
+        (folder == NULL || strcmp(basename(folder), digest) != 0)) {
+        folder = prepared_store_pinned(packer->arena, scenario);
+        snprintf(why, sizeof why,
+                 "%s: the cache does not have the prepared disks with the digest %s",
+                 scenario->file, digest);
+    }
+    if (folder == NULL) {
+        terminal_complain("%s", why);
+        return NULL;
+    }
+    const char *name = arena_print(packer->arena, "images/%s", basename(folder));
+    add_folder(packer, folder, "disk", name);
+    for (size_t i = 0; i < sizeof sources / sizeof *sources; i++) {
+        yaml_tree_remove(node, sources[i]);
+    }
+    put_text(packer->arena, node, "packed", name);
+    return folder;
+}
+
 /* ---- files ---- */
 
 static void add_file(struct packer *packer, const char *path)
@@ -205,6 +240,9 @@ static bool add_files(struct packer *packer, const struct scenario *scenario,
     diagnostics_free(diagnostics);
     for (uint32_t i = 0; absolute != NULL && i < absolute->image_count; i++) {
         absolute->images[i].folders = packed->folders[i];
+    }
+    if (absolute != NULL) {
+        absolute->prepare.folder = packed->prepared;
     }
     bool good =
         absolute != NULL && pack_inputs_list(packer->arena, absolute,
@@ -307,6 +345,10 @@ static bool add_scenario(struct packer *packer, const char *path,
         if (good && is_first) {
             pack_summary_add_image(arena, &packer->summary, &image, packed->folders[i]);
         }
+    }
+    if (good && scenario->prepare.source != NULL) {
+        packed->prepared = add_prepared(packer, scenario, yaml_tree_get(root, "prepare"));
+        good = packed->prepared != NULL;
     }
     if (is_first) {
         packer->summary.heading = heading_of(arena, path);

@@ -120,9 +120,16 @@ static json_t *maps_of(const struct scenario *scenario, const struct schema_key 
 
 static json_t *texts_of(const struct yaml_node *map)
 {
-    json_t *texts = json_object();
+    if (map->kind == YAML_NODE_SCALAR) {
+        return json_output_text(map->text);
+    }
+    json_t *texts = map->kind == YAML_NODE_MAPPING ? json_object() : json_array();
     for (const struct yaml_node *each = map->first_child; each != NULL; each = each->next) {
-        json_object_set_new(texts, each->key, json_output_text(each->text));
+        if (json_is_array(texts)) {
+            json_array_append_new(texts, texts_of(each));
+        } else {
+            json_object_set_new(texts, each->key, texts_of(each));
+        }
     }
     return texts;
 }

@@ -2,6 +2,7 @@
 
 #include "language/expression/expression.h"
 #include "language/files/image_store.h"
+#include "language/files/prepared_store.h"
 #include "language/rules/fault_rules.h"
 #include "language/scenario_expect.h"
 #include "language/scenario_machines.h"
@@ -85,6 +86,17 @@ static void pin_images(struct sketch *sketch, const struct scenario *scenario)
     }
 }
 
+static void pin_prepared_disks(struct sketch *sketch, const struct scenario *scenario)
+{
+    struct prepared_disks disks;
+    char error[ERROR_BYTES]; /* Ignored: the run reports the same error. */
+    if (scenario->prepare.source != NULL && scenario->prepare.packed == NULL &&
+        prepared_store_open(scenario, &disks, error, sizeof error)) {
+        put_yaml(sketch, yaml_tree_get(sketch->root, "prepare"), "digest",
+                 arena_print(&sketch->arena, "'%s'", basename(disks.folder)));
+    }
+}
+
 /* Makes each VM with an image and without a cluster start with its node, by default (V4). */
 static void start_vms_with_nodes(struct sketch *sketch)
 {
@@ -137,6 +149,7 @@ static void limit_starts(struct sketch *sketch, const struct yaml_node *guest)
 void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
 {
     pin_images(sketch, scenario);
+    pin_prepared_disks(sketch, scenario);
     start_vms_with_nodes(sketch);
     add_full_checkups(sketch);
     for (const struct yaml_node *vm = first_child_at(sketch->root, "vms"); vm != NULL;

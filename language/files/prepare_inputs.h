@@ -1,0 +1,29 @@
+/* language/files/prepare_inputs.h - finds the files that a preparation gets.
+ *
+ * The folder of a script or playbook often holds the scenario, logs and findings too, so it is not
+ * taken whole. The inputs are:
+ *
+ *  - the script or playbook, the `inventory` and the `files`;
+ *  - beside a playbook or inventory, what Ansible looks for there, such as `roles`;
+ *  - what a single file among the inputs names outside comments, relative to its own folder, as
+ *    in `vars.yml`, `conf/a.j2` or `./roles`. */
+#ifndef ORRERY_LANGUAGE_PREPARE_INPUTS_H
+#define ORRERY_LANGUAGE_PREPARE_INPUTS_H
+
+#include "language/scenario.h"
+
+#define PREPARE_INPUTS_MAX 200U
+
+/* All paths are absolute. */
+struct prepare_inputs {
+    const char *paths[PREPARE_INPUTS_MAX + 1]; /* None lies within another. NULL ends the list. */
+    uint32_t count;
+    const char *program, *inventory; /* The latter may be NULL. */
+    size_t root_length; /* That of the folder which holds them all, with its last slash. */
+};
+
+/* Returns false and a message in `why` if an input is missing, or there are too many. */
+SIM_CHECKED bool prepare_inputs_find(struct arena *arena, const struct scenario *scenario,
+                                     struct prepare_inputs *out, char *why, size_t capacity);
+
+#endif

@@ -1,0 +1,121 @@
+/* language/schema/schema_prepare.c - rows of the schema: the preparation of guests. */
+#include "language/scenario_images.h"
+#include "language/schema_maps.h"
+
+static const struct schema_key file_keys[] = {
+    {.name = "path",
+     AT(scenario_word, text),
+     .type = SCHEMA_PATH,
+     .required = true,
+     .meaning = "The file or folder."},
+};
+static const struct schema_map file_map = {
+    .name = "prepare.files",
+    .bytes = sizeof(struct scenario_word),
+    KEYS(file_keys),
+    .shorthand = "path",
+    .meaning = "A further input. It keeps its path relative to the script or playbook.",
+};
+
+static const struct schema_key argument_keys[] = {
+    {.name = "word",
+     AT(scenario_word, text),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "The text, which no shell reads."},
+};
+static const struct schema_map argument_map = {
+    .name = "prepare.arguments",
+    .bytes = sizeof(struct scenario_word),
+    KEYS(argument_keys),
+    .shorthand = "word",
+    .meaning = "An argument of the script, or of `ansible-playbook`.",
+};
+
+static const struct schema_group prepare_groups[] = {
+    {.what = "a script or a playbook", .required = true, .exclusive = true},
+};
+static const struct schema_key prepare_keys[] = {
+    {.name = "from",
+     AT(scenario_prepare, from),
+     .type = SCHEMA_INDEX,
+     .parts = PART(SCENARIO_VM),
+     .required = true,
+     .meaning = "The controlling guest, which runs the script or playbook."},
+    {.name = "script",
+     AT(scenario_prepare, script),
+     .type = SCHEMA_PATH,
+     .group = 1,
+     .meaning = "A program that reaches the hosts as root with `ssh NAME`."},
+    {.name = "playbook",
+     AT(scenario_prepare, playbook),
+     .type = SCHEMA_PATH,
+     .group = 1,
+     .meaning = "An Ansible playbook."},
+    {.name = "packed",
+     AT(scenario_prepare, packed),
+     .type = SCHEMA_PATH,
+     .group = 1,
+     .meaning = "The folder with the saved disks, as `orrery unpack` leaves it."},
+    {.name = "hosts",
+     AT(scenario_prepare, hosts),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_VM),
+     .derived = "all with an image and a disk, and without containers",
+     .meaning = "The VMs that are set up. The others, except `from`, are off meanwhile."},
+    {.name = "groups",
+     AT(scenario_prepare, groups),
+     .type = SCHEMA_TEXT_MAP,
+     .nests = true,
+     .after = "playbook",
+     .derived = "none",
+     .meaning = "The groups of the inventory. Each has a VM, a pattern such as `db*`, another "
+                "group, or a list of these."},
+    {.name = "inventory",
+     AT(scenario_prepare, inventory),
+     .type = SCHEMA_PATH,
+     .after = "playbook",
+     .derived = "none",
+     .meaning = "An inventory of your own, whose hosts are named like the VMs, or like their "
+                "`hostname` or `aliases`."},
+    {.name = "vars",
+     AT(scenario_prepare, vars),
+     .type = SCHEMA_TEXT_MAP,
+     .nests = true,
+     .derived = "none",
+     .meaning = "The extra variables of a playbook, or the environment variables of a script."},
+    {.name = "arguments",
+     LIST_AT(scenario_prepare, arguments, argument_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &argument_map,
+     .meaning = "Arguments, such as `[--skip-tags, download]`."},
+    {.name = "files",
+     LIST_AT(scenario_prepare, files, file_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &file_map,
+     .meaning = "Inputs besides those that Orrery finds beside the script or playbook."},
+    {.name = "timeout",
+     AT(scenario_prepare, timeout_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_S,
+     .max = 24 * QUANTITY_HOUR_NS,
+     .default_text = "30min",
+     .meaning =
+         "The simulated time that it may take. It begins so long before the guests' `date`."},
+    {.name = "digest",
+     AT(scenario_prepare, digest),
+     .type = SCHEMA_TEXT,
+     .derived = "any",
+     .meaning = "What `orrery image` printed for the disks. The report says so if it has changed. "
+                "`orrery fuzz` writes it into findings."},
+};
+const struct schema_map schema_prepare = {
+    .name = "prepare",
+    .bytes = sizeof(struct scenario_prepare),
+    KEYS(prepare_keys),
+    GROUPS(prepare_groups),
+    .source_marks = true,
+    .meaning = "`orrery image` sets the guests up once, and saves their disks for all runs "
+               "(docs/guides/testing/prepare.md).",
+};

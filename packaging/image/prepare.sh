@@ -1,0 +1,186 @@
+# shellcheck shell=dash disable=SC2154,SC1091,SC2016
+# The steps of a preparation within its guests (tools/prepare/prepare.h). prepare_scenario.c writes the settings.
+#
+# usage: steps serve       is a service of each host, which lets the controlling guest log in
+#        steps control     runs the script or playbook in the controlling guest
+#        steps shut_down   removes what only the preparation needs, and powers the host off
+set -e
+own=/run/orrery-prepare key=/root/.ssh/orrery key_port=2221
+python_hook=/usr/lib/python3/dist-packages/orrery-prepare.pth
+export HOME=/root USER=root LOGNAME=root
+. $own/settings
+exec 2>&1
+
+fail() { # MESSAGE
+    echo "$1"
+    exit 1
+}
+
+has_systemd() {
+    [ -d /run/systemd/system ]
+}
+
+# ---- the hosts ----
+
+# Stands in for apt in an image without it. It installs nothing, and succeeds if nothing is missing.
+apt_get() { # ARGUMENT...
+    local verb=
+    while [ $# -gt 0 ]; do
+        case $verb:$1 in
+        *:-[otc]) shift ;;
+        *:-*) ;;
+        :install | :update | :*upgrade | :*clean | :autoremove) verb=$1 ;;
+        install:*)
+            dpkg-query -Wf '${Package}\n${Package}=${Version}\n${Provides}\n' | tr ', ' '\n' | grep -Fqx -- "${1%/bookworm*}" ||
+                fail "E: Unable to locate package $1"
+            ;;
+        *) fail "E: '$1' needs the package apt in the image" ;;
+        esac
+        shift
+    done
+}
+
+provide_apt() {
+    if [ -x /usr/bin/apt-get ]; then
+        mkdir -p /etc/apt/apt.conf.d /etc/apt/preferences.d /etc/apt/sources.list.d /etc/apt/trusted.gpg.d
+        touch /etc/apt/sources.list
+    elif [ -x /usr/bin/dpkg-query ]; then
+        printf '#!/bin/sh\nexec /.orrery/busybox sh %s apt_get "$@"\n' $own/steps >$own/apt
+        chmod 755 $own/apt
+        for name in apt apt-get; do
+            [ -e /usr/local/bin/$name ] || ln -s $own/apt /usr/local/bin/$name
+        done
+    fi
+}
+
+serve() {
+    [ -x /usr/sbin/sshd ] || fail "the image has no /usr/sbin/sshd"
+    provide_apt
+    if [ "$kind" = playbook ] && [ -d ${python_hook%/*} ]; then
+        mkdir -p $own/code
+        chmod 1777 $own/code
+        printf '%s\n' $own "import os; os.path.isdir('$own/code') and __import__('orrery_compile_once')" >$python_hook
+    fi
+    mkdir -p /root/.ssh /run/sshd
+    chmod 700 /root/.ssh
+    until grep -qs ' orrery$' /root/.ssh/authorized_keys; do
+        nc "$controller" $key_port >>/root/.ssh/authorized_keys 2>/dev/null || usleep 200000
+    done
+    if ! has_systemd; then
+        ls /etc/ssh/ssh_host_*_key >/dev/null 2>&1 || ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
+        /usr/sbin/sshd
+    fi
+    trap '' TERM
+    exec sleep 1000000
+}
+
+# sync alone sends no flush to a disk without a file system, and a growing VHD would then lack its new blocks.
+flush_disks() {
+    sync
+    for device in /dev/[sv]d?; do
+        dd if=/dev/null of="$device" conv=notrunc,fsync 2>/dev/null || :
+    done
+}
+
+shut_down() {
+    rm -f $python_hook
+    for name in apt apt-get; do
+        [ "$(readlink /usr/local/bin/$name)" != $own/apt ] || rm /usr/local/bin/$name
+    done
+    flush_disks
+    ! has_systemd || exec systemctl start --no-block --job-mode=replace-irreversibly poweroff.target
+    kill -TERM -1
+    sleep 10
+    flush_disks
+    poweroff -f
+}
+
+# ---- the controlling guest ----
+
+reach_hosts() {
+    local host deadline=$(($(date +%s) + 180))
+    mkdir -p /root/.ssh
+    ssh-keygen -q -t ed25519 -N '' -C orrery -f $key
+    mkdir -p /etc/ssh
+    cat >>/etc/ssh/ssh_config <<END
+Host *
+    IdentityFile $key
+    IdentityFile ~/.ssh/id_ed25519
+    IdentityFile ~/.ssh/id_rsa
+    StrictHostKeyChecking no
+    UserKnownHostsFile /dev/null
+    LogLevel ERROR
+    KexAlgorithms curve25519-sha256
+    ServerAliveInterval 10
+Match localuser root exec "test -d $own"
+    ControlMaster auto
+    ControlPath $own/%C
+    ControlPersist yes
+END
+    setsid nc -ll -p $key_port -e cat $key.pub >/dev/null 2>&1 &
+    for host in $hosts; do
+        until ssh -n -o BatchMode=yes "$host" : 2>$own/error; do
+            [ "$(date +%s)" -lt $deadline ] || fail "$host does not answer SSH on port 22: $(cat $own/error)"
+            sleep 1
+        done
+    done
+}
+
+# bash runs each script for a shell, because it can trace commands with their lines, and apart from their output.
+run_script() {
+    local first
+    read -r first <"$program" || :
+    case $first in
+    *"$(printf '\r')") fail "${program##*/} has the line ends of Windows" ;;
+    "$(printf '\357\273\277')"* | "$(printf '\377\376')"*) fail "${program##*/} begins with a byte order mark" ;;
+    ?ELF*) launch "$program" ;;
+    '#!'*) ;;
+    *) first='#!/bin/sh -e' ;;
+    esac
+    # shellcheck disable=SC2086
+    set -- ${first#??}
+    [ "${1##*/}" != env ] || shift
+    [ "$1" != -S ] || shift
+    case ${1##*/} in
+    bash) shift ;;
+    sh | dash) shift && { [ -x /bin/bash ] || launch /bin/sh -x "$@" "$program"; } && set -- -O xpg_echo "$@" ;;
+    *) launch PYTHONUNBUFFERED=1 "$@" "$program" ;;
+    esac
+    printf '%s\n' 'unset BASH_ENV' 'exec 19>&1' "BASH_XTRACEFD=19 PS4='+ \${0##*/}:\$LINENO: '" 'set -x' >$own/trace
+    launch BASH_ENV=$own/trace /bin/bash "$@" "$program"
+}
+
+# Prints an inventory that says how to reach each host that the other inventories name.
+print_addresses() {
+    local host address names name
+    echo '[ungrouped]'
+    for host in $hosts; do
+        awk -v host="$host" '{ for (i = 2; i <= NF; i++) if ($i == host) { print; exit } }' /etc/hosts | while read -r address names; do
+            for name in $names; do
+                ! grep -Erqs "^[[:space:]]*$name(:?\$|:?[[:space:]])" $own/groups ${inventory:+"$inventory"} ||
+                    echo "$name ansible_host=$address ansible_port=22 ansible_user=root"
+            done
+        done
+    done
+}
+
+run_playbook() {
+    print_addresses >$own/addresses
+    # Ansible would otherwise poll its workers a thousand times a second.
+    printf '%s\n' '[defaults]' 'internal_poll_interval = 0.05' >$own/ansible.cfg
+    [ -e ansible.cfg ] || export ANSIBLE_CONFIG=$own/ansible.cfg
+    export LC_ALL=C.UTF-8 PYTHONUNBUFFERED=1 ANSIBLE_STDOUT_CALLBACK=default ANSIBLE_CALLBACK_RESULT_FORMAT=yaml ANSIBLE_NOCOWS=1 \
+        ANSIBLE_DISPLAY_OK_HOSTS=1 ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=1 ANSIBLE_PIPELINING=1 ANSIBLE_SSH_TRANSFER_METHOD=piped \
+        ANSIBLE_SSH_ARGS='-o BatchMode=yes' ANSIBLE_HOST_KEY_CHECKING=0 ANSIBLE_TIMEOUT=60 ANSIBLE_LOCAL_TEMP=$own/ansible \
+        ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3 ANSIBLE_REMOTE_USER=root
+    launch ansible-playbook ${inventory:+-i "$inventory"} -i $own/groups -i $own/addresses -e @$own/vars.yml "$program"
+}
+
+control() {
+    [ -f "$program" ] || fail "${program##*/} is no file"
+    reach_hosts
+    cd "${program%/*}"
+    "run_$kind"
+}
+
+"$@"

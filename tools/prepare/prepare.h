@@ -1,0 +1,33 @@
+/* tools/prepare/prepare.h - runs the script or playbook of a scenario, and saves the disks.
+ *
+ *     the scenario ──► prepare_scenario ──► its images are built ──► prepare_run ──► prepared_store.h
+ *
+ * The preparation is an ordinary run of language/load/preparation_world.h with the default seed. Its
+ * service and its two commands are the steps of packaging/image/prepare.sh. The inputs are further
+ * `files` of the controlling guest's image, below /run, so they leave nothing on a disk.
+ *
+ *  P1. Disks are saved only if the program has ended with status 0, all hosts have then powered off,
+ *      and no input has changed meanwhile. Until then they exist only in memory. */
+#ifndef ORRERY_TOOLS_PREPARE_H
+#define ORRERY_TOOLS_PREPARE_H
+
+#include "language/scenario.h"
+
+/* The items of a preparation's timeline. */
+enum { PREPARE_PROGRAM_ITEM, PREPARE_SHUTDOWN_ITEM };
+
+/* Returns the scenario of the preparation, which the caller frees, and prints its inputs. Prints a
+ * message and returns NULL on failure. */
+struct scenario *prepare_scenario(struct arena *arena, const struct scenario *scenario);
+
+struct prepare_request {
+    const struct scenario *scenario, *preparation;
+    const char *link; /* The result of prepared_store_link from before prepare_scenario. */
+    bool is_verbose;  /* The progress also has the consoles and journals of all hosts. */
+};
+
+/* Runs the preparation with its progress on standard error, and saves the disks (P1). Prints what
+ * has failed and returns false otherwise. */
+SIM_CHECKED bool prepare_run(struct arena *arena, const struct prepare_request *request);
+
+#endif

@@ -1,0 +1,266 @@
+#include "tools/prepare/progress.h"
+
+#include "base/terminal.h"
+#include "checks/judge/judge.h"
+#include "language/scenario_vms.h"
+#include "records/guest_records.h"
+#include "testbed/run/guest_log.h"
+#include "vm/pc/pc_records.h"
+
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <string.h>
+
+#define LINE_BYTES (RECORD_TEXT_MAX + 1)
+#define LAST_LINES 8U
+
+/* What a failure's output says about its cause. An earlier row has precedence. */
+static const struct hint {
+    const char *pattern, *text;
+} hints[] = {
+    {"*@(No package matching|Unable to locate package|no installation candidate|no available "
+     "installation candidate)*",
+     "The guests have only the packages of their image. Add this one to the image's `debian`."},
+    {"*does not answer SSH*", "Each host needs sshd, and a network to the controlling guest."},
+    {"*port 22: @(No route|Connection timed out)*",
+     "Only the `hosts` run, which are by default the VMs with an image and a disk."},
+    {"*@(failure in name resolution|failure resolving|Could not resolve|bad address)*",
+     "The guests reach nothing outside the scenario. Put what the step fetches into the image's "
+     "`debian` or `files`, and skip the step."},
+    {"*couldn't resolve module*",
+     "Debian's package `ansible` has the usual collections. Add it to the image of the controlling "
+     "guest, or put the collection into `collections` beside the playbook."},
+    {"*@(not been booted with systemd|Failed to connect to bus)*",
+     "A guest boots systemd only with `systemd: true`, or with a service that is a `unit`."},
+    {"*@(Could not find or access|the role * was not found|Unable to retrieve "
+     "file|orrery-prepare/inputs*No such file)*",
+     "The guest has only the inputs that are listed above. Name others in `prepare.files`."},
+};
+
+struct host {
+    char lines[LAST_LINES][LINE_BYTES];
+    uint64_t line_count;
+    bool is_off;
+};
+
+struct progress {
+    const struct prepare_request *request;
+    struct run *run;
+    struct host *hosts; /* One for each VM. */
+    char step[LINE_BYTES], previous_line[LINE_BYTES];
+    /* Ansible goes on with the other hosts, so the last failed task need not be the last one. */
+    char failed_task[LINE_BYTES];
+    bool has_step_failed, has_exited;
+    const struct hint *hint, *failed_task_hint;
+    int64_t status;
+};
+
+static bool matches(const char *pattern, const char *line)
+{
+    return fnmatch(pattern, line, FNM_EXTMATCH) == 0;
+}
+
+static void show(const struct progress *progress, sim_time at, const char *line)
+{
+    if (!progress->request->is_verbose && line[0] != '\0') {
+        terminal_print(stderr, "  %4" PRId64 " s  %s\n", at / SIM_S, line);
+    }
+}
+
+static void begin_step(struct progress *progress, const char *name)
+{
+    if (progress->has_step_failed) {
+        memcpy(progress->failed_task, progress->step, LINE_BYTES);
+        progress->failed_task_hint = progress->hint;
+    }
+    snprintf(progress->step, LINE_BYTES, "%s", name);
+    progress->has_step_failed = false;
+    progress->hint = NULL;
+}
+
+static void hear_program(struct progress *progress, const struct record *record)
+{
+    const bool is_playbook = progress->request->scenario->prepare.playbook != NULL;
+    char line[LINE_BYTES], joined[2 * LINE_BYTES];
+    snprintf(line, sizeof line, "%s", record->text);
+    if (is_playbook && matches("[A-Z]* [*][*][*]*", line)) {
+        *strstr(line, " ***") = '\0';
+    }
+    if (matches(is_playbook ? "@(TASK|RUNNING HANDLER) *" : "+([+]) *", line)) {
+        begin_step(progress, line + strspn(line, "+ "));
+    } else if (is_playbook && matches("@(fatal: *|failed: *|...ignoring)", line)) {
+        progress->has_step_failed = line[0] == 'f';
+    }
+    /* A long line arrives in pieces. */
+    snprintf(joined, sizeof joined, "%s%s", progress->previous_line, line);
+    for (const struct hint *hint = hints; hint < hints + (sizeof hints / sizeof *hints); hint++) {
+        if ((progress->hint == NULL || hint < progress->hint) && matches(hint->pattern, joined)) {
+            progress->hint = hint;
+        }
+    }
+    memcpy(progress->previous_line, line, sizeof line);
+    show(progress, record->time, line);
+}
+
+static struct scenario_part writer_of(const struct progress *progress, const struct record *record)
+{
+    const struct world *world = run_world(progress->run);
+    return judge_part_named(world->scenario, sim_origin_path(world->sim, record->origin));
+}
+
+static void on_line(void *context, const struct record *record)
+{
+    struct progress *progress = context;
+    const struct scenario_part part = writer_of(progress, record);
+    if (part.kind == SCENARIO_VM) {
+        struct host *host = &progress->hosts[part.index];
+        snprintf(host->lines[host->line_count++ % LAST_LINES], LINE_BYTES, "%s", record->text);
+    } else if (!progress->has_exited) {
+        hear_program(progress, record);
+    }
+}
+
+static void on_exit_status(void *context, const struct record *record)
+{
+    struct progress *progress = context;
+    if (!progress->has_exited) {
+        progress->has_exited = true;
+        progress->status = ((const struct guest_exit_fields *)record_fields(record))->status;
+        show(progress, record->time, progress->status == 0 ? "the hosts shut down" : "");
+        run_halt(progress->run);
+    }
+}
+
+static void note_power(struct progress *progress, const struct record *record, bool is_off)
+{
+    const struct scenario_part part = writer_of(progress, record);
+    if (part.kind == SCENARIO_VM) {
+        progress->hosts[part.index].is_off = is_off;
+    }
+}
+
+static void on_stopped(void *context, const struct record *record)
+{
+    note_power(context, record, true);
+}
+
+/* A guest that has stopped by a reset or a crash has not powered off. */
+static void on_other_end_or_boot(void *context, const struct record *record)
+{
+    note_power(context, record, false);
+}
+
+struct progress *progress_open(struct arena *arena, struct run *run,
+                               const struct prepare_request *request)
+{
+    const struct {
+        const struct record_kind *kind;
+        recorder_listener *listener;
+    } heard[] = {
+        {&guest_record_kinds[GUEST_OUTPUT], on_line},
+        {&pc_record_kinds[PC_LINE], on_line},
+        {&guest_record_kinds[GUEST_EXIT], on_exit_status},
+        {&pc_record_kinds[PC_STOPPED], on_stopped},
+        {&guest_record_kinds[GUEST_BOOTS], on_other_end_or_boot},
+        {&pc_record_kinds[PC_RESET], on_other_end_or_boot},
+        {&pc_record_kinds[PC_STATE], on_other_end_or_boot},
+    };
+    struct world *world = run_world(run);
+    struct progress *progress = arena_alloc(arena, sizeof *progress);
+    *progress = (struct progress){
+        .request = request,
+        .run = run,
+        .hosts = arena_alloc(arena, world->scenario->vm_count * sizeof *progress->hosts)};
+    for (size_t i = 0; i < sizeof heard / sizeof *heard; i++) {
+        recorder_listen(world->recorder, recorder_kind_find(world->recorder, heard[i].kind->name),
+                        heard[i].listener, progress);
+    }
+    if (request->is_verbose) {
+        guest_log_open(world, SIM_NONE, &stderr);
+    }
+    show(progress, 0, "the hosts boot");
+    return progress;
+}
+
+/* Returns why the program has failed, or NULL if it has succeeded or still runs. */
+static const char *failure(const struct progress *progress, char text[LINE_BYTES])
+{
+    const struct scenario_prepare *prepare = &progress->request->scenario->prepare;
+    const char *how = NULL;
+    if (!progress->has_exited) {
+        return progress->hosts[prepare->from].is_off ||
+                       judge_action_end(run_judge(progress->run), PREPARE_PROGRAM_ITEM, &how) !=
+                           SIM_NEVER
+                   ? "lost its controlling guest"
+                   : NULL;
+    }
+    if (progress->status != 0) {
+        snprintf(text, LINE_BYTES, "failed with status %" PRId64, progress->status);
+        return text;
+    }
+    return prepare->playbook != NULL && progress->step[0] == '\0'
+               ? "ran no task; give it the `groups` that its plays name"
+               : NULL;
+}
+
+/* Returns the name of a host that has not powered off, or NULL. */
+static const char *running_host(const struct progress *progress)
+{
+    const struct scenario *scenario = progress->request->scenario;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        if (scenario_prepares_vm(scenario, i) && !progress->hosts[i].is_off) {
+            return scenario->vms[i].name;
+        }
+    }
+    return NULL;
+}
+
+bool progress_is_over(const struct progress *progress)
+{
+    char text[LINE_BYTES];
+    return failure(progress, text) != NULL || running_host(progress) == NULL;
+}
+
+static void print_last_lines(const struct progress *progress)
+{
+    const struct scenario *scenario = progress->request->scenario;
+    for (uint32_t vm = 0; vm < scenario->vm_count && !progress->request->is_verbose; vm++) {
+        const struct host *host = &progress->hosts[vm];
+        if (host->line_count > 0) {
+            terminal_print(stderr, "  the last lines of %s; --verbose shows all:\n",
+                           scenario->vms[vm].name);
+        }
+        for (uint64_t i = host->line_count > LAST_LINES ? host->line_count - LAST_LINES : 0;
+             i < host->line_count; i++) {
+            terminal_print(stderr, "    %s\n", host->lines[i % LAST_LINES]);
+        }
+    }
+}
+
+bool progress_conclude(const struct progress *progress)
+{
+    char text[LINE_BYTES];
+    const char *what = failure(progress, text), *host = running_host(progress);
+    if (what == NULL && host == NULL) {
+        return true;
+    }
+    print_last_lines(progress);
+    if (what == NULL && progress->has_exited) {
+        terminal_complain("%s had not shut down at the preparation's `timeout`. Nothing was kept.",
+                          host);
+        return false;
+    }
+    const bool is_earlier =
+        progress->has_exited && !progress->has_step_failed && progress->failed_task[0] != '\0';
+    const char *step = is_earlier ? progress->failed_task : progress->step;
+    const struct hint *hint = is_earlier ? progress->failed_task_hint : progress->hint;
+    terminal_complain("the preparation %s. Nothing was kept.",
+                      what != NULL ? what : "reached its `timeout`");
+    if (step[0] != '\0') {
+        terminal_print(stderr, "  The step was %s\n", step);
+    }
+    if (hint != NULL) {
+        terminal_print(stderr, "  %s\n", hint->text);
+    }
+    return false;
+}

@@ -1,0 +1,20 @@
+/* tools/prepare/progress.h - follows a preparation: shows its steps, and says why it has failed.
+ *
+ * A *step* is a command that the shell traces, or a task or handler that Ansible announces. */
+#ifndef ORRERY_TOOLS_PREPARE_PROGRESS_H
+#define ORRERY_TOOLS_PREPARE_PROGRESS_H
+
+#include "testbed/run/run.h"
+#include "tools/prepare/prepare.h"
+
+struct progress;
+
+/* Listens to a run that has not begun. The result is allocated in `arena`. */
+struct progress *progress_open(struct arena *arena, struct run *run,
+                               const struct prepare_request *request);
+/* Returns whether the program has failed, or all hosts have powered off after its success. */
+bool progress_is_over(const struct progress *progress);
+/* Returns whether the preparation has succeeded. If not, prints the hosts' last lines and the step. */
+bool progress_conclude(const struct progress *progress);
+
+#endif
