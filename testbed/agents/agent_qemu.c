@@ -115,13 +115,13 @@ static void end_round(struct agent_domain *domain, const json_t *ram)
     const json_int_t zero_pages = figure_of(ram, "duplicate");
     const json_int_t pages = figure_of(ram, "normal") + zero_pages;
     const json_int_t bytes = figure_of(ram, "transferred");
+    const json_int_t page_bytes = figure_of(ram, "page-size");
     if (pages <= move->pages) {
         return;
     }
-    report(domain,
-           json_pack("{s{sIsIsIsI}}", "round", "pages", pages - move->pages, "zero-pages",
-                     zero_pages - move->zero_pages, "bytes", bytes - move->bytes, "dirty-pages",
-                     figure_of(ram, "remaining") / MAX(figure_of(ram, "page-size"), 1)));
+    report(domain, json_pack("{s{sIsIsIsI}}", "round", "pages", pages - move->pages, "zero-pages",
+                             zero_pages - move->zero_pages, "bytes", bytes - move->bytes,
+                             "dirty-pages", figure_of(ram, "remaining") / MAX(page_bytes, 1)));
     move->pages = pages;
     move->zero_pages = zero_pages;
     move->bytes = bytes;
