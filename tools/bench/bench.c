@@ -5,12 +5,14 @@
 #include "sim/assert.h"
 #include "testbed/run/run.h"
 #include "testbed/run/run_input.h"
+#include "testbed/run/state_cache.h"
 #include "tools/bench/bench_linux.h"
 #include "tools/bench/bench_parallel.h"
 #include "tools/bench/bench_plans.h"
 #include "tools/bench/bench_queue.h"
 #include "tools/bench/bench_san.h"
 #include "tools/bench/bench_software.h"
+#include "tools/bench/bench_stacks.h"
 #include "tools/bench/bench_suite.h"
 #include "tools/bench/bench_yardstick.h"
 #include "tools/bench/cluster_storm.h"
@@ -29,6 +31,7 @@
 #define LINUX_BOOT    "linux-boot"
 #define AMD64         "amd64"
 #define SERVERS       "servers"
+#define STACK         "stack-"
 #define CPU_BUSY      "cpu-busy"
 #define CPU_IDLE      "cpu-idle"
 #define STORMS        "cluster-seeds"
@@ -127,6 +130,21 @@ static const struct bench_row rows[] = {
     {SERVERS "-finding", "plans until Redis loses a write, which is shrunk and recorded",
      BENCH_CPU_SECONDS, 8, NULL, 1},
     {SERVERS "-run", "one run of those members of etcd", BENCH_CPU_SECONDS, 5, NULL, 0},
+    {STACK "ceph-up", "the template ceph, from its prepared disks until it is up",
+     BENCH_CPU_SECONDS, 60, NULL, 0},
+    {STACK "ceph-rss", "its peak memory until then", BENCH_MIB, 2048, NULL, 0},
+    {STACK "ceph-plan", "the mean of the first 12 plans of its search", BENCH_CPU_SECONDS, 20, NULL,
+     12},
+    {STACK "libvirt-up", "the template libvirt, from its prepared disks until it is up",
+     BENCH_CPU_SECONDS, 60, NULL, 0},
+    {STACK "libvirt-rss", "its peak memory until then", BENCH_MIB, 2048, NULL, 0},
+    {STACK "libvirt-plan", "the mean of the first 12 plans of its search", BENCH_CPU_SECONDS, 20,
+     NULL, 12},
+    {STACK "ha-up", "the template ha, from its prepared disks until it is up", BENCH_CPU_SECONDS,
+     60, NULL, 0},
+    {STACK "ha-rss", "its peak memory until then", BENCH_MIB, 2048, NULL, 0},
+    {STACK "ha-plan", "the mean of the first 12 plans of its search", BENCH_CPU_SECONDS, 20, NULL,
+     12},
     {"startup", "the program, started on a trivial scenario", BENCH_CPU_MILLISECONDS, 5, NULL, 0},
     {"test-200", "orrery test of 200 small migrations: how busy processors are", BENCH_BUSY_PERCENT,
      90, NULL, 0},
@@ -192,7 +210,9 @@ static double reach_here(const struct bench_row *row, double yardstick_s)
 struct child_report {
     uint64_t run_hash;
     sim_time simulated_ns;
-    double work_cpu_s;        /* of the queue alone, or of a guest's work; 0 for others */
+    double
+        work_cpu_s; /* of the queue alone, of a guest's work, or of a stack's start or plan; 0 for others */
+    uint64_t start_rss_bytes; /* of stack-*; 0 for others */
     double millions_a_second; /* of cpu-*; 0 for others */
     int status;
     char why[256];
@@ -230,15 +250,20 @@ static bool is_among(const struct bench_row *row, const char *family)
 
 static void scenario_path_of(const struct bench_row *row, const char *folder, char out[PATH_MAX])
 {
-    snprintf(out, PATH_MAX, "%s/bench/%s.yaml", folder, row->name);
+    if (is_among(row, STACK)) {
+        const char *name = row->name + strlen(STACK);
+        snprintf(out, PATH_MAX, "%s/templates/%.*s.yaml", folder, (int)strcspn(name, "-"), name);
+    } else {
+        snprintf(out, PATH_MAX, "%s/bench/%s.yaml", folder, row->name);
+    }
 }
 
 bool bench_possible(const struct bench_row *row, const char *folder)
 {
     char path[PATH_MAX];
     scenario_path_of(row, folder, path);
-    return is_among(row, SERVERS) ? bench_plans_has_images(path)
-           : is_among(row, AMD64) ? bench_software_there(folder)
+    return is_among(row, SERVERS) || is_among(row, STACK) ? bench_plans_has_images(path)
+           : is_among(row, AMD64)                         ? bench_software_there(folder)
                                   : !is_among(row, LINUX_BOOT) || bench_linux_there(folder);
 }
 
@@ -277,7 +302,9 @@ static void measure_plans(const struct bench_row *row, const char *folder,
 {
     char path[PATH_MAX];
     scenario_path_of(row, folder, path);
-    const char *wrong = bench_plans_run(path, row->pending != 0);
+    const char *wrong = is_among(row, STACK)
+                            ? bench_plans_mean(path, row->pending, &report->work_cpu_s)
+                            : bench_plans_run(path, row->pending != 0);
     if (wrong != NULL) {
         fail(report, bench_possible(row, folder) ? STATUS_DEFECT : STATUS_WRONG_INPUT, wrong);
     }
@@ -301,11 +328,15 @@ static void run_scenario(const struct bench_row *row, const struct bench_options
         .until = SIM_NEVER,
         .version = options->version,
     };
+    if (is_among(row, STACK)) {
+        state_cache_choose(STATE_CACHE_OFF);
+    }
     struct run *run = run_new(&wanted, report->why, sizeof report->why);
     if (run != NULL) {
         bool is_san = strcmp(row->name, "san-read-4k") == 0;
         struct bench_san *san = is_san ? bench_san_new(run_world(run)) : NULL;
-        enum run_state state = run_go(run, SIM_NEVER);
+        struct bench_stack_cost *samples = is_among(row, STACK) ? bench_stack_run(run) : NULL;
+        enum run_state state = samples != NULL ? RUN_OVER : run_go(run, SIM_NEVER);
         SIM_ASSERT(state != RUN_GOES_ON);
         const char *wrong = is_san ? bench_san_free(san) : NULL;
         if (run_finish(run, report->why, sizeof report->why)) {
@@ -316,6 +347,12 @@ static void run_scenario(const struct bench_row *row, const struct bench_options
             snprintf(report->why, sizeof report->why, "%s",
                      report->status != 0 ? result->failed_by : "");
         }
+        if (samples != NULL && report->status == 0) {
+            const struct bench_stack_cost cost = bench_stack_cost_of_start(samples, run);
+            report->work_cpu_s = cost.cpu_s;
+            report->start_rss_bytes = cost.peak_rss_bytes;
+        }
+        free(samples);
         if (wrong != NULL) {
             fail(report, STATUS_DEFECT, wrong);
         }
@@ -402,7 +439,8 @@ static void measure_in_child(const struct bench_row *row, const struct bench_opt
             for (uint32_t seed = 1; seed <= row->pending && report.status == 0; seed++) {
                 run_storm(seed, options, &report);
             }
-        } else if (is_among(row, SERVERS) && !is_among(row, SERVERS "-run")) {
+        } else if ((is_among(row, SERVERS) && !is_among(row, SERVERS "-run")) ||
+                   (is_among(row, STACK) && row->pending > 0)) {
             measure_plans(row, options->folder, &report);
         } else if (is_among(row, AMD64)) {
             measure_software(row, options, &report);
@@ -482,12 +520,15 @@ static double value_of(const struct bench_row *row, const struct measurement *me
     case BENCH_CPU_MILLISECONDS:
         return measurement->cpu_s * 1e3;
     case BENCH_MIB:
-        return (double)measurement->peak_rss_bytes / (1 << 20);
+        return (double)(is_among(row, STACK) ? measurement->report.start_rss_bytes
+                                             : measurement->peak_rss_bytes) /
+               (1 << 20);
     case BENCH_BUSY_PERCENT:
     case BENCH_OVERHEAD_MILLISECONDS:
         return measurement->value;
     default:
-        return is_among(row, AMD64) ? measurement->report.work_cpu_s : measurement->cpu_s;
+        return is_among(row, AMD64) || is_among(row, STACK) ? measurement->report.work_cpu_s
+                                                            : measurement->cpu_s;
     }
 }
 

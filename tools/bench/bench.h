@@ -5,6 +5,7 @@
  *   linux-boot the same processor on Debian's kernel (tools/bench/bench_linux.h), where that was fetched
  *   amd64-*    real servers on Debian's 64-bit kernel (tools/bench/bench_software.h), where that was made; value: CPU seconds of their work
  *   servers-*  campaigns with fixed plans (tools/bench/bench_plans.h), and one run, where their images were built; value: CPU seconds
+ *   stack-*    a prepared template: CPU seconds or memory until it is up (tools/bench/bench_stacks.h), or CPU seconds of a plan
  *   startup    the program itself, started on scenarios/bench/startup.yaml; value: CPU milliseconds
  *   test-*     `orrery test` on scenarios/bench/test-200.yaml, 200 times (tools/bench/bench_suite.h); value: how busy the processors were, or
  *              milliseconds of overhead for each run
@@ -39,7 +40,7 @@ struct bench_row {
         reach; /* what the value should come to: at least for events a second and percents, at most for all others */
     const char *distribution; /* of queue-*; NULL for all others */
     uint32_t
-        pending; /* of queue-*; of cluster-seeds: how many; of servers-*: whether a plan fails; of cpu-* and linux-*: which phases (tools/bench/bench_cpu.h), or how many processors */
+        pending; /* of queue-*; of cluster-seeds and stack-*-plan: how many; of servers-*: whether a plan fails; of cpu-* and linux-*: which phases (tools/bench/bench_cpu.h), or how many processors */
 };
 
 struct bench_options {

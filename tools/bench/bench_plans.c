@@ -2,8 +2,10 @@
 
 #include "base/text_file.h"
 #include "language/files/image_store.h"
+#include "language/files/prepared_store.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/fuzz.h"
+#include "search/fuzz/plans/budget.h"
 #include "testbed/run/run_input.h"
 #include "testbed/run/state_cache.h"
 
@@ -12,7 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PLANS_MAX 64u
+#define PLANS_MAX  64u
+#define FAULTS_MAX 8U /* As `orrery fuzz` has it. */
 
 bool bench_plans_has_images(const char *scenario)
 {
@@ -20,10 +23,12 @@ bool bench_plans_has_images(const char *scenario)
     if (!run_input_open(&input, scenario, NULL, stderr)) {
         return false;
     }
-    bool has_all = true;
+    struct prepared_disks disks;
+    char why[256];
+    bool has_all = input.scenario->prepare.source == NULL ||
+                   prepared_store_open(input.scenario, &disks, why, sizeof why);
     for (uint32_t i = 0; i < input.scenario->image_count; i++) {
         struct boot_options boot;
-        char why[256];
         has_all &=
             image_store_boot(input.scenario, &input.scenario->images[i], &boot, why, sizeof why);
     }
@@ -83,6 +88,9 @@ static const char *search(struct fuzz *fuzz)
     fuzz_run(fuzz, NULL);
     (void)nftw(folder, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
     const struct fuzz_subject *subject = fuzz->subjects;
+    if (fuzz->options.given_drafts == NULL) {
+        return subject->plans == fuzz->options.runs ? NULL : "not all of its plans have run";
+    }
     if (fuzz->options.fail_fast) {
         return subject->failed > 0 ? NULL : "none of its plans has failed";
     }
@@ -108,6 +116,31 @@ const char *bench_plans_run(const char *scenario, bool finds)
                         : !scenario_files_add(&files, scenario) || !fuzz_load(&fuzz, &files)
                             ? "the scenario cannot be run"
                             : search(&fuzz);
+    fuzz_close(&fuzz);
+    scenario_files_free(&files);
+    return wrong;
+}
+
+const char *bench_plans_mean(const char *scenario, uint32_t count, double *mean_s)
+{
+    static volatile sig_atomic_t stopped_by;
+    struct scenario_files files = {0};
+    struct fuzz fuzz = {.options = {.rules = {.seed = 1,
+                                              .families = FAMILIES_DEFAULT,
+                                              .faults_max = FAULTS_MAX,
+                                              .down_max = BUDGET_QUORUM},
+                                    .runs = count,
+                                    .shard_count = 1,
+                                    .counts_cpu = true,
+                                    .no_shrink = true},
+                        .runner = {.parallel = 1, .signal = &stopped_by}};
+    state_cache_choose(STATE_CACHE_OFF);
+    const char *wrong = !scenario_files_add(&files, scenario) || !fuzz_load(&fuzz, &files)
+                            ? "the scenario cannot be run"
+                            : search(&fuzz);
+    if (wrong == NULL) {
+        *mean_s = (trial_cpu_seconds(&fuzz.runner) - fuzz.subjects->start_seconds) / count;
+    }
     fuzz_close(&fuzz);
     scenario_files_free(&files);
     return wrong;
