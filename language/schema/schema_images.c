@@ -271,6 +271,7 @@ const struct schema_map schema_healthy = {
     .name = "guest.healthy",
     .bytes = sizeof(struct scenario_healthy),
     KEYS(healthy_keys),
+    .source_marks = true,
     .shorthand = "run",
     .meaning = "When the scenario's end is reached, the run goes on until this command succeeds in "
                "the guest. If it never does, the oracle `services` fails.",

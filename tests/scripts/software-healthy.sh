@@ -12,6 +12,7 @@ nodes: {node1: {memory: 1GiB}}
 images: {it: {folder: empty}}
 vms:
   a1..a2: {node: node1, memory: 96MiB, guest: {image: it, services: {s: echo >>starts; sleep 999}, healthy: {run: "$1", timeout: 4s}}}
+  without: {node: node1, memory: 96MiB, guest: {image: it}}
 timeline: [$3]
 end: {$2}
 END
@@ -41,3 +42,4 @@ write_scenario 'wc -l starts >n; cat n; grep -q ^1 n' 'when: a1.ready, then: 1s,
 expect_exit 0 "$orrery" run it.yaml
 expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 20 --fail-fast --no-shrink
 expect_said 'healthy'
+expect_exit 0 "$orrery" debug findings/*plan* --vm a1 --run 'cat starts'
