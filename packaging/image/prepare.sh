@@ -70,7 +70,7 @@ serve() {
         ls /etc/ssh/ssh_host_*_key >/dev/null 2>&1 || ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
         /usr/sbin/sshd
     fi
-    trap '' TERM
+    has_systemd || trap '' TERM # Otherwise the service would start again during the shutdown.
     exec sleep 1000000
 }
 

@@ -25,7 +25,7 @@ timeline:
     exec:
       vm: db
       run: |
-        sleep 1 && grep -Fx "it's $$5" /etc/word && grep -q extra /etc/hosts && touch /now && [ /etc/word -ot /now ] && head -c 2 /dev/vdb | grep 41
+        sleep 1 && grep -Fx "it's \$$5" /etc/word && grep -q extra /etc/hosts && touch /now && [ /etc/word -ot /now ] && head -c 2 /dev/vdb | grep 41
 end: {when: look.end, at-most: 1min}
 expect: [look.status == 0]
 END

@@ -75,7 +75,7 @@ static bool take_disks(struct saved *saved, const struct world *world)
         }
     }
     for (uint32_t i = 0; i < scenario->share_count; i++) {
-        if (scenario->shares[i]->taken_bytes == 0) {
+        if (scenario->shares[i]->vms.count > 0) {
             add_place(saved, world, scenario_file_system_at(scenario, scenario->volume_count + i));
         }
     }

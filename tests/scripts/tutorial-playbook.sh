@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Follows the tutorial that takes a playbook to a finding.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/tutorial.sh
+. tests/lib/tools/tutorial.sh
+[[ -n $orrery ]] || skip 'there is no program'
+is_long 'the image with Ansible' || exit 0
+
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+follow_tutorial playbook.md
+expect_said "the prepared disks have changed"
+expect_files lost.zip
