@@ -183,13 +183,22 @@ static void hear_source_figures(struct agent_domain *domain, const json_t *event
     }
 }
 
+/* The source does not always notice that post-copy has broken, so the destination's word counts too. */
+static void hear_destination_status(struct agent_domain *domain, const char *status)
+{
+    domain->move.has_arrived |= is(status, "completed");
+    if (domain->move.source != NULL && is(status, "postcopy-paused")) {
+        begin_step(domain, REPORTED_RECOVER);
+    }
+}
+
 static void hear_status(const struct agent_qemu *qemu, const char *status)
 {
     struct agent_domain *domain = qemu->domain;
     if (qemu == domain->move.source) {
         hear_source_status(domain, status);
     } else if (qemu == domain->destination) {
-        domain->move.has_arrived |= is(status, "completed");
+        hear_destination_status(domain, status);
     } else if (is(status, "setup")) {
         begin_migration(qemu);
     }
@@ -267,6 +276,9 @@ static void hear_end(struct agent_qemu *qemu)
     if (qemu == domain->move.source && domain->move.has_arrived && domain->destination != NULL) {
         end_migration(domain, "succeeded", "");
     } else if (qemu == domain->move.source) {
+        if (domain->move.step == REPORTED_POST_COPY && !domain->move.is_sent) {
+            begin_step(domain, REPORTED_RECOVER); /* The destination lacks pages for good. */
+        }
         end_migration(domain, domain->move.step < REPORTED_STOP_COPY ? "failed" : "in-doubt",
                       "the source's QEMU has ended");
     }

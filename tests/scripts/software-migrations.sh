@@ -30,8 +30,9 @@ event() { line="{\"event\": \"$1\", \"data\": {$2}}" && says "$line"; }
 sent() { answer "$line" "\"ram\": {\"normal\": $1, \"transferred\": $(($1 * 4096))}"; }
 status() { event MIGRATION "\"status\": \"$1\""; }
 answer '"name"' '"name": "Web.example"'
+awaits() { answer '"status"' '"status": "inmigrate"'; }
 listens() {
-    answer '"status"' '"status": "inmigrate"' && status setup && answer "$line" '"socket-address": [{"port": "49152"}]'
+    awaits && status setup && answer "$line" '"socket-address": [{"port": "49152"}]'
     nc -l -p 49152 -e wc
 }
 sends() {
@@ -105,3 +106,19 @@ expect_exit 0 "$orrery" run observed.yaml --cell resumes=a1
 expect_exit 0 "$orrery" run observed.yaml --cell resumes=a2 --record observed.orr
 expect_exit 0 "$orrery" export observed.orr --what sample.link --jsonl -
 jq -se 'map(.migration_bytes) | add > 100000' out >/dev/null || fail "no traffic counts as migration: $(tail -n 3 out)"
+
+# A guest that lacks pages has not survived, whichever end shows that.
+cat >stalls.yaml <<'END'
+extends: world.yaml
+resources: {inner: {domain: Web.example, survives: 500ms}}
+timeline:
+  - {when: each(a*.ready), exec: {vm: a2, run: . /qmp; awaits}, as: awaits}
+  - {when: awaits.end, exec: {vm: a1, run: . /qmp; event RESUME; status setup; event STOP; status postcopy-active}, as: switches}
+  - {when: switches.end, exec: {vm: a2, run: . /qmp; event RESUME}, as: resumes}
+  - {when: resumes.end, exec: $breaks}
+vary: {breaks: {destination: {vm: a2, run: . /qmp; status postcopy-paused}, source: {vm: a1, run: . /qmp; says null}}}
+END
+for end in source destination; do
+    expect_exit 5 "$orrery" run stalls.yaml --cell breaks=$end
+    expect_said 'inner stalled'
+done
