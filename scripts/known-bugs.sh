@@ -52,6 +52,8 @@ bug     600 qemu-neither.yaml          completion=unconfirmed
 control 600 qemu-neither.yaml          completion=confirmed
 bug     600 qemu-both.yaml             autostart=true
 control 600 qemu-both.yaml             autostart=false
+bug     600 ../templates/libvirt.yaml  disk=shareable
+control 600 ../templates/libvirt.yaml  disk=exclusive
 bug     600 drbd-stale.yaml            fencing=dont-care
 control 600 drbd-stale.yaml            fencing=resource-and-stonith
 bug     600 pacemaker-fence-race.yaml  delay=0s
@@ -70,7 +72,7 @@ END
 # In these files, only a finding with this text is the bug.
 declare -A mechanisms=([qemu-order]='multifd channel' [qemu-postcopy]=postcopy-recover [qemu-neither]="says 'completed'"
     [qemu-both]=one-holder [drbd-stale]=writes.lost [pacemaker-fence-race]=fenced-mutually [ocfs2-fence]=resets
-    [patroni]=writes.lost [galera]=writes.lost [rabbitmq]=writes.lost)
+    [libvirt]=one-holder [patroni]=writes.lost [galera]=writes.lost [rabbitmq]=writes.lost)
 
 install_releases() { # FILE
     local release
@@ -168,6 +170,8 @@ seaweedfs-socket.yaml   port=8080         port=8081       seaweedfs-4.18
 valkey-config.yaml      command=flushslots command=saveconfig valkey-9.1.2
 qemu-resumes.yaml       reset=late        reset=early     qemu-11.1.3
 qemu-stale.yaml         qemu=sid          qemu=backports  qemu-11.1.3
+libvirt-both.yaml       disk=shareable    disk=exclusive  .
+libvirt-paused.yaml     step=stop-copy    step=pre-copy   .
 ocfs2-append.yaml       size=stale        size=fresh      .
 END
 exit $status

@@ -17,7 +17,7 @@ nodes:
 images:
   host:
     debian: [systemd-sysv, dbus, udev, openssh-server, libvirt-daemon-system, libvirt-clients, qemu-system-x86, nfs-kernel-server]
-    modules: [nfsv4, nfsd, autofs4]
+    modules: [nfsv4, nfsd]
     files: [{program: dirtier, to: /dirtier}]   # The guest, which writes to its memory for five seconds.
 prepare: {from: filer, script: libvirt-set-up.sh}
 resources:

@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# The template `libvirt` migrates its guest under the observer of QEMU, and only its weakened setting lets the guest run twice.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+is_long 'an image with libvirt' || exit 0
+
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" || exit 1
+both=$root/scenarios/software/libvirt-both.yaml
+expect_exit 0 "$orrery" new libvirt
+build_images libvirt.yaml "$both"
+expect_exit 0 "$orrery" run libvirt.yaml --cell disk=exclusive --record move.orr \
+    --set 'expect=[move.status == 0, guest.holder == host2, guest.migration.outcome == succeeded, guest.migration.pages-sent > 1280]'
+expect_exit 0 "$orrery" export move.orr --what sample.link --jsonl -
+jq -se '(map(.migration_bytes) | add) > (map(.clients_bytes) | add)' out >/dev/null || fail 'the traffic does not count as migration'
+expect_exit 5 "$orrery" run "$both" --cell disk=shareable
+expect_said one-holder
+expect_exit 0 "$orrery" run "$both" --cell disk=exclusive --set 'expect=[move.status == 1, guest.holder == host2]'
