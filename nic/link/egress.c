@@ -107,7 +107,7 @@ static uint64_t frame_cost(const struct frame *frame)
 
 static sim_time sending_ns(const struct egress *egress, uint64_t bytes)
 {
-    return (sim_time)(bytes * 8 * (uint64_t)SIM_S / egress->bypass.link->rate_bps);
+    return (sim_time)link_work_ns(egress->bypass.link, bytes * 8 * NS_PER_S);
 }
 
 /* Returns the hash chain pointer to the queue with `key`. It holds NULL if there is no such
@@ -637,6 +637,13 @@ bool egress_lane_is_clear(const struct egress_lane *lane, uint32_t bytes, sim_ti
     sim_time now = sim_now(egress->net->sim);
     return !egress->groups[QOS_NO_GROUP].active && link_has_room(egress, now) &&
            fair_queue_allows(&lane->queue->fair, bytes + ETH_OVERHEAD_BYTES, now, gap_ns);
+}
+
+bool egress_lane_is_untimed(const struct egress_lane *lane)
+{
+    const struct egress_queue *queue = lane->queue;
+    return queue == NULL ||
+           (fair_queue_is_untimed(&queue->fair) && queue->egress->meter.counts_since != SIM_NEVER);
 }
 
 uint32_t egress_lane_passed(const struct egress_lane *lane, uint32_t bytes, uint32_t count)

@@ -132,6 +132,8 @@ bool egress_find_lane(struct egress *egress, const struct egress_sender *sender,
  * straight to the link from now on. The link must be able to send such a frame in less than
  * `gap_ns`. */
 bool egress_lane_is_clear(const struct egress_lane *lane, uint32_t bytes, sim_time gap_ns);
+/* Returns whether it does not matter to the scheduler when frames pass a clear lane. */
+bool egress_lane_is_untimed(const struct egress_lane *lane);
 /* Charges the lane for `count` frames of `bytes` each. If their send times matter, charges only
  * the first frame, which is sent now. Returns how many frames were charged. */
 uint32_t egress_lane_passed(const struct egress_lane *lane, uint32_t bytes, uint32_t count);

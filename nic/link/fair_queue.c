@@ -98,7 +98,9 @@ static sim_time later(sim_time a, sim_time b)
 static void charge_weight(struct fair_queue *queue, uint64_t bytes, uint32_t times)
 {
     uint64_t *virtual_time = &queue->parent->virtual_times[queue->share.priority];
-    uint64_t tags = bytes * TAG_SCALE / queue->share.weight;
+    uint64_t tags = bytes * TAG_SCALE;
+    /* Many processors divide 32 bits several times as fast as 64. */
+    tags = tags <= UINT32_MAX ? (uint32_t)tags / queue->share.weight : tags / queue->share.weight;
     if (*virtual_time < queue->start_tag) {
         *virtual_time = queue->start_tag;
     }
@@ -128,12 +130,20 @@ void fair_queue_charge(struct fair_queue *leaf, uint64_t bytes, sim_time now, si
     }
 }
 
-bool fair_queue_charge_untimed(struct fair_queue *leaf, uint64_t bytes, uint32_t times)
+bool fair_queue_is_untimed(const struct fair_queue *leaf)
 {
     for (const struct fair_queue *queue = leaf; queue->parent != NULL; queue = queue->parent) {
         if (minimum_of(queue) > 0 || queue->share.maximum_bps > 0) {
             return false;
         }
+    }
+    return true;
+}
+
+bool fair_queue_charge_untimed(struct fair_queue *leaf, uint64_t bytes, uint32_t times)
+{
+    if (!fair_queue_is_untimed(leaf)) {
+        return false;
     }
     for (struct fair_queue *queue = leaf; queue->parent != NULL; queue = queue->parent) {
         charge_weight(queue, bytes, times);

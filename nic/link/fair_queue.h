@@ -54,6 +54,8 @@ void fair_queue_charge(struct fair_queue *leaf, uint64_t bytes, sim_time now, si
 /* Charges a leaf for `times` (> 0) sends of `bytes` each. Returns false and does nothing if a
  * minimum or maximum makes the send times matter. */
 bool fair_queue_charge_untimed(struct fair_queue *leaf, uint64_t bytes, uint32_t times);
+/* Returns whether neither the leaf nor an ancestor has a minimum or a maximum rate. */
+bool fair_queue_is_untimed(const struct fair_queue *leaf);
 /* Returns whether all maximums allow a leaf to send `bytes` at `now`, and then at intervals of
  * at least `gap_ns`. */
 bool fair_queue_allows(const struct fair_queue *leaf, uint64_t bytes, sim_time now,

@@ -35,6 +35,7 @@ struct link *link_new(struct net *net, uint32_t origin, const struct link_option
     link->origin = origin;
     link->sink = sink;
     link->rate_bps = options->rate_bps;
+    link->rate_inverse = UINT64_MAX / link->rate_bps;
     link->delay_ns = options->delay_ns;
     link->ppp = options->framing == LINK_PPP;
     link->queue_bytes_max = options->queue_bytes_max;
@@ -618,6 +619,7 @@ void link_apply_rate(struct link *link, uint64_t rate_bps)
 {
     trains_stop_on_wire(&link->pace);
     link->rate_bps = rate_bps;
+    link->rate_inverse = UINT64_MAX / link->rate_bps;
     link->rate_since = sim_now(link->net->sim) + 1;
     link_divide(link, 0);
     link_find_patience(link);

@@ -32,6 +32,7 @@ struct link {
     sim_time delay_ns;
     uint64_t carry; /* Leftover work of less than a nanosecond; below rate_bps. */
     uint64_t rate_bps;
+    uint64_t rate_inverse; /* UINT64_MAX / rate_bps, for link_work_ns. */
     /* The frame size whose sending time is cached in cached_ns and cached_carry. */
     uint64_t cached_bytes;
     uint64_t cached_ns, cached_carry;
@@ -78,13 +79,21 @@ struct link {
     struct link_faults faults;
 };
 
+/* Returns work / rate_bps without a division. The product with the inverse is at most 1 too
+ * small. */
+static inline uint64_t link_work_ns(const struct link *link, uint64_t work)
+{
+    uint64_t ns = (uint64_t)((link_wide)work * link->rate_inverse >> 64);
+    return ns + (work - ns * link->rate_bps >= link->rate_bps);
+}
+
 /* Computes and caches the time that sending `bytes` takes. */
 static inline void link_divide(struct link *link, uint64_t bytes)
 {
     uint64_t work = bytes * 8 * NS_PER_S;
     link->cached_bytes = bytes;
-    link->cached_ns = work / link->rate_bps;
-    link->cached_carry = work % link->rate_bps;
+    link->cached_ns = link_work_ns(link, work);
+    link->cached_carry = work - link->cached_ns * link->rate_bps;
 }
 
 /* Returns the link whose entrance is `sink`, or NULL. */
@@ -250,6 +259,17 @@ static inline __attribute__((always_inline)) sim_time link_burst_send(struct lin
         }
     }
     return burst->busy_until + burst->delay_ns;
+}
+
+/* Has the effect of link_burst_send for `count` segments that all find the link idle, the last one
+ * at `last`. Returns the time from the sending of each to its arrival. */
+static inline sim_time link_burst_send_spaced(struct link_burst *burst, uint32_t count,
+                                              sim_time last)
+{
+    burst->idle_ns += last - burst->busy_until - (count - 1) * burst->segment_ns;
+    burst->busy_until = last + burst->segment_ns;
+    burst->fraction = burst->segment_fraction;
+    return burst->segment_ns + burst->delay_ns;
 }
 
 /* Writes the burst's state and the statistics of its `count` segments back to the link. */

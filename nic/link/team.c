@@ -48,7 +48,9 @@ static uint64_t number_of(const struct team *team, enum team_balance balance,
  * members (G3). */
 static const struct team_member *member_for(const struct team *team, uint64_t number)
 {
-    const struct team_member *member = &team->members[number % team->count];
+    /* The usual team of two needs no division. */
+    const struct team_member *member =
+        &team->members[team->count <= 2 ? number & (team->count - 1) : number % team->count];
     if (member->usable || team->usable_count == 0) {
         return member;
     }

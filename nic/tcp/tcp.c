@@ -198,13 +198,20 @@ static uint64_t bytes_unhindered(const struct tcp_connection *c, const struct sl
                                  const struct slice *last)
 {
     uint64_t edge = c->snd_una + (c->cwnd < c->snd_wnd ? c->cwnd : c->snd_wnd), passed = c->snd_end;
-    for (; c->train != NULL && c->corked && next <= last; next++) {
-        for (struct slice run = *next; run.length > 0;) {
-            uint64_t end = passed + slice_cut_page(&run).length;
-            if (end + PAGE_BYTES + c->mss > edge || (uint32_t)(end - c->snd_nxt) % c->mss == 0) {
+    if (c->train == NULL || !c->corked) {
+        return 0;
+    }
+    const uint32_t mss = c->mss, per_page = PAGE_BYTES % mss;
+    uint32_t begun = (uint32_t)(passed - c->snd_nxt) % mss; /* The bytes of the last segment. */
+    for (; next <= last; next++) {
+        const uint32_t length = next->length < PAGE_BYTES ? next->length : PAGE_BYTES;
+        const uint32_t step = length == PAGE_BYTES ? per_page : length % mss;
+        for (const uint64_t end = passed + next->length; passed < end; passed += length) {
+            begun += step;
+            begun -= begun >= mss ? mss : 0;
+            if (passed + length + PAGE_BYTES + mss > edge || begun == 0) {
                 return passed - c->snd_end;
             }
-            passed = end;
         }
     }
     return passed - c->snd_end;

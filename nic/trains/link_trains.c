@@ -123,7 +123,7 @@ void link_find_peak(struct link *link, sim_time now, sim_time busy_until, uint64
         frames = *peak / run.wire_bytes - 1;
     }
     link->peak_backlog_ns =
-        (sim_time)(frames * link->cached_ns + frames * link->cached_carry / link->rate_bps);
+        (sim_time)(frames * link->cached_ns + link_work_ns(link, frames * link->cached_carry));
 }
 
 uint64_t link_queued_runs(struct link *link)
@@ -231,7 +231,7 @@ void link_take_back(struct link *link, struct frame *frames)
          * assumption. */
         uint64_t work = 8 * NS_PER_S * link_framed(link, sent_bytes(link, frame));
         frame->end = frame->arrival - link->delay_ns;
-        frame->start = frame->end - (sim_time)(work / link->rate_bps) - 1;
+        frame->start = frame->end - (sim_time)link_work_ns(link, work) - 1;
         frame->next = *place;
         *place = frame;
         link->digests_sent += frame->digest;

@@ -9,6 +9,8 @@
 
 /* A turn of the scheduler is at most a sixteenth of a MiB. */
 #define HALF_TURNS_PER_MIB 32u
+/* Trains whose runs are shorter than this are merged. */
+#define SHORT_RUN 6u
 
 static inline sim_time next_at_switch(const struct train *train)
 {
@@ -16,9 +18,12 @@ static inline sim_time next_at_switch(const struct train *train)
                                                : train_at(train, train->forwarded)->arrival;
 }
 
-static inline sim_time next_at_receiver(const struct train *train)
+/* Returns whether the segments from `index` to `end` are interrupted at `other` after fewer than
+ * SHORT_RUN of them, although there are more. */
+static inline bool is_interrupted(const struct train *train, uint32_t index, uint32_t end,
+                                  sim_time other)
 {
-    return train->first != train->forwarded ? train_at(train, train->first)->arrival : SIM_NEVER;
+    return end - index > SHORT_RUN && train_at(train, index + SHORT_RUN - 1)->arrival > other;
 }
 
 /* ---- at the switch ---- */
@@ -57,6 +62,46 @@ static __attribute__((noinline)) void forward_run(struct train *train, sim_time 
     train_count(train, 0, arrivals);
 }
 
+/* Like forward_run for two trains without lines whose segments alternate. `a` has the next
+ * segment. Returns false if it has moved nothing. */
+static __attribute__((noinline)) bool forward_pair(struct train *a, struct train *b, sim_time until)
+{
+    struct train_segment *of_a = train_at(a, a->forwarded), *of_b = train_at(b, b->forwarded);
+    const uint32_t length = of_a->shape.length;
+    for (const struct train *in = a->back->port->arriving; in != NULL; in = in->arriving_next) {
+        until = in != a && in != b ? train_earlier(until, next_at_switch(in)) : until;
+    }
+    if (of_b->arrival >= until || train_bytes(a, length) != train_bytes(b, length)) {
+        return false;
+    }
+    const bool a_wins_ties = a->feeder->out_rank < b->feeder->out_rank;
+    struct link_burst burst =
+        link_burst_begin(a->route.links[1], train_bytes(a, length), of_a->arrival);
+    struct train_arrivals arrivals[2] = {{.length = length}, {.length = length}};
+    for (;;) {
+        const bool is_b = of_a->arrival - a_wins_ties >= of_b->arrival;
+        struct train_segment *segment = is_b ? of_b : of_a;
+        if (segment->arrival >= until || segment->shape.length != length) {
+            break;
+        }
+        arrivals[is_b].count++;
+        arrivals[is_b].at = segment->arrival;
+        arrivals[is_b].terms += train_term(segment);
+        segment->arrival = link_burst_send(&burst, segment->arrival);
+        if (is_b) {
+            of_b = train_at(b, ++b->forwarded);
+        } else {
+            of_a = train_at(a, ++a->forwarded);
+        }
+    }
+    link_burst_end(&burst, arrivals[0].count + arrivals[1].count);
+    train_count(a, 0, arrivals[0]);
+    if (arrivals[1].count > 0) {
+        train_count(b, 0, arrivals[1]);
+    }
+    return true;
+}
+
 /* Merges the trains that come to the port, in the order in which they reach the switch. */
 TRAIN_INLINE void forward(const struct train_port *port, const struct sim_position *limit)
 {
@@ -69,7 +114,7 @@ TRAIN_INLINE void forward(const struct train_port *port, const struct sim_positi
         return;
     }
     for (;;) {
-        struct train *best = NULL;
+        struct train *best = NULL, *next = NULL;
         struct sim_position first = {.time = limit->time, .order = limit->order}, second = first;
         for (struct train *in = port->arriving; in != NULL; in = in->arriving_next) {
             struct sim_position at = {.time = next_at_switch(in)};
@@ -80,15 +125,21 @@ TRAIN_INLINE void forward(const struct train_port *port, const struct sim_positi
             if (sim_position_before(&at, &first)) {
                 second = first;
                 first = at;
+                next = best;
                 best = in;
             } else if (sim_position_before(&at, &second)) {
                 second = at;
+                next = in;
             }
         }
         if (best == NULL) {
             return;
         }
-        forward_run(best, train_arrivals_until(&second, best->feeder->out_rank));
+        bool alternates = next != NULL && best->line_count + next->line_count == 0 &&
+                          is_interrupted(best, best->forwarded, best->end, second.time);
+        if (!alternates || !forward_pair(best, next, limit->time)) {
+            forward_run(best, train_arrivals_until(&second, best->feeder->out_rank));
+        }
     }
 }
 
@@ -131,7 +182,7 @@ TRAIN_INLINE struct train *find_arrival(struct train_port *port, sim_time *first
             *place = in->arriving_next;
             continue;
         }
-        sim_time at = next_at_receiver(in);
+        sim_time at = train_next_at_receiver(in);
         *second = train_earlier(*second, train_later(*first, at));
         if (at < *first) {
             *first = at;
@@ -157,6 +208,10 @@ TRAIN_INLINE void receive(struct train_port *port, const struct sim_position *li
             timed = NULL;
         }
         sim_time until = train_arrivals_until(due, port->in_rank);
+        if (second < until && is_interrupted(best, best->first, best->forwarded, second) &&
+            train_deliver_merged(best, until)) {
+            continue;
+        }
         if (first < until) {
             until = train_earlier(until, second);
             train_deliver(best, until, port->first->port_next == NULL ? beyond_timers : until);
@@ -182,7 +237,7 @@ TRAIN_INLINE bool receive_undisturbed(const struct train_port *port,
     const struct train *out = port->first;
     sim_time until = train_arrivals_until(limit, port->in_rank);
     while (out->timer.time > limit->time && port->turn.time > limit->time) {
-        if (next_at_receiver(out->back) >= until) {
+        if (train_next_at_receiver(out->back) >= until) {
             train_reader_reach(out->back, limit);
             return true;
         }
@@ -262,8 +317,8 @@ static void skip_idle_time(struct train_group *group, sim_time until)
             for (uint32_t hop = 0; hop < train->line_count; hop++) {
                 until = train_earlier(until, train_next_arrival(train, hop));
             }
-            until =
-                train_earlier(until, train_earlier(next_at_switch(train), next_at_receiver(train)));
+            until = train_earlier(
+                until, train_earlier(next_at_switch(train), train_next_at_receiver(train)));
         }
     }
     for (struct train_port *port = group->first; port != NULL; port = port->group_next) {
@@ -369,7 +424,7 @@ void train_port_on_event(void *context)
     port_catch_up(port);
     train_port_mark(port, now >= port->review_at ? TRAIN_PLAN_ALL : TRAIN_PLAN_USERS);
     for (struct train *in = port->arriving; in != NULL; in = in->arriving_next) {
-        if (next_at_receiver(in) == now) {
+        if (train_next_at_receiver(in) == now) {
             train_deliver_one(in);
             return;
         }

@@ -9,6 +9,9 @@
 /* If a group averages fewer arrivals per advance than this, plain frames are cheaper. */
 #define ARRIVALS_PER_ADVANCE 2u
 #define ADVANCES_JUDGED      128u
+/* A group may keep this surplus of arrivals for later advances. Otherwise each burst of other
+ * frames on its links would stop it. */
+#define ARRIVALS_KEPT_MAX 4096u
 /* With this many senders waiting for turns, planning once per turn is cheaper than computing a
  * bound for each sender. */
 #define CROWD_SENDERS 4u
@@ -287,7 +290,8 @@ static sim_time review_queue(const struct link *link, sim_time backlog_ns, uint6
     if (room_ns <= sending_ns(link, burst_bytes, 0)) {
         return 0;
     }
-    sim_time growth = (sim_time)((feed_bps - 1) / link->rate_bps);
+    sim_time growth =
+        feed_bps - 1 < link->rate_bps ? 0 : (sim_time)((feed_bps - 1) / link->rate_bps);
     return growth == 0 ? SIM_NEVER : sim_now(link->net->sim) + room_ns / growth;
 }
 
@@ -459,11 +463,12 @@ static bool pays(struct train_group *group)
     if (group->advances < (is_scaled ? 32 * ADVANCES_JUDGED : ADVANCES_JUDGED)) {
         return true;
     }
-    bool enough =
-        group->arrivals - group->arrivals_judged >= ARRIVALS_PER_ADVANCE * group->advances;
+    group->arrivals_judged += ARRIVALS_PER_ADVANCE * group->advances;
     group->advances = 0;
-    group->arrivals_judged = group->arrivals;
-    return enough;
+    if (group->arrivals > group->arrivals_judged + ARRIVALS_KEPT_MAX) {
+        group->arrivals_judged = group->arrivals - ARRIVALS_KEPT_MAX;
+    }
+    return group->arrivals >= group->arrivals_judged;
 }
 
 bool train_port_plan(struct train_port *port, enum train_plan stale)

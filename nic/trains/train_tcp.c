@@ -67,7 +67,7 @@ static bool acks_pass_scheduler(const struct train *acks, uint32_t length)
     uint64_t pair_bytes = UINT64_C(2) * link_framed(in, train_bytes_at(acks->back, 1, length));
     return acks->route.lane.queue != NULL && acks->port->out->rate_bps >= in->rate_bps &&
            egress_lane_is_clear(&acks->route.lane, link_padded(train_bytes(acks, 0)),
-                                (sim_time)(pair_bytes * 8 * NS_PER_S / in->rate_bps));
+                                sending_ns(in, pair_bytes, 0));
 }
 
 /* Charges the scheduler for `count` acknowledgments, one for every second segment. */
@@ -139,6 +139,28 @@ TRAIN_INLINE void output_ack(struct output *output, const struct train_segment *
     ack->arrival = link_burst_send(&output->burst, answered->arrival);
 }
 
+/* Appends `count` acknowledgments for every second segment from `answered` on. All must find the
+ * link idle, and the edge of the window must stay. The first one acknowledges `sequence`. */
+TRAIN_INLINE void output_spaced_acks(struct output *output, const struct train_segment *answered,
+                                     size_t count, uint64_t sequence)
+{
+    const struct tcp_connection *c = output->train->sender;
+    const struct train_segment model = output->train->next;
+    const uint32_t step = 2u * answered->shape.length, edge = (uint32_t)c->rcv_adv,
+                   scale = c->rcv_scale;
+    const sim_time way_ns =
+        link_burst_send_spaced(&output->burst, (uint32_t)count, answered[2 * (count - 1)].arrival);
+    struct train_segment *ack = output->place;
+    output->place += count;
+    for (uint32_t next = (uint32_t)sequence; ack < output->place;
+         ack++, answered += 2, next += step) {
+        *ack = model;
+        ack->arrival = answered->arrival + way_ns;
+        ack->shape.acknowledgment = next;
+        ack->shape.window = (uint16_t)((edge - next) >> scale);
+    }
+}
+
 /* Acknowledges every second segment of a run, from index `i` on. The reader is assumed to
  * consume the number of received bytes ANDed with `taken_mask`: whole pages, or nothing. */
 TRAIN_INLINE void acknowledge(struct output *output, const struct train_segment *run, size_t i,
@@ -151,22 +173,17 @@ TRAIN_INLINE void acknowledge(struct output *output, const struct train_segment 
     if (i >= count) {
         return;
     }
-    const struct train_segment model = output->train->next;
     /* If the reader consumes nothing, the edge of a window that is far from closed (R3) moves
      * only once. */
-    bool edge_stays = taken_mask == 0 && tcp_advertise_at(c, next, edge) < UINT16_MAX;
-    if (!edge_stays) {
-        for (; i < count; i += 2, next += 2 * length) {
-            output_ack(output, &model, &run[i], next,
-                       tcp_advertise_at(c, next, edge + ((next - taken) & taken_mask)));
-        }
+    if (taken_mask == 0 && tcp_advertise_at(c, next, edge) < UINT16_MAX &&
+        output->burst.busy_until < run[i].arrival && acks_are_spaced(output->train, length)) {
+        output_spaced_acks(output, &run[i], (count - i + 1) / 2, next);
         return;
     }
-    const uint64_t advertised = c->rcv_adv;
-    const uint32_t scale = c->rcv_scale;
-    for (const struct train_segment *at = &run[i], *stop = &run[count]; at < stop;
-         at += 2, next += 2 * length) {
-        output_ack(output, &model, at, next, (uint16_t)((advertised - next) >> scale));
+    const struct train_segment model = output->train->next;
+    for (; i < count; i += 2, next += 2 * length) {
+        output_ack(output, &model, &run[i], next,
+                   tcp_advertise_at(c, next, edge + ((next - taken) & taken_mask)));
     }
 }
 
@@ -270,15 +287,34 @@ static __attribute__((noinline)) void receive_data(struct train *train, sim_time
     c->took = false;
 }
 
+/* Advances the clock and the train's reader to the train's next arrival. */
+TRAIN_INLINE void reach_arrival(const struct train *train)
+{
+    const struct sim_position arrival = {.time = train_at(train, train->first)->arrival,
+                                         .order = train->back->port->in_rank};
+    set_clock(train, arrival.time);
+    train_reader_reach(train, &arrival);
+}
+
+bool train_begins_run_of_data(struct train *train)
+{
+    const struct train_segment *segment = train_at(train, train->first);
+    reach_arrival(train);
+    return segment->shape.length > 0 && only_acknowledges(train->route.receiver, segment);
+}
+
+void train_receive_data(struct train *train, sim_time until)
+{
+    while (train_next_at_receiver(train) < until) {
+        reach_arrival(train);
+        receive_data(train, until);
+    }
+}
+
 void train_deliver(struct train *train, sim_time until, sim_time beyond_timer)
 {
-    const struct tcp_connection *c = train->route.receiver;
-    const struct train_segment *segment = train_at(train, train->first);
-    set_clock(train, segment->arrival);
-    train_reader_reach(train, &(struct sim_position){.time = segment->arrival,
-                                                     .order = train->back->port->in_rank});
-    if (segment->shape.length > 0 && only_acknowledges(c, segment)) {
-        receive_data(train, train_earlier(until, next_tick(c)));
+    if (train_begins_run_of_data(train)) {
+        receive_data(train, train_earlier(until, next_tick(train->route.receiver)));
     } else if (!train_receive_acks(train, until, beyond_timer)) {
         train_deliver_one(train);
     }

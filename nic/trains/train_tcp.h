@@ -171,6 +171,23 @@ static inline sim_time next_tick(const struct tcp_connection *c)
                                           : tick - c->train->clock_offset;
 }
 
+/* A segment with this much payload takes several times as long on a link as an acknowledgment. */
+#define SPACING_BYTES_MIN 512u
+
+/* Returns whether each of the train's acknowledgments has left its link before another segment
+ * with `length` bytes of payload can have arrived. */
+static inline bool acks_are_spaced(const struct train *acks, uint64_t length)
+{
+    return length >= SPACING_BYTES_MIN && acks->port->out->rate_bps >= acks->port->in->rate_bps;
+}
+
+/* Advances the clock and the train's reader to its next arrival. Returns whether that begins a run
+ * of data which the receiver only acknowledges. */
+bool train_begins_run_of_data(struct train *train);
+/* Delivers such a run. All segments that arrive before `until` must have the same shape, and the
+ * receiver's timestamp must not change before then. */
+void train_receive_data(struct train *train, sim_time until);
+
 /* Does the work of train_deliver for a run of acknowledgments. Returns false and does nothing if
  * the first segment is not an acknowledgment of the common case. */
 bool train_receive_acks(struct train *train, sim_time until, sim_time beyond_timer);

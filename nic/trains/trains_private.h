@@ -148,8 +148,8 @@ struct train_group {
     sim_time second_end;
     bool route_lost;
     uint64_t arrivals; /* The number of segment arrivals and reader steps processed. */
-    /* How often a port was advanced since `arrivals` equalled `arrivals_judged`. This decides
-     * whether trains are cheaper than frames. */
+    /* How often a port was advanced since the last judgement, and how many arrivals earlier
+     * judgements have used up. This decides whether trains are cheaper than frames. */
     uint64_t advances, arrivals_judged;
 };
 
@@ -204,6 +204,11 @@ static inline sim_time train_next_arrival(const struct train *train, uint32_t ho
     uint32_t index = train_entered(train, hop + 1);
     return index != train_entered(train, hop) ? train_at(train, index)->arrival : SIM_NEVER;
 }
+/* Returns the next arrival at the receiver, or SIM_NEVER if its link has no segment. */
+static inline sim_time train_next_at_receiver(const struct train *train)
+{
+    return train->first != train->forwarded ? train_at(train, train->first)->arrival : SIM_NEVER;
+}
 /* Sets the end of the ring, and puts a sentinel there that never arrives. A second sentinel
  * follows the ring's memory, so a loop over the segments that arrive before some time needs no
  * other bound. */
@@ -249,7 +254,7 @@ static inline sim_time train_port_next_start(const struct train_port *port)
 static inline sim_time sending_ns(const struct link *link, uint64_t bytes, uint64_t carry)
 {
     bytes = bytes < TRAIN_SENDING_BYTES_MAX ? bytes : TRAIN_SENDING_BYTES_MAX;
-    return (sim_time)((bytes * 8 * NS_PER_S + carry) / link->rate_bps);
+    return (sim_time)link_work_ns(link, bytes * 8 * NS_PER_S + carry);
 }
 
 /* A summary of `count` segments of equal length that have reached the end of a link. `at` is the
@@ -411,6 +416,11 @@ sim_time train_arrival_over_lines(const struct train *train, uint32_t hop, sim_t
 /* Returns the time, at most `horizon`, until which the senders' windows keep the line's queue
  * from overflowing. */
 sim_time train_line_has_room_until(struct train_port *line, sim_time now, sim_time horizon);
+
+/* ---- train_merge.c ---- */
+/* Like train_deliver, but also delivers the segments of other trains that arrive between those of
+ * `first`, which has the port's next arrival. Returns false if it has delivered nothing. */
+bool train_deliver_merged(struct train *first, sim_time until);
 
 /* ---- train_send.c ---- */
 /* Advances train->whole_until as far as the send buffer allows. */

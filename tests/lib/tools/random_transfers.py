@@ -3,6 +3,7 @@
 usage: random_transfers.py FOLDER FIRST_SEED COUNT
 
 Every fifth seed also gives a crowd: more migrations at once than most hosts have cores.
+Every third gives a fan-in: several hosts send to one, so that their segments alternate.
 """
 
 import random
@@ -120,9 +121,33 @@ def scenario(seed: int, crowd: bool) -> str:
     return "\n".join(lines) + "\n"
 
 
+def fan_in(seed: int) -> str:
+    draw = random.Random(seed)
+    sources = range(2, draw.choice([2, 2, 3, 4]) + 2)
+    mbits = draw.choice([1000, 10000, 25000])
+    span_us = 200_000_000 // mbits
+    extras = draw.choice(["", "", ", mtu: 9000B"]) + sharing(draw, mbits, True)
+    limits = "migration: {max-at-once: 4}"
+    lines = [
+        f"seed: {seed}",
+        f"networks: {{lan: {{rate: {mbits}Mbit/s, delay: {draw.choice([5, 50, 400])}us, queue: 64MiB{extras}}}}}",
+        f"nodes: {{node1..node5: {{memory: 1GiB, nics: [lan], {limits}{draw.choice(MACHINE_EXTRAS)}}}}}",
+        "vms:",
+        *(f"  vm{i}: {{node: node{i}, memory: 32MiB}}" for i in sources),
+        "timeline:",
+        *(f"  - {{at: 990ms, live-migrate: {{vm: vm{i}, to: node1}}}}" for i in sources),
+    ]
+    # Each fault turns the segments in flight into frames.
+    for at_us in sorted(draw.sample(range(990_000, 990_000 + 3 * span_us), 3)):
+        lines.append(f"  - {{at: {at_us}us, fault: {{link: node1/lan, duplicate: 1%, for: 20us}}}}")
+    return "\n".join(lines) + "\n"
+
+
 if __name__ == "__main__":
     first = int(sys.argv[2])
     for number in range(first, first + int(sys.argv[3])):
         (Path(sys.argv[1]) / f"transfers-{number}.yaml").write_text(scenario(number, False))
+        if number % 3 == 0:
+            (Path(sys.argv[1]) / f"transfers-{number}-fan-in.yaml").write_text(fan_in(number))
         if number % 5 == 0:
             (Path(sys.argv[1]) / f"transfers-{number}-crowd.yaml").write_text(scenario(number, True))
