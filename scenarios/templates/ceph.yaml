@@ -26,7 +26,8 @@ vms:
         osd:
           unit: ceph-osd@{number}
           # With `write through`, Linux sends the disk no flushes, and a search loses data.
-          setup: echo write back >/sys/block/vdb/queue/write_cache
+          # Without the random nonce, the monitors can miss a quick reboot.
+          setup: echo write back >/sys/block/vdb/queue/write_cache; echo CEPH_USE_RANDOM_NONCE=1 >>/etc/default/ceph
   client:
     node: node4
     memory: 192MiB
