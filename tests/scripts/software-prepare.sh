@@ -70,7 +70,7 @@ expect_said 'The step was fails.sh:2: ssh db apt-get install -y nginx'
 expect_said 'only the packages of their image'
 printf '%s\n' 'cat /dev/zero >/dev/null' >endless.sh
 "$orrery" image it.yaml --set prepare.script=endless.sh >killed.log 2>&1 &
-await grep -q 'endless.sh:1' killed.log
+await grep -qs 'endless.sh:1' killed.log
 kill -KILL $! && wait $! 2>/dev/null
 expect_exit 0 test -z "$(prepared_parts)"
 expect_exit 2 "$orrery" run it.yaml
