@@ -89,7 +89,7 @@ RARE_FILES  := nic/capture/% nic/%_fault.c nic/ip/icmp.c nic/tcp/tcp_handshake.c
                $(patsubst %,san/scsi/scsi_%.c,atomic inquiry mode reserve_in reserve_out reserve_store sense thin)
 HOT_FOLDERS := sim/kernel/% sim/machine/% sim/pages/% sim/runtime/% nic/% san/disk/% san/scsi/% san/iscsi/%
 HOT_FILES   := $(filter-out $(RARE_FILES),$(filter $(HOT_FOLDERS),$(LIB_SOURCES)))
-# These take more than a few percent of some benchmark, and are optimised one by one. All other files are cold.
+# These show in the profile of some benchmark or large cluster, and are optimised one by one. All other files are cold.
 WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/run_hash.c mmu/% cpu/x86/% cpu/float/% \
                cpu/board/board_turns.c cpu/board/board_interrupts.c cpu/chipset/apic.c vm/guest/% vm/hypervisor/balloon.c \
                san/vhd/vhd_blocks.c san/vhd/vhd_run.c $(patsubst %,cluster/ext4/ext4_%.c,cache extents files groups runs space super) \
@@ -98,6 +98,11 @@ WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/
                cluster/storage/file_map.c vm/hypervisor/vm_world.c san/vhdx/vhdx_table.c \
                $(patsubst %,cluster/members/%.c,heartbeats leases members members_wire supervisor transport raft/raft raft/raft_leader raft/raft_log) \
                $(patsubst %,testbed/%.c,calls/call_census calls/call_tap world/disk_witness world/world_luns) \
+               $(patsubst %,cluster/migration/migration_%.c,filling rounds sender) cluster/replica/site_filter.c \
+               $(patsubst %,cluster/storage/%.c,file_disk growing_file lun_member place) san/vhdx/vhdx_blocks.c san/vhdx/vhdx_space.c \
+               $(patsubst %,cluster/pool/%.c,mirrored_io mirrored_links mirrored_marks mirrored_sessions pool_layout pool_server) \
+               $(patsubst %,testbed/world/%.c,mirror_witness world_mirrors world_sans) cluster/volumes/csv_server.c \
+               san/iscsi/iscsi_array.c san/iscsi/iscsi_paths_watch.c base/histogram.c checks/judge/judge.c checks/judge/judge_disks.c \
                checks/judge/readings.c search/fuzz/trials/observer.c \
                $(patsubst %,language/%.c,schema schema/schema_timeline load/loader load/loader_keys yaml/yaml_tree) \
                $(patsubst %,cluster/replica/%.c,site_receiver store/batch store/spool_index wire/replica_line wire/replica_wire) \
