@@ -30,8 +30,8 @@ static void choose_hosts(struct scenario *scenario)
 static const char *host_mistake(const struct scenario *scenario, uint32_t index)
 {
     const struct scenario_vm *vm = &scenario->vms[index];
-    for (const struct scenario_vm_disk *disk = vm->disks;
-         disk != NULL && disk < vm->disks + vm->disk_count; disk++) {
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        const struct scenario_vm_disk *disk = &vm->disks[i];
         if (disk->used_bytes > 0 || disk->parent != NULL || vm->from.folder != NULL ||
             scenario_place_of(scenario, disk).has_image) {
             return "has a disk that does not begin empty";

@@ -1,5 +1,6 @@
 /* language/schema/schema_images.c - rows of the schema: images, and the services of their guests. */
 #include "language/scenario_images.h"
+#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
 
 static const struct schema_key package_keys[] = {
