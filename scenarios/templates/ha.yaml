@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=orrery.schema.json
-# Pacemaker moves DRBD, a file system and an address; a playbook sets them up
+# Pacemaker with DRBD and an address, set up by a playbook
 #
 # Put your own playbook under `prepare`; docs/guides/testing/prepare.md explains it.
 #     orrery image ha.yaml                       # once: builds the image, and runs the playbook

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=orrery.schema.json
-# libvirt migrates a guest whose disk is on NFS, under the lock manager virtlockd
+# Two libvirt hosts migrate a guest, with NFS and virtlockd
 #
 # Two VMs play the hosts, and a third one the file server. libvirt-set-up.sh configures them once.
 # docs/guides/testing/libvirt.md shows how to use your own settings and domains.
