@@ -63,7 +63,7 @@ def server_is(command: str, claims_ready: bool) -> Callable[[yaml.Node], bool]:
     def apply(root: yaml.Node) -> bool:
         all_services = list(services(root))
         for service in all_services:
-            drop(service, "entrypoint", "command")
+            drop(service, "entrypoint", "command", "unit")
             put(service, "run", json.dumps(command))
             if claims_ready:
                 drop(service, "setup", "user", "directory")
@@ -136,6 +136,11 @@ def stand_in(root: yaml.Node, folder: pathlib.Path, has_idle_servers: bool) -> N
     for image in members(get(root, "images")):
         image.value = []
         put(image, "folder", json.dumps(str(folder)))
+    drop(root, "prepare")  # An empty image has neither SSH nor systemd.
+    for service in services(root):
+        if get(service, "unit") is not None:
+            drop(service, "unit")
+            put(service, "run", json.dumps(FOREVER))
     if has_idle_servers:
         server_is(FOREVER, True)(root)
 
