@@ -131,7 +131,7 @@ run_cell() { # ROLE FILE CELL RELEASE
     valkey-*) ./from-debian.sh sid valkey-server "$4" --with-dependencies && ln -s usr/lib usr/lib64 "$4" ;;
     *) micromamba create -qy --always-copy -p "./$4" -c conda-forge "${4/-/=}" </dev/null ;;
     esac
-    mkdir -p results
+    mkdir -p "${log%/*}"
     "$orrery" image "$2" &>"$log" || { cat "$log" >&2 && exit 1; }
     "$orrery" run "$2" --cell "$3" &>"$log" || code=$?
     case $1:$code in
@@ -173,5 +173,6 @@ qemu-stale.yaml         qemu=sid          qemu=backports  qemu-11.1.3
 libvirt-both.yaml       disk=shareable    disk=exclusive  .
 libvirt-paused.yaml     step=stop-copy    step=pre-copy   .
 ocfs2-append.yaml       size=stale        size=fresh      .
+patroni/patroni-hba.yaml hba=unsynced     hba=synced      .
 END
 exit $status
