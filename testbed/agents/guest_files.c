@@ -91,6 +91,7 @@ struct open_call {
     struct file_call is;
     struct linux_file file;
     uint64_t flags;
+    bool lacks_path; /* A path was empty or cut, so it seems to name another file or a folder. */
     char path[GUEST_OBJECT_BYTES], new_path[GUEST_OBJECT_BYTES];
 };
 
@@ -283,7 +284,7 @@ static void end_call(struct guest_files *files, struct open_call *call,
     files->looker = call->is.program;
     if (call->role == OPENS && result >= 0) {
         end_open(files, call, thread, (uint32_t)result);
-    } else if ((call->role == OPENS || call->role == ASKS) &&
+    } else if ((call->role == OPENS || call->role == ASKS) && !call->lacks_path &&
                (result >= 0 || result == -LINUX_ENOENT)) {
         look_at(files, call->path,
                 (struct guest_looks_fields){.look = look_of(call),
@@ -323,13 +324,15 @@ static uint64_t argument(const struct x86_thread *on, uint8_t position)
     return on->general[registers[position - 1]];
 }
 
-static void read_path(const struct running_thread *thread, uint8_t descriptor, uint8_t path,
+/* Reads a path. Returns false if it is empty or cut. */
+static bool read_path(const struct running_thread *thread, uint8_t descriptor, uint8_t path,
                       char out[GUEST_OBJECT_BYTES])
 {
-    linux_thread_path_at(
+    const bool is_whole = linux_thread_path_at(
         thread, descriptor > 0 ? (int32_t)argument(thread->on, descriptor) : LINUX_AT_FDCWD,
         argument(thread->on, path), out);
     simplify(out);
+    return is_whole;
 }
 
 /* Reads the arguments of a call on a descriptor. Returns whether the call is to be followed. */
@@ -368,16 +371,28 @@ static bool begin_on_path(const struct guest_files *files, const struct running_
     if (call->role == OPENS && !opens_to_change(call->flags) && files->watched_count == 0) {
         return false;
     }
-    read_path(thread, row->descriptor, row->path, call->path);
+    call->lacks_path = !read_path(thread, row->descriptor, row->path, call->path);
     if (call->role == RENAMES) {
-        read_path(thread, row->new_descriptor, row->new_path, call->new_path);
+        call->lacks_path |= !read_path(thread, row->new_descriptor, row->new_path, call->new_path);
     }
     if (call->role >= CREATES || (call->role == OPENS && (call->flags & LINUX_O_CREAT) != 0)) {
         call->is.volume = linux_thread_volume(thread, call->path);
         call->is.open_transaction =
             linux_volume_journal(thread->kernel, thread->on->memory, call->is.volume).open;
     }
-    return call->role < CREATES || call->is.volume != 0;
+    return call->role < CREATES || call->is.volume != 0 || call->lacks_path;
+}
+
+/* Reads a call's paths again if they were cut, since the kernel has now brought their pages into
+ * memory. A call keeps the registers of its arguments. Returns whether the call is to be ended. */
+static bool complete_paths(const struct guest_files *files, const struct running_thread *thread,
+                           struct open_call *call)
+{
+    if (!call->lacks_path) {
+        return true;
+    }
+    return begin_on_path(files, thread, &rows[call->is.number], call) &&
+           (call->role < CREATES || call->is.volume != 0);
 }
 
 static const struct followed_call *row_of(const struct guest_files *files,
@@ -466,7 +481,9 @@ void guest_files_see(struct guest_files *files, enum x86_tap_event event,
     const bool is_open = call < files->calls + files->call_count;
     if (event == X86_TAP_RETURN) {
         if (is_open && call->return_address == thread->on->eip) {
-            end_call(files, call, thread);
+            if (complete_paths(files, thread, call)) {
+                end_call(files, call, thread);
+            }
             remove_call(files, call);
         }
         return;

@@ -153,11 +153,12 @@ static void describe_file(const struct running_thread *t, uint64_t file, struct 
     call->effect = type == MODE_SOCKET && call->effect != EFFECT_NONE ? EFFECT_SEND : EFFECT_NONE;
 }
 
-void linux_thread_path_at(const struct running_thread *thread, int32_t folder, uint64_t address,
+bool linux_thread_path_at(const struct running_thread *thread, int32_t folder, uint64_t address,
                           char out[GUEST_OBJECT_BYTES])
 {
-    char given[GUEST_OBJECT_BYTES - 1];
-    const char *name = text_at(thread, address, given, sizeof given);
+    char name[GUEST_OBJECT_BYTES - 1];
+    const size_t readable = guest_peek(thread->on->memory, address, name, sizeof name - 1);
+    name[readable] = '\0';
     const uint32_t *fields = thread->kernel->fields;
     out[0] = '\0';
     (void)prepend(out, name + (name[0] == '/' ? 1 : strncmp(name, "./", 2) == 0 ? 2 : 0));
@@ -168,6 +169,7 @@ void linux_thread_path_at(const struct running_thread *thread, int32_t folder, u
                           : file_of(thread, (uint32_t)folder) + fields[FILE_PLACE],
                       out);
     }
+    return name[0] != '\0' && strlen(name) < readable;
 }
 
 void linux_thread_path_of(const struct running_thread *thread, uint32_t descriptor,

@@ -48,8 +48,9 @@ bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,
 void linux_thread_path_of(const struct running_thread *thread, uint32_t descriptor,
                           char out[GUEST_OBJECT_BYTES]);
 /* Writes the absolute form of the path at the guest's `address`, in which links and `..` stay. A
- * relative path begins at the descriptor `folder`, which may be LINUX_AT_FDCWD. */
-void linux_thread_path_at(const struct running_thread *thread, int32_t folder, uint64_t address,
+ * relative path begins at the descriptor `folder`, which may be LINUX_AT_FDCWD. Returns false if
+ * the path is empty, or is cut because it is too long or its page is not in memory. */
+bool linux_thread_path_at(const struct running_thread *thread, int32_t folder, uint64_t address,
                           char out[GUEST_OBJECT_BYTES]);
 /* Returns the volume that stores the changes of an absolute path, or 0 if that is on no disk. */
 uint64_t linux_thread_volume(const struct running_thread *thread, const char *path);

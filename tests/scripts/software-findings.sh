@@ -54,6 +54,7 @@ for each in files:fs=ext4,wait=300ms files:fs=xfs,wait=300ms files:fs=ext4,wait=
     [[ -z $(comm -13 <(echo "$gone") <(echo "$discarded")) ]] || fail "$each: more is called discarded than is gone: $listed"
     [[ $cell == *70s || $(awk '{ print $4 }' <<<"$listed" | sort) == "$gone" ]] || fail "$each: gone are $gone, but listed are $listed"
     [[ $cell != fs=ext4,wait=300ms || ($discarded == "$gone" && $(wc -l <<<"$gone") == 8) ]] || fail "$each: ext4 leaves a doubt: $listed"
+    grep -qE '/(overwritten|mapped) .*finds it missing' <<<"$listed" && fail "$each: a file that exists is called missing: $listed"
 done
 
 # A sync at which the thread is held begins twice. It has synced nothing until it returns.

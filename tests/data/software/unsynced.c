@@ -38,6 +38,16 @@ static char *map(const char *path)
     return memcpy(bytes, new_text, BYTES);
 }
 
+/* Returns a copy of a path in a page that the program has not touched. */
+static const char *untouched(const char *path)
+{
+    const int file = memfd_create("path", 0);
+    require(write(file, path, strlen(path) + 1) > 0, "memfd_create");
+    const char *copy = mmap(NULL, strlen(path) + 1, PROT_READ, MAP_PRIVATE, file, 0);
+    require(copy != MAP_FAILED, "mmap");
+    return copy;
+}
+
 static void change(void)
 {
     static const char *const older[] = {"late/overwritten", "late/mapped", "late/removed",
@@ -62,7 +72,8 @@ static void change(void)
     put("late/overwritten", 0, new_text);
     map("late/mapped");
     put("./late//../late/created", 0, new_text);
-    require(rename("late/temporary", "late/replaced") == 0 && unlink("late/removed") == 0,
+    require(rename("late/temporary", "late/replaced") == 0 &&
+                unlink(untouched("late/removed")) == 0,
             "rename");
     put("late/fleeting", 0, new_text);
     require(unlink("late/fleeting") == 0 && mkdir("late/folder", 0700) == 0, "unlink");
@@ -81,6 +92,9 @@ static void check(void)
         "/data/late/replaced",    "/etc/on-the-root"};
     static const char *const removed[] = {"/data/early/removed", "/data/late/removed",
                                           "/data/late/fleeting"};
+    /* Neither call shows that the present folder is missing. */
+    require(chdir("/data") == 0 && access("", F_OK) != 0 && access(untouched("absent"), F_OK) != 0,
+            "a call that must fail");
     for (size_t i = 0; i < sizeof written / sizeof *written; i++) {
         char text[BYTES] = "";
         if (read(open(written[i], O_RDONLY), text, BYTES) != BYTES || strcmp(text, new_text) != 0) {
