@@ -157,6 +157,19 @@ static bool is_trace_frame(const char *line)
     return line[0] == ' ' || is_call || (line[0] == '#' && isdigit((unsigned char)line[1]));
 }
 
+/* Returns whether the line is empty or indented behind the process number, such as "<0.394.0>",
+ * which Erlang's loggers write with the level on each line of a report. */
+static bool continues_erlang_report(const char *line)
+{
+    const char *number = strstr(line, "] <");
+    if (number == NULL) {
+        return false;
+    }
+    const char *rest = number + strlen("] <");
+    rest += strspn(rest, DIGITS ".");
+    return rest[0] == '>' && (rest[1] == '\0' || (rest[1] == ' ' && strchr(" ", rest[2]) != NULL));
+}
+
 /* Returns the gravity of a word for a level, or LOG_TRACE_FRAME if it is none. */
 static enum log_gravity level_named(const char *word, size_t length)
 {
@@ -218,7 +231,7 @@ static enum log_gravity gravity_by_words(const char *line)
 
 enum log_gravity log_line_gravity(const char *line)
 {
-    if (line[0] == '\0' || is_trace_frame(line)) {
+    if (line[0] == '\0' || is_trace_frame(line) || continues_erlang_report(line)) {
         return LOG_TRACE_FRAME;
     }
     enum log_gravity gravity = stated_level(line);
