@@ -8,7 +8,8 @@
 #define SAMPLES        16U   /* The injection points kept of each kind. */
 #define KINDS_MAX      1024U /* Bounds the memory, and the search for each targeted fault. */
 #define RECOVERY_EVERY 3U    /* One fault in this many goes to a recovery. */
-#define TRACED_FAULTS  4U    /* The most tracing runs in a round. */
+#define TRACED_FAULTS  4U    /* The most tracing runs in a round, beside those of S4. */
+#define TRACED_RESETS  8U    /* The most of those in a round. */
 /* The percentage of a round's targeted faults that go to segments (S3). */
 #define SHARE_BESIDE_STORAGE 20U
 #define SHARE_ALONE          80U
@@ -27,6 +28,7 @@ struct segment_kind {
     struct segment_kind *next;
     struct segment_kind *family; /* The first kind that differs at most in its connection. */
     bool is_recovery;
+    bool has_traced_reset; /* Of a family (S4). */
     uint32_t tries[SEGMENT_FAULT_KINDS], family_tries[SEGMENT_FAULT_KINDS];
     uint64_t times_seen;
     struct sample samples[SAMPLES];
@@ -39,7 +41,7 @@ struct segment_targets {
     struct segment_kind *kinds;
     uint32_t kind_count;
     bool has_storage_points;
-    uint64_t faults_left, traces_left; /* What the current round may still have. */
+    uint64_t faults_left, traces_left, resets_left; /* What the current round may still have. */
 };
 
 /* The priority of each fault kind in each phase. Lower is sooner, and 0 is never. TCP repairs a
@@ -214,11 +216,26 @@ static bool is_worth_tracing(const struct choice *choice)
            choice->fault != SEGMENT_FAULT_DROP && (TCP_PHASES_WITH_DATA >> point->phase & 1) != 0;
 }
 
+/* Returns whether the fault's plan is to be a tracing run, and then counts it as one. */
+static bool take_trace(struct segment_targets *t, const struct choice *choice)
+{
+    struct segment_kind *family = choice->kind->family;
+    const bool is_first_reset = choice->fault == SEGMENT_FAULT_RESET && !family->has_traced_reset;
+    uint64_t *left = is_first_reset ? &t->resets_left : &t->traces_left;
+    if (*left == 0 || !is_worth_tracing(choice)) {
+        return false;
+    }
+    --*left;
+    family->has_traced_reset |= is_first_reset;
+    return true;
+}
+
 void segment_targets_begin_round(struct segment_targets *targets, uint64_t count, bool may_trace)
 {
     targets->faults_left =
         count * (targets->has_storage_points ? SHARE_BESIDE_STORAGE : SHARE_ALONE) / 100;
     targets->traces_left = may_trace ? TRACED_FAULTS : 0;
+    targets->resets_left = may_trace ? TRACED_RESETS : 0;
 }
 
 bool segment_targets_next(struct segment_targets *targets, struct draft *out)
@@ -245,11 +262,8 @@ bool segment_targets_next(struct segment_targets *targets, struct draft *out)
                           .step = DRAFT_TARGETED_FAULT,
                           .from = best.kind->is_recovery ? parent->from : best.sample->point.at,
                           .point = best.sample->point,
-                          .segment_fault_kind = best.fault};
-    if (targets->traces_left > 0 && is_worth_tracing(&best)) {
-        targets->traces_left--;
-        out->traces_calls = true;
-    }
+                          .segment_fault_kind = best.fault,
+                          .traces_calls = take_trace(targets, &best)};
     return true;
 }
 

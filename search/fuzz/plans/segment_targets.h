@@ -6,7 +6,9 @@
  *  S2. A kind belongs to a recovery if only runs with a fault have seen it. So does each segment of
  *      a connection that a server opens after a fault at a segment, because a protocol that
  *      resumes often does so on its old port.
- *  S3. Where servers sync files or write to disks, those points keep most of the targeted faults. */
+ *  S3. Where servers sync files or write to disks, those points keep most of the targeted faults.
+ *  S4. A reset makes servers connect again, but often only in one phase of their protocol. So one
+ *      reset is traced for each port, direction and phase, whatever else its round traces. */
 #ifndef ORRERY_SEARCH_SEGMENT_TARGETS_H
 #define ORRERY_SEARCH_SEGMENT_TARGETS_H
 

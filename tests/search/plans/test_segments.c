@@ -77,3 +77,21 @@ Test(segments, only_a_new_connection_gets_a_second_fault_at_a_known_kind)
     cr_assert_eq(play_round(100, &second), SEGMENT_FAULT_KINDS);
     cr_expect(second.parent == &first && second.from == SIM_S && second.point.at == later.at);
 }
+
+Test(segments, other_faults_do_not_keep_a_reset_from_being_traced)
+{
+    enum { PORTS = 6 };
+    uint32_t traced_ports = 0;
+    struct draft draft;
+    for (uint32_t port = 1; port <= PORTS; port++) {
+        struct injection_point point = answer;
+        point.kind[0] = (char)('0' + port);
+        point.segment.port = (uint16_t)port;
+        segment_targets_add_point(targets, &without_faults, &point);
+    }
+    segment_targets_begin_round(targets, 100, true);
+    while (segment_targets_next(targets, &draft)) {
+        traced_ports += draft.traces_calls && draft.segment_fault_kind == SEGMENT_FAULT_RESET;
+    }
+    cr_expect_eq(traced_ports, PORTS);
+}
