@@ -174,5 +174,7 @@ libvirt-both.yaml       disk=shareable    disk=exclusive  .
 libvirt-paused.yaml     step=stop-copy    step=pre-copy   .
 ocfs2-append.yaml       size=stale        size=fresh      .
 patroni/patroni-hba.yaml hba=unsynced     hba=synced      .
+galera/galera-transfer.yaml files=unsynced files=synced   .
+rabbitmq/rabbitmq-config.yaml config=unsynced config=synced .
 END
 exit $status
