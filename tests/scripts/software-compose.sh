@@ -96,6 +96,10 @@ echo 'services: {a: {image: "a:", ports: [80], network_mode: host, extra_hosts: 
 expect_import needs.yaml 'warning: a does not get "'{network_mode,extra_hosts,/s}'"' 'an empty tag'
 [[ $(grep -c '^warning' out) == 4 ]] || fail 'a harmless key gets a warning'
 
+echo '{volumse: {}, x-own: 1, services: {a: {image: a, tty: true, enviroment: {A: b}, healthcheck: {test: x, retries: 1, intervl: 1s}}}}' >slips.yaml
+expect_import slips.yaml "which Compose does not have; did you mean '"{environment,interval,volumes}"'?"
+[[ $(grep -c '^warning' out) == 3 ]] || fail 'a key of Compose is called unknown'
+
 # What a restart policy says of an exit with a status other than 0.
 job=', b: {image: a, restart: always, depends_on: {a: {condition: service_completed_successfully}}}'
 while IFS='|' read -r keys others allowed; do

@@ -1,15 +1,38 @@
 #include "tools/compose/compose_writer.h"
 
+#include "base/diagnostics.h"
 #include "base/host_folder.h"
 #include "base/utf8.h"
 
 #include <fnmatch.h>
 #include <string.h>
 
+/* After so much text of warnings, further unknown keys are only marked in the scenario. */
+#define WARNINGS_BYTES_MAX 16384U
+
 /* The keys of a service without which its program may well fail or do something else. */
 #define NEEDED_KEYS                                                                                \
     "@(network_mode|pid|ipc|uts|extra_hosts|external_links|dns|dns_search|domainname|sysctls|"     \
     "devices|gpus|group_add|mac_address|stdin_open|networks.*.ipv6_address)"
+
+/* The keys that Compose has, each followed by a space. */
+static const char project_keys[] =
+    "configs include models name networks secrets services version volumes ";
+static const char healthcheck_keys[] =
+    "disable interval retries start_interval start_period test timeout ";
+static const char service_keys[] =
+    "annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent command "
+    "configs container_name cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period "
+    "cpu_rt_runtime cpu_shares cpus cpuset credential_spec depends_on deploy develop "
+    "device_cgroup_rules devices dns dns_opt dns_search domainname entrypoint env_file "
+    "environment expose extends external_links extra_hosts gpus group_add healthcheck "
+    "hostname image init ipc isolation label_file labels links logging mac_address mem_limit "
+    "mem_reservation mem_swappiness memswap_limit models network_mode networks "
+    "oom_kill_disable oom_score_adj pid pids_limit platform ports post_start pre_stop "
+    "privileged profiles provider pull_policy pull_refresh_after read_only restart runtime "
+    "scale secrets security_opt shm_size stdin_open stop_grace_period stop_signal storage_opt "
+    "sysctls tmpfs tty ulimits use_api_socket user userns_mode uts volume_driver volumes "
+    "volumes_from working_dir ";
 
 /* Returns whether an editor shows the character as a plain space, or not at all. */
 static bool is_invisible(uint32_t code)
@@ -56,8 +79,8 @@ void compose_leave_out(struct compose_writer *writer, const char *what, const ch
 
 void compose_warn(struct compose_writer *writer, const char *text)
 {
-    writer->warnings =
-        arena_print(writer->arena, "%swarning: %s %s\n", writer->warnings, writer->vm, text);
+    writer->warnings = arena_print(writer->arena, "%swarning: %s %s\n", writer->warnings,
+                                   writer->vm != NULL ? writer->vm : "the project", text);
 }
 
 void compose_warn_of_lack(struct compose_writer *writer, const char *what, const char *why)
@@ -71,6 +94,37 @@ void compose_warn_of_lack(struct compose_writer *writer, const char *what, const
 void compose_note(struct compose_writer *writer, const char *text)
 {
     writer->warnings = arena_print(writer->arena, "%snote: %s\n", writer->warnings, text);
+}
+
+/* Warns if Compose has no such key in a project, a service or a health check. */
+static void warn_if_unknown(struct compose_writer *writer, const char *prefix, const char *key)
+{
+    const char *keys = writer->vm != NULL ? service_keys : project_keys;
+    struct arena words = {0};
+    struct nearest_word nearest;
+    char hint[DIAGNOSTICS_QUOTE_BYTES];
+    bool is_known = false;
+    if (strcmp(prefix, "healthcheck.") == 0) {
+        keys = healthcheck_keys;
+    } else if (prefix[0] != '\0') {
+        return;
+    }
+    if (strlen(writer->warnings) > WARNINGS_BYTES_MAX) {
+        return;
+    }
+    nearest_word_init(&nearest, key);
+    for (; *keys != '\0' && !is_known; keys = strchr(keys, ' ') + 1) {
+        const char *word = arena_copy(&words, keys, strcspn(keys, " "));
+        is_known = strcmp(word, key) == 0;
+        nearest_word_offer(&nearest, word);
+    }
+    if (!is_known) {
+        compose_warn(writer,
+                     arena_print(&words, "has the key %s, which Compose does not have%s",
+                                 compose_quoted(writer, arena_print(&words, "%s%s", prefix, key)),
+                                 nearest_word_hint(&nearest, hint)));
+    }
+    arena_close(&words);
 }
 
 void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_t *map)
@@ -111,6 +165,7 @@ void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_
             compose_warn_of_lack(writer, path, why);
         } else {
             compose_leave_out(writer, path, why);
+            warn_if_unknown(writer, prefix, key);
         }
     }
 }
