@@ -4,6 +4,7 @@
 #include "checks/judge/judge_templates.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "report/name_list.h"
 #include "report/report_services.h"
 
 #include <string.h>
@@ -52,6 +53,15 @@ static void add_entrypoints(struct report_text *text, const struct teller *telle
     }
 }
 
+static void add_ignored(struct report_text *text, struct judge_ignored ignored)
+{
+    if (ignored.count > 0) {
+        report_add(text, "; it ignored the executable%s ", ignored.count > 1 ? "s" : "");
+        name_list_add(text, ignored.paths, ignored.count, JUDGE_IGNORED_MAX);
+        report_add(text, ", which %s no prefix of a command", ignored.count > 1 ? "have" : "has");
+    }
+}
+
 void report_tell_template(const struct teller *teller, uint32_t item)
 {
     const struct judge_template *facts = judge_template(teller->judge, item);
@@ -76,6 +86,7 @@ void report_tell_template(const struct teller *teller, uint32_t item)
     if (is_stuck && command != NULL) {
         report_add_last_lines(&text, &command->output);
     }
+    add_ignored(&text, judge_ignored(teller->judge, item));
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = is_stuck ? HARM_STUCK : HARM_NONE});
 }

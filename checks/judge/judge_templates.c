@@ -15,6 +15,7 @@ struct state {
     struct judge *judge;
     struct arena *arena;
     struct judge_template **templates; /* by item */
+    struct judge_ignored **ignored;    /* by item */
     bool is_set_up, has_sdk_message;
     uint32_t setup_reporter;
     sim_time quiet_until;
@@ -25,6 +26,29 @@ const struct judge_template *judge_template(const struct judge *judge, uint32_t 
 {
     const struct state *state = judge_facts(judge, &facts_templates);
     return state->templates[item];
+}
+
+void judge_add_ignored(struct judge *judge, uint32_t item, const char *template, const char *name)
+{
+    const struct state *state = judge_facts(judge, &facts_templates);
+    if (state->ignored[item] == NULL) {
+        state->ignored[item] = arena_alloc(state->arena, sizeof **state->ignored);
+    }
+    struct judge_ignored *ignored = state->ignored[item];
+    const char *path = arena_print(state->arena, "%s/%s", template, name);
+    uint32_t i = 0;
+    while (i < ignored->count && strcmp(ignored->paths[i], path) != 0) {
+        i++;
+    }
+    if (i == ignored->count && i < JUDGE_IGNORED_MAX) {
+        ignored->paths[ignored->count++] = path;
+    }
+}
+
+struct judge_ignored judge_ignored(const struct judge *judge, uint32_t item)
+{
+    const struct state *state = judge_facts(judge, &facts_templates);
+    return state->ignored[item] != NULL ? *state->ignored[item] : (struct judge_ignored){0};
 }
 
 bool judge_setup_is_complete(const struct judge *judge)
@@ -175,6 +199,8 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
                             .setup_reporter = SIM_NONE,
                             .templates = (struct judge_template **)arena_alloc(
                                 arena, scenario_item_capacity(scenario) * sizeof(void *))};
+    state->ignored = (struct judge_ignored **)arena_alloc(arena, scenario_item_capacity(scenario) *
+                                                                     sizeof(void *));
     return state;
 }
 

@@ -44,6 +44,17 @@ struct judge_template {
 /* Returns the item's facts, or NULL unless it is a workload that has found a template or runs the
  * entrypoints. */
 const struct judge_template *judge_template(const struct judge *judge, uint32_t item);
+
+/* The executable files of a workload's templates that are neither commands nor helpers. */
+#define JUDGE_IGNORED_MAX 64U
+struct judge_ignored {
+    uint32_t count;
+    const char *paths[JUDGE_IGNORED_MAX]; /* as "TEMPLATE/NAME" */
+};
+/* Adds such a file. It has no record, because it must not change the run's hash. */
+void judge_add_ignored(struct judge *judge, uint32_t item, const char *template, const char *name);
+struct judge_ignored judge_ignored(const struct judge *judge, uint32_t item);
+
 /* Returns whether a program has reported `setup_complete`. */
 bool judge_setup_is_complete(const struct judge *judge);
 /* Returns the VM that first did so, or SIM_NONE. */

@@ -1,6 +1,7 @@
 #include "testbed/actions/template_listing.h"
 
 #include "checks/judge/judge_services.h"
+#include "checks/judge/judge_templates.h"
 #include "language/scenario_vms.h"
 
 #include <fnmatch.h>
@@ -18,13 +19,13 @@
     "else printf '%s %s\\n' - \"$f\"; fi; done"
 /* The characters that would need an escape in a command or in a plan. */
 #define SPECIAL_CHARACTERS "'$\\{"
-#define HELPER_PREFIX      "helper_" /* Such a folder is no template. */
+#define HELPER_PREFIX      "helper_" /* Such a folder or file is ignored in silence. */
 #define NOTE_BYTES_MAX     100U
 
 /* One line of an answer. */
 struct listed_file {
     char template[TEST_NAME_BYTES], name[TEST_NAME_BYTES];
-    bool is_usable;
+    bool is_executable, is_usable;
 };
 
 struct agent_job template_job(struct timeline_item *item, uint32_t vm, uint32_t service,
@@ -136,22 +137,48 @@ static bool copy_name(const char *name, size_t length, char out[TEST_NAME_BYTES]
     return is_usable && strpbrk(out, SPECIAL_CHARACTERS) == NULL;
 }
 
-/* Reads the next file that is named as a command, and advances `*text`. Returns false at the end. */
-static bool next_file(const char **text, struct listed_file *file)
+/* Reads the next file of a template, and advances `*text`. Returns false at the end. */
+static bool next_any_file(const char **text, struct listed_file *file)
 {
     while (*text != NULL && **text != '\0') {
         const char *line = *text, *end = strchrnul(line, '\n');
         const char *slash = memchr(line, '/', (size_t)(end - line));
         *text = end + (*end != '\0');
-        if (slash != NULL && slash > line + 2 && test_kind_of(slash + 1) != TEST_KINDS &&
+        if (slash != NULL && slash > line + 2 &&
             strncmp(line + 2, HELPER_PREFIX, strlen(HELPER_PREFIX)) != 0) {
             file->is_usable = copy_name(line + 2, (size_t)(slash - line - 2), file->template);
             file->is_usable &= copy_name(slash + 1, (size_t)(end - slash - 1), file->name);
-            file->is_usable &= line[0] == 'x';
+            file->is_executable = line[0] == 'x';
+            file->is_usable &= file->is_executable;
             return true;
         }
     }
     return false;
+}
+
+/* Does the same for the files that are named as commands. */
+static bool next_file(const char **text, struct listed_file *file)
+{
+    while (next_any_file(text, file)) {
+        if (test_kind_of(file->name) != TEST_KINDS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Tells the judge of the executable files in an answer that may be misspelt commands. */
+static void find_ignored(struct timeline_item *item, const char *text)
+{
+    const struct scenario_workload *as = timeline_arguments(item);
+    struct listed_file file;
+    while (next_any_file(&text, &file)) {
+        if (file.is_executable && test_kind_of(file.name) == TEST_KINDS &&
+            strncmp(file.name, HELPER_PREFIX, strlen(HELPER_PREFIX)) != 0 &&
+            fnmatch(as->template, file.template, 0) == 0) {
+            judge_add_ignored(item->timeline->judge, item->number, file.template, file.name);
+        }
+    }
 }
 
 /* Appends a name to a list of names, unless it is there or the list is long. */
@@ -206,6 +233,7 @@ void template_listing_read(struct template_listing *listing)
     struct test_commands *commands = &listing->commands;
     struct listed_file file;
     for (uint32_t i = 0; i < listing->job_count; i++) {
+        find_ignored(listing->item, listing->jobs[i].output);
         for (const char *text = listing->jobs[i].output; next_file(&text, &file);) {
             if (fnmatch(as->template, file.template, 0) == 0 &&
                 (listing->name[0] == '\0' || strcmp(file.template, listing->name) < 0)) {

@@ -32,6 +32,10 @@ add hangs/parallel_driver_p true
 add hangs/finally_f 'sleep 1000'
 add killed/parallel_driver_p 'sleep 0.5'
 add killed/finally_f 'exit 1'
+add slip/parallel_driver_p true
+add slip/finaly_f false
+add slip/helper_h false
+add slip/notes false && chmod -x $templates/slip/notes
 add idle/finally_f true
 add stuck/parallel_driver_p 'sleep 1000'
 add stuck/finally_f true
@@ -85,6 +89,7 @@ done <<'END'
 4#template: stuck, for: 1ms, checkup-timeout: 1s##none of its drivers and checks ended by itself
 4#template: unchecked, for: 1ms##commands that cannot be executed: finally_f
 4#template: driverless, for: 1ms##no `eventually` or `finally` command ran to its end
+0#template: slip, for: 1ms##ignored the executable slip/finaly_f, which
 5#template: missing, for: 1s##but there is driverless, endless, fails
 5#template: idle, for: 1s##idle has no driver
 5#template: plain, for: 1s##can be executed: parallel_driver_p
@@ -93,6 +98,10 @@ done <<'END'
 2#template: order, for: 1s#{at: 0s, burst: t}#a burst has 'commands'
 2#add: "a {value}", list: l, for: 1s##'vm' is missing
 END
+
+write 'template: slip, for: 1ms'
+expect_exit 4 "$orrery" fuzz it.yaml --jobs 1 --runs 1 --faults network # There is no network to break.
+expect_said 'slip/finaly_f'
 
 # ---- the search draws schedules, and shrinking leaves the two commands that matter ----
 write 'template: rare, every: 100ms, for: 250ms'

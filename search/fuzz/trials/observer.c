@@ -5,6 +5,7 @@
 #include "search/fuzz/trials/observer.h"
 
 #include "checks/judge/judge_services.h"
+#include "checks/judge/judge_templates.h"
 #include "checks/judge/judge_workloads.h"
 #include "language/expression/expectation_reads.h"
 #include "language/record_names.h"
@@ -346,11 +347,22 @@ static void add_workload_remarks(struct observer *observer, const struct run_res
     }
 }
 
+static void add_ignored_remarks(struct observer *observer, struct judge_ignored ignored)
+{
+    for (uint32_t i = 0; i < ignored.count; i++) {
+        add_remark(observer,
+                   arena_print(&observer->arena,
+                               "ignored the executable %s, which has no prefix of a command",
+                               ignored.paths[i]));
+    }
+}
+
 void observer_finish(struct observer *observer, const struct run_result *result, FILE *out)
 {
     rt_probes_leave(&observer->mark_listener);
     add_unreached(observer, result);
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        add_ignored_remarks(observer, judge_ignored(result->judge, i));
         if (judge_workload(result->judge, i) != NULL) {
             add_workload_remarks(observer, result, i);
         }
