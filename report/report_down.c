@@ -303,6 +303,10 @@ static void tell_longest_outage(const struct teller *teller, const struct outage
     const char *verb = is_down ? "was down for" : "was paused for";
     report_add(&text, "%s %s %s from %s", row.name, verb, report_time(row.length, length),
                report_when(teller->result, outage->began, began));
+    const struct scenario_vm *vm = &teller->scenario->vms[outage->vm];
+    if (outage->restarted && vm->guest.image != NULL && vm->failover.boot_ns == 0) {
+        report_add(&text, ", not counting its boot");
+    }
     teller_say_as(teller, &text,
                   (struct sentence_traits){HARM_INTERRUPTION, row.length, verb, row.name});
     teller_set_gist(teller, row.name, verb,

@@ -55,6 +55,7 @@ search disk --write-baseline baseline.json --json disk.json
 expect_said 'the failure needs the loss of /data/values'
 expect_said 'write by tee of the service store'
 cp out finding && "$orrery" explain disk/* | tr -s ' \n' ' ' >story && tr -s ' \n' ' ' <disk/*/report.txt >report
+grep -q 'db was down for [^,]*, not counting its boot' report || fail "the downtime seems to include the boot: $(<report)"
 for each in finding story report; do
     names values $each || fail "the $each lacks the file: $(<$each)"
     names '(a-journal|notes)' $each && fail "the $each names a harmless file: $(<$each)"

@@ -555,6 +555,21 @@ static struct wait longest_pause(const struct explained *run, const struct incid
     return longest;
 }
 
+/* Returns the words that qualify an incident's length. A downtime ends when the processors run, which
+ * for a guest with an image may be long before it has booted. */
+static const char *qualifier_of(const struct explained *run, const struct incident *incident)
+{
+    if (incident->until == run->history->end) {
+        return ", until the run ended";
+    }
+    if (incident->kind != INCIDENT_DOWN || run->scenario == NULL ||
+        incident->vm >= run->scenario->vm_count) {
+        return "";
+    }
+    const struct scenario_vm *vm = &run->scenario->vms[incident->vm];
+    return vm->guest.image != NULL && vm->failover.boot_ns == 0 ? ", not counting any boot" : "";
+}
+
 void longest_wait_add(struct report_text *text, const struct explained *run)
 {
     char length[REPORT_FIGURE_BYTES];
@@ -578,7 +593,7 @@ void longest_wait_add(struct report_text *text, const struct explained *run)
                    incident.kind == INCIDENT_DOWN ? "was down for" : "waited",
                    report_time(incident.until - incident.from, length),
                    incident.kind == INCIDENT_DOWN ? "" : " for a disk",
-                   incident.until == run->history->end ? ", until the run ended" : "");
+                   qualifier_of(run, &incident));
     }
     report_add(text, "The longest wait, %s from %s, was %s.",
                report_time(wait.until - wait.from, length), report_moment(wait.from, moment),

@@ -5,6 +5,8 @@
 #include "sim/assert.h"
 #include "viz/story/scores.h"
 
+#include <fnmatch.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -45,21 +47,40 @@ struct story_line story_line_of(const struct story *story, uint32_t step)
     return line;
 }
 
+/* Returns the property that an expectation compares with a constant, or else "the value". */
+static struct report_text subject_of(const char *expectation)
+{
+    struct report_text subject = {0};
+    char property[128], comparison[3], constant[64], more = 0;
+    if (fnmatch("@(never|always) *", expectation, FNM_EXTMATCH) == 0) {
+        expectation = strchr(expectation, ' ');
+    } else if (fnmatch("within *: *", expectation, 0) == 0) {
+        expectation = strchr(expectation, ':') + 1;
+    }
+    const bool is_simple =
+        sscanf(expectation, "%127s %2[=!<>] %63s %c", property, comparison, constant, &more) == 3 &&
+        strpbrk(property, "(*?+") == NULL && fnmatch("[A-Za-z]*.*", property, 0) == 0 &&
+        fnmatch("*.[a-z]*", constant, 0) != 0;
+    report_add(&subject, "%s", is_simple ? property : "the value");
+    return subject;
+}
+
 struct story_line story_wrong_line(const struct story *story)
 {
     const struct history_mark *failure = story->failure;
     struct story_line line = {.at = story->wrong_at, .step = SIM_NONE};
     struct report_text text = {0};
     const char *colon = strstr(failure->text, ": ");
+    const struct report_text subject = subject_of(failure->text);
     if (failure->is_oracle) {
         report_add(&text, "%s", colon != NULL ? colon + 2 : failure->text);
     } else if (story->wrong_at < failure->at) {
-        report_add(&text, "The expectation is now false and stays so; the final value is %s",
-                   failure->actual);
+        report_add(&text, "The expectation is now false and stays so; in the end %s is %s",
+                   subject.bytes, failure->actual);
     } else if (failure->at == story->steps.history->end) {
-        report_add(&text, "The run ends, and the value is %s", failure->actual);
+        report_add(&text, "The run ends, and %s is %s", subject.bytes, failure->actual);
     } else {
-        report_add(&text, "The expectation fails here; the value is %s", failure->actual);
+        report_add(&text, "The expectation fails here; %s is %s", subject.bytes, failure->actual);
     }
     set_text(&line, &text);
     return line;

@@ -23,6 +23,7 @@ struct inquiry {
     const char *command;           /* What the present variant runs before each power cut. */
     struct trial_verdict *alike;   /* Gets the verdict of that variant, if it fails alike. */
     bool is_alike;
+    const char *doubt; /* After NOT_KNOWN: what became of the variant's run. */
 };
 
 bool shrink_losses_added(const struct yaml_node *item)
@@ -81,6 +82,10 @@ static enum outcome try_with(struct inquiry *inquiry, const char *command,
     }
     const bool is_judged =
         run.status == COMMAND_HELD || run.status == COMMAND_FAILED || run.status == COMMAND_ORACLE;
+    const bool has_failed = run.status == COMMAND_FAILED || run.status == COMMAND_ORACLE;
+    inquiry->doubt = run.timed_out ? "took too long"
+                     : has_failed  ? "failed in another way"
+                                   : "could not be judged";
     return is_judged && !run.timed_out && run.doubt[0] == '\0' ? GOES_AWAY : NOT_KNOWN;
 }
 
@@ -240,7 +245,11 @@ void shrink_losses(struct trial_runner *runner, struct sketch *sketch, struct sh
     if (outcome == GOES_AWAY) {
         find_needed_file(&inquiry);
     } else if (outcome == NOT_KNOWN) {
-        conclude(&inquiry, "it is not known whether the failure needs the loss of unsynced data");
+        conclude(&inquiry,
+                 arena_print(&sketch->arena,
+                             "it is not known whether the failure needs the loss of unsynced data, "
+                             "because a run with a sync before the power cut %s",
+                             inquiry.doubt));
     } else if (count_mattering(&synced.failure.discarded) > 0) {
         judge_late_changes(&inquiry, &synced);
     } else {
