@@ -153,6 +153,16 @@ void diagnostics_set_parent(struct diagnostics *diagnostics, uint32_t source,
     child->parent = parent;
 }
 
+bool diagnostics_is_base(const struct diagnostics *diagnostics, uint32_t source, uint32_t of)
+{
+    if (source <= of || source >= diagnostics->source_count) {
+        return false;
+    }
+    const struct source_place parent = source_get(diagnostics, source)->parent;
+    return parent.line > 0 &&
+           (parent.source == of || diagnostics_is_base(diagnostics, parent.source, of));
+}
+
 const char *diagnostics_source_name(const struct diagnostics *diagnostics, uint32_t source)
 {
     return source_get(diagnostics, source)->name;

@@ -33,5 +33,8 @@ void diagnostics_unconnected(struct diagnostics *diagnostics, struct source_plac
                              const char *format, ...) __attribute__((format(printf, 3, 4)));
 /* Says that the next error is about the unknown name in the first `length` bytes of `name`. */
 void diagnostics_next_is_unknown(struct diagnostics *diagnostics, const char *name, size_t length);
+/* Returns whether a source was brought in by another, directly or not. What a file lacks may follow
+ * from a wrong name for a part of such a base. */
+bool diagnostics_is_base(const struct diagnostics *diagnostics, uint32_t source, uint32_t of);
 
 #endif

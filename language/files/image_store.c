@@ -166,7 +166,12 @@ static bool name_files(struct arena *arena, const struct scenario *scenario,
                     : realpath(given, path) == NULL                        ? errno
                                                                            : add_stamps(path, &sum);
         if (error != 0) {
-            snprintf(why, capacity, "%s: %s", *source, strerror(error));
+            const bool is_unsaved =
+                error == ENOENT && strcmp(part->arguments[ARGUMENT_KIND], "oci") == 0;
+            snprintf(why, capacity, "%s: %s%s", *source, strerror(error),
+                     is_unsaved ? "; build or pull the container's image, and save it there, as "
+                                  "with `docker save -o`"
+                                : "");
             return false;
         }
         *source = arena_copy(arena, path, strlen(path));

@@ -270,6 +270,37 @@ static struct named_part *parts_collect(struct loader *loader, const struct yaml
     return parts;
 }
 
+const char *loader_base_hint(struct loader *loader, const struct yaml_node *node)
+{
+    const struct loader_siblings siblings = loader->siblings;
+    const uint32_t source = node->key_place.source;
+    struct nearest_word nearest;
+    char hint[DIAGNOSTICS_QUOTE_BYTES];
+    bool has_base = false, is_in_base = false;
+    if (siblings.own == NULL || siblings.own->node->key != node->key ||
+        diagnostics_count(loader->diagnostics) >= DIAGNOSTICS_KEPT) {
+        return "";
+    }
+    loader->siblings.own = NULL;
+    for (const struct yaml_node *child = node->first_child; child != NULL; child = child->next) {
+        is_in_base |= diagnostics_is_base(loader->diagnostics, child->key_place.source, source);
+    }
+    nearest_word_init(&nearest, siblings.own->name);
+    for (const struct named_part *each = siblings.all; each < siblings.all + siblings.count;
+         each++) {
+        if (diagnostics_is_base(loader->diagnostics, each->node->key_place.source, source)) {
+            has_base = true;
+            is_in_base |= strcmp(each->name, siblings.own->name) == 0;
+            nearest_word_offer(&nearest, each->name);
+        }
+    }
+    if (!has_base || is_in_base) {
+        return "";
+    }
+    return arena_print(&loader->scenario->arena, "; the base has no '%s' under '%s'%s",
+                       siblings.own->name, siblings.key, nearest_word_hint(&nearest, hint));
+}
+
 static void fill_parts(struct loader *loader, const struct schema_key *key,
                        const struct yaml_node *node, void *out)
 {
@@ -286,12 +317,15 @@ static void fill_parts(struct loader *loader, const struct schema_key *key,
     unsigned char *items = arena_alloc(arena, total * map->bytes);
     struct scenario_name *names = arena_alloc(arena, total * sizeof(*names));
     const struct loader_turn before = loader->turn;
+    const struct loader_siblings outer = loader->siblings;
     SIM_ASSERT(key->within || !before.in_range);
     for (uint32_t i = 0; i < total; i++) {
         unsigned char *item = items + i * map->bytes;
         loader->turn =
             (struct loader_turn){.in_range = parts[i].in_range, .index = parts[i].range_index};
+        loader->siblings = (struct loader_siblings){key->name, parts, &parts[i], total};
         fill_map(loader, map, parts[i].node, item);
+        loader->siblings = outer;
         *(const char **)(void *)(item + map->name_offset) = parts[i].name;
         enum scenario_part_kind kind = SCENARIO_NO_PART;
         while ((key->parts & UINT32_C(1) << kind) == 0) {

@@ -162,8 +162,8 @@ static void report_missing_group(struct loader *loader, const struct schema_map 
         size_t used = strlen(list);
         snprintf(list + used, sizeof(list) - used, "%s%s", used == 0 ? "" : ", ", key->name);
     }
-    LOADER_ERROR(loader, node->place, "%s is missing; expected one of %s",
-                 map->groups[group_number - 1].what, list);
+    LOADER_ERROR(loader, node->place, "%s is missing; expected one of %s%s",
+                 map->groups[group_number - 1].what, list, loader_base_hint(loader, node));
 }
 
 void loader_check_group(struct loader *loader, const struct schema_map *map, uint32_t group_number,
@@ -225,8 +225,8 @@ void loader_report_missing(struct loader *loader, const struct schema_map *map,
 {
     bool given = node != NULL && !(map->source_marks && yaml_tree_is_null(node));
     if (key->required && given && !is_misspelt(map, key, node)) {
-        LOADER_ERROR(loader, node->key != NULL ? node->key_place : node->place, "'%s' is missing",
-                     key->name);
+        LOADER_ERROR(loader, node->key != NULL ? node->key_place : node->place, "'%s' is missing%s",
+                     key->name, loader_base_hint(loader, node));
     }
 }
 

@@ -41,6 +41,13 @@ struct loader_turn {
     bool has_lists;               /* The item has a list where a key takes one name. */
 };
 
+/* A map of parts that is being filled. */
+struct loader_siblings {
+    const char *key;
+    const struct named_part *all, *own; /* `own` is being filled; it may be NULL. */
+    uint32_t count;
+};
+
 struct loader {
     struct scenario *scenario;
     struct diagnostics *diagnostics;
@@ -48,6 +55,7 @@ struct loader {
     struct loader_condition *conditions, **last_condition;
     uint32_t values;
     struct loader_turn turn;
+    struct loader_siblings siblings;
     /* It is reading parts that others depend on: networks, machines, storage, clusters or sites. */
     bool is_in_hardware;
 };
@@ -59,6 +67,12 @@ struct loader {
             diagnostics_error((loader)->diagnostics, place, __VA_ARGS__);                          \
         }                                                                                          \
     } while (0)
+
+/* ---- loader.c ---- */
+
+/* Returns the end of an error about a key that `node` lacks. It is "" unless this is the first such
+ * error of a part that a file adds to those of its base. */
+const char *loader_base_hint(struct loader *loader, const struct yaml_node *node);
 
 /* ---- loader_keys.c ------------------------------------------------------------------------------------------------- */
 

@@ -1,9 +1,11 @@
-/* language/rules/intent_rules.c - items that never happen, loads that overwrite a ledger, and disks
- * that no file can hold. */
+/* language/rules/intent_rules.c - items that never happen, loads that overwrite a ledger, disks
+ * that no file can hold, and networks that nothing uses. */
 #include "language/rules/intent_rules.h"
 
 #include "language/loader.h"
+#include "language/scenario_networks.h"
 #include "language/scenario_places.h"
+#include "language/scenario_sites.h"
 #include "language/scenario_vms.h"
 #include "sim/pages/page.h"
 
@@ -100,9 +102,70 @@ static void warn_of_large_files(const struct scenario *scenario, const struct sc
     }
 }
 
+static bool has_index(const struct scenario_indices *list, uint32_t index)
+{
+    uint32_t i = 0;
+    while (i < list->count && list->items[i] != index) {
+        i++;
+    }
+    return i < list->count;
+}
+
+static bool is_network_used(const struct scenario *scenario, uint32_t network)
+{
+    bool is_used = false;
+    for (uint32_t i = 0; i < scenario->link_count && !is_used; i++) {
+        is_used = scenario->links[i].network == network;
+    }
+    for (uint32_t i = 0; i < scenario->line_count && !is_used; i++) {
+        is_used = has_index(&scenario->lines[i].between, network);
+    }
+    return is_used;
+}
+
+/* Within one file a misspelt network is an error already, where a NIC names the right one. */
+struct report_text intent_rules_stray_network(const struct scenario *scenario, uint32_t network)
+{
+    const struct scenario_network *own = &scenario->networks[network];
+    struct report_text text = {0};
+    struct nearest_word nearest;
+    char hint[DIAGNOSTICS_QUOTE_BYTES];
+    bool has_base = false;
+    if (own->source == NULL || is_network_used(scenario, network)) {
+        return text;
+    }
+    nearest_word_init(&nearest, own->name);
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        const struct yaml_node *other = scenario->networks[i].source;
+        if (other != NULL && other->key_place.source != own->source->key_place.source) {
+            /* A base is read after the file that extends it. */
+            has_base |= other->key_place.source > own->source->key_place.source;
+            nearest_word_offer(&nearest, scenario->networks[i].name);
+        }
+    }
+    if (has_base || nearest.best != NULL) {
+        report_add(&text, "no machine is on the network '%s'%s", own->name,
+                   nearest_word_hint(&nearest, hint));
+    }
+    return text;
+}
+
+static void warn_of_stray_networks(const struct scenario *scenario, struct diagnostics *diagnostics)
+{
+    for (uint32_t i = 0, count = 0; i < scenario->network_count && count < DIAGNOSTICS_KEPT; i++) {
+        const struct report_text text = intent_rules_stray_network(scenario, i);
+        if (text.length > 0) {
+            diagnostics_warning(diagnostics, scenario->networks[i].source->key_place, "%s",
+                                text.bytes);
+            count++;
+        }
+    }
+}
+
 void intent_rules_warn(const struct scenario *scenario, struct diagnostics *diagnostics)
 {
     warn_of_late_items(scenario, diagnostics);
+    warn_of_stray_networks(scenario, diagnostics);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         warn_of_overwritten_ledgers(&scenario->vms[i].guest, diagnostics);
         warn_of_large_files(scenario, &scenario->vms[i], diagnostics);

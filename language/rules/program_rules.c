@@ -167,11 +167,14 @@ static void check_unit(const struct scenario_guest *guest, const struct scenario
     if (unit == NULL) {
         return;
     }
-    if (strlen(unit) > AGENT_UNIT_BYTES ||
-        fnmatch("[A-Za-z0-9]*([A-Za-z0-9:_.@-])", unit, FNM_EXTMATCH) != 0 ||
-        fnmatch(
-            "*@([@]?(.service)|.@(socket|target|timer|?(auto)mount|path|swap|device|slice|scope))",
-            unit, FNM_EXTMATCH) == 0) {
+    if (strchr(unit, '{') != NULL) {
+        mistake =
+            "its name may have {name} once, and {number} once if the VM's name ends with a number";
+    } else if (strlen(unit) > AGENT_UNIT_BYTES ||
+               fnmatch("[A-Za-z0-9]*([A-Za-z0-9:_.@-])", unit, FNM_EXTMATCH) != 0 ||
+               fnmatch("*@([@]?(.service)|.@(socket|target|timer|?(auto)mount|path|swap|device|"
+                       "slice|scope))",
+                       unit, FNM_EXTMATCH) == 0) {
         mistake = "expected the name of a service unit, as in redis-server or postgresql@15-main";
     } else if (program->run != NULL || program->entrypoint_count + program->command_count > 0 ||
                program->user != NULL || program->env != NULL || program->directory != NULL ||
