@@ -628,6 +628,13 @@ static bool omits_boot(const struct run_result *result)
     return false;
 }
 
+/* Returns whether the VM's own node came back, and so ended the wait for its fencing. */
+static bool waited_for_own_node(const struct outage *outage)
+{
+    return outage->wait_cause == CAUSE_NOT_FENCED && outage->to == outage->from &&
+           outage_part(outage, OUTAGE_FENCING) + outage_part(outage, OUTAGE_PLACEMENT) < SIM_S;
+}
+
 /* Shows the phases of outages, why restarts had to wait, and a table of the clusters' own
  * migrations if there were many. */
 static void show(struct report_page *page)
@@ -638,7 +645,11 @@ static void show(struct report_page *page)
     page->table(page, parts_table(page, &all));
     for (uint32_t i = 0; i < all.count && i < WAITS_TOLD; i++) {
         const struct outage *outage = all.items[i].longest;
-        if (outage->restarted && outage->waited != NULL) {
+        if (outage->restarted && waited_for_own_node(outage)) {
+            report_add(&text, "%s%s had to wait until %s was back.", text.length > 0 ? " " : "",
+                       page->result->scenario->vms[outage->vm].label.shown,
+                       page->result->scenario->nodes[outage->from].label.shown);
+        } else if (outage->restarted && outage->waited != NULL) {
             report_add(&text, "%s%s had to wait (%s).", text.length > 0 ? " " : "",
                        page->result->scenario->vms[outage->vm].label.shown, outage->waited);
         }

@@ -2,6 +2,7 @@
 
 #include "base/utf8.h"
 #include "checks/judge/judge_pcs.h"
+#include "language/rules/intent_rules.h"
 #include "language/scenario_images.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
@@ -269,6 +270,19 @@ static void print_unasked(FILE *out, const struct unasked *unasked)
     fputs("</code></pre>\n", out);
 }
 
+/* The page may be passed on without the warnings of the terminal. */
+static void print_stray_networks(FILE *out, const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        const struct report_text text = intent_rules_stray_network(scenario, i);
+        if (text.length > 0) {
+            fputs("<p><b>Warning:</b> ", out);
+            html_text(out, text.bytes);
+            fputs("</p>\n", out);
+        }
+    }
+}
+
 /* PASS is about the expectations, which may allow a failure. Then it is not shown in green.
  * Returns the number of sentences. With a `window`, it tells only of that and of lost data. */
 static uint32_t print_verdict(const struct html_page *page, const struct maintenance_window *window)
@@ -281,7 +295,7 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
     account_open(&account, page->result, true);
     if (truth == TRUTH_TRUE && order_count_unmoved(page->result) > 0) {
         reservation = ": no expectation failed, but not every VM moved";
-    } else if (unasked->count > 0) {
+    } else if (unasked->has_harmed_vms) {
         reservation = ": no expectation failed, but VMs were harmed";
     } else if (truth == TRUTH_TRUE && account_has_harm(&account, HARM_STILL_DOWN) &&
                page->result->scenario->expect_count == 0) {
@@ -301,6 +315,7 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
         window != NULL ? window_headline(window) : account_headline(&account);
     html_text(page->out, headline.bytes);
     fputs("</p>\n", page->out);
+    print_stray_networks(page->out, page->result->scenario);
     print_finding(page);
     print_oracles(page);
     report_each_expectation(page->result, print_failed, (void *)(uintptr_t)page);

@@ -1,9 +1,11 @@
 /* report/report_html_window.c - the tables of a maintenance window, for a change request. */
 #include "base/min_max.h"
+#include "checks/judge/judge_patch.h"
 #include "language/item.h"
 #include "language/scenario_vms.h"
 #include "report/maintenance_window.h"
 #include "report/name_list.h"
+#include "report/report_drains.h"
 #include "report/report_html_private.h"
 #include "report/scale_note.h"
 #include "sim/assert.h"
@@ -51,6 +53,8 @@ static void add_row(struct report_table *table, const struct maintenance_window 
         report_cell(table, "-");
     } else if (joining == JOIN_SUBJECTS && row->count > 1) {
         report_cell(table, "up to %s", report_time(row->longest, figure));
+    } else if (row->count > 1) {
+        report_cell(table, "%s in %u periods", report_time(row->sum, figure), row->count);
     } else {
         report_cell(table, "%s", report_time(row->sum, figure));
     }
@@ -158,8 +162,33 @@ static void print_remarks(FILE *out, const struct maintenance_window *window,
                 window_clock(window, remark->from, at));
         html_text(out, remark->shown);
         fputs(":</b> ", out);
-        html_text(out, remark->text);
+        struct report_text text = {0};
+        report_add_stay_reason(&text, window->result->scenario, remark->text);
+        html_text(out, text.bytes);
         fputs(remark->next == NULL ? "</li></ul>\n" : "</li>\n", out);
+    }
+}
+
+/* Says what a patch does, or could do, with the VMs that cannot move. */
+static void print_unmovable(FILE *out, const struct maintenance_window *window)
+{
+    const struct run_result *result = window->result;
+    bool stops = false, blocks = false;
+    for (const struct patched_node *n = judge_patched_nodes(result->judge); n != NULL;
+         n = n->next) {
+        const bool may_stop =
+            item_chooses(&result->scenario->timeline[n->item], "unmovable", "shut-down");
+        stops |= may_stop && window->down != NULL;
+        blocks |= !may_stop && n->step == PATCH_FAILED && n->stays != NULL &&
+                  n->spent[PATCH_REBOOTS] == 0;
+    }
+    if (blocks) {
+        fputs("<p>With <code>unmovable: shut-down</code>, the patch stops a VM that cannot move "
+              "together with its host.</p>\n",
+              out);
+    } else if (stops) {
+        fputs("<p>A VM that cannot move is shut down with its host, and is listed above.</p>\n",
+              out);
     }
 }
 
@@ -171,6 +200,7 @@ static void print_blockers(FILE *out, const struct maintenance_window *window)
                 window->why_open != NULL ? " as far as the run goes" : "");
     }
     print_remarks(out, window, window->blockers);
+    print_unmovable(out, window);
     fputs(window->delays != NULL ? "<p>These waits are a part of the window:</p>\n" : "", out);
     print_remarks(out, window, window->delays);
     fputs("</section>\n", out);

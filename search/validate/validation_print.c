@@ -52,11 +52,14 @@ static struct report_text counts_of(const struct validation *validation)
     static const char *const verbs[CHECK_RESULTS] = {"skipped", "passed", "with warnings",
                                                      "could not run", "failed"};
     struct report_text text = {0};
-    uint32_t counts[CHECK_RESULTS] = {0}, total = 0;
+    uint32_t counts[CHECK_RESULTS] = {0}, total = 0, failures = 0;
     const char *separator = ": ";
     for (const struct check *check = validation->checks; check != NULL; check = check->next) {
         counts[check->result]++;
         total++;
+        for (const struct finding *entry = check->findings; entry != NULL; entry = entry->next) {
+            failures += entry->result == CHECK_FAIL;
+        }
     }
     report_add(&text, "%s%u check%s", validation->was_interrupted ? "Interrupted. " : "", total,
                total == 1 ? "" : "s");
@@ -65,6 +68,9 @@ static struct report_text counts_of(const struct validation *validation)
             report_add(&text, "%s%u %s", separator, counts[i],
                        i == CHECK_UNKNOWN && validation->was_interrupted ? "not finished"
                                                                          : verbs[i]);
+            if (i == CHECK_FAIL && failures > counts[i]) {
+                report_add(&text, " (with %u findings)", failures);
+            }
             separator = ", ";
         }
     }

@@ -11,6 +11,7 @@
 #include "language/scenario_vms.h"
 #include "language/schema_maps.h"
 #include "report/name_list.h"
+#include "report/report_drains.h"
 #include "report/teller.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
@@ -335,7 +336,13 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
         return;
     }
     report_end_gist(&text);
-    report_add(&text, ": %s", node->why);
+    report_add(&text, ": ");
+    report_add_stay_reason(&text, teller->scenario, node->why != NULL ? node->why : "");
+    const struct patch *given = action_arguments(&teller->scenario->timeline[node->item]);
+    if (node->step == PATCH_FAILED && node->stays != NULL && node->spent[PATCH_REBOOTS] == 0 &&
+        given->unmovable == UNMOVABLE_BLOCKS) {
+        report_add(&text, "; `unmovable: shut-down` lets the patch stop such a VM with its node");
+    }
     struct report_text like = {0};
     report_add(&like, "patch %u, step %d: %s", node->item, (int)node->step, node->why);
     teller_say_as(teller, &text,

@@ -37,7 +37,10 @@ stops=${blocks/2min/2min, unmovable: shut-down}
 # Three reboots of 2 min and a boot of 30 s end in the seventh minute.
 night "$stops" --json first.json
 says 'lasts from 23:57 to 00:04 \+1d' '1 VM is interrupted' '23:59:0. 00:01:3. \+1d 2 min 3. s gpu n2 reboots' 'Nothing blocks it\.' \
-    '23:57:0. 23:59:0. [^:]* c no vote to spare' 'For 6 min'
+    '23:57:0. 23:59:0. [^:]* c no vote to spare' 'For 6 min' 'is shut down with its host, and is listed above'
+night "$stops" --set 'vms.web={cluster: c, node: n1, memory: 40MiB}' --set 'vms.db={cluster: c, node: n3, memory: 40MiB}' \
+    --set "timeline=[$stops, {when: night.end, patch: {cluster: c, reboot: 2min, unmovable: shut-down}}]"
+says 'min[0-9 s]* in [2-6] periods c no vote to spare'
 # Without one of three nodes, the crash of a QDevice with two votes would cost the quorum.
 night "$stops" --set 'clients={arbiter: {nics: [lan]}}' --set 'clusters.c={nodes: n*, version: proxmox, witness: arbiter}'
 says 'no vote to spare'
@@ -47,7 +50,7 @@ night "$stops" --since first.json --set 'vms.big={node: n3, memory: 48MiB, label
 says 'big: new - VM, 48.0 MiB, longest downtime 2 min' 'web: memory 1.00 MiB 20.0 MiB' 'c: risk - no memory to spare' '<b>& n3 reboots'
 night "$blocks" --since first.json --set 'vms.more2={cluster: c, node: n2, memory: 1MiB, migration: none}' \
     --set 'vms.more3={cluster: c, node: n3, memory: 1MiB, migration: none}'
-says 'The work is blocked' 'n2: gpu cannot move' 'n2: more2 cannot move' 'n3: more3 cannot move' 'night: outcome succeeded failed'
+says 'The work is blocked' 'With unmovable: shut-down' 'n2: gpu cannot move' 'n2: more2 cannot move' 'n3: more3 cannot move' 'night: outcome succeeded failed'
 night "$stops" --since "$released"
 says 'night: outcome failed succeeded' 'night: nodes patched 1 3' 'gpu: longest downtime none 2 min 3' 'risks are not compared'
 

@@ -21,6 +21,7 @@ expect_exit 1 "$orrery" validate "$file" --strict --json -
 cmp -s out first.json || fail "the same file gave another report"
 expect_exit 1 "$orrery" validate "$file" --cell cpu=amd/zen
 expect_said "one maker"
+expect_said "1 failed (with 2 findings)"
 expect_exit 0 "$orrery" validate "$file" --cell cpu=amd/zen --nodes 'a1, a2'
 expect_said "a1 and a2 must not fail"
 
