@@ -163,6 +163,12 @@ bool diagnostics_is_base(const struct diagnostics *diagnostics, uint32_t source,
            (parent.source == of || diagnostics_is_base(diagnostics, parent.source, of));
 }
 
+bool diagnostics_is_option(const struct diagnostics *diagnostics, uint32_t source)
+{
+    return source < diagnostics->source_count &&
+           source_get(diagnostics, source)->kind == SOURCE_OPTION;
+}
+
 const char *diagnostics_source_name(const struct diagnostics *diagnostics, uint32_t source)
 {
     return source_get(diagnostics, source)->name;

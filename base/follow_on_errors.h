@@ -36,5 +36,7 @@ void diagnostics_next_is_unknown(struct diagnostics *diagnostics, const char *na
 /* Returns whether a source was brought in by another, directly or not. What a file lacks may follow
  * from a wrong name for a part of such a base. */
 bool diagnostics_is_base(const struct diagnostics *diagnostics, uint32_t source, uint32_t of);
+/* Returns whether a source is an option of the command line. */
+bool diagnostics_is_option(const struct diagnostics *diagnostics, uint32_t source);
 
 #endif

@@ -223,24 +223,6 @@ static bool have_same_reason(const struct judge_stay *a, const struct judge_stay
     return a->why == NULL || b->why == NULL ? a->why == b->why : strcmp(a->why, b->why) == 0;
 }
 
-void report_add_stay_reason(struct report_text *text, const struct scenario *scenario,
-                            const char *why)
-{
-    const char *advice = strstr(why, "boot the VM on the oldest");
-    uint32_t intel_count = 0;
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        intel_count += scenario_cpu_is_intel(scenario->nodes[i].cpu);
-    }
-    if (advice == NULL || intel_count == 0 || intel_count == scenario->node_count) {
-        report_add(text, "%s", why);
-    } else {
-        report_add(text,
-                   "%.*sa running VM cannot move between Intel and AMD or to an older processor, "
-                   "so switch it off or fail it over first",
-                   (int)(advice - why), why);
-    }
-}
-
 /* Reports the VMs that did not move. VMs that stay for the same reason share a line. */
 static void tell_stays(const struct teller *teller, const struct judge_drain *drain,
                        const char *lead, const char *node)
@@ -270,11 +252,9 @@ static void tell_stays(const struct teller *teller, const struct judge_drain *dr
             report_add(&text, " cannot move while %s on (`migration: none`)",
                        count > 1 ? "they are" : "it is");
         } else if (count == 1 && !ha_rules_ignore(teller->scenario, stay->vm)) {
-            report_add(&text, " needs %s; ", report_size(stay->memory_bytes, figure));
-            report_add_stay_reason(&text, teller->scenario, stay->why);
+            report_add(&text, " needs %s; %s", report_size(stay->memory_bytes, figure), stay->why);
         } else {
-            report_add(&text, "; ");
-            report_add_stay_reason(&text, teller->scenario, stay->why);
+            report_add(&text, "; %s", stay->why);
         }
         teller_say(teller, &text);
         for (uint32_t i = 0; i < count; i++) {

@@ -16,9 +16,5 @@ struct drain_series drain_series_of(const struct run_result *result);
 void report_tell_drain(const struct teller *teller, uint32_t item);
 /* Reports the VMs that drains and patches have given to other nodes while they were off. */
 void report_tell_idle_moves(const struct teller *teller);
-/* Appends a cluster's reason why a VM stays. Its advice on processors, which is part of the run's
- * hash, is replaced if the nodes have those of two makers. */
-void report_add_stay_reason(struct report_text *text, const struct scenario *scenario,
-                            const char *why);
 
 #endif

@@ -295,7 +295,7 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
     account_open(&account, page->result, true);
     if (truth == TRUTH_TRUE && order_count_unmoved(page->result) > 0) {
         reservation = ": no expectation failed, but not every VM moved";
-    } else if (unasked->has_harmed_vms) {
+    } else if (unasked->count > 0) {
         reservation = ": no expectation failed, but VMs were harmed";
     } else if (truth == TRUTH_TRUE && account_has_harm(&account, HARM_STILL_DOWN) &&
                page->result->scenario->expect_count == 0) {

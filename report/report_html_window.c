@@ -5,7 +5,6 @@
 #include "language/scenario_vms.h"
 #include "report/maintenance_window.h"
 #include "report/name_list.h"
-#include "report/report_drains.h"
 #include "report/report_html_private.h"
 #include "report/scale_note.h"
 #include "sim/assert.h"
@@ -162,9 +161,7 @@ static void print_remarks(FILE *out, const struct maintenance_window *window,
                 window_clock(window, remark->from, at));
         html_text(out, remark->shown);
         fputs(":</b> ", out);
-        struct report_text text = {0};
-        report_add_stay_reason(&text, window->result->scenario, remark->text);
-        html_text(out, text.bytes);
+        html_text(out, remark->text);
         fputs(remark->next == NULL ? "</li></ul>\n" : "</li>\n", out);
     }
 }

@@ -1,12 +1,10 @@
 #include "report/unasked.h"
 
 #include "checks/judge/judge_groups.h"
-#include "checks/judge/judge_item.h"
 #include "checks/judge/judge_replica.h"
 #include "language/action.h"
 #include "language/expression/expectation_reads.h"
 #include "language/item.h"
-#include "language/property_table.h"
 #include "language/scenario_expect.h"
 #include "language/scenario_vms.h"
 #include "report/order_totals.h"
@@ -288,24 +286,6 @@ static void offer(const struct survey *s, const struct kind *kind, struct unaske
     }
 }
 
-/* Adds a suggested condition for the first uncovered order of the file that has ended badly. */
-static void offer_order(const struct survey *s, struct unasked *out)
-{
-    const struct scenario *scenario = s->result->scenario;
-    const uint32_t count = scenario->lenders != NULL ? scenario->first_lent : scenario->item_count;
-    for (uint32_t i = 0; i < count; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        const struct scenario_part part = {SCENARIO_ACTION, i};
-        if (s->is_unasked[i] && property_find(property_class(scenario, part), "outcome") != NULL &&
-            judge_item(s->result->judge, i)->ended_at != SIM_NEVER) {
-            report_add(&out->sentence, "%s the outcome of %s",
-                       out->count == 0 ? "no expectation asks about" : " or", item->name);
-            report_add(&out->conditions[out->count++], "%s.outcome == succeeded", item->name);
-            return;
-        }
-    }
-}
-
 void unasked_find(const struct run_result *result, struct unasked *out, bool *is_unasked)
 {
     const struct scenario *scenario = result->scenario;
@@ -334,8 +314,6 @@ void unasked_find(const struct run_result *result, struct unasked *out, bool *is
     for (const struct kind *kind = kinds; kind < kinds + UNASKED_KINDS; kind++) {
         offer(&s, kind, out);
     }
-    out->has_harmed_vms = out->count > 0;
-    offer_order(&s, out);
     if (out->count > 0) {
         report_add(&out->sentence, "; to ask, add under `expect`:");
     }

@@ -19,9 +19,8 @@
 struct unasked {
     uint32_t count; /* The number of conditions; 0 unless the run has passed. */
     struct report_text sentence;
-    struct report_text conditions[UNASKED_KINDS + 1]; /* the worst harm first, an order last */
-    bool has_harmed_vms;                              /* A condition is about a VM. */
-    struct vm_total totals[TOTAL_KINDS];              /* Of the harm that no expectation covers. */
+    struct report_text conditions[UNASKED_KINDS]; /* the worst harm first */
+    struct vm_total totals[TOTAL_KINDS];          /* Of the harm that no expectation covers. */
     uint32_t order_count, first_order; /* The failed orders that no expectation covers. */
 };
 

@@ -2,6 +2,7 @@
  * that no file can hold, and networks that nothing uses. */
 #include "language/rules/intent_rules.h"
 
+#include "base/follow_on_errors.h"
 #include "language/loader.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
@@ -150,13 +151,14 @@ struct report_text intent_rules_stray_network(const struct scenario *scenario, u
     return text;
 }
 
+/* A network that `--set` adds has had its warning. */
 static void warn_of_stray_networks(const struct scenario *scenario, struct diagnostics *diagnostics)
 {
     for (uint32_t i = 0, count = 0; i < scenario->network_count && count < DIAGNOSTICS_KEPT; i++) {
         const struct report_text text = intent_rules_stray_network(scenario, i);
-        if (text.length > 0) {
-            diagnostics_warning(diagnostics, scenario->networks[i].source->key_place, "%s",
-                                text.bytes);
+        const struct yaml_node *node = scenario->networks[i].source;
+        if (text.length > 0 && !diagnostics_is_option(diagnostics, node->key_place.source)) {
+            diagnostics_warning(diagnostics, node->key_place, "%s", text.bytes);
             count++;
         }
     }

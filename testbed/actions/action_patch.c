@@ -11,7 +11,6 @@
 #include "language/scenario_vms.h"
 #include "language/schema_maps.h"
 #include "report/name_list.h"
-#include "report/report_drains.h"
 #include "report/teller.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
@@ -336,8 +335,7 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
         return;
     }
     report_end_gist(&text);
-    report_add(&text, ": ");
-    report_add_stay_reason(&text, teller->scenario, node->why != NULL ? node->why : "");
+    report_add(&text, ": %s", node->why);
     const struct patch *given = action_arguments(&teller->scenario->timeline[node->item]);
     if (node->step == PATCH_FAILED && node->stays != NULL && node->spent[PATCH_REBOOTS] == 0 &&
         given->unmovable == UNMOVABLE_BLOCKS) {

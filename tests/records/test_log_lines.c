@@ -47,7 +47,7 @@ static const struct {
     {"======== PANIC ========", LOG_COMPLAINT, "======== PANIC ========"},
     {"Aborted", LOG_PLAIN, "Aborted"},
     {"2024-01-01 00:00:06.6+00:00 [error] <0.394.0> ** {{badmatch,#{}},", LOG_ERROR,
-     "<*> ** {{badmatch,#{}},"},
+     "<*> * {{badmatch,#{}},"},
     {"2024-01-01 00:00:06.6+00:00 [error] <0.394.0>     heap_size: 6772", LOG_TRACE_FRAME, NULL},
     {"2024-01-01 00:00:06.6+00:00 [error] <0.394.0> ", LOG_TRACE_FRAME, NULL},
     {"2024-01-01 00:00:06.6+00:00 [error] <0.394.0>", LOG_TRACE_FRAME, NULL},

@@ -15,8 +15,6 @@ clusters: {lab: {nodes: host*}}
 vms: {moodle-db: {cluster: lab, node: host1, memory: 4MiB}}
 end: {at: 4min}
 END
-two='clusters: {lab: {nodes: [host1, host2]}}'
-drain='timeline: [{at: 10s, drain: host1}]'
 patch='timeline: [{at: 10s, patch: {cluster: lab, reboot: 10s}}]'
 crash='clusters: {lab: {version: proxmox}}, vms: {moodle-db: {node: host3}}, timeline: [{at: 10s, fault: {machine: host3, crash: true'
 
@@ -40,10 +38,6 @@ done <<END
 2|check|networks: {migraton: {mtu: 9000B}}|did you mean 'migration'?
 2|check|nodes: {host1: {memory: null}}|!the base has no
 2|check|nodes: {host2: {cores: 2}}|!the base has no
-0|run|$two, $drain|boot the VM on the oldest processor
-0|run|$two, $drain, nodes: {host1: {cpu: amd/zen4}}|cannot move between Intel and AMD
-0|run|$drain|- drain1.outcome == succeeded
-1|run|$drain, expect: [drain1.outcome == succeeded]|!to ask
 0|run|$patch|unmovable: shut-down
 0|run|$crash, for: 30s}}]|had to wait until host3 was back
 0|run|$crash, for: 90s}}]|the lock of host3 has to expire
