@@ -176,5 +176,6 @@ ocfs2-append.yaml       size=stale        size=fresh      .
 patroni/patroni-hba.yaml hba=unsynced     hba=synced      .
 galera/galera-transfer.yaml files=unsynced files=synced   .
 rabbitmq/rabbitmq-config.yaml config=unsynced config=synced .
+rabbitmq/rabbitmq-quorum.yaml mnesia=unsynced mnesia=synced .
 END
 exit $status
