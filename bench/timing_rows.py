@@ -18,6 +18,7 @@ from timing_data import Figures
 INTERPRETED = ("env", "ORRERY_TRANSLATOR=off")
 FUZZ_PLANS = 100
 SERVER_PLANS = 12  # in each file scenarios/bench/servers-*.plans
+UNKNOWN = 4  # the exit status of a run that has not judged its services
 
 # A part runs one program once. A sample of a row holds the figures of all its parts.
 Part = Callable[[], Figures]
@@ -143,7 +144,8 @@ def booted_cache(context: Context) -> Path:
 def save_boots(context: Context, path: str, *options: str) -> None:
     """Builds the images of a scenario, and runs it until its guests have started, but not their servers."""
     run(context.orrery, "image", path)
-    run(*in_cache(booted_cache(context)), context.orrery, "run", path, *options, "--set=expect=[]", "--set=end={at: 1ms}")
+    run(*in_cache(booted_cache(context)), context.orrery, "run", path, *options, "--set=expect=[]", "--set=end={at: 1ms}",
+        expected_status=UNKNOWN)
 
 
 @contextmanager
