@@ -192,6 +192,22 @@ static bool awaits_rejoin(const struct workload_checkup *c)
     return silent > standbys;
 }
 
+/* Returns whether server `i` has accepted a write of a full checkup, but has answered no read (U10). */
+static bool only_writes(const struct workload_checkup *c, uint32_t i)
+{
+    return can_write(c) && c->read != NULL && c->faults.first != SIM_NEVER &&
+           c->answers[i] == HISTORY_NEVER && shown(c, true, name_of(c, c->from, i)).changes_ok > 0;
+}
+
+static bool any_only_writes(const struct workload_checkup *c)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < c->count && !any; i++) {
+        any = only_writes(c, i);
+    }
+    return any;
+}
+
 struct lists {
     /* The history indices of the lists that lack the fewest and the most values; HISTORY_NEVER
      * if there is no list. */
@@ -468,7 +484,8 @@ static struct workload_order next_plain(struct workload_checkup *c)
 static bool needs_read(const struct workload_checkup *c, uint32_t i)
 {
     const bool has_answer = c->answers[i] != HISTORY_NEVER;
-    return c->new_add != HISTORY_NEVER ? has_answer : c->repeats || !has_answer;
+    return c->new_add != HISTORY_NEVER ? has_answer || only_writes(c, i)
+                                       : c->repeats || !has_answer;
 }
 
 /* Stores the round's next read or write in `order`. Returns false if the round is over. Writes
@@ -522,6 +539,9 @@ static struct workload_order next_judged(struct workload_checkup *c)
     if (begin_reading_back(c) && next_of_round(c, &order)) {
         c->next_at = now;
         return order;
+    }
+    if (now < c->limit && any_only_writes(c)) {
+        return wait_until(c->next_at);
     }
     conclude(c);
     return order;

@@ -41,6 +41,8 @@ done <<END
 0#$adds, list: "if {server} db list|after 500 list|$old", checkup: full#w.lost == 0 and w.stale == 0 and w.end > 5s#PASS
 0#$adds, list: "if {server} none exit 1|$old", checkup: full#w.lost == 0 and w.end < 2s#PASS
 0#$adds, list: "if {server} db list|$old"#w.lost == 0#PASS
+5#add: "add {value} {server}", list: "if {server} db list|after 700 exit 0|exit 1", checkup: full#w.lost == 0#by the list from other
+0#add: "add {value} {server}", list: "if {server} db list|exit 1", checkup: full#w.lost == 0 and w.end > 9s#has not judged other, which answers no reads
 END
 
 # What succeeded between the fault and the checkup does not count.
