@@ -161,6 +161,8 @@ while read -r -u 3 file bug control release; do
     [[ ! "$file $control" =~ ${1:-.} || ${CONTROL_SECONDS-} == 0 ]] || run_cell control "$file" "$control" "$release"
 done 3<<'END'
 zookeeper-snapshot.yaml snapshot=unsynced snapshot=synced zookeeper-3.9.6
+zookeeper-log.yaml      cut=late          cut=early       zookeeper-3.9.6
+zookeeper-epoch.yaml    member=leader     member=follower zookeeper-3.9.6
 garage-key.yaml         key=unsynced      key=synced      garage-2.2.0
 garage-peers.yaml       killed=early      killed=late     garage-2.2.0
 seaweedfs-index.yaml    files=unsynced    files=synced    seaweedfs-4.18
