@@ -334,6 +334,27 @@ static void take_answer(struct workload_checkup *c)
     c->asked = SIM_NONE;
 }
 
+/* Takes the answers that silent servers have given after the checkup went on to the next (U11). */
+static void take_late_answers(struct workload_checkup *c)
+{
+    if (c->first_answer == HISTORY_NEVER) {
+        return;
+    }
+    for (uint32_t at = c->history->count; at-- > 0;) {
+        const struct operation *each = &c->history->operations[at];
+        if (each->is.at < c->began_at) {
+            break;
+        }
+        const bool is_answer = each->is_checkup && each->reads && each->is.type == OPERATION_OK;
+        for (uint32_t i = 0; i < c->count && is_answer; i++) {
+            if (c->answers[i] == HISTORY_NEVER &&
+                strcmp(each->is.server, name_of(c, c->from, i)) == 0) {
+                c->answers[i] = at;
+            }
+        }
+    }
+}
+
 /* ---- the verdict ---- */
 
 /* Returns whether a requirement of U1, other than the agreement of the lists, is unmet, and
@@ -554,6 +575,7 @@ struct workload_order workload_checkup_next(struct workload_checkup *c)
         c->next_at = sim_now(c->world->sim) + SIM_S;
     }
     take_answer(c);
+    take_late_answers(c);
     if ((!c->is_plain || c->turn == 0) && workload_others_go_on(c->item)) {
         return wait_until(SIM_NEVER);
     }

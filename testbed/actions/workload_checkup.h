@@ -26,7 +26,8 @@
  *      value again only after a timeout of its own.
  *  U9. Servers that a fault has split may each have all old values. So if all else holds within half of
  *      its time, a full checkup lists them again, until all or none have the value that it has added.
- * U10. A server that accepts a write is no standby, so a full checkup waits all its time for a read of it. */
+ * U10. A server that accepts a write is no standby, so a full checkup waits all its time for a read of it.
+ * U11. A read that succeeds after its timeout shows that the member answers, so its list is judged too. */
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 

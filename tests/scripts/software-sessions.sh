@@ -120,3 +120,32 @@ expect_exit 1 "$orrery" run python.yaml --set 'expect=[w.lost == 0]'
 tr -s ' \n' ' ' <"$scratch/out" >flat && mv flat "$scratch/out"
 expect_said "after 'OSError: connection 'a/b' lost"
 expect_said "after 'no answer within the timeout'"
+
+# The only list of `slow` is empty, and comes when the checkup has gone on to `db`.
+cat >client.py <<'END'
+import time
+
+import orrery
+
+values, asked = [], []
+
+
+def stored(server):
+    asked.append(server)
+    if server == "db":
+        time.sleep(0.1)
+        return values
+    if asked.count("slow") > 1:
+        raise OSError("no second list")
+    time.sleep(0.35)
+    return []
+
+
+orrery.run(str, add=lambda server, value: values.append(value), list=stored)
+END
+sed 's/servers: db/servers: [slow, db], checkup-timeout: 4s/; s/^expect:.*/expect: [w.lost == 0]/
+    s/^vms: {db: \(.*\)}$/vms: {db: \1, slow: \1}/' python.yaml >late.yaml
+build_images late.yaml
+expect_exit 1 "$orrery" run late.yaml
+tr -s ' \n' ' ' <"$scratch/out" >flat && mv flat "$scratch/out"
+expect_said 'by the list from slow'
