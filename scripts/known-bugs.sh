@@ -63,16 +63,18 @@ control 600 ocfs2-fence.yaml           tmo=5
 bug     600 patroni/patroni.yaml       sync=false
 control 600 patroni/patroni.yaml       sync=true
 bug     600 galera/galera.yaml         flush=0
-control 600 galera/galera.yaml         flush=1
+control 600 galera/galera.yaml         flush=1 --faults=network,machine
 bug     900 rabbitmq/rabbitmq.yaml     type=classic --runs=20
-control 900 rabbitmq/rabbitmq.yaml     type=quorum
+bug     900 rabbitmq/rabbitmq-autoheal.yaml type=classic
+control 600 rabbitmq/rabbitmq-autoheal.yaml type=quorum --faults=network
 END
 }
 
 # In these files, only a finding with this text is the bug.
 declare -A mechanisms=([qemu-order]='multifd channel' [qemu-postcopy]=postcopy-recover [qemu-neither]="says 'completed'"
     [qemu-both]=one-holder [drbd-stale]=writes.lost [pacemaker-fence-race]=fenced-mutually [ocfs2-fence]=resets
-    [libvirt]=one-holder [patroni]=writes.lost [galera]=writes.lost [rabbitmq]=writes.lost)
+    [libvirt]=one-holder [patroni]=writes.lost [galera]=writes.lost [rabbitmq]='a new value'
+    [rabbitmq-autoheal]=writes.lost)
 
 install_releases() { # FILE
     local release
