@@ -43,7 +43,7 @@ bug     600 etcd-lock.yaml             write=unfenced
 control 600 etcd-lock.yaml             write=fenced
 bug     600 nats.yaml
 bug     600 sqlite-wal.yaml            release=sqlite-3.51.2
-control 600 sqlite-wal.yaml            release=sqlite-3.53.0
+control 600 sqlite-wal.yaml            release=sqlite-3.53.0 --faults=network,message,machine,clock,admin
 bug     600 qemu-order.yaml            qemu=bookworm --runs=200
 control 600 qemu-order.yaml            qemu=backports
 bug     600 qemu-postcopy.yaml         qemu=bookworm --runs=200
@@ -165,6 +165,7 @@ done 3<<'END'
 zookeeper-snapshot.yaml snapshot=unsynced snapshot=synced zookeeper-3.9.6
 zookeeper-log.yaml      cut=late          cut=early       zookeeper-3.9.6
 zookeeper-epoch.yaml    member=leader     member=follower zookeeper-3.9.6
+sqlite-backfill.yaml    checkpoint=partial checkpoint=none sqlite-3.53.0
 garage-key.yaml         key=unsynced      key=synced      garage-2.2.0
 garage-peers.yaml       killed=early      killed=late     garage-2.2.0
 seaweedfs-index.yaml    files=unsynced    files=synced    seaweedfs-4.18
