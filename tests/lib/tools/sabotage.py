@@ -105,6 +105,13 @@ def nothing_becomes_ready(root: yaml.Node) -> bool:
     return bool(all_services)
 
 
+def commands_do_nothing(root: yaml.Node) -> bool:
+    commands = actions(root, "exec")
+    for command in commands:
+        put(command, "run", '"true"')
+    return bool(commands)
+
+
 OF_SERVERS = {
     "the server is false": server_is("false", False),
     "the server is sleep": server_is(FOREVER, False),
@@ -223,6 +230,8 @@ def try_scenario(arguments: argparse.Namespace, file: pathlib.Path, turn: int) -
         for name, apply in (OF_SERVERS | (BEHIND_READY if has_check else {}) | OF_CLIENTS).items()
         if any(apply(yaml.compose(text)) for text in texts.values())
     ]
+    if not applicable and any(actions(root, "exec") for root in roots):
+        applicable = [("the commands do nothing", commands_do_nothing)]
     if not applicable:
         print(f"FAIL {file.name}: no sabotage applies to it")
         return
