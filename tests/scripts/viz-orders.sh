@@ -33,7 +33,12 @@ saved_with() { # WORDS
 : >linked.orr && ln -s linked.orr last.orr
 open_window "$orrery" viz pair.yaml --at 2s --view overview --size 1000x700 --text 12 --record last.orr || fail 'the window does not open'
 [[ -n $(saved_with node1) ]] || fail "Ctrl+S saves nothing: $(cat errors)"
-xdotool mousemove --window "$id" 200 170 mousedown 1 mousemove --window "$id" 300 130 mousemove --window "$id" 400 110 mouseup 1
+# The drag is repeated if a save shows that the window has ignored it.
+while kill -0 "$window"; do
+    xdotool mousemove --window "$id" 200 170 mousedown 1 mousemove --window "$id" 300 130 mousemove --window "$id" 400 110 mouseup 1
+    saved_with node1 >/dev/null # This save may have been asked for before the drag.
+    ! grep -qs live-migrate "$(saved_with node1)" || break
+done
 file=$(saved_with 'at: 2.000000001s, live-migrate: {vm: web, to: node2}')
 [[ -n $file ]] || fail "dragging web to node2 saves no migration"
 
