@@ -121,7 +121,8 @@ def strikes_path(item, array):
 
 # Each row has the kind of harm, a pattern with the groups `harm` and `part`, and the test of an item.
 SENTENCES = (
-    ("loss", rf"^(?P<harm>\S+ was lost with (?P<part>\S+) at {TIME})", cuts_power),
+    ("loss", rf"^(?P<harm>\S+ was lost with (?P<part>\S+) at {TIME})",
+     lambda item, node: cuts_power(item, node) or shuts_down(item, node)),
     ("stall", rf"^(?P<harm>\S+ had no disk for {TIME}, from {TIME}).*after a fault on \w+ path to (?P<part>[^\s,]+)", strikes_path),
     ("stall", rf"^(?P<harm>\S+ had no disk for {TIME}, from {TIME}).*coordinator to replace (?P<part>\S+)",
      lambda item, node: is_fault(item, node) or shuts_down(item, node) or {"drain", "move-volume", "evict"} & item.keys()),
