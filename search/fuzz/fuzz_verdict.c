@@ -70,7 +70,11 @@ static const char *series_doubt(const struct fuzz_subject *subject)
     if (subject->faults == 0) {
         return "no fault fits this scenario; see --faults and --max-down";
     }
-    return judged_plans(subject) == 0 ? "no plan could be judged" : "";
+    if (judged_plans(subject) > 0) {
+        return "";
+    }
+    return subject->partly_judged > 0 ? "no plan could be judged in full"
+                                      : "no plan could be judged";
 }
 
 static void add_series(struct command_results *results, const struct fuzz *fuzz,

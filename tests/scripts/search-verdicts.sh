@@ -149,6 +149,8 @@ holds '.[0].runs[0].results | map(.state) == ["failed", "failed", "not-judged"]'
 expect_exit 1 "$orrery" test many.yaml --baseline known.json
 baseline 'web.memory == 0B' 'web.node == node1'
 expect_exit 4 "$orrery" test many.yaml --baseline known.json
+expect_exit 4 "${fuzz[@]}" many.yaml --runs 2 --faults clock --baseline known.json "${outputs[@]}"
+expect_obstacle plan 'no plan could be judged in full'
 
 mkdir profiles && echo 'networks: {lan: 1Gbit/s}' >profiles/lan.yaml
 expect_exit 4 "$orrery" test profiles --junit r.xml --tap
