@@ -12,6 +12,7 @@ for package in "$B"/*.deb; do
     dpkg-deb --extract "$package" "$scratch/root"
 done
 usr=$scratch/root/usr
+find "$usr/share/orrery" -type f ! -perm -100 -exec awk 'FNR == 1 && /^#!/ { print "FAIL " FILENAME " is not executable" }' {} +
 PKG_CONFIG_PATH=$(echo "$usr"/lib/*/pkgconfig)
 export PATH=$usr/bin:$PATH PKG_CONFIG_PATH
 
