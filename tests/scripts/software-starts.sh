@@ -79,7 +79,7 @@ write "$keyed" 'mkdir -p o/x && echo {value} >o/x/{value} && dd if=/dev/null of=
 rm -rf findings
 expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 24 --faults machine
 ! grep -q differs out || fail "a settled plan has another hash from time 0: $(<out)"
-expect_exit 1 "$orrery" run "$(grep -l fuzz-sync findings/*/minimal.yaml | head -n 1)"
+expect_exit 1 "$orrery" run "$(grep -lF 'as: fuzz-sync}' findings/*/minimal.yaml | head -n 1)"
 
 # Partitions aim at the member that sends to the others.
 cat >it.yaml <<'END'
