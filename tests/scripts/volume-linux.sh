@@ -42,7 +42,7 @@ through_linux() { # OPTION...
     grep -q "$(debugfs -R 'cat db/disk1.vhd' ours.img 2>/dev/null | md5sum | cut -c 1-32)" console ||
         fail "Linux does not read the VHD: $(head -n 5 console)"
     ! grep EXT4-fs console || fail "Linux complains"
-    sed '1,/^BEGIN/d; /^END/,$d' console | base64 -d | gunzip >linux.img
+    sed '1,/^BEGIN$/d; /^END$/,$d' console | base64 -d | gunzip >linux.img
     dumpe2fs -h linux.img 2>/dev/null | grep -q needs_recovery || fail "Linux left nothing to replay"
 
     expect_exit 0 "$orrery" run s.yaml --set "$image=linux.img" --set vms.db.disks.0.file=copy.vhd \
