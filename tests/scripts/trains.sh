@@ -15,12 +15,23 @@ compare() { # FILE [OPTION...]
     rm -f "$scratch"/*.json
 }
 
+# Succeeds if a scenario, or one that it extends, has images.
+has_images() { # FILE
+    local base
+    grep -q '^images:' "$1" && return 0
+    base=$(awk '$1 == "extends:" { print $2 }' "$1" | tr -d "\"'")
+    [[ -n $base ]] && has_images "${1%/*}/$base"
+}
+
 randoms=40 plans=2
 shipped=(scenarios/bench/tcp-1g-ppp.yaml scenarios/replica/branch-office.yaml scenarios/templates/cluster.yaml
     scenarios/regress/only-current-copy-is-down.yaml)
 if is_long 'all shipped scenarios'; then
     randoms=2000 plans=100
-    mapfile -t shipped < <(find scenarios -name '*.yaml' | grep -vE '/(bench|profiles|guests|software)/' | xargs grep -L '^images:' | sort)
+    shipped=()
+    while read -r file; do
+        has_images "$file" || shipped+=("$file")
+    done < <(find scenarios -name '*.yaml' | grep -vE '/(bench|profiles|guests|software)/' | sort)
 fi
 
 "$PYTHON" tests/lib/tools/random_transfers.py "$scratch" 1 $randoms || fail "no random scenarios"
