@@ -163,7 +163,8 @@ static void take_question(void *context, struct scenario_part part,
                           : (struct scenario_part){SCENARIO_VM, item_optional_index(item, "vm")};
     }
     if (part.kind == SCENARIO_VM && part.index != SIM_NONE) {
-        s->harms[part.index] &= ~harms;
+        const bool must_stay = harms == STILL_DOWN && (s->harms[part.index] & DOWN) != 0; /* U4 */
+        s->harms[part.index] &= must_stay ? UINT32_MAX : ~harms;
     } else if (part.kind == SCENARIO_VM) {
         for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
             s->harms[vm] &= value_of(s, vm, "io.pauses") > 0 ? UINT32_MAX : ~harms;

@@ -6,7 +6,9 @@
  *  U2. An expectation covers a harm to a VM if it reads a property that measures the harm,
  *      whatever its limit.
  *  U3. It covers a failed order if it reads how the order or one of its steps ended, or where
- *      the VM of a migration is. */
+ *      the VM of a migration is.
+ *  U4. An outage that never ended stays uncovered while an earlier one of the same VM does.
+ *      Otherwise the report would give the earlier one as the VM's longest. */
 #ifndef ORRERY_REPORT_UNASKED_H
 #define ORRERY_REPORT_UNASKED_H
 

@@ -39,6 +39,15 @@ page_lacks 'class="unasked".*`'
 ask labels.yaml '{at: 1s, fault: {machine: hv1, crash: true}}' --set 'expect=[db.state == off]'
 page_lacks '<h3>Cause'
 
+# A VM's earlier outage is not told without the one that never ended, whatever reads its last state.
+twice='{at: 1s, fault: {machine: hv2, freeze: true, for: 2s}}, {at: 5s, fault: {machine: hv2, crash: true}}'
+ask labels.yaml "$twice" --set 'expect=[db.state != paused]'
+says '^PASS although Old was still down at the end, and Old was down for 2'
+for both in 'db.state != paused, db.longest-pause < 1min' 'db.longest-pause < 1min, db.state != paused'; do
+    ask labels.yaml "$twice" --set "expect=[$both]"
+    says '^PASS' && denies 'although'
+done
+
 # ---- several incidents, and several orders ----
 cat >office.yaml <<'END'
 networks: {lan: 1Gbit/s}
