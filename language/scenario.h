@@ -46,6 +46,8 @@ struct scenario_item;     /* scenario_timeline.h */
 struct scenario_options;  /* scenario_load.h */
 struct scenario_software; /* user_services.h */
 
+struct scenario_assumption; /* scenario_assumptions.h */
+
 /* Who bears a name: sorted as by strcmp. The name of an item that fires several times has an entry with the first of them, and each
  * repetition has one. */
 struct scenario_name {
@@ -135,6 +137,11 @@ struct scenario {
     struct scenario_end end;
     struct scenario_expect *expect;
     uint32_t expect_count;
+    bool is_strict;      /* A caveat that is not accepted keeps the run from passing. */
+    const char **accept; /* The names of accepted caveats, as in checks/verdict/caveat.h. */
+    uint32_t accept_count;
+    struct scenario_assumption *assumptions;
+    uint32_t assumption_count;
     struct scenario_column *report;
     uint32_t report_count;
     struct scenario_best best;

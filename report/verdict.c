@@ -1,4 +1,5 @@
 /* report/verdict.c - gives a run its results, and words its verdict. */
+#include "checks/verdict/caveat.h"
 #include "checks/verdict/run_results.h"
 #include "language/scenario_timeline.h"
 #include "report/report_private.h"
@@ -17,6 +18,7 @@ uint32_t run_result_missed_call(const struct run_result *result)
 
 void run_result_conclude(struct run_result *result)
 {
+    caveats_weigh(&result->results, result->scenario, false);
     result->verdict = verdict_of(&result->results);
     result->failed_by = result->verdict == RUN_FAIL
                             ? verdict_kind_words[verdict_decider(&result->results)->kind]

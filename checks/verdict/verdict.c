@@ -17,6 +17,7 @@ const char *const verdict_kind_words[VERDICT_KINDS + 1] = {
     [VERDICT_EVENT] = "event",       [VERDICT_RUN] = "run",
     [VERDICT_FINDING] = "finding",   [VERDICT_PLAN] = "plan",
     [VERDICT_SEARCH] = "search",     [VERDICT_SHARD] = "shard",
+    [VERDICT_CAVEAT] = "caveat",
 };
 
 const char *const verdict_state_words[VERDICT_STATES + 1] = {

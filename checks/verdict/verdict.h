@@ -43,6 +43,7 @@ enum verdict_kind {
     VERDICT_PLAN,
     VERDICT_SEARCH,
     VERDICT_SHARD,
+    VERDICT_CAVEAT, /* checks/verdict/caveat.h */
     VERDICT_KINDS
 };
 

@@ -1,0 +1,37 @@
+/* checks/verdict/caveat.h - what a run or a command took for granted, as results of its verdict.
+ *
+ * A source calls caveat_add. Whoever concludes the list calls caveats_weigh. Outputs read the
+ * caveats from the list, and know no source.
+ *
+ *  C1. A caveat is a result of the kind VERDICT_CAVEAT, and is never evidence. Its name is
+ *      "WORD/SUBJECT", or "WORD" if it concerns the whole. A list has each name once.
+ *  C2. Its reason is a clause that names the subject, and can stand alone or after "although".
+ *  C3. It is open (not judged) unless the scenario accepts it (known). An entry of `accept` is a
+ *      word, which accepts the whole kind, or a glob for names.
+ *  C4. It is required only under `strict`. So it changes no verdict otherwise, and can only turn a
+ *      PASS into UNKNOWN.
+ *  C5. A source adds only what the run has met, and what bears on its verdict. */
+#ifndef ORRERY_CHECKS_CAVEAT_H
+#define ORRERY_CHECKS_CAVEAT_H
+
+#include "checks/verdict/verdict.h"
+#include "language/caveat_kinds.h"
+
+struct scenario;
+
+/* Appends an open caveat, or counts it in `seen` if the list has its name. `subject` may be "". */
+void caveat_add(struct verdict_list *list, enum caveat_kind kind, const char *subject,
+                const char *clause);
+/* Applies the scenario's `accept` and `strict` to the caveats of the list (C3, C4). `is_strict`
+ * stands for the option --strict. `scenario` may be NULL. */
+void caveats_weigh(struct verdict_list *list, const struct scenario *scenario, bool is_strict);
+
+/* Returns whether the result is a caveat that is not accepted. */
+bool caveat_is_open(const struct verdict_result *result);
+/* Returns the subject of a caveat, borrowed from its name. */
+const char *caveat_subject(const struct verdict_result *caveat);
+/* Appends the clauses of the `most` gravest open caveats, and the number of the others. Returns how
+ * many are open. */
+uint32_t caveats_describe(struct report_text *text, const struct verdict_list *list, uint32_t most);
+
+#endif

@@ -1,0 +1,42 @@
+/* language/caveat_kinds.h - the kinds of caveats, with the words by which a scenario accepts them.
+ *
+ * The gravest kind comes first. Files store only the words, so a new row may go anywhere. Include
+ * this header from source files only, because each new row compiles its readers again. */
+#ifndef ORRERY_LANGUAGE_CAVEAT_KINDS_H
+#define ORRERY_LANGUAGE_CAVEAT_KINDS_H
+
+/* Each row has the constant, the word, what the subject is, and the sentence of the manual. */
+/* clang-format off */
+#define CAVEAT_KINDS_LIST(ROW) \
+    /* Harm that no expectation covers. */ \
+    ROW(CAVEAT_DATA_LOSS, "data-loss", "a VM", "The VM lost data, and no expectation limits that.") \
+    /* Expectations that hold in a weaker sense than they seem to. */ \
+    ROW(CAVEAT_TIME_OF_FAILURE, "time-of-failure", "an order", "A limit on the order's time held, but it measured how soon the order failed.") \
+    /* What an import guessed or left out. */ \
+    ROW(CAVEAT_LEFT_OUT, "left-out", "a part of the real cluster", "The scenario leaves it out.") \
+    /* Faults that tested nothing. */ \
+    ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started.") \
+    /* Workloads, and what Orrery did for a guest. */ \
+    ROW(CAVEAT_EXCUSED_LOSS, "excused-loss", "a workload", "Values are gone that an operation without an answer may have taken.") \
+    /* What a search did not try. */ \
+    ROW(CAVEAT_UNTRIED_FAULTS, "untried-faults", "a family of faults", "The search tried no fault of this family, although the world allows it.") \
+    /* The model. */ \
+    ROW(CAVEAT_DIFFERENCE, "difference", "a known difference", "The run met a known difference from the real product.") \
+    /* The list ends here. */
+/* clang-format on */
+
+#define CAVEAT_CONSTANT(constant, word, subject, meaning) constant,
+enum caveat_kind { CAVEAT_KINDS_LIST(CAVEAT_CONSTANT) CAVEAT_KINDS };
+#undef CAVEAT_CONSTANT
+
+struct caveat_row {
+    const char *word, *subject, *meaning;
+};
+
+extern const struct caveat_row caveat_rows[CAVEAT_KINDS];
+
+/* Returns the kind of a name such as "unstarted-fault" or "unstarted-fault/cut", or CAVEAT_KINDS if
+ * it has none. */
+enum caveat_kind caveat_kind_of(const char *name);
+
+#endif
