@@ -13,7 +13,7 @@
     /* Expectations that hold in a weaker sense than they seem to. */ \
     ROW(CAVEAT_TIME_OF_FAILURE, "time-of-failure", "an order", "A limit on the order's time held, but it measured how soon the order failed.") \
     /* What an import guessed or left out. */ \
-    ROW(CAVEAT_LEFT_OUT, "left-out", "a part of the real cluster", "The scenario leaves it out.") \
+    ROW(CAVEAT_LEFT_OUT, "left-out", "an entry of `assumptions`", "The scenario leaves out something of the real system that bears on the run.") \
     /* Faults that tested nothing. */ \
     ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started.") \
     /* Workloads, and what Orrery did for a guest. */ \
@@ -21,6 +21,7 @@
     /* What a search did not try. */ \
     ROW(CAVEAT_UNTRIED_FAULTS, "untried-faults", "a family of faults", "The search tried no fault of this family, although the world allows it.") \
     /* The model. */ \
+    ROW(CAVEAT_GUESS, "guess", "an entry of `assumptions`", "The scenario guesses something that bears on the run, and nobody has corrected or confirmed it.") \
     ROW(CAVEAT_DIFFERENCE, "difference", "a known difference", "The run met a known difference from the real product.") \
     /* The list ends here. */
 /* clang-format on */

@@ -3,6 +3,7 @@
 
 #include "checks/judge/judge_resources.h"
 #include "checks/judge/judge_services.h"
+#include "checks/verdict/assumption_caveats.h"
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_resources.h"
 #include "language/scenario_vms.h"
@@ -159,6 +160,7 @@ void run_results_gather(struct verdict_list *list, const struct run_evidence *ru
     add_resources(list, run);
     item_results_gather(list, run);
     add_health(list, run);
+    assumption_caveats_add(list, run->scenario, run->judge);
     add_oracles(list, run);
     add_run(list, run);
 }

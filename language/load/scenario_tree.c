@@ -19,6 +19,7 @@
 #include "language/rules/intent_rules.h"
 #include "language/rules/scenario_rules.h"
 #include "language/scale/scale.h"
+#include "language/scenario_assumptions.h"
 #include "language/scenario_load.h"
 #include "language/yaml/yaml_extends.h"
 #include "sim/assert.h"
@@ -141,6 +142,9 @@ struct scenario *scenario_tree_load_edited(const struct scenario_tree *tree, uin
         scenario_rules_apply(scenario, tree->ignore_files, diagnostics);
     }
     diagnostics_set_basis(diagnostics, BASIS_TEXT);
+    if (tree->good && diagnostics_reports(diagnostics) == errors_before) {
+        assumptions_settle(scenario, diagnostics);
+    }
     if (scenario->prepare.source != NULL && tree->good &&
         diagnostics_reports(diagnostics) == errors_before) {
         scenario->prepare.description = preparation_description(arena, scenario);

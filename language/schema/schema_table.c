@@ -1,5 +1,6 @@
 /* language/schema/schema_table.c - rows of the schema: ends, expectations, the whole file. */
 #include "language/scale/scale.h"
+#include "language/scenario_assumptions.h"
 #include "language/scenario_resources.h"
 #include "language/schema_maps.h"
 
@@ -552,6 +553,14 @@ static const struct schema_key scenario_keys[] = {
      .map = &best_map,
      .undrawn = UNDRAWN_HARNESS,
      .meaning = "Marks the best cell of `vary`."},
+    {.name = "assumptions",
+     LIST_AT(scenario, assumptions, assumption_count),
+     .type = SCHEMA_PARTS,
+     .map = &schema_assumption,
+     .parts = PART(SCENARIO_NO_PART),
+     .within = true,
+     .undrawn = UNDRAWN_HARNESS,
+     .meaning = "What an import has guessed or left out, by name."},
     {.name = "extends",
      .type = SCHEMA_STEP,
      .derived = "none",
