@@ -179,7 +179,7 @@ struct scenario_workload {
     /* A test template takes the place of all commands, and `vm` may then be SIM_NONE. */
     const char *template, *first;
     int64_t setup_ns;
-    bool runs_entrypoints, has_sdk_events, is_setup_optional;
+    bool runs_entrypoints, has_sdk_events, is_setup_optional, requires_checks;
     int isolation; /* enum txn_isolation */
     int64_t accounts, balance;
     bool allows_overdraft;

@@ -111,7 +111,10 @@
     KIND(GUEST_UNIT_FAILS, guest_unit_fails, "guest.unit-fails",                                   \
          FIELD(status, NUMBER) FIELD(is_crash, FLAG),                                              \
          "The main process of a unit that is no service has failed. A crash is a signal of a "     \
-         "program error, which no watchdog or disk fault explains.", .text = "unit")
+         "program error, which no watchdog or disk fault explains.", .text = "unit")               \
+    KIND(GUEST_OBSERVED, guest_observed, "guest.observed", FIELD(what, NUMBER),                    \
+         "The run has seen something of a guest that may give a caveat.", .text = "name",          \
+         .detail = true)
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };

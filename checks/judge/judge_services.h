@@ -97,6 +97,8 @@ struct judge_assertion {
     const char *details; /* The details of the first failure. */
     const char *met_in;  /* the VM in which it was first met */
     sim_time met_at;
+    uint64_t
+        reporters; /* For each VM that has declared or reached it, the bit of its index modulo 64. */
     bool is_hit, is_met, has_failed;
     bool is_optional; /* It was declared as one that may stay unreached. */
 };
