@@ -16,9 +16,17 @@
     ROW(CAVEAT_LEFT_OUT, "left-out", "an entry of `assumptions`", "The scenario leaves out something of the real system that bears on the run.") \
     /* Faults that tested nothing. */ \
     ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started.") \
+    ROW(CAVEAT_IDLE_FAULT, "idle-fault", "a fault", "The fault affected no frame, request, call, process or running machine.") \
     /* Workloads, and what Orrery did for a guest. */ \
     ROW(CAVEAT_EXCUSED_LOSS, "excused-loss", "a workload", "Values are gone that an operation without an answer may have taken.") \
     /* What a search did not try. */ \
+    ROW(CAVEAT_EDITED_SCENARIO, "edited-scenario", "none", "Merged results count plans of another version of the scenario.") \
+    ROW(CAVEAT_WITHOUT_EXPECTATIONS, "without-expectations", "none", "The scenario has expectations, but plans ran with `--oracles-only`, or all had hard settings.") \
+    ROW(CAVEAT_NEEDS_RESTART, "needs-restart", "a workload", "After a full disk had room again, changes failed until the plan restarted the server.") \
+    ROW(CAVEAT_UNSUCCESSFUL_ORDER, "unsuccessful-order", "an order", "The order succeeded in no plan of the search.") \
+    ROW(CAVEAT_UNJUDGED_PLANS, "unjudged-plans", "none", "Some plans of the search have no verdict.") \
+    ROW(CAVEAT_SKIPPED_CHECK, "skipped-check", "a check", "`orrery validate` left out all or part of a check that applies.") \
+    ROW(CAVEAT_OTHER_CELLS, "other-cells", "none", "`orrery validate` tested one of several cells.") \
     ROW(CAVEAT_UNTRIED_FAULTS, "untried-faults", "a family of faults", "The search tried no fault of this family, although the world allows it.") \
     /* The model. */ \
     ROW(CAVEAT_GUESS, "guess", "an entry of `assumptions`", "The scenario guesses something that bears on the run, and nobody has corrected or confirmed it.") \

@@ -216,7 +216,10 @@
          "The totals of a guest that a LUN is presented to.", .text = "VM")                        \
     KIND(RUN_FAULT_WORDS, fault_in_words, "fault.words", FIELD(lasts, FLAG),                       \
          "A piece of the words for the fault that begins next. If it `lasts`, it acts until it "   \
-         "is ended.", .text = "piece", .detail = true)
+         "is ended.", .text = "piece", .detail = true)                                             \
+    KIND(RUN_FAULT_MET, fault_met, "fault.met", FIELD(count, COUNT),                               \
+         "A fault has met so many machines, services, calls or requests that no other record "     \
+         "counts.", .detail = true)
 /* clang-format on */
 
 enum run_record { RECORD_CONSTANTS(RUN_RECORD_LIST) RUN_RECORDS };

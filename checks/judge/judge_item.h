@@ -25,6 +25,7 @@ struct judge_item {
     uint64_t timeouts, retransmissions, reconnects;
     uint32_t server; /* For a request: the address of its first connection, or 0. */
     uint64_t hits;
+    uint64_t met; /* How much a fault has met (language/fault_meeting.h). */
     uint32_t claimed_address;
     uint32_t found_off;   /* The number of machines that a freeze could not stop. */
     uint32_t released;    /* The number of machines whose freeze was ended by something else. */
