@@ -4,6 +4,7 @@
 
 #include "cli/base/command.h"
 #include "cluster/vms/vms.h"
+#include "language/caveat_kinds.h"
 #include "language/schema/schema_docs.h"
 #include "language/schema/schema_json.h"
 #include "language/versions.h"
@@ -46,6 +47,7 @@ static const struct {
     {"scenario-index", schema_docs_print_index}, /* docs/reference/scenario.md */
     {"scenario-pages", print_page_names}, /* each is a PAGE, too: docs/reference/scenario/PAGE.md */
     {"scenario-schema", schema_json_print}, /* docs/orrery.schema.json */
+    {"caveats", caveat_kinds_print},        /* docs/reference/caveats.md */
     {"differences", differences_print},     /* docs/reference/hyper-v-differences.md */
     {"inventory-columns", columns_print},   /* docs/reference/formats/inventory-columns.md */
     {"metrics", report_docs_print},         /* docs/reference/metrics.md */

@@ -18,3 +18,16 @@ enum caveat_kind caveat_kind_of(const char *name)
     }
     return CAVEAT_KINDS;
 }
+
+void caveat_kinds_print(FILE *out)
+{
+    (void)fputs("# Kinds of caveats\n\n"
+                "A [caveat](../concepts/verdicts.md#caveats) is named `WORD/SUBJECT`, or `WORD` if "
+                "it concerns the whole or several parts.\nThe gravest kind comes first. "
+                "`orrery docs caveats` prints this page.\n\n"
+                "| Word | Subject | Meaning |\n|---|---|---|\n",
+                out);
+    for (const struct caveat_row *row = caveat_rows; row < caveat_rows + CAVEAT_KINDS; row++) {
+        (void)fprintf(out, "| `%s` | %s | %s |\n", row->word, row->subject, row->meaning);
+    }
+}

@@ -5,6 +5,8 @@
 #ifndef ORRERY_LANGUAGE_CAVEAT_KINDS_H
 #define ORRERY_LANGUAGE_CAVEAT_KINDS_H
 
+#include <stdio.h>
+
 /* Each row has the constant, the word, what the subject is, and the sentence of the manual. */
 /* clang-format off */
 #define CAVEAT_KINDS_LIST(ROW) \
@@ -47,5 +49,7 @@ extern const struct caveat_row caveat_rows[CAVEAT_KINDS];
 /* Returns the kind of a name such as "unstarted-fault" or "unstarted-fault/cut", or CAVEAT_KINDS if
  * it has none. */
 enum caveat_kind caveat_kind_of(const char *name);
+/* Prints the table, as the content of docs/reference/caveats.md. */
+void caveat_kinds_print(FILE *out);
 
 #endif

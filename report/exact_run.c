@@ -2,6 +2,7 @@
 
 #include "base/min_max.h"
 #include "checks/judge/judge_doubt.h"
+#include "checks/verdict/caveat.h"
 #include "language/scale/scale.h"
 #include "sim/assert.h"
 
@@ -16,7 +17,8 @@
 
 static bool is_undecided(const struct run_result *result)
 {
-    bool is_open = result->verdict == RUN_UNKNOWN || strcmp(result->failed_by, "oracle") == 0;
+    bool is_open = (result->verdict == RUN_UNKNOWN && !caveats_decide(&result->results)) ||
+                   strcmp(result->failed_by, "oracle") == 0;
     for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
         struct judge_expectation expectation;
         judge_expectation(result->judge, i, &expectation);

@@ -6,6 +6,7 @@
 #include "checks/judge/judge_resources.h"
 #include "checks/judge/judge_services.h"
 #include "checks/judge/skip_reasons.h"
+#include "checks/verdict/caveat.h"
 #include "language/action.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_images.h"
@@ -13,9 +14,10 @@
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "report/account.h"
-#include "report/caveats.h"
 #include "report/exact_run.h"
 #include "report/leading_failure.h"
+#include "report/model_notes.h"
+#include "report/report_caveats.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
 #include "report/report_versions.h"
@@ -78,6 +80,32 @@ static void print_sentence(struct text_page *page, const char *text)
     report_wrap(page->out, page->indent, page->indent + 2, text);
 }
 
+/* Prints the gravest caveats in one sentence. With --verbose, the others follow. */
+static void print_caveats(struct text_page *page)
+{
+    const struct verdict_list *list = &page->result->results;
+    const struct report_text sentence = report_caveats_sentence(list, REPORT_CAVEATS_TOLD);
+    if (sentence.length > 0) {
+        print_sentence(page, sentence.bytes);
+    }
+
+    uint32_t count = 0;
+    for (const struct verdict_result *each = caveats_next(list, NULL);
+         each != NULL && page->result->verbose; each = caveats_next(list, each)) {
+        if (++count > REPORT_CAVEATS_TOLD) {
+            struct report_text text = {0};
+            report_add(&text, "caveat: %s", each->reason);
+            print_sentence(page, text.bytes);
+        }
+    }
+
+    if (caveats_decide(list)) {
+        print_sentence(page, "if that is as intended, add to the scenario:");
+        terminal_print(page->out, "%*s%s\n", (int)page->indent + 2, "",
+                       report_caveats_acceptance(list).bytes);
+    }
+}
+
 /* The verdict and the account of the run. Returns how many sentences only --verbose has. */
 static uint32_t print_answer(struct text_page page)
 {
@@ -89,9 +117,17 @@ static uint32_t print_answer(struct text_page page)
     if (reservation.length > 0 && !is_first_line) {
         print_sentence(&page, reservation.bytes);
     }
+    const bool do_caveats_lead = report_caveats_lead(&page.result->results);
+    if (do_caveats_lead) {
+        print_caveats(&page);
+    }
     for (uint32_t i = 0; i < account.count; i++) {
         print_sentence(&page, account.lines[i].text);
     }
+    if (!do_caveats_lead) {
+        print_caveats(&page);
+    }
+
     const uint32_t omitted = account.omitted;
     if (unasked->count > 0) {
         print_sentence(&page, unasked->sentence.bytes);
@@ -491,16 +527,16 @@ static void print_exact_command(FILE *out, const struct run_result *result)
 }
 
 /* Says in one line what --verbose adds. */
-static void print_omitted(const struct text_page *page, uint32_t sentences, bool has_caveats)
+static void print_omitted(const struct text_page *page, uint32_t sentences, bool has_notes)
 {
     static const char lead[] = "more    --verbose adds ";
     struct report_text list = {0};
     char figure[REPORT_FIGURE_BYTES];
-    if (has_caveats) {
-        report_add(&list, "caveats");
+    if (has_notes) {
+        report_add(&list, "details");
     }
     if (sentences > 0) {
-        report_add(&list, "%s%s", has_caveats ? ", " : "",
+        report_add(&list, "%s%s", has_notes ? ", " : "",
                    report_plural(sentences, "sentence", "sentences", figure));
     }
     text_tables_add_omitted(&list, page->result, REPORT_COLUMNS - strlen(lead));
@@ -540,7 +576,7 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     }
     print_oracles(&page);
     print_expectations(&page);
-    print_omitted(&page, omitted, caveats_print(out, result));
+    print_omitted(&page, omitted, model_notes_print(out, result));
     print_commands(&page);
     return ferror(out) == 0;
 }

@@ -3,6 +3,7 @@
 #include "checks/oracles/oracles.h"
 #include "language/action.h"
 #include "records/results.h"
+#include "report/report_caveats.h"
 #include "report/report_private.h"
 #include "report/report_results.h"
 #include "report/scale_note.h"
@@ -235,6 +236,7 @@ static const struct report_field suite_run_fields[] = {
     {"message", FIELD_TEXT, "the first error; empty if there was none", NULL, false},
     {"results", FIELD_OBJECTS, "those of its results that kept it from passing, or are known",
      report_result_fields, true},
+    REPORT_CAVEATS_FIELD,
     {"run_hash", FIELD_TEXT, "16 hexadecimal digits: equal for equal runs", NULL, true},
     {"draws", FIELD_INTEGER, "random draws", NULL, true},
     {"events", FIELD_INTEGER, "events that ran", NULL, true},

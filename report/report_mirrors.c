@@ -153,7 +153,7 @@ static void show(struct report_page *page)
         }
         report_cell(table, "%s", report_size(mirror->repaired_bytes, figure));
         report_row(table, NULL);
-        /* With a version, the list of differences from Windows has this caveat. */
+        /* With a version, the list of differences from Windows says so. */
         if (mirror->repaired_bytes > 0 && note.length == 0 &&
             scenario->clusters[scenario->volumes[i]->cluster].version == SCENARIO_VERSION_NONE) {
             report_add(&note, "Note: the times of repairs are not validated. They follow from the "

@@ -1,13 +1,15 @@
 /* report/report_results.c - the sentences, the table and the JSON of a run's results. */
 #include "report/report_results.h"
 
+#include "report/report_caveats.h"
+
 #include <jansson.h>
 
 static bool is_untold_obstacle(const struct run_result *run, const struct verdict_result *result)
 {
     return verdict_is_obstacle(result) && result->kind != VERDICT_ORACLE &&
            result->kind != VERDICT_EXPECTATION && result->kind != VERDICT_SCRIPT &&
-           (result->kind != VERDICT_RUN || !run->interrupted);
+           result->kind != VERDICT_CAVEAT && (result->kind != VERDICT_RUN || !run->interrupted);
 }
 
 static uint32_t count_untold(const struct run_result *run)
@@ -44,8 +46,12 @@ static void add_row(struct report_table *table, const struct verdict_result *res
     char figure[REPORT_FIGURE_BYTES];
     const bool is_waived = !result->is_required && result->state != VERDICT_HELD;
     report_cell(table, "%s %s", verdict_kind_words[result->kind], result->name);
-    report_cell(table, "%s%s", verdict_state_words[result->state],
-                is_waived ? ", not required" : "");
+    if (result->kind == VERDICT_CAVEAT) {
+        report_cell(table, "%s", result->state == VERDICT_KNOWN ? "accepted" : "not accepted");
+    } else {
+        report_cell(table, "%s%s", verdict_state_words[result->state],
+                    is_waived ? ", not required" : "");
+    }
     report_cell(table, "%s", report_count(result->seen, figure));
     report_row(table, result->reason[0] != '\0' ? result->reason : NULL);
 }
@@ -78,6 +84,7 @@ static void show(struct report_page *page)
 static void add_json(json_t *document, const struct run_result *result)
 {
     json_object_set_new(document, "results", verdict_list_json(&result->results));
+    report_caveats_json(document, &result->results);
 }
 
 const struct report_field report_result_fields[] = {
@@ -96,6 +103,7 @@ const struct report_field report_result_fields[] = {
 
 static const struct report_field fields[] = {
     {"results", FIELD_OBJECTS, "what the verdict follows from", report_result_fields, true},
+    REPORT_CAVEATS_FIELD,
     {0},
 };
 

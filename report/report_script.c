@@ -1,6 +1,7 @@
 #include "report/report_script.h"
 
 #include "base/json_output.h"
+#include "checks/verdict/caveat.h"
 #include "report/sections.h"
 
 #include <string.h>
@@ -52,13 +53,13 @@ void report_script_add(struct run_result *result, const struct report_script *sc
         report_add(&failure, "it ended with exit status %d%s%s", script->status,
                    script->error[0] != '\0' ? ": " : "", script->error);
     }
-    verdict_add(
-        all,
-        (struct verdict_result){.kind = VERDICT_SCRIPT,
-                                .state = script->status != 0 ? VERDICT_FAILED : VERDICT_HELD,
-                                .is_required = verdict_of(all) != RUN_UNKNOWN,
-                                .seen = 1},
-        script->name, failure.bytes);
+    verdict_add(all,
+                (struct verdict_result){
+                    .kind = VERDICT_SCRIPT,
+                    .state = script->status != 0 ? VERDICT_FAILED : VERDICT_HELD,
+                    .is_required = verdict_of(all) != RUN_UNKNOWN || caveats_decide(all),
+                    .seen = 1},
+                script->name, failure.bytes);
     result->script = script;
     run_result_conclude(result);
 }

@@ -76,6 +76,7 @@ generate_reference() {
         generate "docs/reference/scenario/$name.md" "$name"
     done
     generate docs/reference/hyper-v-differences.md differences
+    generate docs/reference/caveats.md caveats
     generate_commands
     generate docs/reference/metrics.md metrics
     generate docs/reference/versions.md versions

@@ -1,9 +1,8 @@
 /* checks/verdict/caveat.c - adds, weighs and words the caveats of a list of results. */
 #include "checks/verdict/caveat.h"
 
-#include "language/scenario.h"
+#include "language/accepted_caveats.h"
 
-#include <fnmatch.h>
 #include <string.h>
 
 void caveat_add(struct verdict_list *list, enum caveat_kind kind, const char *subject,
@@ -25,22 +24,14 @@ void caveat_add(struct verdict_list *list, enum caveat_kind kind, const char *su
     verdict_add(list, caveat, name.bytes, clause);
 }
 
-static bool is_accepted(const struct scenario *scenario, const char *name)
-{
-    for (uint32_t i = 0; scenario != NULL && i < scenario->accept_count; i++) {
-        if (fnmatch(scenario->accept[i], name, FNM_LEADING_DIR) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void caveats_weigh(struct verdict_list *list, const struct scenario *scenario, bool is_strict)
 {
     for (uint32_t i = 0; i < list->count; i++) {
         struct verdict_result *each = &list->items[i];
         if (each->kind == VERDICT_CAVEAT) {
-            each->state = is_accepted(scenario, each->name) ? VERDICT_KNOWN : each->state;
+            if (scenario != NULL && accepted_caveats_have(scenario, each->name)) {
+                each->state = VERDICT_KNOWN;
+            }
             each->is_required |= is_strict || (scenario != NULL && scenario->is_strict);
         }
     }
@@ -57,16 +48,36 @@ const char *caveat_subject(const struct verdict_result *caveat)
     return slash != NULL ? slash + 1 : "";
 }
 
-uint32_t caveats_describe(struct report_text *text, const struct verdict_list *list, uint32_t most)
+bool caveats_decide(const struct verdict_list *list)
+{
+    const struct verdict_result *decider = verdict_decider(list);
+    return decider != NULL && decider->kind == VERDICT_CAVEAT;
+}
+
+const struct verdict_result *caveats_next(const struct verdict_list *list,
+                                          const struct verdict_result *previous)
 {
     /* The last round takes the kinds of later releases, which a stored list may have. */
-    uint32_t count = 0;
-    for (enum caveat_kind kind = 0; kind <= CAVEAT_KINDS; kind++) {
-        for (uint32_t i = 0; i < list->count; i++) {
+    enum caveat_kind kind = previous != NULL ? caveat_kind_of(previous->name) : 0;
+    uint32_t from = previous != NULL ? (uint32_t)(previous - list->items) + 1 : 0;
+    for (; kind <= CAVEAT_KINDS; kind++, from = 0) {
+        for (uint32_t i = from; i < list->count; i++) {
             const struct verdict_result *each = &list->items[i];
-            if (caveat_is_open(each) && caveat_kind_of(each->name) == kind && count++ < most) {
-                report_add(text, "%s%s", count > 1 ? "; " : "", each->reason);
+            if (caveat_is_open(each) && caveat_kind_of(each->name) == kind) {
+                return each;
             }
+        }
+    }
+    return NULL;
+}
+
+uint32_t caveats_describe(struct report_text *text, const struct verdict_list *list, uint32_t most)
+{
+    uint32_t count = 0;
+    for (const struct verdict_result *each = caveats_next(list, NULL); each != NULL;
+         each = caveats_next(list, each)) {
+        if (count++ < most) {
+            report_add(text, "%s%s", count > 1 ? "; " : "", each->reason);
         }
     }
 

@@ -30,6 +30,11 @@ void caveats_weigh(struct verdict_list *list, const struct scenario *scenario, b
 bool caveat_is_open(const struct verdict_result *result);
 /* Returns the subject of a caveat, borrowed from its name. */
 const char *caveat_subject(const struct verdict_result *caveat);
+/* Returns whether only caveats keep the verdict from being PASS. */
+bool caveats_decide(const struct verdict_list *list);
+/* Returns the open caveat after `previous`, or NULL. With NULL it returns the gravest. */
+const struct verdict_result *caveats_next(const struct verdict_list *list,
+                                          const struct verdict_result *previous);
 /* Appends the clauses of the `most` gravest open caveats, and the number of the others. Returns how
  * many are open. */
 uint32_t caveats_describe(struct report_text *text, const struct verdict_list *list, uint32_t most);

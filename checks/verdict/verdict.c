@@ -2,6 +2,7 @@
 #include "checks/verdict/verdict.h"
 
 #include "base/json_output.h"
+#include "language/caveat_kinds.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -44,7 +45,7 @@ void verdict_add(struct verdict_list *list, struct verdict_result result, const 
     copy_text(result.name, sizeof result.name, name);
     copy_text(result.reason, sizeof result.reason, reason);
     if (list->count == list->capacity) {
-        list->capacity = list->capacity == 0 ? 16 : 2 * list->capacity;
+        list->capacity = list->capacity == 0 ? 1 : 2 * list->capacity;
         struct verdict_result *larger = realloc(list->items, list->capacity * sizeof *larger);
         SIM_ASSERT(larger != NULL);
         list->items = larger;
@@ -66,6 +67,9 @@ bool verdict_is_obstacle(const struct verdict_result *result)
 
 static bool outranks(const struct verdict_result *a, const struct verdict_result *b)
 {
+    if (a->kind == VERDICT_CAVEAT && b->kind == VERDICT_CAVEAT) {
+        return caveat_kind_of(a->name) < caveat_kind_of(b->name);
+    }
     return a->state != b->state ? a->state == VERDICT_FAILED : a->kind < b->kind;
 }
 
@@ -113,8 +117,12 @@ void verdict_describe(struct report_text *text, const struct verdict_result *res
         [VERDICT_KNOWN] = "failed in a known way",
         [VERDICT_NOT_JUDGED] = "was not judged",
     };
+    const char *predicate = predicates[result->state];
+    if (result->kind == VERDICT_CAVEAT) {
+        predicate = result->state == VERDICT_KNOWN ? "is accepted" : "is not accepted";
+    }
     report_add(text, "the %s%s%s %s%s%s", verdict_kind_words[result->kind],
-               result->name[0] != '\0' ? " " : "", result->name, predicates[result->state],
+               result->name[0] != '\0' ? " " : "", result->name, predicate,
                result->reason[0] != '\0' ? ": " : "", result->reason);
 }
 

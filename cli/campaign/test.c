@@ -42,6 +42,7 @@ enum {
     OPTION_BASELINE,
     OPTION_WRITE_BASELINE,
     OPTION_TOLERANCE,
+    OPTION_STRICT,
 };
 
 static const struct argp_option options[] = {
@@ -57,6 +58,8 @@ static const struct argp_option options[] = {
      "stop a run after this much CPU time, as in 60s; its verdict is UNKNOWN", 0},
     {"wall-limit", OPTION_WALL_LIMIT, "T", 0,
      "the same for elapsed time, which depends on the load of the machine", 0},
+    {"strict", OPTION_STRICT, NULL, 0,
+     "make a PASS UNKNOWN if it has a caveat that its scenario does not accept", 0},
     {NULL, 0, NULL, 0, "Output:", 2},
     {"tap", OPTION_TAP, NULL, 0, "print TAP version 13 instead of the usual lines", 0},
     {"junit", OPTION_JUNIT, "OUT", 0, "write JUnit XML", 0},
@@ -116,6 +119,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         return 0;
     case OPTION_JUNIT:
         a->junit = arg;
+        return 0;
+    case OPTION_STRICT:
+        a->suite.is_strict = true;
         return 0;
     case OPTION_TAP:
         a->tap = true;

@@ -89,6 +89,7 @@ enum {
     OPTION_EXPORT,
     OPTION_EVENTS,
     OPTION_SINCE,
+    OPTION_STRICT,
 };
 
 static const struct argp_option options[] = {
@@ -102,6 +103,8 @@ static const struct argp_option options[] = {
      0},
     {"jobs", OPTION_JOBS, "N", 0,
      "run N cells, or N runs of a sweep, at once; default: as many as there are processors", 0},
+    {"strict", OPTION_STRICT, NULL, 0,
+     "make a PASS UNKNOWN if it has a caveat that the scenario does not accept", 0},
     {NULL, 0, NULL, 0, "Output:", 2},
     {"json", OPTION_JSON, "OUT", 0,
      "write the report and all metrics as JSON; - for standard output", 0},
@@ -225,6 +228,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         snprintf(a->point, sizeof a->point, "sweep.point=%" PRIu64, point);
         return 0;
     }
+    case OPTION_STRICT:
+        scenario_arguments_add(&a->scenario, "strict=true");
+        return 0;
     case OPTION_CELL:
         a->cell[a->cell_count++] = arg;
         return 0;

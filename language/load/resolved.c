@@ -37,6 +37,8 @@ static bool has_value(const struct schema_key *key, const void *object)
     case SCHEMA_NAME:
     case SCHEMA_PATH:
         return *(const char *const *)member != NULL;
+    case SCHEMA_FLAG: /* One that is simply false when it is left out stays left out. */
+        return *(const bool *)member || key->derived == NULL || strcmp(key->derived, "false") != 0;
     case SCHEMA_MARK:
     case SCHEMA_QUANTITY:
         return *(const int64_t *)member != QUANTITY_ABSENT;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "language/accepted_caveats.h"
 #include "language/action.h"
 #include "language/expression/expression.h"
 #include "language/item.h"
@@ -336,6 +337,7 @@ void timeline_rules_apply(struct scenario *scenario, struct diagnostics *diagnos
     check_first_migrations(scenario, diagnostics);
     serve_requests(scenario, diagnostics);
     check_ports(scenario, diagnostics);
+    accepted_caveats_check(scenario, diagnostics);
     decide_end(&scenario->end, diagnostics);
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         expect_rules_apply(scenario, &scenario->expect[i], diagnostics);

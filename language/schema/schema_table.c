@@ -1,6 +1,7 @@
 /* language/schema/schema_table.c - rows of the schema: ends, expectations, the whole file. */
 #include "language/scale/scale.h"
 #include "language/scenario_assumptions.h"
+#include "language/scenario_images.h"
 #include "language/scenario_resources.h"
 #include "language/schema_maps.h"
 
@@ -351,6 +352,23 @@ static const struct schema_map best_map = {
                "`best: min move.downtime`.",
 };
 
+static const struct schema_key accept_keys[] = {
+    {.name = "caveat",
+     AT(scenario_word, text),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "The word of a kind, or `WORD/GLOB` for some of its subjects."},
+};
+
+static const struct schema_map accept_map = {
+    .name = "accept",
+    .bytes = sizeof(struct scenario_word),
+    KEYS(accept_keys),
+    .shorthand = "caveat",
+    .meaning = "A caveat that you know of. It no longer stands beside the verdict, and `strict` "
+               "allows it. `orrery docs caveats` lists the kinds.",
+};
+
 /* ---- the whole ----------------------------------------------------------------------------------------------------- */
 
 static const struct schema_choice scale_choices[] = {
@@ -541,6 +559,19 @@ static const struct schema_key scenario_keys[] = {
      .map = &expect_map,
      .undrawn = UNDRAWN_HARNESS,
      .meaning = "Expected results."},
+    {.name = "strict",
+     AT(scenario, is_strict),
+     .type = SCHEMA_FLAG,
+     .derived = "false",
+     .undrawn = UNDRAWN_HARNESS,
+     .meaning = "Makes a PASS UNKNOWN if it has a caveat that `accept` does not name. The option "
+                "`--strict` sets it."},
+    {.name = "accept",
+     LIST_AT(scenario, accept, accept_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &accept_map,
+     .undrawn = UNDRAWN_HARNESS,
+     .meaning = "The names of accepted caveats."},
     {.name = "report",
      LIST_AT(scenario, report, report_count),
      .type = SCHEMA_MAP_LIST,

@@ -62,7 +62,8 @@ static void merge(struct extending *extending, struct yaml_node *base, struct ya
         bool lists = present != NULL && present->kind == YAML_NODE_SEQUENCE &&
                      child->kind == YAML_NODE_SEQUENCE;
         bool appends =
-            whole && (strcmp(child->key, "timeline") == 0 || strcmp(child->key, "expect") == 0);
+            whole && (strcmp(child->key, "timeline") == 0 || strcmp(child->key, "expect") == 0 ||
+                      strcmp(child->key, "accept") == 0);
         next = child->next;
         child->next = NULL;
         if (present != NULL && yaml_tree_is_null(child) && !child->refused) {

@@ -2,6 +2,7 @@
 #include "search/campaign/junit.h"
 
 #include "base/utf8.h"
+#include "checks/verdict/caveat.h"
 #include "sim/assert.h"
 #include "viz/paint/xml_text.h"
 
@@ -66,6 +67,18 @@ void junit_open_suite(FILE *out, uint32_t id, const char *name, time_t began,
             "skipped=\"%u\" time=\"%.3f\">\n    <properties/>\n",
             timestamp, counts->tests, counts->failures, counts->errors, counts->skipped,
             counts->seconds);
+}
+
+void junit_caveats(FILE *out, const char *case_name, const struct verdict_list *results)
+{
+    for (const struct verdict_result *each = caveats_next(results, NULL); each != NULL;
+         each = caveats_next(results, each)) {
+        struct report_text text = {0};
+        report_add(&text, "%s: ", case_name);
+        verdict_describe(&text, each);
+        junit_text(out, text.bytes);
+        junit_text(out, "\n");
+    }
 }
 
 void junit_open_case(FILE *out, const char *file, const char *name, double seconds)

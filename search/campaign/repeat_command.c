@@ -43,6 +43,9 @@ char *repeat_command_new(const struct repeat_options *options)
     } else if (options->scale > 0) {
         fprintf(out, " --scale %lld", (long long)options->scale);
     }
+    if (options->is_strict) {
+        fputs(" --set strict=true", out);
+    }
     if (options->real) {
         fputs(options->tgt ? " --real --tgt" : " --real", out);
     }

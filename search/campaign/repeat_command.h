@@ -16,7 +16,7 @@ struct repeat_options {
     uint32_t set_count;
     int64_t scale;     /* 0: not given, or among the assignments */
     const char *until; /* NULL: not given */
-    bool real, tgt;
+    bool real, tgt, is_strict;
     /* Of `orrery script`: the script and all behind it, up to a NULL. NULL: there is none. */
     const char *const *script_words;
 };

@@ -384,6 +384,18 @@ struct verdict_result run_summary_result(const struct run_summary *summary, uint
     return result;
 }
 
+struct verdict_list run_summary_caveats(const struct run_summary *summary)
+{
+    struct verdict_list caveats = {0};
+    for (uint32_t i = 0; i < summary->result_count; i++) {
+        const struct verdict_result result = run_summary_result(summary, i);
+        if (result.kind == VERDICT_CAVEAT) {
+            verdict_add(&caveats, result, result.name, result.reason);
+        }
+    }
+    return caveats;
+}
+
 struct failure run_summary_failure(const struct run_summary *summary, uint32_t index)
 {
     struct failure failure;

@@ -71,6 +71,8 @@ void run_summary_write(const struct run_summary *summary, FILE *out);
 /* False where the job ended before it had written one. */
 bool run_summary_take(const char *bytes, size_t length, struct run_summary *out);
 struct verdict_result run_summary_result(const struct run_summary *summary, uint32_t index);
+/* Returns the caveats among its results. The caller closes the list. */
+struct verdict_list run_summary_caveats(const struct run_summary *summary);
 struct failure run_summary_failure(const struct run_summary *summary, uint32_t index);
 
 #endif

@@ -135,6 +135,7 @@ int test_child_run(const struct test_child_options *options, FILE *out)
     if (!loaded) {
         return COMMAND_WRONG_INPUT;
     }
+    input.scenario->is_strict |= options->is_strict;
     if (options->has_seed) {
         input.scenario->seed = options->seed;
     }
@@ -148,6 +149,7 @@ int test_child_run(const struct test_child_options *options, FILE *out)
         .cell = item->cells != NULL ? scenario_cell_text(item->cells, item->cell) : NULL,
         .seed = input.scenario->seed,
         .scale = options->scale,
+        .is_strict = options->is_strict,
     });
     const struct run_options run = {
         .scenario = input.scenario,

@@ -19,7 +19,7 @@ enum test_part {
 struct test_child_options {
     const struct test_item *item;
     int64_t seed;
-    bool has_seed;
+    bool has_seed, is_strict;
     int64_t scale;         /* 0: the scenario's own */
     const char *artifacts; /* folder, or NULL */
     bool metrics;          /* hand them on */

@@ -2,6 +2,7 @@
 
 #include "base/json_output.h"
 #include "report/report.h"
+#include "report/report_caveats.h"
 #include "report/report_docs.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/junit.h"
@@ -116,7 +117,17 @@ static void put_suite(FILE *out, const struct test_document *document, uint32_t 
             put_case(out, suite, r);
         }
     }
-    fputs(JUNIT_CLOSE_SUITE, out);
+
+    fputs(JUNIT_OPEN_OUTPUT, out);
+    for (uint32_t item = first; item < end; item++) {
+        uint32_t r = test_suite_first(suite, item);
+        for (; r != SIM_NONE; r = test_suite_next(suite, r)) {
+            char *name = test_suite_run_name(suite, r);
+            junit_caveats(out, name, &suite->runs[r].caveats);
+            free(name);
+        }
+    }
+    fputs(JUNIT_CLOSE_OUTPUT_AND_SUITE, out);
 }
 
 /* Writes a test suite with an error for each obstacle that is about the command and no run. */
@@ -197,6 +208,7 @@ static json_t *run_json(const struct test_suite *suite, uint32_t index)
     json_object_set_new(object, "message",
                         json_output_text(run->message != NULL ? run->message : ""));
     json_object_set_new(object, "results", verdict_list_json(&run->results));
+    report_caveats_json(object, &run->caveats);
     if (run->has_hash) {
         json_object_set_new(object, "run_hash", json_string(run->hash));
         json_object_set_new(object, "draws", json_integer((json_int_t)run->draws));

@@ -3,7 +3,9 @@
 #include "base/json_output.h"
 #include "base/report_text.h"
 #include "base/terminal.h"
+#include "checks/verdict/caveat.h"
 #include "report/report.h"
+#include "report/report_caveats.h"
 #include "report/scale_note.h"
 #include "search/campaign/wall_clock.h"
 #include "sim/assert.h"
@@ -123,6 +125,31 @@ static void print_results(FILE *out, const struct test_run *run)
     }
 }
 
+/* Prints the open caveats of the item's runs that passed, each with the first seed that had it. */
+static void print_caveats(FILE *out, const struct test_suite *suite, uint32_t item)
+{
+    struct verdict_list all = {0};
+    for (uint32_t r = test_suite_first(suite, item); r != SIM_NONE; r = test_suite_next(suite, r)) {
+        const struct test_run *run = &suite->runs[r];
+        for (const struct verdict_result *each = caveats_next(&run->caveats, NULL);
+             each != NULL && run->outcome == TEST_PASSED;
+             each = caveats_next(&run->caveats, each)) {
+            struct report_text clause = {0};
+            report_add(&clause, "%s", each->reason);
+            if (suite->items[item].run_count > 1) {
+                report_add(&clause, " (seed %lld)", (long long)run->seed);
+            }
+            caveat_add(&all, caveat_kind_of(each->name), caveat_subject(each), clause.bytes);
+        }
+    }
+
+    struct report_text text = {0};
+    if (caveats_describe(&text, &all, REPORT_CAVEATS_TOLD) > 0) {
+        terminal_print(out, "         although %s\n", text.bytes);
+    }
+    verdict_list_close(&all);
+}
+
 static void print_line(struct test_print *print, const struct test_suite *suite, uint32_t item)
 {
     struct report_text note = {.length = 0};
@@ -135,6 +162,7 @@ static void print_line(struct test_print *print, const struct test_suite *suite,
     }
     fputc('\n', print->out);
     print_results(print->out, &suite->runs[sum.worst]);
+    print_caveats(print->out, suite, item);
 }
 
 /* ---- TAP ------------------------------------------------------------------------------------------------------------------------ */
@@ -181,6 +209,19 @@ static void print_result_list(FILE *out, const struct verdict_list *results)
     }
 }
 
+/* Prints the open caveats as comments, which harnesses show also for a point that is ok. */
+static void print_comments(FILE *out, const struct verdict_list *caveats)
+{
+    for (const struct verdict_result *each = caveats_next(caveats, NULL); each != NULL;
+         each = caveats_next(caveats, each)) {
+        struct report_text text = {0};
+        verdict_describe(&text, each);
+        fputs("# ", out);
+        print_escaped(out, text.bytes);
+        fputc('\n', out);
+    }
+}
+
 static void print_points(struct test_print *print, const struct test_suite *suite, uint32_t item)
 {
     for (uint32_t r = test_suite_first(suite, item); r != SIM_NONE; r = test_suite_next(suite, r)) {
@@ -209,6 +250,7 @@ static void print_points(struct test_print *print, const struct test_suite *suit
             fputs("  ...\n", print->out);
             free(repeat);
         }
+        print_comments(print->out, &run->caveats);
     }
     if (suite->items[item].seeds_skipped > 0) {
         fprintf(print->out, "# %llu more seeds skipped: nothing is random\n",
@@ -381,12 +423,14 @@ static void print_sum(const struct test_print *print, const struct test_suite *s
                       int signal_number)
 {
     uint32_t counts[TEST_SKIPPED + 1] = {0};
-    uint64_t known = 0, not_run = 0, seeds_skipped = 0;
+    uint64_t known = 0, not_run = 0, seeds_skipped = 0, with_caveats = 0;
     struct report_text text = {.length = 0};
     double cpu_seconds = 0;
     for (uint32_t r = 0; r < suite->run_count; r++) {
         if (suite->runs[r].done) {
             counts[suite->runs[r].outcome]++;
+            with_caveats += suite->runs[r].outcome == TEST_PASSED &&
+                            caveats_next(&suite->runs[r].caveats, NULL) != NULL;
             known += suite->runs[r].known;
             cpu_seconds += suite->runs[r].cpu_seconds;
         } else {
@@ -406,6 +450,7 @@ static void print_sum(const struct test_print *print, const struct test_suite *s
     add_count(&text, counts[TEST_SKIPPED], "without a scenario");
     add_count(&text, seeds_skipped, "seeds skipped");
     add_count(&text, not_run, "not run");
+    add_count(&text, with_caveats, "with caveats");
     if (signal_number != 0) {
         report_add(&text, "; stopped by a signal");
     }

@@ -107,6 +107,7 @@ char *test_suite_repeat(const struct test_suite *suite, uint32_t run)
         .seed = r->seed,
         .no_seed = !r->has_seed && !r->has_hash,
         .scale = suite->options.scale,
+        .is_strict = suite->options.is_strict,
     });
 }
 
@@ -216,6 +217,7 @@ static int work(void *context, uint32_t index, FILE *out)
             .item = item,
             .seed = run->seed,
             .has_seed = run->has_seed,
+            .is_strict = suite->options.is_strict,
             .scale = suite->options.scale,
             .artifacts = job->repeat ? run->artifacts : NULL,
             .metrics = suite->options.metrics,
@@ -425,6 +427,7 @@ static void take_run(struct test_suite *suite, struct test_run *run, const struc
         memcpy(run->failed_by, summary.failed_by, sizeof run->failed_by);
         run->scale = summary.scale;
         scale_note_join(&suite->scale, summary.scale);
+        run->caveats = run_summary_caveats(&summary);
         run->draws = summary.draws;
         run->events = summary.events;
         run->simulated_ns = summary.simulated_ns;
@@ -869,6 +872,7 @@ void test_suite_free(struct test_suite *suite)
         struct test_run *run = &suite->runs[i];
         free(run->message);
         verdict_list_close(&run->results);
+        verdict_list_close(&run->caveats);
         free(run->report);
         free(run->said);
         free(run->artifacts);

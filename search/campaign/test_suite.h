@@ -51,6 +51,7 @@ struct test_run {
     bool known; /* The baseline lists all its failures, and everything else was judged. */
     /* Its results that are obstacles or known. A suite has too many runs to keep the others. */
     struct verdict_list results;
+    struct verdict_list caveats;
     bool was_interrupted; /* by a signal */
     bool has_hash;
     char hash[17];
@@ -92,7 +93,8 @@ struct test_suite_options {
     uint32_t shard, shard_count; /* 0-based; 1 where all is one shard */
     bool has_seeds;
     int64_t seed_first, seed_last;
-    int64_t scale; /* instead of each scenario's own; 0: none */
+    int64_t scale;  /* instead of each scenario's own; 0: none */
+    bool is_strict; /* Each scenario runs as if it had `strict: true`. */
     uint32_t parallel;
     double wall_limit, cpu_limit;
     bool strict_order;

@@ -117,7 +117,9 @@ static bool print_junit(const void *context, FILE *out)
     if (script != NULL) {
         print_script_cases(out, result);
     }
-    fputs(JUNIT_CLOSE_SUITE JUNIT_CLOSE, out);
+    fputs(JUNIT_OPEN_OUTPUT, out);
+    junit_caveats(out, result->scenario->name, &result->results);
+    fputs(JUNIT_CLOSE_OUTPUT_AND_SUITE JUNIT_CLOSE, out);
     return ferror(out) == 0;
 }
 

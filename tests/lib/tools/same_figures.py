@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Runs scenarios, and compares the figures of each text report and HTML page with the JSON.
-Also checks that the text has every harm of the JSON, and few caveats.
+Also checks that the text has every harm of the JSON, and few notes.
 
 usage: same_figures.py ORRERY SCRATCH SCENARIO...      Prints what differs, and then fails.
 
@@ -75,8 +75,8 @@ def check_first_screen(run):
     run.check("lead", len(lead) <= 100 and lead.endswith(".") and "; " not in lead, lead)
     if run.document["failed_by"] == "expectation":
         run.check("order", run.sentences[0].startswith("expected `"), run.sentences[0])
-    caveats = re.findall(r"^(?:version|windows|model  |scaled ) .*\n(?: .*\n)*", run.text, re.M)
-    run.check("caveats", 1 <= "".join(caveats).count("\n") <= 3, caveats)
+    notes = re.findall(r"^(?:version|windows|model  |scaled ) .*\n(?: .*\n)*", run.text, re.M)
+    run.check("notes", 1 <= "".join(notes).count("\n") <= 3, notes)
     run.check("colour", not run.offered or 'class="verdict qualified"' in run.page, "a green PASS")
     if run.offered:
         run.check("first line", re.search("^although|down|paused|lost|no disk|failed|hung|nowhere|missing", run.sentences[0]), run.sentences[0])

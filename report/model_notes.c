@@ -1,5 +1,5 @@
-/* report/caveats.c - prints the standing caveats of a report, in full or in short. */
-#include "report/caveats.h"
+/* report/model_notes.c - prints the notes on version, model and scale, in full or in short. */
+#include "report/model_notes.h"
 
 #include "language/scale/scale.h"
 #include "report/differences.h"
@@ -101,19 +101,19 @@ static void print_scale(FILE *out, const struct run_result *result)
 
 /* ---- all of them ---- */
 
-typedef void caveat_printer(FILE *out, const struct run_result *result);
+typedef void note_printer(FILE *out, const struct run_result *result);
 
 static const struct {
-    caveat_printer *in_full, *in_one_line;
-} caveats[] = {
+    note_printer *in_full, *in_one_line;
+} notes[] = {
     {print_version, print_short_version},
     {print_model, print_short_model},
     {print_scale, print_scale},
 };
-#define CAVEATS (sizeof caveats / sizeof *caveats)
-_Static_assert(CAVEATS <= CAVEAT_LINES, "each caveat has a line");
+#define NOTES (sizeof notes / sizeof *notes)
+_Static_assert(NOTES <= MODEL_NOTE_LINES, "each note has a line");
 
-static uint32_t lines_of(caveat_printer *print, const struct run_result *result)
+static uint32_t lines_of(note_printer *print, const struct run_result *result)
 {
     char *bytes = NULL;
     size_t length = 0;
@@ -130,21 +130,21 @@ static uint32_t lines_of(caveat_printer *print, const struct run_result *result)
     return lines;
 }
 
-bool caveats_print(FILE *out, const struct run_result *result)
+bool model_notes_print(FILE *out, const struct run_result *result)
 {
-    uint32_t lines[CAVEATS];
-    uint32_t spare = CAVEAT_LINES;
+    uint32_t lines[NOTES];
+    uint32_t spare = MODEL_NOTE_LINES;
     bool is_shortened = false;
-    for (size_t i = 0; i < CAVEATS; i++) {
-        lines[i] = lines_of(caveats[i].in_full, result);
+    for (size_t i = 0; i < NOTES; i++) {
+        lines[i] = lines_of(notes[i].in_full, result);
         spare -= lines[i] > 0;
     }
-    for (size_t i = 0; i < CAVEATS; i++) {
+    for (size_t i = 0; i < NOTES; i++) {
         if (result->verbose || lines[i] <= 1 + spare) {
-            caveats[i].in_full(out, result);
+            notes[i].in_full(out, result);
             spare -= !result->verbose && lines[i] > 1 ? lines[i] - 1 : 0;
         } else {
-            caveats[i].in_one_line(out, result);
+            notes[i].in_one_line(out, result);
             is_shortened = true;
         }
     }

@@ -1,0 +1,54 @@
+/* language/accepted_caveats.c - checks and matches the entries of `accept`. */
+#include "language/accepted_caveats.h"
+
+#include "language/caveat_kinds.h"
+#include "language/scenario_images.h"
+
+#include <fnmatch.h>
+#include <string.h>
+
+static const struct scenario_word *entries_of(const struct scenario *scenario)
+{
+    return (const void *)scenario->accept;
+}
+
+static void refuse_word(const struct scenario_word *entry, struct diagnostics *diagnostics)
+{
+    char word[DIAGNOSTICS_QUOTE_BYTES];
+    (void)snprintf(word, sizeof word, "%.*s", (int)strcspn(entry->text, "/"), entry->text);
+
+    struct nearest_word nearest;
+    nearest_word_init(&nearest, word);
+    for (enum caveat_kind kind = 0; kind < CAVEAT_KINDS; kind++) {
+        nearest_word_offer(&nearest, caveat_rows[kind].word);
+    }
+
+    char quoted[DIAGNOSTICS_QUOTE_BYTES];
+    char buffer[DIAGNOSTICS_QUOTE_BYTES];
+    const char *hint = nearest_word_hint(&nearest, buffer);
+    diagnostics_error(diagnostics, entry->source->place, "accept: %s is not a kind of caveat%s",
+                      diagnostics_quote(word, quoted),
+                      hint[0] != '\0' ? hint : "; 'orrery docs caveats' lists them");
+}
+
+void accepted_caveats_check(const struct scenario *scenario, struct diagnostics *diagnostics)
+{
+    for (uint32_t i = 0; i < scenario->accept_count; i++) {
+        const struct scenario_word *entry = &entries_of(scenario)[i];
+        if (entry->text != NULL && caveat_kind_of(entry->text) == CAVEAT_KINDS) {
+            refuse_word(entry, diagnostics);
+        }
+    }
+}
+
+/* A subject may itself look like a glob, as the name of a repeated item does. */
+bool accepted_caveats_have(const struct scenario *scenario, const char *name)
+{
+    for (uint32_t i = 0; i < scenario->accept_count; i++) {
+        const char *entry = entries_of(scenario)[i].text;
+        if (strcmp(entry, name) == 0 || fnmatch(entry, name, FNM_LEADING_DIR) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
