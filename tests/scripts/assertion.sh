@@ -5,7 +5,7 @@
 . scripts/variants.sh
 
 # The release has no bugs to plant: the build that the planted bugs are found with has.
-variant_make gcc 2 0 planted >"$scratch/make" 2>&1 || fail "does not build: $(tail -n 3 "$scratch/make")"
+variant_make gcc 2 0 build/planted/orrery >"$scratch/make" 2>&1 || fail "does not build: $(tail -n 3 "$scratch/make")"
 planted=$root/build/planted/orrery
 scenario=$root/tests/data/golden/small-migration.yaml
 cd "$scratch" || exit 1

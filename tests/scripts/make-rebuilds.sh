@@ -10,7 +10,7 @@ for list in WARM_FILES HOT_FOLDERS READERS_viz HEADERS_viz; do
 done
 
 mkdir -p "$scratch/tree/sim" "$scratch/tree/cli" "$scratch/tree/tests/sums"
-cp --parents Makefile scripts/folders.{sh,txt} "$scratch/tree/"
+cp --parents Makefile scripts/make/*.mk scripts/folders.{sh,txt} "$scratch/tree/"
 cd "$scratch/tree" || exit 1
 echo 'int sim_one(void);' >sim/one.h
 printf '#include "sim/one.h"\nint sim_one(void)\n{\n    return 1;\n}\n' >sim/one.c

@@ -3,7 +3,7 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
 . scripts/variants.sh
-variant_make gcc 2 0 planted >"$scratch/make" 2>&1 || fail "does not build: $(tail -n 3 "$scratch/make")"
+variant_make gcc 2 0 build/planted/orrery >"$scratch/make" 2>&1 || fail "does not build: $(tail -n 3 "$scratch/make")"
 planted=$root/build/planted/orrery
 cd "$scratch" || exit 1
 

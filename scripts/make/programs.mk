@@ -1,0 +1,42 @@
+# Compiles the sources, and links the libraries and the programs.
+
+# Stamps: rewritten only when what they hold has changed. The one of options makes objects, the one of names makes what is
+# linked from them, so that a module that was deleted does not linger in an archive.
+OPTIONS := $(CC) | $O $(COLD_O) $(WARM_FILES) $(RARE_FILES) $(HEADERS_testbed) $(HEADERS_cluster) $(HEADERS_viz) | $(filter-out -Werror,$(CFLAGS)) | $(LDFLAGS) | $(LIBS)
+NAMES   := $(LIB_SOURCES) $(CLI_SOURCES) $(WINDOW_SOURCES) $(TEMPLATES) $(PAGE_TEXTS) $(GUESTS) $(TEST_SOURCES)
+stamp    = @mkdir -p $(@D); printf '%s\n' $(quoted) | cmp -s - $@ || printf '%s\n' $(quoted) >$@
+quoted   = '$(subst ','\'',$(1))'
+$B/options.stamp: FORCE
+	$(call stamp,$(OPTIONS))
+$B/names.stamp: FORCE
+	$(call stamp,$(NAMES))
+$B/hot.stamp: FORCE
+	$(call stamp,$(HOT_OBJECTS))
+$B/hot/options.stamp: FORCE
+	$(call stamp,$(OPTIONS) | $(HOT_FLAGS) | $(HOT_GUIDE))
+FORCE:
+.PHONY: FORCE
+
+# One small shell for each file: a thousand starts of bash would show in the build's time.
+$B/%.o: private SHELL := /bin/sh
+compile = $Q[ -d $(@D) ] || mkdir -p $(@D); $(call tell,CC); $(CC) $(CFLAGS) $(1) -c -o $@ $<
+$B/%.o: %.c $B/options.stamp
+	$(call compile,$(LEVEL) $(PRECOMPILED))
+
+# The objects of sources that are gone.
+ORPHANS = $(filter-out $(LIB_OBJECTS) $(WINDOW_OBJECTS),$(foreach folder,$(FOLDERS),$(wildcard $B/$(folder)/*.o $B/$(folder)/*/*.o $B/$(folder)/*/*/*.o)))
+$B/liborrery.a: $(LIB_OBJECTS)
+$B/program.a: $(OTHER_OBJECTS) $(HOT)
+$B/liborrery.a $B/program.a: $B/names.stamp
+	$(call say,AR)
+	@rm -f $@ $(ORPHANS)
+	$Qar qcs $@ $(filter %.o,$^)
+
+$B/orrery: $(CLI_OBJECTS) $(PROGRAM_LIBRARY) $B/names.stamp $B/hot.stamp
+	$(call say,LINK)
+	$Q$(CC) $(CFLAGS) -o $@ $(CLI_OBJECTS) $(PROGRAM_LIBRARY) $(LDFLAGS) $(LIBS)
+
+# The window is a program of its own, so that `orrery` starts without SDL; it takes from the library only what reads and draws recordings.
+$B/orrery-viz: $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $B/names.stamp
+	$(call say,LINK)
+	$Q$(CC) $(CFLAGS) -o $@ $(WINDOW_OBJECTS) $(PROGRAM_LIBRARY) $(LDFLAGS) -lSDL2_ttf -lSDL2 -lpng -lwebpmux -lwebp -lyaml -lz
