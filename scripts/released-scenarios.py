@@ -4,18 +4,22 @@
 The files come from the history of git, so an edit in the tree cannot hide a change. For each release,
 tests/data/released/verdicts-COMMIT.txt has the verdicts that it gave. A file whose verdict the table
 lacks only has to load. tests/data/released/differences.txt has the reason for each verdict that is
-different now.
+different now. A scenario that several releases have with the same content is run once.
 
 A difference without a reason fails, and so does a reason without a difference. The last line is
 "N passed, N failed", with ", N skipped" if something was left out.
 """
 import argparse
+import hashlib
 import json
+import os
+import re
 import subprocess
 import sys
 import tempfile
 from collections import Counter
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path, PurePosixPath
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -87,6 +91,32 @@ def extract(repository: Path, release: str, tree: Path) -> bool:
     return True
 
 
+@cache
+def named_by(path: Path, tree: Path) -> set[Path]:
+    """Returns what a folder holds, or all that a scenario may extend or read: whatever one of its words is a path of."""
+    if path.is_dir():
+        return set(path.iterdir())
+    if path.suffix not in (".yaml", ".yml"):
+        return set()
+    text = re.sub(r"(?m)^\s*#.*", "", path.read_text(errors="replace"))
+    paths = {os.path.normpath(os.path.join(path.parent, word)) for word in set(re.findall(r"[\w./+-]+", text))}
+    return {Path(named) for named in paths if named.startswith(f"{tree}/") and os.path.exists(named)}
+
+
+def content_of(tree: Path, file: str) -> str:
+    """Returns a digest of a scenario and of all that it names."""
+    read, unvisited = {tree / file}, [tree / file]
+    while unvisited:
+        found = named_by(unvisited.pop(), tree) - read
+        read |= found
+        unvisited += found
+
+    digest = hashlib.sha256(file.encode())
+    for path in sorted(filter(Path.is_file, read)):
+        digest.update(bytes(path.relative_to(tree)) + hashlib.sha256(path.read_bytes()).digest())
+    return digest.hexdigest()
+
+
 def call(options: argparse.Namespace, tree: Path, *arguments: str) -> Outcome:
     """Runs a command of Orrery. The outcome is `loads` if it succeeds, and else has the first line of its errors."""
     done = subprocess.run([options.orrery, *arguments], cwd=tree, stdin=subprocess.DEVNULL, capture_output=True,
@@ -135,14 +165,19 @@ def judge(name: str, released: str, now: Outcome, known: Outcome | None) -> str:
     return "failed"
 
 
-def compare(options: argparse.Namespace, release: str, tree: Path, differences: dict[tuple[str, str], Outcome]) -> Counter[str]:
-    """Runs the wanted scenarios of a release that lies in `tree`, and counts the results."""
+def compare(options: argparse.Namespace, release: str, tree: Path, differences: dict[tuple[str, str], Outcome],
+            outcomes: dict[str, Outcome]) -> Counter[str]:
+    """Runs the wanted scenarios of a release that lies in `tree`, and counts the results.
+
+    `outcomes` has the scenarios that have run so far by their content, and gets the new ones.
+    """
     counts: Counter[str] = Counter()
     table = read_table(options.data / f"verdicts-{release}.txt")
     files = sorted(str(path.relative_to(tree)) for path in tree.glob("scenarios/**/*.yaml"))
     for file in sorted({file for of, file in differences if of == release} - set(files)):
         print(f"FAIL {release} {file}: differences.txt names it, and the release has no such file")
         counts["failed"] += 1
+
     rows = {}
     for file in files:
         if options.files and not any(matches(file, wanted) or matches(file, wanted + "/") for wanted in options.files):
@@ -156,13 +191,18 @@ def compare(options: argparse.Namespace, release: str, tree: Path, differences: 
             counts["skipped"] += 1
         else:
             rows[file] = row
-    to_run = [file for file, row in rows.items() if row.verdict != LOADS or options.record]
+
+    contents = {file: content_of(tree, file) for file, row in rows.items() if row.verdict != LOADS or options.record}
+    to_run = [file for file, content in contents.items() if content not in outcomes]
     for file in to_run:
         if "images" in rows[file].needs:
             call(options, tree, "image", file)  # If this fails, the run says that the image is missing.
-    outcomes = run_files(options, tree, to_run)
+    outcomes.update({contents[file]: outcome for file, outcome in run_files(options, tree, to_run).items()})
+    if len(to_run) < len(contents):
+        print(f"{release}: {len(contents) - len(to_run)} of {len(contents)} scenarios have run for another release")
+
     for file, row in rows.items():
-        now = outcomes.get(file) or call(options, tree, "check", file)
+        now = outcomes[contents[file]] if file in contents else call(options, tree, "check", file)
         if options.record:
             print(f"{file:<60} {now.verdict}")
             counts["passed"] += 1
@@ -196,10 +236,11 @@ def main() -> int:
     options = parse_options()
     differences = read_differences(options.data / "differences.txt", options.known)
     counts: Counter[str] = Counter()
+    outcomes: dict[str, Outcome] = {}
     for release in options.release or options.known:
         with tempfile.TemporaryDirectory() as tree:
             if extract(options.repository, release, Path(tree)):
-                counts += compare(options, release, Path(tree), differences)
+                counts += compare(options, release, Path(tree), differences, outcomes)
             else:
                 print(f"SKIP {release}: the history of git lacks this commit; a shallow clone gets it with git fetch --unshallow")
                 counts["skipped"] += 1

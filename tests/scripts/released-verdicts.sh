@@ -25,5 +25,19 @@ compare 1 'but differences.txt explains unknown' 'scenarios/changed.yaml unknown
 compare 1 'is stale' 'scenarios/same.yaml fail It was wrong.' scenarios/same.yaml
 compare 1 'the release has no such file' 'scenarios/gone.yaml fail It was wrong.' scenarios/same.yaml
 compare 1 'no release has such a file' '' scenarios/typo.yaml
+
+# A scenario is run once for each content, which includes what it extends.
+for state in running paused; do
+    # shellcheck disable=SC2059 # the format is the scenario
+    printf "$world" $state >base.yaml
+    echo 'extends: ../base.yaml' >scenarios/child.yaml
+    git add . && git -c user.name=test -c user.email=test@example.org commit -qm $state || exit 1
+    later+=(--release "$(git rev-parse --short=8 HEAD)")
+    echo 'scenarios/ pass' >"../data/verdicts-${later[-1]}.txt"
+done
+compare 1 "${later[-1]} scenarios/child.yaml: pass then, fail now" '' "${later[@]}"
+expect_said '3 of 4 scenarios have run for another release'
+expect_said '7 passed, 1 failed'
+
 rm -rf .git && git init -q
 compare 0 'the history of git lacks this commit' ''
