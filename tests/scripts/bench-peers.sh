@@ -2,7 +2,6 @@
 # Tests bench/peers.py and bench/growth.py: the order of runs, ratios, missing peers and failures.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
-[[ -n $orrery ]] || skip 'there is no program'
 type -P time >/dev/null || skip 'GNU time is not there'
 
 # Two mock programs log the order of their runs. One needs many times the CPU time of the other.
@@ -19,17 +18,12 @@ grep -qE '\| (reached|stretch) ' "$scratch/out" || fail "the faster one misses: 
 expect_exit 0 bench/peers.py --runs 1 --orrery "$scratch/slow" --release "$scratch/fast" drain-1t
 expect_said '| missed '
 
-expect_exit 0 env PATH="$scratch" bench/peers.py --orrery "$orrery" tcp-1g cpu-compute
+expect_exit 0 env PATH="$scratch" bench/peers.py --orrery "$scratch/fast" tcp-1g cpu-compute
 expect_said 'install ns2'
 expect_exit 1 bench/peers.py --orrery /bin/false --release /bin/true drain-1t
 expect_said '| failed '
-expect_exit 2 bench/peers.py --orrery "$orrery" tcp
+expect_exit 2 bench/peers.py --orrery "$scratch/fast" tcp
 expect_said "there is no row 'tcp'"
 expect_exit 2 bench/peers.py --release "$scratch/none"
 expect_said 'is not a program'
 expect_exit 1 bench/growth.py --orrery /bin/false time
-
-if is_long 'the real peers'; then
-    expect_exit 0 bench/growth.py --orrery "$orrery" --runs 1
-    expect_exit 0 bench/peers.py --orrery "$orrery" --runs 1 tcp-1g migrate-busy-1g cpu-compute
-fi

@@ -6,4 +6,4 @@
 
 strength=2
 [[ ${ORRERY_TEST_LONG:-0} != 1 ]] || strength=0
-"$PYTHON" tests/lib/tools/combinations.py "$orrery" "$scratch" "$strength"
+"$PYTHON" tests/lib/tools/combinations.py "$orrery" "$scratch" "$strength" || fail "a combination fails"

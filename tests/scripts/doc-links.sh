@@ -11,7 +11,7 @@ expect_exit 1 "$PYTHON" tests/lib/tools/check-links.py "$scratch/bad.md"
 
 mapfile -t pages < <(find ./*.md docs scenarios bench -name '*.md')
 if [[ -n $orrery ]]; then
-    "$orrery" schema --reference >"$scratch/reference.md"
+    "$orrery" schema --reference >"$scratch/reference.md" || fail 'the program prints no reference'
     pages+=("$scratch/reference.md")
 fi
 "$PYTHON" tests/lib/tools/check-links.py "${pages[@]}" | while read -r line; do fail "$line"; done

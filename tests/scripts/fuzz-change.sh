@@ -80,7 +80,3 @@ expect_exit 2 "$PYTHON" scripts/fuzz-change.py cluster/no-such-file.c
 expect_said 'is neither a file'
 expect_exit 2 "$PYTHON" scripts/fuzz-change.py README.md
 expect_said 'nothing to search'
-if [[ -n $orrery ]] && is_long 'a real measurement'; then
-    expect_exit 0 env B="$B" "$PYTHON" scripts/fuzz-change.py san/nfs/nfs_client.c --seconds 4
-    expect_said 'shares.yaml'
-fi

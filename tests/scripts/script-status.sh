@@ -5,7 +5,7 @@
 mkdir "$scratch/tmp" || exit 1
 
 while IFS='#' read -r status said body; do
-    printf '. tests/lib/tools/script-test.sh\n%s\n' "$body" >"$scratch/it.sh"
+    printf '. tests/lib/tools/script-test.sh\nexpect_exit 0 true\n%s\n' "$body" >"$scratch/it.sh"
     TMPDIR=$scratch/tmp bash "$scratch/it.sh" >"$scratch/out" 2>&1 </dev/null
     code=$?
     [[ $code == "$status" && $(paste -sd '|' "$scratch/out") == "$said" ]] || fail "'$body' exits with $code, and says: $(<"$scratch/out")"
@@ -36,4 +36,26 @@ done <<'END'
 1#FAIL it.sh: a#trap 'exit 0' EXIT; fail a
 1#FAIL it.sh: a#trap 'fail a' EXIT
 5##trap 'exit 5' USR1; kill -USR1 $$
+END
+
+# A script that has run no check is skipped as a whole.
+while IFS='#' read -r skips body; do
+    printf '. tests/lib/tools/script-test.sh\n%b\n' "$body" >"$scratch/it.sh"
+    ORRERY_TEST_LONG='' expect_exit 0 bash "$scratch/it.sh"
+    [[ $(grep -c '^SKIP it.sh' "$scratch/out") == "$skips" ]] || fail "'$body' says: $(<"$scratch/out")"
+done <<'END'
+1#
+1#skip a
+1#exit 0\nexpect_exit 0 true
+1#is_long a || exit 0\nfalse || fail a
+1#! has_program /no/such || expect_exit 0 true
+1#check() {\n    false || fail a\n}
+1#true # This cannot fail at all.
+1#while read -r line; do\n    false || fail a\ndone </dev/null
+0#true || fail a\nis_long a || exit 0
+0#true ||\n    fail a
+0#if false; then\n    fail a\nfi
+0#cd /\necho a | while read -r line; do\n    true || fail a\ndone
+0#true word\n[[ $_ == word ]] || fail a
+0#false | true\n[[ $?${PIPESTATUS[0]} == 01 ]] || fail a
 END

@@ -2,12 +2,14 @@
 #
 # A script test prints nothing when all holds, a line "FAIL ..." for what does not, and a line "SKIP ..." when what it needs is
 # not there. It exits with 1 if it has called `fail`, printed such a FAIL line or written to standard error, from whichever process.
+# One that ends without having run a check says that it is skipped. A check is a statement that can call `fail`.
 # It starts in the root of the tree, with
 #   $B         the build directory
 #   $scratch   a directory of its own, taken away at the end
 #   $orrery    the program, or nothing while there is none
 # shellcheck shell=bash
 set -u
+test_first_folder=$PWD
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.." || exit 1
 B=${B:-build}
 root=$PWD
@@ -37,6 +39,8 @@ watch_output() { # NAME PREFIX
 
 end_test() { # STATUS
     local status=$1 limit=$((SECONDS + 600)) name
+    [[ $status != 0 || -e $test_state/checked || -e $test_state/failed || -e $test_state/skipped ]] ||
+        echo "SKIP ${0##*/}: it has checked nothing" 1<>"$test_state/out"
     for name in out err; do
         echo "$test_state" 1<>"$test_state/$name"
         until [[ -e $test_state/$name.ended ]] || ((SECONDS > limit)); do
@@ -91,13 +95,15 @@ builtin trap on_exit EXIT
 
 # ---- checks ----
 
-# The line also reaches the user if the caller has redirected its output.
+# The line also reaches the user if the caller has redirected its output. With FAIL_FAST=1 the test ends here.
 fail() { # WHAT, in words
     : >"$test_state/failed"
     echo "FAIL ${0##*/}: $*" 1<>"$test_state/out"
+    [[ -z ${FAIL_FAST:-} ]] || exit 1
 }
 
 skip() { # WHY; ends the test
+    : >"$test_state/skipped"
     echo "SKIP ${0##*/}: $*"
     exit 0
 }
@@ -116,7 +122,7 @@ has_program() { # NAME OR PATH
 
 # Repeats a command until it succeeds. A test waits for a state, never for a time; the limit only ends one that hangs.
 await() { # COMMAND...
-    local limit=$((SECONDS + 600))
+    local limit=$((SECONDS + ${AWAIT_SECONDS:-600}))
     until "$@"; do
         ((SECONDS < limit)) || ! fail "never came true: $*" || return 1
         sleep 0.02
@@ -156,3 +162,23 @@ build_images() { # SCENARIO...
     [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
     fail "$(<built)"
 }
+
+# ---- whether anything was checked: `CONDITION || fail` leaves no trace if it holds, so the source is read ----
+
+# Tells whether the statement at this line can call `fail`. A condition includes the first line of its branch.
+is_check() { # FILE LINE
+    local file=$1 line lines
+    [[ $file == /* ]] || file=$root/$1
+    [[ -f $file ]] || file=$test_first_folder/$1
+    [[ -f $file ]] || return 1
+    mapfile -t -s $(($2 > 0 ? $2 - 1 : 0)) -n 8 lines <"$file"
+    for line in "${lines[@]}"; do
+        [[ " ${line%% # *}" != *\ fail\ * ]] || return 0
+        [[ $line == *[\|\&\\{] || $line == *'; then' ]] || break
+    done
+    return 1
+}
+
+# The trap runs before each command until the first check, and keeps the value of $_.
+set -o functrace
+builtin trap '{ test_last_word=$_; is_check "${BASH_SOURCE[0]:-}" $LINENO && : >"$test_state/checked" && builtin trap - DEBUG; : "$test_last_word"; } 2>/dev/null' DEBUG

@@ -6,7 +6,8 @@ enter_namespaces() { # OPTION OF UNSHARE...
     [[ -n $orrery ]] || skip "there is no program"
     if [[ -z ${IN_NAMESPACES:-} ]]; then
         unshare "$@" --net --pid --fork --mount-proc true 2>/dev/null || skip "the namespaces that it needs are forbidden"
-        IN_NAMESPACES=1 unshare "$@" --net --pid --fork --mount-proc --kill-child "$root/tests/scripts/${0##*/}"
+        IN_NAMESPACES=1 unshare "$@" --net --pid --fork --mount-proc --kill-child "$root/tests/scripts/${0##*/}" ||
+            fail "it has failed in its namespaces"
         exit
     fi
     PATH=$PATH:/usr/sbin:/sbin

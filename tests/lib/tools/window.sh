@@ -34,7 +34,7 @@ open_window() { # COMMAND...
     "$@" >said 2>errors &
     window=$!
     for _ in 1 2 3; do # The search fails if a window disappears while it is being looked at.
-        id=$(timeout 200 xdotool search --sync --onlyvisible --name Orrery 2>/dev/null | head -n 1)
+        id=$(timeout $((${AWAIT_SECONDS:-200} + 1)) xdotool search --sync --onlyvisible --name Orrery 2>/dev/null | head -n 1)
         [[ -z $id ]] || break
     done
     [[ -n $id ]] || { echo "no window: $(cat errors)" >&2; return 1; }
