@@ -15,4 +15,4 @@ jobs:
     with:
       name: ${{ matrix.tier }}
       command: .ci/run ${{ matrix.tier }}
-      compiler-cache: true
+      caches: true

@@ -8,14 +8,18 @@ on:
       command:
         type: string
         required: true
-      compiler-cache:
-        description: Keeps object files between runs. The build then has no link-time optimisation.
+      caches:
+        description: Keeps objects, passes of the linter, images, kernels and tools between runs.
         type: boolean
         default: false
 jobs:
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 300
+    env:
+      TEST_CACHE: ${{ inputs.caches && '1' || '0' }}
+      XDG_CACHE_HOME: /var/cache
+      CCACHE_MAXSIZE: 1G
     container:
       image: debian:12
       # The tests of real processes and file servers make namespaces, and some count on orphans being reaped.
@@ -36,21 +40,15 @@ jobs:
           init-shell: none
           generate-run-shell: false
           post-cleanup: none
+      - uses: actions/cache@v4
+        if: inputs.caches
+        with:
+          path: /var/cache/orrery-tests
+          key: tests-${{ inputs.name }}.${{ github.sha }}
+          restore-keys: tests-${{ inputs.name }}.
       # This step fails if a tool is missing, so that a hosted run never skips its tests.
       - name: Install PowerShell and actionlint
         run: .ci/conda-tools
-      - name: Install the compiler cache
-        if: inputs.compiler-cache
-        run: |
-          apt-get install --yes --no-install-recommends ccache
-          echo /usr/lib/ccache >>"$GITHUB_PATH"
-          printf '%s\n' CCACHE_DIR=/var/cache/ccache CCACHE_MAXSIZE=1G >>"$GITHUB_ENV"
-      - uses: actions/cache@v4
-        if: inputs.compiler-cache
-        with:
-          path: /var/cache/ccache
-          key: ccache-${{ inputs.name }}.${{ github.sha }}
-          restore-keys: ccache-${{ inputs.name }}.
       - name: Test
         run: ${{ inputs.command }}
       - name: Keep the logs

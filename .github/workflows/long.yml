@@ -1,3 +1,4 @@
+# Both jobs start without caches.
 name: Long tests
 on:
   schedule:
@@ -11,3 +12,8 @@ jobs:
     with:
       name: test-long
       command: make test-long
+  inputs:
+    uses: ./.github/workflows/in-debian.yml
+    with:
+      name: inputs
+      command: make deps DEPS='run test bench more image site strict deb' && scripts/run-tests.sh --ci --check-inputs
