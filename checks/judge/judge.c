@@ -127,6 +127,14 @@ static void take_fault_hits(void *context, const struct record *record)
     struct judge_item *item = context;
     const struct fault_hits_fields *said = record_fields(record);
     item->hits += (uint64_t)said->frames;
+    item->met += (uint64_t)said->frames;
+}
+
+static void take_fault_met(void *context, const struct record *record)
+{
+    struct judge *judge = context;
+    const struct fault_met_fields *said = record_fields(record);
+    judge->items[judge_part_of(judge, record->origin).index].met += (uint64_t)said->count;
 }
 
 static void take_connections_hit(void *context, const struct record *record)
@@ -134,6 +142,7 @@ static void take_connections_hit(void *context, const struct record *record)
     struct judge_item *item = context;
     const struct connection_struck_fields *said = record_fields(record);
     item->hits += (uint64_t)said->count;
+    item->met += (uint64_t)said->count;
 }
 
 static void take_action_end(void *context, const struct record *record)
@@ -381,6 +390,11 @@ static void subscribe(struct judge *judge)
     readings_add(judge->readings, judge_guest_readings, judge, NULL);
     readings_add(judge->readings, judge_pc_readings, judge, NULL);
     judge_open_facts(judge);
+    /* Readings get no records of detail. */
+    const uint32_t met = recorder_kind_find(judge->recorder, run_record_kinds[RUN_FAULT_MET].name);
+    if (met != SIM_NONE) {
+        recorder_listen(judge->recorder, met, take_fault_met, judge);
+    }
 }
 
 void judge_add_items(struct judge *judge, uint32_t first)

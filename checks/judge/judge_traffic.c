@@ -148,9 +148,12 @@ static void judge_take_hit(void *context, const struct record *record)
     const struct judge_items faults = judge_items_of(judge, SCENARIO_FAULT);
     for (uint32_t n = 0; record->cause != 0 && n < faults.count; n++) {
         uint32_t i = faults.items[n];
-        if (judge->items[i].fault_first <= record->cause &&
-            record->cause <= judge->items[i].fault_last &&
-            !fault_is(&judge->scenario->timeline[i].action.fault, FAULT_STRIKES)) {
+        if (record->cause < judge->items[i].fault_first ||
+            record->cause > judge->items[i].fault_last) {
+            continue;
+        }
+        judge->items[i].met++;
+        if (!fault_is(&judge->scenario->timeline[i].action.fault, FAULT_STRIKES)) {
             judge->items[i].hits++;
             judge_changed(judge, (struct scenario_part){SCENARIO_ACTION, i});
         }

@@ -2,6 +2,7 @@
  * action names in language/action_list.h. */
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_services.h"
+#include "checks/verdict/fault_caveats.h"
 #include "checks/verdict/run_results.h"
 #include "language/item.h"
 
@@ -180,11 +181,17 @@ static void add_unstarted(struct verdict_list *list, const struct run_evidence *
         [SCENARIO_SEGMENT] = "the segment that starts it never came",
     };
     const struct scenario_item *own = &run->scenario->timeline[item];
+    const bool is_required = is_missed(run, item, started);
     verdict_add(list,
-                (struct verdict_result){.kind = kind_of(own),
-                                        .state = VERDICT_NOT_JUDGED,
-                                        .is_required = is_missed(run, item, started)},
+                (struct verdict_result){
+                    .kind = kind_of(own), .state = VERDICT_NOT_JUDGED, .is_required = is_required},
                 own->name, reasons[own->trigger]);
+    if (kind_of(own) == VERDICT_FAULT && !is_required) {
+        fault_caveats_add_unstarted(list, run, item,
+                                    own->trigger == SCENARIO_WHEN
+                                        ? "the run ended while it waited for its condition"
+                                        : reasons[own->trigger]);
+    }
 }
 
 void item_results_gather(struct verdict_list *list, const struct run_evidence *run)
@@ -195,6 +202,9 @@ void item_results_gather(struct verdict_list *list, const struct run_evidence *r
         const struct scenario_item *item = &scenario->timeline[i];
         if (judge_action_start(run->judge, i) != SIM_NEVER) {
             rule_of(item)->add(list, run, i);
+            if (kind_of(item) == VERDICT_FAULT) {
+                fault_caveats_add_idle(list, run, i);
+            }
         } else if (item->repetition == 1 || item->kind == SCENARIO_CHECKUP) {
             add_unstarted(list, run, i, started);
         }

@@ -4,6 +4,7 @@
 
 #include "sim/assert.h"
 #include "sim/chance.h"
+#include "sim/machine/failed_allocations.h"
 #include "sim/machine/fiber.h"
 
 __extension__ typedef unsigned __int128 machine_uint128;
@@ -53,8 +54,8 @@ struct machine {
 
     struct machine_block *blocks;
     size_t ledger_bytes, ledger_limit;
-    uint64_t failing_ppb, failure_draws; /* of allocations */
-    struct machine_block *doomed;        /* of a crash called from a fiber, until the next wave */
+    uint64_t failing_ppb, failure_draws, failures; /* of allocations */
+    struct machine_block *doomed; /* of a crash called from a fiber, until the next wave */
     uint32_t doomed_event;
 };
 
@@ -374,6 +375,11 @@ void machine_fail_allocations(struct machine *machine, uint64_t share_ppb)
     machine->failing_ppb = share_ppb;
 }
 
+uint64_t machine_failed_allocations(const struct machine *machine)
+{
+    return machine->failures;
+}
+
 static bool allocation_fails(struct machine *machine)
 {
     const char *name = sim_origin_path(machine->head.sim, machine_origin(machine));
@@ -385,6 +391,7 @@ static bool allocation_fails(struct machine *machine)
 void *machine_alloc(struct machine *machine, size_t bytes)
 {
     if (SIM_UNLIKELY(machine->failing_ppb > 0) && allocation_fails(machine)) {
+        machine->failures++;
         return NULL;
     }
     if (machine->head.state == MACHINE_OFF || machine->ledger_bytes > machine->ledger_limit ||

@@ -5,6 +5,7 @@
 #include "language/rules/fault_rules.h"
 #include "language/scenario_storage.h"
 #include "sim/assert.h"
+#include "testbed/run/fault_meetings.h"
 #include "testbed/world/node_services.h"
 
 /* Of faults of one kind the one that began last acts. */
@@ -34,8 +35,9 @@ void fault_luns_change(struct fault_driver *driver, const struct active *active)
     }
 }
 
-void fault_arrays_strike(struct fault_driver *driver, const struct scenario_fault *fault)
+void fault_arrays_strike(struct fault_driver *driver, uint32_t item)
 {
+    const struct scenario_fault *fault = fault_of(driver, item);
     for (uint32_t i = 0; i < fault->machines.count; i++) {
         if (fault->machines.items[i].kind != SCENARIO_SAN) {
             continue;
@@ -47,12 +49,16 @@ void fault_arrays_strike(struct fault_driver *driver, const struct scenario_faul
             struct file_server *server = world_service(m, &node_service_file_server);
             if (server != NULL && fault_has(fault, FAULT_FAIL_OVER)) {
                 file_server_hand_over(server);
+                if (file_server_is_serving(server)) {
+                    fault_meetings_note_item(driver, item);
+                }
             }
             if (server != NULL && fault_has(fault, FAULT_TARGET_RESET)) {
                 file_server_reset(server);
             }
-            if (m->target != NULL && fault_has(fault, FAULT_FAIL_OVER)) {
-                (void)!iscsi_array_hand_over(m->rt, m->target); /* the other one is not asked */
+            if (m->target != NULL && fault_has(fault, FAULT_FAIL_OVER) &&
+                iscsi_array_hand_over(m->rt, m->target) == RT_OK) {
+                fault_meetings_note_item(driver, item);
             }
             if (m->target != NULL && fault_has(fault, FAULT_TARGET_RESET)) {
                 iscsi_array_reset(m->rt, m->target);

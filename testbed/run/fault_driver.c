@@ -2,6 +2,7 @@
 #include "testbed/run/fault_private.h"
 
 #include "language/fault_parts.h"
+#include "language/item.h"
 #include "language/rules/fault_rules.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_storage.h"
@@ -11,6 +12,7 @@
 #include "report/report_faults.h"
 #include "report/report_private.h"
 #include "sim/assert.h"
+#include "testbed/run/fault_meetings.h"
 #include "testbed/run/fencing.h"
 #include "testbed/run/timeline_item.h"
 #include "testbed/run/vm_orders.h"
@@ -231,8 +233,7 @@ void fault_driver_switch_on(struct fault_driver *driver, uint32_t node, uint64_t
     }
 }
 
-/* A controller without its array counts as on, for it would come back with that. */
-static bool is_on(struct fault_driver *driver, struct scenario_part part)
+bool fault_driver_is_on(struct fault_driver *driver, struct scenario_part part)
 {
     if (part.kind == SCENARIO_VM) {
         return vm_is_on(driver->world, part.index);
@@ -262,12 +263,17 @@ static void strike_power(struct fault_driver *driver, const struct active *activ
     const struct scenario_fault *fault = fault_of(driver, active->item);
     bool at_once = fault_has(fault, FAULT_REBOOT) && fault->for_ns == QUANTITY_ABSENT;
     if (begins) {
-        bool was_on = is_on(driver, machine);
+        bool was_on = fault_driver_is_on(driver, machine);
         set_power(driver, machine, false, active->cause);
         note_release(driver, machine, false, active->cause); /* it will not boot frozen */
         if (was_on) {
             note_taken(driver, machine, true);
         }
+    }
+    if (!begins && !at_once && holds_machine(driver, machine, true)) {
+        /* The faults that found the machine off now prolong its outage. */
+        fault_meetings_note(driver, FAULT_CRASH, machine);
+        fault_meetings_note(driver, FAULT_REBOOT, machine);
     }
     if (begins != at_once || holds_machine(driver, machine, true) ||
         !give_back(driver, machine, true)) {
@@ -303,6 +309,7 @@ static void strike_machine(struct fault_driver *driver, const struct active *act
     if (begins && fault_has(fault, FAULT_MEMORY_ERROR)) {
         uint32_t victim = fault_machines_memory_victim(driver->machines, machine.index);
         if (victim != SIM_NONE) {
+            fault_meetings_note_item(driver, active->item);
             vm_crash(driver->world, victim, active->cause);
         }
     }
@@ -346,7 +353,7 @@ static void change_machines(struct fault_driver *driver, const struct active *ac
         fault_machines_end(driver->machines, active->item);
     }
     if (begins) {
-        fault_arrays_strike(driver, fault);
+        fault_arrays_strike(driver, active->item);
     }
     for (uint32_t i = 0; i < fault->machines.count; i++) {
         strike_machine(driver, active, fault->machines.items[i], begins);
@@ -509,6 +516,7 @@ void fault_driver_start(struct fault_driver *driver, uint32_t item)
 {
     struct active *active = add_active(driver, item);
     uint64_t caller = sim_because(driver->world->sim, active->cause);
+    fault_meetings_begin(active);
     change(driver, active, true);
     (void)sim_because(driver->world->sim, caller);
 }
@@ -544,6 +552,7 @@ uint64_t fault_driver_stop(struct fault_driver *driver, uint32_t item)
     struct sim *sim = driver->world->sim;
     uint64_t stopped = say(driver, item, false, sim_cause(sim) > active->cause ? 0 : active->cause);
     uint64_t caller = sim_because(sim, stopped);
+    fault_meetings_end(active);
     change(driver, active, false);
     say_hits(driver, active);
     (void)sim_because(sim, caller);
@@ -569,6 +578,7 @@ void fault_driver_finish(struct fault_driver *driver)
         if (fault_of(driver, a->item)->target == SCENARIO_FAULT_PAIR) {
             fault_pair_change(driver, a, false);
         }
+        fault_meetings_end(a);
         say_hits(driver, a);
     }
 }
@@ -581,6 +591,11 @@ struct vm_order *fault_driver_power(struct fault_driver *driver, const struct sc
                                           [SCENARIO_REBOOT] = VMS_ORDER_ON,
                                           [SCENARIO_PAUSE] = VMS_ORDER_PAUSE,
                                           [SCENARIO_RESUME] = VMS_ORDER_RESUME};
+    if (item_role_of(timeline_scenario_item(order.item)) == ITEM_BREAKS) {
+        fault_meetings_say(driver->world, order.item->number,
+                           power->verb == SCENARIO_REBOOT ||
+                               fault_driver_is_on(driver, power->machine));
+    }
     if (power->verb == SCENARIO_POWER_ON || power->verb == SCENARIO_REBOOT ||
         power->verb == SCENARIO_THAW) {
         note_release(driver, power->machine, power->verb != SCENARIO_THAW, order.cause);

@@ -17,6 +17,7 @@ struct active {
     uint32_t item;
     uint64_t cause;                /* id of its RUN_FAULT_STARTS */
     uint64_t hits;                 /* of kinds that write no record for each frame, so far */
+    uint64_t met, handled_before;  /* The counts of fault_meetings.c. */
     struct fault_trigger *trigger; /* NULL: it acts on every frame */
     uint32_t flap_event;           /* SIM_NONE: it does not flap */
     bool flap_up;                  /* in the phase in which the link is up */
@@ -71,6 +72,9 @@ static inline bool fault_has(const struct scenario_fault *fault, enum fault_kind
     return fault->value[kind] != QUANTITY_ABSENT;
 }
 
+/* Returns whether the machine has power. A controller without its array counts as on, for it would
+ * come back with that. */
+bool fault_driver_is_on(struct fault_driver *driver, struct scenario_part part);
 /* Returns whether a fault keeps the VM without power now. */
 bool fault_driver_keeps_off(const struct fault_driver *driver, uint32_t vm);
 
@@ -89,7 +93,7 @@ void fault_disks_change(struct fault_driver *driver, const struct active *active
 /* Brings its LUNs into the state that all active faults make. */
 void fault_luns_change(struct fault_driver *driver, const struct active *active);
 /* What the fault asks of arrays at once. */
-void fault_arrays_strike(struct fault_driver *driver, const struct scenario_fault *fault);
+void fault_arrays_strike(struct fault_driver *driver, uint32_t item);
 
 /* ---- fault_switches.c ---- */
 void fault_switch_change(struct fault_driver *driver, struct active *active, bool begins);

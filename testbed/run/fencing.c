@@ -2,6 +2,7 @@
 
 #include "language/scenario_fencing.h"
 #include "testbed/agents/agents.h"
+#include "testbed/run/fault_meetings.h"
 #include "testbed/run/fault_private.h"
 #include "testbed/run/vm_orders.h"
 #include "testbed/world/world_layouts.h"
@@ -109,6 +110,13 @@ static int64_t fault_value(const struct fencing *fencing, uint32_t vm, enum faul
     return fault_machines_value(fencing->driver->machines, vm, kind);
 }
 
+/* Counts a request for the faults of this kind that act on its target. */
+static void note_meeting(const struct request *request, enum fault_kind kind)
+{
+    fault_meetings_note(request->fencing->driver, kind,
+                        (struct scenario_part){SCENARIO_VM, request->target});
+}
+
 /* Returns whether the device works for at least one target of the sender. */
 static bool reaches_any_target(const struct fencing *fencing, uint32_t sender)
 {
@@ -147,6 +155,9 @@ static void carry_out(void *context)
     struct request *request = context;
     struct world *world = request->fencing->world;
     enum fence_result result = result_of_request(request);
+    if (result == FENCE_FAILED || result == FENCE_PRETENDED) {
+        note_meeting(request, result == FENCE_FAILED ? FAULT_FENCE_FAILS : FAULT_FENCE_LIES);
+    }
     request->event = SIM_NONE;
     if (fence_action_switches(request->action)) {
         const int64_t values[] = {request->action, result, sim_now(world->sim) - request->sent_at};
@@ -195,6 +206,7 @@ static void on_request(void *context, const struct record *record)
                                 .sent_at = record->time,
                                 .cause = record->id};
     fencing->requests = request;
+    note_meeting(request, FAULT_FENCE_DELAY);
     sim_time at = record->time + fault_value(fencing, request->target, FAULT_FENCE_DELAY);
     if (fence_action_switches(request->action)) {
         at += world->scenario->vms[sender->vm].guest.fence_agent.delay_ns;

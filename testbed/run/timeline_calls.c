@@ -3,6 +3,7 @@
 #include "checks/judge/judge_templates.h"
 #include "language/rules/fault_rules.h"
 #include "testbed/agents/guest_calls.h"
+#include "testbed/run/fault_meetings.h"
 #include "testbed/run/timeline_item.h"
 
 #include <sys/param.h>
@@ -107,6 +108,7 @@ static struct call_fate judge_call(void *context, const struct call_site *site)
         struct call_fate own =
             item->fired ? inject_fault(each, site, matches) : (struct call_fate){0};
         if (own.error != RT_OK || own.hangs_ns > 0) {
+            fault_meetings_note_item(timeline->faults, item->number);
             sim_because_also(timeline->world->sim,
                              fault_driver_cause(timeline->faults, item->number));
             fate.error = fate.error != RT_OK ? fate.error : own.error;

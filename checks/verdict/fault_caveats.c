@@ -1,0 +1,115 @@
+/* checks/verdict/fault_caveats.c - decides whether a fault has met anything. */
+#include "checks/verdict/fault_caveats.h"
+
+#include "checks/judge/judge_gaps.h"
+#include "checks/judge/judge_item.h"
+#include "checks/judge/judge_services.h"
+#include "checks/judge/judge_wires.h"
+#include "checks/verdict/caveat.h"
+#include "language/fault_meeting.h"
+#include "language/scenario_timeline.h"
+#include "language/schema.h"
+
+#include <string.h>
+
+/* The fault of a sweep is judged over all its points, and not in a single run. */
+static bool is_swept(const struct scenario *scenario, uint32_t item)
+{
+    return scenario->sweep.source != NULL && scenario->sweep.item == item;
+}
+
+/* Returns the first kind of a fault. A `power` action stands for a crash. */
+static enum fault_kind first_kind(const struct scenario_item *item)
+{
+    for (enum fault_kind kind = 0; kind < FAULT_KINDS && item->kind == SCENARIO_FAULT; kind++) {
+        if (item->action.fault.value[kind] != QUANTITY_ABSENT) {
+            return kind;
+        }
+    }
+    return FAULT_CRASH;
+}
+
+/* Returns "the fault cut", or "fault2 (loss)" for an item without a name of its own. */
+static struct report_text name_of(const struct scenario_item *item)
+{
+    struct report_text text = {0};
+    if (item->named || item->kind != SCENARIO_FAULT) {
+        report_add(&text, "the fault %s", item->given);
+    } else {
+        report_add(&text, "%s (%s)", item->given, fault_table[first_kind(item)].key->name);
+    }
+    return text;
+}
+
+void fault_caveats_add_unstarted(struct verdict_list *list, const struct run_evidence *run,
+                                 uint32_t item, const char *reason)
+{
+    if (!is_swept(run->scenario, item)) {
+        const struct scenario_item *own = &run->scenario->timeline[item];
+        struct report_text clause = name_of(own);
+        report_add(&clause, " never started: %s", reason);
+        caveat_add(list, CAVEAT_UNSTARTED_FAULT, own->given, clause.bytes);
+    }
+}
+
+/* Returns whether a way to a VM was cut at this instant. That makes a gap even without traffic. */
+static bool is_way_cut_at(const struct run_evidence *run, sim_time at)
+{
+    for (uint32_t vm = 0; vm < run->scenario->vm_count; vm++) {
+        const struct reachability *own = judge_reachability(run->judge, vm);
+        for (uint32_t way = 0; way < own->way_count; way++) {
+            for (uint32_t i = 0; i < own->ways[way].cuts.count; i++) {
+                if (own->ways[way].cuts.items[i].from == at) {
+                    return true;
+                }
+            }
+        }
+    }
+    return false;
+}
+
+static bool has_met(const struct run_evidence *run, uint32_t item)
+{
+    const struct scenario_item *own = &run->scenario->timeline[item];
+    const struct judge_item *seen = judge_item(run->judge, item);
+    if (own->kind != SCENARIO_FAULT) {
+        return seen->met > 0 && judge_result(run->judge, item).outcome == OUTCOME_SUCCEEDED;
+    }
+
+    const struct judge_command *command = judge_command(run->judge, item);
+    return seen->met > 0 || (command != NULL && command->has_exited && command->exit.status == 0) ||
+           (own->action.fault.target != SCENARIO_FAULT_MACHINE &&
+            reachability_depends_on(first_kind(own)) && is_way_cut_at(run, seen->started_at));
+}
+
+void fault_caveats_add_idle(struct verdict_list *list, const struct run_evidence *run,
+                            uint32_t item)
+{
+    const struct scenario *scenario = run->scenario;
+    const struct scenario_item *own = &scenario->timeline[item];
+    const struct scenario_fault *fault = own->kind == SCENARIO_FAULT ? &own->action.fault : NULL;
+    const bool is_of_machine = fault == NULL || fault->target == SCENARIO_FAULT_MACHINE;
+    if (own->repetition != 1 || is_swept(scenario, item) ||
+        (!is_of_machine && !judge_sees_wires(run->judge))) {
+        return;
+    }
+
+    for (uint32_t i = item; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
+        if (strcmp(scenario->timeline[i].given, own->given) == 0 && has_met(run, i)) {
+            return;
+        }
+    }
+    if (judge_item(run->judge, item)->hits == 0 &&
+        run_results_expects(run, (struct scenario_part){SCENARIO_ACTION, item}, "hits")) {
+        return;
+    }
+
+    struct report_text clause = name_of(own);
+    const bool is_of_switch = fault != NULL && fault->target == SCENARIO_FAULT_SWITCH;
+    report_add(&clause, " affected no %s",
+               is_of_switch ? "frame" : fault_meeting_of(first_kind(own)).noun);
+    if (fault != NULL && fault->frames != NULL) {
+        report_add(&clause, " of '%s'", fault->frames);
+    }
+    caveat_add(list, CAVEAT_IDLE_FAULT, own->given, clause.bytes);
+}

@@ -1,0 +1,15 @@
+/* checks/verdict/fault_caveats.h - the caveats about faults that have tested nothing. */
+#ifndef ORRERY_CHECKS_FAULT_CAVEATS_H
+#define ORRERY_CHECKS_FAULT_CAVEATS_H
+
+#include "checks/verdict/run_results.h"
+
+/* Adds a caveat for a fault that never started, for this reason. */
+void fault_caveats_add_unstarted(struct verdict_list *list, const struct run_evidence *run,
+                                 uint32_t item, const char *reason);
+/* Adds a caveat if a fault that has started met nothing in any of its repetitions, unless an
+ * expectation on its `hits` asks for that. */
+void fault_caveats_add_idle(struct verdict_list *list, const struct run_evidence *run,
+                            uint32_t item);
+
+#endif
