@@ -235,6 +235,9 @@ static bool choose_cell(struct validation_options *input, const char *choice,
     while (found && !scenario_cell_matches(cells, input->cell, choice)) {
         input->cell++;
     }
+    for (uint32_t i = 0; found && i < scenario_cells_count(cells); i++) {
+        input->chosen_cells += scenario_cell_matches(cells, i, choice);
+    }
     scenario_cells_free(cells);
     return found;
 }

@@ -37,8 +37,9 @@ void record_critical_part(struct validator *v, struct scenario_part part, const 
                           struct names vms)
 {
     const char *name = part_shown(v->scenario, part);
-    if (part.kind == SCENARIO_DISK &&
-        v->scenario->disks[part.index]->machine.kind == SCENARIO_SAN) {
+    const bool is_disk_group =
+        part.kind == SCENARIO_DISK && v->scenario->disks[part.index]->machine.kind == SCENARIO_SAN;
+    if (is_disk_group) {
         noun = "disk group"; /* An array's disk models many drives and their RAID. */
     }
     struct critical_part **at = &v->validation->failures.critical_parts;
@@ -47,7 +48,8 @@ void record_critical_part(struct validator *v, struct scenario_part part, const 
     }
     if (*at == NULL) {
         *at = arena_alloc(&v->validation->arena, sizeof **at);
-        **at = (struct critical_part){.name = WORDS(v, "%s", name), .noun = noun};
+        **at = (struct critical_part){
+            .name = WORDS(v, "%s", name), .noun = noun, .has_own_redundancy = is_disk_group};
     }
     if (vms.count > (*at)->vm_count) {
         (*at)->vm_count = vms.count;
@@ -83,6 +85,28 @@ static const char *part_sentence(struct validator *v, const struct critical_part
                                      : "a VM stays");
 }
 
+/* Makes the single points of failure a warning, if the validation would pass otherwise. Where other
+ * checks have run, they mostly name the same parts, and with a better remedy. */
+static void warn_of_critical_parts(struct validator *v)
+{
+    struct validation *validation = v->validation;
+    if (validation->result != CHECK_PASS) {
+        return;
+    }
+
+    v->check = validation->failures.check;
+    for (const struct critical_part *part = validation->failures.critical_parts; part != NULL;
+         part = part->next) {
+        if (!part->has_own_redundancy) {
+            add_finding(v, CHECK_WARNING, part->name, "cannot fail without leaving VMs down",
+                        v->only != NULL ? "Make each such part redundant; the checks that --only "
+                                          "has left out may say how."
+                                        : "Make each such part redundant.");
+        }
+    }
+    validation->result = v->check->result;
+}
+
 void report_critical_parts(struct validator *v)
 {
     struct failure_report *report = &v->validation->failures;
@@ -98,6 +122,7 @@ void report_critical_parts(struct validator *v)
          other = other->next) {
         count++;
     }
+    warn_of_critical_parts(v);
     const bool is_complete = report->check->result != CHECK_UNKNOWN &&
                              !v->validation->was_interrupted &&
                              (report->table != NULL || !report->lacks_memory);

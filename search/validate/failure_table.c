@@ -1,5 +1,6 @@
 /* search/validate/failure_table.c - the results of single failures as a table, the worst first. */
 #include "base/min_max.h"
+#include "checks/verdict/caveat.h"
 #include "language/part_labels.h"
 #include "language/scale/scale_error_bounds.h"
 #include "language/scenario_networks.h"
@@ -18,7 +19,7 @@
 /* The short table only counts the rows beyond these. */
 #define SHORT_TABLE_ROWS_MAX 12U
 
-static const char *const effect_words[] = {"", "wait", "disk errors", "restart", "down"};
+static const char *const effect_words[] = {"", "wait", "cut off", "disk errors", "restart", "down"};
 static const char *const headings[] = {"single failure", "part", "VMs that notice", "effect", "for",
                                        "worst",          NULL};
 
@@ -258,6 +259,9 @@ static const char *effect_verb(enum effect effect)
     if (effect == EFFECT_RESTART) {
         return "restart and are down";
     }
+    if (effect == EFFECT_GAP) {
+        return "lack a network";
+    }
     return effect == EFFECT_ERRORS ? "get disk errors" : "wait";
 }
 
@@ -271,7 +275,7 @@ static const char *worst_failure_sentence(struct validator *v, const struct row 
 }
 
 /* Returns the note that explains how to read the table. */
-static const char *table_note(const struct failures *failures)
+static const char *table_note(const struct failures *failures, bool has_gap)
 {
     struct validator *v = failures->v;
     const struct scenario *scenario = failures->trial.scenario;
@@ -286,6 +290,10 @@ static const char *table_note(const struct failures *failures)
     } else {
         report_add(&note, "The trials are at full size; at another instant a failure may hit other "
                           "VMs, and last some seconds longer.");
+    }
+    if (has_gap) {
+        report_add(&note, " A VM that is cut off is moved after the cluster's next "
+                          "`network-check`, so that may take up to one such interval longer.");
     }
     if (scenario->san_count > 0) {
         report_add(&note, " A drive of an array or file server is a whole disk group.");
@@ -309,12 +317,15 @@ void failure_table_add(const struct failures *failures)
         arena_alloc(&v->validation->arena, sizeof *rows * failures->count * EFFECT_DOWN);
     const uint32_t count = fill_rows(failures, rows);
     if (failures->is_brief) {
-        report->recoverable_summary =
-            "Parts with a spare were not all tried; --only failures shows who notices their loss.";
+        caveat_add(
+            &v->validation->caveats, CAVEAT_SKIPPED_CHECK, v->check->name,
+            "parts with a spare were not all tried (--only failures shows who notices their loss)");
         return;
     }
     report->table = add_listing(v, "single_failures", headings);
+    bool has_gap = false;
     for (const struct row *row = rows; row < rows + count; row++) {
+        has_gap |= row->effect == EFFECT_GAP;
         print_row(v, report->table, row, row->worst->failure->verb,
                   row->effect != EFFECT_NONE ? FULL_TABLE_NAMES_MAX : HARMLESS_NAMES_MAX);
         if (report->recoverable_summary == NULL && row->effect != EFFECT_DOWN &&
@@ -323,5 +334,5 @@ void failure_table_add(const struct failures *failures)
         }
     }
     report->short_table = short_table(v, rows, count);
-    report->note = table_note(failures);
+    report->note = table_note(failures, has_gap);
 }

@@ -6,7 +6,10 @@
 #include "checks/judge/judge_health.h"
 #include "checks/judge/skip_reasons.h"
 #include "checks/spare/spare.h"
+#include "checks/verdict/caveat.h"
+#include "language/scenario_clusters.h"
 #include "language/scenario_storage.h"
+#include "language/scenario_vms.h"
 #include "search/validate/failures.h"
 #include "testbed/run/timeline_branch.h"
 #include "testbed/run/timeline_item.h"
@@ -22,6 +25,11 @@
 #define FAULT_NS_MIN (5 * SIM_S)
 /* A request that waits longer is assumed to hang until the repair. */
 #define HANG_TIMEOUT_NS (600 * SIM_S)
+/* A cluster begins a move at most this long after its check of networks is due, or after the move
+ * before it. */
+#define MOVE_DELAY_NS_MAX (10 * SIM_S)
+/* VMs that have not reached a host with their networks after this long count as down. */
+#define MOVES_TIMEOUT_NS (3600 * SIM_S)
 /* A checkup that still runs at this time is reported as endless. */
 #define TRIAL_TIMEOUT_NS (INT64_C(4) * 3600 * SIM_S)
 /* Begins a timeline item that is due long after the trial, so that only start_item starts it. */
@@ -153,6 +161,8 @@ bool failure_trial_start(struct failures *failures)
     failures->was_working = list_working(trial);
     if (checkup_violation(trial)[0] != '\0') {
         check_skip(v, WORDS(v, "even without a failure %s", checkup_violation(trial)));
+        caveat_add(&v->validation->caveats, CAVEAT_SKIPPED_CHECK, v->check->name,
+                   "no single failure was tried");
         trial_end(trial);
         return false;
     }
@@ -191,6 +201,71 @@ static void await_requests(struct failures *failures, const bool *works,
     }
 }
 
+/* Returns whether the VM runs without a protected network that another node of its cluster has. */
+static bool awaits_move(const struct trial *trial, const struct spare *spare, uint32_t index)
+{
+    const struct scenario_vm *vm = &trial->scenario->vms[index];
+    const uint32_t node = world_node_of_vm(trial->world, index);
+    if (vm->cluster == SIM_NONE || !vm->failover.protected_networks || node == SIM_NONE ||
+        spare_has_networks(spare, vm, node)) {
+        return false;
+    }
+
+    const struct scenario_parts *nodes = &trial->scenario->clusters[vm->cluster].nodes;
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        if (spare_has_networks(spare, vm, nodes->items[i].index)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a cluster is moving a VM because of a lost network, or may still begin to. */
+static bool expects_moves(const struct trial *trial, const struct spare *spare)
+{
+    sim_time moved_at = 0;
+    bool is_moving = false;
+    for (const struct own_move *move = judge_own_moves(trial->judge); move != NULL;
+         move = move->next) {
+        if (move->reason == REASON_NETWORK_LOST && move->ended == SIM_NEVER &&
+            spare_has_networks(spare, &trial->scenario->vms[move->vm], move->to)) {
+            return true;
+        }
+        is_moving |= move->ended == SIM_NEVER;
+        moved_at = move->completed ? max_i64(moved_at, move->ended) : moved_at;
+    }
+
+    const sim_time quiet_ns = is_moving ? 0 : trial->now - max_i64(moved_at, spare->losses[0].at);
+    for (uint32_t i = 0; i < trial->scenario->vm_count; i++) {
+        const uint32_t cluster = trial->scenario->vms[i].cluster;
+        if (awaits_move(trial, spare, i) &&
+            quiet_ns <
+                trial->scenario->clusters[cluster].placement.network_check_ns + MOVE_DELAY_NS_MAX) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Waits for the moves of F4, and records for how long those VMs lacked a network. */
+static void await_moves(struct failures *failures, struct spare_loss loss,
+                        struct failure_result *result)
+{
+    const struct trial *trial = &failures->trial;
+    const struct spare spare = {.scenario = trial->scenario, .losses = &loss, .count = 1};
+    while (expects_moves(trial, &spare) && trial->now - loss.at < MOVES_TIMEOUT_NS &&
+           !is_interrupted(failures->v)) {
+        advance_and_poll(failures, result);
+    }
+
+    for (const struct own_move *move = judge_own_moves(trial->judge); move != NULL;
+         move = move->next) {
+        if (move->reason == REASON_NETWORK_LOST && move->completed && move->ended > loss.at) {
+            record_effect(&result->vms[move->vm], EFFECT_GAP, move->ended - loss.at);
+        }
+    }
+}
+
 /* Runs the trial while the part is down, and records the effects. Returns an array that says for
  * each VM whether it works without the part. */
 static const bool *run_without_part(struct failures *failures, struct scenario_part part,
@@ -201,6 +276,7 @@ static const bool *run_without_part(struct failures *failures, struct scenario_p
      * wait for one. */
     const bool is_lost = failures->is_brief && part.kind == SCENARIO_DISK &&
                          !trial->scenario->disks[part.index]->is_pooled;
+    const struct spare_loss loss = {part, trial->now};
     run_checkup(failures, is_lost ? "plain" : "without", result);
     const sim_time until = is_lost ? trial->now + (TRIAL_WRITE_GAP_S * SIM_S)
                                    : judge_health(trial->judge)->fault_at + FAULT_NS_MIN;
@@ -208,6 +284,7 @@ static const bool *run_without_part(struct failures *failures, struct scenario_p
     while (trial->now < until) {
         advance_and_poll(failures, result);
     }
+    await_moves(failures, loss, result);
     await_requests(failures, works, result);
     if (memcmp(works, list_working(trial), trial->scenario->vm_count * sizeof *works) != 0) {
         run_checkup(failures, "again", result);

@@ -8,7 +8,9 @@
  *  F2. A VM's wait is the wait of its slowest request. The stall of a disk may be far shorter,
  *      because the writes that a trial adds can complete while the guest's own requests hang on
  *      a dead path.
- *  F3. A part is repaired only after the requests that its failure delayed have ended. */
+ *  F3. A part is repaired only after the requests that its failure delayed have ended.
+ *  F4. A VM that has lost a protected network counts as down only after its cluster has had the
+ *      time to move it. */
 #ifndef ORRERY_SEARCH_VALIDATE_FAILURES_H
 #define ORRERY_SEARCH_VALIDATE_FAILURES_H
 
@@ -16,7 +18,7 @@
 #include "search/validate/trial.h"
 
 /* The effects of a failure on a VM, from the mildest to the worst. */
-enum effect { EFFECT_NONE, EFFECT_WAIT, EFFECT_ERRORS, EFFECT_RESTART, EFFECT_DOWN };
+enum effect { EFFECT_NONE, EFFECT_WAIT, EFFECT_GAP, EFFECT_ERRORS, EFFECT_RESTART, EFFECT_DOWN };
 
 /* The result of one trial. It has no pointers, because the forked process sends it to its
  * parent. */

@@ -88,7 +88,7 @@ void setup_remove_key(struct yaml_node *root, const char *parts, const char *key
 
 void setup_keep_steps(struct yaml_node *root, enum setup_step last)
 {
-    static const char *const judge_keys[] = {"end", "expect", "sweep", "report", "best"};
+    static const char *const judge_keys[] = {"end", "expect", "sweep", "report", "best", "strict"};
     for (size_t i = 0; i < sizeof judge_keys / sizeof *judge_keys; i++) {
         yaml_tree_remove(root, judge_keys[i]);
     }

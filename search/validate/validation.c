@@ -3,6 +3,8 @@
 #include "language/scenario_vms.h"
 #include "search/validate/checks.h"
 
+#include "checks/verdict/assumption_caveats.h"
+#include "checks/verdict/caveat.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -262,11 +264,10 @@ static const char *unmet_precondition(const struct validator *v, enum preconditi
 }
 
 /* Returns whether `only` names the check or its group. */
-static bool is_named(const struct check_row *row, const char *only)
+static bool is_named(const char *check, const char *only)
 {
     size_t length = strlen(only);
-    return strncmp(row->name, only, length) == 0 &&
-           (row->name[length] == 0 || row->name[length] == '.');
+    return strncmp(check, only, length) == 0 && (check[length] == 0 || check[length] == '.');
 }
 
 /* Returns the set of preconditions of the checks that `only` names, or 0 if it names no check. */
@@ -274,7 +275,7 @@ static uint32_t selected_preconditions(const char *only)
 {
     uint32_t preconditions = 0;
     for (size_t i = 0; i < CHECK_COUNT; i++) {
-        if (is_named(&checks[i], only)) {
+        if (is_named(checks[i].name, only)) {
             preconditions |= 1U << checks[i].precondition;
         }
     }
@@ -284,7 +285,7 @@ static uint32_t selected_preconditions(const char *only)
 /* Returns whether `only` selects the check, or a check that depends on its results. */
 static bool is_selected(const struct check_row *row, const char *only)
 {
-    if (only == NULL || row->run == check_steps || is_named(row, only)) {
+    if (only == NULL || row->run == check_steps || is_named(row->name, only)) {
         return true;
     }
     uint32_t preconditions = selected_preconditions(only);
@@ -432,6 +433,73 @@ static void add_result(struct validation *validation, const struct check *check)
     verdict_add(&validation->results, result, name.bytes, reason.bytes);
 }
 
+/* Keeps the validation from passing if all checks that `only` names were skipped (V3). The checks
+ * that they depend on are no answer to the user's question. */
+static void require_selected(struct validator *v)
+{
+    struct validation *validation = v->validation;
+    const char *why = "there is no cluster to test";
+    for (const struct check *check = validation->checks; check != NULL; check = check->next) {
+        if (is_named(check->name, v->only)) {
+            if (check->result != CHECK_SKIPPED) {
+                return;
+            }
+            why = check->summary;
+        }
+    }
+
+    const struct verdict_result result = {
+        .kind = VERDICT_CHECKUP, .state = VERDICT_NOT_JUDGED, .is_required = true};
+    verdict_add(&validation->results, result, v->only, why);
+    if (validation->result < CHECK_UNKNOWN) {
+        validation->result = CHECK_UNKNOWN;
+        validation->nothing_checked = WORDS(v, "Nothing of '%s' was checked: %s.", v->only, why);
+    }
+}
+
+static void add_cell_caveat(struct validator *v, const struct validation_options *options)
+{
+    const struct yaml_vary *vary = &v->file.tree.vary;
+    const uint32_t count = options->chosen_cells > 0 ? options->chosen_cells : vary->cell_count;
+    if (count < 2) {
+        return;
+    }
+
+    struct report_text clause = {0};
+    report_add(&clause, "only the first of %u cells was tested (--cell", count);
+    for (uint32_t i = 0; i < vary->name_count; i++) {
+        report_add(&clause, "%s%s=%s", i > 0 ? "," : " ", vary->names[i].name,
+                   yaml_vary_value(vary, options->cell, i)->label);
+    }
+    report_add(&clause, ")");
+    caveat_add(&v->validation->caveats, CAVEAT_OTHER_CELLS, "", clause.bytes);
+}
+
+/* Gives the validation its results: those of the checks, and then the caveats. */
+static void conclude(struct validator *v, const struct validation_options *options)
+{
+    struct validation *validation = v->validation;
+    for (const struct check *check = validation->checks; check != NULL; check = check->next) {
+        if (check->result != CHECK_SKIPPED) {
+            add_result(validation, check);
+        }
+    }
+    if (v->only != NULL) {
+        require_selected(v);
+    }
+
+    add_cell_caveat(v, options);
+    if (v->whole != NULL) {
+        assumption_caveats_add(&validation->caveats, v->whole, NULL);
+    }
+    caveats_weigh(&validation->caveats, v->written, false);
+    for (uint32_t i = 0; i < validation->caveats.count; i++) {
+        struct verdict_result *caveat = &validation->caveats.items[i];
+        caveat->is_required = false; /* The key `strict` is about runs and searches. */
+        verdict_add(&validation->results, *caveat, caveat->name, caveat->reason);
+    }
+}
+
 struct validation *validation_run(const struct validation_options *options, FILE *errors)
 {
     if (options->only != NULL && selected_preconditions(options->only) == 0) {
@@ -470,11 +538,7 @@ struct validation *validation_run(const struct validation_options *options, FILE
         check_cluster(&v, i);
     }
     report_critical_parts(&v);
-    for (const struct check *check = v.validation->checks; check != NULL; check = check->next) {
-        if (check->result != CHECK_SKIPPED) {
-            add_result(v.validation, check);
-        }
-    }
+    conclude(&v, options);
     setup_close(&v);
     return v.validation;
 }
@@ -488,6 +552,7 @@ void validation_free(struct validation *validation)
         report_table_free(validation->failures.short_table);
     }
     verdict_list_close(&validation->results);
+    verdict_list_close(&validation->caveats);
     arena_close(&validation->arena);
     free(validation);
 }

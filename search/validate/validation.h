@@ -96,11 +96,12 @@ struct critical_part {
     /* The VMs that stay down, as text; NULL if a similar part was tried instead. */
     const char *vms;
     uint32_t vm_count;
+    bool has_own_redundancy; /* It stands for many drives and their RAID. */
 };
 
 /* The results about single failures. Each pointer may be NULL. */
 struct failure_report {
-    const struct check *check;
+    struct check *check;
     struct critical_part *critical_parts;
     /* VMs did not fit after a host's crash, so a cable whose loss moves VMs off their host may
      * be a single point of failure too. */
@@ -119,9 +120,11 @@ struct validation {
     enum check_result result; /* The worst result of any check. */
     /* One for each check that applies. The verdict and the exit status follow from them. */
     struct verdict_list results;
-    int64_t scale;     /* The scale of the trials that run the file's VMs. */
-    bool has_proposal; /* A cluster that is not in the file was tested. */
+    struct verdict_list caveats; /* They are among the results too, and change no verdict. */
+    int64_t scale;               /* The scale of the trials that run the file's VMs. */
+    bool has_proposal;           /* A cluster that is not in the file was tested. */
     bool was_interrupted;
+    const char *nothing_checked; /* A sentence if `only` names no check that applies, or NULL. */
     struct failure_report failures;
     struct check *checks;
     struct listing *listings;
@@ -146,6 +149,7 @@ struct validation_options {
     size_t length;
     struct scenario_options scenario;
     uint32_t cell;
+    uint32_t chosen_cells; /* How many cells the user has chosen; 0 stands for all. */
     /* The `nodes` of a cluster to propose. If this is NULL and the file has no cluster, all
      * nodes are proposed. */
     const char *nodes;

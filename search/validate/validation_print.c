@@ -2,7 +2,9 @@
 #include "search/validate/validation.h"
 
 #include "base/json_output.h"
+#include "checks/verdict/caveat.h"
 #include "report/report.h"
+#include "report/report_caveats.h"
 #include "report/report_html.h"
 #include "report/scale_note.h"
 #include "viz/paint/xml_text.h"
@@ -90,6 +92,8 @@ static struct report_text short_headline_of(const struct validation *validation)
     }
     if (validation->was_interrupted) {
         report_add(&text, "The validation was interrupted.");
+    } else if (validation->nothing_checked != NULL) {
+        report_add(&text, "The chosen checks do not apply.");
     } else if (validation->result <= CHECK_WARNING && validation->failures.critical_parts != NULL) {
         report_add(&text, "%s", validation->failures.lead);
     } else {
@@ -103,6 +107,16 @@ static struct report_text short_headline_of(const struct validation *validation)
 static void each_sentence(const struct validation *validation, FILE *out,
                           void (*print)(FILE *, const char *))
 {
+    if (validation->nothing_checked != NULL) {
+        print(out, validation->nothing_checked);
+    }
+    struct report_text clauses = {0};
+    const uint32_t caveats = caveats_describe(&clauses, &validation->caveats, REPORT_CAVEATS_TOLD);
+    if (caveats > 0) {
+        struct report_text text = {0};
+        report_add(&text, "%s: %s.", caveats == 1 ? "Caveat" : "Caveats", clauses.bytes);
+        print(out, text.bytes);
+    }
     for (uint32_t i = 0; i < validation->failures.sentences.count; i++) {
         print(out, validation->failures.sentences.items[i]);
     }
@@ -478,6 +492,7 @@ bool validation_json(const struct validation *validation, FILE *out)
     json_object_set_new(document, "single_points_of_failure",
                         json_critical_parts(&validation->failures));
     json_object_set_new(document, "results", verdict_list_json(&validation->results));
+    report_caveats_json(document, &validation->caveats);
     json_object_set_new(document, "interrupted", json_boolean(validation->was_interrupted));
     scale_note_json(document, (struct scale_note){.divisor = validation->scale}, NULL);
     bool written = json_output_dump(document, out, JSON_INDENT(2)) == 0 && fputc('\n', out) != EOF;
