@@ -41,12 +41,21 @@ void accepted_caveats_check(const struct scenario *scenario, struct diagnostics 
     }
 }
 
+const char *accepted_caveats_entry(const struct scenario *scenario, uint32_t index)
+{
+    return entries_of(scenario)[index].text;
+}
+
 /* A subject may itself look like a glob, as the name of a repeated item does. */
+bool accepted_caveats_match(const char *entry, const char *name)
+{
+    return strcmp(entry, name) == 0 || fnmatch(entry, name, FNM_LEADING_DIR) == 0;
+}
+
 bool accepted_caveats_have(const struct scenario *scenario, const char *name)
 {
     for (uint32_t i = 0; i < scenario->accept_count; i++) {
-        const char *entry = entries_of(scenario)[i].text;
-        if (strcmp(entry, name) == 0 || fnmatch(entry, name, FNM_LEADING_DIR) == 0) {
+        if (accepted_caveats_match(accepted_caveats_entry(scenario, i), name)) {
             return true;
         }
     }

@@ -8,5 +8,8 @@
 void accepted_caveats_check(const struct scenario *scenario, struct diagnostics *diagnostics);
 /* Returns whether an entry matches the name of a caveat. */
 bool accepted_caveats_have(const struct scenario *scenario, const char *name);
+/* These two serve a caller that keeps the entries longer than the scenario. */
+const char *accepted_caveats_entry(const struct scenario *scenario, uint32_t index);
+bool accepted_caveats_match(const char *entry, const char *name);
 
 #endif

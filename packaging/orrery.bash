@@ -57,10 +57,10 @@ _orrery() {
         ;;
     fuzz)
         options='--runs --for --seed --shard --jobs --cpu-limit --fail-fast --faults --max-faults --max-down --recovery --oracles-only --set
-            --artifacts --no-shrink --junit --json --html --plan --breed --scale --confirm --resume --baseline --write-baseline
+            --artifacts --no-shrink --junit --json --html --plan --breed --scale --confirm --resume --baseline --write-baseline --strict
             --script --may-fail --on --start --limit --reboot-time --help'
         ;;
-    merge) options='--junit --json --html --baseline --write-baseline --help' ;;
+    merge) options='--junit --json --html --baseline --write-baseline --strict --help' ;;
     check) options='--cell --resolved --set --help' ;;
     explain) options='--story --doomed --help' ;;
     debug)

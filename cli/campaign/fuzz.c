@@ -301,6 +301,7 @@ static int search(struct fuzz_arguments *a)
     }
     fuzz->options.baseline = a->results.baseline;
     fuzz->options.requires_assertions |= a->results.requires_assertions;
+    fuzz->options.is_strict = a->results.is_strict;
     fuzz_results_enable_saves(&a->results, fuzz);
     command_line_catch_signals(on_signal);
     fuzz_run(fuzz, fuzz_results_quiet(&a->results) ? NULL : fuzz_output_subject);

@@ -19,7 +19,8 @@ enum {
     OPTION_HTML,
     OPTION_BASELINE,
     OPTION_WRITE_BASELINE,
-    OPTION_REQUIRE_ASSERTIONS
+    OPTION_REQUIRE_ASSERTIONS,
+    OPTION_STRICT
 };
 
 static const struct argp_option options[] = {
@@ -31,6 +32,8 @@ static const struct argp_option options[] = {
     {"write-baseline", OPTION_WRITE_BASELINE, "FILE", 0, "add all findings to FILE as known", 0},
     {"require-assertions", OPTION_REQUIRE_ASSERTIONS, NULL, 0,
      "fail if no plan met a `sometimes` of the guests, or reached a `reachable` or an `always`", 0},
+    {"strict", OPTION_STRICT, NULL, 0,
+     "make a PASS with a caveat UNKNOWN, unless the scenario accepts it", 0},
     {0},
 };
 
@@ -40,6 +43,10 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     struct fuzz_results *r = state->input;
     if (key == OPTION_REQUIRE_ASSERTIONS) {
         r->requires_assertions = true;
+        return 0;
+    }
+    if (key == OPTION_STRICT) {
+        r->is_strict = true;
         return 0;
     }
     if (key < OPTION_JUNIT || key > OPTION_WRITE_BASELINE) {

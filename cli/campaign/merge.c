@@ -95,6 +95,7 @@ static int merge(const struct merge_arguments *a, struct fuzz *fuzz)
         return COMMAND_WRONG_INPUT;
     }
     fuzz->options.requires_assertions |= a->results.requires_assertions;
+    fuzz->options.is_strict = a->results.is_strict;
     fuzz_json_join_findings(fuzz);
     fuzz_shards_judge(fuzz);
     for (int i = 0; i < a->count; i++) {

@@ -95,6 +95,8 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
     }
     subject->tried = new_series(fuzz, &subject->rules);
     subject->worlds = worlds_of(cells, cell, fuzz->options.oracles_only);
+    fuzz_premises_close(&subject->premises); /* A file may be named twice. */
+    subject->premises = fuzz_premises_of(scenario, &subject->worlds, &subject->rules);
     return worlds_sketch(&subject->worlds, &(struct world_picks){0}, &subject->sketch) &&
            worlds_check(&subject->worlds);
 }
@@ -221,6 +223,13 @@ static void resume_subject(struct fuzz_subject *subject, struct fuzz_subject *ea
         terminal_complain("%s: is not in the resumed campaign, and starts with plan 1",
                           subject->name);
     }
+    const uint64_t outdated =
+        fuzz_premises_other_plans(&earlier->premises, subject->premises.version);
+    if (outdated > 0) {
+        terminal_complain("%s: has changed since %" PRIu64
+                          " of the resumed plans ran; they are not tried again",
+                          subject->name, outdated);
+    }
     for (const struct fuzz_series *each = earlier->tried; each != NULL; each = each->next) {
         uint64_t last = each->count > 0 ? fuzz_series_plan(each, each->count - 1) : each->after;
         if (in_place && !each->merged && each->shard == subject->tried->shard &&
@@ -281,6 +290,7 @@ void fuzz_close(struct fuzz *fuzz)
         coverage_close(&subject->met_earlier);
         archive_close(&subject->archive);
         verdict_list_close(&subject->shards);
+        fuzz_premises_close(&subject->premises);
         if (subject->next == NULL || subject->next->worlds.cells != subject->worlds.cells) {
             scenario_cells_free(subject->worlds.cells);
         }

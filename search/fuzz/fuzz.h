@@ -25,6 +25,7 @@
 #include "search/campaign/scenario_files.h"
 #include "search/campaign/test_baseline.h"
 #include "search/fuzz/archive/archive.h"
+#include "search/fuzz/fuzz_premises.h"
 #include "search/fuzz/fuzz_status_line.h"
 #include "search/fuzz/trials/trial.h"
 
@@ -95,6 +96,7 @@ struct fuzz_subject {
     struct worlds worlds;
     struct sketch sketch; /* The editable scenario of the first world. */
     struct plan_rules rules;
+    struct fuzz_premises premises;
     struct fuzz_finding *findings;
     struct fuzz_series *tried;
     struct coverage coverage;
@@ -139,6 +141,7 @@ struct fuzz_options {
     double cpu_limit; /* CPU seconds per run; 0 derives them from the run without faults. */
     uint32_t shard, shard_count; /* Shards are numbered from 0. */
     bool oracles_only, fail_fast, no_shrink, mutates, confirm;
+    bool is_strict;                 /* The option --strict. */
     bool requires_assertions;       /* See fuzz_assertions.h. */
     const char *cell;               /* The argument of --cell, or NULL. */
     struct test_baseline *baseline; /* The known findings, or NULL. */

@@ -57,21 +57,15 @@ void fuzz_evidence_record(struct fuzz *fuzz, struct fuzz_subject *subject,
     }
 }
 
-/* Returns `title` and a list of features of one kind: the reached features with their plan
- * counts if `has_plans` is set, and otherwise the unreached features. The text is empty if no
- * feature qualifies. */
-static struct report_text list_features(const struct coverage *coverage, enum feature_kind kind,
-                                        bool has_plans, const char *title)
+/* Returns the reasons for which plans were not fully judged, with their counts, or an empty text. */
+static struct report_text list_unjudged(const struct coverage *coverage)
 {
     struct report_text text = {0};
     for (uint32_t i = 0; i < coverage->count; i++) {
         const struct feature *each = &coverage->features[i];
-        if (each->kind != kind || (each->plans > 0) != has_plans) {
-            continue;
-        }
-        report_add(&text, "%s%s", text.length == 0 ? title : ", ", each->name);
-        if (has_plans) {
-            report_add(&text, " %" PRIu64, each->plans);
+        if (each->kind == FEATURE_UNJUDGED && each->plans > 0) {
+            report_add(&text, "%s%s %" PRIu64, text.length == 0 ? "not fully judged: " : ", ",
+                       each->name, each->plans);
         }
     }
     return text;
@@ -81,13 +75,10 @@ void fuzz_evidence_print(const struct fuzz_subject *subject, FILE *out,
                          void (*print_line)(FILE *out, const char *text))
 {
     char figure[REPORT_FIGURE_BYTES];
-    enum { CHECKUPS, UNJUDGED, ORDERS };
+    enum { CHECKUPS, UNJUDGED };
     struct report_text texts[] = {
         [CHECKUPS] = {.length = 0},
-        [UNJUDGED] =
-            list_features(&subject->coverage, FEATURE_UNJUDGED, true, "not fully judged: "),
-        [ORDERS] = list_features(&subject->coverage, FEATURE_ORDER, false,
-                                 "orders that succeeded in no plan: "),
+        [UNJUDGED] = list_unjudged(&subject->coverage),
     };
     if (subject->checked > 0) {
         report_add(&texts[CHECKUPS],

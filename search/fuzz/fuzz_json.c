@@ -3,6 +3,7 @@
 
 #include "base/json_output.h"
 #include "report/report.h"
+#include "report/report_caveats.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/json_file.h"
 #include "search/fuzz/finding.h"
@@ -193,11 +194,15 @@ static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *
     struct command_results results = fuzz_verdict_of_subject(fuzz, subject);
     const int status = command_worse(command_results_status(&results),
                                      fuzz->unfinished ? COMMAND_UNKNOWN : COMMAND_HELD);
-    verdict_list_close(&results.list);
     json_t *object = json_object();
     set_text(object, "file", subject->file);
     set_text(object, "cell", subject->cell);
     set_count(object, "status", (uint64_t)status);
+    report_caveats_json(object, &results.list);
+    verdict_list_close(&results.list);
+    if (subject->premises.version[0] != '\0') {
+        set_container(object, "premises", fuzz_premises_json(&subject->premises, subject->plans));
+    }
     set_count(object, "plans", subject->plans);
     scale_note_json(object, subject->scale, NULL);
     set_count(object, "bred", subject->mutated);
@@ -296,7 +301,7 @@ static json_t *campaign_json(const struct fuzz *fuzz)
  * file of a shard, so that `orrery merge` still checks that the others are there. */
 static json_t *resumed_json(const struct fuzz *fuzz, json_t *earlier, const char *path)
 {
-    struct fuzz sum = {.options.shard_count = 1,
+    struct fuzz sum = {.options = {.shard_count = 1, .is_strict = fuzz->options.is_strict},
                        .runner.signal = fuzz->runner.signal,
                        .unfinished = fuzz->unfinished,
                        .write_failed = fuzz->write_failed};

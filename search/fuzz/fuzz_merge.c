@@ -473,6 +473,11 @@ static void merge_subject(struct reader *reader, const json_t *object)
         merge_finding(reader, subject, json_array_get(findings, i));
     }
     merge_doubts(reader, subject, object, plans);
+    if (has_key(object, "premises")) {
+        expect(reader,
+               fuzz_premises_merge(&subject->premises, json_object_get(object, "premises"), plans),
+               "premises");
+    }
     if (has_key(object, "archive")) {
         expect(reader, archive_merge_json(&subject->archive, json_object_get(object, "archive")),
                "archive");

@@ -3,12 +3,14 @@
 
 #include "base/report_text.h"
 #include "base/terminal.h"
+#include "checks/verdict/caveat.h"
 #include "report/scale_note.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/junit.h"
 #include "search/campaign/test_suite.h"
 #include "search/fuzz/finding.h"
 #include "search/fuzz/fuzz_assertions.h"
+#include "search/fuzz/fuzz_caveats.h"
 #include "search/fuzz/fuzz_evidence.h"
 #include "search/fuzz/fuzz_verdict.h"
 
@@ -72,7 +74,8 @@ static bool is_unmet_assertion(const struct verdict_result *result)
 
 bool fuzz_output_is_doubt(const struct verdict_result *result)
 {
-    return (result->state == VERDICT_NOT_JUDGED && result->kind != VERDICT_FINDING) ||
+    return (result->state == VERDICT_NOT_JUDGED && result->kind != VERDICT_FINDING &&
+            result->kind != VERDICT_CAVEAT) ||
            is_unmet_assertion(result);
 }
 
@@ -315,7 +318,11 @@ static void print_costly_start(const struct fuzz *fuzz, const struct fuzz_subjec
 void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *subject)
 {
     struct command_results results = fuzz_verdict_of_subject(fuzz, subject);
-    fuzz_output_doubts(&results.list, print_headline(subject, &results), stdout, print_line);
+    const struct verdict_result *told = print_headline(subject, &results);
+    if (verdict_of(&results.list) != RUN_FAIL) { /* A new finding matters more. */
+        fuzz_caveats_print(&results.list, stdout, print_line);
+    }
+    fuzz_output_doubts(&results.list, told, stdout, print_line);
     verdict_list_close(&results.list);
     print_costly_start(fuzz, subject);
     if (subject->without_expectations > 0 && subject->findings == NULL) {
@@ -428,6 +435,7 @@ static const struct verdict_result *other_obstacle(const struct fuzz_subject *su
         const struct verdict_result *each = &results->items[i];
         const bool is_shown =
             each->kind == VERDICT_FINDING ||
+            (each->kind == VERDICT_CAVEAT && !caveats_decide(results)) ||
             (is_prevented && (each->kind == VERDICT_RUN || each->kind == VERDICT_PLAN));
         if (verdict_is_obstacle(each) && !is_shown) {
             return each;
@@ -449,6 +457,7 @@ static void put_search(FILE *out, const struct fuzz_subject *subject,
         fputs(has_failed ? "<failure" : "<error", out);
         junit_attribute(out, "message", message.bytes);
         fputs(has_failed ? " type=\"expectation\">" : " type=\"unknown\">", out);
+        fuzz_caveats_print(results, out, put_line);
         fuzz_output_doubts(results, NULL, out, put_line);
         fputs(has_failed ? "</failure>" : "</error>", out);
     }
@@ -487,6 +496,7 @@ static void put_subject(FILE *out, const struct fuzz *fuzz, const struct fuzz_su
         put_search(out, subject, &results.list, obstacle);
     }
     fputs("    <system-out>", out);
+    fuzz_caveats_print(&results.list, out, put_line);
     fuzz_output_doubts(&results.list, NULL, out, put_line);
     fuzz_evidence_print(subject, out, put_line);
     fputs("</system-out>\n    <system-err/>\n  </testsuite>\n", out);

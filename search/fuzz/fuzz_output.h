@@ -14,7 +14,7 @@ const char *fuzz_output_type(int status);
 
 /* Prints the results of one subject on standard output. */
 void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *subject);
-/* Returns whether a result is no finding, and was not judged or is an assertion that no plan met. */
+/* Returns whether a result is no finding or caveat, and was not judged or is an assertion that no plan met. */
 bool fuzz_output_is_doubt(const struct verdict_result *result);
 /* Calls `print` with a sentence for each such result. Plans with the same reason share one.
  * The result `told` is left out, unless it is NULL. */

@@ -3,10 +3,12 @@
 #include "search/fuzz/fuzz_output.h"
 
 #include "base/report_text.h"
+#include "checks/verdict/caveat.h"
 #include "language/record_names.h"
 #include "report/report_html.h"
 #include "report/scale_note.h"
 #include "search/fuzz/finding.h"
+#include "search/fuzz/fuzz_caveats.h"
 #include "search/fuzz/fuzz_verdict.h"
 #include "viz/paint/xml_text.h"
 
@@ -280,6 +282,19 @@ static void put_doubts(FILE *out, const struct fuzz *fuzz)
     }
 }
 
+static void put_caveats(FILE *out, const struct fuzz *fuzz)
+{
+    for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
+        struct command_results results = fuzz_verdict_of_subject(fuzz, each);
+        if (caveats_next(&results.list, NULL) != NULL) {
+            put_text(out, "<p><b>", each->name, "</b></p>\n<ul>\n");
+            fuzz_caveats_print(&results.list, out, put_doubt);
+            fputs("</ul>\n", out);
+        }
+        verdict_list_close(&results.list);
+    }
+}
+
 /* Begins the HTML page, and writes the campaign's verdict, totals and new findings. */
 static void put_verdict(FILE *out, const struct fuzz *fuzz)
 {
@@ -308,6 +323,7 @@ static void put_verdict(FILE *out, const struct fuzz *fuzz)
         text.bytes[0] = (char)toupper((unsigned char)text.bytes[0]);
         put_text(out, "<p>", text.bytes, ".</p>\n");
     }
+    put_caveats(out, fuzz);
     fprintf(out, "%.1f s of CPU time.%s</div>\n", fuzz->runner.cpu_seconds,
             *fuzz->runner.signal != 0 ? " A signal stopped the campaign." : "");
     verdict_list_close(&results.list);

@@ -7,6 +7,7 @@
 #include "search/campaign/jobs.h"
 #include "search/campaign/wall_clock.h"
 #include "search/fuzz/finding.h"
+#include "search/fuzz/fuzz_caveats.h"
 #include "search/fuzz/fuzz_evidence.h"
 #include "search/fuzz/fuzz_templates.h"
 #include "search/fuzz/plans/inputs.h"
@@ -274,6 +275,7 @@ static bool on_written_done(void *context, uint32_t index, const struct trial *t
     (void)index;
     struct search *search = context;
     note_control(search->fuzz, search->subject, trial);
+    fuzz_caveats_note_written(search->subject, trial);
     if (trial->failure_count > 0) {
         const size_t bytes = trial->failure_count * sizeof(struct failure);
         search->as_written.failures =
@@ -416,6 +418,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     }
     fuzz_evidence_record(search->fuzz, subject, trial);
     uint64_t number = search->drafts[index]->number;
+    fuzz_caveats_note_plan(subject, number, trial);
     if (!record_findings(search, number, trial) && trial->verdict.doubt[0] != '\0') {
         fuzz_name_unjudged(
             search->fuzz, subject,

@@ -84,6 +84,7 @@ static void add_choice(struct fuzz *fuzz, struct fuzz_subject *base, const char 
     added->sketch = sketch;
     added->scale = base->scale;
     added->rules = base->rules;
+    added->premises = fuzz_premises_copy(&base->premises);
     added->tried = arena_alloc(&fuzz->arena, sizeof *added->tried);
     *added->tried = *base->tried;
     added->tried->after = 0;

@@ -2,6 +2,7 @@
 #include "search/fuzz/fuzz_verdict.h"
 
 #include "search/fuzz/fuzz_assertions.h"
+#include "search/fuzz/fuzz_caveats.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
@@ -156,6 +157,7 @@ struct command_results fuzz_verdict_of_subject(const struct fuzz *fuzz,
         require(&results, *shard, shard->name, shard->reason);
     }
     fuzz_assertions_add_results(&results, fuzz, subject);
+    fuzz_caveats_add_results(&results.list, fuzz, subject);
     return results;
 }
 

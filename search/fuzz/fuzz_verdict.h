@@ -10,6 +10,7 @@
  *     plan N                One for each plan that was not judged and is named, and one for the rest.
  *     shard                 In a merge, one for each shard that is there, and for each gap.
  *     expectation           With `--require-assertions`, those of fuzz_assertions.h.
+ *     caveat                Those of fuzz_caveats.h.
  *
  * A shard that has more siblings than there are plans may get none. It then has a result of the kind
  * `shard` in place of the series, and counts as skipped. */

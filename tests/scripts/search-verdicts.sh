@@ -49,7 +49,7 @@ expects some.yaml '{within: 1h, after: move.outcome == succeeded, holds: true}'
 expect_exit 0 "${fuzz[@]}" some.yaml --runs 20 --faults network "${outputs[@]}"
 plans=$(jq -r '[.scenarios[0].not_judged[].plan] | join(", ")' r.json)
 # shellcheck disable=SC2016
-holds '.[0] | .scenarios[0].unknown as $n | $n > 1 and ([.results[] | select(.state == "not-judged") | .seen] | add) == $n' r.json
+holds '.[0] | .scenarios[0].unknown as $n | $n > 1 and ([.results[] | select(.kind == "plan" and .state == "not-judged") | .seen] | add) == $n' r.json
 for file in out r.html r.xml; do
     grep -qF "plans $plans were not judged" $file || fail "$file does not name the plans $plans"
 done

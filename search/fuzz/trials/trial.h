@@ -38,6 +38,7 @@ struct trial_verdict {
     struct failure failure;
     /* Why something that the run asks for was not judged, even if it has failed too; or "". */
     char doubt[VERDICT_REASON_BYTES];
+    char restarted_workload[NAME_BYTES_MAX + 1]; /* The answer of curing_restart_find. */
     sim_time simulated_ns;
     /* The time from the last start or end of an injected item to the run's end. */
     sim_time undisturbed_ns;
@@ -64,7 +65,8 @@ struct trial {
     const char *signals, *sightings, *points;
     size_t sighting_count, point_count;
     const void *failures; /* As in struct run_summary; trial_next_failure reads them. */
-    uint32_t failure_count;
+    const void *results;  /* As in struct run_summary. */
+    uint32_t failure_count, result_count;
     bool is_sequel; /* T5 */
 };
 

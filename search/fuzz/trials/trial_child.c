@@ -21,6 +21,7 @@
 #include "records/run_records.h"
 #include "search/campaign/command_status.h"
 #include "search/fuzz/trials/booted.h"
+#include "search/fuzz/trials/curing_restart.h"
 #include "search/fuzz/trials/leader_watch.h"
 #include "search/fuzz/trials/settle.h"
 #include "search/fuzz/trials/signal_watch.h"
@@ -291,6 +292,8 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
         verdict.takeover = leader_watch_takeover(variant->leader_watch, result,
                                                  &child->batch->plans->rules->servers.leaders,
                                                  variant->plan.absence);
+        snprintf(verdict.restarted_workload, sizeof verdict.restarted_workload, "%s",
+                 curing_restart_find(result->scenario, result->judge));
     }
     for (uint32_t i = 0; i < ORACLES; i++) {
         struct oracle_verdict oracle;
@@ -687,6 +690,8 @@ static void set_outcome(struct trial *trial, const struct run_summary *summary)
     struct trial_verdict *verdict = &trial->verdict;
     struct trial_verdict first;
     uint32_t cursor = 0;
+    trial->results = summary->results;
+    trial->result_count = summary->result_count;
     trial->failures = summary->failures;
     trial->failure_count = summary->failure_count;
     verdict->status = summary->failure_count > 0 ? COMMAND_UNKNOWN : summary->status;

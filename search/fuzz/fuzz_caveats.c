@@ -1,0 +1,198 @@
+/* search/fuzz/fuzz_caveats.c - collects, weighs and prints the caveats of a search. */
+#include "search/fuzz/fuzz_caveats.h"
+
+#include "checks/verdict/caveat.h"
+#include "language/accepted_caveats.h"
+#include "report/report_caveats.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <string.h>
+
+/* ---- from runs ---- */
+
+static struct verdict_list caveats_of(const struct trial *trial)
+{
+    return run_summary_caveats(
+        &(struct run_summary){.results = trial->results, .result_count = trial->result_count});
+}
+
+void fuzz_caveats_note_written(struct fuzz_subject *subject, const struct trial *trial)
+{
+    struct verdict_list caveats = caveats_of(trial);
+    for (uint32_t i = 0; i < caveats.count; i++) {
+        fuzz_premises_add_caveat(&subject->premises, &caveats.items[i]);
+    }
+    verdict_list_close(&caveats);
+
+    if (trial->verdict.window.is_replicated) {
+        subject->premises.possible_groups |= 1U << FAULT_GROUP_PARTITION;
+    }
+}
+
+/* Returns whether a caveat of a plan is one of the search (K2). */
+static bool concerns_search(enum caveat_kind kind)
+{
+    return kind == CAVEAT_NEEDS_RESTART;
+}
+
+void fuzz_caveats_note_plan(struct fuzz_subject *subject, uint64_t number,
+                            const struct trial *trial)
+{
+    struct verdict_list caveats = caveats_of(trial);
+    const char *workload = trial->verdict.restarted_workload;
+    if (workload[0] != '\0') {
+        struct report_text clause = {0};
+        report_add(&clause,
+                   "after a full disk had room again, the changes of %s failed until the server "
+                   "was restarted",
+                   workload);
+        caveat_add(&caveats, CAVEAT_NEEDS_RESTART, workload, clause.bytes);
+    }
+
+    for (uint32_t i = 0; i < caveats.count; i++) {
+        struct verdict_result caveat = caveats.items[i];
+        if (concerns_search(caveat_kind_of(caveat.name))) {
+            struct report_text clause = {0};
+            report_add(&clause, "%s (see --plan %" PRIu64 ")", caveat.reason, number);
+            if (clause.length < sizeof caveat.reason) {
+                memcpy(caveat.reason, clause.bytes, clause.length + 1);
+            }
+            fuzz_premises_add_caveat(&subject->premises, &caveat);
+        }
+    }
+    verdict_list_close(&caveats);
+}
+
+/* ---- the search's own ---- */
+
+/* Adds a caveat about `count` of the subject's plans, unless that is 0. */
+static void add_plans(struct verdict_list *list, const struct fuzz_subject *subject,
+                      enum caveat_kind kind, uint64_t count, const char *predicate)
+{
+    if (count > 0) {
+        struct report_text clause = {0};
+        char figure[REPORT_FIGURE_BYTES];
+        report_add(&clause, "%" PRIu64 " of %s %s", count,
+                   report_plural(subject->plans, "plan", "plans", figure), predicate);
+        caveat_add(list, kind, "", clause.bytes);
+    }
+}
+
+static void add_weak_plans(struct verdict_list *list, const struct fuzz_subject *subject)
+{
+    const struct fuzz_premises *premises = &subject->premises;
+    add_plans(list, subject, CAVEAT_EDITED_SCENARIO,
+              fuzz_premises_other_plans(premises, premises->version),
+              "ran another version of the scenario");
+    add_plans(list, subject, CAVEAT_UNJUDGED_PLANS, subject->unknown, "had no verdict");
+
+    /* Some plans of each search have hard settings, which only the oracles judge. */
+    const bool is_all =
+        premises->ignores_expectations || subject->without_expectations == subject->plans;
+    add_plans(list, subject, CAVEAT_WITHOUT_EXPECTATIONS,
+              is_all ? subject->plans : premises->oracles_only_plans,
+              "ran without the scenario's expectations");
+}
+
+static void add_untried_faults(struct verdict_list *list, const struct fuzz_subject *subject)
+{
+    uint32_t untried = subject->premises.possible_groups;
+    for (uint32_t i = 0; i < catalog_count; i++) {
+        untried &= subject->injected[i] > 0 ? ~fault_groups_of(&catalog[i]) : UINT32_MAX;
+    }
+
+    for (uint32_t group = 0; group < FAULT_GROUPS; group++) {
+        if ((untried >> group & 1U) != 0) {
+            struct report_text clause = {0};
+            report_add(&clause, "no plan had a %s%s",
+                       group < FAMILIES ? "fault of the family " : "", fault_group_name(group));
+            caveat_add(list, CAVEAT_UNTRIED_FAULTS, fault_group_name(group), clause.bytes);
+        }
+    }
+}
+
+static void add_unsuccessful_orders(struct verdict_list *list, const struct coverage *coverage)
+{
+    for (uint32_t i = 0; i < coverage->count; i++) {
+        const struct feature *each = &coverage->features[i];
+        if (each->kind == FEATURE_ORDER && each->plans == 0) {
+            struct report_text clause = {0};
+            report_add(&clause, "the order %s succeeded in no plan", each->name);
+            caveat_add(list, CAVEAT_UNSUCCESSFUL_ORDER, each->name, clause.bytes);
+        }
+    }
+}
+
+static void mark_accepted(struct verdict_list *list, const json_t *entries)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        struct verdict_result *each = &list->items[i];
+        for (size_t k = 0; k < json_array_size(entries) && caveat_is_open(each); k++) {
+            if (accepted_caveats_match(json_string_value(json_array_get(entries, k)), each->name)) {
+                each->state = VERDICT_KNOWN;
+            }
+        }
+    }
+}
+
+void fuzz_caveats_add_results(struct verdict_list *list, const struct fuzz *fuzz,
+                              const struct fuzz_subject *subject)
+{
+    const struct fuzz_premises *premises = &subject->premises;
+    const bool is_strict = fuzz->options.is_strict || premises->is_strict;
+    if (subject->faults == 0) {
+        return; /* Nothing was searched, and another result says so. */
+    }
+
+    for (uint32_t i = 0; i < premises->caveats.count; i++) {
+        const struct verdict_result *each = &premises->caveats.items[i];
+        verdict_add(list, *each, each->name, each->reason);
+    }
+    add_weak_plans(list, subject);
+    caveats_weigh(list, NULL, is_strict);
+
+    add_untried_faults(list, subject);
+    add_unsuccessful_orders(list, &subject->coverage);
+    caveats_weigh(list, NULL, is_strict && fuzz->options.shard_count == 1); /* K3 */
+
+    mark_accepted(list, premises->accept);
+}
+
+/* ---- text ---- */
+
+/* Returns the beginning of the line that lists the subjects of this kind, or NULL if each has a line. */
+static const char *list_title(enum caveat_kind kind)
+{
+    if (kind == CAVEAT_UNTRIED_FAULTS) {
+        return "faults that no plan had";
+    }
+    return kind == CAVEAT_UNSUCCESSFUL_ORDER ? "orders that succeeded in no plan" : NULL;
+}
+
+void fuzz_caveats_print(const struct verdict_list *list, FILE *out,
+                        void (*print)(FILE *out, const char *text))
+{
+    for (const struct verdict_result *each = caveats_next(list, NULL); each != NULL;) {
+        const enum caveat_kind kind = caveat_kind_of(each->name);
+        const char *title = list_title(kind);
+        struct report_text line = {0};
+        report_add(&line, "caveat: %s", title != NULL ? title : each->reason);
+        if (title == NULL) {
+            each = caveats_next(list, each);
+        }
+        for (const char *before = ": ";
+             title != NULL && each != NULL && caveat_kind_of(each->name) == kind; before = ", ") {
+            report_add(&line, "%s%s", before, caveat_subject(each));
+            each = caveats_next(list, each);
+        }
+        print(out, line.bytes);
+    }
+
+    if (caveats_decide(list)) {
+        struct report_text line = {0};
+        report_add(&line, "`strict` allows no caveat, unless the scenario has `%s`",
+                   report_caveats_acceptance(list).bytes);
+        print(out, line.bytes);
+    }
+}

@@ -1,0 +1,26 @@
+/* search/fuzz/fuzz_caveats.h - the caveats of a search (checks/verdict/caveat.h).
+ *
+ *  K1. A search has the caveats of the scenario's run as it is written, and its own.
+ *  K2. From a plan it takes only what Orrery did for a guest, and a checkup that was skipped. A drawn
+ *      fault may meet nothing, and it is meant to do harm.
+ *  K3. What one shard has not tried, another may have. Under `strict`, that counts only in the
+ *      merge. */
+#ifndef ORRERY_SEARCH_FUZZ_CAVEATS_H
+#define ORRERY_SEARCH_FUZZ_CAVEATS_H
+
+#include "search/fuzz/fuzz.h"
+
+/* These two keep the caveats of a run (K1, K2). */
+void fuzz_caveats_note_written(struct fuzz_subject *subject, const struct trial *trial);
+void fuzz_caveats_note_plan(struct fuzz_subject *subject, uint64_t number,
+                            const struct trial *trial);
+
+/* Appends the subject's caveats, weighed by `accept` and `strict`. */
+void fuzz_caveats_add_results(struct verdict_list *list, const struct fuzz *fuzz,
+                              const struct fuzz_subject *subject);
+/* Calls `print` with a line for each open caveat of a subject's results, the gravest first. Untried
+ * faults share a line, and so do orders. */
+void fuzz_caveats_print(const struct verdict_list *list, FILE *out,
+                        void (*print)(FILE *out, const char *text));
+
+#endif

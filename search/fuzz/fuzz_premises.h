@@ -1,0 +1,51 @@
+/* search/fuzz/fuzz_premises.h - what the caveats of a search need to know of its scenario. Results
+ * store it, because a merge does not read the scenario.
+ *
+ *  M1. The version of a scenario is a digest of its keys after `extends` and `--set`. Comments, its
+ *      folder, the files that it names and keys that change no plan are not part of that.
+ *  M2. Of several versions, the one that was read last is the present one. */
+#ifndef ORRERY_SEARCH_FUZZ_PREMISES_H
+#define ORRERY_SEARCH_FUZZ_PREMISES_H
+
+#include "checks/verdict/verdict.h"
+#include "search/fuzz/plans/plan.h"
+
+/* Faults are told apart by their families, and partitions also count as a group of their own. */
+#define FAULT_GROUP_PARTITION FAMILIES
+#define FAULT_GROUPS          (FAMILIES + 1U)
+#define FUZZ_VERSION_BYTES    17U
+
+/* A zeroed struct stands for the results of a release without premises. */
+struct fuzz_premises {
+    char version[FUZZ_VERSION_BYTES];
+    struct json_t *plans_by_version; /* An object; NULL unless results were merged. */
+    uint32_t possible_groups;        /* A bit for each group of faults that the world allows. */
+    bool ignores_expectations;       /* The running search has dropped them. */
+    uint64_t oracles_only_plans;     /* The merged plans of such searches. */
+    bool is_strict;
+    struct json_t *accept;       /* An array of the scenario's entries, or NULL. */
+    struct verdict_list caveats; /* Those of its assumptions, and those that runs have reported. */
+};
+
+/* Returns a bit for each group to which the row belongs. */
+uint32_t fault_groups_of(const struct catalog_row *row);
+const char *fault_group_name(uint32_t group);
+
+struct fuzz_premises fuzz_premises_of(const struct scenario *scenario, const struct worlds *worlds,
+                                      const struct plan_rules *rules);
+/* Returns the premises for another search of the same scenario. */
+struct fuzz_premises fuzz_premises_copy(const struct fuzz_premises *premises);
+void fuzz_premises_close(struct fuzz_premises *premises);
+
+/* Keeps a caveat, unless one of its name is there. */
+void fuzz_premises_add_caveat(struct fuzz_premises *premises, const struct verdict_result *caveat);
+/* Returns how many merged plans are known to have run another version than this one. */
+uint64_t fuzz_premises_other_plans(const struct fuzz_premises *premises, const char *version);
+
+/* Returns the premises of a subject with so many plans as a new JSON object. */
+struct json_t *fuzz_premises_json(const struct fuzz_premises *premises, uint64_t plans);
+/* Adds such an object, and returns false if it has another form. */
+SIM_CHECKED bool fuzz_premises_merge(struct fuzz_premises *premises, struct json_t *object,
+                                     uint64_t plans);
+
+#endif

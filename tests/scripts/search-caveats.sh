@@ -1,0 +1,110 @@
+#!/usr/bin/env bash
+# The caveats of `orrery fuzz`, `merge` and `validate`, and what `strict` makes of them.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+cd "$scratch" || exit 1
+fuzz=("$orrery" fuzz --jobs 1 --recovery 2s --no-shrink)
+
+expect_open() { # FILE KINDS
+    local found
+    found=$(jq -r '[(.scenarios[0] // .).caveats[] | select(.accepted | not).kind] | unique | join(" ")' "$1")
+    [[ $found == "$2" ]] || fail "line ${BASH_LINENO[0]}: expected the caveats '$2', but got '$found'"
+}
+
+cat >world.yaml <<'YAML'
+networks: {lan: 1Gbit/s}
+nodes: {n1..n2: {memory: 16MiB, nics: [lan]}}
+vms: {web: {node: n1, memory: 256KiB}}
+timeline: [{at: 1s, live-migrate: {vm: web, to: n2}, as: move}]
+end: {at: 2s}
+YAML
+
+# ---- searches ----
+
+# Neither the harm of drawn faults counts, nor those that meet nothing.
+echo '{extends: world.yaml, strict: true}' >strict.yaml
+expect_exit 0 "${fuzz[@]}" strict.yaml --runs 30 --faults network,machine --set 'accept=[untried-faults]' --json r.json
+expect_exit 0 jq -e '.scenarios[0] | .unknown == 0 and [.caveats[].subject] == ["message", "clock", "admin", "memory", "calls"]' r.json
+
+expect_exit 0 "${fuzz[@]}" world.yaml --runs 3 --faults clock --json r.json --junit r.xml --html r.html
+for file in out r.xml r.html; do
+    grep -q 'caveat: faults that no plan had: network' $file || fail "$file lacks the caveat"
+done
+expect_exit 0 "$orrery" merge r.json
+expect_exit 4 "$orrery" merge r.json --strict --junit r.xml
+expect_exit 0 grep -q '<error message="the caveat untried-faults/network' r.xml
+expect_exit 4 "${fuzz[@]}" world.yaml --runs 3 --faults clock --strict
+
+# The keys reach a merge, which judges what the shards have left out.
+for shard in 1 2; do
+    expect_exit 0 "${fuzz[@]}" strict.yaml --runs 4 --faults clock --shard $shard/2 --json $shard.json
+done
+expect_exit 4 "$orrery" merge 1.json 2.json
+echo '{extends: strict.yaml, accept: [untried-faults]}' >accepts.yaml
+expect_exit 0 "${fuzz[@]}" accepts.yaml --runs 3 --faults clock --json r.json
+expect_exit 0 "$orrery" merge r.json
+expect_exit 0 "${fuzz[@]}" strict.yaml --plan 1
+! grep -q '^strict' out || fail 'a plan is strict'
+
+cat >weak.yaml <<'YAML'
+extends: accepts.yaml
+assumptions: {memory: {guess: the memory of the hosts is invented, affects: everything}}
+timeline:
+  - {at: 0s, fault: {link: n2/lan, loss: 100%, frames: tcp port 6060}}
+  - {at: 1500ms, live-migrate: {vm: web, to: n2}, as: again}
+expect: [web.state == running]
+YAML
+expect_exit 4 "${fuzz[@]}" weak.yaml --runs 2 --faults clock --oracles-only --json r.json
+expect_exit 4 "$orrery" merge r.json --json merged.json
+expect_open merged.json 'guess idle-fault unsuccessful-order without-expectations'
+
+resume=("${fuzz[@]}" night.yaml --runs 2 --faults clock --resume all.json --json all.json)
+echo '{extends: accepts.yaml, expect: [move.downtime < 1h]}' >night.yaml
+expect_exit 0 "${fuzz[@]}" night.yaml --runs 2 --faults clock --json all.json
+echo '# A comment is no edit.' >>night.yaml
+expect_exit 0 "${resume[@]}"
+expect_open all.json ''
+sed -i 's/1h/1min/' night.yaml
+expect_exit 0 "${resume[@]}"
+expect_said 'has changed since 4 of the resumed plans ran'
+expect_exit 4 "$orrery" merge all.json
+expect_said '4 of 6 plans ran another version'
+
+jq '.scenarios[0].premises.accept = [1]' all.json >bad.json
+expect_exit 2 "$orrery" merge bad.json
+expect_said premises
+# Earlier releases wrote no premises.
+jq 'del(.scenarios[0].premises)' bad.json >all.json
+expect_exit 0 "${resume[@]}"
+expect_exit 0 "$orrery" merge all.json
+
+# ---- validations ----
+
+cat >cluster.yaml <<'YAML'
+strict: true
+vary: {protected: [true, false]}
+assumptions: {memory: {guess: the memory of the hosts is invented, affects: everything}}
+networks: {lan: 1Gbit/s, hb: 1Gbit/s}
+nodes: {hv1..hv3: {memory: 64MiB, nics: [lan, hb]}}
+clusters: {prod: {nodes: hv*}}
+vms: {web: {cluster: prod, node: hv2, memory: 1MiB, nics: [lan], failover: {protected-networks: $protected}}}
+YAML
+validate=("$orrery" validate cluster.yaml --jobs 1 --json v.json)
+expect_exit 0 "${validate[@]}" --only network.mtu --strict --html v.html
+expect_open v.json 'guess other-cells'
+for file in out v.html; do
+    grep -q 'protected=true' $file || fail "$file does not name the cell"
+done
+
+expect_exit 1 "${validate[@]}" --only failures --strict --cell protected=true
+expect_said 'cut off'
+expect_open v.json guess
+expect_exit 0 jq -e '.single_points_of_failure == ["lan"]' v.json
+expect_exit 0 "${validate[@]}" --only failures --cell protected=false
+expect_exit 0 jq -e '.result == "warning" and any(.single_points_of_failure[]; . == "hv2/lan")' v.json
+
+for check in replica storage.multipath storage.pool storage.shares storage.volumes; do
+    expect_exit 4 "${validate[@]}" --only $check
+    expect_said "Nothing of '$check' was checked"
+done
