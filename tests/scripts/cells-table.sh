@@ -18,7 +18,7 @@ timeline:
 expect:
   - move.total-time < 600ms
 YAML
-"$orrery" check varies.yaml >/dev/null 2>&1 || skip 'scenarios do not vary yet'
+"$orrery" check varies.yaml >/dev/null 2>&1 || fail 'a scenario that varies is refused'
 
 # What each cell comes to alone is what the table says, whatever ran beside it.
 expect_exit 1 "$orrery" run varies.yaml --json table.json --csv table.csv --jobs 3

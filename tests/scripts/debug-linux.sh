@@ -24,7 +24,7 @@ timeline:
 end: {when: late.end, at-most: 1min}
 expect: [move.outcome == succeeded]
 END
-"$orrery" image redis.yaml >built 2>&1 || skip "$(tail -n 1 built)"
+build_images redis.yaml
 hash=$("$orrery" run redis.yaml | sed -n 's/^repeat .* \(hash [0-9a-f]*\)$/\1/p')
 
 expect_exit 0 "$orrery" debug redis.yaml --at when:early.end --vm db --copy /data/appendonlydir/appendonly.aof.1.incr.aof --output log

@@ -27,7 +27,7 @@ in_process() { # COMMAND...
     under_gdb '' 's.yaml --at when:start.end --vm a --process threads' "$@"
 }
 scenario crash
-"$orrery" image s.yaml >built 2>&1 || skip "$(tail -n 1 built)"
+build_images s.yaml
 
 # The handler of the crash aborts. The service starts again, which is another process.
 in_process 'break main' continue 'print $_siginfo._sifields._sigfault.si_addr' 'print own' 'info threads' \

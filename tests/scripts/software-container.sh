@@ -8,7 +8,7 @@ type -P umoci >/dev/null || skip 'there is no umoci'
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images} PATH=$PATH:/usr/sbin
 cd "$scratch" && mkdir -p tree/{bin,etc,tmp,run,home/app,data/db,volume,usr} || exit 1
 echo 'images: {it: {folder: tree/usr}}' >kernel.yaml
-"$orrery" image kernel.yaml >built 2>&1 || skip "images cannot be built here: $(tail -n 1 built)"
+build_images kernel.yaml
 
 cpio --quiet -i --to-stdout .orrery/busybox <"$ORRERY_IMAGES/names/kernel-1/initrd" >tree/bin/sh
 cp "$root/tests/data/software/probe.sh" tree/bin/

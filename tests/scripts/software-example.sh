@@ -5,7 +5,8 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
 
-export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+# The other tests find their images in a cache, so this one builds its own from nothing.
+export ORRERY_IMAGES=$scratch/images
 cat >"$scratch/it.yaml" <<END
 extends: $root/scenarios/software/redis.yaml
 vms:

@@ -11,6 +11,6 @@ for file in scenarios/software/migration/{etcd,jvm,postgres,mongodb}.yaml; do
         micromamba create -qy -p "$scratch/mongodb" -c conda-forge mongodb=8.0 pymongo >/dev/null || skip 'MongoDB needs micromamba and conda-forge'
         cp "$file" "${file%.yaml}-client.py" "$scratch" && file=$scratch/mongodb.yaml
     fi
-    "$orrery" image "$file" >"$scratch/built" 2>&1 || skip "$(tail -n 1 "$scratch/built")"
+    build_images "$file"
     expect_exit 0 "$orrery" run "$file"
 done

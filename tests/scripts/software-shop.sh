@@ -9,7 +9,7 @@ cp -R tests/data/compose/shop/. "$scratch" && cd "$scratch" && chmod a+r ./* || 
 # Writes a package of Debian as `docker save` would.
 save() { # NAME PACKAGE CONFIGURATION
     echo "images: {it: {debian: [$2]}}" >package.yaml
-    "$orrery" image package.yaml >built 2>&1 || skip "images cannot be built here: $(tail -n 1 built)"
+    build_images package.yaml
     # shellcheck disable=SC2046,SC2012
     debugfs -R 'rdump root .' "$(dirname "$(ls -Sr $(grep -l "^$2\s" "$ORRERY_IMAGES"/names/debian-*/versions) | head -n 1)")/disk" 2>/dev/null
     install -d -o 999 root/data && tar -cf layer.tar -C root . && rm -r root

@@ -9,7 +9,7 @@ type -P umoci >/dev/null || skip 'there is no umoci'
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images} PATH=$PATH:/usr/sbin
 cd "$scratch" && mkdir -p {server,client}/bin server/store client/opt/antithesis/test/v1/main conf || exit 1
 echo 'images: {it: {folder: conf}}' >kernel.yaml
-"$orrery" image kernel.yaml >built 2>&1 || skip "images cannot be built here: $(tail -n 1 built)"
+build_images kernel.yaml
 
 echo server >server/kind && echo client >client/kind && echo seeded >server/store/seed && echo given >conf/file
 chown -R 7:7 server/store

@@ -22,7 +22,7 @@ expect_exit 0 cc -O1 -I. -o "$scratch/cutting" -Wl,--wrap=x86_run tests/data/sof
 compare() { # MODES FILE OPTION...
     local modes=$1
     shift
-    "$orrery" image "$1" >"$scratch/built" 2>&1 || skip "$(tail -n 1 "$scratch/built")"
+    build_images "$1"
     for mode in off $modes; do
         mkdir -p "$scratch/$mode.cache" && ln -sfn "$(realpath "$ORRERY_IMAGES/names")" "$scratch/$mode.cache/names"
         ORRERY_IMAGES=$scratch/$mode.cache ORRERY_TRANSLATOR=$mode "$scratch/cutting" run "$@" >"$scratch/said" 2>&1

@@ -157,10 +157,10 @@ expect_silent() {
 # Builds the images of a scenario, and skips the script on a machine that cannot build any.
 build_images() { # SCENARIO...
     local lacks
-    "$orrery" image "$@" >built 2>&1 && return
-    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)|mmdebstrap could not' built)
+    "$orrery" image "$@" >"$scratch/built" 2>&1 && return
+    lacks=$(grep -m 1 -E 'there is no |ORRERY_OFFLINE|user namespaces|apt (does not find|could not)|mmdebstrap could not' "$scratch/built")
     [[ -z $lacks ]] || skip "images cannot be built here: $lacks"
-    fail "$(<built)"
+    fail "$(<"$scratch/built")"
 }
 
 # ---- whether anything was checked: `CONDITION || fail` leaves no trace if it holds, so the source is read ----
