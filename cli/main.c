@@ -17,40 +17,70 @@
 #include "language/user_services.h"
 #include "testbed/run/state_cache.h"
 
+/* The groups of --help, with the everyday commands first. */
+enum command_group {
+    GROUP_EVERYDAY,
+    GROUP_INSPECT,
+    GROUP_SHARE,
+    GROUP_CONTROL,
+    GROUP_PARTS,
+    GROUP_ABOUT
+};
+
+static const char *const headings[] = {
+    [GROUP_EVERYDAY] = "Write, run and test scenarios",
+    [GROUP_INSPECT] = "Understand a run",
+    [GROUP_SHARE] = "Share findings",
+    [GROUP_CONTROL] = "Control a run from outside",
+    [GROUP_PARTS] = "Use one part without a scenario",
+    [GROUP_ABOUT] = "About Orrery",
+};
+
 struct command {
+    enum command_group group;
     const char *name;
     int (*run)(int argc, char **argv);
     const char *meaning;
 };
 
 static const struct command commands[] = {
-    {"run", cmd_run, "run a scenario and report what happened"},
-    {"check", cmd_check, "check a scenario without running it"},
-    {"validate", cmd_validate, "test whether a configuration is fit for a failover cluster"},
-    {"test", cmd_test, "run a folder of scenarios, for CI"},
-    {"fuzz", cmd_fuzz, "search for faults that break a scenario, and shrink them"},
-    {"image", cmd_image, "build the images in which guests run your software"},
-    {"explain", cmd_explain, "tell how a run came to fail, beside one that passes"},
-    {"debug", cmd_debug, "look inside a run: a shell in a guest, or GDB that steps backwards"},
-    {"pack", cmd_pack, "pack a finding with its images and files, to send it"},
-    {"unpack", cmd_unpack, "check and unpack such a file"},
-    {"merge", cmd_merge, "merge the results of fuzzing from several shards or nights"},
-    {"diff", cmd_diff, "show the first difference between two runs"},
-    {"export", cmd_export, "write a recording for Perfetto, as JSON lines or as a table"},
-    {"session", cmd_session, "run a scenario under remote control, by JSON-RPC"},
-    {"script", cmd_script, "run a PowerShell script against a scenario"},
-    {"ctl", cmd_ctl, "send a request to a session"},
-    {"viz", cmd_viz, "show a run in a window"},
-    {"walk", cmd_walk, "show how an address of a VM is translated, reference by reference"},
-    {"vhd", cmd_vhd, "make, check, convert and compare virtual hard disks"},
-    {"new", cmd_new, "write a commented scenario to start from"},
-    {"import", cmd_import, "write a scenario from a real cluster's inventory or a Compose file"},
-    {"serve", cmd_serve, "serve disks by iSCSI, or a folder by SMB or NFS"},
-    {"node", cmd_node, "run node software of your own on this host"},
-    {"boot", cmd_boot, "boot one x86 guest, its console on the terminal"},
-    {"schema", cmd_schema, "print the JSON Schema of scenarios, or the reference"},
-    {"bench", cmd_bench, "measure Orrery's speed and memory"},
-    {"docs", cmd_docs, "print a generated page of the manual"},
+    {GROUP_EVERYDAY, "new", cmd_new, "write a commented scenario to start from"},
+    {GROUP_EVERYDAY, "import", cmd_import,
+     "write a scenario from a real cluster's inventory or a Compose file"},
+    {GROUP_EVERYDAY, "check", cmd_check, "check a scenario without running it"},
+    {GROUP_EVERYDAY, "image", cmd_image, "build the images in which guests run your software"},
+    {GROUP_EVERYDAY, "run", cmd_run, "run a scenario and report what happened"},
+    {GROUP_EVERYDAY, "test", cmd_test, "run a folder of scenarios, for CI"},
+    {GROUP_EVERYDAY, "fuzz", cmd_fuzz, "search for faults that break a scenario, and shrink them"},
+    {GROUP_EVERYDAY, "validate", cmd_validate,
+     "test whether a configuration is fit for a failover cluster"},
+
+    {GROUP_INSPECT, "viz", cmd_viz, "show a run in a window"},
+    {GROUP_INSPECT, "explain", cmd_explain, "tell how a run came to fail, beside one that passes"},
+    {GROUP_INSPECT, "debug", cmd_debug,
+     "look inside a run: a shell in a guest, or GDB that steps backwards"},
+    {GROUP_INSPECT, "diff", cmd_diff, "show the first difference between two runs"},
+    {GROUP_INSPECT, "export", cmd_export,
+     "write a recording for Perfetto, as JSON lines or as a table"},
+    {GROUP_INSPECT, "walk", cmd_walk,
+     "show how an address of a VM is translated, reference by reference"},
+
+    {GROUP_SHARE, "pack", cmd_pack, "pack a finding with its images and files, to send it"},
+    {GROUP_SHARE, "unpack", cmd_unpack, "check and unpack such a file"},
+    {GROUP_SHARE, "merge", cmd_merge, "merge the results of fuzzing from several shards or nights"},
+
+    {GROUP_CONTROL, "script", cmd_script, "run a PowerShell script against a scenario"},
+    {GROUP_CONTROL, "session", cmd_session, "run a scenario under remote control, by JSON-RPC"},
+    {GROUP_CONTROL, "ctl", cmd_ctl, "send a request to a session"},
+
+    {GROUP_PARTS, "boot", cmd_boot, "boot one x86 guest, its console on the terminal"},
+    {GROUP_PARTS, "vhd", cmd_vhd, "make, check, convert and compare virtual hard disks"},
+    {GROUP_PARTS, "serve", cmd_serve, "serve disks by iSCSI, or a folder by SMB or NFS"},
+    {GROUP_PARTS, "node", cmd_node, "run node software of your own on this host"},
+
+    {GROUP_ABOUT, "schema", cmd_schema, "print the JSON Schema of scenarios, or the reference"},
+    {GROUP_ABOUT, "docs", cmd_docs, "print a generated page of the manual"},
+    {GROUP_ABOUT, "bench", cmd_bench, "measure Orrery's speed and memory"},
 };
 #define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
 
@@ -58,11 +88,17 @@ static void print_help(FILE *out)
 {
     fprintf(out, "Usage: %s COMMAND [OPTION...] [FILE...]\n", program_name());
     fputs("Orrery simulates a virtualization cluster: hosts, networks, storage, and VMs\n"
-          "that migrate and fail over. The same scenario always gives exactly the same run.\n\n",
+          "that migrate and fail over. It runs real software there, its own or yours, and\n"
+          "tests it under faults. The same scenario always gives exactly the same run.\n",
           out);
+
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        if (i == 0 || commands[i].group != commands[i - 1].group) {
+            fprintf(out, "\n%s:\n", headings[commands[i].group]);
+        }
         fprintf(out, "  %-8s %s\n", commands[i].name, commands[i].meaning);
     }
+
     fputs(
         "\n"
         "A scenario is a YAML file that describes the cluster, a timeline and the\n"

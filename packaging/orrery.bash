@@ -4,7 +4,7 @@ _orrery() {
     [[ ${COMP_WORDS[0]##*/} != orrery-viz ]] || command=viz
     COMPREPLY=()
     if [[ $COMP_CWORD -eq 1 && ${COMP_WORDS[0]##*/} != orrery-viz ]]; then
-        mapfile -t COMPREPLY < <(compgen -W 'run test fuzz pack unpack merge check validate explain debug diff export session script ctl viz walk vhd serve node boot image new schema bench docs --help' -- "$word")
+        mapfile -t COMPREPLY < <(compgen -W 'run test fuzz pack unpack merge check validate explain debug diff export session script ctl viz walk vhd serve node boot image new import schema bench docs --help' -- "$word")
         return
     fi
     case $previous in

@@ -55,7 +55,7 @@ print_help() { # HEADING_MARKS [WORD...]
     [[ $# -eq 0 ]] || marks+='#'
     while read -r word; do
         print_help "$marks" "$@" "$word" </dev/null || return
-    done < <(sed -nE '1,/^$/d; /^$/q; s/^  ([a-z]+) .*/\1/p' <<<"$help")
+    done < <(sed -nE '/^  orrery /d; s/^  ([a-z]+) .*/\1/p' <<<"$help")
 }
 
 generate_commands() {

@@ -33,6 +33,8 @@ expect_said "there is no command 'chekc'; did you mean 'check'?"
 expect_exit 2 "$orrery" frobnicate
 expect_said "'orrery --help' lists the commands"
 expect_exit 0 "$orrery" --help
+expect_said 'runs real software'
+[[ $(awk -v RS= 'NR == 2' "$scratch/out") == *':'*'  run '*'  fuzz '* ]] || fail 'the everyday commands are not the first group'
 expect_said 'check a scenario without running it'
 expect_exit 0 "$orrery" check --help
 expect_said '--set=PATH=VALUE'
