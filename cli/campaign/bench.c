@@ -164,14 +164,16 @@ static void print_row(const struct bench_row *row, const struct bench_result *re
 static void add_json(json_t *results, const struct bench_row *row,
                      const struct bench_result *result)
 {
+    const bool is_reached =
+        result->status == 0 && bench_ratio(row->unit, result->value, row->reach) <= 1;
     char hash[17];
     snprintf(hash, sizeof hash, "%016llx", (unsigned long long)result->run_hash);
-    json_t *object = json_pack(
-        "{s:s, s:f, s:f, s:s, s:f, s:b, s:s, s:I, s:I, s:i}", "name", row->name, "cpu_s",
-        result->cpu_s, "value", result->value, "unit", bench_unit_name(row->unit), "reach",
-        row->reach, "reached", bench_ratio(row->unit, result->value, row->reach) <= 1, "run_hash",
-        hash, "simulated_ns", (json_int_t)result->simulated_ns, "peak_rss_bytes",
-        (json_int_t)result->peak_rss_bytes, "status", result->status);
+    json_t *object =
+        json_pack("{s:s, s:f, s:f, s:s, s:f, s:b, s:s, s:I, s:I, s:i}", "name", row->name, "cpu_s",
+                  result->cpu_s, "value", result->value, "unit", bench_unit_name(row->unit),
+                  "reach", row->reach, "reached", is_reached, "run_hash", hash, "simulated_ns",
+                  (json_int_t)result->simulated_ns, "peak_rss_bytes",
+                  (json_int_t)result->peak_rss_bytes, "status", result->status);
     if (object != NULL && result->status != 0) {
         json_object_set_new(object, "why", json_string(result->why));
     } else if (object != NULL) {

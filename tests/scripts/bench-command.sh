@@ -61,3 +61,7 @@ expect_exit 0 ../usr/bin/orrery bench --runs 1 startup
 sed -i 's/ping.received == 1/ping.received == 2/' "$scratch/usr/share/orrery/scenarios/bench/startup.yaml"
 expect_exit 1 ../usr/bin/orrery bench --runs 1 startup
 expect_said 'failed: expectation'
+
+# Neither such a row nor one without its guest has reached its target.
+../usr/bin/orrery bench --runs 1 --json startup amd64-boot linux-boot >failed.json 2>/dev/null
+expect_exit 0 jq -e '.results | length == 3 and all(.status != 0 and .reached == false and .reached_here != true)' failed.json
