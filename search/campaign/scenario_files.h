@@ -1,7 +1,9 @@
 /* search/campaign/scenario_files.h - the files that arguments name: a file is itself, a folder all *.yaml below it.
  *
  *  F1. Sorted by path, byte by byte; a file that two arguments name is there once.
- *  F2. Hidden files and folders below an argument are left out, and links to folders are not followed. */
+ *  F2. Hidden files and folders below an argument are left out.
+ *  F3. Symbolic links are followed, and each folder below an argument is read once. A link that leads nowhere, or to a
+ *      folder above the argument, gets a warning. */
 #ifndef ORRERY_CLI_SCENARIO_FILES_H
 #define ORRERY_CLI_SCENARIO_FILES_H
 

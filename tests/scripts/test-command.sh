@@ -24,6 +24,8 @@ printf 'name: x\ntimeline:\n  - {at: 0s, pung: {}}\n' >suite/sub/wrong.yaml
 echo 'not: seen' >suite/.hidden/a.yaml
 echo 'not: seen' >suite/text.txt
 ln -s .. suite/sub/loop
+mkdir linking
+ln -s ../suite linking/a && ln -s ../suite/sub linking/b && ln -s .. linking/up && ln -s ../moved linking/gone
 failing='suite/sub/fa <i> & #ls.yaml'
 
 # ---- exit codes, and the strongest of several -------------------------------------------------------------------------------------
@@ -39,6 +41,10 @@ done <<'CASES'
 0|--filter 'suite/*ion.yaml' suite/|PASS     suite/migration.yaml  downtime 
 1|"$failing"|ping.received == 99, but it was 100
 1|suite|2 passed, 1 failed, 1 unknown, 2 wrong, 1 without a scenario
+1|linking|2 passed, 1 failed, 1 unknown, 2 wrong, 1 without a scenario
+0|--filter 'ping*' linking|linking/a/ping.yaml
+0|--filter 'ping*' linking|linking/up is skipped
+0|--filter 'ping*' linking|linking/gone is skipped
 1|suite|no timeline and no expectations of its own
 2|suite/sub/broken.yaml suite/unknown.yaml|broken.yaml
 2|suite/sub/wrong.yaml suite/ping.yaml|1 passed, 0 failed, 1 wrong
