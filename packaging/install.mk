@@ -25,11 +25,6 @@ install-program: $(ORRERY)
 	$Qinstall -D -m 644 packaging/orrery.zsh "$(root)/share/zsh/site-functions/_orrery"
 	$Qinstall -D -m 644 packaging/orrery.fish "$(root)/share/fish/vendor_completions.d/orrery.fish"
 	$Qinstall -D -m 644 -t "$(docdir)" LICENSE
-	$Qsed 's,](docs/,](,g' README.md >"$(docdir)/overview.md"
-	$Qsed 's,](docs/,](,g' CONTRIBUTING.md >"$(docdir)/CONTRIBUTING.md"
-	$Qcp -R $(filter-out %.1,$(wildcard docs/*)) "$(docdir)"
-	$Qsed -i 's,](\.\./CONTRIBUTING,](CONTRIBUTING,' "$(docdir)/README.md"
-	$Qfind "$(docdir)" -name '*.md' -exec sed -i -E 's,]\(((\.\./)+)(scenarios|scripts)/,](\1../orrery/\3/,g' {} +
 	$Qinstall -d "$(datadir)/scenarios"
 	$Qcp -R --parents scripts/pwt-record.c scripts/pwt-stat.sh "$(datadir)"
 	$Qcp -R tools/powershell "$(datadir)"
@@ -39,6 +34,7 @@ install-program: $(ORRERY)
 	$Qcp -R packaging/linux/. "$(datadir)/linux"
 	$Qln -sf ../share/orrery/linux/orrery-linux "$(root)/bin/orrery-linux"
 	$Qinstall -D -m 644 docs/orrery-linux.1 "$(root)/share/man/man1/orrery-linux.1"
+	$Qpackaging/install-manual.sh "$(root)/share"
 install-window: $(VIEWER)
 	$(if $(VIEWER),$Qinstall -D -m 755 $(VIEWER) "$(root)/bin/orrery-viz")
 	$(if $(VIEWER),$Qinstall -D -m 644 docs/orrery-viz.1 "$(root)/share/man/man1/orrery-viz.1")

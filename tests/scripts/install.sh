@@ -9,8 +9,10 @@ for file in share/man/man1/orrery.1 share/bash-completion/completions/orrery sha
 done
 if [[ -d scenarios ]]; then
     diff -r -x images guests "$scratch/destination/usr/share/orrery/scenarios/guests" >"$scratch/out" || fail "guests differ: $(head -n 2 "$scratch/out")"
-    diff -r -x guests scenarios "$scratch/destination/usr/share/orrery/scenarios" >"$scratch/out" || fail "scenarios differ: $(head -n 2 "$scratch/out")"
+    diff -r -x guests -I '](\.\./' scenarios "$scratch/destination/usr/share/orrery/scenarios" >"$scratch/out" || fail "scenarios differ: $(head -n 2 "$scratch/out")"
 fi
+mapfile -t pages < <(find "$scratch/destination" -name '*.md')
+expect_exit 0 "$PYTHON" tests/lib/tools/check-links.py "${pages[@]}"
 [[ -z $orrery ]] || expect_exit 0 "$scratch/destination/usr/bin/orrery" --help
 # What is installed runs from anywhere, with the files that its scenarios name.
 if [[ -n $orrery ]]; then
