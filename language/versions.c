@@ -121,8 +121,7 @@ static void descend(struct walk *walk, const struct schema_map *map, void *objec
     }
 }
 
-static enum scenario_version version_of_vm(const struct scenario *scenario,
-                                           const struct scenario_vm *vm)
+enum scenario_version version_of_vm(const struct scenario *scenario, const struct scenario_vm *vm)
 {
     if (vm->cluster != SIM_NONE) {
         return scenario->clusters[vm->cluster].version;

@@ -70,6 +70,8 @@ struct version_setting {
 void version_visit(const struct scenario *scenario, const struct version_row *row, uint32_t index,
                    void (*visit)(void *context, const struct version_setting *setting),
                    void *context);
+/* Returns the version of the VM's cluster, or else of its node. */
+enum scenario_version version_of_vm(const struct scenario *scenario, const struct scenario_vm *vm);
 /* Returns how many parts of the kind row->part the scenario has. */
 uint32_t version_part_count(const struct scenario *scenario, const struct version_row *row);
 /* Returns the row's default under a version, as a scenario would write it. Returns NULL if the

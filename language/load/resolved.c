@@ -5,16 +5,19 @@
 #include <string.h>
 
 #include "language/expression/expression.h"
+#include "language/scenario_clusters.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_vms.h"
 #include "language/schema.h"
+#include "language/versions.h"
 #include "sim/assert.h"
 
 /* Prints by the schema: whatever a row can load, the same row prints. */
 struct printer {
     const struct scenario *scenario;
     FILE *out;
-    bool same_line; /* behind the dash of a list: the next key goes there */
+    bool shows_versions; /* It also prints the omitted maps that a version of Windows fills. */
+    bool same_line;      /* behind the dash of a list: the next key goes there */
 };
 
 static const void *member_of(const struct schema_key *key, const void *object)
@@ -96,6 +99,45 @@ bool resolved_has(const struct schema_map *map, const struct schema_key *key, co
     }
     return is_chosen(map, key, object) &&
            (companion == NULL || is_chosen(map, companion, object) || beside_other);
+}
+
+static bool is_section(const struct schema_map *map, const char *name)
+{
+    return map == schema_key_find(&schema_scenario, name)->map;
+}
+
+/* Returns the version of a cluster or a VM. */
+static enum scenario_version version_of(const struct scenario *scenario,
+                                        const struct schema_map *map, const void *object)
+{
+    if (is_section(map, "clusters")) {
+        return ((const struct scenario_cluster *)object)->version;
+    }
+    return version_of_vm(scenario, object);
+}
+
+bool resolved_is_implied(const struct scenario *scenario, const struct schema_map *map,
+                         const struct schema_key *key, const void *object)
+{
+    if (key->type != SCHEMA_MAP || !(is_section(map, "clusters") || is_section(map, "vms"))) {
+        return false;
+    }
+
+    const bool is_clustered =
+        is_section(map, "clusters") || ((const struct scenario_vm *)object)->cluster != SIM_NONE;
+    if (strcmp(key->name, "ha") == 0) {
+        return is_clustered && version_of(scenario, map, object) == SCENARIO_VERSION_PROXMOX;
+    }
+    return strcmp(key->name, "balance") == 0 || strcmp(key->name, "snapshots") == 0 ||
+           (strcmp(key->name, "failover") == 0 && is_clustered);
+}
+
+static bool is_filled_by_windows(const struct scenario *scenario, const struct schema_map *map,
+                                 const struct schema_key *key, const void *object)
+{
+    return resolved_is_implied(scenario, map, key, object) &&
+           version_of(scenario, map, object) != SCENARIO_VERSION_NONE &&
+           version_of(scenario, map, object) != SCENARIO_VERSION_PROXMOX;
 }
 
 /* ---- values -------------------------------------------------------------------------------------------------------- */
@@ -383,7 +425,9 @@ static void print_map(struct printer *printer, const struct schema_map *map, con
 {
     for (uint32_t i = 0; i < schema_key_count(map); i++) {
         const struct schema_key *key = schema_key_at(map, i);
-        if (resolved_has(map, key, object)) {
+        if (resolved_has(map, key, object) ||
+            (printer->shows_versions &&
+             is_filled_by_windows(printer->scenario, map, key, object))) {
             print_key(printer, key, object, indent);
         }
     }
@@ -391,7 +435,7 @@ static void print_map(struct printer *printer, const struct schema_map *map, con
 
 void resolved_print(const struct scenario *scenario, FILE *out)
 {
-    struct printer printer = {.scenario = scenario, .out = out};
+    struct printer printer = {.scenario = scenario, .out = out, .shows_versions = true};
     print_map(&printer, &schema_scenario, scenario, 0);
 }
 
@@ -407,7 +451,7 @@ char *resolved_text(const struct scenario *scenario, size_t *length)
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
     SIM_ASSERT(out != NULL);
-    resolved_print(scenario, out);
+    print_map(&(struct printer){.scenario = scenario, .out = out}, &schema_scenario, scenario, 0);
     int closed = fclose(out);
     SIM_ASSERT(closed == 0);
     if (length != NULL) {

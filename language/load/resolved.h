@@ -15,6 +15,10 @@ struct schema_map;
 
 /* Whether the struct that `map` has filled is printed with that key. */
 bool resolved_has(const struct schema_map *map, const struct schema_key *key, const void *object);
+/* Returns whether the key is a map whose defaults take effect even if the scenario omits it, such as `balance`. */
+bool resolved_is_implied(const struct scenario *scenario, const struct schema_map *map,
+                         const struct schema_key *key, const void *object);
+/* Prints the scenario for a reader. Unlike the stored text, it has the implied maps that a version of Windows fills. */
 void resolved_print(const struct scenario *scenario, FILE *out);
 /* The keys of one VM. */
 void resolved_print_vm(const struct scenario *scenario, uint32_t vm, uint32_t indent, FILE *out);

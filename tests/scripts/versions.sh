@@ -34,6 +34,19 @@ hash_of() { "$orrery" run "$@" | sed -n 's/.* hash //p'; }
 [[ $(hash_of "$scratch/resolved.yaml") == "$(hash_of scenarios/versions/drain.yaml --cell version=2012)" ]] ||
     fail "the resolved scenario runs differently"
 
+# The defaults of maps that the file omits show there too, and in a session, from which scripts read them.
+echo '{networks: {lan: 1Gbit/s}, nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}, clusters: {c: {nodes: hv*, version: 2022}},
+    vms: {db: {cluster: c, memory: 16MiB}}}' >"$scratch/bare.yaml"
+expect_exit 0 "$orrery" check "$scratch/bare.yaml" --resolved
+for setting in 'mode: move' 'offline-action: save' 'type: production'; do
+    expect_said "$setting"
+done
+for row in '2022 .balance.mode == "move"' '2012 .balance.mode == "none"' 'proxmox .ha != null'; do
+    echo '{"jsonrpc": "2.0", "id": 1, "method": "list", "params": {"kind": "clusters"}}' |
+        "$orrery" session "$scratch/bare.yaml" --set "clusters.c.version=${row%% *}" >"$scratch/listed" 2>/dev/null
+    expect_exit 0 jq -e "select(.id == 1).result.parts[0].settings | ${row#* }" "$scratch/listed"
+done
+
 expect_exit 0 "$orrery" run scenarios/versions/isolation.yaml --cell version=2022 --json "$scratch/run.json"
 expect_said 'version the defaults of Windows Server 2022 applied'
 expect_said '4 min of db'\''s downtime is `isolation` (ResiliencyDefaultPeriod)'

@@ -179,7 +179,7 @@ static json_t *map_of(const struct scenario *scenario, const struct schema_map *
     json_t *settings = json_object();
     for (uint32_t i = 0; i < schema_key_count(map); i++) {
         const struct schema_key *key = schema_key_at(map, i);
-        if (resolved_has(map, key, object)) {
+        if (resolved_has(map, key, object) || resolved_is_implied(scenario, map, key, object)) {
             json_object_set_new(settings, key->name, setting_of(scenario, key, object));
         }
     }
@@ -203,20 +203,6 @@ static json_t *settings_of_item(const struct scenario *scenario, const struct sc
     return json_pack("{s{ss}ss}", scenario_action_word(item->kind), "vm",
                      scenario->vms[item->action.migrate.vm].name, "of",
                      scenario->timeline[item->drain].name);
-}
-
-/* Returns a VM's settings, including the defaults for snapshots and failover even if the
- * scenario omits those keys. */
-static json_t *settings_of_vm(const struct scenario *scenario, const struct scenario_vm *vm)
-{
-    json_t *settings = settings_under(scenario, "vms", NULL, vm);
-    json_object_set_new(settings, "snapshots",
-                        settings_under(scenario, "vms", "snapshots", &vm->snapshots));
-    if (vm->cluster != SIM_NONE) {
-        json_object_set_new(settings, "failover",
-                            settings_under(scenario, "vms", "failover", &vm->failover));
-    }
-    return settings;
 }
 
 static json_t *settings_of(const struct scenario *scenario, struct scenario_part part)
@@ -248,7 +234,7 @@ static json_t *settings_of(const struct scenario *scenario, struct scenario_part
     case SCENARIO_VOLUME:
         return settings_under(scenario, "clusters", "volumes", scenario->volumes[i]);
     case SCENARIO_VM:
-        return settings_of_vm(scenario, &scenario->vms[i]);
+        return settings_under(scenario, "vms", NULL, &scenario->vms[i]);
     case SCENARIO_ACTION:
         return settings_of_item(scenario, &scenario->timeline[i]);
     case SCENARIO_LINK:
