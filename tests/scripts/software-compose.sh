@@ -63,8 +63,11 @@ expect_import fixed.yaml 'subnet: 10.0.0.0/23' 'is widened' 'address: "10.0.0.1"
 ! grep -q 'warning: a ' out || fail 'an address that nothing uses gets a warning'
 
 # Which services come into one VM.
+ln -s folder linked
 while IFS='|' read -r first second vms; do
-    echo "services: {a: {image: a, $first}, b: {image: b, $second}}" >groups.yaml
+    echo "services: {a: {image: a, $first}, b: {image: b, $second}}
+volumes: {one: {name: same}, two: {name: same}, same: {external: true}, bound: {driver_opts: {type: none, o: bind, device: ./folder}},
+  nfs1: {driver_opts: {o: 'addr=s,rw', device: ':/x'}}, nfs2: {driver_opts: {o: addr=s, device: ':/x'}}}" >groups.yaml
     expect_exit 0 isolated "$orrery" new --from groups.yaml -fo it.yaml
     expect_said "with $vms VM"
 done <<'END'
@@ -80,7 +83,37 @@ volumes: [./folder:/a]|volumes: [./folder2:/b]|2
 volumes: [./key:/a]|volumes: [./key:/b]|2
 volumes: [/no/such/folder:/a]|volumes: [/no/such/folder:/b:ro]|1
 volumes: [/var/run/docker.sock:/a]|volumes: [/var/run/docker.sock:/b]|2
+volumes: [one:/a]|volumes: [two:/b]|1
+volumes: [one:/a]|volumes: [same:/b]|1
+volumes: [nfs1:/a]|volumes: [nfs2:/b]|1
+volumes: [bound:/a]|volumes: [./folder:/b]|1
+volumes: [./linked/new:/a]|volumes: [./folder:/b]|1
+volumes: [~/folder:/a]|volumes: [./folder:/b]|1
+volumes: [/a], container_name: c|volumes_from: ["container:c:ro"]|1
+volumes: [/a], pre_start: [{command: x}]|pre_start: [{command: x}]|3
+user: a|volumes_from: [a]|2
 END
+expect_import groups.yaml 'warning: the project does not get "'{volumes.same.external,volumes.nfs1.driver_opts,volumes_from.a}
+
+echo 'services: {a: {image: x, volumes_from: [b]}, b: {image: x, volumes_from: [c:ro]}, c: {image: x, volumes: [/data]}}' >chain.yaml
+expect_import chain.yaml
+[[ $(grep -c 'to: "/data", read-only' out) == 2 ]] || fail 'a chain of volumes_from loses the volume or its mode'
+
+cat >steps.yaml <<'END'
+services:
+  app:
+    build: .
+    command: serve
+    environment: {A: a, B: b}
+    depends_on: [db]
+    pre_start: [{command: migrate up, environment: [B=c]}, {image: tools}]
+  db: {image: db, deploy: {restart_policy: {delay: 1s}}}
+END
+expect_import steps.yaml 'command: ["migrate", "up"]' 'app-pre-start-2.tar tools:latest' 'may-fail: at-start'
+for row in '2 app-pre-start-1", until: finished' '1 app-pre-start-2", until: finished' '3 "db", until' '3 "A": "a"' '1 "B": "c"' \
+    '1 "serve"' '2 oci: "app.tar"' '0 warning'; do
+    [[ $(grep -cF "${row#* }" out) == "${row%% *}" ]] || fail "the steps of pre_start do not give $row"
+done
 
 cat >hooks.yaml <<'END'
 services:
@@ -184,6 +217,7 @@ done <<'END'
 {a: {image: a}}\ninclude: [bad.yaml, bad.yaml]|includes itself
 {a: {image: a, depends_on: [b]}}|no active service
 {a: {image: a, depends_on: [b]}, b: {image: a, depends_on: [a]}}|in a circle
+{a: {image: a, pre_start: [x]}}|services.a.pre_start
 {a: {image: a, post_start: [x]}}|services.a.post_start
 {a: {image: a, volumes_from: [b]}}|no other active service
 {a: {image: a, secrets: [b]}}|`secrets` has no 'b'

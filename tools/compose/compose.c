@@ -50,6 +50,9 @@ static void mark_rest_of_project(struct compose_writer *writer)
     if (compose_take(writer->reader, writer->project, "networks") != NULL) {
         compose_leave_out(writer, "networks", "all guests are on one, and know all aliases");
     }
+    if (compose_take(writer->reader, writer->project, "jobs") != NULL) {
+        compose_warn_of_lack(writer, "jobs", "an `exec` in the timeline can run their commands");
+    }
     compose_leave_rest(writer, "", writer->project);
 }
 
@@ -87,6 +90,8 @@ static const char *write_scenario(struct compose_writer *writer,
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         compose_text_open(parts[i]);
     }
+    compose_add_pre_start(writer);
+    compose_resolve_named_volumes(writer);
     compose_reserve_names(writer);
     writer->network = compose_new_name(writer, "compose-net");
     compose_survey_volumes(writer);

@@ -116,8 +116,17 @@ static void add_config(struct item item)
     add_mount(item, long_form(item, "source"), "/");
 }
 
-/* Adds a volume in its long form. A bind mount gets the type "host" if its source begins with
- * `~` or is an absolute path outside the project. */
+void compose_bind(struct compose_reader *reader, json_t *volume, const char *folder,
+                  const char *source)
+{
+    const char *path = compose_host_path(reader, folder, source);
+    const bool is_of_host =
+        source[0] == '~' || (source[0] == '/' && host_folder_within(reader->folder, path) == NULL);
+    json_object_set_new(volume, "type", json_string(is_of_host ? "host" : "bind"));
+    json_object_set_new(volume, "source", json_string_nocheck(path));
+}
+
+/* Adds a volume in its long form. */
 static void add_volume(struct item item)
 {
     struct compose_reader *reader = item.reader;
@@ -133,13 +142,7 @@ static void add_volume(struct item item)
                                                is_read_only ? "true" : NULL));
     }
     if (strcmp(compose_member(volume, "type"), "bind") == 0) {
-        const char *source = compose_member(volume, "source"),
-                   *path = compose_host_path(reader, item.folder, source);
-        if (source[0] == '~' ||
-            (source[0] == '/' && host_folder_within(reader->folder, path) == NULL)) {
-            json_object_set_new(volume, "type", json_string("host"));
-        }
-        json_object_set_new(volume, "source", json_string_nocheck(path));
+        compose_bind(reader, volume, item.folder, compose_member(volume, "source"));
     }
     add_mount(item, volume, "/");
 }
@@ -167,6 +170,7 @@ static const struct form {
     {"tmpfs", TEXT | LIST, TEXT, NULL},
     {"links", LIST, TEXT, NULL},
     {"volumes_from", LIST, TEXT, NULL},
+    {"pre_start", LIST, MAP, NULL},
     {"post_start", LIST, MAP, NULL},
     {"profiles", LIST, TEXT, NULL},
     {"healthcheck", MAP, 0, NULL},
@@ -228,6 +232,12 @@ void compose_normalize(struct compose_reader *reader, json_t *service, const cha
             reader->place = arena_print(reader->arena, "%s.%s", place, form->key);
             json_object_set_new(service, form->key, long_value(reader, form, value, folder));
         }
+    }
+
+    const json_t *steps = json_object_get(service, "pre_start");
+    for (size_t i = 0; i < json_array_size(steps); i++) {
+        reader->place = arena_print(reader->arena, "%s.pre_start", place);
+        compose_normalize(reader, json_array_get(steps, i), folder);
     }
     reader->place = place;
 }

@@ -76,6 +76,12 @@ static void remove_marks(json_t *map)
     }
 }
 
+void compose_merge(json_t *base, json_t *over)
+{
+    merge(base, over, "");
+    remove_marks(base);
+}
+
 /* ---- files ---- */
 
 /* Returns a copy of the service `name` in its long form, merged over the service that it
@@ -235,6 +241,11 @@ static void add_document(struct source source, const char *file, json_t *documen
     json_object_set_new(document, "services", services);
     resolve_contents(source, json_object_get(document, "secrets"));
     resolve_contents(source, json_object_get(document, "configs"));
+    json_object_foreach(json_object_get(document, "volumes"), name, value)
+    {
+        json_object_set_new(json_object_get(value, "driver_opts"), COMPOSE_FOLDER,
+                            json_string_nocheck(source.folder));
+    }
     merge(project, document, "");
 }
 
@@ -343,6 +354,12 @@ static void add_env_files(struct source source, json_t *service)
     }
     json_object_update(all, own);
     json_object_set_new(service, "environment", all);
+
+    const json_t *steps = json_object_get(service, "pre_start");
+    for (size_t i = 0; i < json_array_size(steps); i++) {
+        inherit_variables(source, json_object_get(json_array_get(steps, i), "environment"));
+        add_env_files(source, json_array_get(steps, i));
+    }
 }
 
 json_t *compose_read_project(struct compose_reader *reader, const struct compose_request *request,

@@ -93,11 +93,20 @@ json_t *compose_read_documents(struct compose_reader *reader, const char *path, 
 
 /* ---- compose_forms.c ---- */
 
+/* Makes a volume a bind mount of `source`, which may be relative to `folder`. It gets the type "host"
+ * if the source begins with `~` or is an absolute path outside the project. */
+void compose_bind(struct compose_reader *reader, json_t *volume, const char *folder,
+                  const char *source);
 /* Gives each key of a service its long form, in which paths are absolute, and lists of named things are maps. */
 void compose_normalize(struct compose_reader *reader, json_t *service, const char *folder);
 
 /* ---- compose_project.c ---- */
 
+/* The key of a volume's `driver_opts` that has the folder against which its `device` is resolved. */
+#define COMPOSE_FOLDER "x-folder"
+
+/* Merges a service or a document into `base`, as Compose merges files, and removes the marks (R2). */
+void compose_merge(json_t *base, json_t *over);
 /* Reads and merges all files of a project. The result has a `name`, and only the services of
  * active profiles, each with its complete `environment`. */
 json_t *compose_read_project(struct compose_reader *reader, const struct compose_request *request,

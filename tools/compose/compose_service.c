@@ -321,9 +321,12 @@ static void print_restart(struct compose_writer *writer, FILE *out, const char *
                           json_t *service, bool has_check)
 {
     const char *policy = take_text(writer, service, "restart");
-    const char *condition = take_text(
-        writer, json_object_get(json_object_get(service, "deploy"), "restart_policy"), "condition");
-    policy = condition[0] != '\0' ? condition : policy;
+    json_t *deployed = json_object_get(json_object_get(service, "deploy"), "restart_policy");
+    if (json_is_object(deployed)) {
+        const char *condition = take_text(writer, deployed, "condition");
+        policy = condition[0] != '\0' ? condition : "any";
+    }
+
     bool is_always = strcmp(policy, "always") == 0 || strcmp(policy, "unless-stopped") == 0 ||
                      strcmp(policy, "any") == 0;
     bool is_retried = is_always || strncmp(policy, "on-failure", strlen("on-failure")) == 0;
@@ -360,6 +363,11 @@ static void print_dependencies(struct compose_writer *writer, FILE *out, json_t 
                          until == NULL ? "with no `condition` that Compose has"
                                        : "which is no active service");
             return;
+        }
+        if (compose_is_optional(each) && compose_replicas(writer, name) > 0 &&
+            strcmp(until, "started") != 0) {
+            compose_warn_of_lack(writer, arena_print(writer->arena, "depends_on.%s.required", name),
+                                 "it goes on waiting if that service fails");
         }
         for (uint32_t i = 1; i <= compose_replicas(writer, name); i++) {
             const char *group = compose_member(writer->groups, name);

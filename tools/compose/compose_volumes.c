@@ -6,12 +6,17 @@
 
 #include <errno.h>
 #include <fnmatch.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+
+#define CHAIN_LENGTH_MAX 64U
 
 /* A volume of a service. */
 struct use {
     const char *service, *source;
+    const char *real; /* The source without symbolic links, by which uses are compared. */
     json_t *volume;
     bool writes;
     /* A path belongs to the project or to the rest of the host. */
@@ -20,47 +25,123 @@ struct use {
     bool is_shared; /* It is a folder, and some container may write to what it shows. */
 };
 
-/* Adds to a service the volumes that `entry` of its `volumes_from` names. An anonymous volume gets a
- * name, so that both have the same. */
-static void inherit_volumes(struct compose_writer *writer, json_t *service, const char *entry)
+void compose_name_anonymous_volumes(const char *name, json_t *service)
+{
+    const char *target = NULL;
+    json_t *volume = NULL;
+    json_object_foreach(json_object_get(service, "volumes"), target, volume)
+    {
+        if (compose_member(volume, "source")[0] == '\0') {
+            json_object_set_new(volume, "source", json_sprintf("%s:%s", name, target));
+        }
+    }
+}
+
+/* Returns the service with this `container_name`, or NULL. */
+static const char *service_of_container(struct compose_writer *writer, const char *container)
+{
+    const char *name = NULL;
+    const json_t *service = NULL;
+    json_object_foreach(writer->services, name, service)
+    {
+        if (container[0] != '\0' &&
+            strcmp(compose_member(service, "container_name"), container) == 0) {
+            return name;
+        }
+    }
+    return NULL;
+}
+
+static void inherit_volumes(struct compose_writer *writer, json_t *service, uint32_t depth);
+
+/* Adds to `inherited` the volumes that `entry` of a service's `volumes_from` names. */
+static void inherit_entry(struct compose_writer *writer, const json_t *service, const char *entry,
+                          json_t *inherited, uint32_t depth)
 {
     char *mode = arena_print(writer->arena, "%s", entry);
     const char *name = strsep(&mode, ":"), *target = NULL;
-    const json_t *other = json_object_get(writer->services, name);
-    json_t *volume = NULL;
+    if (strcmp(name, "container") == 0 && mode != NULL && fnmatch("r[ow]", mode, 0) != 0) {
+        name = service_of_container(writer, strsep(&mode, ":"));
+    }
+    const char *what = arena_print(writer->arena, "volumes_from.%s", name != NULL ? name : entry);
+    if (name == NULL) {
+        compose_warn_of_lack(writer, what, "that container is not a part of the project");
+        return;
+    }
+    json_t *other = json_object_get(writer->services, name), *volume = NULL;
     if (other == NULL || other == service) {
         compose_fail(writer->reader, "`volumes_from` has '%s', which is no other active service",
                      name);
         return;
     }
-    if (!json_is_object(json_object_get(service, "volumes"))) {
-        json_object_set_new(service, "volumes", json_object());
-    }
-    json_t *own = json_object_get(service, "volumes");
+
+    inherit_volumes(writer, other, depth + 1);
+    compose_name_anonymous_volumes(name, other);
     json_object_foreach(json_object_get(other, "volumes"), target, volume)
     {
-        if (compose_member(volume, "source")[0] == '\0') {
-            json_object_set_new(volume, "source", json_sprintf("%s:%s", name, target));
-        }
-        if (json_object_get(own, target) == NULL &&
-            compose_spend(writer->reader, json_dumpb(volume, NULL, 0, JSON_INDENT(8)))) {
-            json_object_set_new(own, target, json_deep_copy(volume));
+        if (compose_spend(writer->reader, json_dumpb(volume, NULL, 0, JSON_INDENT(8)))) {
+            json_t *copy = json_deep_copy(volume);
             if (mode != NULL && strcmp(mode, "ro") == 0) {
-                json_object_set_new(json_object_get(own, target), "read_only", json_string("true"));
+                json_object_set_new(copy, "read_only", json_string("true"));
             }
+            json_object_set_new(inherited, target, copy);
         }
     }
-    compose_leave_out(writer, arena_print(writer->arena, "volumes_from.%s", name),
-                      "only as to the volumes that its image declares");
+
+    if (json_object_size(json_object_get(other, "volumes")) == 0) {
+        compose_warn_of_lack(writer, what,
+                             "list the volumes that its image declares in its `volumes`");
+    } else {
+        compose_leave_out(writer, what, "only as to the volumes that its image declares");
+    }
 }
 
-static struct use use_of(const char *service, json_t *volume)
+/* Consumes a service's `volumes_from`, and adds those volumes, with all that the others inherit. At one
+ * path, a later entry replaces an earlier one, and the service's own volume replaces both. */
+static void inherit_volumes(struct compose_writer *writer, json_t *service, uint32_t depth)
 {
-    const char *type = compose_member(volume, "type");
-    struct use use = {service, compose_member(volume, "source"),
-                      volume,  !compose_is_true(json_object_get(volume, "read_only")),
-                      OTHER,   false,
-                      false};
+    const json_t *entries = compose_take(writer->reader, service, "volumes_from");
+    json_t *inherited = compose_own(writer->reader, json_object());
+    if (depth > CHAIN_LENGTH_MAX) {
+        compose_fail(writer->reader, "`volumes_from` leads through too many services");
+    }
+    for (size_t i = 0;
+         i < json_array_size(entries) && compose_spend(writer->reader, strlen(writer->warnings));
+         i++) {
+        inherit_entry(writer, service, compose_string(json_array_get(entries, i)), inherited,
+                      depth);
+    }
+
+    if (json_is_object(json_object_get(service, "volumes"))) {
+        json_object_update_missing(json_object_get(service, "volumes"), inherited);
+    } else {
+        json_object_set(service, "volumes", inherited);
+    }
+}
+
+/* Returns an absolute path without symbolic links. Its last pieces need not exist. */
+static const char *real_path(struct arena *arena, const char *path)
+{
+    char real[PATH_MAX], *head = arena_print(arena, "%s", path);
+    while (realpath(head, real) == NULL) {
+        char *slash = strrchr(head, '/');
+        if (slash == NULL || slash - head >= PATH_MAX) {
+            return path;
+        }
+        *slash = '\0';
+    }
+    return arena_print(arena, "%s%s", real, path + strlen(head));
+}
+
+static struct use use_of(struct arena *arena, const char *service, json_t *volume)
+{
+    const char *type = compose_member(volume, "type"), *source = compose_member(volume, "source");
+    struct use use = {.service = service,
+                      .source = source,
+                      .real = source,
+                      .volume = volume,
+                      .writes = !compose_is_true(json_object_get(volume, "read_only")),
+                      .kind = OTHER};
     const bool is_host = strcmp(type, "host") == 0;
     const bool is_of_system = is_host && fnmatch("@(/proc|/sys|/dev|*.sock)", use.source,
                                                  FNM_EXTMATCH | FNM_LEADING_DIR) == 0;
@@ -68,6 +149,7 @@ static struct use use_of(const char *service, json_t *volume)
     if (strcmp(type, "volume") == 0 && use.source[0] != '\0') {
         use.kind = NAMED;
     } else if ((is_host && !is_of_system) || strcmp(type, "bind") == 0) {
+        use.real = real_path(arena, source);
         use.is_missing = stat(use.source, &file) != 0 && errno == ENOENT;
         use.kind = !use.is_missing && !S_ISDIR(file.st_mode) ? OTHER
                    : is_host                                 ? HOST_FOLDER
@@ -80,8 +162,19 @@ static struct use use_of(const char *service, json_t *volume)
 static bool is_within(const struct use *inner, const struct use *outer)
 {
     return inner->kind == outer->kind && inner->kind != OTHER &&
-           (strcmp(inner->source, outer->source) == 0 ||
-            (inner->kind != NAMED && host_folder_within(outer->source, inner->source) != NULL));
+           (strcmp(inner->real, outer->real) == 0 ||
+            (inner->kind != NAMED && host_folder_within(outer->real, inner->real) != NULL));
+}
+
+/* Makes a folder of the host one of the project, if another mount reaches it by a relative path. */
+static void adopt_folder(const struct use *uses, size_t count, struct use *use)
+{
+    for (const struct use *each = uses; each < uses + count && use->kind == HOST_FOLDER; each++) {
+        if (each->kind == PROJECT_FOLDER && host_folder_within(each->real, use->real) != NULL) {
+            use->kind = PROJECT_FOLDER;
+            json_object_set_new(use->volume, "type", json_string("bind"));
+        }
+    }
 }
 
 /* Adds the keys of its store to a volume. If anything in it may be written, the store is the outermost
@@ -96,11 +189,11 @@ static void find_store(struct compose_writer *writer, const struct use *uses, si
         outer = is_within(outer, each) ? each : outer;
     }
     outer = is_written ? outer : use;
-    const bool is_same = strcmp(outer->source, use->source) == 0;
+    const bool is_same = strcmp(outer->real, use->real) == 0;
     json_object_set_new(use->volume, COMPOSE_STORE, json_string_nocheck(outer->source));
     json_object_set_new(
         use->volume, COMPOSE_WITHIN,
-        json_string_nocheck(is_same ? "" : host_folder_within(outer->source, use->source)));
+        json_string_nocheck(is_same ? "" : host_folder_within(outer->real, use->real)));
     const bool is_new = outer->is_missing || (outer->kind == HOST_FOLDER && is_written);
     json_object_set_new(use->volume, COMPOSE_IS_NEW, json_string(is_new ? "true" : "false"));
     if (is_written || use->writes) {
@@ -164,10 +257,7 @@ void compose_survey_volumes(struct compose_writer *writer)
     size_t count = 0;
     json_object_foreach(writer->services, name, service)
     {
-        const json_t *others = compose_take(writer->reader, service, "volumes_from");
-        for (size_t i = 0; i < json_array_size(others); i++) {
-            inherit_volumes(writer, service, compose_string(json_array_get(others, i)));
-        }
+        inherit_volumes(writer, service, 0);
         count += json_object_size(json_object_get(service, "volumes"));
     }
     struct use *uses = arena_alloc(writer->arena, (count + 1) * sizeof *uses);
@@ -176,9 +266,13 @@ void compose_survey_volumes(struct compose_writer *writer)
     {
         json_object_foreach(json_object_get(service, "volumes"), target, volume)
         {
-            uses[count] = use_of(name, volume);
+            uses[count] = use_of(writer->arena, name, volume);
             count += compose_replicas(writer, name) > 0;
         }
+    }
+
+    for (size_t i = 0; i < count && compose_spend(writer->reader, count); i++) {
+        adopt_folder(uses, count, &uses[i]);
     }
     for (size_t i = 0; i < count && compose_spend(writer->reader, count); i++) {
         find_store(writer, uses, count, &uses[i]);

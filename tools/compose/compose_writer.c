@@ -13,22 +13,23 @@
 /* The keys of a service without which its program may well fail or do something else. */
 #define NEEDED_KEYS                                                                                \
     "@(network_mode|pid|ipc|uts|extra_hosts|external_links|dns|dns_search|domainname|sysctls|"     \
-    "devices|gpus|group_add|mac_address|stdin_open|networks.*.ipv6_address)"
+    "devices|gpus|group_add|mac_address|stdin_open|networks.*.ipv6_address|provider|models|"       \
+    "use_api_socket|volume_driver|volumes.*.volume.@(nocopy|subpath))"
 
 /* The keys that Compose has, each followed by a space. */
 static const char project_keys[] =
-    "configs include models name networks secrets services version volumes ";
+    "configs include jobs models name networks secrets services version volumes ";
 static const char healthcheck_keys[] =
     "disable interval retries start_interval start_period test timeout ";
 static const char service_keys[] =
     "annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent command "
     "configs container_name cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period "
     "cpu_rt_runtime cpu_shares cpus cpuset credential_spec depends_on deploy develop "
-    "device_cgroup_rules devices dns dns_opt dns_search domainname entrypoint env_file "
+    "device_cgroup_rules devices dns dns_opt dns_search domainname driver_opts entrypoint env_file "
     "environment expose extends external_links extra_hosts gpus group_add healthcheck "
     "hostname image init ipc isolation label_file labels links logging mac_address mem_limit "
     "mem_reservation mem_swappiness memswap_limit models network_mode networks "
-    "oom_kill_disable oom_score_adj pid pids_limit platform ports post_start pre_stop "
+    "oom_kill_disable oom_score_adj pid pids_limit platform ports post_start pre_start pre_stop "
     "privileged profiles provider pull_policy pull_refresh_after read_only restart runtime "
     "scale secrets security_opt shm_size stdin_open stop_grace_period stop_signal storage_opt "
     "sysctls tmpfs tty ulimits use_api_socket user userns_mode uts volume_driver volumes "
@@ -144,7 +145,8 @@ void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_
         {"read_only", "the root can be written"},
         {"shm_size", "/dev/shm may take half of the memory"},
         {"pre_stop", "no service is stopped in an orderly way"},
-        {"volumes.*.external", "the volume begins as the image has it"},
+        {"@(volume_driver|volumes.*.volume.@(nocopy|subpath))",
+         "the volume begins as the image has it"},
     };
     const char *key = NULL;
     json_t *value = NULL;

@@ -67,6 +67,16 @@ const char *compose_permissions(struct compose_writer *writer, const char *path,
  * clock starts at midnight, so on the day of the change a new certificate would not be valid yet. */
 const char *compose_date(struct compose_writer *writer);
 
+/* ---- compose_pre_start.c ---- */
+
+/* Consumes the `pre_start` of all services, and adds a service for each step. */
+void compose_add_pre_start(struct compose_writer *writer);
+
+/* ---- compose_named_volumes.c ---- */
+
+/* Gives all mounts of one volume the same source, and turns a volume that binds a folder into a bind mount. */
+void compose_resolve_named_volumes(struct compose_writer *writer);
+
 /* ---- compose_volumes.c ---- */
 
 /* A store is what volumes show: a named volume, or a file or folder of the host. These keys are added
@@ -75,6 +85,8 @@ const char *compose_date(struct compose_writer *writer);
 #define COMPOSE_WITHIN "x-within"
 #define COMPOSE_IS_NEW "x-is-new"
 
+/* Gives the anonymous volumes of a service names, so that another container can mount them. */
+void compose_name_anonymous_volumes(const char *name, json_t *service);
 /* Finds the store of each volume, and fills `written` and `groups`. */
 void compose_survey_volumes(struct compose_writer *writer);
 
