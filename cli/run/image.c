@@ -6,6 +6,7 @@
 #include "cli/base/shipped_scenario.h"
 #include "cli/run/image_script.h"
 #include "language/files/derived_store.h"
+#include "language/files/host_links.h"
 #include "language/files/image_cache.h"
 #include "language/files/image_store.h"
 #include "language/files/prepare_inputs.h"
@@ -255,6 +256,7 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
     }
     if (is_new(builder, arena_print(&builder->arena, "%s %s", image->name, boot.digest))) {
         list_image(builder, image, parts, &boot);
+        host_links_warn(&builder->arena, scenario, image);
         name_user(builder, scenario, image, &parts[IMAGE_ROOT]);
     }
     return true;
@@ -288,6 +290,19 @@ static bool prepare(struct builder *builder, const struct scenario *scenario, co
     return good;
 }
 
+static void warn_of_inputs(struct builder *builder, const struct scenario *scenario)
+{
+    char why[WHY_BYTES];
+    struct prepare_inputs inputs;
+    if (prepare_inputs_find(&builder->arena, scenario, &inputs, why, sizeof why)) {
+        for (const char **warning = inputs.warnings; *warning != NULL; warning++) {
+            if (is_new(builder, *warning)) {
+                terminal_complain("warning: %s", *warning);
+            }
+        }
+    }
+}
+
 /* Prepares the disks if they are missing or damaged, and lists them. Prints a message and returns
  * false on failure. */
 static bool provide_disks(struct builder *builder, const struct scenario *scenario)
@@ -300,8 +315,10 @@ static bool provide_disks(struct builder *builder, const struct scenario *scenar
     if (link != NULL) {
         const enum part_state state = check_part(
             builder, &(struct image_part){.main_file = PART_DISK}, link, "the prepared disks");
-        if (state == PART_UNREADABLE ||
-            (state != PART_SOUND && !prepare(builder, scenario, link))) {
+        const bool good =
+            state == PART_SOUND || (state != PART_UNREADABLE && prepare(builder, scenario, link));
+        warn_of_inputs(builder, scenario); /* Last, so that a long output does not hide it. */
+        if (!good) {
             return false;
         }
     }

@@ -249,7 +249,7 @@ static void check_prepared(const struct scenario *scenario, bool has_images,
                            struct diagnostics *diagnostics)
 {
     char why[WHY_BYTES];
-    struct prepare_inputs inputs;
+    struct prepare_inputs inputs = {.warnings = NULL};
     struct prepared_disks disks;
     struct arena arena;
     arena_init(&arena);
@@ -258,6 +258,9 @@ static void check_prepared(const struct scenario *scenario, bool has_images,
         diagnostics_error(diagnostics, scenario->prepare.source->key_place, "%s", why);
     } else if (has_images && !prepared_store_open(scenario, &disks, why, sizeof why)) {
         diagnostics_warning(diagnostics, scenario->prepare.source->key_place, "%s", why);
+    }
+    for (const char **warning = inputs.warnings; warning != NULL && *warning != NULL; warning++) {
+        diagnostics_warning(diagnostics, scenario->prepare.source->key_place, "%s", *warning);
     }
     arena_close(&arena);
 }

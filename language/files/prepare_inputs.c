@@ -1,10 +1,13 @@
 #include "language/files/prepare_inputs.h"
 
 #include "base/host_folder.h"
+#include "language/files/host_links.h"
+#include "language/files/named_paths.h"
 #include "language/scenario_images.h"
 
 #include <errno.h>
 #include <fnmatch.h>
+#include <glob.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,23 +19,71 @@
     "@(ansible.cfg|roles|collections|group_vars|host_vars|templates|files|vars|defaults|tasks|"    \
     "handlers|library|module_utils|*_plugins)"
 #define BESIDE_CONFIGURATION "@(ansible.cfg|roles|collections)"
-/* A line of ansible.cfg whose words are paths. */
-#define PATH_SETTING      "*([a-z_])@(_path|_paths|_plugins|_file|library)*([ \t])[=:]*"
-#define PROJECT_DEPTH_MAX 2U
-#define PATH_LETTERS      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+@./"
-#define SCANNED_BYTES_MAX (1 << 20)
+#define PROJECT_DEPTH_MAX    2U
+/* Within a folder, these files are searched for paths, unless they or a folder above them are UNREAD. */
+#define READ_FILES "@(*.y?(a)ml|*.j2|*.json|*.ini|*.?(ba)sh|+([a-z0-9_-]))"
+#define UNREAD     "@(.*|changelogs|docs|molecule|test?(s)|galaxy.yml|FILES.json|MANIFEST.json)"
+
+struct path_list {
+    const char *paths[PREPARE_INPUTS_MAX];
+    uint32_t count;
+};
+
+struct search {
+    struct arena *arena;
+    struct prepare_inputs *inputs;
+    bool is_playbook;
+    const char *file;          /* The file whose words are being read. */
+    bool is_in_folder;         /* That file is no input of its own. */
+    struct path_list distant;  /* What is named, but lies outside the project. */
+    struct path_list replaced; /* The links in whose place the guest gets their targets. */
+    struct path_list unfollowed;
+};
+
+/* ---- the list of inputs ---- */
+
+/* Returns the index of the input that holds a path, or the number of inputs. */
+static uint32_t holder_of(const struct prepare_inputs *inputs, const char *path)
+{
+    uint32_t i = 0;
+    while (i < inputs->count && host_folder_within(inputs->paths[i], path) == NULL) {
+        i++;
+    }
+    return i;
+}
+
+static bool is_held(const struct prepare_inputs *inputs, const char *path)
+{
+    return holder_of(inputs, path) < inputs->count;
+}
 
 /* Adds a path unless an input holds it. Inputs within it are removed later. A full list stays as it is. */
 static void add(struct prepare_inputs *inputs, const char *path)
 {
-    for (uint32_t i = 0; i < inputs->count; i++) {
-        if (host_folder_within(inputs->paths[i], path) != NULL) {
-            return;
-        }
-    }
-    if (inputs->count < PREPARE_INPUTS_MAX) {
+    if (!is_held(inputs, path) && inputs->count < PREPARE_INPUTS_MAX) {
         inputs->paths[inputs->count++] = path;
     }
+}
+
+/* Appends a path unless the list has it. Returns false if the list is full. */
+static bool note(struct path_list *list, const char *path)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (strcmp(list->paths[i], path) == 0) {
+            return true;
+        }
+    }
+    if (list->count == PREPARE_INPUTS_MAX) {
+        return false;
+    }
+    list->paths[list->count++] = path;
+    return true;
+}
+
+static bool is_folder(const char *path)
+{
+    struct stat status;
+    return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
 }
 
 /* Adds a path of the scenario, and returns it. Returns NULL and a message if it cannot be read. */
@@ -83,58 +134,264 @@ static const char *find_configuration(struct arena *arena, const char *playbook)
     return NULL;
 }
 
-/* Adds what a word of a file's line names. A word without '.' or '/' counts as a
- * path only in a setting that takes paths. */
-static void add_word(struct arena *arena, struct prepare_inputs *inputs, const char *file,
-                     const char *line, const char *word)
+/* ---- what files name ---- */
+
+/* Returns whether a path lies in the folder of `file`, which may be NULL. */
+static bool is_beside(struct arena *arena, const char *file, const char *path)
 {
-    const char *configuration = inputs->configuration;
-    const bool is_path =
-        strpbrk(word, "./") != NULL || (configuration != NULL && strcmp(file, configuration) == 0 &&
-                                        fnmatch(PATH_SETTING, line, FNM_EXTMATCH) == 0);
-    if (!is_path || word[0] == '/' || fnmatch("*.log", word, 0) == 0) {
+    return file != NULL && host_folder_within(host_folder_join(arena, file, ".."), path) != NULL;
+}
+
+static void find_key_of_scenario(void *context, const struct named_path *named)
+{
+    *(bool *)context |= fnmatch("@(prepare|extends):*", named->line, FNM_EXTMATCH) == 0;
+}
+
+/* Returns whether a file is a scenario with a preparation, or a finding. A pattern takes neither. */
+static bool is_scenario(const char *path)
+{
+    bool is = false;
+    named_paths_in_file(&(struct named_path_reader){.take = find_key_of_scenario, .context = &is},
+                        path);
+    return is;
+}
+
+/* Adds a path that exists, and that the current file names. */
+static void add_named(struct search *search, const struct named_path *named, const char *path)
+{
+    struct prepare_inputs *inputs = search->inputs;
+    const bool imports = strstr(named->line, "import_playbook:") != NULL;
+    if (strcmp(path, "/") == 0 || host_folder_within(path, search->file) != NULL ||
+        host_folder_within(path, inputs->program) != NULL || fnmatch("*.log", path, 0) == 0 ||
+        (is_held(inputs, path) && !imports) ||
+        ((named->kind == NAMED_PATTERN || search->is_in_folder) && is_scenario(path))) {
         return;
     }
-    const char *folder = host_folder_join(arena, file, "..");
-    const char *project =
-        configuration != NULL ? host_folder_join(arena, configuration, "..") : folder;
-    const char *path = host_folder_join(arena, folder, word);
-    const bool is_near =
-        host_folder_within(folder, path) != NULL || host_folder_within(project, path) != NULL;
-    if (is_near && host_folder_within(path, folder) == NULL && access(path, F_OK) == 0) {
-        add(inputs, path);
-        if (strstr(line, "import_playbook:") != NULL) {
-            add_beside(arena, inputs, path, BESIDE_PLAYBOOK);
+
+    path = arena_print(search->arena, "%s", path);
+    if (!is_beside(named->scratch, search->file, path) &&
+        !is_beside(named->scratch, inputs->program, path) &&
+        !is_beside(named->scratch, inputs->inventory, path) &&
+        !is_beside(named->scratch, inputs->configuration, path)) {
+        (void)note(&search->distant, path);
+        return;
+    }
+    add(inputs, path);
+    if (imports) {
+        add_beside(search->arena, inputs, path, BESIDE_PLAYBOOK);
+    }
+}
+
+/* Adds what a word names in a folder. Returns whether there is any such thing. */
+static bool add_matches(struct search *search, const struct named_path *named, const char *folder)
+{
+    struct arena *scratch = named->scratch;
+    if (named->kind != NAMED_PATTERN) {
+        const char *path = host_folder_join(scratch, folder, named->text);
+        const bool exists = access(path, F_OK) == 0;
+        if (exists) {
+            add_named(search, named, path);
+        }
+        return exists;
+    }
+
+    char *escaped = arena_alloc(scratch, (2 * strlen(folder)) + 1);
+    for (char *end = escaped; *folder != '\0'; *end++ = *folder++) {
+        end = stpcpy(end, strchr("*?[\\", *folder) != NULL ? "\\" : "");
+    }
+    glob_t found = {0};
+    const bool exists = glob(host_folder_join(scratch, escaped, named->text), 0, NULL, &found) == 0;
+    for (size_t i = 0; exists && i < found.gl_pathc; i++) {
+        if (access(found.gl_pathv[i], F_OK) == 0) {
+            add_named(search, named, found.gl_pathv[i]);
+        }
+    }
+    globfree(&found);
+    return exists;
+}
+
+/* Adds what a word of the current file names. It looks where Ansible would: beside the file, in its role,
+ * and beside the playbook. */
+static void take_named(void *context, const struct named_path *named)
+{
+    static const char *const near_file[] = {"..", "../../files", "../../templates", "../../vars",
+                                            "../.."};
+    struct search *search = context;
+    struct arena *scratch = named->scratch;
+    const char *home = host_folder_join(scratch, search->inputs->program, "..");
+    const char *inventory = search->inputs->inventory;
+    if (named->kind == NAMED_WORD) { /* It may be a role beside the playbook. */
+        if (search->is_playbook && (!search->is_in_folder || strstr(named->line, "role") != NULL) &&
+            is_folder(arena_print(scratch, "%s/%s/tasks", home, named->text))) {
+            (void)add_matches(search, named, home);
+        }
+        return;
+    }
+
+    const size_t count =
+        search->is_in_folder && search->is_playbook ? sizeof near_file / sizeof *near_file : 1;
+    bool is_found = false;
+    for (size_t i = 0; i < count && !is_found; i++) {
+        is_found =
+            add_matches(search, named, host_folder_join(scratch, search->file, near_file[i]));
+    }
+    if (!is_found || named->is_anchored) {
+        (void)add_matches(search, named, home);
+    }
+    if (inventory != NULL && strstr(named->line, "inventory_dir") != NULL) {
+        (void)add_matches(search, named,
+                          is_folder(inventory) ? inventory
+                                               : host_folder_join(scratch, inventory, ".."));
+    }
+}
+
+static void read_file(struct search *search, const char *path, bool is_in_folder)
+{
+    const char *configuration = search->inputs->configuration;
+    struct named_path_reader reader = {
+        .take = take_named,
+        .context = search,
+        .is_configuration = configuration != NULL && strcmp(path, configuration) == 0,
+        .expands_patterns = !search->is_playbook && strcmp(path, search->inputs->program) == 0};
+    search->file = path;
+    search->is_in_folder = is_in_folder;
+    named_paths_in_file(&reader, path);
+}
+
+/* Reads a value of `vars` or `arguments` as if it stood in the script or playbook. */
+static void read_value(struct search *search, const char *text)
+{
+    const char *sign = strchr(text, '@'); /* As in `-e @more.yml`. */
+    search->file = search->inputs->program;
+    search->is_in_folder = false;
+    named_paths_in_line(&(struct named_path_reader){.take = take_named, .context = search},
+                        sign != NULL ? sign + 1 : text);
+}
+
+static void read_values(struct search *search, const struct yaml_node *node)
+{
+    if (node->kind == YAML_NODE_SCALAR) {
+        read_value(search, node->text);
+    }
+    for (const struct yaml_node *each = node->first_child; each != NULL; each = each->next) {
+        read_values(search, each);
+    }
+}
+
+/* ---- folders and their links ---- */
+
+/* Sees to it that a link within a folder leads to the same in the guest as here. Returns whether its
+ * target takes its place. */
+static bool follow_link(struct search *search, const char *path, struct host_link link)
+{
+    if (link.real == NULL || (link.lexical != NULL && is_held(search->inputs, link.lexical))) {
+        return false;
+    }
+
+    const bool can_follow = !link.leads_above && !link.is_of_system;
+    if (can_follow && link.lexical != NULL) {
+        add(search->inputs, link.lexical);
+        return false;
+    }
+    if (can_follow && note(&search->replaced, path)) {
+        return true;
+    }
+    (void)note(&search->unfollowed, path);
+    return false;
+}
+
+/* Follows the links below a folder and, if `reads`, adds what its files name. */
+static void read_folder(struct search *search, const char *folder, bool reads)
+{
+    for (const char **path = host_folder_paths(search->arena, folder, HOST_LINKS_ALL_ENTRIES);
+         *path != NULL; path++) {
+        const bool is_read = reads && fnmatch(UNREAD, basename(*path), FNM_EXTMATCH) != 0;
+        const struct host_link link = host_link_read(search->arena, *path);
+        if (link.text != NULL && !follow_link(search, *path, link)) {
+            continue;
+        }
+
+        if (is_folder(*path)) {
+            read_folder(search, *path, is_read);
+        } else if (is_read && fnmatch(READ_FILES, basename(*path), FNM_EXTMATCH) == 0) {
+            read_file(search, *path, true);
         }
     }
 }
 
-static void add_named_in(struct arena *arena, struct prepare_inputs *inputs, const char *path)
+/* Reads all inputs, including those that this adds. The order of the inputs is a part of the name of
+ * prepared disks: single files come before folders. */
+static void read_inputs(struct search *search, const struct scenario_prepare *prepare)
 {
-    struct stat status;
-    FILE *file =
-        stat(path, &status) == 0 && S_ISREG(status.st_mode) && status.st_size <= SCANNED_BYTES_MAX
-            ? fopen(path, "re")
-            : NULL;
-    if (file == NULL) {
-        return;
+    const struct prepare_inputs *inputs = search->inputs;
+    uint32_t files_read = 0;
+    while (files_read < inputs->count) {
+        read_file(search, inputs->paths[files_read++], false);
     }
-    char *line = NULL;
-    for (size_t room = 0; getline(&line, &room, file) > 0;) {
-        for (const char *at = line;
-             *at != '\0' && !(*at == '#' && (at == line || strchr(" \t", at[-1]) != NULL));) {
-            const size_t length = strspn(at, PATH_LETTERS);
-            /* A variable may stand for the folder, as in "{{ playbook_dir }}/a.conf". */
-            const size_t skipped = at > line && *at == '/' && strchr("})", at[-1]) != NULL;
-            if (length > skipped) {
-                add_word(arena, inputs, path, line,
-                         arena_copy(arena, at + skipped, length - skipped));
-            }
-            at += length > 0 ? length : 1;
+
+    if (prepare->vars != NULL) {
+        read_values(search, prepare->vars);
+    }
+    for (uint32_t i = 0; i < prepare->argument_count; i++) {
+        read_value(search, prepare->arguments[i].text);
+    }
+
+    for (uint32_t i = 0; i < inputs->count; i++) {
+        if (is_folder(inputs->paths[i])) {
+            read_folder(search, inputs->paths[i], true);
+        } else if (i >= files_read) {
+            read_file(search, inputs->paths[i], false);
         }
     }
-    free(line);
-    fclose(file);
+}
+
+/* Makes a link an input of its own, because those are followed: each folder around it is replaced by its
+ * entries. Returns false and changes nothing if they are too many, or one has to stay a link. */
+static bool split_down_to(struct arena *arena, struct prepare_inputs *inputs, const char *link)
+{
+    struct prepare_inputs split = *inputs;
+    for (uint32_t i;
+         (i = holder_of(&split, link)) < split.count && strcmp(split.paths[i], link) != 0;) {
+        const char **entry = host_folder_paths(arena, split.paths[i], HOST_LINKS_ALL_ENTRIES);
+        split.paths[i] = split.paths[--split.count];
+        for (; *entry != NULL; entry++) {
+            const struct host_link other = host_link_read(arena, *entry);
+            add(&split, *entry);
+            if (split.count == PREPARE_INPUTS_MAX ||
+                (other.text != NULL &&
+                 (other.real == NULL || other.leads_above || other.is_of_system))) {
+                return false;
+            }
+        }
+    }
+
+    split.paths[split.count] = NULL;
+    *inputs = split;
+    return true;
+}
+
+/* ---- the whole ---- */
+
+static const char **warnings_of(const struct search *search)
+{
+    const size_t most = (size_t)search->distant.count + search->unfollowed.count;
+    const char **all = (const char **)arena_alloc(search->arena, (most + 1) * sizeof *all),
+               **end = all;
+    for (uint32_t i = 0; i < search->distant.count; i++) {
+        if (!is_held(search->inputs, search->distant.paths[i])) {
+            *end++ =
+                arena_print(search->arena,
+                            "prepare: the guest does not get %s, which lies outside the project; "
+                            "`files` can add it",
+                            search->distant.paths[i]);
+        }
+    }
+    for (uint32_t i = 0; i < search->unfollowed.count; i++) {
+        const char *link = search->unfollowed.paths[i];
+        *end++ = arena_print(search->arena, "prepare: " HOST_LINKS_WARNING, link,
+                             host_link_read(search->arena, link).text);
+    }
+    return all;
 }
 
 /* Removes the inputs that lie within a later one, and finds the folder that holds the rest. */
@@ -183,14 +440,22 @@ bool prepare_inputs_find(struct arena *arena, const struct scenario *scenario,
             return false;
         }
     }
-    for (uint32_t i = 0; i < out->count; i++) {
-        add_named_in(arena, out, out->paths[i]);
-    }
+
+    struct search search = {
+        .arena = arena, .inputs = out, .is_playbook = prepare->playbook != NULL};
+    read_inputs(&search, prepare);
     if (out->count == PREPARE_INPUTS_MAX) {
         snprintf(why, capacity, "prepare: it has %u inputs or more; name their folder in `files`",
                  PREPARE_INPUTS_MAX);
         return false;
     }
+
     settle(out);
+    for (uint32_t i = 0; i < search.replaced.count; i++) {
+        if (!split_down_to(arena, out, search.replaced.paths[i])) {
+            (void)note(&search.unfollowed, search.replaced.paths[i]);
+        }
+    }
+    out->warnings = warnings_of(&search);
     return true;
 }

@@ -6,8 +6,9 @@
  *  - the script or playbook, the `inventory` and the `files`;
  *  - beside a playbook or inventory, what Ansible looks for there, such as `roles`;
  *  - the nearest `ansible.cfg` at or up to two folders above the playbook, whose folder is the *project*;
- *  - what a single file among the inputs names outside comments, relative to its own folder, as
- *    in `vars.yml`, `conf/a.j2` or `./roles`. It has to lie within that folder or the project. */
+ *  - what the inputs name outside comments (named_paths.h), as in `vars.yml`, `conf/a.j2` or `./roles`.
+ *    It has to lie below the folder of the naming file, the playbook, the inventory or the project;
+ *  - the targets of the symbolic links among all these. */
 #ifndef ORRERY_LANGUAGE_PREPARE_INPUTS_H
 #define ORRERY_LANGUAGE_PREPARE_INPUTS_H
 
@@ -21,7 +22,8 @@ struct prepare_inputs {
     uint32_t count;
     const char *program, *inventory; /* The latter may be NULL. */
     const char *configuration;       /* The ansible.cfg, or NULL. */
-    size_t root_length; /* That of the folder which holds them all, with its last slash. */
+    const char **warnings; /* Sentences about what the guest does not get. NULL ends the list. */
+    size_t root_length;    /* That of the folder which holds them all, with its last slash. */
 };
 
 /* Returns false and a message in `why` if an input is missing, or there are too many. */

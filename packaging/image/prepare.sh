@@ -154,7 +154,7 @@ run_playbook() {
     local plugins=
     if [ -n "$configuration" ]; then
         cd "${configuration%/*}"
-        plugins=$(sed -n 's/\r//; s/^vars_plugins_enabled *[=:] *//p' "$configuration")
+        plugins=$(sed -n 's/\r//; s/[[:space:]][[:space:]]*;.*//; s/^vars_plugins_enabled *[=:] *//p' "$configuration")
     fi
     # Ansible finds the plugin of ansible_hosts.py on Python's path. Cached facts would be those of the real hosts.
     export PYTHONPATH=$own/python${PYTHONPATH:+:$PYTHONPATH} ANSIBLE_COLLECTIONS_SCAN_SYS_PATH=1 ORRERY_HOSTS="$hosts" \

@@ -63,6 +63,10 @@ prepared_parts() {
     grep -ls 'disks prepared' cache/{parts/*,building.*/out}/source
 }
 
+mkdir linking && ln -s ../number.txt linking/number
+expect_exit 0 "$orrery" image plain.yaml --set 'images.it.files=[{from: linking, to: /srv/linking}]'
+expect_said 'linking/number without its target ../number.txt'
+
 # ---- a failed or killed preparation keeps nothing ----
 printf '%s\n' true 'ssh db apt-get install -y nginx' true >fails.sh
 expect_exit 2 "$orrery" image it.yaml --set prepare.script=fails.sh

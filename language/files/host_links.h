@@ -1,0 +1,30 @@
+/* language/files/host_links.h - where the symbolic links lead in a folder that a guest gets. The folder is
+ * copied with its links as they are, so one that leaves it may lead nowhere in the guest. */
+#ifndef ORRERY_LANGUAGE_HOST_LINKS_H
+#define ORRERY_LANGUAGE_HOST_LINKS_H
+
+#include "language/scenario.h"
+
+/* The pattern with which host_folder_paths also lists hidden entries. */
+#define HOST_LINKS_ALL_ENTRIES "@(*|.[!.]*|..?*)"
+/* The format of a warning, for the path of a link and its text. */
+#define HOST_LINKS_WARNING                                                                         \
+    "the guest gets the link %s without its target %s; put a copy in its place if it needs that"
+
+struct scenario_image;
+
+struct host_link {
+    const char *text; /* NULL if the path is no link. */
+    const char *real; /* The target, or NULL if that is no file or folder. */
+    /* The link's folder joined with its text, if the text is relative and that path is the target too. */
+    const char *lexical;
+    bool leads_above;  /* The target holds the link. */
+    bool is_of_system; /* The text begins with a folder that a guest has too, such as /usr. */
+};
+
+struct host_link host_link_read(struct arena *arena, const char *path);
+/* Prints a warning for each link in the `files` of an image whose target only this machine has. */
+void host_links_warn(struct arena *arena, const struct scenario *scenario,
+                     const struct scenario_image *image);
+
+#endif
