@@ -444,7 +444,7 @@ static void fill_key(struct loader *loader, const struct schema_map *map,
     } else if (value->refused) {
         fill_absent(loader, key, out);
     } else {
-        fill_value(loader, key, value, out);
+        fill_value(loader, key, loader_expand_ranges(loader, key, value), out);
     }
     if (key->type == SCHEMA_QUANTITY && loader->scenario->divisor > 1) {
         int64_t *member = (int64_t *)(void *)((char *)out + key->offset);

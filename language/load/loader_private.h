@@ -108,6 +108,10 @@ struct loader_reference *loader_add_reference(struct loader *loader, const struc
 /* A text as it is meant for the one whose turn it is, with one name in place of each range; NULL after an error. */
 const char *loader_deal(struct loader *loader, const struct schema_key *key,
                         const struct yaml_node *node);
+/* Returns the value of a key with all names in place of each range, if the key takes a list of names
+ * and belongs to a single part or item. Otherwise returns `node`. */
+const struct yaml_node *loader_expand_ranges(struct loader *loader, const struct schema_key *key,
+                                             const struct yaml_node *node);
 /* Whose turn it is in an element of a list of `map`, the first of `*count`. Elements that bear a name (`as`) are as many as that has, where
  * it is a range; those without one as many as the longest range or list within. All others are one, and leave the turn as it is. */
 struct loader_turn loader_first_turn(const struct loader *loader, const struct schema_map *map,

@@ -5,6 +5,9 @@
 
 #include "language/yaml/name_range.h"
 
+/* The longest name of a part has three pieces, and each may be a range. */
+#define RANGES_BYTES_MAX (3 * ((2 * NAME_BYTES_MAX) + 3))
+
 /* ---- ranges in a text ---------------------------------------------------------------------------------------------- */
 
 static bool is_of_name(char c)
@@ -54,10 +57,11 @@ static const char *deal_name(struct loader *loader, const struct schema_key *key
         return NULL;
     }
     if (!loader->turn.in_range) {
-        LOADER_ERROR(
-            loader, node->place,
-            "%s: the range %s needs a range of parts to be assigned to, but this is a single part",
-            key->name, quoted);
+        name_range_get(&range, 0, name);
+        LOADER_ERROR(loader, node->place,
+                     "%s: the range %s needs a range of parts to be assigned to, but this is a "
+                     "single part; expected one name, such as %s",
+                     key->name, quoted, name);
         return NULL;
     }
     name_range_get(&range, loader->turn.index % range.count, name);
@@ -109,6 +113,80 @@ static uint32_t names_in(const char *text)
         }
     }
     return longest;
+}
+
+/* ---- ranges in a list of names ------------------------------------------------------------------------------------- */
+
+/* Appends to `list` a copy of `element` for each name that `text` stands for. Several ranges, as in
+ * `hv1..hv3/disk1..disk2`, give every combination. It stops once the list is too long, and keeps a
+ * wrong range as it is; the caller reports both. */
+static void append_names(struct arena *arena, struct yaml_node *list,
+                         const struct yaml_node *element, const char *text)
+{
+    struct name_range range;
+    const char *error = NULL;
+    size_t length = 0;
+    const bool is_name = element->kind == YAML_NODE_SCALAR && element->length <= RANGES_BYTES_MAX;
+    const char *at = is_name ? range_in(text, &length) : NULL;
+    if (at == NULL || !name_range_parse(arena_copy(arena, at, length), &range, &error)) {
+        struct yaml_node *copy = arena_alloc(arena, sizeof *copy);
+        *copy = *element;
+        copy->next = NULL;
+        copy->text = text;
+        copy->length = is_name ? (uint32_t)strlen(text) : element->length;
+        yaml_tree_append(list, copy);
+        return;
+    }
+
+    for (uint32_t i = 0; i < range.count && list->child_count <= LOADER_LIST_MAX; i++) {
+        char name[NAME_BYTES_MAX + 1];
+        name_range_get(&range, i, name);
+        append_names(arena, list, element,
+                     arena_print(arena, "%.*s%s%s", (int)(at - text), text, name, at + length));
+    }
+}
+
+static bool takes_names(const struct schema_key *key)
+{
+    if (key->type == SCHEMA_MAP_LIST && key->map->shorthand != NULL) {
+        const struct schema_key *inner = schema_key_find(key->map, key->map->shorthand);
+        return inner->parts != 0 && inner->type != SCHEMA_PART_LIST;
+    }
+    return key->type == SCHEMA_INDEX_LIST || key->type == SCHEMA_PART_LIST;
+}
+
+static bool has_range(const struct yaml_node *node)
+{
+    bool has = node->kind == YAML_NODE_SCALAR && names_in(node->text) > 0;
+    for (const struct yaml_node *each = node->first_child; each != NULL; each = each->next) {
+        has |= node->kind == YAML_NODE_SEQUENCE && has_range(each);
+    }
+    return has;
+}
+
+const struct yaml_node *loader_expand_ranges(struct loader *loader, const struct schema_key *key,
+                                             const struct yaml_node *node)
+{
+    if (loader->turn.in_range || !takes_names(key) || !has_range(node)) {
+        return node;
+    }
+
+    struct arena *arena = &loader->scenario->arena;
+    struct yaml_node *list = arena_alloc(arena, sizeof *list);
+    *list = (struct yaml_node){.kind = YAML_NODE_SEQUENCE, .text = "", .place = node->place};
+    if (node->kind == YAML_NODE_SCALAR) {
+        append_names(arena, list, node, node->text);
+    }
+    for (const struct yaml_node *each = node->first_child; each != NULL; each = each->next) {
+        append_names(arena, list, each, each->text);
+    }
+
+    if (list->child_count > LOADER_LIST_MAX) {
+        LOADER_ERROR(loader, node->place, "%s: more names than a list may have (%u)", key->name,
+                     LOADER_LIST_MAX);
+        diagnostics_give_up(loader->diagnostics);
+    }
+    return list;
 }
 
 /* ---- lists in place of one name ------------------------------------------------------------------------------------ */

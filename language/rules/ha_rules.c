@@ -5,6 +5,7 @@
 #include "language/loader.h"
 #include "language/rules/storage_rules.h"
 #include "language/scenario_replica.h"
+#include "language/yaml/name_range.h"
 #include "language/yaml/yaml_tree.h"
 
 #include <stdlib.h>
@@ -164,6 +165,30 @@ struct relating {
     struct diagnostics *diagnostics;
 };
 
+/* Gives a node the priority of an entry of the rule's `nodes`. Returns false after an error. */
+static bool read_node(const struct relating *r, struct scenario_ha_rule *rule,
+                      const struct yaml_node *entry, const char *name)
+{
+    const struct scenario *scenario = r->scenario;
+    const struct scenario_part node = scenario_find(scenario, name);
+    if (node.kind != SCENARIO_NODE || scenario->nodes[node.index].cluster != r->cluster) {
+        char quoted[DIAGNOSTICS_QUOTE_BYTES];
+        diagnostics_error(r->diagnostics, entry->key_place, "%s is not a node of '%s'",
+                          diagnostics_quote(name, quoted), scenario->clusters[r->cluster].name);
+        return false;
+    }
+
+    char *end = NULL;
+    const long priority = strtol(entry->text, &end, DECIMAL);
+    if (end == entry->text || *end != '\0' || priority < 0 || priority > PRIORITY_MAX) {
+        diagnostics_error(r->diagnostics, entry->place,
+                          "the priority of a node is a whole number from 0 to %d", PRIORITY_MAX);
+        return false;
+    }
+    rule->priorities[node.index] = (int32_t)priority;
+    return true;
+}
+
 /* Fills in the rule's `priorities`. */
 static void read_nodes(const struct relating *r, struct scenario_ha_rule *rule)
 {
@@ -173,20 +198,17 @@ static void read_nodes(const struct relating *r, struct scenario_ha_rule *rule)
         rule->priorities[i] = SCENARIO_HA_UNLISTED;
     }
     for (const struct yaml_node *each = rule->nodes->first_child; each != NULL; each = each->next) {
-        const struct scenario_part node = scenario_find(scenario, each->key);
-        char quoted[DIAGNOSTICS_QUOTE_BYTES];
-        char *end = NULL;
-        const long priority = strtol(each->text, &end, DECIMAL);
-        if (node.kind != SCENARIO_NODE || scenario->nodes[node.index].cluster != r->cluster) {
-            diagnostics_error(r->diagnostics, each->key_place, "%s is not a node of '%s'",
-                              diagnostics_quote(each->key, quoted),
-                              scenario->clusters[r->cluster].name);
-        } else if (end == each->text || *end != '\0' || priority < 0 || priority > PRIORITY_MAX) {
-            diagnostics_error(r->diagnostics, each->place,
-                              "the priority of a node is a whole number from 0 to %d",
-                              PRIORITY_MAX);
-        } else {
-            rule->priorities[node.index] = (int32_t)priority;
+        struct name_range range;
+        const char *error = NULL;
+        if (!name_range_parse(each->key, &range, &error)) {
+            (void)read_node(r, rule, each, each->key);
+            continue;
+        }
+        bool good = true;
+        for (uint32_t i = 0; good && i < range.count; i++) {
+            char name[NAME_BYTES_MAX + 1];
+            name_range_get(&range, i, name);
+            good = read_node(r, rule, each, name);
         }
     }
 }

@@ -4,6 +4,7 @@
 #include "language/scenario_images.h"
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
+#include "language/yaml/name_range.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -106,6 +107,20 @@ static void check_member(const struct scenario *scenario, const struct yaml_node
                           "groups: expected the name of a VM or a group, or a list of them");
         return;
     }
+
+    struct name_range range;
+    const char *error = NULL;
+    if (name_range_parse(member->text, &range, &error) && range.numbered) {
+        for (uint32_t i = 0; i < range.count; i++) {
+            char name[NAME_BYTES_MAX + 1];
+            name_range_get(&range, i, name);
+            if (scenario_find(scenario, name).kind != SCENARIO_VM) {
+                diagnostics_error(diagnostics, member->place, "groups: there is no VM '%s'", name);
+                return;
+            }
+        }
+    }
+
     const struct yaml_node *other = yaml_tree_get(scenario->prepare.groups, member->text);
     bool is_known = other != NULL && !scenario_group_has(other, member->text);
     nearest_word_init(&nearest, member->text);

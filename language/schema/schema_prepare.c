@@ -69,8 +69,9 @@ static const struct schema_key prepare_keys[] = {
      .nests = true,
      .after = "playbook",
      .derived = "none",
-     .meaning = "The groups of the inventory. Each has a VM, a pattern such as `db*`, another "
-                "group, or a list of these."},
+     .meaning =
+         "The groups of the inventory. Each has a VM, a range, a pattern such as `db*`, another "
+         "group, or a list of these."},
     {.name = "inventory",
      AT(scenario_prepare, inventory),
      .type = SCHEMA_PATH,
