@@ -12,6 +12,8 @@
 #include "cluster/migration/migration_policy.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/pool/pool_layout.h"
+#include "cluster/replica/replica.h"
+#include "cluster/replica/replica_records.h"
 #include "language/action.h"
 #include "language/item.h"
 #include "language/scale/scale.h"
@@ -31,6 +33,7 @@ struct state {
     struct judge *judge;
     const char *irregularity; /* The first that a record has shown, or NULL. */
     bool had_busy_cores, had_moves;
+    bool had_replica_copies; /* A first copy or a resynchronisation has begun on a network. */
     struct judge_class found;
 };
 
@@ -67,6 +70,25 @@ static void take_ended(void *context, const struct record *record)
 {
     const struct migration_ended_fields *said = record_fields(record);
     note(context, !said->completed, "a migration failed");
+}
+
+static void take_replica_step(void *context, const struct record *record)
+{
+    struct state *state = context;
+    state->had_replica_copies |= record_says(record, REPLICA_STEP_COPY);
+}
+
+/* Returns whether a first copy on a carried disk has begun. */
+static bool has_exported_copy(const struct judge *judge)
+{
+    for (uint32_t i = 0; i < judge->scenario->vm_count; i++) {
+        const struct scenario_replica *replica = &judge->scenario->vms[i].replica;
+        if (replica->site_count > 0 && replica->first_copy.by == REPLICA_BY_MEDIA &&
+            replica->first_copy.at_ns <= judge->now) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool share_a_network(const struct scenario_node *a, const struct scenario_node *b)
@@ -206,6 +228,12 @@ static const char *beyond_evidence(const struct state *state, const struct scale
     if (state->had_moves && judge_window_may_limit(judge)) {
         return "migrations with so long a round trip";
     }
+    /* Such a copy asks its storage about each block, also an empty one, and a hand-over waits for the
+     * answers. A divided disk has an N-th of the blocks, so the estimate cannot even tell when the
+     * copy ends. Too few worlds have one for V1 of scale_trust.h. */
+    if (state->had_replica_copies || has_exported_copy(judge)) {
+        return "enough first copies and resynchronisations of replicas";
+    }
     return judge_disk_was_busy(judge) ? "disks that are so busy" : NULL;
 }
 
@@ -270,6 +298,7 @@ static const struct reading readings[] = {
     READS(migration_record_kinds[MIGRATION_RULE], take_rule),
     READS(migration_record_kinds[MIGRATION_THROTTLED], take_throttled),
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
+    READS(replica_record_kinds[REPLICA_STEP], take_replica_step),
     READS(vm_record_kinds[VM_RUNS], take_runs),
     {0},
 };

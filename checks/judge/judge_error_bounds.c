@@ -482,6 +482,38 @@ struct judge_bounded judge_bounded(const struct judge *judge, struct scenario_pa
     return (struct judge_bounded){value, spent.figure};
 }
 
+/* Returns whether the migrations of an order came from more than one node. */
+static bool has_several_sources(const struct judge *judge, uint32_t order)
+{
+    uint32_t source = SIM_NONE;
+    for (uint32_t i = 0; i < judge->scenario->item_count; i++) {
+        const struct scenario_item *item = &judge->scenario->timeline[i];
+        const struct judge_migration *move = &judge->items[i].migration;
+        if (item->of_drain && item->drain == order && move->completed) {
+            if (source != SIM_NONE && source != move->from_node) {
+                return true;
+            }
+            source = move->from_node;
+        }
+    }
+    return false;
+}
+
+sim_time judge_sharing_error_ns(const struct judge *judge, struct scenario_part part,
+                                const struct property_row *property)
+{
+    if (part.kind != SCENARIO_ACTION ||
+        judge->scenario->timeline[part.index].kind != SCENARIO_RETURN ||
+        !(property_is(property, "duration") || property_is(property, "end"))) {
+        return 0;
+    }
+
+    const struct judge_item *order = &judge->items[part.index];
+    return order->ended_at != SIM_NEVER && has_several_sources(judge, part.index)
+               ? (order->ended_at - order->started_at) / 100 * SHARING_PERCENT
+               : 0;
+}
+
 bool judge_met_saturation(const struct judge *judge, uint32_t vm)
 {
     const struct judge_disks *disks = judge_disks(judge, vm);

@@ -191,7 +191,7 @@ struct judge_figure judge_figure(const struct judge *judge, struct scenario_part
         /* A migration or a reboot can cost a replica a whole cycle in only one of two runs. */
         const int64_t step = figure.kind == ESTIMATE_REPLICA_AGE && part.kind == SCENARIO_VM
                                  ? judge->scenario->vms[part.index].replica.second.every_ns
-                                 : 0;
+                                 : judge_sharing_error_ns(judge, part, property);
         figure.value.below = min_i64(margin_of(figure.bound, margins.below_percent) + step,
                                      figure.value.number - least);
         figure.value.above = margin_of(figure.bound, margins.above_percent) + step;

@@ -63,6 +63,12 @@ rests_on 'so busy' --set sans.array.disks.0.throughput=50MB/s --set vms.db.guest
 rests_on 'idle cores' --set vms.db.guest.load=80% --set vms.db.vcpus=4 --set nodes.hv1..hv3.cores=4
 rests_on 'round trip' --set 'networks.lan={rate: 25Gbit/s, delay: 500us}'
 rests_on 'aborts migrations' --set policy=kubevirt
+for how in network backup '{by: media, takes: 1h}'; do
+    rests_on 'lacks enough first copies' --set "vms.db.replica.first-copy=$how"
+done
+
+# These worlds once got the opposite of an exact verdict: by a first copy, and by a return from two nodes.
+expect_exit 0 "$PYTHON" -B "$root/tests/lib/tools/scale_evidence.py" verdicts night-8400424 night-9300172 --orrery "$orrery"
 
 # A state is not trusted if the run ends during an order, or soon after it.
 for end in "{at: $((ended_ms - 100))ms}" "{at: $((ended_ms + 100))ms}" "{when: out.end, at-most: $((ended_ms + 100))ms}"; do
