@@ -2,7 +2,9 @@
 
 #include "base/terminal.h"
 
+#include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,6 +36,36 @@ pid_t child_process_start_or_complain(int orphan_signal)
         terminal_complain("cannot start a process: %s", strerror(errno));
     }
     return child;
+}
+
+/* Returns a number above all open descriptors. */
+static long descriptor_limit(void)
+{
+    DIR *folder = opendir("/proc/self/fd");
+    if (folder == NULL) {
+        return sysconf(_SC_OPEN_MAX);
+    }
+
+    long limit = 0;
+    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
+        const long number = strtol(entry->d_name, NULL, 10);
+        limit = number >= limit ? number + 1 : limit;
+    }
+    closedir(folder);
+    return limit;
+}
+
+bool child_process_mute(void)
+{
+    const long limit = descriptor_limit();
+    const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+    for (int file = 0; null >= 0 && file < limit; file++) {
+        const int flags = fcntl(file, F_GETFL);
+        if (flags >= 0 && (flags & O_ACCMODE) != O_RDONLY && dup2(null, file) < 0) {
+            return false;
+        }
+    }
+    return null >= 0;
 }
 
 int child_process_wait(pid_t child)

@@ -7,6 +7,7 @@
 #define ORRERY_BASE_CHILD_PROCESS_H
 
 #include <signal.h>
+#include <stdbool.h>
 #include <sys/types.h>
 
 /* The `orphan_signal` of a child that may outlive its parent. Most children have SIGKILL. */
@@ -16,6 +17,9 @@
 pid_t child_process_start(int orphan_signal);
 /* Does the same, and prints a message if it fails. */
 pid_t child_process_start_or_complain(int orphan_signal);
+/* In a child, sends to /dev/null whatever it writes to the files and pipes that it has inherited.
+ * Returns false if it cannot. */
+bool child_process_mute(void);
 /* Waits until the child has ended. Returns its exit status, 128 plus the signal that killed it, or
  * -1 if there is no such child. */
 int child_process_wait(pid_t child);

@@ -11,6 +11,7 @@
 #define ORRERY_TESTBED_PROPERTY_TABLE_H
 
 #include "base/quantity.h"
+#include "language/finality.h"
 #include "language/scenario.h"
 
 enum property_type {
@@ -27,6 +28,7 @@ struct property_row {
     const char *name; /* "rtt.max" */
     enum property_type type;
     enum quantity_kind unit;
+    enum finality finality;
     const char *const *words; /* ends with NULL */
     const char *meaning;      /* one sentence */
     uint32_t
@@ -65,12 +67,12 @@ extern const struct property_set *const property_sets[];
 #define PROPERTY_OF(action_kind)  (((uint64_t)(action_kind) + 1) << 32)
 #define PROPERTY_OF_ANY_ACTION    PROPERTY_OF(SCENARIO_ACTIONS_MAX)
 
-/* For writing rows. */
-#define IN_UNIT(quantity) .type = PROPERTY_QUANTITY, .unit = (quantity)
-#define IN_WORDS(list)    .type = PROPERTY_WORD, .words = (list)
+/* For writing rows. A quantity does not compile without a rule of finality.h. */
+#define IN_UNIT(quantity, rule) .type = PROPERTY_QUANTITY, .unit = (quantity), .finality = (rule)
+#define IN_WORDS(list)          .type = PROPERTY_WORD, .words = (list)
 #define PROPERTY_PERCENTILE(class, name, percent, ppm, what)                                       \
     {                                                                                              \
-        class, name ".p" percent, IN_UNIT(QUANTITY_TIME),                                          \
+        class, name ".p" percent, IN_UNIT(QUANTITY_TIME, FINAL_WORK),                              \
             .percentile_ppm = (ppm),                                                               \
             .meaning = percent " % of the " what " took at most this long."                        \
     }

@@ -246,6 +246,8 @@ struct judge_expectation {
     char actual[JUDGE_ACTUAL_BYTES];
     struct scenario_part named; /* the part of a pattern that `actual` names, if any */
     bool is_close; /* in a scaled run: no trusted figure settles it, and `actual` says why */
+    bool
+        is_open; /* the run ended before its period did, or a value that it reads (open_values.h) */
 };
 /* Watches all expectations of the scenario; before the run. */
 void judge_expect(struct judge *judge);

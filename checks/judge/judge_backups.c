@@ -66,7 +66,7 @@ static const struct reading readings[] = {
 };
 
 static const struct property_row rows[] = {
-    {PROPERTY_OF(SCENARIO_BACKUP), "copied", IN_UNIT(QUANTITY_SIZE),
+    {PROPERTY_OF(SCENARIO_BACKUP), "copied", IN_UNIT(QUANTITY_SIZE, FINAL_STATE),
      .meaning = "What it has copied, once it has succeeded. Known if it has a repository, or its "
                 "volume has incremental backups."},
     {PROPERTY_OF(SCENARIO_BACKUP), "kind", IN_WORDS(kinds),

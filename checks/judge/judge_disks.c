@@ -107,6 +107,15 @@ static void add_stall(struct judge_disks *disks, sim_time from, sim_time until)
     }
 }
 
+/* Returns whether a wait is part of the disks' normal work. A busy guest always waits a little, and
+ * on a slow disk one long wait follows the other. */
+static bool is_usual_wait(const struct judge_disks *disks, sim_time from, sim_time lasted)
+{
+    const struct judge_stall *last = disks->last_stall;
+    return lasted < SIM_S || (last != NULL && last->until <= from && from - last->until < SIM_S &&
+                              lasted < disks->stall_until - disks->stall_from);
+}
+
 static void judge_io_stalled(void *context, const struct record *record)
 {
     struct judge_disks *disks = context;
@@ -117,8 +126,14 @@ static void judge_io_stalled(void *context, const struct record *record)
     /* A real process gives its totals some time after the run has ended, and counts that time. */
     until = until > 0 ? until : 0;
     lasted = lasted < until ? lasted : until;
+    const bool is_usual = is_usual_wait(disks, until - lasted, lasted);
     if (lasted >= SIM_S) {
         add_stall(disks, until - lasted, until);
+    }
+    if (cut_off && (failed > 0 || !is_usual)) {
+        disks->stalled_disks = disks->stalled_at == record->time ? disks->stalled_disks : 0;
+        disks->stalled_disks |= judge_disk_bit(said->disk + 1);
+        disks->stalled_at = record->time;
     }
     if (lasted >= disks->stall_until - disks->stall_from) {
         disks->stall_from = until - lasted;
@@ -146,6 +161,17 @@ static void judge_disk_totals(void *context, const struct record *record)
         .deepest = (uint64_t)said->deepest,
         .failed = (uint64_t)said->failed,
     };
+}
+
+static void judge_io_witnessed(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    const struct io_witnessed_fields *said = record_fields(record);
+    if (said->looked_at > 0 && said->wrong == 0 && said->lost == 0) {
+        disks->whole_disks = disks->whole_at == record->time ? disks->whole_disks : 0;
+        disks->whole_disks |= judge_disk_bit(said->disk + 1);
+        disks->whole_at = record->time;
+    }
 }
 
 static void judge_ledger_durable(void *context, const struct record *record)
@@ -180,6 +206,12 @@ const struct judge_disks *judge_disks(const struct judge *judge, uint32_t vm)
     return &state->vms[vm];
 }
 
+uint64_t judge_disks_stalled(const struct judge *judge, uint32_t vm)
+{
+    const struct judge_disks *disks = judge_disks(judge, vm);
+    return disks->stalled_at == judge_now(judge) ? disks->stalled_disks : 0;
+}
+
 const struct judge_disk *judge_disk(const struct judge *judge, uint32_t disk)
 {
     const struct state *state = judge_facts(judge, &facts_disks);
@@ -189,27 +221,30 @@ const struct judge_disk *judge_disk(const struct judge *judge, uint32_t disk)
 #define VM PROPERTY_CLASS(SCENARIO_VM)
 
 static const struct property_row rows[] = {
-    {VM, "io.done", IN_UNIT(QUANTITY_COUNT),
+    {VM, "io.done", IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
      .meaning = "Completed disk requests, including flushes."},
-    {VM, "io.failed", IN_UNIT(QUANTITY_COUNT), .meaning = "Failed disk requests."},
-    {VM, "io.read", IN_UNIT(QUANTITY_SIZE), .meaning = "Bytes that it read from its disks."},
-    {VM, "io.written", IN_UNIT(QUANTITY_SIZE), .meaning = "Bytes that it wrote to its disks."},
-    {VM, "io.longest-stall", IN_UNIT(QUANTITY_TIME),
+    {VM, "io.failed", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .meaning = "Failed disk requests."},
+    {VM, "io.read", IN_UNIT(QUANTITY_SIZE, FINAL_WORK),
+     .meaning = "Bytes that it read from its disks."},
+    {VM, "io.written", IN_UNIT(QUANTITY_SIZE, FINAL_WORK),
+     .meaning = "Bytes that it wrote to its disks."},
+    {VM, "io.longest-stall", IN_UNIT(QUANTITY_TIME, OPEN_STALLED),
      .meaning = "The longest time in which it waited for one of its disks and no request to that "
                 "disk succeeded. A stall that has not ended counts when the VM or the run ends."},
-    {VM, "io.latency.min", IN_UNIT(QUANTITY_TIME),
+    {VM, "io.latency.min", IN_UNIT(QUANTITY_TIME, FINAL_WORK),
      .meaning = "Shortest time from a request to a disk until the guest heard that it was done or "
                 "had failed."},
-    {VM, "io.latency.mean", IN_UNIT(QUANTITY_TIME), .meaning = "Mean latency, rounded down."},
-    {VM, "io.latency.max", IN_UNIT(QUANTITY_TIME),
+    {VM, "io.latency.mean", IN_UNIT(QUANTITY_TIME, FINAL_WORK),
+     .meaning = "Mean latency, rounded down."},
+    {VM, "io.latency.max", IN_UNIT(QUANTITY_TIME, OPEN_STALLED),
      .meaning = "Longest latency, also of a request that never ended."},
     PROPERTY_PERCENTILES(VM, "io.latency", "requests to its disks"),
-    {VM, "ledger.records", IN_UNIT(QUANTITY_COUNT),
+    {VM, "ledger.records", IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
      .meaning = "Ledger records that were confirmed as durable."},
-    {VM, "ledger.missing", IN_UNIT(QUANTITY_COUNT),
+    {VM, "ledger.missing", IN_UNIT(QUANTITY_COUNT, OPEN_UNREAD),
      .meaning = "Confirmed records that were missing when read back, or that a failover to a "
                 "replica lost."},
-    {VM, "ledger.damaged", IN_UNIT(QUANTITY_COUNT),
+    {VM, "ledger.damaged", IN_UNIT(QUANTITY_COUNT, OPEN_UNREAD),
      .meaning = "Ledger slots that held data never written there."},
     {0},
 };
@@ -301,6 +336,7 @@ static const struct reading readings[] = {
     READS_INTO(io_record_kinds[IO_FAILED], find_vm, judge_io_failed),
     READS_INTO(io_record_kinds[IO_WAITS], find_vm, judge_io_waits),
     READS_INTO(io_record_kinds[IO_STALLED], find_vm, judge_io_stalled),
+    READS_INTO(io_record_kinds[IO_WITNESSED], find_vm, judge_io_witnessed),
     READS_INTO(io_record_kinds[LEDGER_DURABLE], find_vm, judge_ledger_durable),
     READS_INTO(io_record_kinds[LEDGER_READ], find_vm, judge_ledger_read),
     READS_INTO(run_record_kinds[RUN_DISK_TOTALS], find_disk, judge_disk_totals),

@@ -24,9 +24,12 @@ struct judge_disks {
     sim_time first, last; /* a request began, and was done; while `done` is more than 0 */
     sim_time stall_from, stall_until; /* the longest time in which one waited and none was done */
     bool stall_cut_off;               /* the VM or the run ended before it did */
-    struct judge_stall *last_stall;   /* or NULL */
-    struct arena *arena;              /* of the stalls */
-    uint64_t records[16];             /* by ledger: that receipts cover */
+    uint64_t stalled_disks;           /* those whose stalls were cut off at `stalled_at` */
+    uint64_t whole_disks; /* those whose media had all of the guest's data at `whole_at` */
+    sim_time stalled_at, whole_at;
+    struct judge_stall *last_stall; /* or NULL */
+    struct arena *arena;            /* of the stalls */
+    uint64_t records[16];           /* by ledger: that receipts cover */
     uint64_t readings, missing, damaged;
 };
 
@@ -36,6 +39,14 @@ struct judge_disk {
     sim_time busy_ns;
     uint64_t deepest, failed;
 };
+
+/* Returns the set of the VM's disks for which it still waited when the run ended. */
+uint64_t judge_disks_stalled(const struct judge *judge, uint32_t vm);
+/* Returns the bit of a disk in that set. Disks count from 1. */
+static inline uint64_t judge_disk_bit(int64_t disk)
+{
+    return UINT64_C(1) << ((uint64_t)disk % 64);
+}
 
 /* Records of all its ledgers that were called durable. */
 uint64_t judge_disks_durable(const struct judge_disks *disks);

@@ -1,6 +1,7 @@
 /* Whether expectations hold. */
 #include "checks/judge/judge_doubt.h"
 #include "checks/judge/judge_private.h"
+#include "checks/judge/open_values.h"
 #include "language/scale/scale.h"
 
 #include <stdio.h>
@@ -11,14 +12,6 @@
 #define MARKED_BYTES_MAX ((int)JUDGE_ACTUAL_BYTES - 40)
 
 /* ---- expectations ------------------------------------------------------------------------------------------------------------- */
-
-static enum truth truth_now(const struct judge *judge, const struct expression *condition)
-{
-    struct arena arena = {0};
-    enum truth truth = judge_evaluate(judge, judge_without_idle(judge, condition, &arena));
-    arena_close(&arena);
-    return truth;
-}
 
 /* What there is to say of it now. */
 static void write_actual(struct judge_expect_state *state)
@@ -70,39 +63,6 @@ static void on_constant(void *context, enum truth truth)
     }
 }
 
-/* within: opens when `after` becomes true, is met when `holds` does. */
-static void on_holds(void *context, enum truth truth)
-{
-    struct judge_expect_state *state = context;
-    if (truth == TRUTH_TRUE && state->deadline != SIM_NEVER &&
-        state->judge->now <= state->deadline) {
-        judge_decide(state, TRUTH_TRUE);
-    }
-}
-
-static void on_after(void *context, enum truth truth)
-{
-    struct judge_expect_state *state = context;
-    struct judge *judge = state->judge;
-    const struct scenario_expect *expect = &judge->scenario->expect[state->index];
-    if (truth != TRUTH_TRUE || state->deadline != SIM_NEVER) {
-        return;
-    }
-    state->deadline = judge->now + expect->within_ns;
-    if (truth_now(judge, expect->holds) == TRUTH_TRUE) {
-        judge_decide(state, TRUTH_TRUE);
-    } else if (judge->sim != NULL) {
-        sim_event_arm(judge->sim, state->event, state->deadline + 1);
-    }
-}
-
-static void on_deadline(void *context)
-{
-    struct judge_expect_state *state = context;
-    state->judge->now = sim_now(state->judge->sim);
-    judge_decide(state, TRUTH_FALSE);
-}
-
 void judge_renew_margins(struct judge *judge)
 {
     if (scale_of(judge->scenario) > 1) {
@@ -127,11 +87,7 @@ void judge_expect(struct judge *judge)
         if (expect->kind == SCENARIO_EXPECT_NEVER || expect->kind == SCENARIO_EXPECT_ALWAYS) {
             judge_watch_expected(judge, expect->holds, on_constant, state);
         } else if (expect->kind == SCENARIO_EXPECT_WITHIN) {
-            if (judge->sim != NULL) {
-                state->event = sim_event_new(judge->sim, judge->origin, on_deadline, state);
-            }
-            judge_watch_expected(judge, expect->after, on_after, state);
-            judge_watch_expected(judge, expect->holds, on_holds, state);
+            judge_within_begin(state);
         } else if (expect->kind == SCENARIO_EXPECT_SEQUENCE) {
             judge_sequence_begin(state);
         } else if (expect->kind == SCENARIO_EXPECT_REACHES && judge->sim != NULL) {
@@ -182,11 +138,35 @@ static void apply_doubt(struct judge_expect_state *state)
     }
 }
 
+/* Makes an expectation unknown that holds only by a value that is not final. */
+static void apply_open_values(struct judge_expect_state *state)
+{
+    const struct scenario *scenario = state->judge->scenario;
+    const struct open_value open =
+        open_value_of(state->judge, scenario->expect[state->index].holds);
+    if (open.why == NULL) {
+        return;
+    }
+
+    char figure[QUANTITY_TEXT_BYTES];
+    const int64_t least = judge_value(state->judge, open.part, open.property).number;
+    (void)snprintf(state->actual, sizeof state->actual,
+                   "%.24s or more, because %.64s %.32s at the end",
+                   quantity_print_rounded(open.property->unit, least, figure),
+                   scenario_part_name(scenario, open.part), open.why);
+    state->named = open.part;
+    state->held = TRUTH_UNKNOWN;
+    state->is_open = true;
+}
+
 void judge_finish_expectations(struct judge *judge)
 {
     for (uint32_t i = 0; i < judge->scenario->expect_count; i++) {
         const struct scenario_expect *expect = &judge->scenario->expect[i];
         struct judge_expect_state *state = &judge->expectations[i];
+        if (state->judge != NULL && expect->kind == SCENARIO_EXPECT_WITHIN) {
+            judge_within_finish(state);
+        }
         if (state->judge == NULL || state->decided) {
             continue;
         }
@@ -195,10 +175,6 @@ void judge_finish_expectations(struct judge *judge)
             state->held = judge->cut_short ? TRUTH_UNKNOWN : judge_evaluate(judge, expect->holds);
             break;
         case SCENARIO_EXPECT_WITHIN:
-            /* Open at the end: too late if its time has passed, else nobody knows. */
-            if (state->deadline != SIM_NEVER && judge->now > state->deadline) {
-                state->held = TRUTH_FALSE;
-            }
             break;
         case SCENARIO_EXPECT_SEQUENCE:
             judge_sequence_finish(state);
@@ -207,12 +183,19 @@ void judge_finish_expectations(struct judge *judge)
             state->held = judge->cut_short ? TRUTH_UNKNOWN : TRUTH_FALSE;
             break;
         default: /* never, always: whatever was seen stands */
+            /* Some values get their last part when the run ends, without a record. */
+            if (state->held == TRUTH_TRUE) {
+                on_constant(state, judge_evaluate(judge, expect->holds));
+            }
             if (state->held == TRUTH_UNKNOWN && judge_has_spare_moves(judge, expect->holds)) {
                 on_constant(state, judge_evaluate(judge, expect->holds));
             }
             break;
         }
         write_actual(state);
+        if (state->held == TRUTH_TRUE && expect->holds != NULL) {
+            apply_open_values(state);
+        }
     }
     for (uint32_t i = 0; scale_of(judge->scenario) > 1 && i < judge->scenario->expect_count; i++) {
         if (judge->expectations[i].judge != NULL && judge->expectations[i].held != TRUTH_UNKNOWN) {
@@ -224,8 +207,10 @@ void judge_finish_expectations(struct judge *judge)
 void judge_expectation(const struct judge *judge, uint32_t index, struct judge_expectation *out)
 {
     const struct judge_expect_state *state = &judge->expectations[index];
-    *out = (struct judge_expectation){
-        .held = state->held, .decided_at = state->decided_at, .is_close = state->is_close};
+    *out = (struct judge_expectation){.held = state->held,
+                                      .decided_at = state->decided_at,
+                                      .is_close = state->is_close,
+                                      .is_open = state->is_open};
     memcpy(out->actual, state->actual, sizeof out->actual);
     out->named = state->named;
 }

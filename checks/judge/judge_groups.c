@@ -631,6 +631,20 @@ static const struct state *state_of(const struct judge *judge)
     return judge_facts(judge, &facts_groups);
 }
 
+const struct outage *judge_lasting_outage(const struct judge *judge, uint32_t vm)
+{
+    return state_of(judge)->vms[vm].outage;
+}
+
+bool outage_is_switched_off(const struct judge *judge, const struct outage *outage)
+{
+    if (outage->cause == OUTAGE_GUEST || outage->cause == OUTAGE_PAUSE) {
+        return !outage->failed && judge_vm(judge, outage->vm)->state == JUDGE_VM_OFF;
+    }
+    return outage->cause == OUTAGE_SNAPSHOT || outage->cause == OUTAGE_IMPORT ||
+           (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_ADMINISTRATOR);
+}
+
 const struct outage *judge_outages(const struct judge *judge)
 {
     return state_of(judge)->outages;
@@ -690,16 +704,16 @@ static const char *const group_states[] = {"online", "pending", "offline", "fail
 #define VM PROPERTY_CLASS(SCENARIO_VM)
 
 static const struct property_row rows[] = {
-    {VM, "away", IN_UNIT(QUANTITY_TIME), .grows = true, .id = AWAY,
+    {VM, "away", IN_UNIT(QUANTITY_TIME, OPEN_DOWN), .grows = true, .id = AWAY,
      .meaning = "Its longest downtime from any cause, including one that still lasts. Like the "
                 "next four, it is known in scenarios with a cluster or a replica."},
-    {VM, "away-total", IN_UNIT(QUANTITY_TIME), .grows = true, .id = AWAY_TOTAL,
+    {VM, "away-total", IN_UNIT(QUANTITY_TIME, OPEN_DOWN), .grows = true, .id = AWAY_TOTAL,
      .meaning = "The sum of its downtimes."},
-    {VM, "restarts", IN_UNIT(QUANTITY_COUNT), .id = RESTARTS,
+    {VM, "restarts", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = RESTARTS,
      .meaning = "How often it booted again, on any node."},
-    {VM, "failovers", IN_UNIT(QUANTITY_COUNT), .id = FAILOVERS,
+    {VM, "failovers", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = FAILOVERS,
      .meaning = "How many of its restarts were on another node."},
-    {VM, "moves", IN_UNIT(QUANTITY_COUNT), .id = MOVES,
+    {VM, "moves", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = MOVES,
      .meaning = "How often it went on at another node with its memory."},
     {VM, "owner", .type = PROPERTY_NODE, .id = OWNER,
      .meaning = "The node to which its cluster has given it, whether or not it runs."},

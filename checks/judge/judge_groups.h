@@ -56,6 +56,11 @@ struct outage {
     uint32_t wait_cause; /* The cause code of `waited` (rt/reason.h). */
 };
 const struct outage *judge_outages(const struct judge *judge);
+/* Returns the VM's outage that has not ended, or NULL. */
+const struct outage *judge_lasting_outage(const struct judge *judge, uint32_t vm);
+/* Returns whether such an outage is that of a VM which an administrator or its own guest has
+ * switched off. */
+bool outage_is_switched_off(const struct judge *judge, const struct outage *outage);
 sim_time outage_length(const struct judge *judge, const struct outage *outage);
 /* Returns the duration of one phase of a finished outage. The phases add up to the outage's
  * length. */

@@ -75,6 +75,7 @@ static void take_lost(void *context, const struct record *record)
 void judge_video_finish(struct judge_video *video, sim_time now)
 {
     if (video->stalled_since != SIM_NEVER) {
+        video->ends_stalled = true;
         stall_ends(video, video->stalled_since, now - video->stalled_since);
     }
 }

@@ -12,6 +12,7 @@ struct judge_video {
     sim_time
         low; /* least time of video in the buffer behind a frame that was shown; SIM_NEVER before the first */
     uint64_t stalls;
+    bool ends_stalled;      /* it stood still when it, or the run, ended */
     sim_time stalled_since; /* SIM_NEVER: it does not stand still */
     sim_time longest_stall, longest_from, stalled_for;
     uint64_t shown; /* frames, to the last second */

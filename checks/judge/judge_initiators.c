@@ -60,18 +60,22 @@ static const struct reading readings[] = {
 enum property { PATHS, READ_COMMANDS, WRITE_COMMANDS, CONFLICTS, LONGEST_GAP, WRITE_GAP };
 
 static const struct property_row rows[] = {
-    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.paths", IN_UNIT(QUANTITY_COUNT), .id = PATHS,
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.paths", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), .id = PATHS,
      .meaning = "At the end: the most portals through which its guest has used one LUN."},
-    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.reads", IN_UNIT(QUANTITY_COUNT), .id = READ_COMMANDS,
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.reads", IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
+     .id = READ_COMMANDS,
      .meaning = "At the end: its guest's READ commands that arrays have completed."},
-    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.writes", IN_UNIT(QUANTITY_COUNT), .id = WRITE_COMMANDS,
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.writes", IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
+     .id = WRITE_COMMANDS,
      .meaning = "At the end: its guest's WRITE commands that arrays have completed."},
-    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.conflicts", IN_UNIT(QUANTITY_COUNT), .id = CONFLICTS,
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.conflicts", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
+     .id = CONFLICTS,
      .meaning = "At the end: its guest's commands that ended with RESERVATION CONFLICT."},
-    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.longest-gap", IN_UNIT(QUANTITY_TIME), .id = LONGEST_GAP,
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.longest-gap", IN_UNIT(QUANTITY_TIME, OPEN_STALLED),
+     .id = LONGEST_GAP,
      .meaning = "At the end: the longest time, after its first, in which a LUN completed no "
                 "command of its guest on any path."},
-    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.longest-write-gap", IN_UNIT(QUANTITY_TIME),
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.longest-write-gap", IN_UNIT(QUANTITY_TIME, OPEN_STALLED),
      .id = WRITE_GAP,
      .meaning = "At the end: the same for WRITE commands, such as those of a disk heartbeat."},
     {0},

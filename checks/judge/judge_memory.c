@@ -194,29 +194,31 @@ enum {
     BALLOON
 };
 
-#define VM    PROPERTY_CLASS(SCENARIO_VM)
-#define NODE  PROPERTY_CLASS(SCENARIO_NODE)
-#define BYTES IN_UNIT(QUANTITY_SIZE)
+#define VM   PROPERTY_CLASS(SCENARIO_VM)
+#define NODE PROPERTY_CLASS(SCENARIO_NODE)
 
 static const struct property_row rows[] = {
-    {VM | NODE, "memory.assigned", BYTES, .id = ASSIGNED,
+    {VM | NODE, "memory.assigned", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = ASSIGNED,
      .meaning = "RAM that the VM has now; of a node, that all its VMs have."},
-    {VM, "memory.assigned.min", BYTES, .id = ASSIGNED_MIN,
+    {VM, "memory.assigned.min", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = ASSIGNED_MIN,
      .meaning = "The least that it had while it was on."},
-    {VM | NODE, "memory.assigned.max", BYTES, .id = ASSIGNED_MAX,
+    {VM | NODE, "memory.assigned.max", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = ASSIGNED_MAX,
      .meaning = "The most memory that was assigned."},
-    {VM | NODE, "memory.demand", BYTES, .id = DEMAND,
+    {VM | NODE, "memory.demand", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = DEMAND,
      .meaning = "Memory that the guest needs now; of a node, that all its guests need."},
-    {VM | NODE, "memory.demand.max", BYTES, .id = DEMAND_MAX, .meaning = "The highest demand."},
-    {VM | NODE, "memory.pressure", IN_UNIT(QUANTITY_SHARE), .id = PRESSURE,
+    {VM | NODE, "memory.demand.max", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = DEMAND_MAX,
+     .meaning = "The highest demand."},
+    {VM | NODE, "memory.pressure", IN_UNIT(QUANTITY_SHARE, FINAL_STATE), .id = PRESSURE,
      .meaning = "Demand divided by assigned memory. Above 100% guests are paging."},
-    {NODE, "memory.free", BYTES, .id = FREE,
+    {NODE, "memory.free", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = FREE,
      .meaning = "RAM that it could assign now. Like all of `memory.*`, it has a value only if some "
                 "VM has `dynamic-memory` or a `demand`."},
-    {NODE, "memory.free.min", BYTES, .id = FREE_MIN, .meaning = "The least that was free."},
-    {VM, "memory.short-for", IN_UNIT(QUANTITY_TIME), .id = SHORT_FOR, .grows = true,
+    {NODE, "memory.free.min", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = FREE_MIN,
+     .meaning = "The least that was free."},
+    {VM, "memory.short-for", IN_UNIT(QUANTITY_TIME, OPEN_GROWING), .id = SHORT_FOR, .grows = true,
      .meaning = "Total time in which it had less than its demand."},
-    {VM, "memory.smart-paging", IN_UNIT(QUANTITY_TIME), .id = PAGED_FOR, .grows = true,
+    {VM, "memory.smart-paging", IN_UNIT(QUANTITY_TIME, OPEN_GROWING), .id = PAGED_FOR,
+     .grows = true,
      .meaning = "Total time in which its host kept a part of its startup memory on disk."},
     {VM, "memory.balloon", IN_WORDS(balloon_words), .id = BALLOON,
      .meaning = "The state of its balloon driver."},

@@ -8,6 +8,7 @@
  *     judge_value.c       what a property is worth now
  *     judge_watch.c       conditions that somebody waits for
  *     judge_expect.c      expectations
+ *     judge_within.c      ... that have a period
  *     judge_sequence.c    ... that are sequences
  *     judge_reaches.c     ... that a probe is reached
  *
@@ -75,8 +76,10 @@ struct judge_expect_state {
     sim_time deadline; /* within: open until then; SIM_NEVER: not running */
     uint32_t event;
     bool decided;
-    bool is_close;        /* as in judge_expectation */
-    enum truth estimated; /* with `is_close`: the verdict of the estimate alone */
+    bool was_true_at_first, has_fallen; /* within: W2 of judge_within.c */
+    bool is_open;                       /* as in judge_expectation */
+    bool is_close;                      /* as in judge_expectation */
+    enum truth estimated;               /* with `is_close`: the verdict of the estimate alone */
     char actual[JUDGE_ACTUAL_BYTES];
     struct scenario_part named; /* by `actual` */
     /* For judge_onset.c: whether it was ever true, when it last became false, and by what value. */
@@ -152,6 +155,8 @@ struct judge_watch_entry *judge_watch_records(struct judge *judge,
                                               void *context);
 /* Says how an expectation came out, the first time that it is asked to. */
 void judge_decide(struct judge_expect_state *state, enum truth held);
+void judge_within_begin(struct judge_expect_state *state);
+void judge_within_finish(struct judge_expect_state *state);
 void judge_sequence_begin(struct judge_expect_state *state);
 /* The run is over, and the sequence has not been completed. */
 void judge_sequence_finish(struct judge_expect_state *state);

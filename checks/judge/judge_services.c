@@ -458,7 +458,8 @@ enum { READY, SERVICE_ENDS };
 static const struct property_row rows[] = {
     {PROPERTY_CLASS(SCENARIO_VM), "ready", .type = PROPERTY_FLAG, .id = READY,
      .meaning = "Of a guest with an image: it has booted, and all its services are ready."},
-    {PROPERTY_CLASS(SCENARIO_VM), "services.ended", IN_UNIT(QUANTITY_COUNT), .id = SERVICE_ENDS,
+    {PROPERTY_CLASS(SCENARIO_VM), "services.ended", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
+     .id = SERVICE_ENDS,
      .meaning = "How often one of its services ended without a fault having killed it."},
     {0},
 };

@@ -109,10 +109,10 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
 #define LINK PROPERTY_CLASS(SCENARIO_LINK)
 /* clang-format off */
 #define CLASS_ROWS(name, traffic) \
-    {LINK, "share." name, IN_UNIT(QUANTITY_SHARE), .id = (traffic), \
+    {LINK, "share." name, IN_UNIT(QUANTITY_SHARE, FINAL_WORK), .id = (traffic), \
      .meaning = "The part of the bytes sent that the class `" name "` had, while it competed " \
                 "with another class or was at a maximum."}, \
-    {LINK, "bandwidth." name, IN_UNIT(QUANTITY_RATE), .id = (traffic), \
+    {LINK, "bandwidth." name, IN_UNIT(QUANTITY_RATE, FINAL_WORK), .id = (traffic), \
      .meaning = "The rate of `" name "` on the wire in that time."}
 /* clang-format on */
 
@@ -123,7 +123,7 @@ static const struct property_row rows[] = {
     CLASS_ROWS("cluster", QOS_CLUSTER),
     CLASS_ROWS("replica", QOS_REPLICA),
     CLASS_ROWS("vms", QOS_VMS),
-    {LINK, "failovers", IN_UNIT(QUANTITY_COUNT),
+    {LINK, "failovers", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
      .meaning = "How often its team found it down and went on with the other NICs."},
     {0},
 };

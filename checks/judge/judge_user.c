@@ -99,9 +99,10 @@ static enum quantity_kind quantity_of(enum rt_unit unit)
  * next free row. */
 static struct property_row *declare(const struct rt_record_kind *kind, struct property_row *row)
 {
-    const struct property_row count = {
-        PROPERTY_CLASS(SCENARIO_NODE) | PROPERTY_CLASS(SCENARIO_CLIENT), kind->name,
-        IN_UNIT(QUANTITY_COUNT), .meaning = kind->meaning, .id = (int)(kind_count * SLOTS)};
+    const struct property_row count = {PROPERTY_CLASS(SCENARIO_NODE) |
+                                           PROPERTY_CLASS(SCENARIO_CLIENT),
+                                       kind->name, IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
+                                       .meaning = kind->meaning, .id = (int)(kind_count * SLOTS)};
     readings[kind_count] = (struct reading)READS(*kind, take);
     kinds[kind_count++] = kind;
     *row++ = count;

@@ -3,7 +3,9 @@
 
 #include "checks/judge/judge_resources.h"
 #include "checks/judge/judge_services.h"
+#include "checks/judge/open_values.h"
 #include "checks/verdict/assumption_caveats.h"
+#include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_resources.h"
 #include "language/scenario_vms.h"
@@ -52,7 +54,8 @@ const char *run_results_doubt(const struct scenario_expect *expect,
         return "its time limit had not started, or not expired, when the run ended";
     }
     const bool several = expect->holds == NULL || expect->holds->quantifier_count > 0;
-    return several ? expectation->actual : "it refers to something that never happened";
+    return several || expectation->is_open ? expectation->actual
+                                           : "it refers to something that never happened";
 }
 
 static void add_expectations(struct verdict_list *list, const struct run_evidence *run)
@@ -75,6 +78,34 @@ static void add_expectations(struct verdict_list *list, const struct run_evidenc
                                             .is_evidence = true,
                                             .seen = expectation.held != TRUTH_UNKNOWN},
                     expect->text, reason.bytes);
+    }
+}
+
+struct gathering {
+    struct verdict_list *list;
+    const struct scenario *scenario;
+};
+
+static void add_time_of_failure(void *context, struct scenario_part order)
+{
+    const struct gathering *to = context;
+    const char *name = scenario_part_name(to->scenario, order);
+    struct report_text clause = {0};
+    report_add(&clause, "%s did not succeed, so its time limit measured how soon it ended", name);
+    caveat_add(to->list, CAVEAT_TIME_OF_FAILURE, name, clause.bytes);
+}
+
+/* Appends a caveat for each order that has met a time limit without succeeding. */
+static void add_times_of_failures(struct verdict_list *list, const struct run_evidence *run)
+{
+    for (uint32_t i = 0; i < run->scenario->expect_count; i++) {
+        const struct expression *condition = run->scenario->expect[i].holds;
+        struct judge_expectation expectation;
+        judge_expectation(run->judge, i, &expectation);
+        if (expectation.held == TRUTH_TRUE && condition != NULL) {
+            open_values_each_failure(run->judge, condition, add_time_of_failure,
+                                     &(struct gathering){list, run->scenario});
+        }
     }
 }
 
@@ -156,6 +187,7 @@ static void add_run(struct verdict_list *list, const struct run_evidence *run)
 void run_results_gather(struct verdict_list *list, const struct run_evidence *run)
 {
     add_expectations(list, run);
+    add_times_of_failures(list, run);
     service_results_gather(list, run);
     add_resources(list, run);
     item_results_gather(list, run);

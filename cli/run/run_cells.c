@@ -351,7 +351,8 @@ static void find_best(struct table *table)
     for (uint32_t row = 0; row < table->options->count && column != SIM_NONE; row++) {
         const struct cell *cell = &table->cells[row];
         const struct cell_value *value = value_in(table, cell, column);
-        if (!cell->done || cell->status != COMMAND_HELD || value == NULL || !value->known) {
+        if (!cell->done || cell->status != COMMAND_HELD || value == NULL || !value->known ||
+            value->is_unranked) {
             continue;
         }
         int64_t number = value->number;

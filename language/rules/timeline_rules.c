@@ -20,8 +20,7 @@
 #include "sim/assert.h"
 #include "vm/guest/guest.h"
 
-#define END_AFTER_LAST_NS (10 * SIM_S)
-#define END_AT_MOST_NS    (3600 * SIM_S)
+#define END_AT_MOST_NS (3600 * SIM_S)
 
 bool nics_include(const struct scenario_indices *nics, uint32_t network)
 {
@@ -266,9 +265,6 @@ static void decide_end(struct scenario_end *end, struct diagnostics *diagnostics
                 "'at-most' cannot be combined with 'at'; it limits 'when' and 'after-last'");
         }
         return;
-    }
-    if (end->kind == SCENARIO_END_AFTER_LAST && end->after_last_ns == QUANTITY_ABSENT) {
-        end->after_last_ns = END_AFTER_LAST_NS;
     }
     if (end->at_most_ns == QUANTITY_ABSENT) {
         end->at_most_ns = END_AT_MOST_NS;

@@ -12,6 +12,7 @@
 #include "language/action.h"
 #include "language/item.h"
 #include "language/scenario_clusters.h"
+#include "language/scenario_end.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_places.h"
 #include "language/scenario_storage.h"
@@ -369,7 +370,7 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
         work.copies |= scale_item_copies(scenario, item);
     }
     const int64_t needed_s =
-        1 + timed_end_s + conditional_s + whole_seconds(max_i64(end->then_ns, end->after_last_ns));
+        1 + timed_end_s + conditional_s + whole_seconds(scenario_end_tail_ns(end));
     work.seconds = min_i64(run_seconds(end, needed_s), 1 + whole_seconds(until));
 
     /* A run that ends before its timeline does only a part of the timeline's work. */

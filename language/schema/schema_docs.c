@@ -272,10 +272,14 @@ static void print_records(FILE *out)
     print_value_words(out);
 }
 
+#define OPEN_WORDS(constant, words) [constant] = (words),
+static const char *const open_words[] = {FINALITY_LIST(OPEN_WORDS)};
+
 static void print_properties(FILE *out)
 {
-    fputs("Conditions name a property as `PART.PROPERTY`, for example `move.downtime`.\n\n"
-          "| Part | Property | Value | Meaning |\n|---|---|---|---|\n",
+    fputs("Conditions name a property as `PART.PROPERTY`, for example `move.downtime`.\n"
+          "An [open value](../../concepts/verdicts.md#final-values) is only a lower bound.\n\n"
+          "| Part | Property | Value | Meaning | Open |\n|---|---|---|---|---|\n",
           out);
     for (uint32_t i = 0; i < property_count(); i++) {
         const struct property_row *row = property_at(i);
@@ -294,7 +298,7 @@ static void print_properties(FILE *out)
                                                 [PROPERTY_FLAG] = "true or false"};
             fputs(row->names_vm ? "the name of a VM" : types[row->type], out);
         }
-        fprintf(out, " | %s |\n", row->meaning);
+        fprintf(out, " | %s | %s |\n", row->meaning, open_words[row->finality]);
     }
 }
 

@@ -34,7 +34,8 @@ static const struct schema_key end_keys[] = {
      .max = YEAR,
      .group = 1,
      .group_value = SCENARIO_END_AFTER_LAST,
-     .derived = "10s, unless `at` or `when` is given",
+     .derived =
+         "10s, unless `at` or `when` is given; longer if a pending reaction changes a result",
      .meaning = "This long after all timeline items have started and all finite ones have ended."},
     {.name = "then",
      AT(scenario_end, then_ns),
@@ -164,7 +165,9 @@ static const struct schema_key expect_keys[] = {
      .group = 1,
      .group_value = SCENARIO_EXPECT_WITHIN,
      .after = "within",
-     .meaning = "Must become true no later than `within` after `after`."},
+     .meaning =
+         "Must become true no later than `within` after `after`. If it is true at first, and the "
+         "fault or order of `after` makes it false in that time, it must become true again."},
     {.name = "within",
      AT(scenario_expect, within_ns),
      .type = SCHEMA_QUANTITY,

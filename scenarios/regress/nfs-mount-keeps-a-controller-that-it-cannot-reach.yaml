@@ -2,10 +2,10 @@
 # It does require it after the loss of that whole controller, or of the office network.
 name: a part of a file server with two networks fails
 vary:
-  - {fault: {link: filer/controller1/storage, down: true}, least: 10min, most: 15min}
-  - {fault: {switch: storage, crash: true}, least: 10min, most: 15min}
-  - {fault: {machine: filer/controller1, crash: true}, least: 0s, most: 1min}
-  - {fault: {switch: office, crash: true}, least: 0s, most: 1min}
+  - {fault: {link: filer/controller1/storage, down: true}, least: 10min, recovers: false}
+  - {fault: {switch: storage, crash: true}, least: 10min, recovers: false}
+  - {fault: {machine: filer/controller1, crash: true}, least: 0s, recovers: true}
+  - {fault: {switch: office, crash: true}, least: 0s, recovers: true}
 networks: {office: 1Gbit/s, storage: 10Gbit/s}
 file-servers:
   filer: {portals: [storage, office], controllers: 2, disks: [1GiB], shares: {vms: {protocol: nfs, size: 256MiB}}}
@@ -17,4 +17,4 @@ timeline:
   - {at: 6s, checkup: {new-order: false}}
 end: {at: 15min}
 expect:
-  - db.io.longest-stall > $least and db.io.longest-stall < $most
+  - db.io.longest-stall > $least and (not $recovers or db.io.longest-stall < 1min)

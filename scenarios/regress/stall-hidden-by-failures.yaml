@@ -27,6 +27,9 @@ timeline:
   - {at: $host-crash, fault: {machine: node1, crash: true}}
 end: {at: $until}
 expect:
-  - min(*.io.longest-stall) > $stall - 1s and max(*.io.longest-stall) < $stall + 15s
+  - min(*.io.longest-stall) > $stall - 1s
+  - $host-crash > $until or each(vms/*.state == lost)
+  # A stall that lasts until the end has no upper limit.
+  - ($outage > $until and $host-crash > $until) or max(*.io.longest-stall) < $stall + 15s
   - min(*.io.latency.max) > $latency
   - $stall < 60s or each(*.io.failed > 0)

@@ -1,5 +1,6 @@
 #include "search/campaign/cell_columns.h"
 
+#include "checks/judge/open_values.h"
 #include "language/expression/expression.h"
 #include "language/scenario_timeline.h"
 #include "report/report_docs.h"
@@ -205,6 +206,7 @@ static uint32_t mark_best(const struct run_result *result, uint32_t count,
         values[i].best = 0;
     }
     values[column].best = best->kind == SCENARIO_BEST_MIN ? -1 : 1;
+    values[column].is_unranked = !open_values_allow_ranking(result->judge, best->of);
     return count;
 }
 

@@ -13,6 +13,7 @@
 
 struct cell_value {
     bool known, is_word;
+    bool is_unranked; /* `best:` skips it: it is not final, or of an order that did not succeed */
     int best; /* which value of the column is the best: -1 the smallest, 1 the largest, 0 `best:` does not name it */
     int64_t number;
     char text[96];                               /* for people; "-" where it is not known */

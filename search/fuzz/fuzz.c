@@ -7,6 +7,7 @@
 #include "language/files/prepared_store.h"
 #include "language/load/cells.h"
 #include "language/load/template_choice.h"
+#include "language/scenario_end.h"
 #include "language/scenario_images.h"
 #include "language/scenario_vms.h"
 #include "report/scale_note.h"
@@ -91,7 +92,7 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
     if (subject->rules.recovery_ns == 0) {
         subject->rules.recovery_ns = plan_default_recovery(scenario);
         subject->rules.ends_early = true;
-        subject->rules.own_tail_ns = settle_tail_of(&scenario->end);
+        subject->rules.own_tail_ns = scenario_end_tail_ns(&scenario->end);
     }
     subject->tried = new_series(fuzz, &subject->rules);
     subject->worlds = worlds_of(cells, cell, fuzz->options.oracles_only);

@@ -449,14 +449,14 @@ static struct expression_value drain_value(const struct judge *judge, struct sce
 
 static const struct property_row rows[] = {
     {.name = "duration",
-     IN_UNIT(QUANTITY_TIME),
+     IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL),
      .meaning = "From its start until its last VM or shared volume had moved, or failed to."},
-    {.name = "moved", IN_UNIT(QUANTITY_COUNT), .meaning = "VMs that moved."},
+    {.name = "moved", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), .meaning = "VMs that moved."},
     {.name = "failed",
-     IN_UNIT(QUANTITY_COUNT),
+     IN_UNIT(QUANTITY_COUNT, OPEN_UNFINISHED),
      .meaning = "VMs that fit on no other node, or whose migration failed or could not begin."},
     {.name = "longest-pause",
-     IN_UNIT(QUANTITY_TIME),
+     IN_UNIT(QUANTITY_TIME, OPEN_MOVE_PAUSED),
      .meaning = "The longest downtime of its VMs."},
     {.name = "outcome",
      IN_WORDS(outcomes),

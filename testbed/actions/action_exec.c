@@ -255,15 +255,15 @@ static void close_jobs(struct timeline_item *item)
 
 static const struct property_row rows[] = {
     {.name = "status",
-     IN_UNIT(QUANTITY_COUNT),
+     IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
      .meaning = "Its exit status; 128 and the number of a signal that ended it. With several "
                 "VMs, the first status that is not 0."},
     {.name = "value",
-     IN_UNIT(QUANTITY_COUNT),
+     IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
      .meaning = "The whole number that it printed, if it printed one and nothing else, and the "
                 "same in each VM."},
     {.name = "duration",
-     IN_UNIT(QUANTITY_TIME),
+     IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL),
      .yields = true,
      .meaning = "The time from its start to its end. A pattern that also matches other orders "
                 "leaves it out."},

@@ -171,19 +171,19 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
 
 static const struct property_row rows[] = {
     {.name = "downtime",
-     IN_UNIT(QUANTITY_TIME),
+     IN_UNIT(QUANTITY_TIME, FINAL_STATE),
      .meaning = "From the moment that the VM stopped until it ran again."},
     {.name = "lost",
-     IN_UNIT(QUANTITY_TIME),
+     IN_UNIT(QUANTITY_TIME, FINAL_STATE),
      .id = FAIL_OVER_LOST,
      .meaning =
          "To a replica: the span of time whose writes were lost. Of a test: would have been."},
     {.name = "lost-bytes",
-     IN_UNIT(QUANTITY_SIZE),
+     IN_UNIT(QUANTITY_SIZE, FINAL_STATE),
      .id = FAIL_OVER_LOST_BYTES,
      .meaning = "The size of those writes."},
     {.name = "lost-records",
-     IN_UNIT(QUANTITY_COUNT),
+     IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
      .id = FAIL_OVER_LOST_RECORDS,
      .meaning = "The durable ledger records among them."},
     {0},

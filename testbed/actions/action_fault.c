@@ -72,7 +72,7 @@ static struct expression_value fault_value(const struct judge *judge, struct sce
 
 static const struct property_row rows[] = {
     {.name = "hits",
-     IN_UNIT(QUANTITY_COUNT),
+     IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
      .meaning = "Frames affected; for a machine or switch, the number of times it was hit. Rate, "
                 "delay, jitter and table faults are counted when they end."},
     {0},

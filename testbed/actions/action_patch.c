@@ -297,14 +297,20 @@ static struct expression_value value(const struct judge *judge, struct scenario_
 
 static const struct property_row rows[] = {
     {.name = "patched",
-     IN_UNIT(QUANTITY_COUNT),
+     IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
      .meaning = "Nodes that have rebooted and were refilled."},
     {.name = "failed",
-     IN_UNIT(QUANTITY_COUNT),
+     IN_UNIT(QUANTITY_COUNT, OPEN_UNFINISHED),
      .meaning = "Nodes that could not be drained, or did not come back."},
-    {.name = "skipped", IN_UNIT(QUANTITY_COUNT), .meaning = "Nodes that it did not begin with."},
-    {.name = "moved", IN_UNIT(QUANTITY_COUNT), .meaning = "Migrations that it completed."},
-    {.name = "longest-pause", IN_UNIT(QUANTITY_TIME), .meaning = "The longest downtime in those."},
+    {.name = "skipped",
+     IN_UNIT(QUANTITY_COUNT, OPEN_UNFINISHED),
+     .meaning = "Nodes that it did not begin with."},
+    {.name = "moved",
+     IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
+     .meaning = "Migrations that it completed."},
+    {.name = "longest-pause",
+     IN_UNIT(QUANTITY_TIME, OPEN_MOVE_PAUSED),
+     .meaning = "The longest downtime in those."},
     {0},
 };
 static const struct property_set properties = {.rows = rows, .value = value};

@@ -311,14 +311,16 @@ static struct expression_value order_value(const struct judge *judge, struct sce
 
 static const struct property_row rows[] = {
     {OUTCOME_ROW},
-    {.name = "duration", IN_UNIT(QUANTITY_TIME), .meaning = "The time from its start to its end."},
+    {.name = "duration",
+     IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL),
+     .meaning = "The time from its start to its end."},
     {CAUSE_ROW},
     {0},
 };
 static const struct property_row result_rows[] = {
     {OUTCOME_ROW},
     {.name = "duration",
-     IN_UNIT(QUANTITY_TIME),
+     IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL),
      .yields = true,
      .meaning = "The time from its start to its end. A pattern that also matches other orders "
                 "leaves it out."},

@@ -23,6 +23,7 @@
 #include "sim/recording/recording_writer.h"
 #include "testbed/agents/agents.h"
 #include "testbed/run/console_files.h"
+#include "testbed/run/default_end.h"
 #include "testbed/run/move_samples.h"
 #include "testbed/run/run_judgements.h"
 #include "testbed/run/run_parts.h"
@@ -64,9 +65,11 @@ struct run {
     uint32_t capture_count;
     struct console_files *consoles; /* NULL: none are wanted */
     const char *ended;
+    const char *real; /* run_result.real */
     enum run_ending ending;
     bool finished;
     bool interrupted;
+    bool has_met_default_end;
     bool halted;           /* the kernel was stopped by run_halt */
     uint64_t draws_before; /* chance_draws when the run was made */
     struct run_result result;
@@ -560,6 +563,21 @@ static enum sim_stop run_within_limit(struct run *run, sim_time until)
     }
 }
 
+/* Lets a run that has just reached its default end go on, if a pending reaction asks for that. */
+static bool passes_default_end(struct run *run)
+{
+    if (run->has_met_default_end || run->driven != NULL || !timeline_can_resume(run->timeline)) {
+        return false;
+    }
+    run->has_met_default_end = true;
+
+    const sim_time later = default_end_later(run);
+    if (later != SIM_NEVER) {
+        timeline_resume(run->timeline, later);
+    }
+    return later != SIM_NEVER;
+}
+
 enum run_state run_go(struct run *run, sim_time until)
 {
     enum sim_stop stop = run_within_limit(run, until);
@@ -571,6 +589,9 @@ enum run_state run_go(struct run *run, sim_time until)
     }
     for (uint32_t i = 0; i < run->options.scenario->node_count; i++) {
         vm_host_catch_up(&run->world->nodes[i].vm_host);
+    }
+    if (passes_default_end(run)) {
+        return run_go(run, until);
     }
     if (timeline_ended(run->timeline) != NULL) {
         run->ended =
@@ -642,7 +663,18 @@ static void check_services(struct run *run)
     }
 }
 
-bool run_finish(struct run *run, char *why, size_t why_capacity)
+void run_leave_outputs(struct run *run)
+{
+    if (run->writer != NULL) {
+        recorder_write_to(run->world->recorder, NULL);
+    }
+    run->writer = NULL;
+    run->samples = NULL;
+    run->options.until = SIM_NEVER;
+    state_cache_keep_nothing(run);
+}
+
+void run_judge_end(struct run *run)
 {
     struct world *world = run->world;
     SIM_ASSERT(!run->finished);
@@ -663,9 +695,8 @@ bool run_finish(struct run *run, char *why, size_t why_capacity)
     }
     timeline_finish(run->timeline);
     SIM_CHECK(world_check(world));
-    const char *real = NULL;
     if (run->driven != NULL) {
-        real = run->options.driver->finish(run->driven);
+        run->real = run->options.driver->finish(run->driven);
     } else {
         world_record_totals(world);
     }
@@ -673,6 +704,13 @@ bool run_finish(struct run *run, char *why, size_t why_capacity)
         judge_cut_short(run->judge);
     }
     judge_finish(run->judge, now);
+}
+
+bool run_finish(struct run *run, char *why, size_t why_capacity)
+{
+    struct world *world = run->world;
+    const sim_time now = sim_now(world->sim);
+    run_judge_end(run);
     timeline_free(run->timeline);
     run->timeline = NULL;
     judge_rest(run->judge);
@@ -700,7 +738,7 @@ bool run_finish(struct run *run, char *why, size_t why_capacity)
         .events = sim_events_run(world->sim),
         .draws = chance_draws() - run->draws_before,
         .version = run->options.version,
-        .real = real,
+        .real = run->real,
     };
     run_hash_text(&hash, run->result.hash_text);
     run_result_decide(&run->result);

@@ -114,6 +114,10 @@ bool run_knows_end(const struct run *run);
 /* Moves the known end of its scenario to an instant after now. */
 void run_move_end(struct run *run, sim_time at);
 
+/* For a copy of the process: the run writes no recording and no cache, and has no `until`. */
+void run_leave_outputs(struct run *run);
+/* Records totals and judges the expectations. run_finish begins with this; only a copy of the process that exits next calls it alone. */
+void run_judge_end(struct run *run);
 /* Records totals, takes the world down, judges, and closes outputs. False and a message if an output could not be written. */
 SIM_CHECKED bool run_finish(struct run *run, char *why, size_t why_capacity);
 /* After run_finish; borrowed until run_free. */

@@ -4,6 +4,7 @@
 #include "language/action.h"
 #include "language/item.h"
 #include "language/scenario_clusters.h"
+#include "language/scenario_end.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_vms.h"
 
@@ -137,8 +138,7 @@ sim_time run_estimate_end(const struct run *run, const struct scenario *scenario
             conditional_ns += max_double(0, (double)item->delay_ns) + duration_ns;
         }
     }
-    sim_time tail_ns = scenario->end.kind == SCENARIO_END_WHEN ? scenario->end.then_ns
-                                                               : scenario->end.after_last_ns;
+    sim_time tail_ns = scenario_end_tail_ns(&scenario->end);
     double end = last_end_ns + conditional_ns + (double)tail_ns;
     if (end <= now) {
         end = now * OVERDUE_FACTOR;

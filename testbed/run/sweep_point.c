@@ -174,7 +174,9 @@ struct sweep_point *sweep_point_new(struct world *world, const struct sweep_watc
 void sweep_point_stop(struct sweep_point *point)
 {
     point->struck = true;
-    sim_event_free(point->world->sim, point->event);
+    if (point->event != SIM_NONE) {
+        sim_event_free(point->world->sim, point->event);
+    }
     point->event = SIM_NONE;
     pcap_filter_free(point->filter);
     point->filter = NULL;

@@ -7,6 +7,7 @@
 #include "checks/judge/readings.h"
 #include "cluster/migration/migration_records.h"
 #include "language/item.h"
+#include "language/scenario_end.h"
 #include "language/schema.h"
 #include "sim/assert.h"
 #include "sim/planted.h"
@@ -30,6 +31,8 @@ static bool is_under_way(const struct timeline_item *item)
 
 /* ---- how it ends ------------------------------------------------------------------------------------------------------------- */
 
+static const char end_text[] = "the scenario's end was reached";
+
 static void stop_run(struct timeline *timeline, const char *why)
 {
     timeline->ended = why;
@@ -40,7 +43,7 @@ static void on_end(void *context)
 {
     struct timeline *timeline = context;
     if (!health_check_goes_on(timeline->health)) {
-        stop_run(timeline, "the scenario's end was reached");
+        stop_run(timeline, end_text);
     }
 }
 
@@ -92,7 +95,7 @@ static void look_for_end(void *context)
             return;
         }
     }
-    arm_end(timeline, scenario->end.after_last_ns);
+    arm_end(timeline, scenario_end_tail_ns(&scenario->end));
 }
 
 void timeline_look_soon(struct timeline *timeline)
@@ -564,6 +567,22 @@ void timeline_move_end(struct timeline *timeline, sim_time at)
 {
     SIM_ASSERT(timeline_knows_end(timeline));
     sim_event_arm(timeline->world->sim, timeline->end_event, at);
+}
+
+bool timeline_can_resume(const struct timeline *timeline)
+{
+    return timeline->ended == end_text && timeline->health == NULL &&
+           scenario_end_is_default(&timeline->world->scenario->end);
+}
+
+void timeline_resume(struct timeline *timeline, sim_time end)
+{
+    SIM_ASSERT(timeline_can_resume(timeline));
+    timeline->ended = NULL;
+    timeline_move_end(timeline, end);
+    if (timeline->point != NULL) { /* The points of a sweep lie before the first end. */
+        sweep_point_stop(timeline->point);
+    }
 }
 
 bool timeline_knows_end(const struct timeline *timeline)

@@ -6,6 +6,7 @@
 #include "language/expression/expression.h"
 #include "language/load/resolved.h"
 #include "language/scale/scale.h"
+#include "language/scenario_end.h"
 #include "language/scenario_load.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_vms.h"
@@ -67,7 +68,7 @@ Test(good, every_part_of_the_file_may_be_left_out)
     cr_expect_str_eq(scenario->name, "nothing at all");
     cr_expect_eq(scenario->seed, 1);
     cr_expect_eq(scenario->end.kind, SCENARIO_END_AFTER_LAST);
-    cr_expect_eq(scenario->end.after_last_ns, 10 * SIM_S);
+    cr_expect_eq(scenario_end_tail_ns(&scenario->end), 10 * SIM_S);
     cr_expect_eq(scenario->end.at_most_ns, 3600 * SIM_S);
     round_trip(scenario, "an empty scenario");
     scenario_free(scenario);

@@ -26,7 +26,7 @@ static const struct {
      "  - max(move*.end) < 3s\n"
      "  - each(node*.state == running) and each(*/lan.drops == 0)\n"
      "  - any(web*.paused-for) == 1s\n"
-     "  - max(web?.longest-pause) == 1s\n"
+     "  - max(web?.longest-pause) >= 1s\n"
      "  - min(move*.start) == 1s\n"
      "  - max(web*.downtime) == max(move*.downtime)\n"
      "  - web2.downtime == move2.downtime and web3.downtime == move3.downtime\n"

@@ -281,10 +281,11 @@ static const struct {
     {"a VM that stands still at the end",
      "  - {at: 1s, power: {machine: web, do: pause}}\n"
      "end: {at: 3s}\n"
-     "expect: [web.paused-for == 2s, web.longest-pause == 2s, web.state == paused, "
+     "expect: [web.paused-for == 2s, web.longest-pause >= 2s, web.longest-pause > 2s, web.state == "
+     "paused, "
      "{within: 1500ms, after: web.state == paused, holds: web.paused-for >= 1500ms}, "
      "{within: 1499ms, after: web.state == paused, holds: web.paused-for >= 1500ms}]\n",
-     "ppppf"},
+     "ppfppf"},
     {"several bulk transfers to one machine get ports of their own, around those that are named",
      "  - {at: 0s, tcp-bulk: {from: alice, to: bob, bytes: 1MiB}, as: a}\n"
      "  - {at: 0s, tcp-bulk: {from: alice, to: bob, bytes: 1MiB, port: 5002}, as: b}\n"
@@ -308,7 +309,7 @@ static const struct {
      "  - {at: 1s, power: {machine: web, do: pause}}\n"
      "end: {at: 3s}\n"
      "expect: [shop.longest-gap > 1990ms, shop.longest-gap <= 2010ms, shop.failed == 0]\n",
-     "ppp"},
+     "puu"},
     {"a video that has been paused once, one that does so when the run ends, one that never played",
      "  - {at: 0s, video: {from: web, to: alice, buffer: 200ms}, as: film}\n"
      "  - {at: 0s, video: {from: web, to: bob, buffer: 1s, port: 555}, as: other}\n"
@@ -367,7 +368,7 @@ Test(judge_value, stalls_of_disks)
          "end: {at: 3s}\n"
          "expect: [db.io.longest-stall >= 1999ms, db.io.longest-stall <= 2001ms, "
          "db.io.latency.max >= 1999ms]\n",
-         "ppp"},
+         "pup"},
     };
     for (size_t row = 0; row < sizeof stalls / sizeof *stalls; row++) {
         struct scenario_run run;

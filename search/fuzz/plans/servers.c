@@ -4,6 +4,7 @@
 #include "language/files/image_store.h"
 #include "language/files/prepared_store.h"
 #include "language/rules/fault_rules.h"
+#include "language/scenario_end.h"
 #include "language/scenario_expect.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
@@ -223,7 +224,7 @@ void servers_set_end(struct sketch *sketch, const struct scenario_end *written, 
     }
     if (written->kind == SCENARIO_END_AFTER_LAST) {
         put_yaml(sketch, end, "after-last",
-                 sketch_time(sketch, MAX(written->after_last_ns, recovery_ns)));
+                 sketch_time(sketch, MAX(scenario_end_tail_ns(written), recovery_ns)));
     } else if (recovery_ns > written->then_ns) {
         put_yaml(sketch, end, "then", sketch_time(sketch, recovery_ns));
     }

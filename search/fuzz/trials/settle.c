@@ -184,14 +184,6 @@ bool settle_guests_are_ready(const struct judge *judge, const struct scenario *s
     return true;
 }
 
-sim_time settle_tail_of(const struct scenario_end *end)
-{
-    if (end->kind == SCENARIO_END_AT) {
-        return 0;
-    }
-    return max_i64(end->kind == SCENARIO_END_WHEN ? end->then_ns : end->after_last_ns, 0);
-}
-
 /* Returns whether a watchdog, a fence agent or the timeout of a LUN may strike long after a fault,
  * with no sign of it before. */
 static bool has_long_timeouts(const struct scenario *scenario)

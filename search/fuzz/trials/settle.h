@@ -26,8 +26,6 @@ bool settle_run(struct run *run, const struct observer *observer, sim_time from,
  * be NULL, and is stopped together with the workloads. */
 bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time from,
                     sim_time healed_at, struct guest_tracer *tracer);
-/* Returns how long a run goes on after what its end waits for. */
-sim_time settle_tail_of(const struct scenario_end *end);
 /* Returns whether every guest that boots an image is ready. */
 bool settle_guests_are_ready(const struct judge *judge, const struct scenario *scenario);
 

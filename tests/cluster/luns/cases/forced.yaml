@@ -16,4 +16,4 @@ timeline:
 end: {at: 35s}
 expect:
   - needless.outcome == refused and force.outcome == $outcome and idle.state == $idle
-  - busy.io.failed == 0 and busy.ledger.missing == 0
+  - busy.io.failed == 0 and (h2.state != running or busy.ledger.missing == 0)

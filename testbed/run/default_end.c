@@ -1,0 +1,216 @@
+/* testbed/run/default_end.c - looks past the default end in copies of the process. */
+#include "testbed/run/default_end.h"
+
+#include "base/child_process.h"
+#include "base/min_max.h"
+#include "checks/judge/facts.h"
+#include "checks/judge/judge_disks.h"
+#include "checks/judge/judge_groups.h"
+#include "checks/judge/unrest.h"
+#include "language/expression/expectation_reads.h"
+#include "language/expression/expected_harm.h"
+#include "language/item.h"
+#include "language/scenario_timeline.h"
+#include "sim/assert.h"
+#include "testbed/run/run.h"
+#include "testbed/run/timeline.h"
+#include "testbed/world/world.h"
+
+#include <sys/mman.h>
+#include <unistd.h>
+
+#define LOOK_NS SIM_S
+
+/* What a copy has found at its end. It lies in memory that the copy shares with the run. */
+struct ending {
+    bool is_complete;
+    bool has_unrest; /* The copy has seen a reaction, or a VM that waits for a disk. */
+    sim_time at;
+    struct judge_expectation expectations[];
+};
+
+static size_t ending_bytes(const struct scenario *scenario)
+{
+    return sizeof(struct ending) + (scenario->expect_count * sizeof(struct judge_expectation));
+}
+
+static bool has_unrest(const struct judge *judge)
+{
+    struct report_text ignored = {0};
+    return unrest_find(judge, UNREST_REACTIONS, &ignored);
+}
+
+static sim_time latest_end(struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    const struct scenario *scenario = judge_scenario(judge);
+    const sim_time wait_ns = unrest_settled_time(scenario) + unrest_timeout(scenario);
+    return min_i64(max_i64(run_now(run), unrest_noticed_by(judge)) + wait_ns,
+                   scenario->end.at_most_ns);
+}
+
+/* ---- in a copy ---- */
+
+/* Runs until the world has settled, but at least until `from`. */
+static void settle(struct run *run, sim_time from, struct ending *ending)
+{
+    const struct judge *judge = run_judge(run);
+    const sim_time settled_ns = unrest_settled_time(judge_scenario(judge));
+    const sim_time latest = latest_end(run);
+    sim_time end = max_i64(from, run_now(run) + settled_ns);
+
+    timeline_resume(run_world(run)->timeline, latest);
+    while (run_go(run, run_now(run) + LOOK_NS) == RUN_GOES_ON) {
+        if (has_unrest(judge)) {
+            ending->has_unrest = true;
+            end = max_i64(end, run_now(run) + settled_ns);
+        } else if (run_now(run) + LOOK_NS >= end) {
+            run_move_end(run, min_i64(end, latest));
+        }
+    }
+}
+
+static void judge_copy(struct run *run, sim_time from, struct ending *ending)
+{
+    const struct judge *judge = run_judge(run);
+    const struct scenario *scenario = judge_scenario(judge);
+    run_leave_outputs(run);
+    if (from != SIM_NEVER) {
+        settle(run, from, ending);
+    }
+
+    run_judge_end(run);
+    ending->at = run_now(run);
+    ending->has_unrest |= has_unrest(judge);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        ending->has_unrest |= judge_disks_stalled(judge, vm) != 0;
+    }
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        judge_expectation(judge, i, &ending->expectations[i]);
+    }
+    ending->is_complete = true;
+}
+
+/* ---- in the run ---- */
+
+/* Returns how the run would end once it has settled after `from`, or at once for SIM_NEVER. The
+ * caller unmaps the result. */
+static struct ending *try_ending(struct run *run, sim_time from)
+{
+    struct ending *ending = mmap(NULL, ending_bytes(judge_scenario(run_judge(run))),
+                                 PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    SIM_ASSERT(ending != MAP_FAILED);
+
+    const pid_t copy = child_process_start_or_complain(SIGKILL);
+    if (copy == 0) {
+        if (child_process_mute()) {
+            judge_copy(run, from, ending);
+        }
+        _exit(0);
+    }
+    if (copy > 0) {
+        (void)child_process_wait(copy);
+    }
+    return ending;
+}
+
+/* Returns whether a fault has started, or an order has left something unsettled. */
+static bool is_disturbed(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (item_role_of(&scenario->timeline[i]) == ITEM_BREAKS &&
+            judge_action_start(judge, i) != SIM_NEVER) {
+            return true;
+        }
+    }
+    return scenario->cluster_count > 0 && has_unrest(judge);
+}
+
+/* Returns whether a VM is down, and the file expects that (D2). */
+static bool has_expected_outage(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct outage *outage = judge_lasting_outage(judge, vm);
+        if (outage != NULL && !outage_is_switched_off(judge, outage) &&
+            scenario_expects_harm(scenario, (struct scenario_part){SCENARIO_VM, vm})) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct reads {
+    bool work;    /* A sum of routine work. */
+    bool figures; /* Any quantity. */
+};
+
+static void note_read(void *context, struct scenario_part part, const struct property_row *property)
+{
+    struct reads *reads = context;
+    (void)part;
+    reads->work |= property->finality == FINAL_WORK;
+    reads->figures |= property->type == PROPERTY_QUANTITY;
+}
+
+/* Returns whether the late end has to replace the early one (D1 to D3). */
+static bool changes_result(const struct scenario *scenario, const struct ending *early,
+                           const struct ending *late)
+{
+    bool changes = false;
+    bool fails = false;
+    bool spoils_work = false;
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct judge_expectation *before = &early->expectations[i];
+        const struct judge_expectation *after = &late->expectations[i];
+        if (before->held == after->held) {
+            continue;
+        }
+
+        struct reads reads = {0};
+        expectation_each_read(&scenario->expect[i], note_read, &reads);
+        const bool is_open = before->is_open || after->is_open;
+        if (expectation_needs_harm(&scenario->expect[i])) {
+            if (before->held == TRUTH_TRUE) {
+                return false;
+            }
+        } else if (reads.work && !is_open) {
+            spoils_work |= before->held == TRUTH_TRUE;
+        } else if (is_open || early->has_unrest || late->has_unrest || !reads.figures) {
+            changes = true;
+            fails |= after->held != TRUTH_TRUE;
+        }
+    }
+    return fails || (changes && !spoils_work);
+}
+
+sim_time default_end_later(struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    const struct scenario *scenario = judge_scenario(judge);
+    if (scenario->expect_count == 0 || latest_end(run) <= run_now(run) || !is_disturbed(judge) ||
+        has_expected_outage(judge)) {
+        return SIM_NEVER;
+    }
+
+    /* Only a finished run shows which values are open. */
+    struct ending *early = try_ending(run, SIM_NEVER);
+    bool is_pending = scenario->cluster_count > 0 || unrest_noticed_by(judge) > run_now(run);
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        is_pending |= early->expectations[i].is_open;
+    }
+
+    sim_time later = early->is_complete ? SIM_NEVER : latest_end(run);
+    if (early->is_complete && is_pending) {
+        struct ending *late = try_ending(run, unrest_noticed_by(judge));
+        if (!late->is_complete) {
+            later = latest_end(run);
+        } else if (late->at > early->at && changes_result(scenario, early, late)) {
+            later = late->at;
+        }
+        munmap(late, ending_bytes(scenario));
+    }
+    munmap(early, ending_bytes(scenario));
+    return later;
+}
