@@ -49,6 +49,8 @@ enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
                    vm->first.number == 0;
     if (doubles) {
         vm->first = vm->last;
+    } else if (is_elsewhere && !is_peer && !vm->is_down) {
+        vm->outdated = vm->last;
     }
     vm->is_frozen = vm->is_frozen && instance.number == vm->last.number; /* D9 */
     vm->last = instance;
@@ -58,6 +60,17 @@ enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
     vm->lease_until = is_elsewhere ? 0 : vm->lease_until;
     vm->host_hangs = vm->host_hangs && !is_elsewhere;
     return doubles ? DOWNTIME_DOUBLED : vm->is_frozen ? DOWNTIME_SAME : come_up(vm, now);
+}
+
+enum downtime_change downtime_failover_undone(struct downtime *vm, sim_time now)
+{
+    if (vm->outdated.number == 0) {
+        return DOWNTIME_SAME;
+    }
+
+    const enum downtime_change change = downtime_runs(vm, now, vm->outdated, false);
+    vm->outdated = (struct downtime_instance){0};
+    return change;
 }
 
 enum downtime_change downtime_paused(struct downtime *vm, sim_time now, int64_t instance)
@@ -71,6 +84,9 @@ enum downtime_change downtime_paused(struct downtime *vm, sim_time now, int64_t 
 
 enum downtime_change downtime_stops(struct downtime *vm, sim_time now, int64_t instance)
 {
+    if (instance == vm->outdated.number) {
+        vm->outdated = (struct downtime_instance){0};
+    }
     if (vm->first.number != 0 && instance == vm->first.number) {
         vm->first = (struct downtime_instance){0};
         return DOWNTIME_SECOND_GOES_ON;

@@ -20,7 +20,9 @@
  *  D8. A VM that arrives paused has `vm.runs` and `vm.paused` in one instant. That ends the
  *      migration's downtime, but the VM's outage goes on.
  *  D9. A guest that hangs stays down when its instance is paused and resumed.
- *  D10. An outage goes on if the VM stops again in the instant in which it began to run. */
+ *  D10. An outage goes on if the VM stops again in the instant in which it began to run.
+ *  D11. An instance that runs on after a failover to another site does not count, until that
+ *      failover is cancelled or yields. */
 #ifndef ORRERY_RECORDS_DOWNTIME_H
 #define ORRERY_RECORDS_DOWNTIME_H
 
@@ -36,8 +38,9 @@ struct downtime_instance {
 
 /* The downtime state of one VM. Initialize it with {0}. */
 struct downtime {
-    struct downtime_instance last;  /* The instance that runs, or ran last. */
-    struct downtime_instance first; /* An earlier instance that still runs beside `last` (D5). */
+    struct downtime_instance last;     /* The instance that runs, or ran last. */
+    struct downtime_instance first;    /* An earlier instance that still runs beside `last` (D5). */
+    struct downtime_instance outdated; /* One that still runs at the former site (D11). */
     sim_time runs_since;
     sim_time down_since;  /* Valid while `is_down` is set. */
     sim_time up_since;    /* When the last outage ended; valid if `was_down` is set. */
@@ -64,6 +67,8 @@ enum downtime_change {
  * of the last instance. */
 enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
                                    struct downtime_instance instance, bool is_peer);
+/* Handles the cancellation of the last failover, or its yielding to an earlier one (D11). */
+enum downtime_change downtime_failover_undone(struct downtime *vm, sim_time now);
 /* Handles `vm.paused`. */
 enum downtime_change downtime_paused(struct downtime *vm, sim_time now, int64_t instance);
 /* Handles `vm.gone` and `pc.stopped`. */

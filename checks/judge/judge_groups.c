@@ -631,6 +631,13 @@ static const struct state *state_of(const struct judge *judge)
     return judge_facts(judge, &facts_groups);
 }
 
+void judge_groups_failover_undone(struct judge *judge, uint32_t vm)
+{
+    struct vm_facts *own = &state_of(judge)->vms[vm];
+    const sim_time now = judge_now(judge);
+    follow(own, downtime_failover_undone(&own->downtime, now), OUTAGE_PAUSE, now);
+}
+
 const struct outage *judge_lasting_outage(const struct judge *judge, uint32_t vm)
 {
     return state_of(judge)->vms[vm].outage;

@@ -66,6 +66,9 @@ sim_time outage_length(const struct judge *judge, const struct outage *outage);
  * length. */
 sim_time outage_part(const struct outage *outage, enum outage_part part);
 
+/* Reports that the VM's last failover to a replica was cancelled, or has yielded. */
+void judge_groups_failover_undone(struct judge *judge, uint32_t vm);
+
 /* An instance of a VM that started while another instance of it was running in the same cluster. */
 struct second_copy {
     struct second_copy *next;

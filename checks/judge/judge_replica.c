@@ -2,6 +2,7 @@
 #include "checks/judge/judge_replica.h"
 
 #include "checks/judge/facts.h"
+#include "checks/judge/judge_groups.h"
 #include "cluster/members/members_records.h"
 #include "language/scale/scale.h"
 #include "language/scenario_replica.h"
@@ -392,6 +393,7 @@ static void take_cancel(struct entry *entry, uint32_t site)
     const struct judge_failover *cancelled = replica->sites[site].failover;
     if (site == replica->primary && cancelled != NULL) {
         replica->lost_records -= cancelled->lost_records;
+        judge_groups_failover_undone(entry->state->judge, entry->part.index);
     }
     replica->sites[site].failover = NULL;
     replica_rank_last(site, entry->state->scenario->vms[entry->part.index].replica.site_count,
@@ -418,6 +420,7 @@ static void take_locked(void *context, const struct record *record)
         replica->sites[replica->primary].failover->kept_by = winner;
     }
     replica_rank_first(winner, &replica->primary, &replica->former);
+    judge_groups_failover_undone(entry->state->judge, entry->part.index);
     after_age_changed(entry);
 }
 

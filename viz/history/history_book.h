@@ -186,6 +186,7 @@ void history_outages_runs(struct history_book *book, const struct record *record
                           struct downtime_instance instance);
 void history_outages_paused(struct history_book *book, const struct record *record,
                             int64_t instance);
+void history_outages_failover_undone(struct history_book *book, uint32_t vm, sim_time now);
 void history_outages_stops(struct history_book *book, const struct record *record,
                            int64_t instance);
 void history_outages_power(struct history_book *book, const struct record *record);

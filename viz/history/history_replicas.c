@@ -216,6 +216,9 @@ static void take_life(struct history_book *book, const struct record *record)
     if (said->how == REPLICA_HOW_TEST) {
         moment->sites[said->site].test = said->request;
     } else if (said->how == REPLICA_HOW_CANCELLED) {
+        if (moment->primary == said->site) {
+            history_outages_failover_undone(book, replica_of(book, record)->vm, record->time);
+        }
         moment->primary = moment->former;
     } else if (moment->primary != said->site) {
         moment->former = moment->primary;
@@ -227,6 +230,21 @@ static void take_life(struct history_book *book, const struct record *record)
     show_snapshots(book, replica_of(book, record), moment);
 }
 
+/* Handles a primary that yields to the site from which it had failed over. */
+static void take_locked(struct history_book *book, const struct record *record)
+{
+    const struct replica_locked_fields *said = record_fields(record);
+    const struct history_replica *replica = replica_of(book, record);
+    if (replica == NULL || said->request != 0) {
+        return;
+    }
+
+    const struct history_replica_moment *moment = history_replica_at(replica, record->time);
+    if (moment->primary == said->site && moment->former == said->at) {
+        history_outages_failover_undone(book, replica->vm, record->time);
+    }
+}
+
 static void take_ended(struct history_book *book, const struct record *record)
 {
     const struct replica_ended_fields *said = record_fields(record);
@@ -236,19 +254,14 @@ static void take_ended(struct history_book *book, const struct record *record)
     }
 }
 
-const struct history_reading history_replica_readings[] = {{"replica.site", take_site},
-                                                           {"replica.cut", take_cut},
-                                                           {"replica.opened", take_opened},
-                                                           {"replica.received", take_received},
-                                                           {"replica.point", take_point},
-                                                           {"replica.status", take_status},
-                                                           {"replica.step", take_step},
-                                                           {"replica.cycle", take_rest},
-                                                           {"replica.error", take_rest},
-                                                           {"replica.life", take_life},
-                                                           {"replica.loss", take_loss},
-                                                           {"replica.ended", take_ended},
-                                                           {0}};
+const struct history_reading history_replica_readings[] = {
+    {"replica.site", take_site},     {"replica.cut", take_cut},
+    {"replica.opened", take_opened}, {"replica.received", take_received},
+    {"replica.point", take_point},   {"replica.status", take_status},
+    {"replica.step", take_step},     {"replica.cycle", take_rest},
+    {"replica.error", take_rest},    {"replica.life", take_life},
+    {"replica.locked", take_locked}, {"replica.loss", take_loss},
+    {"replica.ended", take_ended},   {0}};
 
 const struct history_replica_moment *history_replica_at(const struct history_replica *replica,
                                                         sim_time at)

@@ -108,6 +108,14 @@ void history_outages_paused(struct history_book *book, const struct record *reco
     }
 }
 
+void history_outages_failover_undone(struct history_book *book, uint32_t vm, sim_time now)
+{
+    if (vm < book->history.vm_count) {
+        struct history_vm *own = &book->history.vms[vm];
+        follow(book, own, downtime_failover_undone(&own->downtime, now));
+    }
+}
+
 void history_outages_stops(struct history_book *book, const struct record *record, int64_t instance)
 {
     struct history_vm *vm = vm_of(book, record->origin);

@@ -17,3 +17,5 @@ end: {at: 3min}
 expect:
   - away.outcome == succeeded and forced.outcome == succeeded and back.outcome == succeeded
   - db.state == running and db.ledger.damaged == 0
+  # After the cancellation the instance counts again that has run on at the branch.
+  - db.away < 30s
