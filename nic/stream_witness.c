@@ -1,5 +1,7 @@
 #include "nic/stream_witness.h"
 
+#include "sim/pages/content_hash.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,12 +9,22 @@
 #define WORD_BYTES       8u
 #define GOLDEN_RATIO     UINT64_C(0x9e3779b97f4a7c15)
 
+/* The hashes of the bytes that a stream has in literals. The sums know a whole literal only by its page_digest, which can be equal
+ * for other bytes, and they cannot change, because run hashes and saved guests have them. */
+struct literal_hashes {
+    struct content_hasher *sent, *received; /* NULL before the first literal */
+    /* They are compared only between the two ends that began the stream, since an end is saved without them. */
+    uint32_t joins;
+    bool is_comparable;
+};
+
 struct witness_stream {
     uint64_t key;
     uint32_t ends; /* that joined and have not left; 0: the place is free */
     uint32_t next; /* in the chain of its bucket, or of the free places    */
     bool finished; /* total_offset and total_sum are set                   */
     uint64_t total_offset, total_sum;
+    struct literal_hashes literals;
     uint64_t written; /* checkpoints 1 to `written` were written; the ring holds the last of them */
     uint64_t first;   /* the first that was written here                    */
     uint64_t taken, taken_cause; /* up to here, and the latest cause of that */
@@ -22,7 +34,10 @@ struct witness_stream {
     struct {
         uint64_t offset, cause;
     } causes[WITNESS_CAUSES];
-    uint64_t sums[WITNESS_CHECKPOINTS];
+    struct {
+        uint64_t sum;
+        struct content_hash literals;
+    } ring[WITNESS_CHECKPOINTS];
 };
 
 struct stream_witness {
@@ -116,6 +131,7 @@ static uint32_t take_place(struct stream_witness *witness, uint64_t key)
     uint32_t *bucket = bucket_of(witness, key);
     stream->key = key;
     stream->ends = 0;
+    stream->literals = (struct literal_hashes){.is_comparable = true};
     stream->finished = false;
     stream->written = 0;
     stream->first = 0;
@@ -141,6 +157,9 @@ void stream_witness_join(struct stream_witness *witness, struct stream_witness_e
         place = take_place(witness, key);
     }
     witness->streams[place]->ends++;
+    struct literal_hashes *literals = &witness->streams[place]->literals;
+    literals->joins++;
+    literals->is_comparable &= literals->joins <= 2 && end->offset == 0;
     end->key = key;
     end->stream = place;
 }
@@ -158,6 +177,8 @@ void stream_witness_leave(struct stream_witness *witness, struct stream_witness_
             link = &witness->streams[*link]->next;
         }
         *link = stream->next;
+        content_hasher_free(stream->literals.sent);
+        content_hasher_free(stream->literals.received);
         stream->next = witness->free;
         witness->free = end->stream;
         witness->live--;
@@ -249,6 +270,26 @@ static inline uint64_t sum_slice(const struct page_pool *pages, struct slice run
 
 /* ---- both ends -------------------------------------------------------------------------------------------------------- */
 
+static void hash_literal(struct literal_hashes *literals, const struct page_pool *pages,
+                         struct slice slice, bool sends)
+{
+    struct content_hasher **hasher = sends ? &literals->sent : &literals->received;
+    if (*hasher == NULL) {
+        *hasher = content_hasher_new();
+    }
+    content_hasher_add(*hasher, page_literal_bytes(pages, slice.page) + slice.offset, slice.length);
+}
+
+static struct content_hash hash_so_far(const struct content_hasher *hasher)
+{
+    return hasher != NULL ? content_hasher_value(hasher) : (struct content_hash){0};
+}
+
+static bool has_received_other(const struct literal_hashes *literals, struct content_hash sent)
+{
+    return literals->is_comparable && !content_hash_equal(hash_so_far(literals->received), sent);
+}
+
 static void write_checkpoint(struct stream_witness *witness, const struct stream_witness_end *end)
 {
     struct witness_stream *stream = witness->streams[end->stream];
@@ -257,7 +298,8 @@ static void write_checkpoint(struct stream_witness *witness, const struct stream
         /* The first of all, or of an end that was loaded: others do not count. */
         stream->first = checkpoint;
     }
-    stream->sums[checkpoint % WITNESS_CHECKPOINTS] = end->sum;
+    stream->ring[checkpoint % WITNESS_CHECKPOINTS].sum = end->sum;
+    stream->ring[checkpoint % WITNESS_CHECKPOINTS].literals = hash_so_far(stream->literals.sent);
     stream->written = checkpoint;
 }
 
@@ -272,7 +314,9 @@ static bool compare(const struct stream_witness *witness, struct stream_witness_
     if (!known) {
         return true;
     }
-    if (stream->sums[checkpoint % WITNESS_CHECKPOINTS] != end->sum) {
+    if (stream->ring[checkpoint % WITNESS_CHECKPOINTS].sum != end->sum ||
+        has_received_other(&stream->literals,
+                           stream->ring[checkpoint % WITNESS_CHECKPOINTS].literals)) {
         end->wrong = true;
         return false;
     }
@@ -291,6 +335,9 @@ static inline __attribute__((always_inline)) bool add(struct stream_witness *wit
         uint32_t room = WITNESS_STRIDE_BYTES - (uint32_t)(end->offset % WITNESS_STRIDE_BYTES);
         struct slice part = {rest.page, rest.offset, rest.length < room ? rest.length : room};
         end->sum += sum_slice(pages, part, end->offset);
+        if (page_is_literal(part.page)) {
+            hash_literal(&witness->streams[end->stream]->literals, pages, part, sends);
+        }
         end->offset += part.length;
         if (part.length < room) {
             break;
@@ -402,7 +449,8 @@ bool stream_witness_received_all(struct stream_witness *witness, struct stream_w
     if (!stream->finished || end->wrong) {
         return true;
     }
-    if (stream->total_offset != end->offset || stream->total_sum != end->sum) {
+    if (stream->total_offset != end->offset || stream->total_sum != end->sum ||
+        has_received_other(&stream->literals, hash_so_far(stream->literals.sent))) {
         end->wrong = true;
         return false;
     }

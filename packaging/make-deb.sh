@@ -30,6 +30,8 @@ Files: *
 Copyright: $(date -u -d "$date" +%Y) the authors of Orrery
 License: Apache-2.0
  The text is in /usr/share/common-licenses/Apache-2.0.
+Comment: The programs and the library contain xxHash, under these terms.
+$(sed -n '/Copyright (C)/,/SUCH DAMAGE/{s/^ \*$/ ./; s/^ \*//; p; /SUCH DAMAGE/q}' /usr/include/xxhash.h)
 END
     gzip -9n >"$folder/changelog.gz" <<END
 orrery ($version) unstable; urgency=medium

@@ -4,6 +4,7 @@
 #include "san/disk/block_book.h"
 #include "sim/assert.h"
 #include "sim/crc32c.h"
+#include "sim/pages/content_hash.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -156,15 +157,30 @@ static uint64_t blocks_of(const struct block_witness *witness, const struct disk
     return (request->sectors << witness->shift) / DISK_PAGE_SECTORS;
 }
 
+/* Returns the checksum of a block's bytes. A CRC32C alone would be the same for all versions of a block that ends with its
+ * own. It still gives the bits that select a bit of `gone`, because run hashes depend on those. */
+static uint32_t checksum_of(const struct block_witness *witness, const uint8_t *bytes,
+                            uint32_t length)
+{
+    const uint32_t crc = crc32c(0, bytes, length);
+    const struct content_hash hash = length == PAGE_BYTES
+                                         ? content_hash_of_page_bytes(witness->pages, bytes)
+                                         : content_hash_of(bytes, length);
+    return crc ^ (uint32_t)(hash.high * 64);
+}
+
 uint32_t block_witness_crc(const struct block_witness *witness, uint64_t block, struct page content)
 {
     uint8_t bytes[DISK_SECTOR_BYTES];
     if (witness->shift == 0) {
-        return page_crc32c(witness->pages, content);
+        return page_is_literal(content)
+                   ? checksum_of(witness, page_literal_bytes(witness->pages, content),
+                                 page_length(witness->pages, content))
+                   : page_crc32c(witness->pages, content);
     }
     page_copy_out(witness->pages, content, (uint32_t)(block % DISK_PAGE_SECTORS * sizeof bytes),
                   sizeof bytes, bytes);
-    return crc32c(0, bytes, sizeof bytes);
+    return checksum_of(witness, bytes, sizeof bytes);
 }
 
 static uint32_t first_crc(const struct block_witness *witness, uint64_t block)
@@ -367,21 +383,20 @@ static uint32_t next_crc(const struct block_witness *witness, const struct rope 
                          struct rope_cursor *cursor)
 {
     struct slice slice;
-    uint32_t block_bytes = PAGE_BYTES >> witness->shift, length = 0, crc = 0;
+    uint32_t block_bytes = PAGE_BYTES >> witness->shift, length = 0;
     uint8_t bytes[PAGE_BYTES];
     (void)rope_read(data, cursor, block_bytes, &slice, 1, &length);
     if (length == PAGE_BYTES) {
-        return page_crc32c(witness->pages, slice.page);
+        return block_witness_crc(witness, 0, slice.page);
     }
     for (uint32_t done = 0; done < block_bytes; done += length) {
         if (done > 0) {
             (void)rope_read(data, cursor, block_bytes - done, &slice, 1, &length);
         }
         SIM_ASSERT(length > 0);
-        page_copy_out(witness->pages, slice.page, slice.offset, length, bytes);
-        crc = crc32c(crc, bytes, length);
+        page_copy_out(witness->pages, slice.page, slice.offset, length, bytes + done);
     }
-    return crc;
+    return checksum_of(witness, bytes, block_bytes);
 }
 
 /* Judges one block that a read brought, and remembers it for W2. */

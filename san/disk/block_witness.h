@@ -21,7 +21,9 @@
  *  W7. Only a loss of the user's own power excuses anything. When a cache below it is lost, reads and flushes are judged as before: somebody has to
  *      write again what was in it. Until then the medium and its copies may lack that, and it is gone for good if the user goes first.
  *
- * Blocks are known by their CRC32C, so it does not matter whether they came back as handles or as bytes. It watches the first
+ * Blocks are known by a checksum of 32 bits, called `crc`, so a wrong one passes with a small chance. It is the CRC32C only for
+ * zeroes and patterns, and else mostly from sim/pages/content_hash.h.
+ * It does not matter whether they came back as handles or as bytes. It watches the first
  * BLOCK_WITNESS_PAGES pages that are written, and of later ones a sample that gets thinner as it grows. */
 #ifndef ORRERY_SAN_BLOCK_WITNESS_H
 #define ORRERY_SAN_BLOCK_WITNESS_H
@@ -108,7 +110,7 @@ uint64_t block_witness_written(const struct block_witness *witness);
 
 /* ---- for san/disk/block_history.h, which goes by blocks ---- */
 
-/* The CRC32Cs of what a block may hold; none: anything. */
+/* The checksums of what a block may hold; none: anything. */
 struct block_contents {
     uint32_t count;
     uint32_t crcs[BLOCK_WITNESS_VERSIONS];

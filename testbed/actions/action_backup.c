@@ -13,7 +13,7 @@
 #include "language/scenario_storage.h"
 #include "language/scenario_vms.h"
 #include "records/run_records.h"
-#include "sim/crc32c.h"
+#include "sim/pages/content_hash.h"
 #include "testbed/actions/backup_target.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/volume_order.h"
@@ -156,8 +156,8 @@ struct copy {
     struct scenario_part volume;
     bool target_failed;
     bool is_read; /* True if the node reads the snapshot, false if the array keeps it. */
-    uint32_t zero_crc;
-    uint64_t snapshot_digest, digest, bytes;
+    struct content_hash snapshot_digest, digest;
+    uint64_t bytes;
     struct world_backup *link; /* The backup in its chain, or NULL if it joins none. */
     struct backup_snapshot taken;
     uint64_t written_bytes; /* What an incremental backup has copied beyond its `changed`. */
@@ -170,10 +170,15 @@ static bool is_share(struct scenario_part volume)
     return volume.kind == SCENARIO_SHARE;
 }
 
-/* Returns the term that a page with this number and CRC adds to a digest. A zero page adds 0. */
-static uint64_t digest_of(const struct copy *copy, uint64_t page, uint32_t crc)
+/* Adds the page with this number and content to a digest. A zero page adds nothing. */
+static void add_page(struct content_hash *digest, uint64_t number, struct content_hash content)
 {
-    return (2 * page + 1) * (crc ^ copy->zero_crc);
+    if (!content_hash_equal(content, (struct content_hash){0})) {
+        const uint64_t words[] = {number, content.low, content.high};
+        const struct content_hash term = content_hash_of(words, sizeof words);
+        digest->low += term.low;
+        digest->high += term.high;
+    }
 }
 
 /* Records the current state of the volume's VMs that have a folder, for a later restore. Returns
@@ -257,8 +262,8 @@ static void see_snapshot(void *context, const struct backup_snapshot *taken)
          at = memory_disk_next_data(&lun, at, end)) {
         const struct extent extent = extent_map_at(&lun.pages, at, end);
         for (uint64_t i = 0; i < extent.count; i++) {
-            copy->snapshot_digest +=
-                digest_of(copy, at++, page_crc32c(world->pages, extent_page(&extent, i)));
+            add_page(&copy->snapshot_digest, at++,
+                     content_hash_of_page(world->pages, extent_page(&extent, i)));
         }
     }
     memory_disk_close(&lun);
@@ -274,7 +279,7 @@ static void add_to_digest(struct copy *copy, uint64_t sector, const struct rt_sl
         const struct rt_slice *slice = &data->items[i];
         const struct page page = {slice->page.v};
         if (filled == 0 && slice->length == PAGE_BYTES) {
-            copy->digest += digest_of(copy, number++, page_crc32c(pool, page));
+            add_page(&copy->digest, number++, content_hash_of_page(pool, page));
             continue;
         }
         for (uint32_t at = 0, length; at < slice->length; at += length) {
@@ -282,8 +287,9 @@ static void add_to_digest(struct copy *copy, uint64_t sector, const struct rt_sl
                 slice->length - at < PAGE_BYTES - filled ? slice->length - at : PAGE_BYTES - filled;
             page_copy_out(pool, page, slice->offset + at, length, bytes + filled);
             filled = (filled + length) % PAGE_BYTES;
-            copy->digest +=
-                filled == 0 ? digest_of(copy, number++, crc32c(0, bytes, PAGE_BYTES)) : 0;
+            if (filled == 0) {
+                add_page(&copy->digest, number++, content_hash_of_page_bytes(pool, bytes));
+            }
         }
     }
 }
@@ -431,8 +437,9 @@ static void report_result(const struct copy *copy, enum rt_error err)
                   is_share(copy->volume) ? "the disk" : "a node");
     } else if (err == RT_OK && copy->is_read) {
         struct report_text more = {0};
-        const bool is_equal = copy->link != NULL ? world_backup_is_equal(copy->link)
-                                                 : copy->digest == copy->snapshot_digest;
+        const bool is_equal = copy->link != NULL
+                                  ? world_backup_is_equal(copy->link)
+                                  : content_hash_equal(copy->digest, copy->snapshot_digest);
         const int64_t values[] = {(int64_t)copy->bytes, is_equal};
         (void)world_say(world, RUN_BACKUP_COMPARED, copy->node->origin, 0, values,
                         scenario_part_name(world->scenario, copy->volume));
@@ -492,8 +499,7 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
     struct copy copy = {.item = item,
                         .node = node,
                         .volume = backup->volume,
-                        .is_read = backup->snapshot == SOFTWARE,
-                        .zero_crc = page_crc32c(world->pages, page_zero())};
+                        .is_read = backup->snapshot == SOFTWARE};
     if (copy.is_read && (scenario_file_system(world->scenario, backup->volume).tracks_changes ||
                          backup->target.disk != SIM_NONE)) {
         copy.link = world_backup_begin(world, item->number, backup->volume, backup->target.disk);

@@ -1,13 +1,13 @@
 /* testbed/real/departures.c - compares an instance with one of another process. */
 #include "testbed/real/departures.h"
 
-#include <string.h>
+#include "sim/pages/content_hash.h"
 
 struct departure {
     /* The instance's number, or 0 while the digests are being written. */
     _Atomic uint32_t instance;
-    uint64_t state;
-    uint64_t pages[];
+    struct content_hash state;
+    struct content_hash pages[];
 };
 
 /* The fields of VM_COMPARED. */
@@ -19,8 +19,9 @@ void departures_share(struct plan *plan)
     plan->departures = (struct departure **)arena_alloc(
         &plan->world->arena, vms->spec_count * sizeof(struct departure *));
     for (uint32_t i = 0; i < vms->spec_count; i++) {
-        plan->departures[i] = plan_share(
-            plan, sizeof(struct departure) + vms->specs[i].guest.page_count * sizeof(uint64_t));
+        plan->departures[i] =
+            plan_share(plan, sizeof(struct departure) +
+                                 vms->specs[i].guest.page_count * sizeof(struct content_hash));
     }
 }
 
@@ -30,29 +31,22 @@ static struct departure *departure_of(const struct process *process,
     return process->plan->departures[vm_instance_spec(instance) - process->world->vms.specs];
 }
 
-static uint64_t state_of(const struct vm_instance *instance)
+static struct content_hash state_of(const struct vm_instance *instance)
 {
     struct state_writer writer;
     state_writer_init(&writer);
-    uint64_t digest =
-        vm_instance_save(instance, &writer) == VM_OK ? page_digest(writer.bytes, writer.length) : 0;
+    const struct content_hash digest = vm_instance_save(instance, &writer) == VM_OK
+                                           ? content_hash_of(writer.bytes, writer.length)
+                                           : (struct content_hash){0};
     state_writer_close(&writer);
     return digest;
 }
 
-/* Returns the digest of one page. For a pattern page the handle serves as the digest: it is the
- * same in every process, and using it adds no downtime. */
-static uint64_t mark_of(const struct page_pool *pool, struct vm_instance *instance, uint64_t index)
+/* Returns the digest of one page, which is the same in every process. */
+static struct content_hash mark_of(const struct page_pool *pool, struct vm_instance *instance,
+                                   uint64_t index)
 {
-    struct page page = vm_memory_peek(vm_instance_memory(instance), index), pattern;
-    uint8_t bytes[PAGE_BYTES];
-    if (!page_is_literal(page)) {
-        return page.v;
-    }
-    uint32_t length = page_length(pool, page);
-    page_copy_out(pool, page, 0, length, bytes);
-    memset(bytes + length, 0, PAGE_BYTES - length);
-    return plan_is_pattern(pool, bytes, &pattern) ? pattern.v : page_digest(bytes, PAGE_BYTES);
+    return content_hash_of_page(pool, vm_memory_peek(vm_instance_memory(instance), index));
 }
 
 void departures_note(const struct process *process, struct vm_instance *instance)
@@ -75,11 +69,11 @@ void departures_compare(const struct process *process, int64_t *values)
         return;
     }
     for (uint64_t i = vm_instance_spec(instance)->guest.page_count; i-- > 0;) {
-        if (departure->pages[i] != mark_of(process->world->pages, instance, i)) {
+        if (!content_hash_equal(departure->pages[i], mark_of(process->world->pages, instance, i))) {
             values[PAGES_DIFFER]++;
             values[FIRST_PAGE] = (int64_t)i;
         }
     }
-    values[STATE_DIFFERS] = departure->state != state_of(instance);
+    values[STATE_DIFFERS] = !content_hash_equal(departure->state, state_of(instance));
     values[COMPARABLE] = departure->instance == values[FROM];
 }

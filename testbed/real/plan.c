@@ -1,6 +1,8 @@
 /* testbed/real/plan.c - the machines of a real run, its clock, and its shared memory. */
 #include "testbed/real/plan.h"
 
+#include "sim/pages/content_hash.h"
+
 #include <fcntl.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -120,26 +122,13 @@ sim_time plan_now(const struct plan *plan)
     return host_now() - plan->board->epoch;
 }
 
-/* The first 8 bytes of a pattern page are its handle (sim/pages/page.h, P2). The same holds for
- * the zero page. */
-bool plan_is_pattern(const struct page_pool *pool, const uint8_t *bytes, struct page *out)
-{
-    uint8_t expected[PAGE_BYTES];
-    *out = (struct page){0};
-    for (uint32_t i = 0; i < sizeof out->v; i++) {
-        out->v |= (uint64_t)bytes[i] << 8 * i;
-    }
-    if (page_is_literal(*out)) {
-        return false;
-    }
-    page_copy_out(pool, *out, 0, PAGE_BYTES, expected);
-    return memcmp(expected, bytes, PAGE_BYTES) == 0;
-}
-
 struct page plan_page_of(struct page_pool *pool, const uint8_t *bytes, uint32_t length)
 {
-    struct page page;
-    return length == PAGE_BYTES && plan_is_pattern(pool, bytes, &page)
-               ? page
-               : page_literal(pool, bytes, length);
+    if (length == PAGE_BYTES) {
+        const struct content_hash hash = content_hash_of_page_bytes(pool, bytes);
+        if (hash.high == 0) {
+            return (struct page){hash.low};
+        }
+    }
+    return page_literal(pool, bytes, length);
 }

@@ -74,9 +74,6 @@ void plan_begin(struct plan *plan);
 /* Returns the time since plan_begin, by the host's clock. */
 sim_time plan_now(const struct plan *plan);
 
-/* Returns whether a whole page of bytes is a pattern page or the zero page. If so, `out` holds
- * its handle. */
-bool plan_is_pattern(const struct page_pool *pool, const uint8_t *bytes, struct page *out);
 /* Returns a page with these bytes: a pattern page or the zero page if they match one, and
  * otherwise a literal page. The caller owns the reference. */
 struct page plan_page_of(struct page_pool *pool, const uint8_t *bytes, uint32_t length);

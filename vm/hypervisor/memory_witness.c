@@ -1,6 +1,7 @@
 /* vm/hypervisor/memory_witness.c - the states of disks, and the images of memory. */
 #include "vm/hypervisor/memory_witness.h"
 
+#include "sim/pages/content_hash.h"
 #include "vm/hypervisor/vm_instance_private.h"
 
 #include <stdlib.h>
@@ -15,7 +16,7 @@ struct memory_image {
     uint64_t disks;
     bool has_run; /* An instance that loaded the image has run. */
     bool has_digest;
-    uint32_t digest;
+    struct content_hash digest;
 };
 
 struct watched_disks {
@@ -133,12 +134,14 @@ static struct memory_image *find_image(const struct vm_instance *instance, uint3
     return found;
 }
 
-/* Returns the CRC-32C of the instance's whole memory. */
-static uint32_t digest_of(const struct vm_instance *instance)
+/* Returns a hash of the instance's whole memory. */
+static struct content_hash digest_of(const struct vm_instance *instance)
 {
     const struct page_pool *pool = instance->host->world->net->pages;
     struct page pages[WORD_PAGES];
-    uint32_t crc = 0, count = 0;
+    struct content_hash hashes[WORD_PAGES];
+    struct content_hasher *hasher = content_hasher_new();
+    uint32_t count = 0;
     for (uint64_t at = 0; at < instance->spec->guest.page_count; at += count) {
         if (vm_memory_word_is_plain(instance->memory, at / WORD_PAGES)) {
             count = vm_memory_peek_word(instance->memory, at / WORD_PAGES, UINT64_MAX, pages);
@@ -146,9 +149,15 @@ static uint32_t digest_of(const struct vm_instance *instance)
             count = 1;
             pages[0] = vm_memory_peek(instance->memory, at);
         }
-        crc = page_crc32c_many(pool, crc, pages, count);
+        for (uint32_t i = 0; i < count; i++) {
+            hashes[i] = content_hash_of_page(pool, pages[i]);
+        }
+        content_hasher_add(hasher, hashes, count * sizeof *hashes);
     }
-    return crc;
+
+    const struct content_hash digest = content_hasher_value(hasher);
+    content_hasher_free(hasher);
+    return digest;
 }
 
 void memory_witness_saves(const struct vm_instance *instance)
@@ -203,7 +212,8 @@ static void resume_image(const struct vm_instance *instance, struct memory_image
     const struct vm_world *world = instance->host->world;
     const struct watched_disks *disks = disks_of(world, instance->spec);
     image->has_run = true;
-    say_resumed(instance, image->disks, image->has_digest && image->digest != digest_of(instance));
+    say_resumed(instance, image->disks,
+                image->has_digest && !content_hash_equal(image->digest, digest_of(instance)));
     bool was_saved = image->disks == disks->state && disks->user != NULL &&
                      vm_world_instance(world, image->instance) == NULL;
     for (uint32_t i = 0; was_saved && world->look != NULL && i < instance->spec->disk_count; i++) {

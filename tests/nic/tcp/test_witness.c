@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/chance.h"
+#include "tests/lib/twin_pages.h"
 
 #define STREAM_BYTES (400u * 1024u)
 
@@ -240,6 +241,47 @@ Test(witness, each_page_of_a_run_counts)
     for (uint32_t before = 512; before <= PAGE_BYTES; before *= 2) {
         for (uint64_t other = 0; other <= 40; other++) {
             cr_assert_eq(run_arrives(before, other), other == 40);
+        }
+    }
+}
+
+/* Sends the first twin, and receives the one that `arrives`. With `pages` of zeroes after it, a
+ * checkpoint decides, and otherwise the end of the stream. */
+static bool twin_passes(enum twin_kind kind, uint32_t arrives, uint32_t pages)
+{
+    const struct twins twins = twins_of(kind);
+    struct page_pool *pool = page_pool_new();
+    struct stream_witness *witness = stream_witness_new();
+    struct stream_witness_end sender = {0}, receiver = {0};
+    struct slice sent = {page_literal(pool, twins.bytes[0], PAGE_BYTES), 0, PAGE_BYTES};
+    struct slice taken = {page_literal(pool, twins.bytes[arrives], PAGE_BYTES), 0, PAGE_BYTES};
+    stream_witness_join(witness, &sender, 1);
+    stream_witness_join(witness, &receiver, 1);
+
+    bool right = true;
+    for (uint32_t i = 0; i <= pages; i++) {
+        stream_witness_sent(witness, &sender, pool, &sent, 1);
+        right = stream_witness_received(witness, &receiver, pool, &taken, 1) && right;
+        sent.page = taken.page = page_zero();
+    }
+    if (pages == 0) {
+        stream_witness_sent_all(witness, &sender);
+        right = stream_witness_received_all(witness, &receiver);
+    }
+
+    stream_witness_leave(witness, &sender);
+    stream_witness_leave(witness, &receiver);
+    stream_witness_close(witness);
+    page_pool_close(pool);
+    return right;
+}
+
+Test(witness, sees_a_page_that_became_its_twin)
+{
+    for (enum twin_kind kind = 0; kind < TWIN_KINDS; kind++) {
+        for (uint32_t pages = 0; pages <= 20; pages += 20) {
+            cr_expect(twin_passes(kind, 0, pages));
+            cr_expect_not(twin_passes(kind, 1, pages));
         }
     }
 }

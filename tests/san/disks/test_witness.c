@@ -3,6 +3,7 @@
 
 #include "san/disk/block_witness.h"
 #include "tests/lib/random.h"
+#include "tests/lib/twin_pages.h"
 #include "tests/san/disks/rig.h"
 
 #include <stdio.h>
@@ -273,6 +274,25 @@ Test(block_witness, excuses_only_the_users_own_loss)
                      rows[i].name);
         cr_expect_eq(do_at_once(witness, pages, DISK_READ, page_zero()), rows[i].read, "%s",
                      rows[i].name);
+        block_witness_free(witness);
+    }
+    page_pool_close(pages);
+}
+
+Test(block_witness, sees_a_block_that_became_its_twin)
+{
+    struct page_pool *pages = page_pool_new();
+    for (uint32_t row = 0; row < 2 * TWIN_KINDS; row++) {
+        const struct twins twins = twins_of((enum twin_kind)(row / 2));
+        const struct page written = page_literal(pages, twins.bytes[0], PAGE_BYTES);
+        const struct page other = page_literal(pages, twins.bytes[1], PAGE_BYTES);
+        struct block_witness *witness =
+            block_witness_new(pages, row % 2 == 0 ? BLOCK_IS_PAGE : BLOCK_IS_SECTOR);
+        (void)do_at_once(witness, pages, DISK_WRITE, page_ref(pages, written));
+
+        cr_expect_eq(block_witness_judge(witness, 0, written), BLOCK_RIGHT, "row %u", row);
+        cr_expect_eq(block_witness_judge(witness, 0, other), BLOCK_FOREIGN, "row %u", row);
+        cr_expect_eq(do_at_once(witness, pages, DISK_READ, other), BLOCK_FOREIGN, "row %u", row);
         block_witness_free(witness);
     }
     page_pool_close(pages);
