@@ -12,6 +12,7 @@
 #include "search/fuzz/plans/inputs.h"
 #include "search/fuzz/trials/booted.h"
 #include "search/fuzz/trials/shrink_losses.h"
+#include "search/fuzz/trials/uncached.h"
 #include "sim/durable_name.h"
 
 #include <errno.h>
@@ -382,10 +383,11 @@ static bool look_for_failure(void *context, uint32_t index, const struct trial *
 }
 
 /* Runs the sketch from time 0, which writes its recording, reports and log into the finding's
- * folder. `verdict` is that of the same scenario, and gets the time at which the failure began. */
-static void record_run(struct fuzz *fuzz, const struct fuzz_subject *subject,
-                       struct fuzz_finding *finding, struct sketch *sketch,
-                       struct trial_verdict *verdict)
+ * folder. `verdict` is that of the same scenario, and gets the time at which the failure began.
+ * Returns the new run's verdict. */
+static struct trial_verdict record_run(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                                       struct fuzz_finding *finding, struct sketch *sketch,
+                                       struct trial_verdict *verdict)
 {
     struct rerun found = {.finding = finding};
     struct trial_batch recorded = {.sketch = sketch,
@@ -407,6 +409,7 @@ static void record_run(struct fuzz *fuzz, const struct fuzz_subject *subject,
     }
     finding->explain =
         command_text(fuzz, (struct repeat_options){.command = "explain", .file = finding->folder});
+    return rerun;
 }
 
 /* Shrinks the sketch, and makes the result the finding's scenario. */
@@ -421,7 +424,13 @@ static void shrink_finding(struct fuzz *fuzz, const struct fuzz_subject *subject
     if (!result.verdict.timed_out) {
         set_file(fuzz, finding,
                  (struct repeat_options){.file = path_in(fuzz, finding, "minimal.yaml")});
-        record_run(fuzz, subject, finding, sketch, &result.verdict);
+        const struct trial_verdict recorded =
+            record_run(fuzz, subject, finding, sketch, &result.verdict);
+        if (uncached_finds_defect(&fuzz->runner, sketch, finding->file, &recorded,
+                                  &result.verdict)) {
+            finding->verdict = result.verdict;
+            finding->precursors = NULL;
+        }
     }
     write_minimal(fuzz, finding, sketch, &result);
     /* An entry may have only the tested cause. A search that the finding has stopped must not pass. */

@@ -32,6 +32,11 @@ void state_cache_choose(enum state_cache_mode mode)
     chosen = mode;
 }
 
+bool state_cache_is_on(void)
+{
+    return chosen != STATE_CACHE_OFF;
+}
+
 static uint32_t stage_of(void *context)
 {
     struct run_cache *cache = context;

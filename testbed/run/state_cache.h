@@ -12,6 +12,7 @@ enum state_cache_mode {
 };
 /* Sets the mode of this process. */
 void state_cache_choose(enum state_cache_mode mode);
+bool state_cache_is_on(void);
 
 /* What a run adds to the cache. */
 enum state_cache_role {
