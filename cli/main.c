@@ -14,6 +14,7 @@
 #include "checks/judge/judge_user.h"
 #include "cli/base/command.h"
 #include "cpu/x86/translator/translator.h"
+#include "language/files/cache_space.h"
 #include "language/user_services.h"
 #include "testbed/run/state_cache.h"
 
@@ -191,6 +192,10 @@ int orrery_main(int argc, char **argv, const struct rt_service *services, uint32
     }
     if (!choose_state_cache()) {
         terminal_complain("ORRERY_STATE_CACHE must be on, off or verbose");
+        return COMMAND_WRONG_INPUT;
+    }
+    if (!cache_space_check_limit(why)) {
+        terminal_complain("ORRERY_CACHE_LIMIT: '%s' %s", getenv("ORRERY_CACHE_LIMIT"), why);
         return COMMAND_WRONG_INPUT;
     }
     if (count > 0 && argc > 0) {

@@ -2,10 +2,13 @@
 
 #include "mmu/guest_mmu_private.h"
 #include "mmu/last_handle.h"
+#include "sim/pages/content_hash.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-/* The byte that describes a frame. A pattern is followed by its handle, and bytes by their digest. */
+/* The byte that describes a frame. A pattern is followed by its handle, and the new bytes of an open
+ * frame by their hash. */
 enum {
     HOLDS_ZEROS,
     HOLDS_PATTERN,
@@ -17,6 +20,18 @@ enum {
     /* While an open frame holds zeros, it yields its last handle if that is a literal of zeros. */
     HAS_ZERO_LITERAL = 1 << 4,
     WAS_PUT = 1 << 5,
+};
+
+/* What is known of the bytes of a frame. At most one member is set. */
+struct known_frame {
+    struct page literal; /* The base owns a reference. */
+    struct content_hash hash;
+};
+
+struct guest_snapshot_base {
+    struct page_pool *pages;
+    uint64_t frame_count;
+    struct known_frame frames[];
 };
 
 static const uint8_t zeros[MMU_PAGE_BYTES];
@@ -36,56 +51,103 @@ static bool is_zero_literal(const struct guest_mmu *mmu, struct page page)
     return page_is_literal(page) && page_is_zero(guest_mmu_pages(mmu), page);
 }
 
-void guest_snapshot_begin(struct guest_mmu *mmu, uint64_t *digests)
+/* Replaces what the base knows of a frame. */
+static void remember(struct guest_snapshot_base *base, uint64_t frame, struct known_frame now)
 {
+    /* Most of a large table is never written, and so takes no memory. */
+    struct known_frame *known = &base->frames[frame];
+    if (!page_same_handle(known->literal, now.literal) ||
+        !content_hash_equal(known->hash, now.hash)) {
+        (void)page_ref(base->pages, now.literal);
+        page_unref(base->pages, known->literal);
+        *known = now;
+    }
+}
+
+/* Returns the literal that a frame holds, or the zero page if it is open or has none. */
+static struct page literal_of(const struct guest_mmu *mmu, uint64_t frame)
+{
+    const struct page last = vm_memory_last_handle(mmu->memory, frame);
+    return (mmu->frames[frame] & FRAME_OPEN) == 0 && page_is_literal(last) ? last : page_zero();
+}
+
+struct guest_snapshot_base *guest_snapshot_base_new(struct guest_mmu *mmu)
+{
+    struct guest_snapshot_base *base =
+        calloc(1, sizeof *base + (mmu->frame_count * sizeof *base->frames));
+    SIM_ASSERT(base != NULL);
+    base->pages = guest_mmu_pages(mmu);
+    base->frame_count = mmu->frame_count;
+
     for (uint64_t frame = 0; frame < mmu->frame_count; frame++) {
-        const struct page last = vm_memory_last_handle(mmu->memory, frame);
-        if ((mmu->frames[frame] & FRAME_OPEN) == 0 && page_is_literal(last)) {
-            digests[frame] = page_identity(guest_mmu_pages(mmu), last);
-        }
+        remember(base, frame, (struct known_frame){.literal = literal_of(mmu, frame)});
         if (mmu->siblings->was_put[frame]) {
             mmu->siblings->was_put[frame] = false;
         }
     }
+    return base;
+}
+
+void guest_snapshot_base_free(struct guest_snapshot_base *base)
+{
+    for (uint64_t frame = 0; base != NULL && frame < base->frame_count; frame++) {
+        page_unref(base->pages, base->frames[frame].literal);
+    }
+    free(base);
+}
+
+/* Returns whether a frame had these bytes in the base. `now` describes them. */
+static bool is_unchanged(const struct guest_snapshot_base *base, uint64_t frame,
+                         const uint8_t *bytes, struct known_frame now)
+{
+    const struct known_frame *known = &base->frames[frame];
+    const uint8_t *earlier = page_literal_bytes(base->pages, known->literal);
+    if (earlier != NULL) {
+        return earlier == bytes || memcmp(earlier, bytes, MMU_PAGE_BYTES) == 0;
+    }
+    return !page_is_literal(now.literal) && content_hash_equal(known->hash, now.hash);
 }
 
 /* Describes one frame. Returns its bytes if the snapshot needs them, and otherwise NULL. */
-static const uint8_t *save_frame(const struct guest_mmu *mmu, uint64_t frame, uint64_t *known,
-                                 struct state_writer *out)
+static const uint8_t *save_frame(const struct guest_mmu *mmu, struct guest_snapshot_base *base,
+                                 uint64_t frame, struct state_writer *out)
 {
     const struct page last = vm_memory_last_handle(mmu->memory, frame);
-    const uint8_t *bytes = page_literal_bytes(guest_mmu_pages(mmu), last);
-    uint64_t digest = bytes != NULL ? page_identity(guest_mmu_pages(mmu), last) : 0;
+    const bool is_open = (mmu->frames[frame] & FRAME_OPEN) != 0;
+    struct known_frame now = {.literal = literal_of(mmu, frame)};
+    const uint8_t *bytes = page_literal_bytes(base->pages, now.literal);
+    if (is_open && memcmp(guest_frame_bytes(mmu, frame), zeros, sizeof zeros) != 0) {
+        bytes = guest_frame_bytes(mmu, frame);
+        now.hash = content_hash_of(bytes, MMU_PAGE_BYTES);
+    }
+
     uint32_t flags = (mmu->frames[frame] & FRAME_READ) != 0 ? WAS_READ : 0;
     flags |= mmu->siblings->was_put[frame] ? WAS_PUT : 0;
-    if ((mmu->frames[frame] & FRAME_OPEN) != 0) {
+    if (is_open) {
         flags |= IS_OPEN | (is_zero_literal(mmu, last) ? HAS_ZERO_LITERAL : 0);
-        bytes = guest_frame_bytes(mmu, frame);
-        bytes = memcmp(bytes, zeros, sizeof zeros) == 0 ? NULL : bytes;
-        digest = bytes != NULL ? page_digest(bytes, MMU_PAGE_BYTES) : 0;
     }
-    const bool is_pattern = (flags & IS_OPEN) == 0 && page_is_pattern(last);
-    const uint32_t holds = is_pattern                        ? HOLDS_PATTERN
-                           : bytes == NULL                   ? HOLDS_ZEROS
-                           : digest != 0 && digest == *known ? HOLDS_THE_SAME
-                                                             : HOLDS_BYTES;
+    const uint32_t holds = !is_open && page_is_pattern(last)       ? HOLDS_PATTERN
+                           : bytes == NULL                         ? HOLDS_ZEROS
+                           : is_unchanged(base, frame, bytes, now) ? HOLDS_THE_SAME
+                                                                   : HOLDS_BYTES;
     state_put_u8(out, (uint8_t)(flags | holds));
-    if (holds == HOLDS_PATTERN || holds == HOLDS_BYTES) {
-        state_put_u64(out, is_pattern ? last.v : digest);
+    if (holds == HOLDS_PATTERN) {
+        state_put_u64(out, last.v);
+    } else if (holds == HOLDS_BYTES && is_open) {
+        state_put_bytes(out, &now.hash, sizeof now.hash);
     }
-    if (*known != digest) { /* Most of a large table is never written, and so takes no memory. */
-        *known = digest;
-    }
+
+    remember(base, frame, now);
     return holds == HOLDS_BYTES ? bytes : NULL;
 }
 
-size_t guest_snapshot_save_ram(const struct guest_mmu *mmu, uint64_t *digests,
+size_t guest_snapshot_save_ram(const struct guest_mmu *mmu, struct guest_snapshot_base *base,
                                struct state_writer *out, const uint8_t **pages)
 {
     size_t count = 0;
     SIM_ASSERT(mmu->epoch == vm_memory_epoch(mmu->memory));
     for (uint64_t frame = 0; frame < mmu->frame_count; frame++) {
-        const uint8_t *bytes = save_frame(mmu, frame, &digests[frame], out);
+        const uint8_t *bytes = save_frame(mmu, base, frame, out);
         if (bytes != NULL) {
             pages[count++] = bytes;
         }
@@ -134,14 +196,18 @@ static void repeat_put(struct guest_mmu *mmu, uint64_t frame)
     }
 }
 
-void guest_snapshot_load_ram(struct guest_mmu *mmu, uint64_t *digests, struct state_reader *in,
-                             const uint8_t *pages)
+void guest_snapshot_load_ram(struct guest_mmu *mmu, struct guest_snapshot_base *base,
+                             struct state_reader *in, const uint8_t *pages)
 {
     SIM_ASSERT(mmu->epoch == vm_memory_epoch(mmu->memory));
     for (uint64_t frame = 0; frame < mmu->frame_count; frame++) {
         const uint32_t flags = state_get_u8(in), holds = flags & HOLDS_MASK;
-        const uint64_t word =
-            holds == HOLDS_PATTERN || holds == HOLDS_BYTES ? state_get_u64(in) : 0;
+        const struct page handle = {holds == HOLDS_PATTERN ? state_get_u64(in) : 0};
+        struct content_hash hash = {0};
+        if (holds == HOLDS_BYTES && (flags & IS_OPEN) != 0) {
+            guest_snapshot_get(in, &hash, sizeof hash);
+        }
+
         const uint8_t *bytes = holds == HOLDS_BYTES ? pages : holds == HOLDS_ZEROS ? zeros : NULL;
         if ((flags & IS_OPEN) != 0) {
             load_open_frame(mmu, frame, (flags & HAS_ZERO_LITERAL) != 0, bytes);
@@ -149,7 +215,7 @@ void guest_snapshot_load_ram(struct guest_mmu *mmu, uint64_t *digests, struct st
             load_closed_frame(mmu, frame,
                               page_literal(guest_mmu_pages(mmu), bytes, MMU_PAGE_BYTES));
         } else if (holds != HOLDS_THE_SAME) {
-            load_closed_frame(mmu, frame, (struct page){word});
+            load_closed_frame(mmu, frame, handle);
         }
         if ((flags & WAS_PUT) != 0 && !mmu->siblings->was_put[frame]) {
             repeat_put(mmu, frame);
@@ -157,12 +223,11 @@ void guest_snapshot_load_ram(struct guest_mmu *mmu, uint64_t *digests, struct st
         if ((flags & WAS_READ) != 0) {
             (void)guest_frame_read(mmu, frame);
         }
-        if (holds == HOLDS_BYTES) {
-            digests[frame] = word;
-            pages += MMU_PAGE_BYTES;
-        } else if (holds != HOLDS_THE_SAME && digests[frame] != 0) {
-            digests[frame] = 0;
+
+        if (holds != HOLDS_THE_SAME) {
+            remember(base, frame, (struct known_frame){literal_of(mmu, frame), hash});
         }
+        pages += holds == HOLDS_BYTES ? MMU_PAGE_BYTES : 0;
     }
 }
 

@@ -6,8 +6,8 @@
  *
  *  N1. Taking a snapshot changes nothing.
  *  N2. A snapshot is loaded onto an earlier state of the same run, in the same epoch of the memory.
- *  N3. It leaves out each page whose digest is in `digests`. That table has an entry for each
- *      frame, which is 0 or describes that earlier state. Saving and loading update it.
+ *  N3. It leaves out each page that is known to be as in that earlier state, the *base*: by its bytes
+ *      if the frame had a handle then, and else by its content_hash. Saving and loading update the base.
  *  N4. After a load, the memory's observer has heard of each frame that got a store in between. */
 #ifndef ORRERY_MMU_GUEST_SNAPSHOT_H
 #define ORRERY_MMU_GUEST_SNAPSHOT_H
@@ -15,16 +15,20 @@
 #include "mmu/guest_mmu.h"
 #include "sim/pages/state.h"
 
-/* Makes the present state the earlier one of the next snapshot. It enters into a zeroed table the
- * digests that are known without reading a page. */
-void guest_snapshot_begin(struct guest_mmu *mmu, uint64_t *digests);
+struct guest_snapshot_base;
+
+/* Returns the present state as the base of the next snapshot. It reads no page. */
+struct guest_snapshot_base *guest_snapshot_base_new(struct guest_mmu *mmu);
+/* Call it before the pool of pages is closed. It does nothing with NULL. */
+void guest_snapshot_base_free(struct guest_snapshot_base *base);
+
 /* Describes all frames in `out`, and lists the pages whose bytes belong to the snapshot. `pages`
  * has room for all frames, and its entries are valid until the memory changes. Returns their number. */
-size_t guest_snapshot_save_ram(const struct guest_mmu *mmu, uint64_t *digests,
+size_t guest_snapshot_save_ram(const struct guest_mmu *mmu, struct guest_snapshot_base *base,
                                struct state_writer *out, const uint8_t **pages);
 /* `pages` has the bytes of the listed pages, one after another. */
-void guest_snapshot_load_ram(struct guest_mmu *mmu, uint64_t *digests, struct state_reader *in,
-                             const uint8_t *pages);
+void guest_snapshot_load_ram(struct guest_mmu *mmu, struct guest_snapshot_base *base,
+                             struct state_reader *in, const uint8_t *pages);
 
 /* The MMU must not have shadow tables. */
 void guest_snapshot_save_tlb(const struct guest_mmu *mmu, struct state_writer *out);

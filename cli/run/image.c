@@ -1,12 +1,13 @@
 /* cli/run/image.c - `orrery image`: builds the images of scenarios, and lists what they hold. */
+#include "base/program.h"
 #include "base/report_text.h"
 #include "base/terminal.h"
 #include "cli/base/command.h"
 #include "cli/base/scenario_arguments.h"
 #include "cli/base/shipped_scenario.h"
 #include "cli/run/image_script.h"
-#include "language/files/derived_store.h"
 #include "language/files/host_links.h"
+#include "language/files/cache_space.h"
 #include "language/files/image_cache.h"
 #include "language/files/image_store.h"
 #include "language/files/prepare_inputs.h"
@@ -33,7 +34,8 @@ struct builder {
     char **files;
     int file_count;
     bool updates, lists_all, lists_cache, prunes, is_verbose;
-    long days; /* The value of --prune, or -1 if no number was given. */
+    bool has_built; /* The command has added a part to the cache. */
+    long days;      /* The value of --prune, or -1 if no number was given. */
     struct arena arena;
     /* The names of the parts and images that this command has handled, each enclosed in <>. */
     const char *done;
@@ -98,7 +100,8 @@ static const struct argp parser = {
     .doc = "Build the images that scenarios name, list their packages' versions, and run their "
            "`prepare`.\vWhat has "
            "been built is kept in $ORRERY_IMAGES, or else in ~/.cache/orrery/images. A damaged "
-           "part is built again. Debian's "
+           "part is built again. $ORRERY_CACHE_LIMIT, such as 10GiB, limits the cache: saved boots "
+           "and states are removed to fit, but images only by --prune. Debian's "
            "kernel and packages come from the mirror that apt uses. It needs root or user "
            "namespaces, and mmdebstrap, umoci, jq, lz4, cpio and e2fsprogs.\n\n"
            "Example:\n"
@@ -222,6 +225,7 @@ static bool provide_part(struct builder *builder, const struct image_part *part,
     /* A build keeps a folder that already has the name of its result. If that one is damaged, it
      * takes a second build. */
     for (int build = 0; build < 2 && (state == PART_MISSING || state == PART_DAMAGED); build++) {
+        builder->has_built = true;
         terminal_print(stderr, "building %s ...\n", words);
         if ((part->made_from != NULL &&
              !provide_part(builder, part->made_from, "Debian's whole kernel")) ||
@@ -269,6 +273,7 @@ static bool prepare(struct builder *builder, const struct scenario *scenario, co
 {
     struct image_part parts[IMAGE_PARTS];
     char why[WHY_BYTES];
+    builder->has_built = true;
     terminal_print(stderr, "running the preparation of %s ...\n", scenario->file);
     struct scenario *preparation = prepare_scenario(&builder->arena, scenario);
     if (preparation == NULL) {
@@ -430,9 +435,8 @@ static bool prune_cache(struct builder *builder)
 /* Carries out --prune and --list, and prints the size of the cache. */
 static bool tend_cache(struct builder *builder)
 {
-    char size[REPORT_FIGURE_BYTES], boots[REPORT_FIGURE_BYTES];
+    char size[REPORT_FIGURE_BYTES], boots[REPORT_FIGURE_BYTES], limit[REPORT_FIGURE_BYTES];
     const char *cache = image_store_folder(&builder->arena);
-    uint64_t bytes = 0;
     if (cache == NULL) {
         terminal_complain("there is no place for images; set ORRERY_IMAGES to a folder");
         return false;
@@ -444,15 +448,35 @@ static bool tend_cache(struct builder *builder)
     if (builder->lists_cache && part != NULL) {
         printf("%-12s  %10s  %-10s  %s\n", "part", "size", "last used", "made of");
     }
-    for (; part != NULL; part = part->next) {
-        bytes += part->bytes;
-        if (builder->lists_cache) {
-            print_part("", part);
-        }
+    for (; builder->lists_cache && part != NULL; part = part->next) {
+        print_part("", part);
     }
-    terminal_print(stdout, "%s holds %s of images and %s of saved boots and states\n", cache,
-                   report_size(bytes, size), report_size(derived_store_bytes(), boots));
+
+    const struct cache_usage usage = cache_space_usage();
+    terminal_print(stdout,
+                   "%s holds %s of images and %s of saved boots and states; its limit is %s\n",
+                   cache, report_size(usage.image_bytes, size),
+                   report_size(usage.derived_bytes, boots), report_size(usage.limit_bytes, limit));
     return true;
+}
+
+/* Says how to remove images if they take most of the cache's limit, or of what its disk can spare. */
+static void advise_pruning(void)
+{
+    char size[REPORT_FIGURE_BYTES], limit[REPORT_FIGURE_BYTES];
+    const struct cache_usage usage = cache_space_usage();
+    const bool is_disk_full = usage.image_bytes > usage.disk_room_bytes;
+    if (!is_disk_full && usage.image_bytes <= usage.limit_bytes / 2) {
+        return;
+    }
+
+    fflush(stdout);
+    terminal_print(stderr, "Images take %s of the cache, whose limit is %s%s.\n",
+                   report_size(usage.image_bytes, size), report_size(usage.limit_bytes, limit),
+                   is_disk_full ? ", and its disk has little room left" : "");
+    terminal_print(stderr,
+                   "`%s image --prune=0 FILE...` removes all that those files do not need.\n",
+                   program_name());
 }
 
 /* ---- the command ---- */
@@ -498,8 +522,16 @@ int cmd_image(int argc, char **argv)
     for (int i = 0; good && i < builder.file_count; i++) {
         good = build_file(&builder, builder.files[i]);
     }
+
+    if (good && builder.file_count > 0) {
+        cache_space_trim();
+    }
     good = good && (!(builder.prunes || builder.lists_cache) || tend_cache(&builder));
-    if (fflush(stdout) != 0) {
+    if (good && (builder.has_built || builder.lists_cache)) {
+        advise_pruning();
+    }
+
+    if (fflush(stdout) != 0 || ferror(stdout)) {
         terminal_complain("standard output: %s", strerror(errno));
         good = false;
     }

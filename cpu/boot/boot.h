@@ -14,6 +14,7 @@
 #define ORRERY_CPU_BOOT_H
 
 #include "cpu/board/board.h"
+#include "sim/pages/content_hash.h"
 
 #define BOOT_WHY_BYTES       160u
 #define BOOT_READ_ONLY_DISKS BOARD_DISKS_MAX
@@ -24,7 +25,7 @@ struct boot_file {
 };
 /* The bytes that are kept under `key`; `make` writes them if there are none. They last as long as the process. */
 typedef void boot_maker(const void *context, struct state_writer *out);
-typedef struct boot_file boot_store(uint64_t key, boot_maker *make, const void *context);
+typedef struct boot_file boot_store(struct content_hash key, boot_maker *make, const void *context);
 
 struct boot_options {
     enum boot_kind { BOOT_LINUX, BOOT_MULTIBOOT, BOOT_ROM } kind;
@@ -39,8 +40,8 @@ struct boot_options {
     struct boot_file disk;
     /* Disks that every host has, behind the VM's own. Length 0: no such disk. */
     struct boot_file read_only[BOOT_READ_ONLY_DISKS];
-    char digest[17];         /* of the image that all this comes from, or empty */
-    uint64_t further_digest; /* of the further images among `read_only`, or 0 */
+    char digest[17];           /* of the image that all this comes from, or empty */
+    struct content_hash parts; /* of the names of all parts of all those images */
     uint64_t identity; /* of cpu/chipset/smbios.h, for a kernel without firmware; 0: no SMBIOS */
     boot_store *saved; /* of vm/pc/saved_boot.h; NULL: each boot runs in full */
 };

@@ -166,8 +166,7 @@ static bool add_roots(const struct scenario *scenario, const struct scenario_gue
             return false;
         }
         out->read_only[first + program->root] = own.read_only[0];
-        out->further_digest = chance_identifier((struct chance){out->further_digest},
-                                                page_digest(own.digest, strlen(own.digest)));
+        out->parts = content_hash_chain(out->parts, &own.parts, sizeof own.parts);
     }
     return true;
 }

@@ -19,13 +19,11 @@ boot_store derived_store_boot;
 boot_store derived_store_packed_boot;
 
 /* These and sealed_store_release are the functions of struct memo_store. */
-bool derived_store_get_state(uint64_t key, struct boot_file *out);
-void derived_store_put_state(uint64_t key, const struct boot_file *pieces, size_t count);
+bool derived_store_get_state(struct content_hash key, struct boot_file *out);
+void derived_store_put_state(struct content_hash key, const struct boot_file *pieces, size_t count);
 
 /* Removes the boots and states that may have been derived from the part in `folder`. */
 void derived_store_forget(const char *folder);
 void derived_store_clear(void);
-/* Returns the disk space that all boots and states take. */
-uint64_t derived_store_bytes(void);
 
 #endif

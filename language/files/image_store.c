@@ -445,6 +445,10 @@ bool image_store_boot(const struct scenario *scenario, const struct scenario_ima
         for (uint32_t i = IMAGE_ROOT; i < IMAGE_PARTS && files[i] != NULL; i++) {
             out->read_only[i - IMAGE_ROOT] = files[i]->of[PART_DISK];
         }
+        for (uint32_t i = 0; i < IMAGE_PARTS && files[i] != NULL; i++) {
+            const char *name = basename(folders[i]);
+            out->parts = content_hash_chain(out->parts, name, strlen(name));
+        }
         snprintf(out->digest, sizeof out->digest, "%016" PRIx64, digest_of(image, folders));
     }
     arena_close(&arena);

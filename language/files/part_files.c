@@ -29,14 +29,14 @@ static const char *const file_names[PART_FILE_COUNT] = {
     "disk", "files.tar", "initrd", "linux", "modules", "user", "versions", "vmlinux"};
 
 /* It has an empty file for each stamp that was found sound (F2). */
-static const struct sealed_store checked = {"checked", .files_max = 256, .bytes_max = UINT64_MAX};
+static const struct sealed_store checked = {.folder = CACHE_CHECKED};
 
 struct part {
     struct part *next;
     struct part_files files;
     struct stat status[PART_FILE_COUNT]; /* When it was mapped. It is zero for a missing file. */
-    uint64_t stamp;
-    uint64_t harmless_stamp; /* The latest stamp at which the mapped bytes were sound. */
+    struct content_hash stamp;
+    struct content_hash harmless_stamp; /* The latest stamp at which the mapped bytes were sound. */
     volatile sig_atomic_t has_read_error, has_changed;
     const char *sought; /* The latest word of part_files_disk_has, and the answer. */
     bool has_sought;
@@ -45,12 +45,13 @@ struct part {
 
 static struct part *open_parts, *volatile checked_part; /* The latter is not open yet. */
 static struct sigaction former_action;
-static uint64_t *open_ids, unnamed_stamps;
+static uint64_t *open_ids;
+static struct content_hash unnamed_stamps;
 static size_t open_count;
 
 uint64_t part_files_id(const char *folder)
 {
-    return page_digest(basename(folder), strlen(basename(folder)));
+    return content_hash_of(basename(folder), strlen(basename(folder))).low;
 }
 
 static bool is_named_by_digest(const struct part *part)
@@ -111,23 +112,19 @@ static uint64_t nanoseconds(struct timespec time)
     return ((uint64_t)time.tv_sec * SIM_S) + (uint64_t)time.tv_nsec;
 }
 
-static uint64_t stamp_of(const char *folder, const struct stat status[PART_FILE_COUNT])
+static struct content_hash stamp_of(const char *folder, const struct stat status[PART_FILE_COUNT])
 {
-    uint64_t stamp = part_files_id(folder);
+    struct content_hash stamp = content_hash_of(basename(folder), strlen(basename(folder)));
     for (const struct stat *file = status; file < status + PART_FILE_COUNT; file++) {
-        const uint64_t numbers[] = {stamp,
-                                    file->st_dev,
-                                    file->st_ino,
-                                    (uint64_t)file->st_size,
-                                    nanoseconds(file->st_mtim),
-                                    nanoseconds(file->st_ctim)};
-        stamp = page_digest(numbers, sizeof numbers);
+        const uint64_t numbers[] = {file->st_dev, file->st_ino, (uint64_t)file->st_size,
+                                    nanoseconds(file->st_mtim), nanoseconds(file->st_ctim)};
+        stamp = content_hash_chain(stamp, numbers, sizeof numbers);
     }
     return stamp;
 }
 
 /* Describes the files that the folder has now, and returns their stamp. */
-static uint64_t present_stamp(const char *folder, struct stat status[PART_FILE_COUNT])
+static struct content_hash present_stamp(const char *folder, struct stat status[PART_FILE_COUNT])
 {
     for (size_t i = 0; i < PART_FILE_COUNT; i++) {
         char path[PATH_MAX + NAME_MAX];
@@ -313,18 +310,21 @@ static void keep_open(struct part *part)
     SIM_ASSERT(ids != NULL);
     open_ids = ids;
     open_ids[open_count++] = part_files_id(part->folder);
-    unnamed_stamps += is_named_by_digest(part) ? 0 : part->stamp;
+    if (!is_named_by_digest(part)) { /* A sum does not depend on the order. */
+        unnamed_stamps.low += part->stamp.low;
+        unnamed_stamps.high += part->stamp.high;
+    }
     part->next = open_parts;
     open_parts = part;
     (void)utimensat(AT_FDCWD, part->folder, NULL, 0); /* Records the use (I1 of image_store.h). */
 }
 
 /* Works like part_files_open, for files that have this stamp. */
-static enum part_state open_at_stamp(const char *folder, uint64_t stamp,
+static enum part_state open_at_stamp(const char *folder, struct content_hash stamp,
                                      const struct part_files **out)
 {
     for (const struct part *each = open_parts; each != NULL; each = each->next) {
-        if (each->stamp == stamp && strcmp(each->folder, folder) == 0) {
+        if (content_hash_equal(each->stamp, stamp) && strcmp(each->folder, folder) == 0) {
             *out = &each->files;
             return PART_SOUND;
         }
@@ -359,9 +359,10 @@ enum part_state part_files_open(const char *folder, const struct part_files **ou
 {
     struct stat status[PART_FILE_COUNT];
     for (int attempt = 0; attempt < OPEN_ATTEMPTS; attempt++) {
-        const uint64_t stamp = present_stamp(folder, status);
+        const struct content_hash stamp = present_stamp(folder, status);
         const enum part_state state = open_at_stamp(folder, stamp, out);
-        if (state != PART_DAMAGED || present_stamp(folder, status) == stamp) { /* F5 */
+        if (state != PART_DAMAGED ||
+            content_hash_equal(present_stamp(folder, status), stamp)) { /* F5 */
             return state;
         }
     }
@@ -374,8 +375,8 @@ enum part_state part_files_open(const char *folder, const struct part_files **ou
 static bool has_changed(struct part *part)
 {
     struct stat now[PART_FILE_COUNT];
-    const uint64_t stamp = present_stamp(part->folder, now);
-    if (part->has_changed || stamp == part->harmless_stamp) {
+    const struct content_hash stamp = present_stamp(part->folder, now);
+    if (part->has_changed || content_hash_equal(stamp, part->harmless_stamp)) {
         return part->has_changed;
     }
     for (size_t i = 0; i < PART_FILE_COUNT; i++) {
@@ -431,7 +432,7 @@ const uint64_t *part_files_open_ids(size_t *count)
     return open_ids;
 }
 
-uint64_t part_files_unnamed_stamps(void)
+struct content_hash part_files_unnamed_stamps(void)
 {
     return unnamed_stamps;
 }

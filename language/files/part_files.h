@@ -59,6 +59,6 @@ uint64_t part_files_id(const char *folder);
 /* Returns the IDs of all open parts. They are valid until the next part is opened. */
 const uint64_t *part_files_open_ids(size_t *count);
 /* Returns a hash of the stamps of the open parts whose names say nothing of their bytes (F3), or 0. */
-uint64_t part_files_unnamed_stamps(void);
+struct content_hash part_files_unnamed_stamps(void);
 
 #endif

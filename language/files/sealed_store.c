@@ -1,7 +1,5 @@
 #include "language/files/sealed_store.h"
 
-#include "base/host_folder.h"
-#include "language/files/image_store.h"
 #include "sim/crc32c.h"
 
 #include <fcntl.h>
@@ -11,38 +9,25 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #define BUFFER_BYTES ((size_t)256 << 10)
-#define SEAL_FORMAT  UINT64_C(0x326c616573727230)
-
-#define HEX_4 "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
-/* An extended pattern of fnmatch(3) for a key, which a temporary file follows with a process ID. */
-#define NAMES HEX_4 HEX_4 HEX_4 HEX_4 "?(.+([0-9]))"
+#define SEAL_FORMAT  UINT64_C(0x336c616573727230)
 
 /* The end of a file. The checksum covers the content and the sources. */
 struct seal {
-    uint64_t key, program, length, source_count, checksum, format;
+    struct content_hash key, program;
+    uint64_t length, source_count, checksum, format;
 };
 
-/* Returns the store's folder, or "" if there is no cache. */
-static const char *folder_of(struct arena *arena, const struct sealed_store *store)
-{
-    const char *cache = image_store_folder(arena);
-    return cache != NULL ? arena_print(arena, "%s/%s", cache, store->folder) : "";
-}
-
 /* Returns the file of a key, or "" if there is no cache. */
-static const char *path_of(struct arena *arena, const struct sealed_store *store, uint64_t key)
+static const char *path_of(struct arena *arena, const struct sealed_store *store,
+                           struct content_hash key)
 {
-    const char *folder = folder_of(arena, store);
-    return folder[0] != '\0' ? arena_print(arena, "%s/%016" PRIx64, folder, key) : "";
-}
-
-static const char **all_paths(struct arena *arena, const struct sealed_store *store)
-{
-    return host_folder_paths(arena, folder_of(arena, store), NAMES);
+    const char *folder = cache_space_folder(arena, store->folder);
+    return folder[0] != '\0'
+               ? arena_print(arena, "%s/%016" PRIx64 "%016" PRIx64, folder, key.high, key.low)
+               : "";
 }
 
 /* ---- reading ---- */
@@ -69,17 +54,20 @@ void sealed_store_release(struct boot_file content)
     }
 }
 
-/* Returns what the seals of this store have as their `program`, or 0 if that cannot be known. */
-static uint64_t program_of(const struct sealed_store *store)
+/* Gets what the seals of this store have as their `program`. Returns false if that cannot be known. */
+static bool get_program(const struct sealed_store *store, struct content_hash *out)
 {
-    static uint64_t digest;
-    if (store->is_for_one_program && digest == 0) {
+    static struct content_hash hash;
+    static bool is_known;
+    if (store->is_for_one_program && !is_known) {
         struct stat status;
         const struct boot_file program = map_file("/proc/self/exe", 0, &status);
-        digest = program.length > 0 ? page_digest(program.bytes, program.length) : 0;
+        hash = content_hash_of(program.bytes, program.length);
+        is_known = program.length > 0;
         sealed_store_release(program);
     }
-    return store->is_for_one_program ? digest : 1;
+    *out = store->is_for_one_program ? hash : (struct content_hash){0};
+    return is_known || !store->is_for_one_program;
 }
 
 /* Copies the seal of a file. Returns false if it has another format, or does not fit the file's size. */
@@ -105,18 +93,21 @@ static struct boot_file keep_start(struct boot_file file, uint64_t length)
     return (struct boot_file){file.bytes, length};
 }
 
-bool sealed_store_get(const struct sealed_store *store, uint64_t key, struct boot_file *out)
+bool sealed_store_get(const struct sealed_store *store, struct content_hash key,
+                      struct boot_file *out)
 {
     struct arena arena;
     struct stat status = {0};
     struct seal seal;
+    struct content_hash program;
     arena_init(&arena);
     const char *path = path_of(&arena, store, key);
     const struct boot_file file = map_file(path, O_NOFOLLOW, &status);
     const bool is_own = status.st_uid == geteuid() && (status.st_mode & (S_IWGRP | S_IWOTH)) == 0;
     /* The checksum comes last, because it takes long. */
-    const bool is_usable = is_own && read_seal(file, &seal) && seal.key == key &&
-                           seal.program != 0 && seal.program == program_of(store) &&
+    const bool is_usable = is_own && read_seal(file, &seal) && content_hash_equal(seal.key, key) &&
+                           get_program(store, &program) &&
+                           content_hash_equal(seal.program, program) &&
                            seal.checksum == crc32c(0, file.bytes, file.length - sizeof seal);
     if (is_usable) {
         (void)utimensat(AT_FDCWD, path, NULL, 0);
@@ -129,42 +120,6 @@ bool sealed_store_get(const struct sealed_store *store, uint64_t key, struct boo
 }
 
 /* ---- writing ---- */
-
-/* Removes the least recently used file if a further one of `bytes` would not fit (K3). Returns
- * whether it has. The temporary files of killed writers count, too. */
-static bool remove_oldest(const struct sealed_store *store, const char **paths, uint64_t bytes)
-{
-    const char *oldest = "";
-    time_t oldest_time = 0;
-    uint32_t count = 0;
-    for (struct stat file; *paths != NULL; paths++) {
-        if (lstat(*paths, &file) != 0 || !S_ISREG(file.st_mode)) {
-            continue;
-        }
-        bytes += (uint64_t)file.st_size;
-        if (count++ == 0 || file.st_mtime < oldest_time) {
-            oldest_time = file.st_mtime;
-            oldest = *paths;
-        }
-    }
-    return (bytes > store->bytes_max || count >= store->files_max) && unlink(oldest) == 0;
-}
-
-/* Removes files to make room for one of this size. Returns whether it may then be written. */
-static bool make_room(struct arena *arena, const struct sealed_store *store, uint64_t bytes)
-{
-    struct statvfs disk;
-    const char *folder = folder_of(arena, store);
-    if (bytes > store->bytes_max) {
-        return false;
-    }
-    (void)mkdir(folder, 0777);
-    const char **paths = all_paths(arena, store);
-    while (remove_oldest(store, paths, bytes)) {
-    }
-    return statvfs(folder, &disk) == 0 &&
-           (uint64_t)disk.f_bavail * disk.f_frsize >= bytes + store->free_bytes_min;
-}
 
 /* Creates a file that only this user can read and write (K4). Returns NULL on failure. */
 static FILE *create_own(const char *path)
@@ -203,32 +158,40 @@ static bool write_sealed(FILE *out, struct seal seal, const struct sealed_conten
     return is_whole;
 }
 
-void sealed_store_put(const struct sealed_store *store, uint64_t key,
+void sealed_store_put(const struct sealed_store *store, struct content_hash key,
                       const struct sealed_content *content)
 {
     struct arena arena;
     struct seal seal = {.key = key,
-                        .program = program_of(store),
+
                         .source_count = content->source_count,
                         .format = SEAL_FORMAT};
     for (size_t i = 0; i < content->piece_count; i++) {
         seal.length += content->pieces[i].length;
     }
+    const uint64_t bytes = seal.length + (seal.source_count * sizeof(uint64_t)) + sizeof seal;
+    if (!get_program(store, &seal.program) || !cache_space_make_room(store->folder, bytes)) {
+        return;
+    }
+
     arena_init(&arena);
     const char *path = path_of(&arena, store, key);
     const char *temporary = arena_print(&arena, "%s.%ld", path, (long)getpid());
-    FILE *out = make_room(&arena, store, seal.length) ? create_own(temporary) : NULL;
+    FILE *out = create_own(temporary);
     if (out != NULL && (!write_sealed(out, seal, content) || rename(temporary, path) != 0)) {
         (void)unlink(temporary);
     }
     arena_close(&arena);
+
+    cache_space_trim(); /* Others may have written meanwhile. */
 }
 
 /* ---- removing ---- */
 
 /* Returns whether a file names this source, or has no seal that could tell. */
-static bool may_come_from(const char *path, uint64_t source)
+static bool may_come_from(const char *path, const void *context)
 {
+    const uint64_t source = *(const uint64_t *)context;
     struct stat status;
     struct seal seal;
     const struct boot_file file = map_file(path, O_NOFOLLOW, &status);
@@ -242,31 +205,5 @@ static bool may_come_from(const char *path, uint64_t source)
 
 void sealed_store_forget(const struct sealed_store *store, uint64_t source)
 {
-    struct arena arena;
-    arena_init(&arena);
-    for (const char **path = all_paths(&arena, store); *path != NULL; path++) {
-        if (may_come_from(*path, source)) {
-            (void)unlink(*path);
-        }
-    }
-    arena_close(&arena);
-}
-
-void sealed_store_clear(const struct sealed_store *store)
-{
-    struct arena arena;
-    arena_init(&arena);
-    for (const char **path = all_paths(&arena, store); *path != NULL; path++) {
-        (void)unlink(*path);
-    }
-    arena_close(&arena);
-}
-
-uint64_t sealed_store_bytes(const struct sealed_store *store)
-{
-    struct arena arena;
-    arena_init(&arena);
-    const uint64_t bytes = host_folder_bytes(all_paths(&arena, store));
-    arena_close(&arena);
-    return bytes;
+    cache_space_remove(store->folder, may_come_from, &source);
 }

@@ -4,20 +4,17 @@
  *
  *  K1. A file is used only if its seal shows that it is complete and has the key that was asked for.
  *  K2. A file appears under its name atomically, so processes may share a folder.
- *  K3. A folder keeps the most recently used files that fit its limits.
+ *  K3. The time of a file is that of its last use. cache_space.h decides which files stay.
  *  K4. Content is loaded into the process without further checks, and may be the memory of a guest.
- *      So a file is used only if it belongs to this user and nobody else may write it.
- *  K5. Only files that are named like a key, or like a writer's temporary file, are ever removed. */
+ *      So a file is used only if it belongs to this user and nobody else may write it. */
 #ifndef ORRERY_LANGUAGE_SEALED_STORE_H
 #define ORRERY_LANGUAGE_SEALED_STORE_H
 
 #include "cpu/boot/boot.h"
+#include "language/files/cache_space.h"
 
 struct sealed_store {
-    const char *folder; /* The name of the folder within the cache. */
-    uint32_t files_max;
-    uint64_t bytes_max;
-    uint64_t free_bytes_min; /* Nothing is written that would leave less free on the disk. */
+    enum cache_folder folder;
     bool is_for_one_program; /* A file is used only by the executable that wrote it. */
 };
 
@@ -29,18 +26,15 @@ struct sealed_content {
 };
 
 /* Stores content under `key`. It fails silently, as where the cache cannot be written. */
-void sealed_store_put(const struct sealed_store *store, uint64_t key,
+void sealed_store_put(const struct sealed_store *store, struct content_hash key,
                       const struct sealed_content *content);
 /* Maps the content of `key`, and marks its file as used. Returns false if there is no usable file. */
-SIM_CHECKED bool sealed_store_get(const struct sealed_store *store, uint64_t key,
+SIM_CHECKED bool sealed_store_get(const struct sealed_store *store, struct content_hash key,
                                   struct boot_file *out);
 /* Unmaps what sealed_store_get has returned. */
 void sealed_store_release(struct boot_file content);
 
 /* Removes the files that were made from this source, and those that do not name their sources. */
 void sealed_store_forget(const struct sealed_store *store, uint64_t source);
-void sealed_store_clear(const struct sealed_store *store);
-/* Returns the disk space that the files take. */
-uint64_t sealed_store_bytes(const struct sealed_store *store);
 
 #endif

@@ -39,11 +39,6 @@ rm -r "$boots" && touch "$boots"
 run
 [[ $hash == "$first" ]] || fail 'the hash has changed where no boot can be kept'
 
-rm "$boots" && mkdir "$boots" && touch -d 2020-01-01 "$boots"/00000000000000{10..41}
-run
-saved=("$boots"/*)
-[[ ${#saved[@]} == 32 ]] || fail "the cache has grown to ${#saved[@]} boots"
-
 # An image with a digest but no `resume` boots in full, because such findings were made that way.
 rm -r "$boots"
 run --set images.plain.resume=false

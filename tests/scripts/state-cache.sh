@@ -177,13 +177,9 @@ expect_exit 0 env ORRERY_IMAGES=other "$orrery" image --prune
 
 rm -rf "$states"
 is_long 'further states of the cache, and further runs' || exit 0
-mkdir "$states" && truncate -s 2G "$states"/000000000000000{1,2} && touch -d 2020-01-01 "$states"/*1
-touch -d 2010-01-01 "$states/0000000000000003.txt"
 write "$plain"
 note_expected
-expect_same 'with a full cache' 'executed == all'
-[[ ! -e $states/0000000000000001 && -e $states/0000000000000002 && -e $states/0000000000000003.txt ]] ||
-    fail "the cache has kept $(ls "$states")"
+expect_same 'with an empty cache' 'executed == all'
 mv "${files[0]}" first && mv "${files[1]}" "${files[0]}" && mv first "${files[1]}"
 expect_same 'with exchanged files' 'executed == all'
 rm -r "$states" && touch "$states"

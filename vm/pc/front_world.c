@@ -362,21 +362,18 @@ struct board *front_board(struct board_front *front)
 
 /* Returns a digest of all that the state of a booted board depends on, apart from the executable.
  * The time of the boot only keeps the reboots of different runs apart. */
-static uint64_t digest_of_making(const struct board_front *front, sim_time born_at)
+static struct content_hash digest_of_making(const struct board_front *front, sim_time born_at)
 {
     const struct board_options *o = &front->options;
-    const uint64_t numbers[] = {saved_boot_key(o, front->boot),
-                                front->boot->saved != NULL,
-                                (uint64_t)o->wall_clock_s,
-                                o->entropy.key,
-                                (uint64_t)born_at,
-                                front->boot->identity};
+    const uint64_t numbers[] = {front->boot->saved != NULL, (uint64_t)o->wall_clock_s,
+                                o->entropy.key, (uint64_t)born_at, front->boot->identity};
     struct state_writer all = {0};
     state_put_bytes(&all, numbers, sizeof numbers);
     for (uint32_t i = 0; i < o->nic_count; i++) {
         state_put_bytes(&all, o->nics[i].mac, sizeof o->nics[i].mac);
     }
-    const uint64_t digest = page_digest(all.bytes, all.length);
+    const struct content_hash digest =
+        content_hash_chain(saved_boot_key(o, front->boot), all.bytes, all.length);
     state_writer_close(&all);
     return digest;
 }

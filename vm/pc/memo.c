@@ -25,11 +25,12 @@ struct memo {
     uint64_t instructions_at_boot;
 
     /* These describe the start of the present segment. */
-    uint64_t history, history_bytes, instructions, stores;
+    struct content_hash history;
+    uint64_t history_bytes, instructions, stores;
     uint32_t stage;
     bool was_ready;
 
-    uint64_t key; /* of the present segment */
+    struct content_hash key; /* of the present segment */
     struct memo_segment stored;
     struct memo_segment left; /* It was left for a branch within an event, whose bytes it holds. */
     uint64_t agreed;          /* How many messages of `stored` the world has seen or sent. */
@@ -183,11 +184,6 @@ void memo_tell(struct memo *memo, const struct message *event, struct message *r
 
 /* ---- segments ---- */
 
-static uint64_t mix(uint64_t digest, uint64_t value)
-{
-    return page_digest((const uint64_t[]){digest, value}, 2 * sizeof(uint64_t));
-}
-
 static uint64_t instructions_of(const struct memo *memo)
 {
     struct board_statistics statistics;
@@ -252,7 +248,7 @@ static void end_segment(struct memo *memo, bool is_start)
     }
     hold(memo, false);
     if (journal.length > 0) {
-        memo->history = mix(memo->history, page_digest(journal.bytes, journal.length));
+        memo->history = content_hash_chain(memo->history, journal.bytes, journal.length);
     }
     memo->history_bytes += journal.length;
     memo->mode = BETWEEN;
@@ -299,20 +295,16 @@ static void prepare_request(struct memo *memo)
 
 /* ---- requests ---- */
 
-static uint64_t mix_bytes(uint64_t digest, const void *bytes, size_t length)
-{
-    return mix(digest, length > 0 ? page_digest(bytes, length) : 0);
-}
-
 /* Makes the present segment the branch that has `message` after the first `agreed_bytes` of the stored
  * journal (M6). Returns whether the store has it; the message has then been read from it. */
 static bool take_branch(struct memo *memo, size_t agreed_bytes, const struct message *message)
 {
     const uint8_t *agreed = memo->stored.journal.bytes;
     struct memo_segment branch = {0};
-    memo->key = mix_bytes(mix(memo->history, message->kind), agreed, agreed_bytes);
-    memo->key = mix_bytes(memo->key, message->numbers, sizeof message->numbers);
-    memo->key = mix_bytes(memo->key, message->bytes, message->length);
+    memo->key = content_hash_chain(memo->history, &message->kind, sizeof message->kind);
+    memo->key = content_hash_chain(memo->key, agreed, agreed_bytes);
+    memo->key = content_hash_chain(memo->key, message->numbers, sizeof message->numbers);
+    memo->key = content_hash_chain(memo->key, message->bytes, message->length);
     if (!memo_segment_find(memo->store, memo->key, &branch) ||
         branch.journal.length < agreed_bytes ||
         memcmp(branch.journal.bytes, agreed, agreed_bytes) != 0) {
@@ -383,7 +375,8 @@ void memo_ask(struct memo *memo, const struct message *request, struct message *
 
 /* ---- life ---- */
 
-struct memo *memo_new(struct memo_store *store, const struct memo_sides *sides, uint64_t making)
+struct memo *memo_new(struct memo_store *store, const struct memo_sides *sides,
+                      struct content_hash making)
 {
     struct memo *memo = calloc(1, sizeof *memo);
     SIM_ASSERT(memo != NULL);

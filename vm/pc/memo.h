@@ -38,10 +38,10 @@
 /* Where segments are kept. The memos of a run share one store. */
 struct memo_store {
     /* Returns false unless this very executable has stored a segment under `key`, and it is whole. */
-    bool (*get)(uint64_t key, struct boot_file *out);
+    bool (*get)(struct content_hash key, struct boot_file *out);
     void (*release)(struct boot_file segment);
     /* Stores the concatenation of the parts. It may fail silently. */
-    void (*put)(uint64_t key, const struct boot_file *parts, size_t count);
+    void (*put)(struct content_hash key, const struct boot_file *parts, size_t count);
     /* Returns a number that rises with each stage of the world's start, up to MEMO_STARTED. */
     uint32_t (*stage)(void *context);
     void *context;
@@ -76,7 +76,8 @@ struct memo;
 
 /* Begins to follow a board that has been booted and has not run. `making` is a digest of all that
  * its state depends on. The store is borrowed. */
-struct memo *memo_new(struct memo_store *store, const struct memo_sides *sides, uint64_t making);
+struct memo *memo_new(struct memo_store *store, const struct memo_sides *sides,
+                      struct content_hash making);
 /* Stores the last segment, without a snapshot. */
 void memo_free(struct memo *memo);
 

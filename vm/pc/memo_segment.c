@@ -20,7 +20,8 @@ struct head {
 };
 enum { PART_HEAD, PART_JOURNAL, PART_STATE, PART_PAGES };
 
-bool memo_segment_find(const struct memo_store *store, uint64_t key, struct memo_segment *out)
+bool memo_segment_find(const struct memo_store *store, struct content_hash key,
+                       struct memo_segment *out)
 {
     struct head head;
     struct boot_file whole;
@@ -48,16 +49,14 @@ void memo_segment_close(const struct memo_store *store, struct memo_segment *seg
 
 void memo_subject_begin(struct memo_subject *subject)
 {
-    free(subject->digests);
-    subject->digests = calloc(vm_memory_page_count(subject->memory), sizeof(uint64_t));
-    SIM_ASSERT(subject->digests != NULL);
-    guest_snapshot_begin(board_memory(subject->board), subject->digests);
+    guest_snapshot_base_free(subject->base);
+    subject->base = guest_snapshot_base_new(board_memory(subject->board));
 }
 
 void memo_subject_close(struct memo_subject *subject)
 {
-    free(subject->digests);
-    subject->digests = NULL;
+    guest_snapshot_base_free(subject->base);
+    subject->base = NULL;
 }
 
 void memo_subject_set_stores(const struct memo_subject *subject, uint64_t stores)
@@ -70,7 +69,7 @@ void memo_segment_load(const struct memo_segment *segment, struct memo_subject *
 {
     struct state_reader state;
     state_reader_init(&state, segment->state.bytes, segment->state.length);
-    guest_snapshot_load_ram(board_memory(subject->board), subject->digests, &state, segment->pages);
+    guest_snapshot_load_ram(board_memory(subject->board), subject->base, &state, segment->pages);
     board_snapshot_load(subject->board, &state);
     memo_subject_set_stores(subject, state_get_u64(&state));
     SIM_ASSERT(state_reader_done(&state));
@@ -109,14 +108,14 @@ void memo_segment_offer(const struct memo_store *store, const struct memo_draft 
 {
     struct state_writer state = {0};
     if (!pays(store, draft, draft->journal->length)) {
-        memo_subject_begin(subject); /* The digests are those of the segment's start. */
+        memo_subject_begin(subject); /* The base is still the segment's start. */
         return;
     }
     const uint8_t **pages =
         (const uint8_t **)malloc(vm_memory_page_count(subject->memory) * sizeof(uint8_t *));
     SIM_ASSERT(pages != NULL);
     const size_t count =
-        guest_snapshot_save_ram(board_memory(subject->board), subject->digests, &state, pages);
+        guest_snapshot_save_ram(board_memory(subject->board), subject->base, &state, pages);
     if (board_snapshot_save(subject->board, &state)) {
         state_put_u64(&state, vm_memory_stores(subject->memory));
         put(store, draft, &state, pages, count);

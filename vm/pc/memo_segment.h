@@ -19,12 +19,12 @@ struct memo_segment {
 struct memo_subject {
     struct board *board;
     struct vm_memory *memory;
-    uint64_t *digests; /* Those of mmu/guest_snapshot.h. */
+    struct guest_snapshot_base *base; /* See mmu/guest_snapshot.h. */
 };
 
 /* What a segment is to hold. */
 struct memo_draft {
-    uint64_t key;
+    struct content_hash key;
     const struct journal *journal;
     uint64_t instructions; /* How many the board has executed in it. */
     /* The same since the boot. A part of a start is valued at these, because the segments after it
@@ -33,7 +33,7 @@ struct memo_draft {
     bool is_start;
 };
 
-SIM_CHECKED bool memo_segment_find(const struct memo_store *store, uint64_t key,
+SIM_CHECKED bool memo_segment_find(const struct memo_store *store, struct content_hash key,
                                    struct memo_segment *out);
 /* Does nothing with a zeroed segment, and leaves one. */
 void memo_segment_close(const struct memo_store *store, struct memo_segment *segment);
@@ -45,7 +45,7 @@ void memo_segment_offer(const struct memo_store *store, const struct memo_draft 
 /* The same without a snapshot, for a board that ends here. */
 void memo_segment_offer_last(const struct memo_store *store, const struct memo_draft *draft);
 
-/* Makes the digests anew, for the present state. */
+/* Makes the present state the base of the next snapshot. */
 void memo_subject_begin(struct memo_subject *subject);
 void memo_subject_close(struct memo_subject *subject);
 void memo_subject_set_stores(const struct memo_subject *subject, uint64_t stores);

@@ -226,7 +226,7 @@ static void make(const void *context, struct state_writer *out)
     chance_count(draws - chance_draws()); /* A run counts no draw of a boot that it makes (S1). */
 }
 
-uint64_t saved_boot_key(const struct board_options *o, const struct boot_options *boot)
+struct content_hash saved_boot_key(const struct board_options *o, const struct boot_options *boot)
 {
     const uint64_t numbers[] = {o->kind,       o->processors,  o->model->features,
                                 o->clock_hz,   o->paging,      o->nic_count,
@@ -249,10 +249,7 @@ uint64_t saved_boot_key(const struct board_options *o, const struct boot_options
     if (o->has_watchdog) {
         state_put_u8(&all, 1);
     }
-    if (boot->further_digest != 0) {
-        state_put_u64(&all, boot->further_digest);
-    }
-    uint64_t key = page_digest(all.bytes, all.length);
+    const struct content_hash key = content_hash_chain(boot->parts, all.bytes, all.length);
     state_writer_close(&all);
     return key;
 }

@@ -19,7 +19,7 @@
 
 /* Returns a digest of all that a saved boot depends on. The store accounts for the program itself,
  * and for the files that the program adds to an image. */
-uint64_t saved_boot_key(const struct board_options *o, const struct boot_options *boot);
+struct content_hash saved_boot_key(const struct board_options *o, const struct boot_options *boot);
 
 /* Resumes a saved boot on a new `board` that was made with `options`, and replays the guest's
  * output to the console. Returns false, with nothing changed, if the board has to boot by
