@@ -1,6 +1,6 @@
 #include "nic/stream_witness.h"
 
-#include "sim/pages/content_hash.h"
+#include "nic/stream_literals.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -9,22 +9,16 @@
 #define WORD_BYTES       8u
 #define GOLDEN_RATIO     UINT64_C(0x9e3779b97f4a7c15)
 
-/* The hashes of the bytes that a stream has in literals. The sums know a whole literal only by its page_digest, which can be equal
- * for other bytes, and they cannot change, because run hashes and saved guests have them. */
-struct literal_hashes {
-    struct content_hasher *sent, *received; /* NULL before the first literal */
-    /* They are compared only between the two ends that began the stream, since an end is saved without them. */
-    uint32_t joins;
-    bool is_comparable;
-};
-
 struct witness_stream {
     uint64_t key;
     uint32_t ends; /* that joined and have not left; 0: the place is free */
     uint32_t next; /* in the chain of its bucket, or of the free places    */
     bool finished; /* total_offset and total_sum are set                   */
     uint64_t total_offset, total_sum;
-    struct literal_hashes literals;
+    /* Literals are compared only between the two ends that began the stream. A loaded end may repeat offsets. */
+    uint32_t joins;
+    bool compares_literals, has_wrong_literal;
+    struct stream_literals literals;
     uint64_t written; /* checkpoints 1 to `written` were written; the ring holds the last of them */
     uint64_t first;   /* the first that was written here                    */
     uint64_t taken, taken_cause; /* up to here, and the latest cause of that */
@@ -34,10 +28,7 @@ struct witness_stream {
     struct {
         uint64_t offset, cause;
     } causes[WITNESS_CAUSES];
-    struct {
-        uint64_t sum;
-        struct content_hash literals;
-    } ring[WITNESS_CHECKPOINTS];
+    uint64_t sums[WITNESS_CHECKPOINTS];
 };
 
 struct stream_witness {
@@ -131,7 +122,10 @@ static uint32_t take_place(struct stream_witness *witness, uint64_t key)
     uint32_t *bucket = bucket_of(witness, key);
     stream->key = key;
     stream->ends = 0;
-    stream->literals = (struct literal_hashes){.is_comparable = true};
+    stream->joins = 0;
+    stream->compares_literals = true;
+    stream->has_wrong_literal = false;
+    stream->literals = (struct stream_literals){0};
     stream->finished = false;
     stream->written = 0;
     stream->first = 0;
@@ -156,10 +150,12 @@ void stream_witness_join(struct stream_witness *witness, struct stream_witness_e
     if (place == SIM_NONE) {
         place = take_place(witness, key);
     }
-    witness->streams[place]->ends++;
-    struct literal_hashes *literals = &witness->streams[place]->literals;
-    literals->joins++;
-    literals->is_comparable &= literals->joins <= 2 && end->offset == 0;
+    struct witness_stream *stream = witness->streams[place];
+    stream->ends++;
+    if (++stream->joins > 2 || end->offset > 0) {
+        stream->compares_literals = stream->has_wrong_literal = false;
+        stream_literals_close(&stream->literals);
+    }
     end->key = key;
     end->stream = place;
 }
@@ -177,8 +173,7 @@ void stream_witness_leave(struct stream_witness *witness, struct stream_witness_
             link = &witness->streams[*link]->next;
         }
         *link = stream->next;
-        content_hasher_free(stream->literals.sent);
-        content_hasher_free(stream->literals.received);
+        stream_literals_close(&stream->literals);
         stream->next = witness->free;
         witness->free = end->stream;
         witness->live--;
@@ -270,26 +265,6 @@ static inline uint64_t sum_slice(const struct page_pool *pages, struct slice run
 
 /* ---- both ends -------------------------------------------------------------------------------------------------------- */
 
-static void hash_literal(struct literal_hashes *literals, const struct page_pool *pages,
-                         struct slice slice, bool sends)
-{
-    struct content_hasher **hasher = sends ? &literals->sent : &literals->received;
-    if (*hasher == NULL) {
-        *hasher = content_hasher_new();
-    }
-    content_hasher_add(*hasher, page_literal_bytes(pages, slice.page) + slice.offset, slice.length);
-}
-
-static struct content_hash hash_so_far(const struct content_hasher *hasher)
-{
-    return hasher != NULL ? content_hasher_value(hasher) : (struct content_hash){0};
-}
-
-static bool has_received_other(const struct literal_hashes *literals, struct content_hash sent)
-{
-    return literals->is_comparable && !content_hash_equal(hash_so_far(literals->received), sent);
-}
-
 static void write_checkpoint(struct stream_witness *witness, const struct stream_witness_end *end)
 {
     struct witness_stream *stream = witness->streams[end->stream];
@@ -298,8 +273,7 @@ static void write_checkpoint(struct stream_witness *witness, const struct stream
         /* The first of all, or of an end that was loaded: others do not count. */
         stream->first = checkpoint;
     }
-    stream->ring[checkpoint % WITNESS_CHECKPOINTS].sum = end->sum;
-    stream->ring[checkpoint % WITNESS_CHECKPOINTS].literals = hash_so_far(stream->literals.sent);
+    stream->sums[checkpoint % WITNESS_CHECKPOINTS] = end->sum;
     stream->written = checkpoint;
 }
 
@@ -314,14 +288,22 @@ static bool compare(const struct stream_witness *witness, struct stream_witness_
     if (!known) {
         return true;
     }
-    if (stream->ring[checkpoint % WITNESS_CHECKPOINTS].sum != end->sum ||
-        has_received_other(&stream->literals,
-                           stream->ring[checkpoint % WITNESS_CHECKPOINTS].literals)) {
+    if (stream->sums[checkpoint % WITNESS_CHECKPOINTS] != end->sum || stream->has_wrong_literal) {
         end->wrong = true;
         return false;
     }
     end->verified = end->offset;
     return true;
+}
+
+static void add_literal(struct witness_stream *stream, const struct page_pool *pages,
+                        struct slice slice, uint64_t offset, bool sends)
+{
+    if (!sends) {
+        stream->has_wrong_literal |= !stream_literals_match(&stream->literals, slice, offset);
+    } else if (stream->compares_literals) { /* A further reference changes no page. */
+        stream_literals_sent(&stream->literals, (struct page_pool *)pages, slice, offset);
+    }
 }
 
 /* Adds a slice for either end. False if a comparison has failed. */
@@ -336,7 +318,7 @@ static inline __attribute__((always_inline)) bool add(struct stream_witness *wit
         struct slice part = {rest.page, rest.offset, rest.length < room ? rest.length : room};
         end->sum += sum_slice(pages, part, end->offset);
         if (page_is_literal(part.page)) {
-            hash_literal(&witness->streams[end->stream]->literals, pages, part, sends);
+            add_literal(witness->streams[end->stream], pages, part, end->offset, sends);
         }
         end->offset += part.length;
         if (part.length < room) {
@@ -450,7 +432,7 @@ bool stream_witness_received_all(struct stream_witness *witness, struct stream_w
         return true;
     }
     if (stream->total_offset != end->offset || stream->total_sum != end->sum ||
-        has_received_other(&stream->literals, hash_so_far(stream->literals.sent))) {
+        stream->has_wrong_literal) {
         end->wrong = true;
         return false;
     }
