@@ -20,7 +20,17 @@
     ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started.") \
     ROW(CAVEAT_IDLE_FAULT, "idle-fault", "a fault", "The fault affected no frame, request, call, process or running machine.") \
     /* Workloads, and what Orrery did for a guest. */ \
+    ROW(CAVEAT_WRONG_ANSWERS, "wrong-answers", "a workload and a property, as in `w/lost`", "The servers gave wrong answers of a kind that no expectation is about.") \
     ROW(CAVEAT_EXCUSED_LOSS, "excused-loss", "a workload", "Values are gone that an operation without an answer may have taken.") \
+    ROW(CAVEAT_EMPTY_ANSWER, "empty-answer", "a workload", "After a fault, a read got an empty answer, which was taken for a closed connection.") \
+    ROW(CAVEAT_UNREAD_MEMBER, "unread-member", "a VM", "The server answered no read, or none of the checkup, so its data was not checked.") \
+    ROW(CAVEAT_UNREACHED_CHECK, "unreached-check", "a workload", "A container was still running, and had not reached an `always` that it declares.") \
+    ROW(CAVEAT_DISABLED_UNIT, "disabled-unit", "a unit", "Orrery started the unit after a reboot, although it is not enabled.") \
+    ROW(CAVEAT_REVIVED_UNIT, "revived-unit", "a unit", "The unit started again before systemd had scheduled that, or beyond the default start limit.") \
+    ROW(CAVEAT_DROPPED_FRAMES, "dropped-frames", "a protocol", "A guest sent frames that the switches do not carry.") \
+    ROW(CAVEAT_MISSING_MODULE, "missing-module", "a kernel module", "A guest asked for the module, and could not load it.") \
+    ROW(CAVEAT_SKIPPED_CHECKUP, "skipped-checkup", "a workload, or a VM with `healthy`", "Nothing has checked that the servers work again.") \
+    ROW(CAVEAT_PARTIAL_CHECKUP, "partial-checkup", "a workload", "The checkup has left something out.") \
     /* What a search did not try. */ \
     ROW(CAVEAT_EDITED_SCENARIO, "edited-scenario", "none", "Merged results count plans of another version of the scenario.") \
     ROW(CAVEAT_WITHOUT_EXPECTATIONS, "without-expectations", "none", "The scenario has expectations, but plans ran with `--oracles-only`, or all had hard settings.") \

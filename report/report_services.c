@@ -223,7 +223,7 @@ void report_add_unhealthy(struct report_text *text, const struct judge_healthy *
     report_add(text, ", and wrote %s", healthy->output[0] != '\0' ? healthy->output : "nothing");
 }
 
-/* Reports how the guest's `healthy` has ended. */
+/* Reports how the guest's `healthy` has ended. One that was not judged is a caveat. */
 static void tell_health(const struct teller *teller, uint32_t index)
 {
     const struct scenario_vm *vm = &teller->scenario->vms[index];
@@ -238,20 +238,16 @@ static void tell_health(const struct teller *teller, uint32_t index)
         say_stuck(teller, &text);
         return;
     }
-    report_add(&text, "the `healthy` of %s ", vm->label.shown);
     if (healthy->outcome == GUEST_HEALTH_HELD) {
-        report_add(&text, "succeeded at %s", report_moment(healthy->ended_at, figure));
+        report_add(&text, "the `healthy` of %s succeeded at %s", vm->label.shown,
+                   report_moment(healthy->ended_at, figure));
         if (healthy->failed_attempts > 0) {
             report_add(&text, ", after %s",
                        report_plural(healthy->failed_attempts, "failed attempt", "failed attempts",
                                      figure));
         }
-    } else {
-        report_add(&text, "was not judged: %s",
-                   healthy->outcome == GUEST_HEALTH_NOT_JUDGED ? healthy->remark
-                                                               : "the run ended too soon");
+        teller_say(teller, &text);
     }
-    teller_say(teller, &text);
 }
 
 /* Returns whether a line of the kernel or of a program says that memory has run out. */

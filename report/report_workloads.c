@@ -290,21 +290,6 @@ static void tell_transactions(const struct teller *teller, const char *name,
     say_harm(teller, &text, 1);
 }
 
-/* Reports that a workload's checkup was skipped, wholly or in part. Says nothing otherwise. */
-static void tell_checkup(const struct teller *teller, const char *name,
-                         const struct judge_workload *workload)
-{
-    struct report_text text = {0};
-    if (workload->checkup.outcome >= GUEST_CHECKUP_PARTIAL) {
-        report_add(&text,
-                   workload->checkup.outcome == GUEST_CHECKUP_PARTIAL
-                       ? "the checkup of %s has not judged %s"
-                       : "the checkup of %s is not judged, because %s",
-                   name, workload->checkup.remark);
-        teller_say(teller, &text);
-    }
-}
-
 /* Appends what the checks of a workload confirmed, or why they could not run. Returns whether
  * something prevented a verdict, or the checkup failed. */
 static bool add_verdicts(struct report_text *text, const struct scenario_workload *as,
@@ -326,7 +311,9 @@ static bool add_verdicts(struct report_text *text, const struct scenario_workloa
     } else if (workload->transactions.verdict == TXN_AMBIGUOUS) {
         lack = "its client appended a value to a list twice, so nothing was checked";
     } else if (workload->is_unread) {
-        report_add(text, "; all reads after the last fault failed, so it cannot pass");
+        report_add(text, "; %s, so it cannot pass",
+                   workload->damaged_answer != NULL ? "an answer was damaged"
+                                                    : "all reads after the last fault failed");
         return true;
     } else if (judge_workload_lack(workload) != NULL) {
         lack = judge_workload_lack(workload);
@@ -338,10 +325,7 @@ static bool add_verdicts(struct report_text *text, const struct scenario_workloa
     if (lack != NULL) {
         report_add(text, "; %s", lack);
     }
-    if (set->excused > 0) {
-        report_add(text, "; dequeues without an answer may have removed %u missing value%s",
-                   set->excused, set->excused == 1 ? "" : "s");
-    } else if (set->owed > 0 && set->lost.count == 0) {
+    if (set->owed > 0 && set->lost.count + set->excused == 0) {
         report_add(text, "; no acknowledged value was lost");
     }
     if (set->owed > 0 && set->later > 0) {
@@ -468,7 +452,7 @@ struct report_text report_wrong_answer(const struct run_result *result,
     return text;
 }
 
-/* Reports each workload's wrong answers, its operation counts, and what its checkup skipped. */
+/* Reports each workload's wrong answers and its operation counts. */
 static void tell(const struct teller *teller)
 {
     for (uint32_t i = 0; i < teller->scenario->item_count; i++) {
@@ -482,7 +466,6 @@ static void tell(const struct teller *teller)
             } else {
                 tell_course(teller, i, workload);
             }
-            tell_checkup(teller, teller->scenario->timeline[i].name, workload);
             teller->sentences->item = NULL;
         }
     }

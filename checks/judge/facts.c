@@ -33,6 +33,7 @@
     ROW(templates) \
     ROW(services) \
     ROW(evidence) \
+    ROW(observations) \
     ROW(workloads) \
     ROW(class) /* It reads the finished facts of the rows above. */ \
     /* end of the table */

@@ -326,7 +326,7 @@ void judge_rest(struct judge *judge)
     judge->finished = true;
 }
 
-/* Reads a record of detail that every run writes, and that only the report uses. */
+/* Reads a record of detail that every run writes, whoever watches it. */
 static void take_detail(void *context, const struct record *record)
 {
     readings_take(context, record);
@@ -335,9 +335,9 @@ static void take_detail(void *context, const struct record *record)
 /* Subscribes to the records about guests that are not hashed, and so are not heard otherwise. */
 static void listen_to_details(struct judge *judge, struct recorder *recorder)
 {
-    static const enum guest_record details[] = {GUEST_BUSIEST,  GUEST_CUT,
-                                                GUEST_UNSYNCED, GUEST_LOOKS,
-                                                GUEST_PROGRAM,  GUEST_OPERATION_FAILS};
+    static const enum guest_record details[] = {GUEST_BUSIEST, GUEST_CUT,     GUEST_UNSYNCED,
+                                                GUEST_LOOKS,   GUEST_PROGRAM, GUEST_OPERATION_FAILS,
+                                                GUEST_OBSERVED};
     for (size_t i = 0; i < sizeof details / sizeof *details; i++) {
         uint32_t kind = recorder_kind_find(recorder, guest_record_kinds[details[i]].name);
         if (kind != SIM_NONE) {

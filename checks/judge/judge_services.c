@@ -379,6 +379,7 @@ static void take_assertion(void *context, const struct record *record)
         assertion->met_in =
             part.kind == SCENARIO_VM ? judge_scenario(state->judge)->vms[part.index].name : "";
     }
+    assertion->reporters |= part.kind == SCENARIO_VM ? UINT64_C(1) << (part.index % 64) : 0;
     assertion->is_hit |= said->hit != 0;
     assertion->is_optional |= said->kind == GUEST_UNREACHABLE || (!said->hit && said->condition);
     assertion->is_met |= guest_assertion_is_met(said);

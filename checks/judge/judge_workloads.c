@@ -1,5 +1,6 @@
 #include "checks/judge/judge_workloads.h"
 
+#include "checks/histories/client_errors.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_servers.h"
 #include "checks/judge/judge_templates.h"
@@ -30,6 +31,9 @@ const char *judge_workload_lack(const struct judge_workload *workload)
 {
     const bool *uses = workload->history.uses;
     const struct read_check *counts = &workload->counter.counts, *reads = &workload->bank.reads;
+    if (workload->damaged_answer != NULL) {
+        return workload->damaged_answer;
+    }
     if (uses[MODEL_QUEUE] && workload->set.list == HISTORY_NEVER) {
         return "its queue was not drained, so losses were not checked";
     }
@@ -125,6 +129,7 @@ static void check(struct state *state, uint32_t item)
         &workload->history, judge_servers_disturbances(state->judge).last, SIM_NEVER, NULL);
     workload->is_unread =
         as->checkup != SCENARIO_CHECKS_NOTHING && last.reads > 0 && last.reads_ok == 0;
+    workload->is_unread |= workload->damaged_answer != NULL;
     if (workload->holes == 0) {
         run_checkers(state, as, workload);
     }
@@ -173,6 +178,8 @@ static void take_operation(void *context, const struct record *record)
     const struct operation *completed = op_history_add(&workload->history, &event);
     const struct operation *own =
         workload->history.count > known ? &workload->history.operations[known] : completed;
+    workload->last_completed =
+        completed != NULL ? (uint32_t)(completed - workload->history.operations) : HISTORY_NEVER;
     /* Nothing is tried while the checkup waits, so that time is no gap. */
     if (own != NULL && own->changes && !own->is_checkup) {
         follow_gaps(workload, &event);
@@ -185,6 +192,38 @@ static void take_operation(void *context, const struct record *record)
         (*(event.type != OPERATION_OK ? &workload->unanswered
            : !completed->changes      ? &workload->reads
                                       : &workload->acknowledged))++;
+    }
+}
+
+/* Applies K4 and K5 to the error that a client has reported with its last completion. */
+static void take_error(void *context, const struct record *record)
+{
+    const struct guest_operation_fails_fields *said = record_fields(record);
+    const struct state *state = context;
+    const struct scenario_part part = judge_part_of(state->judge, record->origin);
+    struct judge_workload *workload =
+        part.kind == SCENARIO_ACTION ? state->workloads[part.index] : NULL;
+    if (said->end != GUEST_OPERATION_REPORTED || workload == NULL ||
+        workload->last_completed >= workload->history.count) {
+        return;
+    }
+
+    struct operation *operation = &workload->history.operations[workload->last_completed];
+    const enum client_error error =
+        operation->reads ? client_error_of(record->text) : CLIENT_OTHER_ERROR;
+    if (error == CLIENT_NOT_CONNECTED) {
+        /* A dequeue that names a value has had a connection. */
+        if (operation->is.f == OPERATION_DEQUEUE && !operation->is.has_value) {
+            operation->is.type = OPERATION_FAIL;
+        }
+    } else if (error == CLIENT_EMPTY_ANSWER &&
+               judge_servers_disturbances(state->judge).first != SIM_NEVER) {
+        workload->empty_answers++;
+    } else if (error != CLIENT_OTHER_ERROR && workload->damaged_answer == NULL) {
+        workload->damaged_answer =
+            arena_print(state->arena, "%s gave a damaged answer to `%s` (%s)",
+                        operation->is.server[0] != '\0' ? operation->is.server : "a server",
+                        operation_f_words[operation->is.f], record->text);
     }
 }
 
@@ -237,6 +276,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_STARTS], take_start),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_end),
     READS_INTO(guest_record_kinds[GUEST_OPERATION], find_workload, take_operation),
+    READS(guest_record_kinds[GUEST_OPERATION_FAILS], take_error),
     READS_INTO(guest_record_kinds[GUEST_LISTED], find_workload, take_listed),
     READS_INTO(guest_record_kinds[GUEST_STEP], find_workload, take_step),
     READS_INTO(guest_record_kinds[GUEST_CHECKUP_ASKS], find_workload, take_checkup_asks),

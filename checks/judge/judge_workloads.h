@@ -5,7 +5,10 @@
  *  K2. A history gets no verdict if an event is missing from it, because the client wrote the
  *      event wrongly or an answer was not a number. Nor does one with both a set and a queue,
  *      which have the same properties.
- *  K3. If all reads after the last fault failed, the history's check can fail but cannot pass. */
+ *  K3. If all reads after the last fault failed, the history's check can fail but cannot pass.
+ *  K4. The same holds if a read got a damaged answer (client_errors.h), or an empty one before any
+ *      fault.
+ *  K5. A dequeue that could not connect has failed, even if its client calls the outcome unknown. */
 #ifndef ORRERY_CHECKS_JUDGE_WORKLOADS_H
 #define ORRERY_CHECKS_JUDGE_WORKLOADS_H
 
@@ -35,7 +38,11 @@ struct judge_workload {
     struct txn_check transactions;
     struct counter_check counter;
     struct bank_check bank;
-    bool is_unread; /* All reads after the last fault failed (K3). */
+    bool is_unread;             /* The check cannot pass (K3, K4). */
+    const char *damaged_answer; /* A clause about the first answer of K4, or NULL. */
+    uint32_t empty_answers;     /* Those after the first fault. */
+    uint32_t
+        last_completed; /* The operation that the last event has completed, or HISTORY_NEVER. */
     struct {
         bool is_over;
         enum guest_checkup outcome;
@@ -46,7 +53,7 @@ struct judge_workload {
 
 /* Returns the item's workload facts, or NULL unless the item is a workload that has started. */
 const struct judge_workload *judge_workload(const struct judge *judge, uint32_t item);
-/* Returns why the check of its queue, counter or bank has judged nothing, or NULL. */
+/* Returns why its check cannot pass although the history is whole, or NULL. */
 const char *judge_workload_lack(const struct judge_workload *workload);
 /* Converts a GUEST_OPERATION record to a history event, which borrows the record's text. */
 struct operation_event judge_operation_event(const struct record *record);

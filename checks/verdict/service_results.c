@@ -1,6 +1,7 @@
 /* checks/verdict/service_results.c - the result of each service of a guest. */
 #include "checks/judge/judge_servers.h"
 #include "checks/judge/judge_services.h"
+#include "checks/verdict/guest_caveats.h"
 #include "checks/verdict/run_results.h"
 #include "language/scenario_images.h"
 #include "language/scenario_vms.h"
@@ -65,4 +66,5 @@ void service_results_gather(struct verdict_list *list, const struct run_evidence
             add_service(list, run, i, k, is_undisturbed);
         }
     }
+    guest_caveats_gather(list, run);
 }

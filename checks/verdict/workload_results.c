@@ -1,18 +1,23 @@
 /* checks/verdict/workload_results.c - the results of a workload or a test template, and of its
  * checkup. */
 #include "checks/judge/judge_item.h"
+#include "checks/judge/judge_observations.h"
 #include "checks/judge/judge_servers.h"
 #include "checks/judge/judge_services.h"
 #include "checks/judge/judge_templates.h"
 #include "checks/judge/judge_workloads.h"
+#include "checks/verdict/caveat.h"
+#include "checks/verdict/guest_caveats.h"
 #include "checks/verdict/run_results.h"
 #include "language/item.h"
 #include "language/scenario_images.h"
+#include "language/scenario_vms.h"
 
 #include <inttypes.h>
 
 /* A workload that has started, with what the rules ask of it. */
 struct work {
+    struct verdict_list *list;
     const struct run_evidence *run;
     uint32_t item;
     const struct scenario_workload *as;
@@ -102,7 +107,7 @@ static bool is_vain(const struct work *work, struct report_text *reason)
     if (has_client_failed(work)) {
         report_add(reason, "its client ended with status %" PRId64 " without any fault",
                    judge_command(work->run->judge, work->item)->exit.status);
-    } else if (!has_worked(work)) {
+    } else if (!has_worked(work) && facts->damaged_answer == NULL) {
         report_add(reason, facts->invoked > 0 ? "none of its operations succeeded"
                                               : "it began no operation");
     } else if (facts->holes > 0) {
@@ -174,6 +179,62 @@ static bool misses_assertion(const struct judge *judge)
     return each != NULL;
 }
 
+/* Returns whether a container of the VM has never run to its end. */
+static bool is_cut_off(const struct run_evidence *run, uint32_t vm)
+{
+    const struct judge_service *services = judge_inside(run->judge, vm)->services;
+    for (uint32_t i = 0; i < run->scenario->vms[vm].guest.program_count; i++) {
+        if (!services[i].has_finished && (services[i].ends == 0 || services[i].status != 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool only_serves(const struct judge *judge, uint32_t vm)
+{
+    const struct judge_observation *seen = judge_observations(judge);
+    while (seen != NULL && (seen->what != GUEST_ONLY_SERVES || seen->vm != vm)) {
+        seen = seen->next;
+    }
+    return seen != NULL;
+}
+
+/* Returns an `always` that the VM has declared and that no program has reached, or NULL. */
+static const struct judge_assertion *unreached_check(const struct judge *judge, uint32_t vm)
+{
+    const struct judge_assertion *each = judge_assertions(judge);
+    while (each != NULL && (each->kind != GUEST_ALWAYS || each->is_hit || each->is_optional ||
+                            (each->reporters >> (vm % 64) & 1) == 0)) {
+        each = each->next;
+    }
+    return each;
+}
+
+/* Looks for containers that were cut off before a check that they declare. With `require-checks`,
+ * such a client gives a reason and the result true. All others give a caveat. */
+static bool lacks_check(const struct work *work, struct report_text *reason)
+{
+    const struct scenario *scenario = work->run->scenario;
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct judge_assertion *check = unreached_check(work->run->judge, vm);
+        if (check == NULL || !is_cut_off(work->run, vm)) {
+            continue;
+        }
+
+        struct report_text clause = {0};
+        report_add(&clause, "%s was cut off before it reached its check '%s'",
+                   scenario->vms[vm].name, check->message);
+        if (work->as->requires_checks && !only_serves(work->run->judge, vm)) {
+            report_add(reason, "%s; raise `for`, or remove `require-checks`", clause.bytes);
+            return true;
+        }
+        caveat_add(work->list, CAVEAT_UNREACHED_CHECK, scenario->timeline[work->item].name,
+                   clause.bytes);
+    }
+    return false;
+}
+
 /* Containers that show no sign of an SDK are only services, so their result is not required. */
 static struct verdict_result judge_entrypoints(const struct work *work, struct report_text *reason)
 {
@@ -205,7 +266,7 @@ static struct verdict_result judge_entrypoints(const struct work *work, struct r
     } else if (facts->has_silent_clients && misses_assertion(judge)) {
         report_add(reason, "its clients sent no packet, and assertions were not reached; a longer "
                            "`for` may help");
-    } else {
+    } else if (!lacks_check(work, reason)) {
         result.state = VERDICT_HELD;
     }
     return result;
@@ -251,7 +312,7 @@ static struct verdict_result judge_test_template(const struct work *work,
 
 /* A checkup that fails does so through the oracle `services`. One that is skipped is required
  * unless a fault that has not healed explains that. */
-static void add_checkup(struct verdict_list *list, const struct work *work)
+static void add_checkup(const struct work *work)
 {
     const struct judge *judge = work->run->judge;
     const enum guest_checkup outcome = work->facts->checkup.outcome;
@@ -274,12 +335,13 @@ static void add_checkup(struct verdict_list *list, const struct work *work)
     }
     struct report_text name = {0};
     report_add(&name, "of %s", work->run->scenario->timeline[work->item].name);
-    verdict_add(list, result, name.bytes, reason.bytes);
+    verdict_add(work->list, result, name.bytes, reason.bytes);
 }
 
 void workload_results_add(struct verdict_list *list, const struct run_evidence *run, uint32_t item)
 {
     const struct work work = {
+        .list = list,
         .run = run,
         .item = item,
         .as = scenario_workload_of(&run->scenario->timeline[item]),
@@ -292,6 +354,7 @@ void workload_results_add(struct verdict_list *list, const struct run_evidence *
                                              : judge_operations(&work, &reason);
     verdict_add(list, result, run->scenario->timeline[item].name, reason.bytes);
     if (work.as->checkup != SCENARIO_CHECKS_NOTHING) {
-        add_checkup(list, &work);
+        add_checkup(&work);
     }
+    workload_caveats_add(list, run, item);
 }

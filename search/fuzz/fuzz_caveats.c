@@ -33,7 +33,21 @@ void fuzz_caveats_note_written(struct fuzz_subject *subject, const struct trial 
 /* Returns whether a caveat of a plan is one of the search (K2). */
 static bool concerns_search(enum caveat_kind kind)
 {
-    return kind == CAVEAT_NEEDS_RESTART;
+    switch (kind) {
+    case CAVEAT_WRONG_ANSWERS:
+    case CAVEAT_EXCUSED_LOSS:
+    case CAVEAT_EMPTY_ANSWER:
+    case CAVEAT_UNREAD_MEMBER:
+    case CAVEAT_DISABLED_UNIT:
+    case CAVEAT_REVIVED_UNIT:
+    case CAVEAT_DROPPED_FRAMES:
+    case CAVEAT_MISSING_MODULE:
+    case CAVEAT_SKIPPED_CHECKUP:
+    case CAVEAT_NEEDS_RESTART:
+        return true;
+    default:
+        return false;
+    }
 }
 
 void fuzz_caveats_note_plan(struct fuzz_subject *subject, uint64_t number,

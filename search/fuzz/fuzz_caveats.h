@@ -1,8 +1,8 @@
 /* search/fuzz/fuzz_caveats.h - the caveats of a search (checks/verdict/caveat.h).
  *
  *  K1. A search has the caveats of the scenario's run as it is written, and its own.
- *  K2. From a plan it takes only what Orrery did for a guest, and a checkup that was skipped. A drawn
- *      fault may meet nothing, and it is meant to do harm.
+ *  K2. From a plan it takes only what Orrery did for a guest, and what a workload left unchecked. A
+ *      drawn fault may meet nothing, and it is meant to do harm.
  *  K3. What one shard has not tried, another may have. Under `strict`, that counts only in the
  *      merge. */
 #ifndef ORRERY_SEARCH_FUZZ_CAVEATS_H

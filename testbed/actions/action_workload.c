@@ -116,6 +116,13 @@ static const struct schema_key workload_keys[] = {
      .after = "template",
      .meaning = "If `*` matches no template and there is no other workload, the commands of the "
                 "containers are the workload. They work for `for` after `setup_complete`."},
+    {.name = "require-checks",
+     AT(scenario_workload, requires_checks),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .after = "template",
+     .meaning = "With `entrypoints`, the verdict is UNKNOWN if a client is cut off before it has "
+                "reached an `always` that it declares. Otherwise that is a caveat."},
     {.name = "sdk-events",
      AT(scenario_workload, has_sdk_events),
      .type = SCHEMA_FLAG,

@@ -140,6 +140,20 @@ bool entrypoint_clients_fill_vm(const struct entrypoint_clients *clients, uint32
     return services == 1 && (activity == IS_SILENT || activity == HAS_SENT);
 }
 
+void entrypoint_clients_say_servers(const struct entrypoint_clients *clients)
+{
+    for (uint32_t i = 0; i < clients->count;) {
+        const uint32_t vm = clients->probes[i].vm;
+        bool all_listen = true;
+        for (; i < clients->count && clients->probes[i].vm == vm; i++) {
+            all_listen &= clients->probes[i].had_finished || clients->probes[i].activity == LISTENS;
+        }
+        if (all_listen) {
+            agents_observe(clients->item->timeline->world->agents, vm, GUEST_ONLY_SERVES);
+        }
+    }
+}
+
 bool entrypoint_clients_are_late(const struct entrypoint_clients *clients)
 {
     bool has_server = false, has_silent = false;

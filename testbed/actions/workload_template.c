@@ -580,6 +580,7 @@ static sim_time find_client(struct template_run *t)
         now_of(t) < t->stage_at + t->as->checkup_ns) {
         return t->stage_at + t->as->checkup_ns;
     }
+    entrypoint_clients_say_servers(&t->clients);
     if (entrypoint_clients_fill_vm(&t->clients, judge_setup_reporter(t->judge))) { /* T6 */
         agents_say(t->world->agents, GUEST_EVENT, t->origin, NULL, JUDGE_CLIENT_EVENT);
     }

@@ -4,6 +4,8 @@
  *     systemd[1]: NAME.service: Main process exited, code=killed, status=6/ABRT */
 #include "testbed/agents/agents_private.h"
 
+#include "testbed/agents/guest_units.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -53,6 +55,9 @@ void agent_hear_journal(struct agent *agent, const char *bytes, size_t length)
     agent_log(agent, agent->origin, -1, &(struct agent_line){0}, bytes, length);
     agent_clean(bytes, length, line);
     char *unit = behind(line, "systemd[1]: ");
+    if (unit != NULL) {
+        guest_units_hear_systemd(agent->units, unit);
+    }
     char *end = unit != NULL ? strstr(unit, ".service: ") : NULL;
     if (end == NULL) {
         return;

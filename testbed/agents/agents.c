@@ -2,7 +2,9 @@
 
 #include "cpu/x86/x86_channel.h"
 #include "sim/assert.h"
+#include "testbed/agents/foreign_frame.h"
 #include "testbed/agents/guest_files.h"
+#include "testbed/agents/guest_units.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "vm/pc/pc_channel.h"
 
@@ -46,6 +48,39 @@ void agent_close(struct agent *agent, const char *what)
     agents_say(agent->all, GUEST_REFUSED, agent->origin, (const int64_t[]){true}, what);
     if (agent->collector != SIM_NONE) {
         agents_say(agent->all, GUEST_REFUSED, agent->collector, (const int64_t[]){false}, what);
+    }
+}
+
+/* ---- observations ---- */
+
+void agent_observe(struct agent *agent, enum guest_observation what, const char *name)
+{
+    const uint64_t hash = recorder_name_hash(name);
+    uint64_t *known = agent->observed[what];
+    uint32_t i = 0;
+    while (i < AGENT_OBSERVATIONS_MAX && known[i] != 0 && known[i] != hash) {
+        i++;
+    }
+    if (i == AGENT_OBSERVATIONS_MAX || known[i] == hash) {
+        return;
+    }
+
+    char clean[RECORD_TEXT_MAX + 1];
+    known[i] = hash;
+    recorder_want(agent->all->recorder, agent->all->record_base + GUEST_OBSERVED);
+    agents_say(agent->all, GUEST_OBSERVED, agent->origin, (const int64_t[]){what},
+               agent_clean(name, strlen(name), clean));
+}
+
+void agents_observe(struct agents *agents, uint32_t vm, enum guest_observation what)
+{
+    agent_observe(agents->of_vm[vm], what, "");
+}
+
+void agents_conclude(const struct agents *agents)
+{
+    for (const struct agent *agent = agents->first; agent != NULL; agent = agent->next) {
+        guest_units_conclude(agent->units);
     }
 }
 
@@ -349,6 +384,7 @@ static bool turns_unhealthy(struct agent *agent, uint32_t number)
 static void hear_service(struct agent *agent, uint32_t number, const struct agent_news *news)
 {
     struct agent_service *service = &agent->services[number];
+    guest_units_hear_service(agent->units, number, news);
     hear_probe(service, "\n", 1);
     uint64_t digest = recorder_name_hash(service->probed);
     if (news->state != AGENT_NOT_READY && news->state != AGENT_READY) {
@@ -573,6 +609,10 @@ static void on_boot(void *context)
     }
     agents_say(agent->all, GUEST_BOOTS, agent->origin, NULL, end->spec->pc->boot.digest);
     guest_files_boot(agent);
+    guest_units_boot(agent);
+    if (scenario_image_has_modules(agent->vm->guest.image)) {
+        agent_install_tap(agent); /* for guest_modules_see_call */
+    }
     while (agent->jobs != NULL && agent->jobs->state == JOB_RUNS) {
         struct agent_job *job = agent->jobs;
         job->state = JOB_LOST;
@@ -606,6 +646,15 @@ static void on_gone(void *context, const struct guest_mmu *memory, bool has_stop
 static bool on_frame(void *context, const struct frame *frame)
 {
     return agent_is_migration_frame(((struct link_end *)context)->agent, frame);
+}
+
+static void on_foreign_frame(void *context, const uint8_t *bytes, uint32_t length)
+{
+    char buffer[FOREIGN_FRAME_NAME_BYTES];
+    const char *protocol = foreign_frame_name(bytes, length, buffer);
+    if (protocol != NULL) {
+        agent_observe(((struct link_end *)context)->agent, GUEST_DROPPED_FRAMES, protocol);
+    }
 }
 
 static void on_disk_error(void *context)
@@ -670,6 +719,7 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
         end->channel.goes = on_gone;
         end->channel.disk_asked = on_disk_asked;
         end->channel.migrates = on_frame;
+        end->channel.drops = on_foreign_frame;
         end->channel.tap = &agent->tap;
         /* A packed image may claim any digest. */
         end->channel.memo_store =

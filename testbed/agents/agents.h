@@ -16,6 +16,7 @@
 #include "checks/histories/history.h"
 #include "guests/agent/wire.h"
 #include "language/scenario.h"
+#include "records/guest_observations.h"
 #include "records/guest_records.h"
 #include "sim/recording/recorder.h"
 
@@ -47,6 +48,10 @@ struct memo_store **agents_memo_store(struct agents *agents);
 void agents_free(struct agents *agents);
 /* Records the busiest program of each guest. Call it at the end of the run. */
 void agents_say_busiest(struct agents *agents);
+/* Records an observation that has no name. */
+void agents_observe(struct agents *agents, uint32_t vm, enum guest_observation what);
+/* Records the observations that are certain only at the end of the run. */
+void agents_conclude(const struct agents *agents);
 
 /* Sets how faults affect a service from now on. `holds` is a bit set of enum agent_hold. */
 void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t holds);

@@ -5,6 +5,7 @@
  *     agent_faults.c     its clock and its disks      agent_output.c       bytes become lines
  *     guest_calls.c      its calls and threads        linux_*.c            what its kernel knows of them
  *     guest_files.c      the changes of its files that are not synced
+ *     guest_units.c      starts against systemd       guest_modules.c      modules that it lacks
  *     agent_steering.c   its random numbers, and what it reports for a search
  *     agent_containers.c what a guest is told of its isolated containers */
 #ifndef ORRERY_TESTBED_AGENTS_PRIVATE_H
@@ -17,6 +18,8 @@
 
 #include <netinet/in.h>
 #include <stdio.h>
+
+#define AGENT_OBSERVATIONS_MAX 32U /* Of each kind, for each guest. */
 
 struct agent_service {
     uint32_t holds;
@@ -67,9 +70,12 @@ struct agent {
     /* The processor's hook; NULL until a listener or a preemption needs it. */
     const struct x86_tap *tap;
     struct guest_files *files;     /* NULL unless the guest has an image and a disk. */
+    struct guest_units *units;     /* NULL unless the guest has systemd and services. */
     struct profile_entry *profile; /* The samples of agent_profile.c, or NULL. */
     sim_time unsampled_ns;
     struct agent_qemu *qemus; /* By connection; NULL until the observer reports one. */
+    /* The hashes of the names that agent_observe has recorded, and then zeros. */
+    uint64_t observed[GUEST_OBSERVATIONS][AGENT_OBSERVATIONS_MAX];
     /* The counters for the limits of A2. */
     uint64_t lines, messages, bytes, refusals;
     bool is_closed;
@@ -98,6 +104,8 @@ struct agents {
 void agent_ring(struct agents *agents, uint32_t vm);
 /* Records that a message was rejected (A1). `what` completes a sentence after the word "wrote". */
 void agent_refuse(struct agent *agent, const char *what);
+/* Records an observation, unless the guest has had it before. */
+void agent_observe(struct agent *agent, enum guest_observation what, const char *name);
 /* Closes a flooded channel, and records which limit was exceeded (A2). */
 void agent_close(struct agent *agent, const char *what);
 

@@ -3,6 +3,8 @@
 #include "language/scenario_timeline.h"
 #include "testbed/agents/agents_private.h"
 #include "testbed/agents/guest_files.h"
+#include "testbed/agents/guest_modules.h"
+#include "testbed/agents/guest_units.h"
 #include "testbed/agents/linux_thread.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "vm/pc/pc.h"
@@ -252,11 +254,15 @@ static void track_files(struct agent *agent, enum x86_tap_event event, const str
     }
 }
 
-/* Handles a guest thread's system call, return from one, or preemption. While the guest boots, it
- * only clears the `held` entries. */
+/* Handles a guest thread's system call, return from one, or preemption. While the guest boots, only
+ * its units and modules are observed. */
 static void on_event(void *context, enum x86_tap_event event, const struct x86_thread *on)
 {
     struct agent *agent = context;
+    if (event == X86_TAP_SYSCALL) {
+        guest_units_see_call(agent->units, on);
+        guest_modules_see_call(agent, on);
+    }
     if (agent->is_booting) {
         memset(agent->inside->held, 0, sizeof agent->inside->held);
         return;

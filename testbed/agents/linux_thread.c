@@ -54,6 +54,19 @@ bool linux_thread_program(const struct running_thread *thread, char out[LINUX_NA
     return field_of(thread, thread->task, TASK_MEMORY) != 0;
 }
 
+size_t linux_thread_arguments(const struct running_thread *thread, char out[GUEST_OBJECT_BYTES])
+{
+    const uint64_t memory = field_of(thread, thread->task, TASK_MEMORY);
+    const uint64_t start = field_of(thread, memory, MM_ARGUMENTS);
+    const uint64_t whole = field_of(thread, memory, MM_ARGUMENTS_END) - start;
+    const size_t length = guest_peek(thread->on->memory, start, out,
+                                     whole < GUEST_OBJECT_BYTES ? whole : GUEST_OBJECT_BYTES);
+    if (length > 0) {
+        out[length - 1] = '\0';
+    }
+    return length;
+}
+
 /* The control groups of services lie directly below the root. They are named "service-NN" by
  * guests/agent/children.c, and "serviceN.slice" by packaging/image/systemd.sh. */
 uint32_t linux_thread_service(const struct running_thread *thread)

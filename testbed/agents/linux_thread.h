@@ -26,6 +26,8 @@ struct running_thread linux_thread_on(const struct linux_kernel *kernel,
 const char *linux_thread_name(const struct running_thread *thread, char out[LINUX_NAME_BYTES]);
 /* Writes the name of the thread's process. Returns false for a thread of the kernel. */
 bool linux_thread_program(const struct running_thread *thread, char out[LINUX_NAME_BYTES]);
+/* Writes as much of its command line as fits, with a zero after each word, and returns the length. */
+size_t linux_thread_arguments(const struct running_thread *thread, char out[GUEST_OBJECT_BYTES]);
 /* Returns the number of the service whose control group contains the thread at any depth, or SIM_NONE. */
 uint32_t linux_thread_service(const struct running_thread *thread);
 /* Fills in the process, the object and the effect of the system call that the thread is about to

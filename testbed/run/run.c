@@ -692,6 +692,7 @@ void run_judge_end(struct run *run)
     check_services(run);
     if (world->agents != NULL) {
         agents_say_busiest(world->agents);
+        agents_conclude(world->agents);
     }
     timeline_finish(run->timeline);
     SIM_CHECK(world_check(world));

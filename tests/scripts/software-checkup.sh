@@ -24,7 +24,7 @@ done <<END
 1#$adds, list: "if {server} db list|exit 0"#w.lost == 0#1 to 20), by the list from other
 0#$adds, list: "if {server} db list|exit 0", checkup: none#w.lost == 0#PASS
 0#$adds, list: "if {server} other list|after 500 list|exit 0"#w.lost == 0 and w.stale == 0 and w.end > 5s#PASS
-0#$adds, list: "if {server} db list|exit 1"#w.lost == 0 and w.end < 3s#has not judged other, which answers no reads
+0#$adds, list: "if {server} db list|exit 1"#w.lost == 0 and w.end < 3s#answered no read of w
 0#$adds, list: "drain {server}"#w.lost == 0#removes what it prints
 1#$adds, list: "after 180 exit 0|if {server} db list|exit 0"#w.lost == 0#lost 20 of 20
 0#$adds, list: "after 400 list|exit 0", list-from: other#w.lost == 0#PASS
@@ -42,7 +42,7 @@ done <<END
 0#$adds, list: "if {server} none exit 1|$old", checkup: full#w.lost == 0 and w.end < 2s#PASS
 0#$adds, list: "if {server} db list|$old"#w.lost == 0#PASS
 5#add: "add {value} {server}", list: "if {server} db list|after 700 exit 0|exit 1", checkup: full#w.lost == 0#by the list from other
-0#add: "add {value} {server}", list: "if {server} db list|exit 1", checkup: full#w.lost == 0 and w.end > 9s#has not judged other, which answers no reads
+0#add: "add {value} {server}", list: "if {server} db list|exit 1", checkup: full#w.lost == 0 and w.end > 9s#answered no read of w
 END
 
 # What succeeded between the fault and the checkup does not count.

@@ -50,6 +50,9 @@ done <<'END'
 0#sleep 3; set_up; sleep 1; asserts always sum true; sleep 2; asserts always sum false##client counts as their client
 5#sleep 3; set_up; sleep 1.5; asserts always sum false##'sum' was false
 4#declares always sum; set_up##reached no assertion
+4#declares always last; set_up; asserts always sum true##cut off before it reached its check 'last'
+0#declares always last; set_up; asserts always sum true#timeline.tests.workload.require-checks=false#although client was cut off
+0#httpd -p 80; ping -c 1 server; declares always last; set_up; asserts always sum true##although client was cut off
 0#declares always rare false; set_up##not reached, and optional
 4#asserts always sum true##none reported `setup_complete`
 0#asserts always sum true#timeline.tests.workload.setup-timeout=0s#2.00 s to work

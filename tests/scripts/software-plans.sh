@@ -67,7 +67,7 @@ expect_exit 0 "$orrery" fuzz standby.yaml --jobs 1 --runs 2 --faults network
 plan=$(sed -n 's/.*other, which answers no reads (see --plan \([0-9]*\))$/\1/p' out)
 "$orrery" fuzz standby.yaml --faults network --plan "$plan" >plan.yaml || fail "no plan is named: $(<out)"
 expect_exit 0 "$orrery" run plan.yaml
-expect_said 'has not judged other'
+expect_said 'answered no read'
 
 # ---- offered commands are mixed with faults, and shrunk ----
 echo "{extends: world.yaml, timeline: [$(work "$adds")], end: {when: w.end}, expect: [w.invented == 0]}" >it.yaml

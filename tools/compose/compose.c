@@ -68,7 +68,7 @@ static const char *write_timeline(struct compose_writer *writer, const char *rea
         "  - {when: %s, as: %s, exec: {vm: \"%.*s\", run: \"true\"}}\n"
         "# After `setup_complete`, this runs a test template, or else lets the containers work.\n"
         "  - {when: %s.end, as: %s, workload: {template: \"*\", for: 10s, entrypoints: true, "
-        "setup-is-optional: true, sdk-events: true}}\n"
+        "setup-is-optional: true, require-checks: true, sdk-events: true}}\n"
         "  # - when: %s.end\n"
         "  #   as: %s\n"
         "  #   workload: {vm: VM, servers: VM, every: 100ms, for: 3s, add: COMMAND, list: "

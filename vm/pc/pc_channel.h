@@ -41,6 +41,8 @@ struct pc_channel {
     void (*goes)(void *context, const struct guest_mmu *memory, bool has_stopped);
     /* Returns whether a frame that the guest sends belongs to a migration. May be NULL. */
     bool (*migrates)(void *context, const struct frame *frame);
+    /* Called for a frame of the guest that the network cannot carry. May be NULL. */
+    void (*drops)(void *context, const uint8_t *bytes, uint32_t length);
     /* Once `*tap` is set, all processors get that tap. May be NULL. */
     const struct x86_tap *const *tap;
     /* If `*memo_store` is set, each instance that boots gets a memo (vm/pc/memo.h). May be NULL. */

@@ -86,7 +86,10 @@ static void send_frames(struct pc *pc)
             frame->cause = sim_cause(net->sim);
             pass_through_tap(pc, (struct pc_frame){frame, at[0], false});
         } else {
-            pc->frames_unknown++;
+            const struct pc_channel *channel = pc->with.spec->channel;
+            if (channel != NULL && channel->drops != NULL) {
+                channel->drops(channel->context, at + 3, bytes);
+            }
             net_free_frame(net, frame);
         }
     }

@@ -63,7 +63,6 @@ struct pc {
     struct pc_bytes frames; /* sent in the last slice: NIC, length (2 bytes), frame, and so on */
     struct pc_disk_request *asked, *asked_last; /* in the last slice */
     struct pc_disk_request *unused;
-    uint64_t frames_unknown;
     sim_time stutter_ns; /* 0: it does not */
     struct chance stutter;
     sim_time watchdog_at; /* The deadline of the watchdog when its timer was last armed. */

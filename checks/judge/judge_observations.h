@@ -1,0 +1,18 @@
+/* checks/judge/judge_observations.h - what the run has observed of guests from outside. */
+#ifndef ORRERY_CHECKS_JUDGE_OBSERVATIONS_H
+#define ORRERY_CHECKS_JUDGE_OBSERVATIONS_H
+
+#include "checks/judge/judge.h"
+#include "records/guest_observations.h"
+
+struct judge_observation {
+    struct judge_observation *next;
+    enum guest_observation what;
+    uint32_t vm;
+    const char *name;
+};
+
+/* Returns the observations in the order of their records. */
+const struct judge_observation *judge_observations(const struct judge *judge);
+
+#endif

@@ -1,0 +1,76 @@
+#include "checks/verdict/guest_caveats.h"
+
+#include "checks/judge/judge_observations.h"
+#include "checks/judge/judge_services.h"
+#include "checks/verdict/caveat.h"
+#include "language/scenario_vms.h"
+
+/* Appends the clause for an observation in `vm`, and returns its kind, or CAVEAT_KINDS if it is no caveat. */
+static enum caveat_kind describe(struct report_text *clause, const struct judge_observation *seen,
+                                 const char *vm)
+{
+    switch (seen->what) {
+    case GUEST_STARTED_DISABLED_UNIT:
+        report_add(clause, "Orrery started the unit %s of %s after a reboot, and it is not enabled",
+                   seen->name, vm);
+        return CAVEAT_DISABLED_UNIT;
+    case GUEST_REVIVED_UNIT:
+        report_add(clause,
+                   "Orrery restarted the unit %s of %s, which systemd would have done later or "
+                   "never (see its Restart= and RestartSec=)",
+                   seen->name, vm);
+        return CAVEAT_REVIVED_UNIT;
+    case GUEST_PASSED_START_LIMIT:
+        report_add(clause,
+                   "the unit %s of %s started more often than systemd would allow with its default "
+                   "start limit",
+                   seen->name, vm);
+        return CAVEAT_REVIVED_UNIT;
+    case GUEST_DROPPED_FRAMES:
+        report_add(clause,
+                   "the %s frames of %s were dropped, because Orrery's switches do not carry them",
+                   seen->name, vm);
+        return CAVEAT_DROPPED_FRAMES;
+    case GUEST_MISSED_MODULE:
+        report_add(clause, "%s could not load %s%s (see `modules` of its image)", vm,
+                   seen->name[0] != '\0' ? "the kernel module " : "a kernel module", seen->name);
+        return CAVEAT_MISSING_MODULE;
+    case GUEST_ONLY_SERVES:
+    case GUEST_OBSERVATIONS:
+        break;
+    }
+    return CAVEAT_KINDS;
+}
+
+static void add_health(struct verdict_list *list, const struct run_evidence *run, uint32_t index)
+{
+    const struct scenario_vm *vm = &run->scenario->vms[index];
+    const struct judge_healthy *healthy = &judge_inside(run->judge, index)->healthy;
+    if (vm->guest.healthy.run == NULL || healthy->outcome == GUEST_HEALTH_HELD ||
+        healthy->outcome == GUEST_HEALTH_FAILED) {
+        return;
+    }
+
+    struct report_text clause = {0};
+    report_add(&clause, "the `healthy` of %s was not judged: %s", vm->name,
+               healthy->outcome == GUEST_HEALTH_NOT_JUDGED ? healthy->remark
+                                                           : "the run ended too soon");
+    caveat_add(list, CAVEAT_SKIPPED_CHECKUP, vm->name, clause.bytes);
+}
+
+void guest_caveats_gather(struct verdict_list *list, const struct run_evidence *run)
+{
+    /* The subject leaves the VM out, so that like guests share one caveat. */
+    for (const struct judge_observation *seen = judge_observations(run->judge); seen != NULL;
+         seen = seen->next) {
+        struct report_text clause = {0};
+        const enum caveat_kind kind = describe(&clause, seen, run->scenario->vms[seen->vm].name);
+        if (kind != CAVEAT_KINDS) {
+            caveat_add(list, kind, seen->name, clause.bytes);
+        }
+    }
+
+    for (uint32_t i = 0; i < run->scenario->vm_count; i++) {
+        add_health(list, run, i);
+    }
+}

@@ -1,0 +1,22 @@
+/* records/guest_observations.h - what the record guest.observed says of a guest.
+ *
+ * The run observes all this from outside, and the record is not hashed. So an observation changes
+ * neither a guest's timing nor the run hash. */
+#ifndef ORRERY_RECORDS_GUEST_OBSERVATIONS_H
+#define ORRERY_RECORDS_GUEST_OBSERVATIONS_H
+
+/* Recordings hold these numbers. */
+enum guest_observation {
+    /* Orrery has started the named unit after a reboot, and nothing in the guest asks for it. */
+    GUEST_STARTED_DISABLED_UNIT,
+    /* Orrery has started the named unit after its death, before systemd scheduled a restart. */
+    GUEST_REVIVED_UNIT,
+    /* The named unit has started more often than systemd allows by default. */
+    GUEST_PASSED_START_LIMIT,
+    GUEST_DROPPED_FRAMES, /* The guest has sent frames of the named protocol, which no switch carries. */
+    GUEST_MISSED_MODULE, /* The named module was asked for, and could not be loaded. */
+    GUEST_ONLY_SERVES,   /* Each of the guest's running containers listens on a port. */
+    GUEST_OBSERVATIONS
+};
+
+#endif

@@ -1,0 +1,217 @@
+#include "testbed/agents/guest_units.h"
+
+#include "testbed/agents/agents_private.h"
+#include "testbed/agents/linux_thread.h"
+
+#include <fnmatch.h>
+#include <string.h>
+
+#define SYSTEMD_ID 1U
+#define READ_BYTES 4096U /* systemd reads the file of a unit in pieces of this size. */
+
+/* DefaultStartLimitBurst and DefaultStartLimitIntervalSec of systemd's system.conf. */
+#define START_LIMIT_BURST 5U
+#define START_LIMIT_NS    (10 * SIM_S)
+
+/* Spec: <asm/unistd_64.h>. */
+enum {
+    LINUX_READ = 0,
+    LINUX_CLOSE = 3,
+    LINUX_EPOLL_WAIT = 232,
+    LINUX_READLINKAT = 267,
+    LINUX_EPOLL_PWAIT2 = 441
+};
+
+struct unit {
+    char name[AGENT_UNIT_BYTES + 1]; /* Without ".service"; empty if the service is no unit. */
+    bool is_enabled, has_started, has_died, is_restart_scheduled;
+    bool is_in_journal; /* systemd calls it by this name, which is therefore no alias. */
+    uint32_t starts;    /* Since `interval_at`. */
+    sim_time interval_at;
+};
+
+struct guest_units {
+    struct agent *agent;
+    /* How far systemd has got with loading what multi-user.target wants. */
+    enum { FIRST_BOOT, BEFORE_TARGET, LOADS_TARGET, HAS_LOADED_TARGET, HAS_REACHED_TARGET } stage;
+    uint64_t buffer; /* The address to which systemd's last call has read, or 0. */
+    uint32_t count;
+    struct unit items[AGENT_SERVICES_MAX];
+};
+
+static bool matches(const char *pattern, const char *text)
+{
+    return fnmatch(pattern, text, FNM_EXTMATCH) == 0;
+}
+
+/* Returns whether `text` is the unit's name, followed by what the pattern `rest` matches. */
+static bool names(const struct unit *unit, const char *text, const char *rest)
+{
+    const size_t length = strlen(unit->name);
+    return length > 0 && strncmp(text, unit->name, length) == 0 && matches(rest, text + length);
+}
+
+/* ---- enabled units (N2) ---- */
+
+static void note_wanted(struct guest_units *units, const char *name)
+{
+    for (struct unit *unit = units->items; unit < units->items + units->count; unit++) {
+        unit->is_enabled |= names(unit, name, ".@(service|socket|timer|path)");
+    }
+}
+
+/* Finds the dependencies in what systemd has last read. */
+static void scan_buffer(struct guest_units *units, const struct guest_mmu *memory)
+{
+    char text[READ_BYTES + 1];
+    text[guest_peek(memory, units->buffer, text, READ_BYTES)] = '\0';
+    for (char *rest = text; rest != NULL;) {
+        char *line = strsep(&rest, "\n");
+        if (matches("@(Wants|Requires|BindsTo|Upholds|Service|Unit)", strsep(&line, "= "))) {
+            while (line != NULL) {
+                note_wanted(units, strsep(&line, "= \t\r"));
+            }
+        }
+    }
+}
+
+static void see_link(struct guest_units *units, const struct x86_thread *on)
+{
+    char path[2 * GUEST_OBJECT_BYTES];
+    path[guest_peek(on->memory, on->general[X86_ESI], path, sizeof path - 1)] = '\0';
+    note_wanted(units, basename(path));
+    if (units->stage == BEFORE_TARGET && strstr(path, "/multi-user.target.wants/") != NULL) {
+        units->stage = LOADS_TARGET;
+    }
+}
+
+void guest_units_see_call(struct guest_units *units, const struct x86_thread *on)
+{
+    if (units == NULL || units->stage == FIRST_BOOT || units->stage == HAS_REACHED_TARGET) {
+        return;
+    }
+    const uint64_t call = on->general[X86_EAX];
+    const bool waits = call == LINUX_EPOLL_WAIT || call == LINUX_EPOLL_PWAIT2;
+    if (!waits && call != LINUX_READ && call != LINUX_CLOSE && call != LINUX_READLINKAT) {
+        return;
+    }
+    const struct linux_kernel *kernel = agent_kernel(units->agent, on->memory);
+    if (kernel == NULL || linux_thread_on(kernel, on).id != SYSTEMD_ID) {
+        return;
+    }
+
+    /* A read has filled its buffer by the time of the next call. */
+    if (units->buffer != 0) {
+        scan_buffer(units, on->memory);
+    }
+    units->buffer =
+        call == LINUX_READ && on->general[X86_EDX] == READ_BYTES ? on->general[X86_ESI] : 0;
+
+    if (call == LINUX_READLINKAT) {
+        see_link(units, on);
+    } else if (waits && units->stage == LOADS_TARGET) {
+        units->stage = HAS_LOADED_TARGET;
+    }
+}
+
+void guest_units_conclude(const struct guest_units *units)
+{
+    if (units == NULL || units->stage < HAS_LOADED_TARGET) {
+        return;
+    }
+    for (const struct unit *unit = units->items; unit < units->items + units->count; unit++) {
+        if (unit->has_started && !unit->is_enabled) {
+            agent_observe(units->agent, GUEST_STARTED_DISABLED_UNIT, unit->name);
+        }
+    }
+}
+
+/* ---- restarts (N3) ---- */
+
+void guest_units_hear_systemd(struct guest_units *units, const char *message)
+{
+    if (units == NULL) {
+        return;
+    }
+    if (units->stage == HAS_LOADED_TARGET &&
+        matches("Reached target multi-user.target*", message)) {
+        units->stage = HAS_REACHED_TARGET;
+    }
+
+    const bool schedules = matches("*.service: Scheduled restart job*", message);
+    for (struct unit *unit = units->items; unit < units->items + units->count; unit++) {
+        if (names(unit, message, ".service: *")) {
+            unit->is_in_journal = true;
+            unit->is_restart_scheduled |= schedules;
+            return;
+        }
+    }
+
+    /* The message may be about a unit that the scenario knows by an alias. */
+    for (struct unit *unit = units->items; unit < units->items + units->count; unit++) {
+        unit->is_restart_scheduled |= schedules && unit->has_died && !unit->is_in_journal;
+    }
+}
+
+static void note_start(struct agent *agent, struct unit *unit)
+{
+    const sim_time now = sim_now(recorder_sim(agent->all->recorder));
+    if (!unit->has_started || now - unit->interval_at > START_LIMIT_NS) {
+        unit->interval_at = now;
+        unit->starts = 0;
+    }
+    unit->starts++;
+
+    if (unit->has_died && !unit->is_restart_scheduled) {
+        agent_observe(agent, GUEST_REVIVED_UNIT, unit->name);
+    } else if (unit->starts > START_LIMIT_BURST) {
+        agent_observe(agent, GUEST_PASSED_START_LIMIT, unit->name);
+    }
+    unit->has_started = true;
+    unit->has_died = unit->is_restart_scheduled = false;
+}
+
+void guest_units_hear_service(struct guest_units *units, uint32_t service,
+                              const struct agent_news *news)
+{
+    if (units == NULL || units->items[service].name[0] == '\0') {
+        return;
+    }
+    struct unit *unit = &units->items[service];
+    if (news->state == AGENT_STARTED) {
+        note_start(units->agent, unit);
+    } else if (news->state == AGENT_WAS_KILLED ||
+               (news->state == AGENT_ENDED && news->status != 0)) {
+        unit->has_died = unit->has_started;
+    }
+}
+
+/* ---- boots ---- */
+
+void guest_units_boot(struct agent *agent)
+{
+    const struct scenario_guest *guest = &agent->vm->guest;
+    if (!guest->has_systemd || guest->program_count == 0) {
+        return;
+    }
+
+    const bool is_first = agent->units == NULL;
+    if (is_first) {
+        agent->units = arena_alloc(&agent->all->arena, sizeof *agent->units);
+    } else {
+        guest_units_conclude(agent->units);
+        agent_install_tap(agent);
+    }
+
+    struct guest_units *units = agent->units;
+    *units = (struct guest_units){.agent = agent,
+                                  .stage = is_first ? FIRST_BOOT : BEFORE_TARGET,
+                                  .count = guest->program_count};
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        const struct scenario_program *program = &guest->programs[i];
+        if (program->unit != NULL) {
+            snprintf(units->items[i].name, sizeof units->items[i].name, "%.*s",
+                     scenario_unit_length(program), program->unit);
+        }
+    }
+}

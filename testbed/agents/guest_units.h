@@ -1,0 +1,31 @@
+/* testbed/agents/guest_units.h - notices when the agent starts a unit that systemd would not have.
+ *
+ *  N1. It only reads the journal and the guest's memory, and so changes no bit of a run.
+ *  N2. The first boot starts each unit because the scenario asks for it. In a later boot, a unit
+ *      counts as enabled if systemd reads a link to it or to its socket, timer or path, or a line
+ *      of another unit that pulls it in.
+ *  N3. A unit is revived if it starts after a failure or a kill, and systemd has scheduled no
+ *      restart since. It may have no `Restart=`, or a longer `RestartSec=`. */
+#ifndef ORRERY_TESTBED_GUEST_UNITS_H
+#define ORRERY_TESTBED_GUEST_UNITS_H
+
+#include "guests/agent/wire.h"
+
+struct agent;
+struct guest_units;
+struct x86_thread;
+
+/* Begins to follow a guest that boots, if it has units as services. */
+void guest_units_boot(struct agent *agent);
+
+/* In the other functions, `units` may be NULL. */
+
+void guest_units_see_call(struct guest_units *units, const struct x86_thread *on);
+/* Takes a message that systemd itself has written to the journal. */
+void guest_units_hear_systemd(struct guest_units *units, const char *message);
+void guest_units_hear_service(struct guest_units *units, uint32_t service,
+                              const struct agent_news *news);
+/* Records the units that have started in this boot without being enabled (N2). */
+void guest_units_conclude(const struct guest_units *units);
+
+#endif

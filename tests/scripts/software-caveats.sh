@@ -1,0 +1,81 @@
+#!/usr/bin/env bash
+# What the run observes of a real Linux: damaged answers, dropped frames, missing modules, and starts of units.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/guest-caveats.sh
+. tests/lib/tools/guest-caveats.sh
+[[ -n $orrery ]] || skip 'there is no program'
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" && mkdir root || exit 1
+
+# The errors are those of a real Python, for each conversion of the module `orrery`.
+cat >client.py <<'END'
+import sys
+
+import orrery
+
+orrery.run(lambda server: None, **{sys.argv[1]: lambda *_: None} | {sys.argv[2]: lambda *_: eval(sys.argv[3])})
+END
+cat >answers.yaml <<'END'
+nodes: {node1: {memory: 1GiB}}
+images: {python: {debian: [python3], files: [{from: client.py, to: /client.py}]}}
+vms: {db: {node: node1, memory: 128MiB, guest: {image: python}}}
+end: {after-last: 0s, at-most: 1min}
+timeline:
+END
+after=db.ready count=0
+for answer in 'write read __name__' 'write read __name__[:0]' 'add list 7' 'enqueue dequeue [1]' 'increment count 1e999' \
+    'transfer balances [None]' 'transfer balances __name__' 'transact transact [[]]*9'; do
+    echo "  - {when: $after, as: w$((++count)), workload: {vm: db, servers: db, for: 200ms, checkup-timeout: 1s, python: '/client.py $answer'}}"
+    after=w$count.end
+done >>answers.yaml
+build_images answers.yaml
+expect_exit 4 "$orrery" run answers.yaml --json run.json
+[[ $(jq '[.results[] | select(.kind == "workload" and (.reason | test("damaged answer")))] | length' run.json) == "$count" ]] ||
+    fail "not each workload has a damaged answer: $(<out)"
+
+is_long 'the caveats of frames, modules and units' || exit 0
+cat >links.yaml <<'END'
+networks: {lan: {rate: 1Gbit/s, subnet: 10.9.0.0/24}}
+nodes: {node1: {memory: 1GiB, nics: [lan]}}
+images: {it: {folder: root, modules: [8021q, ipip]}}
+vms: {db: {node: node1, memory: 128MiB, nics: [lan], guest: {image: it}}}
+timeline: [{when: db.ready, as: it, exec: {vm: db, run: "true"}}]
+end: {at: 5s}
+expect: [it.end]
+END
+build_images links.yaml
+vlan='ip link add link eth0 name v type vlan id 5; ip addr add 10.5.0.1/24 dev v; ip link set v up'
+while IFS='|' read -r command caveats; do
+    expect_exit 0 "$orrery" run links.yaml --json run.json --set "timeline.it.exec.run=$command; true"
+    expect_guest_caveats "$caveats"
+done <<END
+$vlan; ifconfig none0; /sbin/modprobe ipip; /sbin/modprobe -qr loop|
+$vlan; ping -w 1 10.5.0.2; sleep 2; ping -w 1 fe80::2%eth0|dropped-frames/IPv6 dropped-frames/VLAN
+ip link add b type bond; /sbin/modprobe -q loop; modprobe fuse|missing-module/fuse missing-module/loop missing-module/rtnl-link-bond
+END
+
+cat >units.yaml <<'END'
+nodes: {node1: {memory: 1GiB, disks: [4GiB]}}
+images:
+  it:
+    debian: [systemd, redis-server]
+    files:
+      - {to: /etc/systemd/system/forgotten.service, text: "[Service]\nExecStart=sleep 999\nRestart=always\n[Install]\nWantedBy=multi-user.target\n"}
+      - {to: /etc/systemd/system/fragile.service, text: "[Unit]\nWants=a.service pulled.service\n[Service]\nExecStart=sleep 999\n[Install]\nWantedBy=multi-user.target\n"}
+      - {to: /etc/systemd/system/pulled.service, text: "[Service]\nExecStart=sleep 999\nRestart=always\nRestartSec=1\n"}
+vms:
+  db:
+    node: node1
+    memory: 192MiB
+    disks: [1GiB]
+    guest: {image: it, services: {alias: {unit: redis}, forgotten: {unit: forgotten}, fragile: {unit: fragile}, pulled: {unit: pulled}}}
+timeline:
+  - {when: db.ready, as: dies, exec: {vm: db, run: systemctl enable fragile && sync && systemctl kill -s KILL pulled && sleep 2}}
+  - {when: dies.end, as: killed, fault: {machine: db, kill: true, for: 2s}}
+  - {when: killed.end and db.ready, as: cut, fault: {machine: db, reboot: true, for: 100ms}}
+end: {when: cut.end and db.ready, at-most: 1min}
+END
+build_images units.yaml
+expect_exit 0 "$orrery" run units.yaml --json run.json
+expect_guest_caveats 'disabled-unit/forgotten revived-unit/fragile'
