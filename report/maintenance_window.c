@@ -7,13 +7,17 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_mirrors.h"
 #include "checks/judge/judge_patch.h"
+#include "checks/judge/judge_trust.h"
 #include "language/item.h"
+#include "language/scenario_assumptions.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_vms.h"
 #include "report/order_totals.h"
 #include "report/placement_risks.h"
 #include "report/report_private.h"
+#include "report/scale_note.h"
+#include "report/window_doubts.h"
 #include "viz/history/history_patches.h"
 
 static void insert(struct maintenance_window *window, struct window_period **list,
@@ -85,6 +89,8 @@ static void extend_to_recovery(struct maintenance_window *window)
 
 /* ---- who is down (W4) ---- */
 
+static const char restarts_to_move[] = "it is a container, and restarts when it moves";
+
 struct vm_survey {
     struct maintenance_window *window;
     uint32_t vm;
@@ -103,8 +109,26 @@ static void add_down(struct vm_survey *survey, sim_time from, sim_time until, co
                                       .shown = vm->label.shown,
                                       .text = why,
                                       .from = max_i64(from, window->from),
-                                      .until = until});
+                                      .until = until,
+                                      .lasts_longer = why == restarts_to_move});
     }
+}
+
+/* Returns whether the margins of a property of the VM leave open if a time reaches a second (W5). */
+static bool is_undecided(const struct vm_survey *survey, const char *property, sim_time length)
+{
+    const struct run_result *result = survey->window->result;
+    if (scale_note_of(result->scenario).divisor <= 1) {
+        return false;
+    }
+
+    const struct scenario_part vm = {SCENARIO_VM, survey->vm};
+    const struct expression_value figure =
+        judge_figure(result->judge, vm,
+                     property_find(property_class(result->scenario, vm), property))
+            .value;
+    return length < SIM_S ? figure.above >= SIM_S - length
+                          : figure.below != EXPRESSION_NO_ESTIMATE && figure.below > length - SIM_S;
 }
 
 /* Returns why a VM cannot move. `recorded` is the cluster's reason, and may be NULL. */
@@ -147,6 +171,17 @@ static void add_outage(struct vm_survey *survey, const struct outage *outage)
     struct maintenance_window *window = survey->window;
     const struct run_result *result = window->result;
     const sim_time length = outage_length(result->judge, outage);
+    const bool is_move = outage->cause == OUTAGE_PAUSE && outage->to != SIM_NONE &&
+                         outage->to != outage->from && !outage->restarted;
+    if (is_move && assumptions_name(result->scenario, AFFECTS_RESTARTS,
+                                    (struct scenario_part){SCENARIO_VM, outage->vm})) {
+        add_down(survey, outage->began, outage->ended, restarts_to_move);
+        return;
+    }
+    if (is_move && is_undecided(survey, "longest-pause", length)) {
+        window->undecided_count++;
+        return;
+    }
     if (length < SIM_S && outage->ended != SIM_NEVER && !outage->restarted) {
         if (window->pause_count++ == 0 || length > window->longest_pause) {
             window->longest_pause = length;
@@ -154,13 +189,13 @@ static void add_outage(struct vm_survey *survey, const struct outage *outage)
         }
         return;
     }
+
     const char *stay = reason_to_stay(result, outage);
     struct report_text why = {0};
     if (stay != NULL) {
         report_add(&why, "%s reboots, and the VM stays there: %s",
                    result->scenario->nodes[outage->from].label.shown, stay);
-    } else if (outage->cause == OUTAGE_PAUSE && outage->to != SIM_NONE &&
-               outage->to != outage->from && !outage->restarted) {
+    } else if (is_move) {
         report_add(&why, "the VM is paused while it moves");
     } else {
         report_add_outage_cause(&why, result->scenario, outage);
@@ -198,7 +233,9 @@ static void add_stall(struct vm_survey *survey, const struct judge_stall *stall)
             rest_ns -= max_i64(0, min_i64(o->ended, stall->until) - max_i64(o->began, stall->from));
         }
     }
-    if (rest_ns >= SIM_S) {
+    if (rest_ns >= SIM_S && is_undecided(survey, "io.longest-stall", rest_ns)) {
+        survey->window->undecided_count += stall->until > survey->window->from;
+    } else if (rest_ns >= SIM_S) {
         add_down(survey, stall->from, stall->until, "the VM waits for its disks");
     }
 }
@@ -475,6 +512,10 @@ struct report_text window_headline(const struct maintenance_window *window)
     if (window->down_count > 0) {
         report_add(&text, " %s interrupted.",
                    report_plural(window->down_count, "VM is", "VMs are", figure));
+    } else if (window->undecided_count > 0) {
+        report_add(&text, " This estimate cannot tell whether a VM pauses for a second or more.");
+    } else if (window_doubt(window->result, DENIES_DOWNTIME).length > 0) {
+        report_add(&text, " The caveats leave open whether a VM is interrupted.");
     } else {
         report_add(&text, " No VM is down for a second or more.");
     }

@@ -6,7 +6,9 @@
  *      for it. It ends later until the VMs that went down in it run, and its mirrors are healthy.
  *  W3. If the run ends before that, the window is open, and its length is only a lower bound.
  *  W4. Every interruption of a second or more from the window's start on is listed, whatever its
- *      cause. */
+ *      cause. So is each move of a guest that restarts for it in the real cluster.
+ *  W5. An estimate lists a migration's pause or a wait for disks only if that is a second or more at
+ *      both ends of its margin. Otherwise it does not deny it either. */
 #ifndef ORRERY_REPORT_MAINTENANCE_WINDOW_H
 #define ORRERY_REPORT_MAINTENANCE_WINDOW_H
 
@@ -20,6 +22,7 @@ struct window_period {
     const char *name, *shown; /* the subject's name in the scenario, and its label */
     const char *text;
     sim_time from, until; /* `until` is SIM_NEVER if the period lasts to the end of the run */
+    bool lasts_longer;    /* The real period is longer, by a time that the run does not know. */
 };
 
 struct maintenance_window {
@@ -30,7 +33,8 @@ struct maintenance_window {
     const char *why_open; /* W3; or NULL */
     bool is_blocked;      /* an order of maintenance has failed */
     bool has_placement_risk;
-    uint32_t down_count; /* the number of VMs in `down` */
+    uint32_t down_count;      /* the number of VMs in `down` */
+    uint32_t undecided_count; /* The pauses and waits that an estimate cannot decide (W5). */
     /* The pauses of less than a second. */
     uint32_t pause_count, longest_pause_vm;
     sim_time longest_pause;

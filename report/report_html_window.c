@@ -1,12 +1,16 @@
 /* report/report_html_window.c - the tables of a maintenance window, for a change request. */
 #include "base/min_max.h"
 #include "checks/judge/judge_patch.h"
+#include "checks/verdict/assumption_caveats.h"
+#include "checks/verdict/caveat.h"
 #include "language/item.h"
+#include "language/scenario_assumptions.h"
 #include "language/scenario_vms.h"
 #include "report/maintenance_window.h"
 #include "report/name_list.h"
 #include "report/report_html_private.h"
 #include "report/scale_note.h"
+#include "report/window_doubts.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -47,8 +51,13 @@ static void add_row(struct report_table *table, const struct maintenance_window 
     char figure[REPORT_FIGURE_BYTES];
     name_list_add(&names, row->names, row->count, NAMES_MAX);
     report_cell(table, "%s", window_clock(window, row->all.from, figure));
-    report_cell(table, "%s", is_open ? "not over" : window_clock(window, row->all.until, figure));
-    if (is_open || row->sum == 0) {
+    report_cell(table, "%s",
+                is_open                 ? "not over"
+                : row->all.lasts_longer ? "-"
+                                        : window_clock(window, row->all.until, figure));
+    if (row->all.lasts_longer) {
+        report_cell(table, "unknown");
+    } else if (is_open || row->sum == 0) {
         report_cell(table, "-");
     } else if (joining == JOIN_SUBJECTS && row->count > 1) {
         report_cell(table, "up to %s", report_time(row->longest, figure));
@@ -133,13 +142,45 @@ static void print_origin(const struct html_page *page)
     fputs("</p>\n", page->out);
 }
 
+static void print_paragraph(FILE *out, const struct report_text *text)
+{
+    if (text->length > 0) {
+        fputs("<p>", out);
+        html_text(out, text->bytes);
+        fputs("</p>\n", out);
+    }
+}
+
+/* Returns the sentence that takes the place of a denial if a caveat concerns that, and otherwise an
+ * empty text. `found` is the list of what the run has found. */
+static struct report_text doubt_of(const struct maintenance_window *window, enum denial denial,
+                                   const struct window_period *found)
+{
+    const struct report_text doubt = window_doubt(window->result, denial);
+    struct report_text text = {0};
+    if (doubt.length > 0) {
+        report_add(&text, "%s: %s.",
+                   found != NULL ? "There may be more"
+                                 : "The rehearsal found none, but there may be some",
+                   doubt.bytes);
+    }
+    return text;
+}
+
 static void print_down(FILE *out, const struct maintenance_window *window)
 {
-    struct report_text text = {0};
+    struct report_text text = doubt_of(window, DENIES_DOWNTIME, window->down);
     char figure[REPORT_FIGURE_BYTES];
     fputs("<section><h2>Who is down</h2>\n", out);
     print_periods(out, window, window->down, (struct columns){"VM", "why", JOIN_SUBJECTS});
-    report_add(&text, "%s", window->down == NULL ? "Nobody is down." : "No other VM is down.");
+
+    if (window->undecided_count > 0) {
+        report_add(&text, "%sThe estimate cannot tell whether %s under a second; `--scale 1` can.",
+                   text.length > 0 ? " " : "",
+                   report_plural(window->undecided_count, "pause is", "pauses are", figure));
+    } else if (text.length == 0) {
+        report_add(&text, "%s", window->down == NULL ? "Nobody is down." : "No other VM is down.");
+    }
     if (window->pause_count > 0) {
         report_add(&text, " %s under a second;",
                    report_plural(window->pause_count, "pause is", "pauses are", figure));
@@ -147,9 +188,8 @@ static void print_down(FILE *out, const struct maintenance_window *window)
                    window->result->scenario->vms[window->longest_pause_vm].label.shown,
                    report_time(window->longest_pause, figure));
     }
-    fputs("<p>", out);
-    html_text(out, text.bytes);
-    fputs("</p></section>\n", out);
+    print_paragraph(out, &text);
+    fputs("</section>\n", out);
 }
 
 static void print_remarks(FILE *out, const struct maintenance_window *window,
@@ -170,12 +210,17 @@ static void print_remarks(FILE *out, const struct maintenance_window *window,
 static void print_unmovable(FILE *out, const struct maintenance_window *window)
 {
     const struct run_result *result = window->result;
+    bool has_stopped_vm = false;
+    for (const struct window_period *each = window->down; each != NULL; each = each->next) {
+        has_stopped_vm |= !each->lasts_longer;
+    }
+
     bool stops = false, blocks = false;
     for (const struct patched_node *n = judge_patched_nodes(result->judge); n != NULL;
          n = n->next) {
         const bool may_stop =
             item_chooses(&result->scenario->timeline[n->item], "unmovable", "shut-down");
-        stops |= may_stop && window->down != NULL;
+        stops |= may_stop && has_stopped_vm;
         blocks |= !may_stop && n->step == PATCH_FAILED && n->stays != NULL &&
                   n->spent[PATCH_REBOOTS] == 0;
     }
@@ -191,12 +236,14 @@ static void print_unmovable(FILE *out, const struct maintenance_window *window)
 
 static void print_blockers(FILE *out, const struct maintenance_window *window)
 {
+    const struct report_text doubt = doubt_of(window, DENIES_BLOCKERS, window->blockers);
     fputs("<section><h2>What blocks it</h2>\n", out);
-    if (window->blockers == NULL) {
+    if (window->blockers == NULL && doubt.length == 0) {
         fprintf(out, "<p>Nothing blocks it%s.</p>\n",
                 window->why_open != NULL ? " as far as the run goes" : "");
     }
     print_remarks(out, window, window->blockers);
+    print_paragraph(out, &doubt);
     print_unmovable(out, window);
     fputs(window->delays != NULL ? "<p>These waits are a part of the window:</p>\n" : "", out);
     print_remarks(out, window, window->delays);
@@ -206,25 +253,74 @@ static void print_blockers(FILE *out, const struct maintenance_window *window)
 static void print_risks(FILE *out, const struct maintenance_window *window)
 {
     char figure[REPORT_FIGURE_BYTES];
+    const struct report_text doubt = doubt_of(window, DENIES_RISK, window->risks);
     fputs("<section><h2>When the cluster is at risk</h2>\n", out);
-    if (window->risks == NULL) {
+    if (window->risks == NULL && doubt.length == 0) {
         fputs("<p>Its votes, its total memory, its placement rules and any mirrors always allow "
               "for the crash of one more host.</p>\n",
               out);
-    } else {
+    } else if (window->risks != NULL) {
         fprintf(out, "<p>For %s of the window, one more crash could keep VMs down.</p>\n",
                 report_time(window_time_at_risk(window), figure));
     }
     print_periods(out, window, window->risks, (struct columns){"cluster", "risk", JOIN_TIMES});
+    print_paragraph(out, &doubt);
     if (window->has_placement_risk) {
         fputs("<p>Only this table counts placement rules; the pictures do not.</p>\n", out);
     }
     fputs("</section>\n", out);
 }
 
+/* Lists what an assumption leaves out, if its caveat names only one of several things. */
+static void print_omissions(FILE *out, const struct scenario_assumption *assumption)
+{
+    if (assumption == NULL || assumption->left_out == NULL || assumption->case_count < 2) {
+        return;
+    }
+
+    fputs("<ul>", out);
+    for (uint32_t i = 0; i < assumption->case_count && i < SINGLE_ROWS_MAX; i++) {
+        const struct assumption_case *one = &assumption->cases[i];
+        fputs("<li>", out);
+        if (one->parts.count > NAMES_MAX) {
+            fprintf(out, "%u parts: ", one->parts.count);
+        } else if (one->names != NULL) {
+            html_text(out, one->names);
+            fputs(": ", out);
+        }
+        html_text(out, one->note != NULL ? one->note : assumption->left_out);
+        fputs("</li>\n", out);
+    }
+    fputs(assumption->case_count > SINGLE_ROWS_MAX ? "<li>The scenario has the others.</li></ul>"
+                                                   : "</ul>",
+          out);
+}
+
+/* Lists the caveats, the gravest first. Whoever approves the change
+ * has seen neither the import nor the scenario, so the accepted ones are among them. */
+static void print_caveats(FILE *out, const struct run_result *result)
+{
+    const struct verdict_list *results = &result->results;
+    uint32_t count = 0;
+    for (enum caveat_kind kind = 0; kind < CAVEAT_KINDS; kind++) {
+        for (uint32_t i = 0; i < results->count; i++) {
+            const struct verdict_result *each = &results->items[i];
+            if (each->kind == VERDICT_CAVEAT && caveat_kind_of(each->name) == kind) {
+                fputs(count++ == 0 ? "<section><h2>Caveats</h2>\n<ul><li>" : "<li>", out);
+                html_text(out, each->reason);
+                fputs(caveat_is_open(each) ? "" : " (accepted)", out);
+                print_omissions(out, assumption_of_caveat(result->scenario, each));
+                fputs("</li>\n", out);
+            }
+        }
+    }
+    fputs(count > 0 ? "</ul></section>\n" : "", out);
+}
+
 void html_window(const struct html_page *page, const struct maintenance_window *window)
 {
     print_origin(page);
+    print_caveats(page->out, page->result);
     print_down(page->out, window);
     print_blockers(page->out, window);
     if (page->result->scenario->cluster_count > 0) {

@@ -355,6 +355,7 @@ json_t *report_json_figures(const struct run_result *result)
     set(document, "metrics", metrics_json(result));
     set(document, "orders", orders_json(result));
     report_section_window.json(document, result);
+    report_section_gaps.json(document, result);
     return document;
 }
 

@@ -4,6 +4,7 @@
  * is missing in the reports of older versions, and what cannot be compared is named. */
 #include "base/json_output.h"
 #include "base/min_max.h"
+#include "checks/verdict/caveat.h"
 #include "report/earlier_report.h"
 #include "report/report_private.h"
 #include "report/sections.h"
@@ -157,6 +158,7 @@ static void compare_windows(struct comparison *both)
                 *text_at(now, "end") != '\0' ? "yes" : "no");
     }
     for (enum side side = BEFORE; side < SIDES; side++) {
+        add_entries(both, side, "down", "down");
         add_entries(both, side, "blockers", "blocker");
         add_entries(both, side, "risks", "risk");
     }
@@ -283,6 +285,75 @@ static void compare_parts(struct comparison *both, part_lister *list, const stru
     json_decref(names[NOW]);
 }
 
+/* Returns the sum of the lengths of a VM's entries in a list, as a new value. `key` has their VM. */
+static json_t *total_length(const json_t *list, const char *key, const char *vm)
+{
+    int64_t sum = 0;
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *entry = json_array_get(list, i);
+        if (strcmp(text_at(entry, key), vm) == 0) {
+            sum += min_i64(max_i64(number_of(json_object_get(entry, "length_ns")), 0),
+                           INT64_MAX - sum);
+        }
+    }
+    return json_integer(sum);
+}
+
+static void compare_totals(struct comparison *both, const char *vm, struct figure figure,
+                           const json_t *before, const json_t *now)
+{
+    json_t *totals[SIDES] = {total_length(before, figure.key, vm),
+                             total_length(now, figure.key, vm)};
+    compare(both, vm, figure, totals[BEFORE], totals[NOW]);
+    json_decref(totals[BEFORE]);
+    json_decref(totals[NOW]);
+}
+
+/* Compares the harm to a VM that its longest downtime and wait do not show. */
+static void compare_harm(struct comparison *both, const char *vm)
+{
+    static const struct figure figures[] = {
+        {"away-total_ns", "all downtimes", AS_TIME},
+        {"ledger.missing", "lost records", AS_COUNT},
+        {"ledger.damaged", "damaged records", AS_COUNT},
+        {"replica.state", "state of its replica", AS_WORD},
+        {"replica.lost_ns", "writes lost in a failover", AS_TIME}};
+    for (size_t i = 0; i < sizeof figures / sizeof *figures; i++) {
+        const json_t *before = metric(both, BEFORE, vm, figures[i].key);
+        if (before != NULL) {
+            compare(both, vm, figures[i], before, metric(both, NOW, vm, figures[i].key));
+        }
+    }
+
+    compare_totals(both, vm, (struct figure){"vm", "all gaps in its networks", AS_TIME},
+                   member(both, BEFORE, "gaps"), member(both, NOW, "gaps"));
+    if (is_in_both_windows(both, "down")) {
+        compare_totals(both, vm,
+                       (struct figure){"name", "all interruptions in the window", AS_TIME},
+                       json_object_get(member(both, BEFORE, "window"), "down"),
+                       json_object_get(member(both, NOW, "window"), "down"));
+    }
+}
+
+/* Adds the caveats about something left out that the earlier run did not have in the same words. */
+static void add_new_omissions(struct comparison *both, const struct verdict_list *results)
+{
+    const json_t *earlier = member(both, BEFORE, "results");
+    for (uint32_t i = 0; i < results->count; i++) {
+        const struct verdict_result *each = &results->items[i];
+        if (each->kind != VERDICT_CAVEAT || caveat_kind_of(each->name) != CAVEAT_LEFT_OUT) {
+            continue;
+        }
+        const char *before = "-";
+        for (size_t k = 0; k < json_array_size(earlier); k++) {
+            const json_t *other = json_array_get(earlier, k);
+            before =
+                strcmp(text_at(other, "name"), each->name) == 0 ? text_at(other, "reason") : before;
+        }
+        add_row(both, "the run", "caveat", before, each->reason);
+    }
+}
+
 /* ---- the section ---- */
 
 static struct comparison open_comparison(const struct run_result *result)
@@ -299,6 +370,14 @@ static struct comparison open_comparison(const struct run_result *result)
     }
     compare_parts(&both, list_nodes, node_figures);
     compare_parts(&both, list_vms, vm_figures);
+    for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
+        const char *vm =
+            scenario_part_name(result->scenario, (struct scenario_part){SCENARIO_VM, i});
+        if (metric(&both, BEFORE, vm, "memory_bytes") != NULL) {
+            compare_harm(&both, vm);
+        }
+    }
+    add_new_omissions(&both, &result->results);
     return both;
 }
 

@@ -30,6 +30,9 @@ static const struct report_field window_fields[] = {
      .meaning = "How long it lasted, at most until the end of the run."},
     {"down", FIELD_OBJECTS, "The interruptions of VMs, except pauses of less than a second.",
      period_fields, false},
+    {"undecided", FIELD_INTEGER,
+     "In an estimate: the pauses that may or may not reach a second, which `down` lacks.", NULL,
+     true},
     {"blockers", FIELD_OBJECTS, "What kept the work from being done.", period_fields, false},
     {"risks", FIELD_OBJECTS,
      "With `--html`: when a cluster had nothing to spare for another crash.", period_fields, true},
@@ -71,6 +74,9 @@ static void json(json_t *document, const struct run_result *result)
         "began_ns", (json_int_t)window.from, "length_ns", (json_int_t)(window.until - window.from),
         "down", periods_json(&window, window.down), "blockers",
         periods_json(&window, window.blockers));
+    if (window.undecided_count > 0) {
+        json_object_set_new(object, "undecided", json_integer(window.undecided_count));
+    }
     if (result->history != NULL) {
         json_object_set_new(object, "risks", periods_json(&window, window.risks));
         json_object_set_new(object, "at_risk_ns", json_integer(window_time_at_risk(&window)));

@@ -79,5 +79,7 @@ extern const struct report_section *const report_sections[];
 extern const struct report_section report_section_migrations;
 /* The maintenance window, and what differs from an earlier report. The HTML page begins with them. */
 extern const struct report_section report_section_window, report_section_since;
+/* `--since` compares its JSON. */
+extern const struct report_section report_section_gaps;
 
 #endif

@@ -233,28 +233,35 @@ static void add_case(struct met *met, const struct survey *survey,
     met->other_count += is_met && !is_told;
 }
 
-/* Returns a clause such as "the scenario guesses the memory of hosts (hv1, hv2)". */
+static void add_names(struct report_text *text, const struct met *met, const char *before,
+                      const char *after)
+{
+    for (uint32_t i = 0; i < met->name_count && i < NAMES_MAX; i++) {
+        report_add(text, "%s%s", i == 0 ? before : ", ", met->names[i]);
+    }
+    if (met->name_count > NAMES_MAX) {
+        report_add(text, " and %u more", met->name_count - NAMES_MAX);
+    }
+    report_add(text, "%s", met->name_count > 0 ? after : "");
+}
+
+/* Returns a clause such as "the scenario guesses the memory of hosts (hv1, hv2)", or "for db the
+ * scenario leaves out its replica". */
 static struct report_text clause_of(const struct scenario_assumption *assumption,
                                     const struct met *met)
 {
     struct report_text text = {0};
-    const int note_length = met->note != NULL ? (int)strcspn(met->note, ";") : 0;
+    const char *note = met->note != NULL ? met->note : "";
+    const int length = (int)strcspn(note, ";");
     if (assumption->guess != NULL) {
-        report_add(&text, "the scenario guesses %s%s", assumption->guess,
-                   note_length > 0 ? ": " : "");
+        report_add(&text, "the scenario guesses %s%s%.*s", assumption->guess,
+                   length > 0 ? ": " : "", length, note);
+        add_names(&text, met, " (", ")");
     } else {
-        report_add(&text, "the scenario leaves out %s",
-                   note_length > 0 ? "" : assumption->left_out);
+        add_names(&text, met, "for ", " ");
+        report_add(&text, "the scenario leaves out %s%.*s", length > 0 ? "" : assumption->left_out,
+                   length, note);
     }
-    report_add(&text, "%.*s", note_length, note_length > 0 ? met->note : "");
-
-    for (uint32_t i = 0; i < met->name_count && i < NAMES_MAX; i++) {
-        report_add(&text, "%s%s", i == 0 ? " (" : ", ", met->names[i]);
-    }
-    if (met->name_count > NAMES_MAX) {
-        report_add(&text, " and %u more", met->name_count - NAMES_MAX);
-    }
-    report_add(&text, "%s", met->name_count > 0 ? ")" : "");
 
     if (met->other_count > 0) {
         report_add(&text, ", and %u more of this kind", met->other_count);

@@ -38,7 +38,8 @@ static const struct schema_map case_map = {
 };
 
 static const struct schema_choice effect_choices[] = {
-    {"restarts", AFFECTS_RESTARTS, "the real guest restarts when it moves: runs that move it"},
+    {"restarts", AFFECTS_RESTARTS,
+     "the real guest is a container, which restarts when it moves: runs that move it"},
     {"everything", AFFECTS_EVERYTHING, "all runs"},
     {"placement", AFFECTS_PLACEMENT, "where VMs find room: runs with a move, a restart or a fault"},
     {"redundancy", AFFECTS_REDUNDANCY,

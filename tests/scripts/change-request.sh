@@ -77,6 +77,35 @@ says 'lasts from 23:57 to 00:05 \+1d' '23:57:00 00:04:3. \+1d'
 night '{at: 10s, drain: n2, as: out}, {at: 1min, return: out}'
 says 'The work is blocked' 'the drain of n2: gpu cannot move'
 
+# A caveat stands on the sheet, and takes the place of each denial that it concerns, even if it is accepted.
+quiet=("${stops/reboot/nodes: [n1], reboot}" "${five[@]}")
+while IFS='|' read -r effect denials; do
+    night "${quiet[@]}" --set "assumptions.a={guess: <b>much, affects: $effect, cases: [{of: web}]}" --set 'accept=[guess/a]'
+    says 'guesses <b>much \(web\)'
+    [[ $(grep -oE 'No VM is|Nobody|No other|Nothing blocks|always allow' out | xargs) == "$denials" ]] || fail "$effect: $(<out)"
+done <<'CASES'
+speed|No VM is Nobody Nothing blocks always allow
+failover|No VM is Nobody Nothing blocks
+moves|always allow
+redundancy|
+restarts|Nothing blocks always allow
+CASES
+says '1 VM is interrupted' 'unknown web it is a container'
+
+# An estimate neither states nor denies a pause that its margin leaves open.
+printf '%s\n' Name,Host,Platform,RAM v{1..4},p1,pve,2048 w,p2,pve,2048 {pay,roll},p2,pve,much >vms.csv
+expect_exit 0 "$orrery" import vms.csv
+"$orrery" run vms-patch-night.yaml --scale 512 --set 'timeline.night.patch={cluster: pve, nodes: [p1], reboot: 1min}' \
+    --set 'nodes.p3={memory: 32GiB, nics: [lan, iscsi-a]}' --set 'clusters.pve.nodes=p*' --quiet --html out
+says 'cannot tell whether a VM pauses' 'the row of pay' 'the row of roll'
+
+# A loss of the network differs from last time, and so does a longer one.
+outside=(--set networks.front=1Gbit/s --set 'nodes.n1..n3.nics=[lan, front]' --set 'vms.web.nics=[front]' --set 'clients.user.nics=[front]')
+night "$stops, {at: 20s, fault: {switch: front, crash: true, for: 30s}}" "${outside[@]}" --since first.json --json gap.json
+says 'web: down - user cannot reach'
+night "$stops, {at: 20s, fault: {switch: front, crash: true, for: 50s}}" "${outside[@]}" --since gap.json
+says 'web: all gaps in its networks 3[0-9.]* s 5[0-9.]* s'
+
 cp first.json kept.json
 head -c 300 first.json >cut.json
 echo '[]' >list.json

@@ -251,11 +251,12 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
             draw_span(chart, lane, span.from, span.until, look_of[lacks[i]], why.bytes);
         }
     }
+    /* A picture knows neither caveats nor placement rules, so it cannot say "never". */
     report_add(&name, "%s at risk", cluster->name);
     write_row(chart, row,
               parts_fitting(chart->view, PARTS_SMALL_BOLD, row->label.width,
                             PARTS_WORDINGS(name.bytes, "at risk")),
-              all > 0 ? report_time(all, figure) : "never", all > 0 ? INK_WARNING : INK_TEXT);
+              all > 0 ? report_time(all, figure) : "not seen", all > 0 ? INK_WARNING : INK_TEXT);
 }
 
 static bool shows_move(const struct chart *chart, const struct history_move *move)
