@@ -19,7 +19,6 @@
 #include "language/yaml/yaml_extends.h"
 #include "sim/crc32c.h"
 #include "tools/import/changes.h"
-#include "tools/import/marks.h"
 
 #define STAMP "# `orrery import` renews this file unless it is edited. Checksum: %08" PRIx32 "\n"
 
@@ -306,6 +305,13 @@ static bool write_imported(struct files *files, const struct yaml_node *correcti
     return true;
 }
 
+static void print_notes(const struct import_result *result)
+{
+    for (uint32_t i = 0; i < result->note_count; i++) {
+        terminal_complain("warning: %s", result->notes[i]);
+    }
+}
+
 static int write_all(struct files *files, bool force)
 {
     const struct file *own = &files->corrections;
@@ -321,7 +327,7 @@ static int write_all(struct files *files, bool force)
     }
     const struct yaml_node *after =
         tree_of(files, files->diagnostics, files->imported.path, scenario, strlen(scenario));
-    marks_warn(scenario);
+    print_notes(files->result);
     if (!write_imported(files, files->is_extended ? corrections : NULL, after) ||
         (!files->is_extended && !write_corrections(files, after)) || !write_questions(files)) {
         return COMMAND_WRONG_INPUT;
@@ -355,7 +361,7 @@ int import_files_write(const struct import_result *result, const char *output, b
 {
     char path[PATH_MAX];
     if (scenario_file_is_stream(output)) {
-        marks_warn(result->scenario);
+        print_notes(result);
         const struct file stream = {.path = strcmp(output, "/dev/stdout") == 0 ? "-" : output,
                                     .exists = true};
         return write_text(&stream, result->scenario) ? COMMAND_HELD : COMMAND_WRONG_INPUT;

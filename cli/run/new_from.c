@@ -237,7 +237,7 @@ static void print_warnings(const struct import_result *result)
         terminal_complain("warning: %s", result->warnings[i]);
     }
     if (result->warning_count > WARNINGS_SHOWN) {
-        terminal_complain("warning: the others are at the top of the scenario");
+        terminal_complain("warning: the others are among the scenario's assumptions");
     }
 }
 

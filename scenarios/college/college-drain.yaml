@@ -1,4 +1,4 @@
-# `orrery import` renews this file unless it is edited. Checksum: 012647d2
+# `orrery import` renews this file unless it is edited. Checksum: 7818f8ad
 # yaml-language-server: $schema=orrery.schema.json
 # The fullest host is drained for maintenance. Do all its VMs move, and how long does it take?
 extends: 'college.yaml'
@@ -9,4 +9,5 @@ timeline:
 end: {after-last: 10s, at-most: 24h}
 expect:
   - empty.failed == 0
+  - empty.outcome == succeeded
   - each(*.restarts == 0)

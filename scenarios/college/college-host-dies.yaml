@@ -1,6 +1,6 @@
-# `orrery import` renews this file unless it is edited. Checksum: 7c0ed7de
+# `orrery import` renews this file unless it is edited. Checksum: ba12301b
 # yaml-language-server: $schema=orrery.schema.json
-# The fullest host loses power. Do all its VMs come back, and how long are they away?
+# The fullest host loses power. Do its highly available VMs come back, and how long are they away?
 extends: 'college.yaml'
 name: a host dies
 scale: auto  # a quick estimate, and the exact run if that cannot decide

@@ -1,40 +1,28 @@
-# `orrery import` renews this file unless it is edited. Checksum: 5fd5271d
+# `orrery import` renews this file unless it is edited. Checksum: 69af13f8
 # Corrections go into the file that extends this one.
 # yaml-language-server: $schema=orrery.schema.json
-# An imported inventory. Correct each guess, above all `dirty` and `io`: they decide how
-# long migrations and replication take (docs/guides/cluster/describe-your-vm.md).
-# left out: templates
+# An imported inventory. `assumptions`, at its end, has what is guessed or left out.
 
 networks:
   vmbr0:
-    # guess: it carries corosync's only link
-    # guess: rate
     rate: 10Gbit/s
   storage:
-    # guess: rate
-    # guess: a path to the storage
     rate: 10Gbit/s
   migration:
-    # guess: it has a NIC of its own, and is a further link of corosync
-    # guess: rate
     rate: 10Gbit/s
 
 nodes:
-  # guess: each host has one NIC on each network
   pve1:
-    # guess: cpu
     memory: 32GiB
     cores: 10
     cpu: intel/icelake
     nics: [vmbr0, storage, migration]
   pve2:
-    # guess: cpu, like its neighbours
     memory: 32GiB
     cores: 10
     cpu: intel/icelake
     nics: [vmbr0, storage, migration]
   pve3:
-    # guess: cpu, like its neighbours
     memory: 32GiB
     cores: 10
     cpu: intel/icelake
@@ -42,7 +30,6 @@ nodes:
 
 file-servers:
   filer:
-    # guess: all but the names and protocols of its shares, and the sizes of datastores
     portals: [storage]
     controllers: 2
     disks:
@@ -69,7 +56,6 @@ clusters:
 
 vms:
   dc1:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve1
     memory: 2GiB
@@ -78,14 +64,13 @@ vms:
     disks:
       - {size: 60GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:100', state: started}
     starts-with-node: true
   dns-dhcp:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve2
     memory: 1GiB
@@ -94,14 +79,13 @@ vms:
     disks:
       - {size: 16GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:101', state: started}
     starts-with-node: true
   moodle-db:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve1
     memory: 6GiB
@@ -110,14 +94,13 @@ vms:
     disks:
       - {size: 120GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 2MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 2MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:102', state: started}
     starts-with-node: true
   moodle-web1:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve2
     memory: 3GiB
@@ -126,14 +109,13 @@ vms:
     disks:
       - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:103', state: started}
     starts-with-node: true
   moodle-web2:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve3
     memory: 3GiB
@@ -142,14 +124,13 @@ vms:
     disks:
       - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:104', state: started}
     starts-with-node: true
   files:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve2
     memory: 4GiB
@@ -158,14 +139,13 @@ vms:
     disks:
       - {size: 800GiB, as: vhdx, bus: scsi, place: filer/nas-bulk}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:105', state: started}
     starts-with-node: true
   print:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve3
     memory: 2GiB
@@ -174,14 +154,13 @@ vms:
     disks:
       - {size: 60GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:106', state: started}
     starts-with-node: true
   radius:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve1
     memory: 1GiB
@@ -190,14 +169,13 @@ vms:
     disks:
       - {size: 16GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:107', state: started}
     starts-with-node: true
   wifi-ctl:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve2
     memory: 2GiB
@@ -206,14 +184,13 @@ vms:
     disks:
       - {size: 32GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:108', state: started}
     starts-with-node: true
   library:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve3
     memory: 2GiB
@@ -222,14 +199,13 @@ vms:
     disks:
       - {size: 60GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:109', state: started}
     starts-with-node: true
   www:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve1
     memory: 2GiB
@@ -238,14 +214,13 @@ vms:
     disks:
       - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:110', state: started}
     starts-with-node: true
   mail-relay:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve2
     memory: 1GiB
@@ -254,14 +229,13 @@ vms:
     disks:
       - {size: 20GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:111', state: started}
     starts-with-node: true
   monitor:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve3
     memory: 2GiB
@@ -270,14 +244,13 @@ vms:
     disks:
       - {size: 80GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:112', state: started}
     starts-with-node: true
   helpdesk:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve1
     memory: 2GiB
@@ -286,14 +259,13 @@ vms:
     disks:
       - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:113', state: started}
     starts-with-node: true
   gitlab:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve2
     memory: 4GiB
@@ -302,15 +274,13 @@ vms:
     disks:
       - {size: 100GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:114', state: started}
     starts-with-node: true
   licence:
-    # guess: a device of its node bars its migration
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve3
     memory: 2GiB
@@ -319,16 +289,15 @@ vms:
     disks:
       - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: ignored
     stop-action: shut-down
     migration: none
     starts-with-node: true
   phones:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve1
     memory: 2GiB
@@ -337,14 +306,13 @@ vms:
     disks:
       - {size: 32GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:116', state: started}
     starts-with-node: true
   doors:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve3
     memory: 1GiB
@@ -353,14 +321,13 @@ vms:
     disks:
       - {size: 32GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: {sid: 'vm:117', state: started}
     starts-with-node: true
   exam-old:
-    # guess: a disk without `used` holds no data
     cluster: pve
     node: pve2
     running: false
@@ -370,10 +337,112 @@ vms:
     disks:
       - {size: 60GiB, as: vhdx, bus: scsi, place: filer/nas-bulk}
     guest:
-      dirty: 1MB/s  # guess
-      io: [{rate: 5/s, writes: 40%, span: 256MiB}]  # guess
+      dirty: 1MB/s
+      io: [{rate: 5/s, writes: 40%, span: 256MiB}]
     failover:
-      boot-time: 60s  # guess
+      boot-time: 60s
     ha: ignored
     stop-action: shut-down
     starts-with-node: false
+
+# A run names those that bear on it. Your own value for a `key` ends its case, and
+# `assumptions: {NAME: null}` ends a whole entry (docs/guides/cluster/import.md).
+assumptions:
+  idle:
+    left-out: what does not run
+    affects: nothing
+    cases:
+      - note: 'templates'
+  host-cpu:
+    guess: the processors of hosts
+    affects: moves
+    cases:
+      - note: 'cpu'
+        of: pve1
+        key: cpu
+        value: 'intel/icelake'
+      - note: 'cpu, like its neighbours'
+        of: pve2 pve3
+        key: cpu
+        value: 'intel/icelake'
+  host-nics:
+    guess: the NICs of hosts
+    affects: paths
+    cases:
+      - note: 'each host has one NIC on each network'
+        of: pve1 pve2 pve3
+        key: nics
+        value: '[vmbr0, storage, migration]'
+  network-layout:
+    guess: which traffic each network carries
+    affects: paths
+    cases:
+      - note: 'it carries corosync''s only link'
+        of: vmbr0
+      - note: 'a path to the storage'
+        of: storage
+      - note: 'it has a NIC of its own, and is a further link of corosync'
+        of: migration
+  network-rate:
+    guess: the rates of networks
+    affects: speed
+    cases:
+      - note: 'rate'
+        of: vmbr0 storage migration
+        key: rate
+        value: '10Gbit/s'
+  storage-hardware:
+    guess: the hardware of the storage
+    affects: storage
+    cases:
+      - note: 'all but the names and protocols of its shares, and the sizes of datastores'
+        of: filer
+        key: disks
+        value: '[{size: 4TiB, iops: 100000, latency: 400us, throughput: 2GB/s}]'
+  unmovable:
+    guess: that VMs cannot migrate
+    affects: moves
+    cases:
+      - note: 'a device of its node bars its migration'
+        of: licence
+        key: migration
+        value: 'none'
+  disk-use:
+    guess: how full disks are
+    affects: storage
+    cases:
+      - note: 'a disk without `used` holds no data'
+        of: dc1 dns-dhcp moodle-db moodle-web1 moodle-web2 files print radius wifi-ctl library
+            www mail-relay monitor helpdesk gitlab licence phones doors exam-old
+        key: disks.0.used
+  dirty:
+    guess: how fast VMs write to their memory
+    affects: speed
+    cases:
+      - note: 'dirty'
+        of: dc1 dns-dhcp moodle-web1 moodle-web2 files print radius wifi-ctl library www mail-relay
+            monitor helpdesk gitlab licence phones doors exam-old
+        key: guest.dirty
+        value: '1MB/s'
+      - note: 'dirty'
+        of: moodle-db
+        key: guest.dirty
+        value: '2MB/s'
+  io:
+    guess: the disk requests of VMs
+    affects: storage
+    cases:
+      - note: 'io'
+        of: dc1 dns-dhcp moodle-db moodle-web1 moodle-web2 files print radius wifi-ctl library
+            www mail-relay monitor helpdesk gitlab licence phones doors exam-old
+        key: guest.io
+        value: '[{rate: 5/s, writes: 40%, span: 256MiB}]'
+  boot-time:
+    guess: how long VMs take to boot
+    affects: boots
+    cases:
+      - note: 'boot-time'
+        of: dc1 dns-dhcp moodle-db moodle-web1 moodle-web2 files print radius wifi-ctl library
+            www mail-relay monitor helpdesk gitlab licence phones doors exam-old
+        key: failover.boot-time
+        value: '60s'

@@ -1,6 +1,6 @@
-# `orrery import` renews this file unless it is edited. Checksum: 2f5bf6c2
+# `orrery import` renews this file unless it is edited. Checksum: 961ca5ae
 # yaml-language-server: $schema=orrery.schema.json
-# Each host in turn is drained and rebooted. How long is the window, and who is down?
+# Each host in turn is drained and rebooted. Are all patched? The report has the window, and who is down.
 extends: 'college.yaml'
 name: patch night
 scale: auto  # a quick estimate, and the exact run if that cannot decide

@@ -20,18 +20,18 @@ for input in "$data"/{get-vm.csv,inventory-1.json} "$root/scenarios/import/rvtoo
     expect_exit 0 "$orrery" validate "${input%.*}.yaml" --quiet
 done
 expect_lines get-vm.yaml "label: 'Büro (alt), \$\$5'" 'memory: 1536MiB' 'running: false' 'place: cluster1/SSD-2' \
-    'dynamic-memory: {minimum: 2GiB, maximum: 16GiB}' '# left out: FS09, which is a replica' '# guess: cores'
+    'dynamic-memory: {minimum: 2GiB, maximum: 16GiB}' 'FS09, which is a replica' "note: 'cores"
 expect_lines rvtools.yaml "label: 'esx01.example.com'" 'cpu: intel/cascadelake' 'cpu: intel/broadwell' 'cpu: amd/zen3' 'rate: 25Gbit/s' \
     "label: 'web01 (2)'" '{size: 500GiB, used: 250GiB, as: fixed-vhdx, place: Prod/ds2}' '{size: 20GiB, used: 10GiB,' 'ds-1: 2096896MiB'
 ! grep -q golden rvtools.yaml || fail "a template became a VM"
-expect_lines inventory-1.yaml 'version: 2019' 'witness: witness' 'portals: [iSCSI-1]' '# guess: it also stands for Management' \
+expect_lines inventory-1.yaml 'version: 2019' 'witness: witness' 'portals: [iSCSI-1]' 'it also stands for Management' \
     'preferred-owners: [HV02]' "Volume1: {lun: array/Volume1, coordinator: HV02, label: 'Cluster Disk 1'}" \
-    'replica: {to: dr01, every: 900s, points: 2, first-copy: done}' '# not exported: HV03 did not answer'
+    'replica: {to: dr01, every: 900s, points: 2, first-copy: done}' 'not exported: HV03 did not answer'
 
 # The table gives the same scenario with other encodings, separators and number formats.
 same_as_plain() { # WHAT; the table on standard input
     cat >saved.csv
-    "$orrery" new --from saved.csv -o - 2>&1 | grep -v '^# guess: saved.csv' | cmp -s - get-vm.yaml || fail "$1 gives another scenario"
+    "$orrery" new --from saved.csv -o - 2>&1 | sed '/^  spelling:/,/code page/d' | cmp -s - get-vm.yaml || fail "$1 gives another scenario"
 }
 table=$data/get-vm.csv
 sed 's/$/\r/' "$table" | iconv -t UTF-16 | same_as_plain 'UTF-16 with CR LF'
@@ -44,7 +44,7 @@ sed 's/"MemoryStartup"/"Memory startup (GB)"/; s/"4294967296","2"/"4,00","2"/; s
 sed 's/"1610612736"/"1.610.612.736"/' "$table" | same_as_plain 'points between thousands'
 sed 's/"1610612736"/1,61061E+09/; s/","/";"/g; s/,1,6/;1,6/; s/09,/09;/' "$table" >cut.csv
 expect_exit 0 "$orrery" new --from cut.csv
-expect_lines cut.yaml 'memory: 1536MiB' '# guess: MemoryStartup was cut to 1,61061E+09'
+expect_lines cut.yaml 'memory: 1536MiB' 'MemoryStartup was cut to 1,61061E+09'
 
 # The import handles names that the language would misread, too large a cluster, and overcommitted memory.
 {
@@ -57,7 +57,7 @@ expect_lines cut.yaml 'memory: 1536MiB' '# guess: MemoryStartup was cut to 1,610
 printf 'Host,Cluster,# Memory\nh1,Big,16384\n' >hosts.csv
 expect_exit 0 "$orrery" new --from odd.csv hosts.csv
 expect_said 'wrote odd.yaml with 20 hosts and 32 VMs'
-expect_lines odd.yaml "label: 'yes'" "label: '日本語'" '# guess: split off Big' '# guess: vcpus' '# guess: memory; it has 16.0 GiB'
+expect_lines odd.yaml "label: 'yes'" "label: '日本語'" 'split off Big' "note: 'vcpus" 'memory; it has 16.0 GiB'
 ! grep -q $'\e' odd.yaml || fail "a control character got into the scenario"
 expect_exit 0 "$orrery" new --from "$root/scenarios/import/rvtools" --cluster lab -o lab.yaml
 expect_said 'with 2 hosts and 1 VM'
@@ -67,7 +67,7 @@ expect_said 'with 2 hosts and 1 VM'
 printf 'Name,Memory GB,NumCpu,Cluster\na,4,2,East\nb,8,2,West\nc,8,2,West\n' >sheet.csv
 expect_exit 0 "$orrery" new --from sheet.csv
 expect_said 'with 4 hosts and 3 VMs'
-expect_lines sheet.yaml 'cluster: East' 'cluster: West' 'memory: 8GiB' '# guess: a disk without `used` holds no data'
+expect_lines sheet.yaml 'cluster: East' 'cluster: West' 'memory: 8GiB' 'a disk without `used` holds no data'
 expect_exit 0 "$orrery" new --from sheet.csv --cluster West -o west.yaml
 expect_said 'with 2 hosts and 2 VMs'
 echo '{"format": "orrery-inventory", "version": 1, "clusters": [{"name": "c", "build": 9200}],

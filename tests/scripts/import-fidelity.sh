@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests that `orrery new --from` imports, or notes in a comment, all that affects placement,
+# Tests that `orrery new --from` imports, or notes as an assumption, all that affects placement,
 # capacity or storage, and that no guessed value makes a drain fail.
 # shellcheck disable=SC2016 # backquotes of Markdown
 . "${0%/*}/../lib/tools/script-test.sh"
@@ -36,10 +36,10 @@ printf 'a,b\n1,2\n' >RVTools_tabvFuture.csv
 import vInfo.csv vHost.csv RVTools_tabvFuture.csv
 expect_said 'with 3 hosts and 3 VMs'
 expect_said "warning: left out: the row of lost; vInfo.csv:4: Memory: '' is no memory for a VM"
-expect_said 'warning: the tables disagree about hosts: vHost lacks 1 that has VMs, such as h3'
-has "anti-affinity: 'apart'" " affinity: 'near'" "# left out: the rule 'far'" '# left out: FT State of vInfo is running' \
-    "# left out: the row of odd; vInfo.csv:5: CPUs: 'two'" '# left out: the table RVTools_tabvFuture.csv'
-grep -qx '# left out: columns of vInfo that Orrery does not know: Colour' site.yaml || fail "the unknown column is not named, or not alone"
+expect_said 'warning: guess: the tables disagree about hosts: vHost lacks 1 that has VMs, such as h3'
+has "anti-affinity: 'apart'" " affinity: 'near'" "the rule ''far''" 'FT State of vInfo is running' \
+    "the row of odd; vInfo.csv:5: CPUs: ''two''" 'the table RVTools_tabvFuture.csv'
+grep -q "'columns of vInfo that Orrery does not know: Colour'" site.yaml || fail "the unknown column is not named, or not alone"
 lacks notConfigured
 [[ $(grep -cE 'memory: 256GiB|cores: 24|cpu: intel/cascadelake' site.yaml) == 9 ]] || fail "h3 is not like its neighbours"
 for question in drain host-dies switch-dies; do
@@ -60,7 +60,7 @@ rm site-drain.yaml
 printf '%s\n' VM,Memory,Host,Cluster a,6144,h1,C b,6144,h2,C c,5120,h3,C >tight.csv
 printf '%s\n' 'Host,Cluster,CPU Model,# Memory' 'h1,C,Xeon Gold 6338,8192' 'h2,C,Xeon E5-2680 v4,8192' >vHost.csv
 import tight.csv vHost.csv
-has '# guess: memory, so that all VMs find room' '# guess: compatible'
+has 'memory, so that all VMs find room' "note: 'compatible"
 expect_exit 0 "$orrery" run site-drain.yaml
 
 # A host that has different names in two tables is imported only once.
@@ -73,7 +73,7 @@ while IFS='|' read -r first second cluster said; do
     has 'memory: 20GiB' 'memory: 30GiB'
 done <<'CASES'
 H1.example.com|h2.example.com|C|wrote
-x|y|C|warning: the tables disagree about hosts: vInfo and vHost have other names for 2
+x|y|C|warning: guess: the tables disagree about hosts: vInfo and vHost have other names for 2
 x|y|Other|have other names for 2
 h1|h2|Other|warning: guess: the host h1 is in Other; the tables also put it in C
 CASES
@@ -126,13 +126,13 @@ has 'ds: {protocol: nfs, size: 1536GiB}' 'place: filer/ds' 'which it shares with
 # A VM with dynamic memory gets a demand at which it keeps its assigned memory.
 printf '%s\n' Name,DynamicMemoryEnabled,MemoryStartupGB,MemoryMaximumGB,MemoryAssignedGB a,True,2,1024,48 b,True,6,8,0 >vms.csv
 import vms.csv
-has 'demand: {size: 40GiB}' 'demand: {size: 5GiB}' '# guess: demand'
+has 'demand: {size: 40GiB}' 'demand: {size: 5GiB}' "note: 'demand"
 
 import "$data/inventory-2.json"
 has 'vms: {protocol: smb, continuous: true' '\\filer7\vms' 'place: filer/filer7-vms' '{mirror: 2, size: ' 'failover: {strict-anti-affinity: true}' 'balance: {mode: none}' \
     'quarantine: {threshold: 5}' 'buffer: 35%, priority: 80}' 'period: 2h' 'failback: 0s' 'stop-action: shut-down' " affinity: 'pair'" \
     'migration: {max-storage-moves: 4, compress: 0, max-per-pair: 3}' 'which it shares with web' 'MaximumIOPS of Get-VMHardDiskDrive is 500' \
-    "the rule 'racks'" 'the key colour' 'columns of Get-VMProcessor that Orrery does not know: Future' 'IovWeight of Get-VMNetworkAdapter'
+    "the rule ''racks''" 'the key colour' 'columns of Get-VMProcessor that Orrery does not know: Future' 'IovWeight of Get-VMNetworkAdapter'
 expect_exit 0 "$orrery" run site-drain.yaml
 
 sed 's/"TCPIP"/"SMB"/' "$data/inventory-2.json" >smb.json
@@ -160,7 +160,7 @@ has 'place: filer/nas-vms'
 expect_exit 0 "$orrery" run site.yaml --until 1s
 
 # The export script copies each property that is marked or that sets a key.
-"$orrery" docs inventory-columns | sed -n '/^## Hyper-V/,$p' |
+"$orrery" docs inventory-columns | sed -n '/^## Hyper-V/,/^## Proxmox/p' |
     awk -F'|' '/^###/ { kind = substr($0, 5) } $3 ~ /marked/ || $5 ~ /`/ { gsub(/ or `[^`]*`|[`,]/, "", $2); n = split($2, names, " ")
         for (i = 1; i <= n; i++) print kind, names[i] }' | sort >ruled
 sed -n '/^$copied/,/^}/p' "$root/tools/powershell/Export-OrreryInventory.ps1" | tr -d "'=\r" |
@@ -187,7 +187,7 @@ for states in 'On On Off On On' 'On Off Off Off Off' 'Off On suspended Off On'; 
     done
     import vInfo.csv vHost.csv vDatastore.csv
     expect_said "left out: a remark; vHost.csv:9: 'Figures of March'"
-    ! grep -v '^ *#' site.yaml | grep March || fail 'a remark has become a part'
+    ! sed '/^assumptions:/,$d' site.yaml | grep March || fail 'a remark has become a part'
     for question in drain host-dies switch-dies; do
         expect_exit 0 "$orrery" run "site-$question.yaml"
     done

@@ -99,6 +99,9 @@ ide2: tank:iso/a.iso,media=cdrom|0|dongle
 ide2: local-lvm:vm-103-cloudinit,media=cdrom|0|dongle
 scsi1: /dev/mapper/lun|1|a device or folder of its node
 scsi1: /dev/mapper/lun,shared=1|0|that all nodes share
+serial0: /dev/ttyS0|1|a device of its node
+serial0: socket|0|dongle
+virtiofs0: share|1|a device of its node
 efidisk0: local-lvm:vm-103-disk-1,size=4M|0|its local EFI
 CASES
 

@@ -34,8 +34,8 @@ expect_said 'guess: the column RAM is in MB'
 expect_said 'Orrery does not know: Colour'
 [[ $(grep -c 'running: false' sheet-imported.yaml) == 2 ]] || fail "not just the two stopped VMs are off"
 while read -r mark; do
-    expect_said "warning: $mark"
-done < <(sed -n 's/^ *# \(guess: .*\)/\1/p; s/^ *\([a-z-]*\): .*  # guess$/guess: \1/p' sheet-imported.yaml | sort -u)
+    expect_said ": $mark"
+done < <(sed -n "s/^ *- note: '\(.*\)'$/\1/p" sheet-imported.yaml | sort -u)
 
 # A title that vInfo has too does not hide the other columns, and State goes before Status.
 import 'VM,Node,Status,State,Memory,Storage (GB),CPU' 'a,n1,Operating normally,Off,4096,70,6' b,n2,,Running,4096,80,12%
@@ -55,3 +55,32 @@ has 'size: 1536GiB'
 printf '%s\n' Name,Memory a,4 >small.csv
 expect_exit 2 "$orrery" import small.csv
 expect_said "small.csv:2: Memory: '4' has no unit"
+
+# What a person means by a cell is read as that, or gets a warning of its own.
+while IFS='|' read -r rows parts said text; do
+    IFS=/ read -ra rows <<<"$rows"
+    import 'Name,Host,Memory (GB),Disk (GB),HA,Cluster,Host memory (GB)' z,hv2,1,9,yes,, "${rows[@]}"
+    expect_said "with $parts"
+    expect_said "$said"
+    has "$text"
+done <<'CASES'
+a,hv1,1/b,HV1.corp.example,1,,,,48|2 hosts and 3|are one host|memory: 48GiB
+a,hv1,1/b,hv1.east,1/c,hv1.west,1|4 hosts|hv1.east and hv1.west are two hosts|
+a,HV-02,1|2 hosts|hv2 and HV-02 are two hosts|
+a,hv2 (old),1|2 hosts|are two hosts|
+a,192.0.2.2,1|2 hosts|is a host of its own|
+a,hv1,1/b,-,1/c,?,1|2 hosts|its host (vms: b, c)|
+a,hv1,1/hv1,,64|2 hosts|and not the host of that name|
+a,hv1,1,,,-|2 hosts|which hosts it has|nodes: [hv2, hv1]
+a,hv1,1/b,hv3,1,,,standalone|3 hosts|in no cluster (vms: b)|nodes: [hv2, hv1]
+a,hv1,1,,-|2 hosts|'-' under HA means no|no-auto-start
+a,hv1,1,,|2 hosts|a blank under HA means no|no-auto-start
+a,hv1,1,,/b,hv1,1,,no|2 hosts|a blank under HA means yes (vms: a)|
+a,hv1,8,60/a,hv1,8,500/a,,,7|2 hosts and 2 VMs|the disks of one VM|size: 7GiB
+a,hv1,8,60/,,,500|2 hosts and 2 VMs|a disk in a row without a name|
+a,hv1,8,60/a,hv2,8,60|2 hosts and 3 VMs|are two VMs|
+a,hv1,8/Subtotal,,9|2 hosts and 2 VMs|a row of sums|
+a,hv1,8/hv1 total,hv1,8|2 hosts and 3 VMs|and no row of sums|
+a,hv1,4096|2 hosts|the right unit (vms: a)|
+a,hv1,4,,,,32768|2 hosts|the right unit (nodes: hv1)|
+CASES

@@ -33,6 +33,10 @@ static uint32_t print_map(struct arena *arena, const char *path, const struct ya
 static uint32_t print_key(struct arena *arena, const char *path, const struct yaml_node *before,
                           const struct yaml_node *after, uint32_t depth)
 {
+    /* The import prints its assumptions as warnings, and they are no change of the cluster. */
+    if (strcmp(path, "assumptions") == 0) {
+        return 0;
+    }
     if (depth == 0 || (is_map(before) && is_map(after))) {
         return print_map(arena, path, before, after, depth + 1);
     }

@@ -82,7 +82,7 @@ struct column_rule {
     const char *names; /* NULL ends a list of rules */
     enum column_decision decision;
     enum field field;
-    /* What the column becomes or, for a marked column, what Orrery does instead. */
+    /* What the column becomes, what Orrery does instead, or why the column is without bearing. */
     const char *words;
     /* The patterns of the usual values, separated by ';'. An empty value is always usual. */
     const char *usual;
@@ -91,17 +91,19 @@ struct column_rule {
      * `least` to `most`. A value such as "transport: smb" names a key below `key`. */
     const char *values;
     int64_t least, most;
+    enum topic topic; /* That of the note about a marked value. */
 };
 
 /* clang-format off */
-#define MAPPED(names, field, words)  {names, COLUMN_MAPPED, field, words, "", NULL, NULL, 0, 0}
-#define EXPORTED(names, words)       MAPPED(names, FIELD_NONE, words)
-#define MARKED(names, usual, words)  {names, COLUMN_MARKED, FIELD_NONE, words, usual, NULL, NULL, 0, 0}
-#define NO_BEARING(names)            {names, COLUMN_WITHOUT_BEARING, FIELD_NONE, "", "", NULL, NULL, 0, 0}
+#define MAPPED(names, field, words) {names, COLUMN_MAPPED, field, words, "", NULL, NULL, 0, 0, TOPICS}
+#define EXPORTED(names, words)      MAPPED(names, FIELD_NONE, words)
+#define NO_BEARING(names, reason)   {names, COLUMN_WITHOUT_BEARING, FIELD_NONE, reason, "", NULL, NULL, 0, 0, TOPICS}
+#define MARKED(topic, names, usual, words) \
+    {names, COLUMN_MARKED, FIELD_NONE, words, usual, NULL, NULL, 0, 0, topic}
 #define CHOICE(names, usual, key, values) \
-    {names, COLUMN_SET, FIELD_NONE, "Orrery has no such setting", usual, key, values, 0, 0}
+    {names, COLUMN_SET, FIELD_NONE, "Orrery has no such setting", usual, key, values, 0, 0, TOPIC_UNKNOWN}
 #define NUMBER(names, usual, key, unit, least, most) \
-    {names, COLUMN_SET, FIELD_NONE, "Orrery has no such value", usual, key, unit, least, most}
+    {names, COLUMN_SET, FIELD_NONE, "Orrery has no such value", usual, key, unit, least, most, TOPIC_UNKNOWN}
 #define RULES(...) (const struct column_rule[]){__VA_ARGS__, {0}}
 /* clang-format on */
 
@@ -125,6 +127,7 @@ struct table_kind {
     /* Returns the part that the row is about, or NULL to skip the row. Without this function, a
      * row is about the whole inventory, or about the part that the caller has named. */
     struct inventory_part *(*read)(struct inventory *inventory, struct row *row);
+    const char *why_skipped; /* The reason, if the table has no `rules`. */
 };
 
 /* The tables of RVTools, in the order in which they are read. */
@@ -135,6 +138,23 @@ extern const struct table_kind hyperv_objects[];
 extern const struct column_rule hyperv_vm_columns[], hyperv_shared_columns[];
 /* A plain spreadsheet with one row for each VM. */
 extern const struct table_kind spreadsheet_table;
+
+/* The kinds of sections and entries of Proxmox VE, whose keys count as columns. */
+enum proxmox_kind {
+    PVE_GUEST,
+    PVE_DISK,
+    PVE_NIC,
+    PVE_STORAGE,
+    PVE_DATACENTER,
+    PVE_COROSYNC,
+    PVE_HA,
+    PVE_LISTED_GUEST,
+    PVE_LISTED_NODE,
+    PVE_LISTED_STORAGE,
+    PVE_KINDS
+};
+extern const struct table_kind proxmox_kinds[PVE_KINDS + 1];
+extern const struct column_rule proxmox_listed_columns[];
 
 #define COLUMN_TITLE_BYTES 64u
 

@@ -18,7 +18,8 @@
 /* clang-format off */
 const struct column_rule hyperv_shared_columns[] = {
     NO_BEARING("Name;Id;Description;Notes;Cluster;ComputerName;CimSession;IsDeleted;Key;VMId;VMName;VMSnapshot*;"
-               "VMCheckpoint*;PSComputerName;PSShowComputerName;RunspaceId"),
+               "VMCheckpoint*;PSComputerName;PSShowComputerName;RunspaceId",
+               "They identify or describe the object"),
     {0},
 };
 
@@ -42,31 +43,33 @@ const struct column_rule hyperv_vm_columns[] = {
     EXPORTED("HardDrives;NetworkAdapters", "`disks` and `nics`; in a table these are guesses"),
     CHOICE("AutomaticStartAction", "StartIfRunning;Start", "starts-with-node", "Nothing=false"),
     CHOICE("AutomaticStopAction", "Save", "stop-action", "TurnOff=turn-off;ShutDown=shut-down"),
-    MARKED("AutomaticStartDelay", "0", "it starts at once here"),
-    MARKED("AutomaticCriticalErrorAction", "Pause", "it is paused when its storage fails here"),
-    MARKED("AutomaticCriticalErrorActionTimeout", "30", "the `pause-limit` of its volume decides here"),
-    MARKED("ParentSnapshotName|ParentCheckpointName", "", "it has no snapshots here, and each disk is one file"),
-    MARKED("FibreChannelHostBusAdapters", "Microsoft.*;System.*", "it has no LUNs of its own here"),
-    MARKED("ReplicationHealth", "NotApplicable;Normal", "its replica is in step here"),
-    MARKED("SmartPagingFileInUse", "False", "it has all its memory here"),
+    MARKED(TOPIC_START, "AutomaticStartDelay", "0", "it starts at once here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "AutomaticCriticalErrorAction", "Pause", "it is paused when its storage fails here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "AutomaticCriticalErrorActionTimeout", "30", "the `pause-limit` of its volume decides here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "ParentSnapshotName|ParentCheckpointName", "", "it has no snapshots here, and each disk is one file"),
+    MARKED(TOPIC_DEVICES, "FibreChannelHostBusAdapters", "Microsoft.*;System.*", "it has no LUNs of its own here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "ReplicationHealth", "NotApplicable;Normal", "its replica is in step here"),
+    MARKED(TOPIC_PLACEMENT, "SmartPagingFileInUse", "False", "it has all its memory here"),
     NO_BEARING("Status*;OperationalStatus;PrimaryOperationalStatus;SecondaryOperationalStatus;PrimaryStatusDescription;"
                "SecondaryStatusDescription;Uptime;CreationTime;Heartbeat;IntegrationServices*;VMIntegrationService;"
                "MemoryStatus;Numa*;Generation;Version;VirtualMachine*;CheckpointType;AutomaticCheckpointsEnabled;"
                "CheckpointFileLocation;SnapshotFileLocation;SmartPagingFilePath;GuestState*;ParentSnapshotId;"
                "ParentCheckpointId;SizeOfSystemFiles;ReplicationState;ResourceMeteringEnabled;Groups;ComPort?;"
                "DVDDrives;FloppyDrive;RemoteFxAdapter;EnhancedSessionTransportType;BatteryPassthroughEnabled;"
-               "GuestControlledCacheTypes;LowMemoryMappedIoSpace;HighMemoryMappedIo*;LockOnDisconnect"),
+               "GuestControlledCacheTypes;LowMemoryMappedIoSpace;HighMemoryMappedIo*;LockOnDisconnect",
+               "Passing states, paths of small files, firmware and consoles change no placement and no transfer"),
     {0},
 };
 
 static const struct column_rule processor[] = {
     EXPORTED("Count;CompatibilityForMigrationEnabled", "`vcpus` and `guest.compatible`"),
-    MARKED("Reserve", "0", NO_SHARES),
-    MARKED("Maximum;RelativeWeight", "100", NO_SHARES),
-    MARKED("ExposeVirtualizationExtensions", "False", NO_DEVICES),
+    MARKED(TOPIC_SHARES, "Reserve", "0", NO_SHARES),
+    MARKED(TOPIC_SHARES, "Maximum;RelativeWeight", "100", NO_SHARES),
+    MARKED(TOPIC_DEVICES, "ExposeVirtualizationExtensions", "False", NO_DEVICES),
     NO_BEARING("CompatibilityFor*;HwThreadCountPerCore;MaximumCountPerNuma*;Enable*;ApicMode;AllowACountMCount;"
                "CpuBrandString;PerfCpuFreqCapMhz;L3CacheWays;PhysicalAddressWidth;ResourcePoolName;OperationalStatus;"
-               "StatusDescription"),
+               "StatusDescription",
+               "Details of the virtual processor change neither its number nor its load"),
     {0},
 };
 
@@ -74,45 +77,50 @@ static const struct column_rule memory[] = {
     EXPORTED("DynamicMemoryEnabled;Startup;Minimum;Maximum", "As in Get-VM"),
     NUMBER("Buffer", "20;0", "dynamic-memory.buffer", "%", 5, 2000),
     NUMBER("Priority", "50", "dynamic-memory.priority", "", 0, 100),
-    MARKED("HugePagesEnabled", "False", "`dirty-page-size` is 4KiB here"),
-    NO_BEARING("MaximumPerNumaNode;MemoryEncryption*;BackingType;ResourcePoolName"),
+    MARKED(TOPIC_SPEED, "HugePagesEnabled", "False", "`dirty-page-size` is 4KiB here"),
+    NO_BEARING("MaximumPerNumaNode;MemoryEncryption*;BackingType;ResourcePoolName",
+               "They do not change how much memory the VM takes"),
     {0},
 };
 
 static const struct column_rule drive[] = {
     EXPORTED("Path", "`place`; a file that several VMs have counts once, and a UNC path of a clustered VM is a share"),
     EXPORTED("ControllerType", "`bus`"),
-    MARKED("DiskNumber", "", "the pass-through disk is a file here"),
-    MARKED("SupportPersistentReservations", "False", "no VMs share a disk here"),
-    MARKED("MinimumIOPS;MaximumIOPS", "0", NO_SHARES),
-    MARKED("QoSPolicyID", "00000000-*", NO_SHARES),
-    NO_BEARING("ControllerNumber;ControllerLocation;PoolName"),
+    MARKED(TOPIC_DEVICES, "DiskNumber", "", "the pass-through disk is a file here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "SupportPersistentReservations", "False", "no VMs share a disk here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "MinimumIOPS;MaximumIOPS", "0", NO_SHARES),
+    MARKED(TOPIC_STORAGE_SETTINGS, "QoSPolicyID", "00000000-*", NO_SHARES),
+    NO_BEARING("ControllerNumber;ControllerLocation;PoolName",
+               "The slot of a disk changes no request"),
     {0},
 };
 
 static const struct column_rule vhd[] = {
     EXPORTED("Size;FileSize;VhdType", "`size`, `used` and `as`"),
-    MARKED("ParentPath", "", "the disk and its parents are one file here"),
-    MARKED("VhdFormat", "VHDX", "it is a VHDX here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "ParentPath", "", "the disk and its parents are one file here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "VhdFormat", "VHDX", "it is a VHDX here"),
     NO_BEARING("Path;MinimumSize;LogicalSectorSize;PhysicalSectorSize;BlockSize;FragmentationPercentage;Alignment;"
-               "Attached;DiskNumber;DiskIdentifier"),
+               "Attached;DiskNumber;DiskIdentifier",
+               "The file's layout is the model's own, and the drive gives its path"),
     {0},
 };
 
 static const struct column_rule adapter[] = {
     EXPORTED("SwitchName", "`nics`"),
-    MARKED("IovWeight", "0", "it is an ordinary NIC here"),
-    MARKED("ClusterMonitored", "True", "`failover.protected-networks` decides here"),
-    NO_BEARING("MacAddress*;IPAddresses;Status;IsLegacy;IsManagementOs;Connected;VMQ*;DhcpGuard;RouterGuard"),
+    MARKED(TOPIC_NETWORK_SETTINGS, "IovWeight", "0", "it is an ordinary NIC here"),
+    MARKED(TOPIC_FAILOVER, "ClusterMonitored", "True", "`failover.protected-networks` decides here"),
+    NO_BEARING("MacAddress*;IPAddresses;Status;IsLegacy;IsManagementOs;Connected;VMQ*;DhcpGuard;RouterGuard",
+               "Addresses, filters and offloads change no path"),
     {0},
 };
 
 static const struct column_rule replication[] = {
     EXPORTED("ReplicaServerName;ReplicationFrequencySec;RecoveryHistory", "`to`, `every` and `points` of `replica`"),
     CHOICE("CompressionEnabled", "True", "replica.compress", "False=false"),
-    MARKED("ExcludedDisks", "", "all its disks are replicated here"),
-    MARKED("VSSSnapshotFrequencyHour", "0", "`replica.consistent-every` is not set"),
-    NO_BEARING("State;Health;Mode;PrimaryServerName;ReplicaServerPort;AuthenticationType;LastReplicationTime"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "ExcludedDisks", "", "all its disks are replicated here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "VSSSnapshotFrequencyHour", "0", "`replica.consistent-every` is not set"),
+    NO_BEARING("State;Health;Mode;PrimaryServerName;ReplicaServerPort;AuthenticationType;LastReplicationTime",
+               "Get-VM has the replica's mode and health, and ports change no transfer"),
     {0},
 };
 
@@ -124,11 +132,12 @@ static const struct column_rule group[] = {
     NUMBER("FailoverPeriod", "6", "failover.period", "h", 0, 8760),
     NUMBER("ResiliencyPeriod", UNSET, "failover.isolation", "s", 0, 86400),
     CHOICE("AutoFailbackType", "0", "failover.failback", "1=0s"),
-    MARKED("FailbackWindowStart", UNSET, "it may fail back at any time here"),
-    MARKED("PreferredSite", "", "all hosts are at one site here"),
-    MARKED("LockedFromMoving", "0", NO_DEVICES),
+    MARKED(TOPIC_FAILOVER, "FailbackWindowStart", UNSET, "it may fail back at any time here"),
+    MARKED(TOPIC_PLACEMENT, "PreferredSite", "", "all hosts are at one site here"),
+    MARKED(TOPIC_DEVICES, "LockedFromMoving", "0", NO_DEVICES),
     NO_BEARING("State;OwnerNode;GroupType;IsCoreGroup;DefaultOwner;PersistentState;StatusInformation;ColdStartSetting;"
-               "FailbackWindowEnd"),
+               "FailbackWindowEnd",
+               "Get-VM has the state and the host, and FailbackWindowStart stands for the window"),
     {0},
 };
 
@@ -137,35 +146,39 @@ static const struct column_rule host[] = {
     EXPORTED("NumberOfCores", "Of Win32_Processor, with its name: `cores` and `cpu`"),
     NUMBER("MaximumStorageMigrations", "2", "migration.max-storage-moves", "", 1, 1000000),
     CHOICE("VirtualMachineMigrationPerformanceOption", "Compression", "migration", "TCPIP=compress: 0;SMB=transport: smb"),
-    MARKED("VirtualMachineMigrationEnabled", "True", "the host can migrate here"),
-    MARKED("NumaSpanningEnabled", "True", "a VM may use all memory of the host here"),
+    MARKED(TOPIC_DEVICES, "VirtualMachineMigrationEnabled", "True", "the host can migrate here"),
+    MARKED(TOPIC_PLACEMENT, "NumaSpanningEnabled", "True", "a VM may use all memory of the host here"),
     NO_BEARING("LogicalProcessorCount;FullyQualifiedDomainName;VirtualHardDiskPath;VirtualMachinePath;"
                "VirtualMachineMigrationAuthenticationType;UseAnyNetworkForMigration;MacAddress*;Iov*;"
-               "EnableEnhancedSessionMode"),
+               "EnableEnhancedSessionMode",
+               "Default paths, addresses and authentication change no run"),
     {0},
 };
 
 static const struct column_rule vswitch[] = {
     EXPORTED("SwitchType;NetAdapterInterfaceDescriptions", "An external switch is a network with the `rate` of its fastest adapter"),
-    MARKED("EmbeddedTeamingEnabled", "False", "the network has no `team` here"),
-    MARKED("BandwidthReservationMode", "None;Absolute", "the network has no `qos` here"),
-    NO_BEARING("AllowManagementOS;Iov*;Extensions"),
+    MARKED(TOPIC_NETWORK_SETTINGS, "EmbeddedTeamingEnabled", "False", "the network has no `team` here"),
+    MARKED(TOPIC_SPEED, "BandwidthReservationMode", "None;Absolute", "the network has no `qos` here"),
+    NO_BEARING("AllowManagementOS;Iov*;Extensions",
+               "Offloads and extensions change no path"),
     {0},
 };
 
 static const struct column_rule node[] = {
     EXPORTED("NodeWeight;BuildNumber", "`no-vote` and `version` of the cluster"),
-    MARKED("State", "Up", "the node is up and takes VMs here"),
-    MARKED("FaultDomain", "Node:*;Site:Default-First-Site-Name*;Site:,*;Site:Site *", "all hosts are at one site here"),
-    NO_BEARING("DrainStatus;DrainTarget;DynamicWeight;StatusInformation;MajorVersion;MinorVersion;NodeName"),
+    MARKED(TOPIC_HOST_STATE, "State", "Up", "the node is up and takes VMs here"),
+    MARKED(TOPIC_QUORUM, "FaultDomain", "Node:*;Site:Default-First-Site-Name*;Site:,*;Site:Site *", "all hosts are at one site here"),
+    NO_BEARING("DrainStatus;DrainTarget;DynamicWeight;StatusInformation;MajorVersion;MinorVersion;NodeName",
+               "They follow from State, NodeWeight and BuildNumber"),
     {0},
 };
 
 static const struct column_rule volume[] = {
     EXPORTED("OwnerNode;FriendlyVolumeName;Partition", "A volume with its `coordinator`, and the size of its LUN"),
-    MARKED("MaintenanceMode;RedirectedAccess", "False", "the volume has direct I/O here"),
-    MARKED("FaultState", "NoFaults", "the volume is in order here"),
-    NO_BEARING("State;VolumeOffset;PartitionNumber"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "MaintenanceMode;RedirectedAccess", "False", "the volume has direct I/O here"),
+    MARKED(TOPIC_PLACEMENT, "FaultState", "NoFaults", "the volume is in order here"),
+    NO_BEARING("State;VolumeOffset;PartitionNumber",
+               "FaultState has the state, and offsets change no request"),
     {0},
 };
 
@@ -185,26 +198,27 @@ static const struct column_rule cluster[] = {
     NUMBER("QuarantineThreshold", "3", "quarantine.threshold", "", 0, 10),
     NUMBER("QuarantineDuration", "7200", "quarantine.duration", "s", 1, 31536000),
     CHOICE("S2DEnabled", "0", INVENTORY_MIRROR_KEY, "1=3"),
-    MARKED("DrainOnShutdown", "1", "`on-shutdown` decides here"),
-    MARKED("ResiliencyLevel", "AlwaysIsolate;2", "a silent node is always isolated here"),
-    MARKED("PreferredSite", "", "all hosts are at one site here"),
-    MARKED("LowerQuorumPriorityNodeId", "0", "`loses-ties` is not set"),
-    MARKED("FixQuorum;PreventQuorum", "0", "the cluster forms as usual here"),
-    MARKED("BlockCacheSize", "0", "volumes have no cache here"),
-    MARKED("RootMemoryReserved", UNSET, "VMs may use all memory of a host here"),
-    MARKED("MinimumNeverPreemptPriority", "3000", "`failover.preemption` decides here"),
-    MARKED("MinimumPreemptorPriority", "1", "`failover.preemption` decides here"),
+    MARKED(TOPIC_PLACEMENT, "DrainOnShutdown", "1", "`on-shutdown` decides here"),
+    MARKED(TOPIC_FAILOVER, "ResiliencyLevel", "AlwaysIsolate;2", "a silent node is always isolated here"),
+    MARKED(TOPIC_PLACEMENT, "PreferredSite", "", "all hosts are at one site here"),
+    MARKED(TOPIC_QUORUM, "LowerQuorumPriorityNodeId", "0", "`loses-ties` is not set"),
+    MARKED(TOPIC_QUORUM, "FixQuorum;PreventQuorum", "0", "the cluster forms as usual here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "BlockCacheSize", "0", "volumes have no cache here"),
+    MARKED(TOPIC_PLACEMENT, "RootMemoryReserved", UNSET, "VMs may use all memory of a host here"),
+    MARKED(TOPIC_FAILOVER, "MinimumNeverPreemptPriority", "3000", "`failover.preemption` decides here"),
+    MARKED(TOPIC_FAILOVER, "MinimumPreemptorPriority", "1", "`failover.preemption` decides here"),
     NO_BEARING("Domain;AddEvictDelay;BackupInProgress;ClusSvc*;ClusterLog*;ClusterFunctionalLevel;ClusterGroupWaitDelay;"
                "CrossSubnet*;CrossSite*;DefaultNetworkRole;HangRecoveryAction;IgnorePersistentStateOnStartup;"
                "PlumbAllCrossSubnetRoutes;QuorumArbitrationTimeMax;RequestReplyTimeout;RouteHistoryLength;"
-               "SecurityLevel;SharedVolume*;WitnessDynamicWeight"),
+               "SecurityLevel;SharedVolume*;WitnessDynamicWeight",
+               "They concern logs, security, other subnets and internal timers of the cluster service"),
     {0},
 };
 
 #define OBJECT(own_name, own_rules) {.name = (own_name), .rules = (own_rules), .shared = hyperv_shared_columns}
 
 const struct table_kind hyperv_objects[] = {
-    {"Get-VM", VM_NAME ";" STARTUP "|" ASSIGNED, STARTUP, hyperv_vm_columns, hyperv_shared_columns, 1, omits_replicas, true, read_get_vm},
+    {"Get-VM", VM_NAME ";" STARTUP "|" ASSIGNED, STARTUP, hyperv_vm_columns, hyperv_shared_columns, 1, omits_replicas, true, read_get_vm, NULL},
     OBJECT("Get-VMProcessor", processor),
     OBJECT("Get-VMMemory", memory),
     OBJECT("Get-VMHardDiskDrive", drive),

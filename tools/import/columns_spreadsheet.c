@@ -36,7 +36,8 @@ static const struct column_rule columns[] = {
     MAPPED("Host cores|Node cores", FIELD_HOST_CORES, "`cores` of its host"),
     MAPPED("Template", FIELD_TEMPLATE, "A template is left out"),
     NO_BEARING("Notes;Description;Comment;Comments;Tags;OS;IP;IP address;CimSession;IsDeleted;VMSnapshot*;VMCheckpoint*;"
-               "PSComputerName;PSShowComputerName;RunspaceId"),
+               "PSComputerName;PSShowComputerName;RunspaceId",
+               "Descriptions, addresses and PowerShell's own properties change no run"),
     {0},
 };
 /* clang-format on */

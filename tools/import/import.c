@@ -9,6 +9,7 @@
 #include "base/utf8.h"
 #include "language/scenario_load.h"
 #include "sim/assert.h"
+#include "tools/import/assumptions.h"
 #include "tools/import/inventory.h"
 #include "tools/import/proxmox.h"
 #include "tools/import/questions.h"
@@ -42,8 +43,8 @@ static char *from_code_page(struct inventory *inventory, const char *file, char 
     if (opened) {
         iconv_close(converter);
     }
-    inventory_note(inventory, &inventory->whole, "guess: %s is in the code page Windows-1252",
-                   file);
+    inventory_note(inventory, &inventory->whole, TOPIC_SPELLING,
+                   "%s is in the code page Windows-1252", file);
     *end = '\0';
     return converted;
 }
@@ -178,6 +179,7 @@ static void read_files(struct inventory *inventory, const struct import_file *fi
     }
     if (!inventory_failed(inventory)) {
         inventory_match_hosts(inventory);
+        inventory_compare_rows(inventory);
         proxmox_read(inventory, &proxmox);
     }
     json_decref(proxmox.resources);
@@ -189,12 +191,10 @@ static void read_files(struct inventory *inventory, const struct import_file *fi
     }
 }
 
-/* Prints the inventory as a scenario and stores the text, counts and warnings in `result`. Fails
- * the import instead if that scenario does not load. */
-static void write_scenario(struct inventory *inventory, struct import_result *result)
+/* Returns the scenario of a text, which the caller frees. Fails the import if it does not load. */
+static struct scenario *load(struct inventory *inventory, const char *text)
 {
     struct diagnostics *diagnostics = diagnostics_new();
-    char *text = inventory_print(inventory);
     struct scenario *scenario =
         scenario_load_text("imported", text, strlen(text), NULL, diagnostics);
     if (scenario == NULL) {
@@ -203,15 +203,24 @@ static void write_scenario(struct inventory *inventory, struct import_result *re
                        inventory->parts[INVENTORY_CLUSTERS].count > 1
                            ? "; --cluster imports one cluster at a time"
                            : "");
-    } else {
-        result->scenario = arena_copy(&inventory->arena, text, strlen(text));
+    }
+    diagnostics_free(diagnostics);
+    return scenario;
+}
+
+/* Prints the inventory as a scenario and stores the text, counts and warnings in `result`. */
+static void write_scenario(struct inventory *inventory, struct import_result *result)
+{
+    char *text = inventory_print(inventory);
+    struct scenario *scenario = load(inventory, text);
+    if (scenario != NULL) {
+        result->scenario = arena_print(&inventory->arena, "%s%s", text,
+                                       assumptions_write(inventory, scenario, result));
         result->host_count = inventory->parts[INVENTORY_HOSTS].count;
         result->vm_count = inventory->parts[INVENTORY_VMS].count;
-        result->warnings = (const char *const *)inventory->warnings.items;
-        result->warning_count = inventory->warnings.count;
+        scenario_free(scenario);
+        scenario_free(load(inventory, result->scenario)); /* M1 */
     }
-    scenario_free(scenario);
-    diagnostics_free(diagnostics);
     free(text);
 }
 

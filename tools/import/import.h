@@ -42,8 +42,10 @@ struct import_question {
 struct import_result {
     const char *scenario, *error; /* Exactly one of the two is set. */
     uint32_t host_count, vm_count;
-    const char *const *warnings; /* Each warning is also a comment in the scenario. */
-    uint32_t warning_count;
+    /* A line for each thing that is guessed or left out, and those lines that tell of flaws in the
+     * input. The scenario's `assumptions` have the same. */
+    const char *const *notes, *const *warnings;
+    uint32_t note_count, warning_count;
     struct import_question questions[IMPORT_QUESTIONS_MAX];
     struct inventory *inventory;
 };

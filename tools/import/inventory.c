@@ -60,45 +60,51 @@ bool inventory_failed(const struct inventory *inventory)
 
 /* Adds a note to a part and returns it. Returns NULL if the part has that note already, or has
  * too many. */
-__attribute__((format(printf, 3, 0))) static char *add_note(struct inventory *inventory,
-                                                            struct inventory_part *part,
-                                                            const char *format, va_list arguments)
+__attribute__((format(printf, 4, 0))) static struct inventory_note *add_note(
+    struct inventory *inventory, struct inventory_part *part, enum topic topic, const char *format,
+    va_list arguments)
 {
-    char note[NOTE_BYTES] = "there are more notes than these";
+    char note[NOTE_BYTES] = "further notes, for which there is no room";
     uint32_t most = part == &inventory->whole ? WHOLE_NOTES_MAX : NOTES_MAX;
     if (part->notes.count > most) {
         return NULL;
     }
     if (part->notes.count < most) {
         vsnprintf(note, sizeof note, format, arguments);
+    } else {
+        topic = TOPIC_UNREAD;
     }
-    for (uint32_t i = 0; i < part->notes.count; i++) {
-        if (strcmp(part->notes.items[i], note) == 0) {
+
+    INVENTORY_EACH(note, known, part->notes) {
+        if (strcmp(known->text, note) == 0) {
             return NULL;
         }
     }
-    char *kept = arena_copy(&inventory->arena, note, strlen(note));
+
+    struct inventory_note *kept = arena_alloc(&inventory->arena, sizeof *kept);
+    *kept = (struct inventory_note){.topic = topic,
+                                    .text = arena_copy(&inventory->arena, note, strlen(note))};
     inventory_append(inventory, &part->notes, kept);
     return kept;
 }
 
-void inventory_note(struct inventory *inventory, struct inventory_part *part, const char *format,
-                    ...)
+void inventory_note(struct inventory *inventory, struct inventory_part *part, enum topic topic,
+                    const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    add_note(inventory, part, format, arguments);
+    add_note(inventory, part, topic, format, arguments);
     va_end(arguments);
 }
 
-void inventory_warn(struct inventory *inventory, const char *format, ...)
+void inventory_warn(struct inventory *inventory, enum topic topic, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    char *note = add_note(inventory, &inventory->whole, format, arguments);
+    struct inventory_note *note = add_note(inventory, &inventory->whole, topic, format, arguments);
     va_end(arguments);
     if (note != NULL) {
-        inventory_append(inventory, &inventory->warnings, note);
+        note->is_warning = true;
     }
 }
 
@@ -135,18 +141,18 @@ void inventory_add_rule(struct inventory *inventory, struct inventory_vm *vm, co
     if (class != NULL && *name != '\0' && (*class == NULL || strcmp(*class, name) == 0)) {
         *class = name;
     } else if (*name != '\0' || *kind != '\0') {
-        inventory_note(inventory, &vm->part,
-                       "left out: the rule '%s' (%s); a VM has one class of affinity and one of "
+        inventory_note(inventory, &vm->part, TOPIC_PLACEMENT,
+                       "the rule '%s' (%s); a VM has one class of affinity and one of "
                        "anti-affinity here",
                        name, *kind != '\0' ? kind : "of an unknown kind");
     }
 }
 
-void inventory_limit(struct inventory *inventory, struct inventory_part *part, const char *what,
-                     int64_t *value, int64_t least, int64_t most)
+void inventory_limit(struct inventory *inventory, struct inventory_part *part, enum topic topic,
+                     const char *what, int64_t *value, int64_t least, int64_t most)
 {
     if (*value > 0 && (*value < least || *value > most)) {
-        inventory_note(inventory, part, "guess: %s; Orrery has no room for %" PRId64, what, *value);
+        inventory_note(inventory, part, topic, "%s; Orrery has no room for %" PRId64, what, *value);
         *value = *value < least ? least : most;
     }
 }

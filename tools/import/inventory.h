@@ -7,7 +7,7 @@
  * all that a scenario needs besides.
  *
  *  I1. Every value that is not taken from a file adds a note to its part, which becomes a
- *      comment.
+ *      case of an assumption. So does all that is left out.
  *  I2. Only the first error is kept. After an error, the inventory can only be closed.
  *  I3. Names are compared without regard to case, as Windows does. */
 #ifndef ORRERY_TOOLS_INVENTORY_H
@@ -17,6 +17,7 @@
 
 #include "base/arena.h"
 #include "sim/types.h"
+#include "tools/import/topics.h"
 
 #define INVENTORY_PARTS_MAX         16384u /* The maximum number of parts of each kind. */
 #define INVENTORY_CLUSTER_HOSTS_MAX 16u
@@ -36,11 +37,6 @@
     "Get-VM has Name and MemoryStartup, and RVTools' vInfo has VM and Memory; pvesh needs "        \
     "--output-format json"
 
-/* The comment at the top of the scenario, before the notes. */
-#define INVENTORY_HEADING                                                                          \
-    "# An imported inventory. Correct each guess, above all `dirty` and `io`: they decide how\n"   \
-    "# long migrations and replication take (docs/guides/cluster/describe-your-vm.md).\n"
-
 struct inventory_list {
     void **items;
     uint32_t count;
@@ -59,13 +55,20 @@ struct inventory_setting {
     const char *key, *value;
 };
 
+/* Something that is guessed or left out. */
+struct inventory_note {
+    enum topic topic;
+    const char *text;
+    bool is_warning; /* Even a command that does not list all notes prints it. */
+};
+
 /* The first member of each of the structs below. */
 struct inventory_part {
     const char *name; /* The name in the real cluster. */
     /* The part's key and label in the scenario. The label is NULL if it would add nothing to the
      * key. */
     const char *key, *label;
-    struct inventory_list notes; /* The strings that become comments. */
+    struct inventory_list notes;
     struct inventory_list settings;
     const char *server; /* The vCenter that manages the part. */
     bool is_dropped;    /* inventory_sweep will remove the part. */
@@ -175,13 +178,22 @@ struct inventory_disk {
     struct inventory_volume *volume; /* NULL if the disk is in the host's local storage. */
 };
 
+enum inventory_answer {
+    INVENTORY_UNASKED,
+    INVENTORY_BLANK,
+    INVENTORY_YES,
+    INVENTORY_NO,
+    INVENTORY_ANSWERS
+};
+
 struct inventory_vm {
     struct inventory_part part;
     const char *id, *object, *path, *evc;
     struct inventory_host *host;
     struct inventory_cluster *cluster; /* Used only if the VM's host is not known. */
     bool clustered, off, compatible, is_dynamic;
-    bool is_ignored; /* The VM is no HA resource of its Proxmox VE cluster. */
+    enum inventory_answer ha; /* What the column HA of a spreadsheet says. */
+    bool is_ignored;          /* The VM is no HA resource of its Proxmox VE cluster. */
     int64_t memory_bytes, minimum_bytes, maximum_bytes, demand_bytes, assigned_bytes;
     int64_t vcpus, load_percent;
     /* The totals of all the VM's disks, for when the disks are not listed. */
@@ -223,8 +235,6 @@ struct inventory {
     struct inventory_list parts[INVENTORY_KINDS];
     /* Maps a lowercase name to the index of the last part added with that name. */
     json_t *positions[INVENTORY_KINDS];
-    /* The notes of `whole` that are also printed on the terminal. */
-    struct inventory_list warnings;
     int64_t uplink_bps; /* The rate of the fastest NIC among hosts that could not be identified. */
     char error[INVENTORY_ERROR_SIZE]; /* The first error, or empty. */
 };
@@ -237,12 +247,14 @@ __attribute__((format(printf, 2, 3))) bool inventory_fail(struct inventory *inve
                                                           const char *format, ...);
 bool inventory_failed(const struct inventory *inventory);
 /* Adds a note to a part, unless the part has the same note already. */
-__attribute__((format(printf, 3, 4))) void inventory_note(struct inventory *inventory,
+__attribute__((format(printf, 4, 5))) void inventory_note(struct inventory *inventory,
                                                           struct inventory_part *part,
-                                                          const char *format, ...);
-
-__attribute__((format(printf, 2, 3))) void inventory_warn(struct inventory *inventory,
-                                                          const char *format, ...);
+                                                          enum topic topic, const char *format,
+                                                          ...);
+/* Adds a note about the whole that is a warning. */
+__attribute__((format(printf, 3, 4))) void inventory_warn(struct inventory *inventory,
+                                                          enum topic topic, const char *format,
+                                                          ...);
 /* Adds a setting to a part, unless the key is already set. Both strings are borrowed. */
 void inventory_set(struct inventory *inventory, struct inventory_part *part, const char *key,
                    const char *value);
@@ -252,6 +264,10 @@ bool inventory_has_setting(const struct inventory_part *part, const char *key);
 void inventory_add_rule(struct inventory *inventory, struct inventory_vm *vm, const char *kind,
                         const char *name);
 
+/* Gives a host the memory and cores that it lacks, and notes those that differ from its own. */
+void inventory_add_figures(struct inventory *inventory, struct inventory_host *host,
+                           const struct inventory_hardware *figures);
+
 static inline int64_t inventory_round_up(int64_t value, int64_t step)
 {
     return (value + step - 1) / step * step;
@@ -259,8 +275,8 @@ static inline int64_t inventory_round_up(int64_t value, int64_t step)
 
 /* Clamps a value to the range that the scenario language allows, and notes a change. An unknown
  * value stays 0. */
-void inventory_limit(struct inventory *inventory, struct inventory_part *part, const char *what,
-                     int64_t *value, int64_t least, int64_t most);
+void inventory_limit(struct inventory *inventory, struct inventory_part *part, enum topic topic,
+                     const char *what, int64_t *value, int64_t least, int64_t most);
 
 void inventory_append(struct inventory *inventory, struct inventory_list *list, void *item);
 void inventory_append_once(struct inventory *inventory, struct inventory_list *list, void *item);
@@ -285,6 +301,8 @@ json_t *inventory_parse_json(struct inventory *inventory, const char *file, cons
 /* Reads the JSON of Export-OrreryInventory.ps1. */
 void inventory_read_json(struct inventory *inventory, const char *file, json_t *document);
 
+/* Reads what only several rows together show, such as two spellings of a host, or warns of it. */
+void inventory_compare_rows(struct inventory *inventory);
 /* Merges the hosts that the tables name differently, and warns where the tables disagree. */
 void inventory_match_hosts(struct inventory *inventory);
 /* Leaves out all but the clusters of this name. */
@@ -297,7 +315,9 @@ void inventory_complete_storage(struct inventory *inventory);
 void inventory_complete_hosts(struct inventory *inventory);
 /* Gives each part its key and label. */
 void inventory_name_parts(struct inventory *inventory);
-/* Returns the scenario's text, which the caller frees. */
+/* Prints text from an input file as a quoted YAML value on one line. */
+void inventory_print_text(FILE *out, const char *text);
+/* Returns the scenario's text without its assumptions, which the caller frees. */
 char *inventory_print(const struct inventory *inventory);
 
 #endif

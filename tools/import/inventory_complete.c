@@ -20,19 +20,20 @@ static void complete_dynamic_memory(struct inventory *inventory, struct inventor
     struct inventory_part *part = &vm->part;
     int64_t held_bytes = vm->assigned_bytes > 0 ? vm->assigned_bytes : vm->memory_bytes;
     if (vm->demand_bytes == 0) {
-        inventory_note(inventory, part, "guess: demand, so that it keeps the memory that it %s",
+        inventory_note(inventory, part, TOPIC_DEMAND,
+                       "demand, so that it keeps the memory that it %s",
                        vm->assigned_bytes > 0 ? "has" : "starts with");
         vm->demand_bytes = max_i64(held_bytes * 5 / 6, 32 * INVENTORY_MIB); /* 20% buffer */
     }
     if (vm->maximum_bytes == 0) {
-        inventory_note(inventory, part, "guess: maximum");
+        inventory_note(inventory, part, TOPIC_DYNAMIC_MEMORY, "maximum");
         vm->maximum_bytes = max_i64(vm->memory_bytes, max_i64(held_bytes, vm->demand_bytes));
     }
-    inventory_limit(inventory, part, "maximum", &vm->maximum_bytes, vm->memory_bytes,
-                    16 * INVENTORY_TIB);
-    inventory_limit(inventory, part, "minimum", &vm->minimum_bytes, 32 * INVENTORY_MIB,
-                    vm->memory_bytes);
-    inventory_limit(inventory, part, "demand", &vm->demand_bytes, 32 * INVENTORY_MIB,
+    inventory_limit(inventory, part, TOPIC_DYNAMIC_MEMORY, "maximum", &vm->maximum_bytes,
+                    vm->memory_bytes, 16 * INVENTORY_TIB);
+    inventory_limit(inventory, part, TOPIC_DYNAMIC_MEMORY, "minimum", &vm->minimum_bytes,
+                    32 * INVENTORY_MIB, vm->memory_bytes);
+    inventory_limit(inventory, part, TOPIC_DEMAND, "demand", &vm->demand_bytes, 32 * INVENTORY_MIB,
                     vm->maximum_bytes);
     vm->maximum_bytes = inventory_round_up(vm->maximum_bytes, INVENTORY_MIB);
     vm->minimum_bytes = inventory_round_up(vm->minimum_bytes, INVENTORY_MIB);
@@ -43,25 +44,25 @@ static void complete_dynamic_memory(struct inventory *inventory, struct inventor
 static void complete_vm(struct inventory *inventory, struct inventory_vm *vm)
 {
     struct inventory_part *part = &vm->part;
-    if (vm->memory_bytes == 0 || vm->vcpus == 0) {
-        inventory_note(inventory, part, "guess: %s",
-                       vm->vcpus > 0          ? "memory"
-                       : vm->memory_bytes > 0 ? "vcpus"
-                                              : "memory, vcpus");
-        vm->memory_bytes = vm->memory_bytes > 0 ? vm->memory_bytes : 4 * INVENTORY_GIB;
-        vm->vcpus = vm->vcpus > 0 ? vm->vcpus : 2;
+    if (vm->memory_bytes == 0) {
+        inventory_note(inventory, part, TOPIC_VM_MEMORY, "memory");
+        vm->memory_bytes = 4 * INVENTORY_GIB;
     }
-    inventory_limit(inventory, part, "memory", &vm->memory_bytes, 32 * INVENTORY_MIB,
-                    16 * INVENTORY_TIB);
-    inventory_limit(inventory, part, "vcpus", &vm->vcpus, 1, 64);
-    inventory_limit(inventory, part, "load", &vm->load_percent, 1, 100);
+    if (vm->vcpus == 0) {
+        inventory_note(inventory, part, TOPIC_VCPUS, "vcpus");
+        vm->vcpus = 2;
+    }
+    inventory_limit(inventory, part, TOPIC_VM_MEMORY, "memory", &vm->memory_bytes,
+                    32 * INVENTORY_MIB, 16 * INVENTORY_TIB);
+    inventory_limit(inventory, part, TOPIC_VCPUS, "vcpus", &vm->vcpus, 1, 64);
+    inventory_limit(inventory, part, TOPIC_LIMITS, "load", &vm->load_percent, 1, 100);
     vm->memory_bytes = inventory_round_up(vm->memory_bytes, INVENTORY_MIB);
     if (vm->is_dynamic) {
         complete_dynamic_memory(inventory, vm);
     }
     if (vm->host == NULL && !vm->clustered) {
         vm->host = inventory_find_or_add(inventory, INVENTORY_HOSTS, "host");
-        inventory_note(inventory, part, "guess: its host");
+        inventory_note(inventory, part, TOPIC_VM_HOST, "its host");
     }
 }
 
@@ -77,7 +78,8 @@ static void add_hosts(struct inventory *inventory, struct inventory_cluster *clu
                           arena_print(&inventory->arena, "host%u", cluster->hosts.count + 1));
         host->cluster = cluster;
         inventory_append(inventory, &cluster->hosts, host);
-        inventory_note(inventory, &host->part, "guess: this host; the inventory names too few");
+        inventory_note(inventory, &host->part, TOPIC_HOSTS,
+                       "this host; the inventory names too few");
     }
 }
 
@@ -96,7 +98,8 @@ static void gather_unnamed_cluster(struct inventory *inventory)
         if (unnamed == NULL && vm->cluster == NULL) {
             unnamed = inventory_add(inventory, INVENTORY_CLUSTERS, is_proxmox ? "pve" : "cluster1");
             by_platform[is_proxmox] = unnamed;
-            inventory_note(inventory, &unnamed->part, "guess: its name, and which hosts it has");
+            inventory_note(inventory, &unnamed->part, TOPIC_MEMBERS,
+                           "its name, and which hosts it has");
         }
         if (vm->host != NULL) {
             vm->host->cluster = unnamed;
@@ -117,7 +120,7 @@ static void gather_unnamed_cluster(struct inventory *inventory)
     INVENTORY_EACH(vm, vm, homeless) {
         vm->host =
             vm->cluster->hosts.items[vm->cluster->guessed_count++ % vm->cluster->hosts.count];
-        inventory_note(inventory, &vm->part, "guess: its host");
+        inventory_note(inventory, &vm->part, TOPIC_VM_HOST, "its host");
     }
 }
 
@@ -142,8 +145,8 @@ static void split_cluster(struct inventory *inventory, struct inventory_cluster 
             inventory_append(inventory, &other->hosts, cluster->hosts.items[i]);
         }
         cluster->hosts.count = stay;
-        inventory_note(inventory, &other->part,
-                       "guess: split off %s, since a cluster has at most %u nodes here",
+        inventory_note(inventory, &other->part, TOPIC_LIMITS,
+                       "split off %s, since a cluster has at most %u nodes here",
                        cluster->part.name, INVENTORY_CLUSTER_HOSTS_MAX);
     }
 }
@@ -154,24 +157,30 @@ static void complete_cluster(struct inventory *inventory, struct inventory_clust
 {
     struct inventory_part *part = &cluster->part;
     if (cluster->is_proxmox && cluster->witness == INVENTORY_WITNESS_UNKNOWN) {
-        inventory_note(inventory, part, "guess: no QDevice, and no HA rules");
+        inventory_note(inventory, part, TOPIC_WITNESS, "no QDevice");
+        inventory_note(inventory, part, TOPIC_HA_RULES, "no HA rules");
         cluster->witness = INVENTORY_WITNESS_NONE;
     }
     if (cluster->build == 0 && !cluster->is_proxmox) {
-        inventory_note(inventory, part,
-                       "guess: version, which decides how soon VMs fail over; it follows Hyper-V, "
+        inventory_note(inventory, part, TOPIC_VERSION,
+                       "version, which decides how soon VMs fail over; it follows Hyper-V, "
                        "not Proxmox VE");
         cluster->build = BUILD_2022;
     }
     if (cluster->witness == INVENTORY_WITNESS_UNKNOWN) {
-        inventory_note(inventory, part, "guess: witness");
+        inventory_note(inventory, part, TOPIC_WITNESS, "witness");
         cluster->witness = inventory_has_setting(part, INVENTORY_MIRROR_KEY)
                                ? INVENTORY_WITNESS_SHARE
                                : INVENTORY_WITNESS_DISK;
     }
-    inventory_limit(inventory, part, "interval", &cluster->heartbeat_ms, 100, 60000);
-    inventory_limit(inventory, part, "threshold", &cluster->heartbeat_threshold, 3, 120);
-    inventory_limit(inventory, part, "isolation", &cluster->isolation_s, 1, 86400);
+    if ((cluster->heartbeat_ms > 0) != (cluster->heartbeat_threshold > 0)) {
+        inventory_note(inventory, part, TOPIC_FAILOVER,
+                       "its heartbeat; the inventory lacks the interval or the threshold");
+    }
+    inventory_limit(inventory, part, TOPIC_LIMITS, "interval", &cluster->heartbeat_ms, 100, 60000);
+    inventory_limit(inventory, part, TOPIC_LIMITS, "threshold", &cluster->heartbeat_threshold, 3,
+                    120);
+    inventory_limit(inventory, part, TOPIC_LIMITS, "isolation", &cluster->isolation_s, 1, 86400);
 }
 
 /* Removes from a VM's list of owners the hosts that are outside its cluster. */
@@ -184,8 +193,8 @@ static void keep_members(struct inventory *inventory, struct inventory_vm *vm,
         if (vm->clustered && host->cluster == vm->host->cluster) {
             inventory_append(inventory, hosts, host);
         } else {
-            inventory_note(inventory, &vm->part, "left out: its owner %s, of another cluster",
-                           host->part.name);
+            inventory_note(inventory, &vm->part, TOPIC_PLACEMENT,
+                           "its owner %s, of another cluster", host->part.name);
         }
     }
 }
@@ -209,15 +218,13 @@ static void complete_rules(struct inventory *inventory, struct inventory_vm *vm)
         }
     }
     if (vm->affinity != NULL && (!vm->clustered || vm->host->cluster->build < BUILD_2022)) {
-        inventory_note(inventory, &vm->part,
-                       "left out: the affinity rule '%s', which needs a cluster of 2022",
-                       vm->affinity);
+        inventory_note(inventory, &vm->part, TOPIC_PLACEMENT,
+                       "the affinity rule '%s', which needs a cluster of 2022", vm->affinity);
         vm->affinity = NULL;
     }
     if (vm->anti_affinity != NULL && !vm->clustered) {
-        inventory_note(inventory, &vm->part,
-                       "left out: the anti-affinity rule '%s', which needs a cluster",
-                       vm->anti_affinity);
+        inventory_note(inventory, &vm->part, TOPIC_PLACEMENT,
+                       "the anti-affinity rule '%s', which needs a cluster", vm->anti_affinity);
     }
 }
 
@@ -233,9 +240,8 @@ static struct inventory_host *replica_host_of(struct inventory *inventory, const
     if (host == NULL) {
         host = inventory_add(inventory, INVENTORY_HOSTS, name);
     }
-    inventory_note(
-        inventory, &host->part,
-        "guess: replicas reach it over the LAN; see docs/guides/cluster/sites.md for a line");
+    inventory_note(inventory, &host->part, TOPIC_NETWORK_LAYOUT,
+                   "replicas reach it over the LAN; see docs/guides/cluster/sites.md for a line");
     return host;
 }
 
@@ -245,14 +251,15 @@ static void complete_replica(struct inventory *inventory, struct inventory_vm *v
 {
     struct inventory_host *host = replica_host_of(inventory, vm->replica_server);
     if ((vm->lists_disks && vm->disks.count == 0) || host == vm->host || host->cluster != NULL) {
-        inventory_note(inventory, &vm->part, "left out: its replica at %s", vm->replica_server);
+        inventory_note(inventory, &vm->part, TOPIC_REPLICAS, "its replica at %s",
+                       vm->replica_server);
         return;
     }
     if (vm->replica_s != 30 && vm->replica_s != 300 && vm->replica_s != 900) {
-        inventory_note(inventory, &vm->part, "guess: how often it is replicated");
+        inventory_note(inventory, &vm->part, TOPIC_REPLICA_INTERVAL, "how often it is replicated");
         vm->replica_s = 300;
     }
-    inventory_limit(inventory, &vm->part, "points", &vm->replica_points, 1, 24);
+    inventory_limit(inventory, &vm->part, TOPIC_LIMITS, "points", &vm->replica_points, 1, 24);
     vm->replica_host = host;
     host->running_bytes += vm->memory_bytes;
     host->busy_bytes += vm->memory_bytes + INVENTORY_VM_OVERHEAD;
@@ -278,7 +285,11 @@ static void resolve_carriers(struct inventory *inventory, struct inventory_list 
 static void carry(struct inventory *inventory, struct inventory_network *network)
 {
     struct inventory_network *carrier = network->carrier;
-    inventory_note(inventory, &carrier->part, "guess: it also stands for %s", network->part.name);
+    inventory_note(inventory, &carrier->part, TOPIC_NETWORK_LAYOUT, "it also stands for %s",
+                   network->part.name);
+    INVENTORY_EACH(note, note, network->part.notes) {
+        inventory_note(inventory, &carrier->part, note->topic, "%s", note->text);
+    }
     /* Keep the more permissive role. Of "none", "cluster" and "cluster-and-client", the longer
      * name allows more. */
     if (network->role != NULL &&
@@ -312,8 +323,8 @@ static int64_t usual_uplink(struct inventory *inventory)
     }
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         if (host->hardware.uplink_bps > 0 && host->hardware.uplink_bps != usual_bps) {
-            inventory_note(inventory, &host->part,
-                           "left out: its fastest NIC has %s; all hosts have one rate here",
+            inventory_note(inventory, &host->part, TOPIC_SPEED,
+                           "its fastest NIC has %s; all hosts have one rate here",
                            quantity_print(QUANTITY_RATE, host->hardware.uplink_bps, rate));
         }
     }
@@ -330,7 +341,8 @@ static struct inventory_network *first_lan(struct inventory *inventory)
     }
     struct inventory_network *lan = inventory_add(inventory, INVENTORY_NETWORKS, "lan");
     lan->rate_bps = usual_uplink(inventory);
-    inventory_note(inventory, &lan->part, "guess: one network for all VMs and for the cluster");
+    inventory_note(inventory, &lan->part, TOPIC_NETWORK_LAYOUT,
+                   "one network for all VMs and for the cluster");
     return lan;
 }
 
@@ -367,7 +379,7 @@ static void add_storage_networks(struct inventory *inventory, enum inventory_bus
         network->bus = bus;
         network->kind = buses[bus].kind;
         network->rate_bps = buses[bus].rate_bps;
-        inventory_note(inventory, &network->part, "guess: a path to the storage");
+        inventory_note(inventory, &network->part, TOPIC_NETWORK_LAYOUT, "a path to the storage");
     }
 }
 
@@ -397,14 +409,15 @@ static void complete_networks(struct inventory *inventory)
     }
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         if (network->rate_bps == 0) {
-            inventory_note(inventory, &network->part, "guess: rate");
+            inventory_note(inventory, &network->part, TOPIC_NETWORK_RATE, "rate");
             network->rate_bps = GUESSED_BPS;
         }
-        inventory_limit(inventory, &network->part, "rate", &network->rate_bps, 1000000,
-                        100 * GUESSED_BPS);
+        inventory_limit(inventory, &network->part, TOPIC_NETWORK_RATE, "rate", &network->rate_bps,
+                        1000000, 100 * GUESSED_BPS);
         if (network->carrier == NULL && is_for_storage(network) && storage_count < 2 &&
             (is_used[INVENTORY_ISCSI] || inventory->parts[INVENTORY_CLUSTERS].count == 0)) {
-            inventory_note(inventory, &network->part, "guess: a path to the storage");
+            inventory_note(inventory, &network->part, TOPIC_NETWORK_LAYOUT,
+                           "a path to the storage");
             network->has_storage = true;
             storage_count++;
         }

@@ -98,9 +98,10 @@ static void guess_cpu(struct inventory *inventory, struct inventory_host *host,
     struct inventory_hardware *own = &host->hardware;
     const struct inventory_host *usual = usual_neighbour(host, neighbours);
     bool amd = own->processor != NULL && strcasestr(own->processor, "AMD") != NULL;
-    inventory_note(
-        inventory, &host->part, "guess: cpu%s%s%s", usual != NULL ? ", like its neighbours" : "",
-        own->processor != NULL ? ", for " : "", own->processor != NULL ? own->processor : "");
+    inventory_note(inventory, &host->part, TOPIC_HOST_CPU, "cpu%s%s%s",
+                   usual != NULL ? ", like its neighbours" : "",
+                   own->processor != NULL ? ", for " : "",
+                   own->processor != NULL ? own->processor : "");
     own->cpu = usual != NULL ? usual->hardware.cpu : amd ? "amd/zen3" : "intel/icelake";
     own->may_hide_features = true;
 }
@@ -126,7 +127,8 @@ static void choose_compatibility(struct inventory *inventory, struct inventory_h
             vm->evc != NULL && (own_mode == NULL || strcmp(own_mode, host->hardware.cpu) != 0);
         vm->compatible |= host->hardware.hides_features || (mixed && began_older);
         if (!vm->compatible && mixed && host->hardware.may_hide_features) {
-            inventory_note(inventory, &vm->part, "guess: compatible, so that it can migrate");
+            inventory_note(inventory, &vm->part, TOPIC_COMPATIBLE,
+                           "compatible, so that it can migrate");
             vm->compatible = true;
         }
     }
@@ -197,7 +199,7 @@ static void guess_memory(struct inventory *inventory, struct inventory_list host
     }
     suffices = known_bytes >= roomy_bytes || (suffices && can_drain_each(hosts));
     INVENTORY_EACH(host, host, unknown) {
-        inventory_note(inventory, &host->part, "guess: memory, %s",
+        inventory_note(inventory, &host->part, TOPIC_HOST_MEMORY, "memory, %s",
                        suffices ? "like its neighbours" : "so that all VMs find room");
         host->hardware.memory_bytes = suffices ? known_bytes : roomy_bytes;
     }
@@ -210,18 +212,19 @@ static void fit_memory(struct inventory *inventory, struct inventory_host *host)
     char size[QUANTITY_TEXT_BYTES];
     int64_t *bytes = &host->hardware.memory_bytes;
     if (*bytes < host->running_bytes + 2 * INVENTORY_MIB) {
-        inventory_note(inventory, &host->part,
-                       "guess: memory; it has %s, and its VMs start with more",
+        inventory_note(inventory, &host->part, TOPIC_HOST_MEMORY,
+                       "memory; it has %s, and its VMs start with more",
                        quantity_print_rounded(QUANTITY_SIZE, *bytes, size));
         *bytes = inventory_round_up(host->busy_bytes + 1, INVENTORY_GIB);
     }
-    inventory_limit(inventory, &host->part, "memory", bytes, INVENTORY_MIB, 64 * INVENTORY_TIB);
+    inventory_limit(inventory, &host->part, TOPIC_HOST_MEMORY, "memory", bytes, INVENTORY_MIB,
+                    64 * INVENTORY_TIB);
     *bytes -= *bytes % INVENTORY_MIB;
     INVENTORY_EACH(vm, vm, host->vms) {
         /* Even at the reduced size, the VM cannot start here. */
         if (vm->off && vm->memory_bytes > *bytes) {
-            inventory_limit(inventory, &vm->part, "memory", &vm->memory_bytes, INVENTORY_MIB,
-                            *bytes);
+            inventory_limit(inventory, &vm->part, TOPIC_VM_MEMORY, "memory", &vm->memory_bytes,
+                            INVENTORY_MIB, *bytes);
             vm->minimum_bytes = vm->minimum_bytes < *bytes ? vm->minimum_bytes : *bytes;
         }
     }
@@ -244,11 +247,13 @@ static void complete_neighbours(struct inventory *inventory, struct inventory_li
     INVENTORY_EACH(host, host, hosts) {
         fit_memory(inventory, host);
         if (host->hardware.cores == 0) {
-            inventory_note(inventory, &host->part, "guess: cores");
+            inventory_note(inventory, &host->part, TOPIC_HOST_CORES, "cores");
             host->hardware.cores = known_cores > 0 ? known_cores : 32;
         }
-        inventory_limit(inventory, &host->part, "cores", &host->hardware.cores, 1, 256);
-        inventory_limit(inventory, &host->part, "max-per-pair", &host->migrations_max, 1, 1000);
+        inventory_limit(inventory, &host->part, TOPIC_HOST_CORES, "cores", &host->hardware.cores, 1,
+                        256);
+        inventory_limit(inventory, &host->part, TOPIC_LIMITS, "max-per-pair", &host->migrations_max,
+                        1, 1000);
         if (host->migrations_max > 0) {
             inventory_set(inventory, &host->part, "migration.max-per-pair",
                           arena_print(&inventory->arena, "%u", (unsigned)host->migrations_max));

@@ -220,8 +220,8 @@ static void read_settings(const struct entry *entry, struct inventory_part *part
         if (kind->name != NULL && json_is_object(object)) {
             read_object(entry, kind, object, part);
         } else if (!json_is_null(object)) {
-            inventory_note(entry->inventory, &entry->inventory->whole,
-                           "left out: the settings of %s, which Orrery does not know", cmdlet);
+            inventory_note(entry->inventory, &entry->inventory->whole, TOPIC_UNKNOWN,
+                           "the settings of %s, which Orrery does not know", cmdlet);
         }
     }
 }
@@ -239,8 +239,8 @@ static void read_rest(const struct entry *entry, struct inventory_part *part, co
         snprintf(word, sizeof word, " %.60s ", key);
         if (strstr(known, word) == NULL && strstr(" name settings ", word) == NULL &&
             !json_is_null(value)) {
-            inventory_note(entry->inventory, &entry->inventory->whole,
-                           "left out: the key %.60s, which Orrery does not know", key);
+            inventory_note(entry->inventory, &entry->inventory->whole, TOPIC_UNKNOWN,
+                           "the key %.60s, which Orrery does not know", key);
         }
     }
 }
@@ -394,7 +394,7 @@ static void read_document(const struct entry *entry)
               " format version networks clusters hosts volumes vms warnings ");
     for (size_t i = 0; (warning = item_of(entry, "warnings", i)) != NULL; i++) {
         if (json_is_string(warning)) {
-            inventory_note(inventory, &inventory->whole, "not exported: %s",
+            inventory_note(inventory, &inventory->whole, TOPIC_UNREAD, "what was not exported: %s",
                            json_string_value(warning));
         }
     }

@@ -85,8 +85,8 @@ static void pair(struct matching *matching, likeness *is_like)
             if (is_like == has_same_short_name) {
                 count_as_agreed(matching, host);
             } else {
-                inventory_note(matching->inventory, &host->part,
-                               "guess: it is the host that vHost calls %s", idle->part.name);
+                inventory_note(matching->inventory, &host->part, TOPIC_READING,
+                               "it is the host that vHost calls %s", idle->part.name);
                 matching->guessed_count++;
             }
         }
@@ -133,8 +133,8 @@ static void drop_empty_clusters(struct matching *matching)
     }
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         if (!host->part.is_dropped && host->cluster != NULL && host->cluster->part.is_dropped) {
-            inventory_warn(inventory, "left out: the host %s of vHost, whose cluster vInfo lacks",
-                           host->part.name);
+            inventory_warn(inventory, TOPIC_UNREAD,
+                           "the host %s of vHost, whose cluster vInfo lacks", host->part.name);
             host->part.is_dropped = true;
         }
     }
@@ -152,7 +152,7 @@ static void warn_of_counts(struct inventory *inventory)
             count += host->cluster == cluster;
         }
         if (count != cluster->listed_host_count) {
-            inventory_warn(inventory,
+            inventory_warn(inventory, TOPIC_READING,
                            "the tables disagree about hosts: vCluster gives %s %" PRId64
                            ", and the others name %" PRId64,
                            cluster->part.name, cluster->listed_host_count, count);
@@ -170,7 +170,7 @@ void inventory_match_hosts(struct inventory *inventory)
     pair(&matching, is_in_same_cluster);
     pair(&matching, nothing_agrees);
     if (matching.guessed_count > 0) {
-        inventory_warn(inventory,
+        inventory_warn(inventory, TOPIC_READING,
                        "the tables disagree about hosts: vInfo and vHost have other names for %u, "
                        "which are paired in their order",
                        matching.guessed_count);
@@ -181,7 +181,7 @@ void inventory_match_hosts(struct inventory *inventory)
         }
     }
     if (lacking_count > 0 && matching.agreed_count + matching.idle.count > 0) {
-        inventory_warn(inventory,
+        inventory_warn(inventory, TOPIC_READING,
                        "the tables disagree about hosts: vHost lacks %u that ha%s VMs, such as %s",
                        lacking_count, lacking_count == 1 ? "s" : "ve", first_lacking);
     }

@@ -1,4 +1,4 @@
-/* tools/import/inventory_print.c - a completed inventory as a scenario, with its notes. */
+/* tools/import/inventory_print.c - a completed inventory as a scenario. */
 #include "tools/import/inventory.h"
 
 #include <inttypes.h>
@@ -24,40 +24,28 @@ static void print_size(FILE *out, const char *before, int64_t bytes)
     print_quantity(out, before, QUANTITY_SIZE, bytes);
 }
 
-/* Prints text from an input file, replacing control characters so that it stays on one line.
- * With `quoted`, adds single quotes and doubles ' and $. */
-static void print_text(FILE *out, const char *text, bool quoted)
+void inventory_print_text(FILE *out, const char *text)
 {
     char bytes[UTF8_BYTES];
-    fputs(quoted ? "'" : "", out);
+    fputc('\'', out);
     for (size_t at = 0, length = strlen(text), taken; at < length; at += taken) {
         uint32_t code = utf8_read(text + at, length - at, &taken);
         code = utf8_is_control(code) || code == 0xfeff ? UTF8_REPLACEMENT : code;
         fwrite(bytes, 1, utf8_write(code, bytes), out);
-        if (quoted && (code == '\'' || code == '$')) {
+        if (code == '\'' || code == '$') {
             fputc((int)code, out);
         }
     }
-    fputs(quoted ? "'" : "", out);
-}
-
-static void print_notes(FILE *out, const char *indent, const struct inventory_part *part)
-{
-    for (uint32_t i = 0; i < part->notes.count; i++) {
-        fprintf(out, "%s# ", indent);
-        print_text(out, part->notes.items[i], false);
-        fputc('\n', out);
-    }
+    fputc('\'', out);
 }
 
 /* Begins the map of a part. */
 static void print_head(FILE *out, const struct inventory_part *part)
 {
     fprintf(out, "  %s:\n", part->key);
-    print_notes(out, "    ", part);
     if (part->label != NULL) {
         fputs("    label: ", out);
-        print_text(out, part->label, true);
+        inventory_print_text(out, part->label);
         fputc('\n', out);
     }
 }
@@ -173,23 +161,19 @@ static void print_hardware(FILE *out, struct inventory_list volumes)
 static void print_file_server(FILE *out, const struct inventory *inventory,
                               const struct inventory_cluster *cluster)
 {
-    fprintf(out,
-            "  %s:\n    # guess: all but the names and protocols of its shares, and the sizes of "
-            "datastores\n",
-            cluster->filer_key);
+    fprintf(out, "  %s:\n", cluster->filer_key);
     /* A fabric cannot carry the traffic of a share. */
     const bool has_fabric = cluster->bus != INVENTORY_ISCSI;
     print_networks_with(out, inventory, "    portals", has_fabric ? NULL : cluster, has_fabric);
     print_hardware(out, cluster->shares);
     fputs("    shares:\n", out);
     INVENTORY_EACH(volume, share, cluster->shares) {
-        print_notes(out, "      ", &share->part);
         fprintf(out, "      %s: {protocol: %s%s", share->part.key, share->protocol,
                 strcmp(share->protocol, "smb") == 0 ? ", continuous: true" : "");
         print_size(out, ", size: ", share->size_bytes);
         if (share->part.label != NULL) {
             fputs(", label: ", out);
-            print_text(out, share->part.label, true);
+            inventory_print_text(out, share->part.label);
         }
         fputs("}\n", out);
     }
@@ -199,12 +183,11 @@ static void print_array(FILE *out, const struct inventory *inventory,
                         const struct inventory_cluster *cluster)
 {
     const struct inventory_list volumes = volumes_on_luns(cluster);
-    fprintf(out, "  %s:\n    # guess: all but the sizes of its LUNs\n", cluster->array_key);
+    fprintf(out, "  %s:\n", cluster->array_key);
     print_networks_with(out, inventory, "    portals", cluster, false);
     print_hardware(out, volumes);
     fputs("    luns:\n", out);
     INVENTORY_EACH(volume, volume, volumes) {
-        print_notes(out, "      ", &volume->part);
         fprintf(out, "      %s", volume->part.key);
         print_size(out, ": ", volume->size_bytes);
         fputc('\n', out);
@@ -274,7 +257,6 @@ static void print_volume(FILE *out, const struct inventory_cluster *cluster,
                          const struct inventory_volume *volume)
 {
     if (cluster->copies > 0) {
-        print_notes(out, "      ", &volume->part);
         fprintf(out, "      %s: {mirror: %" PRId64, volume->part.key, cluster->copies);
         print_size(out, ", size: ", volume->size_bytes);
     } else {
@@ -286,7 +268,7 @@ static void print_volume(FILE *out, const struct inventory_cluster *cluster,
     }
     if (volume->part.label != NULL) {
         fputs(", label: ", out);
-        print_text(out, volume->part.label, true);
+        inventory_print_text(out, volume->part.label);
     }
     fputs("}\n", out);
 }
@@ -294,7 +276,7 @@ static void print_volume(FILE *out, const struct inventory_cluster *cluster,
 static void print_rule(FILE *out, const struct inventory_rule *rule)
 {
     fputs("        - name: ", out);
-    print_text(out, rule->name, true);
+    inventory_print_text(out, rule->name);
     fputc('\n', out);
     print_keys(out, "          resources", rule->vms);
     if (rule->affinity != NULL) {
@@ -376,7 +358,7 @@ static void print_guest(FILE *out, const struct inventory_vm *vm, int64_t dirty_
 {
     /* A megabyte a second for each 4 GiB. */
     int64_t dirty = 1 + (vm->memory_bytes - 1) / (4 * INVENTORY_GIB);
-    fprintf(out, "    guest:\n      dirty: %" PRId64 "MB/s  # guess\n",
+    fprintf(out, "    guest:\n      dirty: %" PRId64 "MB/s\n",
             dirty < dirty_max ? dirty : dirty_max);
     if (vm->disks.count > 0) {
         const struct inventory_disk *disk = vm->disks.items[0];
@@ -384,7 +366,7 @@ static void print_guest(FILE *out, const struct inventory_vm *vm, int64_t dirty_
         if (disk->size_bytes > INVENTORY_IO_SPAN) {
             print_size(out, ", span: ", INVENTORY_IO_SPAN);
         }
-        fputs("}]  # guess\n", out);
+        fputs("}]\n", out);
     }
     if (vm->load_percent > 0) {
         fprintf(out, "      load: %" PRId64 "%%\n", vm->load_percent);
@@ -401,12 +383,12 @@ static void print_class(FILE *out, const char *key, const char *class)
 {
     if (class != NULL) {
         fprintf(out, "      %s: ", key);
-        print_text(out, class, true);
+        inventory_print_text(out, class);
         fputc('\n', out);
     }
 }
 
-#define GUESSED_BOOT_TIME "    failover:\n      boot-time: 60s  # guess\n"
+#define GUESSED_BOOT_TIME "    failover:\n      boot-time: 60s\n"
 
 static void print_failover(FILE *out, const struct inventory_vm *vm)
 {
@@ -484,8 +466,7 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
     heading = "\nclients:\n";
     INVENTORY_EACH(cluster, cluster, *clusters) {
         if (cluster->witness == INVENTORY_WITNESS_SHARE) {
-            fprintf(out, "%s  %s:\n    # guess: the server of the witness, and its networks\n",
-                    heading, cluster->share_key);
+            fprintf(out, "%s  %s:\n", heading, cluster->share_key);
             print_networks_with(out, inventory, "    nics", NULL, true);
             heading = "";
         }
@@ -516,8 +497,9 @@ char *inventory_print(const struct inventory *inventory)
     size_t length = 0;
     FILE *out = open_memstream(&text, &length);
     SIM_ASSERT(out != NULL);
-    fputs("# yaml-language-server: $schema=orrery.schema.json\n" INVENTORY_HEADING, out);
-    print_notes(out, "", &inventory->whole);
+    fputs("# yaml-language-server: $schema=orrery.schema.json\n"
+          "# An imported inventory. `assumptions`, at its end, has what is guessed or left out.\n",
+          out);
     fputs("\nnetworks:\n", out);
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         if (network->carrier == NULL) {
@@ -529,7 +511,7 @@ char *inventory_print(const struct inventory *inventory)
             }
         }
     }
-    fputs("\nnodes:\n  # guess: each host has one NIC on each network\n", out);
+    fputs("\nnodes:\n", out);
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         print_host(out, inventory, host);
     }

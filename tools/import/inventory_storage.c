@@ -26,25 +26,25 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
         struct inventory_disk *disk = arena_alloc(&inventory->arena, sizeof *disk);
         *disk = (struct inventory_disk){.path = vm->path, .size_bytes = vm->capacity_bytes};
         inventory_append(inventory, &vm->disks, disk);
-        inventory_note(inventory, &vm->part, "guess: it has one disk");
-    } else if (vm->listed_disk_count > vm->disks.count) {
-        inventory_note(inventory, &vm->part,
-                       "left out: the disks that vDisk lacks; it has %" PRId64,
-                       vm->listed_disk_count);
+        inventory_note(inventory, &vm->part, TOPIC_DISK_SIZE, "it has one disk");
+    }
+    if (vm->listed_disk_count > vm->disks.count) {
+        inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS,
+                       "the disks that vDisk lacks; it has %" PRId64, vm->listed_disk_count);
     }
     vm->used_bytes = vm->used_bytes > 0 ? vm->used_bytes : vm->consumed_bytes;
     if (vm->disks.count > VM_DISKS_MAX) {
-        inventory_note(inventory, &vm->part, "left out: its disks after the first %u",
+        inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS, "its disks after the first %u",
                        VM_DISKS_MAX);
         vm->disks.count = VM_DISKS_MAX;
     }
     INVENTORY_EACH(disk, disk, vm->disks) {
         if (disk->size_bytes == 0) {
-            inventory_note(inventory, &vm->part, "guess: the size of a disk");
+            inventory_note(inventory, &vm->part, TOPIC_DISK_SIZE, "the size of a disk");
             disk->size_bytes = GUESSED_DISK;
         }
-        inventory_limit(inventory, &vm->part, "the size of a disk", &disk->size_bytes,
-                        4 * INVENTORY_MIB, DISK_BYTES_MAX);
+        inventory_limit(inventory, &vm->part, TOPIC_DISK_SIZE, "the size of a disk",
+                        &disk->size_bytes, 4 * INVENTORY_MIB, DISK_BYTES_MAX);
         disk->size_bytes = inventory_round_up(disk->size_bytes, INVENTORY_MIB);
         listed_bytes += disk->size_bytes;
     }
@@ -55,11 +55,12 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
             disk->used_bytes =
                 vm->disks.count == 1 ? vm->used_bytes : disk->size_bytes / 100 * percent;
             if (vm->disks.count > 1) {
-                inventory_note(inventory, &vm->part, "guess: its disks are equally full");
+                inventory_note(inventory, &vm->part, TOPIC_DISK_USE, "its disks are equally full");
             }
         }
         if (disk->used_bytes == 0) {
-            inventory_note(inventory, &vm->part, "guess: a disk without `used` holds no data");
+            inventory_note(inventory, &vm->part, TOPIC_DISK_USE,
+                           "a disk without `used` holds no data");
         }
         disk->used_bytes =
             disk->used_bytes < disk->size_bytes ? disk->used_bytes : disk->size_bytes;
@@ -99,11 +100,11 @@ static void drop_shared_disks(struct inventory *inventory, uint32_t position, js
         if (known != NULL && json_integer_value(known) != position) {
             struct inventory_vm *owner =
                 inventory->parts[INVENTORY_VMS].items[json_integer_value(known)];
-            inventory_note(inventory, &vm->part,
-                           "left out: the disk %s, which it shares with %s; it counts once, there",
+            inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS,
+                           "the disk %s, which it shares with %s; it counts once, there",
                            disk->path, owner->part.name);
-            inventory_note(inventory, &owner->part, "left out: that other VMs share its disk %s",
-                           disk->path);
+            inventory_note(inventory, &owner->part, TOPIC_STORAGE_SETTINGS,
+                           "that other VMs share its disk %s", disk->path);
         } else {
             inventory_append(inventory, &vm->disks, disk);
         }
@@ -112,7 +113,8 @@ static void drop_shared_disks(struct inventory *inventory, uint32_t position, js
         }
     }
     if (vm->disks.count == 0 && vm->replica_host != NULL) {
-        inventory_note(inventory, &vm->part, "left out: its replica at %s", vm->replica_server);
+        inventory_note(inventory, &vm->part, TOPIC_REPLICAS, "its replica at %s",
+                       vm->replica_server);
         vm->replica_host = NULL;
     }
 }
@@ -183,17 +185,17 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
                        : datastore != NULL               ? datastore->protocol
                                                          : NULL;
     if (volume->protocol == NULL && cluster->is_proxmox) {
-        inventory_note(inventory, &volume->part, "guess: it is an NFS share");
+        inventory_note(inventory, &volume->part, TOPIC_STORAGE_PROTOCOL, "it is an NFS share");
         volume->protocol = "nfs";
     }
     inventory_append(inventory, volume->protocol != NULL ? &cluster->shares : &cluster->volumes,
                      volume);
     if (overflows) {
-        inventory_note(inventory, &volume->part,
-                       "guess: a further part of %s, which is too large for one LUN here", name);
+        inventory_note(inventory, &volume->part, TOPIC_VOLUME_SIZE,
+                       "a further part of %s, which is too large for one LUN here", name);
     } else if (datastore != NULL && datastore->is_used) {
-        inventory_note(inventory, &volume->part,
-                       "left out: that other clusters have it too; each has all its space here");
+        inventory_note(inventory, &volume->part, TOPIC_STORAGE_SETTINGS,
+                       "that other clusters have it too; each has all its space here");
     }
     if (datastore != NULL) {
         datastore->is_used = true;
@@ -214,21 +216,21 @@ static const char *place_of(struct inventory *inventory, struct inventory_vm *vm
     const char *name = volume_in(inventory, disk->path), *share = share_in(inventory, disk->path);
     const char *instead = vm->clustered ? "a shared volume over iSCSI" : "a disk of its host";
     if (disk->is_raw) {
-        inventory_note(inventory, &vm->part,
-                       "left out: that a disk is a raw LUN; it is a file on %s here", instead);
+        inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS,
+                       "that a disk is a raw LUN; it is a file on %s here", instead);
         return RAW_VOLUME;
     }
     if (share != NULL && !vm->clustered) {
-        inventory_note(inventory, &vm->part, "left out: the SMB file share %s; it is %s here",
-                       share, instead);
+        inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS,
+                       "the SMB file share %s; it is %s here", share, instead);
     }
     if (share != NULL) {
         return share;
     }
     if (!vm->clustered && name != NULL) {
-        inventory_note(inventory, &vm->part, "guess: %s is %s", name, instead);
+        inventory_note(inventory, &vm->part, TOPIC_DISK_PLACE, "%s is %s", name, instead);
     } else if (vm->clustered && name == NULL) {
-        inventory_note(inventory, &vm->part, "guess: the volume of a disk%s%s",
+        inventory_note(inventory, &vm->part, TOPIC_DISK_PLACE, "the volume of a disk%s%s",
                        disk->path != NULL ? ", for " : "", disk->path != NULL ? disk->path : "");
     }
     return name != NULL ? name : "Volume1";
@@ -257,9 +259,8 @@ static void place_disks(struct inventory *inventory, struct inventory_vm *vm)
         disk->volume->stored_bytes += stored_bytes;
         disk->volume->saved_bytes += disk_at == 0 && !vm->off ? vm->memory_bytes : 0;
         if (disk->volume->is_local) {
-            inventory_note(inventory, &vm->part,
-                           "left out: that only one host has its datastore %s; all have it here",
-                           name);
+            inventory_note(inventory, &vm->part, TOPIC_PLACEMENT,
+                           "that only one host has its datastore %s; all have it here", name);
         }
     }
 }
@@ -270,16 +271,17 @@ static void complete_volume(struct inventory *inventory, struct inventory_volume
 {
     int64_t needed_bytes = volume->stored_bytes + volume->stored_bytes / 50 + INVENTORY_GIB / 4;
     if (volume->size_bytes == 0) {
-        inventory_note(inventory, &volume->part, "guess: its size");
+        inventory_note(inventory, &volume->part, TOPIC_VOLUME_SIZE, "its size");
         volume->size_bytes = inventory_round_up(
             needed_bytes + needed_bytes / 4 + volume->saved_bytes, INVENTORY_TIB);
     } else if (volume->size_bytes < needed_bytes) {
-        inventory_note(inventory, &volume->part,
-                       "guess: its size; it has %" PRId64 " GiB, too little for its disks here",
+        inventory_note(inventory, &volume->part, TOPIC_VOLUME_SIZE,
+                       "its size; it has %" PRId64 " GiB, too little for its disks here",
                        volume->size_bytes / INVENTORY_GIB);
         volume->size_bytes = inventory_round_up(needed_bytes + volume->saved_bytes, INVENTORY_GIB);
     }
-    inventory_limit(inventory, &volume->part, "its size", &volume->size_bytes, 1, STORE_BYTES_MAX);
+    inventory_limit(inventory, &volume->part, TOPIC_VOLUME_SIZE, "its size", &volume->size_bytes, 1,
+                    STORE_BYTES_MAX);
     volume->size_bytes = inventory_round_up(volume->size_bytes, INVENTORY_MIB);
     if (volume->owner != NULL && volume->owner->cluster != volume->cluster) {
         volume->owner = NULL;
@@ -301,12 +303,13 @@ static void complete_pool(struct inventory *inventory, struct inventory_cluster 
     const int64_t drive_bytes = inventory_round_up(
         total_bytes * copies / (hosts * INVENTORY_POOL_DRIVES) + 64 * INVENTORY_GIB, INVENTORY_TIB);
     if (copies < 2 || drive_bytes > STORE_BYTES_MAX || total_bytes > POOL_BYTES_MAX) {
-        inventory_note(inventory, &cluster->part,
-                       "left out: Storage Spaces Direct of this size; it is an array here, which "
+        inventory_note(inventory, &cluster->part, TOPIC_STORAGE_TYPE,
+                       "Storage Spaces Direct of this size; it is an array here, which "
                        "no host's failure touches");
         return;
     }
-    inventory_note(inventory, &cluster->part, "guess: the drives of the pool, and each `mirror`");
+    inventory_note(inventory, &cluster->part, TOPIC_POOL,
+                   "the drives of the pool, and each `mirror`");
     cluster->copies = copies;
     cluster->drive_bytes = drive_bytes;
 }
@@ -321,9 +324,9 @@ static void note_idle_datastores(struct inventory *inventory)
         }
     }
     if (count > 0) {
-        inventory_note(inventory, &inventory->whole,
-                       "left out: %u datastore%s without a disk of these clusters, such as %s",
-                       count, count == 1 ? "" : "s", first);
+        inventory_note(inventory, &inventory->whole, TOPIC_IDLE,
+                       "%u datastore%s without a disk of these clusters, such as %s", count,
+                       count == 1 ? "" : "s", first);
     }
 }
 
@@ -350,10 +353,10 @@ void inventory_complete_storage(struct inventory *inventory)
     note_idle_datastores(inventory);
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         if (host->stored_bytes > 0) {
-            inventory_note(inventory, &host->part, "guess: disks");
+            inventory_note(inventory, &host->part, TOPIC_HOST_DISKS, "disks");
             host->stored_bytes = inventory_round_up(host->stored_bytes, INVENTORY_TIB);
-            inventory_limit(inventory, &host->part, "disks", &host->stored_bytes, 1,
-                            STORE_BYTES_MAX);
+            inventory_limit(inventory, &host->part, TOPIC_HOST_DISKS, "disks", &host->stored_bytes,
+                            1, STORE_BYTES_MAX);
         }
     }
 }

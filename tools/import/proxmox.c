@@ -124,8 +124,8 @@ static uint32_t read_member(struct proxmox *pve, const struct inventory_section 
         host->no_vote = votes == 0;
     }
     if (host != NULL && votes > 1) {
-        inventory_note(inventory, &host->part,
-                       "left out: that it has %" PRId64 " votes; it has one here", votes);
+        inventory_note(inventory, &host->part, TOPIC_QUORUM,
+                       "that it has %" PRId64 " votes; it has one here", votes);
     }
     for (int i = 0; i < LINKS_MAX; i++) {
         links += proxmox_text_get(node, arena_print(&inventory->arena, "ring%d_addr", i)) != NULL;
@@ -142,8 +142,8 @@ static void read_qdevice(struct proxmox *pve)
     if (voters > 1) {
         pve->cluster->witness = INVENTORY_WITNESS_SHARE;
     } else {
-        inventory_note(pve->inventory, &pve->cluster->part,
-                       "left out: the QDevice, which has no vote beside a single node");
+        inventory_note(pve->inventory, &pve->cluster->part, TOPIC_QUORUM,
+                       "the QDevice, which has no vote beside a single node");
     }
 }
 
@@ -170,9 +170,14 @@ static uint32_t read_corosync(struct proxmox *pve)
     }
     pve->cluster = inventory_add(inventory, INVENTORY_CLUSTERS, name != NULL ? name : "pve");
     pve->cluster->witness = INVENTORY_WITNESS_NONE;
+    INVENTORY_EACH(section, section, sections) {
+        if (strcmp(section->type, "quorum") != 0) {
+            proxmox_mark_keys(pve, PVE_COROSYNC, section, &pve->cluster->part);
+        }
+    }
     if (nodes.count == 0) {
-        inventory_note(inventory, &pve->cluster->part,
-                       "guess: its name, one vote for each node, and no QDevice; corosync.conf "
+        inventory_note(inventory, &pve->cluster->part, TOPIC_WITNESS,
+                       "its name, one vote for each node, and no QDevice; corosync.conf "
                        "has them");
         return 0;
     }
@@ -186,8 +191,8 @@ static uint32_t read_corosync(struct proxmox *pve)
         read_qdevice(pve);
     }
     if (has_options) {
-        inventory_note(inventory, &pve->cluster->part,
-                       "left out: the options of corosync's quorum, such as two_node; a majority "
+        inventory_note(inventory, &pve->cluster->part, TOPIC_QUORUM,
+                       "the options of corosync's quorum, such as two_node; a majority "
                        "of all votes decides here");
     }
     return links;
@@ -218,14 +223,15 @@ static void read_listed_nodes(struct proxmox *pve)
         const char *name = proxmox_json_text(nodes.items[i], "node");
         struct inventory_host *host = proxmox_host(pve, name);
         if (host == NULL) {
-            inventory_warn(inventory, "left out: the node %s, which corosync.conf lacks", name);
+            inventory_warn(inventory, TOPIC_UNREAD, "the node %s, which corosync.conf lacks", name);
             continue;
         }
         host->hardware.memory_bytes = proxmox_json_number(pve, nodes.items[i], "maxmem");
         host->hardware.cores = proxmox_json_number(pve, nodes.items[i], "maxcpu");
+        proxmox_mark_fields(pve, PVE_LISTED_NODE, nodes.items[i], &host->part);
         if (strcmp(proxmox_json_text(nodes.items[i], "status"), "online") != 0) {
-            inventory_note(inventory, &host->part,
-                           "left out: that it is not online; it is up here");
+            inventory_note(inventory, &host->part, TOPIC_HOST_STATE,
+                           "that it is not online; it is up here");
         }
     }
     pve->knows_nodes = true;
@@ -265,8 +271,12 @@ static struct inventory_storage *add_storage(struct proxmox *pve, const char *na
         storage->volume->protocol = strcmp(type, "cifs") == 0 ? "smb" : "nfs";
     }
     if (storage->volume != NULL && strcmp(type, "nfs") != 0 && strcmp(type, "cifs") != 0) {
+        /* Other types, such as Ceph, may lie on the nodes themselves. */
+        const bool is_array =
+            strncmp(type, "iscsi", 5) == 0 || strcmp(type, "lvm") == 0 || strcmp(type, "zfs") == 0;
         inventory_note(inventory, &storage->volume->part,
-                       "left out: that its type is %.32s; it is an NFS share here, which no "
+                       is_array ? TOPIC_STORAGE_SETTINGS : TOPIC_STORAGE_TYPE,
+                       "that its type is %.32s; it is an NFS share here, which no "
                        "node's failure touches",
                        *type != '\0' ? type : "unknown");
     }
@@ -282,9 +292,8 @@ static void read_storages(struct proxmox *pve)
             add_storage(pve, section->name, section->type,
                         proxmox_text_flag(inventory, section, "shared", false),
                         proxmox_text_get(section, "content"));
-        if (storage->volume != NULL && proxmox_text_get(section, "nodes") != NULL) {
-            inventory_note(inventory, &storage->volume->part,
-                           "left out: the list of nodes that have it; all have it here");
+        if (storage->volume != NULL) {
+            proxmox_mark_keys(pve, PVE_STORAGE, section, &storage->volume->part);
         }
     }
     for (size_t i = 0; i < json_array_size(pve->sources->resources); i++) {
@@ -299,6 +308,9 @@ static void read_storages(struct proxmox *pve)
             storage = add_storage(pve, name, proxmox_json_text(entry, "plugintype"),
                                   proxmox_json_number(pve, entry, "shared") != 0,
                                   proxmox_json_text(entry, "content"));
+        }
+        if (storage->volume != NULL) {
+            proxmox_mark_fields(pve, PVE_LISTED_STORAGE, entry, &storage->volume->part);
         }
         if (storage->volume != NULL && bytes > storage->volume->size_bytes) {
             storage->volume->size_bytes = bytes;
@@ -321,13 +333,14 @@ static void add_networks(struct proxmox *pve, uint32_t links)
 {
     struct inventory *inventory = pve->inventory;
     pve->lan = add_network(pve, "vmbr0", "cluster-and-client");
-    inventory_note(inventory, &pve->lan->part, "guess: it carries corosync's %s link",
-                   links > 1 ? "first" : "only");
+    inventory_note(inventory, &pve->lan->part, TOPIC_NETWORK_LAYOUT,
+                   "it carries corosync's %s link", links > 1 ? "first" : "only");
     add_network(pve, "storage", "none");
     for (uint32_t i = 1; i < links; i++) {
         struct inventory_network *link =
             add_network(pve, arena_print(&inventory->arena, "corosync%u", i), "cluster");
-        inventory_note(inventory, &link->part, "guess: this link has a network of its own");
+        inventory_note(inventory, &link->part, TOPIC_NETWORK_LAYOUT,
+                       "this link has a network of its own");
     }
 }
 
@@ -349,17 +362,18 @@ static void read_ha_settings(struct proxmox *pve, const struct inventory_section
         proxmox_text_refuse(inventory, keys, "ha",
                             "needs a shutdown_policy of conditional, freeze, failover or migrate");
     }
-    inventory_limit(inventory, part, "max-workers", &workers, 1, 500);
+    inventory_limit(inventory, part, TOPIC_LIMITS, "max-workers", &workers, 1, 500);
     if (workers > 0) {
         inventory_set(inventory, part, "ha.max-workers",
                       arena_print(&inventory->arena, "%" PRId64, workers));
     }
     if (crs != NULL && strcmp(crs, "ha=basic") != 0) {
-        inventory_note(inventory, part,
-                       "left out: crs; the node with the fewest HA resources gets a VM here");
+        inventory_note(inventory, part, TOPIC_PLACEMENT,
+                       "crs; the node with the fewest HA resources gets a VM here");
     }
     if (fencing != NULL && strcmp(fencing, "watchdog") != 0) {
-        inventory_note(inventory, part, "left out: fencing by hardware; the watchdog fences here");
+        inventory_note(inventory, part, TOPIC_FAILOVER,
+                       "fencing by hardware; the watchdog fences here");
     }
 }
 
@@ -369,8 +383,8 @@ static void read_datacenter(struct proxmox *pve)
     const struct inventory_list sections = proxmox_sections(pve, "datacenter.cfg", PROXMOX_KEYS);
     struct inventory_network *way = pve->lan;
     if (pve->sources->files.count == 0) {
-        inventory_note(inventory, &pve->cluster->part,
-                       "guess: no HA rules, and the default shutdown policy and migration network; "
+        inventory_note(inventory, &pve->cluster->part, TOPIC_HA_RULES,
+                       "no HA rules, and the default shutdown policy and migration network; "
                        "/etc/pve has them");
     }
     INVENTORY_EACH(section, keys, sections) {
@@ -380,7 +394,7 @@ static void read_datacenter(struct proxmox *pve)
         /* The limit is in KiB/s, and may have a fraction. */
         limit = limit != NULL ? arena_copy(&inventory->arena, limit, strcspn(limit, ".")) : NULL;
         int64_t bps = proxmox_text_number(inventory, keys, "bwlimit", limit, 0) * 8192;
-        inventory_limit(inventory, &pve->cluster->part, "bandwidth", &bps, 1000000,
+        inventory_limit(inventory, &pve->cluster->part, TOPIC_LIMITS, "bandwidth", &bps, 1000000,
                         INT64_C(1000000000000));
         if (bps > 0) {
             inventory_set(inventory, &pve->cluster->part, "policy.bandwidth",
@@ -388,10 +402,11 @@ static void read_datacenter(struct proxmox *pve)
         }
         if (proxmox_text_option(inventory, proxmox_text_get(keys, "migration"), "network", false)) {
             way = add_network(pve, "migration", "cluster");
-            inventory_note(inventory, &way->part,
-                           "guess: it has a NIC of its own, and is a further link of corosync");
+            inventory_note(inventory, &way->part, TOPIC_NETWORK_LAYOUT,
+                           "it has a NIC of its own, and is a further link of corosync");
         }
         read_ha_settings(pve, keys);
+        proxmox_mark_keys(pve, PVE_DATACENTER, keys, &pve->cluster->part);
     }
     inventory_append(inventory, &pve->cluster->migration_networks, way);
 }
@@ -421,7 +436,7 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
     read_datacenter(&pve);
     proxmox_read_guests(&pve);
     if (!pve.knows_nodes) {
-        inventory_note(inventory, &inventory->whole, "guess: each node has a guest");
+        inventory_note(inventory, &inventory->whole, TOPIC_HOSTS, "each node has a guest");
     }
     if (pve.hosts.count < 2) {
         dissolve_cluster(&pve);

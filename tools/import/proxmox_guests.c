@@ -27,8 +27,8 @@ static struct inventory_guest *add_guest(struct proxmox *pve, int64_t id, bool i
     const char *kind = is_container ? "ct" : "vm";
     struct inventory_host *host = proxmox_host(pve, node);
     if (host == NULL) {
-        inventory_warn(inventory, "left out: %s:%" PRId64 ", whose node %s is not in the cluster",
-                       kind, id, node);
+        inventory_warn(inventory, TOPIC_UNREAD,
+                       "%s:%" PRId64 ", whose node %s is not in the cluster", kind, id, node);
         return NULL;
     }
     struct inventory_guest *guest = arena_alloc(&inventory->arena, sizeof *guest);
@@ -42,8 +42,8 @@ static struct inventory_guest *add_guest(struct proxmox *pve, int64_t id, bool i
     guest->vm->clustered = true;
     inventory_append(inventory, &pve->guests, guest);
     if (is_container) {
-        inventory_note(inventory, &guest->vm->part,
-                       "left out: that it is a container, which restarts when it moves; it is a "
+        inventory_note(inventory, &guest->vm->part, TOPIC_CONTAINERS,
+                       "that it is a container, which restarts when it moves; it is a "
                        "VM here");
     }
     return guest;
@@ -104,38 +104,35 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
         /* Proxmox VE makes a drive of cloud-init anew on the other node. */
         if (volume != NULL &&
             (strcmp(volume, "cdrom") == 0 || (is_local && !is_key(volume, "*-cloudinit?(.*)")))) {
-            inventory_note(inventory, &guest->vm->part,
-                           "guess: a CD of its node bars its migration");
+            inventory_note(inventory, &guest->vm->part, TOPIC_UNMOVABLE,
+                           "a CD of its node bars its migration");
             inventory_set(inventory, &guest->vm->part, "migration", "none");
         }
         return;
     }
     if (is_key(disk->key, "@(efidisk|tpmstate)*")) {
         if (is_local) {
-            inventory_note(
-                inventory, &guest->vm->part,
-                "left out: its local EFI or TPM disk, which another node lacks after a failure");
+            inventory_note(inventory, &guest->vm->part, TOPIC_FAILOVER,
+                           "its local EFI or TPM disk, which another node lacks after a failure");
         }
         return;
     }
     if (!has_storage && shared != NULL && is_key(shared, "@(1|yes|on|true)")) {
-        inventory_note(inventory, &guest->vm->part,
-                       "left out: a device or folder that all nodes share");
+        inventory_note(inventory, &guest->vm->part, TOPIC_STORAGE_SETTINGS,
+                       "a device or folder that all nodes share");
         return;
     }
     if (!has_storage) {
-        inventory_note(inventory, &guest->vm->part,
-                       "left out: a device or folder of its node; it cannot migrate here");
+        inventory_note(inventory, &guest->vm->part, TOPIC_DEVICES,
+                       "a device or folder of its node; it cannot migrate here");
         inventory_set(inventory, &guest->vm->part, "migration", "none");
         return;
     }
     if (storage == NULL) {
-        inventory_note(inventory, &guest->vm->part,
-                       "guess: a disk is local, since storage.cfg lacks its storage");
+        inventory_note(inventory, &guest->vm->part, TOPIC_DISK_PLACE,
+                       "a disk is local, since storage.cfg lacks its storage");
     }
-    if (strstr(disk->value, ",mbps") != NULL || strstr(disk->value, ",iops") != NULL) {
-        inventory_note(inventory, &guest->vm->part, "left out: the limits of a disk");
-    }
+    proxmox_mark_options(pve, PVE_DISK, disk->value, &guest->vm->part);
     add_disk(pve, guest, storage, disk_bytes(inventory, keys, disk));
 }
 
@@ -145,16 +142,25 @@ static void read_nic(struct proxmox *pve, struct inventory_vm *vm, const char *v
     const char *bridge =
         proxmox_text_name(inventory, proxmox_text_option(inventory, value, "bridge", false));
     if (bridge == NULL) {
-        inventory_note(inventory, &vm->part, "left out: a NIC without a bridge");
+        inventory_note(inventory, &vm->part, TOPIC_NETWORK_SETTINGS, "a NIC without a bridge");
         return;
     }
     struct inventory_network *network =
         inventory_find_or_add(inventory, INVENTORY_NETWORKS, bridge);
     network->role = network->role != NULL ? network->role : "none";
     inventory_append_once(inventory, &vm->networks, network);
-    if (proxmox_text_option(inventory, value, "tag", false) != NULL) {
-        inventory_note(inventory, &vm->part, "left out: its VLAN; a bridge is one network here");
+    proxmox_mark_options(pve, PVE_NIC, value, &vm->part);
+}
+
+/* Returns whether the key keeps a running guest on its node. Source: check_local_resources of
+ * qemu-server. */
+static bool is_device_of_node(const struct inventory_property *device)
+{
+    if (is_key(device->key, "serial+([0-9])")) {
+        return strcmp(device->value, "socket") != 0;
     }
+    return is_key(device->key, "@(ivshmem|amd-sev|@(hostpci|usb|parallel|dev|virtiofs)+([0-9]))") &&
+           strstr(device->value, "spice") == NULL;
 }
 
 static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
@@ -169,16 +175,13 @@ static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
             read_disk(pve, guest, keys, each);
         } else if (is_key(each->key, "net+([0-9])")) {
             read_nic(pve, vm, each->value);
-        } else if (is_key(each->key, "@(hostpci|usb|parallel|dev)+([0-9])") &&
-                   strstr(each->value, "spice") == NULL) {
-            inventory_note(inventory, &vm->part, "guess: a device of its node bars its migration");
+        } else if (is_device_of_node(each)) {
+            inventory_note(inventory, &vm->part, TOPIC_UNMOVABLE,
+                           "a device of its node bars its migration");
             inventory_set(inventory, &vm->part, "migration", "none");
-        } else if (is_key(each->key,
-                          "@(balloon|cpulimit|cpuunits|startup|migrate_speed|migrate_downtime)") &&
-                   strcmp(each->value, "0") != 0) {
-            inventory_note(inventory, &vm->part, "left out: its setting %s", each->key);
         }
     }
+    proxmox_mark_keys(pve, PVE_GUEST, keys, &vm->part);
 }
 
 static void read_sizes(struct proxmox *pve, struct inventory_guest *guest,
@@ -211,7 +214,8 @@ static void read_file(struct reading *reading, const struct inventory_text *file
     const size_t digits = strspn(number, "0123456789");
     const char *id = arena_copy(&inventory->arena, number, digits);
     if (strcmp(number + digits, ".conf") != 0 || digits > 9) {
-        inventory_warn(inventory, "left out: %s, whose name is not that of a guest", file->file);
+        inventory_warn(inventory, TOPIC_UNREAD, "%s, whose name is not that of a guest",
+                       file->file);
         return;
     }
     const struct inventory_section *keys =
@@ -225,7 +229,7 @@ static void read_file(struct reading *reading, const struct inventory_text *file
     }
     json_object_set_new(reading->listed, id, json_null());
     if (proxmox_text_flag(inventory, keys, "template", false)) {
-        inventory_note(inventory, &inventory->whole, "left out: templates");
+        inventory_note(inventory, &inventory->whole, TOPIC_IDLE, "templates");
         return;
     }
     node = arena_copy(&inventory->arena, node, strcspn(node, "/"));
@@ -241,11 +245,12 @@ static void read_file(struct reading *reading, const struct inventory_text *file
     inventory_set(inventory, &guest->vm->part, "starts-with-node",
                   proxmox_text_flag(inventory, keys, "onboot", false) ? "true" : "false");
     if (keys->has_more) {
-        inventory_note(inventory, &guest->vm->part, "left out: its snapshots or pending changes");
+        inventory_note(inventory, &guest->vm->part, TOPIC_STORAGE_SETTINGS,
+                       "its snapshots or pending changes");
     }
     if (listed != NULL && strcmp(proxmox_json_text(listed, "node"), node) != 0) {
-        inventory_note(inventory, &guest->vm->part,
-                       "guess: its node is that of /etc/pve; the JSON has another");
+        inventory_note(inventory, &guest->vm->part, TOPIC_VM_HOST,
+                       "its node is that of /etc/pve; the JSON has another");
     }
 }
 
@@ -271,7 +276,7 @@ static void read_entry(struct proxmox *pve, const json_t *entry)
 {
     struct inventory *inventory = pve->inventory;
     if (proxmox_json_number(pve, entry, "template") != 0) {
-        inventory_note(inventory, &inventory->whole, "left out: templates");
+        inventory_note(inventory, &inventory->whole, TOPIC_IDLE, "templates");
         return;
     }
     struct inventory_guest *guest =
@@ -288,8 +293,8 @@ static void read_entry(struct proxmox *pve, const json_t *entry)
     add_disk(pve, guest, storage, proxmox_json_number(pve, entry, "maxdisk"));
     inventory_append(inventory, &guest->vm->networks, pve->lan);
     guest->vm->lists_networks = true;
-    inventory_note(inventory, &guest->vm->part,
-                   "guess: one NIC, and one disk on %s; its file in /etc/pve has them",
+    inventory_note(inventory, &guest->vm->part, TOPIC_DISK_PLACE,
+                   "one NIC, and one disk on %s; its file in /etc/pve has them",
                    storage != NULL ? storage->name : "its node");
 }
 
@@ -355,9 +360,11 @@ void proxmox_read_guests(struct proxmox *pve)
     }
     INVENTORY_EACH(guest, guest, pve->guests) {
         const char *status = proxmox_json_text(guest->listed, "status");
+        proxmox_mark_fields(pve, PVE_LISTED_GUEST, guest->listed, &guest->vm->part);
         guest->vm->off = strcmp(status, "stopped") == 0;
         if (!guest->vm->off && strcmp(status, "running") != 0) {
-            inventory_note(inventory, &guest->vm->part, "guess: it runs, unless HA has stopped it");
+            inventory_note(inventory, &guest->vm->part, TOPIC_VM_STATE,
+                           "it runs, unless HA has stopped it");
         }
     }
     json_decref(reading.listed);

@@ -33,12 +33,11 @@ static const char *state_named(const char *word)
 
 static void read_resource(struct proxmox *pve, const struct inventory_section *section)
 {
-    static const char *const limits[] = {"max_restart", "max_relocate"};
     struct inventory *inventory = pve->inventory;
     struct inventory_guest *guest = guest_of(pve, section->name);
     const char *state = proxmox_text_get(section, "state");
     if (guest == NULL) {
-        inventory_warn(inventory, "left out: the HA resource of %s:%u, which has no guest here",
+        inventory_warn(inventory, TOPIC_UNREAD, "the HA resource of %s:%u, which has no guest here",
                        section->file, section->line);
         return;
     }
@@ -49,13 +48,7 @@ static void read_resource(struct proxmox *pve, const struct inventory_section *s
         proxmox_text_refuse(inventory, section, "state",
                             "needs started, stopped, disabled or ignored");
     }
-    for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
-        const char *limit = proxmox_text_get(section, limits[i]);
-        if (limit != NULL && strcmp(limit, "1") != 0) {
-            inventory_note(inventory, &guest->vm->part,
-                           "left out: its %s; failed starts have no limit here", limits[i]);
-        }
-    }
+    proxmox_mark_keys(pve, PVE_HA, section, &guest->vm->part);
 }
 
 /* Decides whether the guest is an HA resource here. If resources.cfg lacks it, the JSON decides. */
@@ -66,7 +59,8 @@ static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
     if (guest->ha_state == NULL && *listed != '\0') {
         guest->ha_state = state_named(listed);
         if (guest->ha_state == NULL) {
-            inventory_note(inventory, &guest->vm->part, "guess: its HA state, which is changing");
+            inventory_note(inventory, &guest->vm->part, TOPIC_CLUSTERED,
+                           "its HA state, which is changing");
             guest->ha_state = guest->vm->off ? "stopped" : "started";
         }
     }
@@ -77,8 +71,8 @@ static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
         guest->vm->off |= strcmp(guest->ha_state, "started") != 0;
     }
     if (guest->ha_state != NULL && guest->has_local_disk) {
-        inventory_note(inventory, &guest->vm->part,
-                       "left out: that it is an HA resource; it has a local disk, and Orrery has "
+        inventory_note(inventory, &guest->vm->part, TOPIC_LOCAL_HA,
+                       "that it is an HA resource; it has a local disk, and Orrery has "
                        "no pvesr");
         guest->ha_state = NULL;
     }
@@ -111,12 +105,12 @@ static void read_nodes(struct proxmox *pve, const struct inventory_section *sect
         name[strcspn(name, ":")] = '\0';
         struct inventory_host *host = proxmox_host(pve, name);
         if (host == NULL) {
-            inventory_note(inventory, &pve->cluster->part,
-                           "left out: a node of the rule %s that is not in the cluster",
-                           rule->name);
+            inventory_note(inventory, &pve->cluster->part, TOPIC_PLACEMENT,
+                           "a node of the rule %s that is not in the cluster", rule->name);
             continue;
         }
-        inventory_limit(inventory, &pve->cluster->part, "a priority", &priority, 0, PRIORITY_MAX);
+        inventory_limit(inventory, &pve->cluster->part, TOPIC_LIMITS, "a priority", &priority, 0,
+                        PRIORITY_MAX);
         const uint32_t index = rule->hosts.count;
         inventory_append_once(inventory, &rule->hosts, host);
         if (rule->hosts.count > index) {
@@ -149,9 +143,8 @@ static void add_rule(struct proxmox *pve, struct inventory_rule *rule)
                                : rule->vms.count > 0 && rule->hosts.count > 0) {
         inventory_append(pve->inventory, &pve->cluster->rules, rule);
     } else {
-        inventory_note(pve->inventory, &pve->cluster->part,
-                       "left out: the rule %s, which has too few HA resources or nodes here",
-                       rule->name);
+        inventory_note(pve->inventory, &pve->cluster->part, TOPIC_PLACEMENT,
+                       "the rule %s, which has too few HA resources or nodes here", rule->name);
     }
 }
 
@@ -172,8 +165,8 @@ static void read_rule(struct proxmox *pve, const struct inventory_section *secti
             invert_nodes(pve, rule);
         }
     } else if (strcmp(section->type, "resource-affinity") != 0) {
-        inventory_note(inventory, &pve->cluster->part,
-                       "left out: the rule %s, whose kind Orrery does not know", rule->name);
+        inventory_note(inventory, &pve->cluster->part, TOPIC_PLACEMENT,
+                       "the rule %s, whose kind Orrery does not know", rule->name);
         return;
     } else if (!is_negative && (affinity == NULL || strcmp(affinity, "positive") != 0)) {
         proxmox_text_refuse(inventory, section, "affinity", "needs positive or negative");
@@ -188,9 +181,8 @@ static void read_rule(struct proxmox *pve, const struct inventory_section *secti
             guest->has_node_rule |= has_nodes;
             inventory_append_once(inventory, &rule->vms, guest->vm);
         } else {
-            inventory_note(inventory, &pve->cluster->part,
-                           "left out: the members of the rule %s that are no HA resources here",
-                           rule->name);
+            inventory_note(inventory, &pve->cluster->part, TOPIC_PLACEMENT,
+                           "the members of the rule %s that are no HA resources here", rule->name);
         }
     }
     add_rule(pve, rule);
@@ -225,7 +217,7 @@ static void set_resource(struct inventory *inventory, const struct inventory_gue
         inventory_set(inventory, part, "ha.failback", "false");
     }
     if (guest->group != NULL && !guest->has_node_rule) {
-        inventory_note(inventory, part, "left out: its HA group, which groups.cfg lacks");
+        inventory_note(inventory, part, TOPIC_PLACEMENT, "its HA group, which groups.cfg lacks");
     }
 }
 
@@ -242,10 +234,12 @@ void proxmox_read_ha(struct proxmox *pve)
     sections = proxmox_sections(pve, "ha/rules.cfg", PROXMOX_SECTIONS);
     INVENTORY_EACH(section, section, sections) {
         read_rule(pve, section);
+        proxmox_mark_keys(pve, PVE_HA, section, &pve->cluster->part);
     }
     sections = proxmox_sections(pve, "ha/groups.cfg", PROXMOX_SECTIONS);
     INVENTORY_EACH(section, section, sections) {
         read_group(pve, section);
+        proxmox_mark_keys(pve, PVE_HA, section, &pve->cluster->part);
     }
     INVENTORY_EACH(guest, guest, pve->guests) {
         if (guest->ha_state != NULL) {
@@ -254,7 +248,7 @@ void proxmox_read_ha(struct proxmox *pve)
         }
     }
     if (!has_resources) {
-        inventory_note(pve->inventory, &pve->cluster->part,
+        inventory_note(pve->inventory, &pve->cluster->part, TOPIC_NO_HA,
                        "no guest is an HA resource, so none fails over or leaves a drained node");
     }
 }

@@ -2,6 +2,7 @@
 #ifndef ORRERY_TOOLS_PROXMOX_PARTS_H
 #define ORRERY_TOOLS_PROXMOX_PARTS_H
 
+#include "tools/import/columns.h"
 #include "tools/import/proxmox.h"
 #include "tools/import/proxmox_text.h"
 
@@ -41,6 +42,15 @@ struct inventory_storage *proxmox_storage(const struct proxmox *pve, const char 
 /* Return a field of an entry of the JSON, or "" or 0 if the entry is NULL or lacks it. */
 const char *proxmox_json_text(const json_t *entry, const char *key);
 int64_t proxmox_json_number(struct proxmox *pve, const json_t *entry, const char *key);
+
+/* These add a note to `part` for each key that is marked or unknown (columns.h): among the keys of a
+ * section, the options in the value of one key, or the fields of an entry, which may be NULL. */
+void proxmox_mark_keys(struct proxmox *pve, enum proxmox_kind kind,
+                       const struct inventory_section *section, struct inventory_part *part);
+void proxmox_mark_options(struct proxmox *pve, enum proxmox_kind kind, const char *value,
+                          struct inventory_part *part);
+void proxmox_mark_fields(struct proxmox *pve, enum proxmox_kind kind, const json_t *entry,
+                         struct inventory_part *part);
 
 void proxmox_read_guests(struct proxmox *pve);
 void proxmox_read_ha(struct proxmox *pve);

@@ -13,6 +13,11 @@
 #define HOSTS_MAX   16u
 #define ISOLATION_S 240 /* The default isolation period of Windows Server 2016 and later. */
 #define RECOVERY_S  210
+/* A guest's request fails after the default `disk-timeout`. A switch stays off for longer, so that
+ * only a second path lets the VMs run on. The paths then have time to come back. */
+#define DISK_TIMEOUT_S 60
+#define SWITCH_OFF_S   80
+#define SWITCH_TURN_S  110
 
 struct subject {
     const struct inventory *inventory;
@@ -81,7 +86,8 @@ static bool ask_drain(FILE *out, const struct subject *subject)
     }
     fputs("end: {after-last: 10s, at-most: 24h}\nexpect:\n", out);
     INVENTORY_EACH(host, host, subject->hosts) {
-        fprintf(out, "  - %s.failed == 0\n", host->cluster->drain_key);
+        fprintf(out, "  - %s.failed == 0\n  - %s.outcome == succeeded\n", host->cluster->drain_key,
+                host->cluster->drain_key);
     }
     fputs("  - each(*.restarts == 0)\n", out);
     return true;
@@ -92,9 +98,9 @@ static bool ask_drain(FILE *out, const struct subject *subject)
 static bool ask_host_dies(FILE *out, const struct subject *subject)
 {
     int64_t isolation_s = 0;
-    print_head(
-        out, "a host dies",
-        "The fullest host loses power. Do all its VMs come back, and how long are they away?");
+    print_head(out, "a host dies",
+               "The fullest host loses power. Do its highly available VMs come back, and how long "
+               "are they away?");
     INVENTORY_EACH(host, host, subject->hosts) {
         fprintf(out, "  - {at: 30s, fault: {machine: %s, crash: true}}\n", host->part.key);
         isolation_s =
@@ -112,14 +118,24 @@ static bool ask_host_dies(FILE *out, const struct subject *subject)
     return true;
 }
 
-/* Prints a scenario that crashes a storage switch. Returns false and prints nothing unless there
+static bool has_nfs(const struct inventory *inventory)
+{
+    INVENTORY_EACH(volume, volume, inventory->parts[INVENTORY_VOLUMES]) {
+        if (volume->cluster != NULL && volume->protocol != NULL &&
+            strcmp(volume->protocol, "nfs") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Prints a scenario that crashes each storage switch in turn. Returns false and prints nothing unless there
  * are two storage networks, a volume or share, and a running VM with a disk. */
 static bool ask_switch_dies(FILE *out, const struct subject *subject)
 {
-    const struct inventory_network *first = NULL;
     uint32_t count = 0, volume_count = 0;
     INVENTORY_EACH(network, network, subject->inventory->parts[INVENTORY_NETWORKS]) {
-        first = network->has_storage && count++ == 0 ? network : first;
+        count += network->has_storage;
     }
     INVENTORY_EACH(host, host, subject->hosts) {
         volume_count += host->cluster->volumes.count + host->cluster->shares.count;
@@ -128,15 +144,30 @@ static bool ask_switch_dies(FILE *out, const struct subject *subject)
     INVENTORY_EACH(vm, vm, subject->inventory->parts[INVENTORY_VMS]) {
         has_requests |= !vm->off && vm->disks.count > 0;
     }
-    if (!has_requests || first == NULL || count < 2 || volume_count == 0) {
+    if (!has_requests || count < 2 || volume_count == 0) {
         return false;
     }
-    print_head(out, "a storage switch dies",
-               "One of the two switches to the storage dies. Do the VMs run on?");
+    print_head(
+        out, "a storage switch dies",
+        "One switch to the storage dies, and when it is back, the other. Do the VMs run on?");
+    if (has_nfs(subject->inventory)) {
+        fputs("  # An NFS mount stays on its network, so this fails. If your hosts team their "
+              "NICs, give that\n"
+              "  # network `switches: 2` and `team: 2`, and crash NETWORK/1 and NETWORK/2 here.\n",
+              out);
+    }
+
+    int turns[INVENTORY_BUSES] = {0};
+    INVENTORY_EACH(network, network, subject->inventory->parts[INVENTORY_NETWORKS]) {
+        if (network->has_storage) {
+            fprintf(out, "  - {at: %ds, fault: {switch: %s, crash: true, for: %ds}}\n",
+                    10 + (SWITCH_TURN_S * turns[network->bus]++), network->part.key, SWITCH_OFF_S);
+        }
+    }
     fprintf(out,
-            "  - {at: 10s, fault: {switch: %s, crash: true, for: 50s}}\n"
-            "end: {at: 90s}\nexpect:\n  - each(*.restarts == 0) and each(*.io.failed == 0)\n",
-            first->part.key);
+            "end: {at: %ds}\nexpect:\n  - each(*.restarts == 0) and each(*.io.failed == 0)\n"
+            "  - each(*.io.longest-stall < %ds)\n",
+            10 + (2 * SWITCH_TURN_S), DISK_TIMEOUT_S);
     return true;
 }
 
@@ -144,9 +175,9 @@ static bool ask_switch_dies(FILE *out, const struct subject *subject)
  * disks of the VMs a minute to grow. Always returns true. */
 static bool ask_patch_night(FILE *out, const struct subject *subject)
 {
-    print_head(
-        out, "patch night",
-        "Each host in turn is drained and rebooted. How long is the window, and who is down?");
+    print_head(out, "patch night",
+               "Each host in turn is drained and rebooted. Are all patched? The report has the "
+               "window, and who is down.");
     INVENTORY_EACH(host, host, subject->hosts) {
         fprintf(
             out,

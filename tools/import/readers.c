@@ -1,6 +1,7 @@
 #include "tools/import/readers.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -8,6 +9,10 @@
 #include "tools/import/row.h"
 
 #define MEGABITS_MAX 1000000
+#define SUM_WORD     "@(?(sub|grand )total?(s)|sum|?(zwischen|gesamt)summe|gesamt|?(gesamt)ergebnis)"
+/* From these sizes on, a person has more likely written MB into a column of GB. */
+#define LIKELY_VM_BYTES_MAX   (512 * INVENTORY_GIB)
+#define LIKELY_HOST_BYTES_MAX (8 * INVENTORY_TIB)
 
 static bool is_blank(const struct row *row, enum field field)
 {
@@ -29,22 +34,33 @@ static bool agrees(const struct row *row, enum field field, const char *known)
  * adds a note if so. */
 static bool is_footer(struct inventory *inventory, const struct row *row)
 {
-    static const char *const sums[] = {"", "total", "totals", "grand total", "sum", "summe"};
-    for (size_t i = 0; i < sizeof sums / sizeof sums[0]; i++) {
-        if (row_says(row, FIELD_NAME, sums[i]) && is_blank(row, FIELD_STATE) &&
-            is_blank(row, FIELD_HOST) && is_blank(row, FIELD_PATH)) {
-            inventory_note(inventory, &inventory->whole, "left out: a row of sums or remarks");
-            return true;
-        }
+    const char *name = row_text(row, FIELD_NAME);
+    const bool is_sum = fnmatch(SUM_WORD "?(:)", name, FNM_EXTMATCH | FNM_CASEFOLD) == 0;
+    if ((!is_sum && *name != '\0') || !is_blank(row, FIELD_STATE) || !is_blank(row, FIELD_HOST) ||
+        !is_blank(row, FIELD_PATH)) {
+        return false;
     }
-    return false;
+
+    /* A row that has only the size of a disk may continue the row above it. */
+    const bool may_be_disk = !is_sum && row_has(row, FIELD_ASSIGNED) &&
+                             is_blank(row, FIELD_ASSIGNED) && !is_blank(row, FIELD_CAPACITY);
+    if (may_be_disk) {
+        inventory_warn(inventory, TOPIC_UNREAD,
+                       "a disk in a row without a name; repeat the VM's name there");
+    } else if (!is_sum && !is_blank(row, FIELD_ASSIGNED)) {
+        inventory_warn(inventory, TOPIC_UNREAD,
+                       "a row with memory and without a name; call it Total if it has sums");
+    } else {
+        inventory_note(inventory, &inventory->whole, TOPIC_IDLE, "a row of sums or remarks");
+    }
+    return true;
 }
 
 bool omits_replicas(struct inventory *inventory, const struct row *row)
 {
     bool is_replica = strcasestr(row_text(row, FIELD_REPLICATION), "replica") != NULL;
     if (is_replica) {
-        inventory_note(inventory, &inventory->whole, "left out: %s, which is a replica",
+        inventory_note(inventory, &inventory->whole, TOPIC_IDLE, "%s, which is a replica",
                        row_text(row, FIELD_NAME));
     }
     return is_replica;
@@ -55,7 +71,7 @@ bool omits_templates(struct inventory *inventory, const struct row *row)
     bool is_template =
         row_says(row, FIELD_TEMPLATE, "True") || row_says(row, FIELD_PLACEHOLDER, "True");
     if (is_template) {
-        inventory_note(inventory, &inventory->whole, "left out: templates and placeholders");
+        inventory_note(inventory, &inventory->whole, TOPIC_IDLE, "templates and placeholders");
     }
     return is_template;
 }
@@ -67,12 +83,19 @@ bool omits_replicas_and_templates(struct inventory *inventory, const struct row 
 
 /* ---- clusters and hosts ---- */
 
+/* Returns whether the row has a word for "no cluster" in place of a cluster's name. */
+static bool denies_cluster(const struct row *row)
+{
+    return fnmatch("@(no|none|false|stand?([- ])alone)", row_text(row, FIELD_CLUSTER),
+                   FNM_EXTMATCH | FNM_CASEFOLD) == 0;
+}
+
 /* Finds or adds the cluster that a row names, or returns NULL if it names none. Clusters in
  * different datacenters or vCenters may have the same name. */
 static struct inventory_cluster *cluster_of(struct inventory *inventory, const struct row *row)
 {
     const char *name = row_text(row, FIELD_CLUSTER);
-    if (*name == '\0') {
+    if (*name == '\0' || (denies_cluster(row) && row_has(row, FIELD_ASSIGNED))) {
         return NULL;
     }
     struct inventory_cluster *cluster = inventory_find(inventory, INVENTORY_CLUSTERS, name);
@@ -100,9 +123,10 @@ static struct inventory_host *host_of(struct inventory *inventory, const struct 
         inventory_find_or_add(inventory, INVENTORY_HOSTS, row_text(row, field));
     if (host->cluster == NULL) {
         host->cluster = cluster_of(inventory, row);
-    } else if (differs(row, FIELD_CLUSTER, host->cluster->part.name)) {
-        inventory_warn(inventory, "guess: the host %s is in %s; the tables also put it in %s",
-                       host->part.name, host->cluster->part.name, row_text(row, FIELD_CLUSTER));
+    } else if (!denies_cluster(row) && differs(row, FIELD_CLUSTER, host->cluster->part.name)) {
+        inventory_warn(inventory, TOPIC_READING,
+                       "the host %s is in %s; the tables also put it in %s", host->part.name,
+                       host->cluster->part.name, row_text(row, FIELD_CLUSTER));
     }
     return host;
 }
@@ -139,7 +163,8 @@ struct inventory_part *read_vcluster(struct inventory *inventory, struct row *ro
     }
     if (found == NULL) {
         inventory_note(inventory, &inventory->whole,
-                       "left out: the cluster %s, in which no table has a host or a VM",
+                       row_says(row, FIELD_COUNT, "0") ? TOPIC_IDLE : TOPIC_UNREAD,
+                       "the cluster %s, in which no table has a host or a VM",
                        row_text(row, FIELD_NAME));
         return NULL;
     }
@@ -173,8 +198,9 @@ struct inventory_part *read_vdatastore(struct inventory *inventory, struct row *
     const char *type = row_kept(row, FIELD_TYPE);
     volume->protocol = type != NULL && strncasecmp(type, "NFS", 3) == 0 ? "nfs" : NULL;
     if (type != NULL && strcasecmp(type, "NFS") != 0 && strcasecmp(type, "VMFS") != 0) {
-        inventory_note(inventory, &volume->part, "left out: that its type is %s; it is %s here",
-                       type, volume->protocol != NULL ? "NFS 3" : "a shared volume over iSCSI");
+        inventory_note(inventory, &volume->part, TOPIC_STORAGE_TYPE,
+                       "that its type is %s; it is %s here", type,
+                       volume->protocol != NULL ? "NFS 3" : "a shared volume over iSCSI");
     }
     return &volume->part;
 }
@@ -210,11 +236,13 @@ static void read_state(struct inventory *inventory, const struct row *row, struc
 {
     const char *state = row_text(row, FIELD_STATE);
     if (*state == '\0') {
-        inventory_note(inventory, &vm->part, "guess: it runs");
+        inventory_note(inventory, &vm->part, TOPIC_VM_STATE, "it runs");
     } else if (vm->off && strcasestr(state, "off") == NULL && !is_stopped(row)) {
-        inventory_note(inventory, &vm->part, "guess: it is off, though its state is %s", state);
+        inventory_note(inventory, &vm->part, TOPIC_VM_STATE, "it is off, though its state is %s",
+                       state);
     } else if (!vm->off && !is_running(row)) {
-        inventory_note(inventory, &vm->part, "guess: it runs, though its state is %s", state);
+        inventory_note(inventory, &vm->part, TOPIC_VM_STATE, "it runs, though its state is %s",
+                       state);
     }
 }
 
@@ -247,10 +275,21 @@ static struct inventory_vm *add_vm(struct inventory *inventory, struct row *row)
     }
     struct inventory_vm *vm = inventory_find(inventory, INVENTORY_VMS, row_text(row, FIELD_NAME));
     if (vm != NULL && agrees(row, FIELD_ID, vm->id) && !differs(row, FIELD_OBJECT, vm->object)) {
-        inventory_note(inventory, &vm->part, "left out: a second row with its name and ID");
+        inventory_note(inventory, &vm->part, TOPIC_IDLE, "a second row with its name and ID");
         return NULL;
     }
+    const bool may_repeat = vm != NULL && !differs(row, FIELD_ID, vm->id) &&
+                            !differs(row, FIELD_OBJECT, vm->object) &&
+                            !differs(row, FIELD_SERVER, vm->part.server);
+
     vm = inventory_add(inventory, INVENTORY_VMS, row_text(row, FIELD_NAME));
+    if (may_repeat) {
+        inventory_note(inventory, &vm->part, TOPIC_READING,
+                       "two rows with the same name are two VMs");
+    }
+    if (fnmatch("?(* )" SUM_WORD "?([ :]*)", vm->part.name, FNM_EXTMATCH | FNM_CASEFOLD) == 0) {
+        inventory_note(inventory, &vm->part, TOPIC_READING, "it is a VM, and no row of sums");
+    }
     vm->part.server = row_kept(row, FIELD_SERVER);
     vm->id = row_kept(row, FIELD_ID);
     vm->object = row_kept(row, FIELD_OBJECT);
@@ -270,8 +309,8 @@ static void read_dynamic_memory(struct inventory *inventory, const struct row *r
     vm->assigned_bytes = row_value(row, FIELD_ASSIGNED);
     bool has_moved = vm->assigned_bytes > 0 && vm->assigned_bytes != vm->memory_bytes;
     if (is_blank(row, FIELD_DYNAMIC) && has_moved) {
-        inventory_note(inventory, &vm->part,
-                       "guess: dynamic memory, as it has not what it began with");
+        inventory_note(inventory, &vm->part, TOPIC_DYNAMIC_MEMORY,
+                       "dynamic memory, as it has not what it began with");
     } else if (row_value(row, FIELD_DYNAMIC) == 0) {
         return;
     }
@@ -288,27 +327,19 @@ struct inventory_part *read_get_vm(struct inventory *inventory, struct row *row)
         return NULL;
     }
     vm->clustered = !row_has(row, FIELD_CLUSTERED) || row_value(row, FIELD_CLUSTERED) != 0;
-    if (!row_has(row, FIELD_CLUSTERED)) {
-        inventory_note(inventory, &inventory->whole, "guess: all VMs are clustered");
+    if (denies_cluster(row) || (!vm->clustered && !row_says(row, FIELD_CLUSTERED, "False"))) {
+        inventory_note(inventory, &vm->part, TOPIC_CLUSTERED, "it is in no cluster");
+        vm->clustered = false;
+    } else if (!row_has(row, FIELD_CLUSTERED) && is_blank(row, FIELD_CLUSTER)) {
+        inventory_note(inventory, &inventory->whole, TOPIC_CLUSTERED, "all VMs are clustered");
     }
     vm->load_percent = row_value(row, FIELD_LOAD);
     read_dynamic_memory(inventory, row, vm);
     if (row_says(row, FIELD_REPLICATION, "primary")) {
-        inventory_note(inventory, &vm->part, "left out: its replica; the table does not say where");
+        inventory_note(inventory, &vm->part, TOPIC_REPLICAS,
+                       "its replica; the table does not say where");
     }
     return &vm->part;
-}
-
-/* Sets a figure of a host, which each row of its VMs may repeat. */
-static void set_host_figure(struct inventory *inventory, struct inventory_host *host,
-                            const char *what, int64_t *figure, int64_t value)
-{
-    if (*figure == 0) {
-        *figure = value;
-    } else if (value != 0 && value != *figure) {
-        inventory_note(inventory, &host->part, "guess: %s; the rows differ, and the first counts",
-                       what);
-    }
 }
 
 /* Puts the VM's disk on the storage that the row names. A VM on its host's own storage cannot fail
@@ -322,14 +353,14 @@ static void read_storage(struct inventory *inventory, const struct row *row,
                                ? "smb"
                                : NULL;
     if (strncasecmp(*type != '\0' ? type : name, "local", 5) == 0) {
-        inventory_note(inventory, &vm->part,
-                       "guess: it is on a disk of its host, and so outside the cluster");
+        inventory_note(inventory, &vm->part, TOPIC_CLUSTERED,
+                       "it is on a disk of its host, and so outside the cluster");
         vm->clustered = false;
         return;
     }
     if (isdigit((unsigned char)*name) && column_unit(name + strspn(name, "0123456789.,' ")) != 0) {
-        inventory_note(inventory, &vm->part,
-                       "left out: a size in place of its storage; sizes go into Disk (GB)");
+        inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS,
+                       "a size in place of its storage; sizes go into Disk (GB)");
         return;
     }
     name = *name == '\0' && protocol != NULL ? protocol : name;
@@ -342,15 +373,102 @@ static void read_storage(struct inventory *inventory, const struct row *row,
         struct inventory_volume *share = inventory_find_or_add(inventory, INVENTORY_VOLUMES, name);
         share->protocol = protocol;
     } else if (*type != '\0' && strcasecmp(type, "iscsi") != 0) {
-        inventory_note(inventory, &vm->part,
-                       "left out: that its storage is %s; it is a shared volume over iSCSI here",
-                       type);
+        inventory_note(inventory, &vm->part, TOPIC_STORAGE_TYPE,
+                       "that its storage is %s; it is a shared volume over iSCSI here", type);
+    }
+}
+
+/* Returns the VM of an earlier row if this row differs from that only in its disk, or else NULL. */
+static struct inventory_vm *continued_vm(struct inventory *inventory, const struct row *row)
+{
+    struct inventory_vm *vm = inventory_find(inventory, INVENTORY_VMS, row_text(row, FIELD_NAME));
+    if (vm == NULL || vm->capacity_bytes == 0 || row_value(row, FIELD_CAPACITY) == 0) {
+        return NULL;
+    }
+    const int64_t bytes = row_value(row, FIELD_ASSIGNED);
+    const bool is_elsewhere =
+        vm->host != NULL
+            ? differs(row, FIELD_HOST, vm->host->part.name)
+            : vm->cluster != NULL && differs(row, FIELD_CLUSTER, vm->cluster->part.name);
+    const bool is_copy =
+        agrees(row, FIELD_ID, vm->id) && row_value(row, FIELD_CAPACITY) == vm->capacity_bytes;
+    const bool has_other_state = !is_blank(row, FIELD_STATE) && is_off(row) != vm->off;
+    return is_elsewhere || is_copy || has_other_state || differs(row, FIELD_ID, vm->id) ||
+                   (bytes != 0 && bytes != vm->memory_bytes)
+               ? NULL
+               : vm;
+}
+
+static void list_disk(struct inventory *inventory, struct inventory_vm *vm, int64_t size_bytes,
+                      int64_t used_bytes)
+{
+    struct inventory_disk *disk = arena_alloc(&inventory->arena, sizeof *disk);
+    *disk = (struct inventory_disk){
+        .path = vm->path, .size_bytes = size_bytes, .used_bytes = used_bytes};
+    inventory_append(inventory, &vm->disks, disk);
+}
+
+static void read_further_disk(struct inventory *inventory, const struct row *row,
+                              struct inventory_vm *vm)
+{
+    if (!vm->lists_disks) {
+        list_disk(inventory, vm, vm->capacity_bytes, vm->used_bytes);
+        vm->lists_disks = true;
+        vm->used_bytes = 0;
+    }
+
+    read_storage(inventory, row, vm);
+    list_disk(inventory, vm, row_value(row, FIELD_CAPACITY), row_value(row, FIELD_USED));
+    inventory_note(inventory, &vm->part, TOPIC_READING,
+                   "rows with the same name are the disks of one VM");
+}
+
+static void read_host_figures(struct inventory *inventory, const struct row *row,
+                              struct inventory_vm *vm)
+{
+    const struct inventory_hardware figures = {.memory_bytes = row_value(row, FIELD_HOST_MEMORY),
+                                               .cores = row_value(row, FIELD_HOST_CORES)};
+    if (vm->host == NULL) {
+        if (figures.memory_bytes > 0 || figures.cores > 0) {
+            inventory_note(inventory, &vm->part, TOPIC_UNREAD,
+                           "the figures of a host without a name");
+        }
+        return;
+    }
+
+    inventory_add_figures(inventory, vm->host, &figures);
+    if (figures.memory_bytes >= LIKELY_HOST_BYTES_MAX) {
+        inventory_note(inventory, &vm->host->part, TOPIC_HOST_MEMORY,
+                       "its very large memory has the right unit");
+    }
+}
+
+/* Reads the column HA. inventory_compare_rows decides what a blank cell means. */
+static void read_ha(struct inventory *inventory, const struct row *row, struct inventory_vm *vm)
+{
+    if (is_blank(row, FIELD_HA)) {
+        vm->ha = row_has(row, FIELD_HA) ? INVENTORY_BLANK : INVENTORY_UNASKED;
+        return;
+    }
+
+    vm->ha = row_value(row, FIELD_HA) != 0 ? INVENTORY_YES : INVENTORY_NO;
+    vm->priority = vm->ha == INVENTORY_NO ? "no-auto-start" : NULL;
+    if (vm->ha == INVENTORY_NO && !row_says(row, FIELD_HA, "False")) {
+        inventory_note(inventory, &vm->part, TOPIC_VM_HA, "'%s' under HA means no",
+                       row_text(row, FIELD_HA));
     }
 }
 
 struct inventory_part *read_spreadsheet(struct inventory *inventory, struct row *row)
 {
-    struct inventory_vm *vm = (struct inventory_vm *)read_get_vm(inventory, row);
+    struct inventory_vm *vm = continued_vm(inventory, row);
+    if (vm != NULL) {
+        read_further_disk(inventory, row, vm);
+        read_host_figures(inventory, row, vm);
+        return &vm->part;
+    }
+
+    vm = (struct inventory_vm *)read_get_vm(inventory, row);
     if (vm == NULL) {
         return NULL;
     }
@@ -359,15 +477,17 @@ struct inventory_part *read_spreadsheet(struct inventory *inventory, struct row 
     const bool is_proxmox =
         strncasecmp(platform, "proxmox", 7) == 0 || strcasecmp(platform, "pve") == 0;
     if (*platform != '\0' && (is_proxmox ? host == NULL : strncasecmp(platform, "hyper", 5) != 0)) {
-        inventory_note(inventory, &vm->part, "left out: its platform %s%s", platform,
+        inventory_note(inventory, &vm->part, TOPIC_UNREAD, "its platform %s%s", platform,
                        is_proxmox ? ", since it has no host" : "");
     }
     if (host != NULL) {
         host->runs_proxmox |= is_proxmox;
-        set_host_figure(inventory, host, "memory", &host->hardware.memory_bytes,
-                        row_value(row, FIELD_HOST_MEMORY));
-        set_host_figure(inventory, host, "cores", &host->hardware.cores,
-                        row_value(row, FIELD_HOST_CORES));
+    }
+    read_host_figures(inventory, row, vm);
+
+    if (vm->memory_bytes >= LIKELY_VM_BYTES_MAX) {
+        inventory_note(inventory, &vm->part, TOPIC_VM_MEMORY,
+                       "its very large memory has the right unit");
     }
     /* A column CPU may as well have a load or a model. */
     const char *cpu = row_text(row, FIELD_CPU_TEXT);
@@ -376,7 +496,11 @@ struct inventory_part *read_spreadsheet(struct inventory *inventory, struct row 
     }
     vm->capacity_bytes = row_value(row, FIELD_CAPACITY);
     vm->used_bytes = row_value(row, FIELD_USED);
-    vm->priority = row_says(row, FIELD_HA, "False") ? "no-auto-start" : NULL;
+    if (vm->capacity_bytes > 0 && vm->used_bytes > vm->capacity_bytes) {
+        inventory_note(inventory, &vm->part, TOPIC_DISK_USE,
+                       "its disk is full; the row has more data than room");
+    }
+    read_ha(inventory, row, vm);
     read_storage(inventory, row, vm);
     return &vm->part;
 }
@@ -412,7 +536,7 @@ struct inventory_part *read_vinfo(struct inventory *inventory, struct row *row)
     vm->clustered = vm->cluster != NULL || (vm->host != NULL && vm->host->cluster != NULL);
     if (!vm->clustered && !row_has(row, FIELD_CLUSTER) &&
         (vm->host == NULL || !vm->host->stands_alone)) {
-        inventory_note(inventory, &inventory->whole, "guess: all VMs are clustered");
+        inventory_note(inventory, &inventory->whole, TOPIC_CLUSTERED, "all VMs are clustered");
         vm->clustered = true;
     }
     const char *priority = row_text(row, FIELD_PRIORITY);
@@ -463,7 +587,8 @@ static struct inventory_vm *vm_of(struct inventory *inventory, struct row *row)
         best_fit = own_fit > best_fit ? own_fit : best_fit;
     }
     if (best == NULL) {
-        inventory_note(inventory, &inventory->whole, "left out: rows about VMs that vInfo lacks");
+        inventory_note(inventory, &inventory->whole, TOPIC_UNREAD,
+                       "rows about VMs that vInfo lacks");
     } else if (is_tie) {
         return row_refuse(row, FIELD_NAME, "is the name of several VMs; keep the column VM UUID");
     }

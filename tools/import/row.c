@@ -115,7 +115,8 @@ static bool is_among(const char *word, const char *const *words)
 
 static bool is_empty(const char *cell)
 {
-    return is_among(cell, (const char *const[]){"", "-", "n/a", "#n/a", "na", "null", NULL});
+    return is_among(cell, (const char *const[]){"", "-", "n/a", "#n/a", "na", "null", "--",
+                                                "\u2013", "\u2014", NULL});
 }
 
 /* Returns whether the cell equals `word`, ignoring case. "True" and "False" also match synonyms and
@@ -123,12 +124,12 @@ static bool is_empty(const char *cell)
 static bool means(const char *cell, const char *word)
 {
     /* Excel writes these in the language of its user. */
-    static const char *const yes[] = {"true", "1",          "yes",    "y",    "wahr",
-                                      "vrai", "verdadero",  "vero",   "waar", "sant",
-                                      "sand", "verdadeiro", "prawda", NULL};
+    static const char *const yes[] = {
+        "true", "1",          "yes",    "y",  "wahr", "vrai", "verdadero", "vero",   "waar", "sant",
+        "sand", "verdadeiro", "prawda", "ja", "oui",  "x",    "\u2713",    "\u2714", NULL};
     static const char *const no[] = {"false",      "0",          "no",     "n",      "falsch",
                                      "faux",       "falso",      "onwaar", "falskt", "falsk",
-                                     "fa\u0142sz", "FA\u0141SZ", NULL};
+                                     "fa\u0142sz", "FA\u0141SZ", "nein",   "non",    NULL};
     return strcmp(word, "True") == 0    ? is_among(cell, yes)
            : strcmp(word, "False") == 0 ? is_among(cell, no)
                                         : strcasecmp(cell, word) == 0;
@@ -166,7 +167,7 @@ static int64_t evident_unit(struct row *row, enum field field, const struct nume
     if (!is_memory || value < MEMORY_MIB_MIN) {
         return 0;
     }
-    inventory_note(row->inventory, &row->inventory->whole, "guess: the column %s is in MB",
+    inventory_note(row->inventory, &row->inventory->whole, TOPIC_READING, "the column %s is in MB",
                    row->fields[field]->title);
     return INVENTORY_MIB;
 }
@@ -280,6 +281,11 @@ static const char *find_value(const char *list, const char *cell)
     return NULL;
 }
 
+bool row_is_usual(const struct column_rule *rule, const char *cell)
+{
+    return is_empty(cell) || find_value(rule->usual, cell) != NULL;
+}
+
 /* Translates a cell into the value of the rule's setting. Returns NULL if the scenario language
  * cannot express it. */
 static const char *setting_of(struct arena *arena, const struct column_rule *rule, const char *cell)
@@ -301,8 +307,7 @@ static void apply_rule(struct row *row, struct column *column, struct inventory_
 {
     struct inventory *inventory = row->inventory;
     const struct column_rule *rule = column->match.rule;
-    if (rule->decision == COLUMN_MAPPED || is_empty(column->cell) ||
-        find_value(rule->usual, column->cell) != NULL) {
+    if (rule->decision == COLUMN_MAPPED || row_is_usual(rule, column->cell)) {
         return;
     }
     const char *value =
@@ -316,7 +321,7 @@ static void apply_rule(struct row *row, struct column *column, struct inventory_
     } else if (value != NULL) {
         inventory_set(inventory, part, rule->key, value);
     } else if (part != &inventory->whole) {
-        inventory_note(inventory, part, "left out: %s of %s is %.120s; %s", column->title,
+        inventory_note(inventory, part, rule->topic, "that %s of %s is %.120s; %s", column->title,
                        row->kind->name, column->cell, rule->words);
     } else if (column->marked_count++ == 0) {
         column->first_marked = arena_copy(&inventory->arena, column->cell, strlen(column->cell));
@@ -336,8 +341,9 @@ static void apply_rules(struct row *row, struct inventory_part *part)
     }
     for (enum field field = FIELD_FIRST_SIZE; field < FIELD_FIRST_FLAG; field++) {
         if (row->rounded[field]) {
-            inventory_note(row->inventory, part, "guess: %s was cut to %s, and is rounded to MiB",
-                           row->fields[field]->title, row_text(row, field));
+            inventory_note(row->inventory, part, TOPIC_SPELLING,
+                           "%s was cut to %s, and is rounded to MiB", row->fields[field]->title,
+                           row_text(row, field));
         }
     }
 }
@@ -376,6 +382,23 @@ static const char *remark_of(const struct row *row)
     return is_alone || (filled <= 2 && first[strlen(first) - 1] == ':') ? first : NULL;
 }
 
+/* Empties the cells in which a person has written a sign for "none" or "ditto" in place of a name. */
+static void clear_placeholders(struct row *row)
+{
+    static const enum field names[] = {FIELD_HOST, FIELD_CLUSTER,  FIELD_STORAGE,
+                                       FIELD_TYPE, FIELD_PLATFORM, FIELD_ID};
+    static const char *const signs[] = {"?",  "??", "???",   "tbd",   "unknown",
+                                        "\"", "''", "ditto", "#ref!", NULL};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        struct column *column = row->fields[names[i]];
+        /* "NA" may well be the cluster of North America. */
+        if (column != NULL && strcasecmp(column->cell, "na") != 0 &&
+            (is_empty(column->cell) || is_among(column->cell, signs))) {
+            column->cell[0] = '\0';
+        }
+    }
+}
+
 /* Parses the row's numbers, sizes and flags. A cell that cannot be read makes the row bad (R1), or
  * is left out alone (R4). */
 static void scan_all(struct row *row)
@@ -392,7 +415,8 @@ static void scan_all(struct row *row)
         }
         row_refuse(row, field, complaint);
         if (is_optional) {
-            inventory_warn(row->inventory, "left out: a cell; %s", row->complaint);
+            inventory_warn(row->inventory, TOPIC_UNREAD, "a cell of %.80s; %s",
+                           row_text(row, FIELD_NAME), row->complaint);
             row->complaint[0] = row->fields[field]->cell[0] = '\0';
             row->values[field] = 0;
         }
@@ -405,10 +429,11 @@ void row_take(struct row *row, uint32_t line, struct inventory_part *subject)
     const char *remark = subject == NULL ? remark_of(row) : NULL;
     if (remark != NULL) {
         char quoted[DIAGNOSTICS_QUOTE_BYTES];
-        inventory_warn(row->inventory, "left out: a remark; %s:%u: %s", row->file, line,
+        inventory_warn(row->inventory, TOPIC_IDLE, "a remark; %s:%u: %s", row->file, line,
                        diagnostics_quote(remark, quoted));
     } else if (has_values(row) &&
                (row->kind->omits == NULL || !row->kind->omits(row->inventory, row))) {
+        clear_placeholders(row);
         scan_all(row);
         if (row->complaint[0] == '\0' && subject == NULL) {
             subject = row->kind->read != NULL ? row->kind->read(row->inventory, row)
@@ -429,7 +454,7 @@ void row_drop(struct row *row, uint32_t line, const char *complaint)
     }
     if (row->complaint[0] != '\0') {
         const char *name = row_text(row, FIELD_NAME);
-        inventory_warn(row->inventory, "left out: %s%.80s; %s", *name ? "the row of " : "a row",
+        inventory_warn(row->inventory, TOPIC_UNREAD, "%s%.80s; %s", *name ? "the row of " : "a row",
                        name, row->complaint);
         if (row->bad_count++ == 0) {
             memcpy(row->first_complaint, row->complaint, sizeof row->complaint);
@@ -456,9 +481,8 @@ static void note_unknown_columns(struct row *row)
                 stpcpy(stpcpy(end, count++ > 0 ? ", " : ""), *name ? name : "one without a title");
         }
         if (count == NAMES_IN_A_NOTE || (count > 0 && i == row->width)) {
-            inventory_note(inventory, &inventory->whole,
-                           "left out: columns of %s that Orrery does not know: %s", row->kind->name,
-                           names);
+            inventory_note(inventory, &inventory->whole, TOPIC_UNKNOWN,
+                           "columns of %s that Orrery does not know: %s", row->kind->name, names);
             end = names;
             count = 0;
         }
@@ -477,13 +501,13 @@ void row_close(struct row *row)
             column->match.rule != NULL ? row->fields[column->match.rule->field] : NULL;
         if (row->kind->unit_bytes == 0 && read != NULL && read != column &&
             column->filled_count > 0) {
-            inventory_note(inventory, &inventory->whole,
-                           "left out: column %u, %s; the column %s is read in its place", i + 1,
+            inventory_note(inventory, &inventory->whole, TOPIC_UNREAD,
+                           "column %u, %s; the column %s is read in its place", i + 1,
                            column->title, read->title);
         }
         if (column->match.rule != NULL && column->marked_count > 0) {
-            inventory_note(inventory, &inventory->whole,
-                           "left out: %s of %s in %u row%s, such as %.120s; %s", column->title,
+            inventory_note(inventory, &inventory->whole, column->match.rule->topic,
+                           "%s of %s in %u row%s, such as %.120s; %s", column->title,
                            row->kind->name, column->marked_count,
                            column->marked_count == 1 ? "" : "s", column->first_marked,
                            column->match.rule->words);

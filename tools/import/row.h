@@ -19,6 +19,9 @@
 /* Copies a cell without the blanks around it. Excel's no-break spaces count as blanks. */
 void row_trim(const char *cell, size_t length, char *out, size_t capacity);
 
+/* Returns whether a cell is empty, or has one of the rule's usual values. */
+bool row_is_usual(const struct column_rule *rule, const char *cell);
+
 struct row_header {
     uint32_t count;
     char titles[ROW_COLUMNS_MAX][COLUMN_TITLE_BYTES];

@@ -187,11 +187,11 @@ static const struct table_kind *kind_of(struct reading *reading, struct inventor
     if (!may_be_left || (named != NULL && named->lists_vms)) {
         inventory_fail(inventory, "%s: " INVENTORY_NO_HEADER, table->file);
     } else if (!is_empty && named != NULL) {
-        inventory_warn(inventory, "left out: the table %s, which lacks one of the columns %s",
+        inventory_warn(inventory, TOPIC_UNREAD, "the table %s, which lacks one of the columns %s",
                        table->name, named->required);
     } else if (!is_empty) {
-        inventory_note(inventory, &inventory->whole,
-                       "left out: the table %s, which Orrery does not know", table->name);
+        inventory_note(inventory, &inventory->whole, TOPIC_UNKNOWN,
+                       "the table %s, which Orrery does not know", table->name);
     }
     return NULL;
 }

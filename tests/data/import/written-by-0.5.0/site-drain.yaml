@@ -1,0 +1,12 @@
+# `orrery import` renews this file unless it is edited. Checksum: 4cc048ae
+# yaml-language-server: $schema=orrery.schema.json
+# The fullest host is drained for maintenance. Do all its VMs move, and how long does it take?
+extends: 'site.yaml'
+name: a host is drained
+scale: auto  # a quick estimate, and the exact run if that cannot decide
+timeline:
+  - {at: 10s, drain: hv1, as: empty}
+end: {after-last: 10s, at-most: 24h}
+expect:
+  - empty.failed == 0
+  - each(*.restarts == 0)

@@ -1,0 +1,77 @@
+/* tools/import/topics.h - the kinds of things that an import guesses or leaves out.
+ *
+ * Each topic that has notes becomes an entry of the scenario's `assumptions`. Users' files remove and
+ * accept entries by name, so a name never changes. */
+#ifndef ORRERY_TOOLS_TOPICS_H
+#define ORRERY_TOOLS_TOPICS_H
+
+/* Each row has the constant, the name, the effect (language/scenario_assumptions.h), the key of the
+ * part that corrects it, and the words for a caveat. */
+/* clang-format off */
+#define IMPORT_TOPICS(GUESS, LEFT_OUT) \
+    /* The input as a whole. */ \
+    LEFT_OUT(TOPIC_CONTAINERS, "containers", AFFECTS_RESTARTS, NULL, "that containers restart when they move") \
+    LEFT_OUT(TOPIC_UNREAD, "unread", AFFECTS_EVERYTHING, NULL, "parts of the inventory that could not be read") \
+    LEFT_OUT(TOPIC_UNKNOWN, "unknown", AFFECTS_EVERYTHING, NULL, "tables, columns and keys that Orrery does not know") \
+    LEFT_OUT(TOPIC_IDLE, "idle", AFFECTS_NOTHING, NULL, "what does not run") \
+    GUESS(TOPIC_READING, "reading", AFFECTS_EVERYTHING, NULL, "how the inventory is meant") \
+    GUESS(TOPIC_SPELLING, "spelling", AFFECTS_NOTHING, NULL, "the spelling of names and numbers") \
+    GUESS(TOPIC_LIMITS, "limits", AFFECTS_EVERYTHING, NULL, "values in place of those that Orrery has no room for") \
+    /* Hosts and clusters. */ \
+    GUESS(TOPIC_HOSTS, "hosts", AFFECTS_PLACEMENT, NULL, "which hosts there are") \
+    GUESS(TOPIC_HOST_MEMORY, "host-memory", AFFECTS_PLACEMENT, "memory", "the memory of hosts") \
+    GUESS(TOPIC_HOST_CORES, "host-cores", AFFECTS_LOAD, "cores", "the cores of hosts") \
+    GUESS(TOPIC_HOST_CPU, "host-cpu", AFFECTS_MOVES, "cpu", "the processors of hosts") \
+    GUESS(TOPIC_HOST_DISKS, "host-disks", AFFECTS_STORAGE, "disks", "the disks of hosts") \
+    GUESS(TOPIC_HOST_NICS, "host-nics", AFFECTS_PATHS, "nics", "the NICs of hosts") \
+    LEFT_OUT(TOPIC_HOST_STATE, "host-state", AFFECTS_PLACEMENT, NULL, "that hosts are out of service") \
+    GUESS(TOPIC_MEMBERS, "members", AFFECTS_PLACEMENT, "nodes", "which hosts form a cluster") \
+    GUESS(TOPIC_VERSION, "version", AFFECTS_FAILOVER, "version", "the version of the cluster") \
+    GUESS(TOPIC_WITNESS, "witness", AFFECTS_REDUNDANCY, "witness", "the votes and the witness of the cluster") \
+    GUESS(TOPIC_WITNESS_SERVER, "witness-server", AFFECTS_PATHS, "nics", "the networks of the witness") \
+    LEFT_OUT(TOPIC_QUORUM, "quorum", AFFECTS_REDUNDANCY, NULL, "settings of the quorum") \
+    GUESS(TOPIC_HA_RULES, "ha-rules", AFFECTS_PLACEMENT, "ha.rules", "that the cluster has no HA rules") \
+    LEFT_OUT(TOPIC_PLACEMENT, "placement", AFFECTS_PLACEMENT, NULL, "rules and settings that decide where VMs run") \
+    LEFT_OUT(TOPIC_FAILOVER, "failover", AFFECTS_FAILOVER, NULL, "settings of failover") \
+    GUESS(TOPIC_NO_HA, "no-ha", AFFECTS_NOTHING, NULL, "that the inventory has all HA resources") \
+    /* Networks and storage. */ \
+    GUESS(TOPIC_NETWORK_LAYOUT, "network-layout", AFFECTS_PATHS, NULL, "which traffic each network carries") \
+    GUESS(TOPIC_NETWORK_RATE, "network-rate", AFFECTS_SPEED, "rate", "the rates of networks") \
+    LEFT_OUT(TOPIC_NETWORK_SETTINGS, "network-settings", AFFECTS_PATHS, NULL, "settings of networks") \
+    LEFT_OUT(TOPIC_SPEED, "speed", AFFECTS_SPEED, NULL, "settings that limit transfers") \
+    GUESS(TOPIC_STORAGE_HARDWARE, "storage-hardware", AFFECTS_STORAGE, "disks", "the hardware of the storage") \
+    GUESS(TOPIC_STORAGE_PROTOCOL, "storage-protocol", AFFECTS_REDUNDANCY, "protocol", "that the storage is a file server") \
+    LEFT_OUT(TOPIC_STORAGE_TYPE, "storage-type", AFFECTS_REDUNDANCY, NULL, "the type of a storage") \
+    LEFT_OUT(TOPIC_STORAGE_SETTINGS, "storage-settings", AFFECTS_STORAGE, NULL, "details of disks and volumes") \
+    GUESS(TOPIC_VOLUME_SIZE, "volume-size", AFFECTS_STORAGE, "size", "the sizes of volumes") \
+    GUESS(TOPIC_POOL, "pool", AFFECTS_REDUNDANCY, "pool", "the drives and mirrors of the pool") \
+    LEFT_OUT(TOPIC_REPLICAS, "replicas", AFFECTS_STORAGE, "replica", "the replicas of VMs") \
+    GUESS(TOPIC_REPLICA_INTERVAL, "replica-interval", AFFECTS_STORAGE, "replica.every", "how often VMs are replicated") \
+    LEFT_OUT(TOPIC_LOCAL_HA, "local-ha", AFFECTS_PLACEMENT, NULL, "that guests with local disks are HA resources") \
+    /* VMs. */ \
+    GUESS(TOPIC_CLUSTERED, "clustered", AFFECTS_PLACEMENT, NULL, "which VMs the cluster manages") \
+    GUESS(TOPIC_VM_HA, "vm-ha", AFFECTS_PLACEMENT, "failover.priority", "which VMs fail over") \
+    GUESS(TOPIC_VM_HOST, "vm-host", AFFECTS_PLACEMENT, "node", "the hosts of VMs") \
+    GUESS(TOPIC_VM_STATE, "vm-state", AFFECTS_PLACEMENT, "running", "which VMs run") \
+    GUESS(TOPIC_VM_MEMORY, "vm-memory", AFFECTS_PLACEMENT, "memory", "the memory of VMs") \
+    GUESS(TOPIC_VCPUS, "vcpus", AFFECTS_LOAD, "vcpus", "the vCPUs of VMs") \
+    GUESS(TOPIC_DYNAMIC_MEMORY, "dynamic-memory", AFFECTS_PLACEMENT, "dynamic-memory", "the limits of dynamic memory") \
+    GUESS(TOPIC_DEMAND, "demand", AFFECTS_PLACEMENT, "guest.demand", "how much memory VMs demand") \
+    GUESS(TOPIC_COMPATIBLE, "compatible", AFFECTS_MOVES, "guest.compatible", "that VMs run in compatibility mode") \
+    GUESS(TOPIC_UNMOVABLE, "unmovable", AFFECTS_MOVES, "migration", "that VMs cannot migrate") \
+    LEFT_OUT(TOPIC_DEVICES, "devices", AFFECTS_MOVES, "migration", "what may keep VMs from migrating") \
+    LEFT_OUT(TOPIC_SHARES, "shares", AFFECTS_LOAD, NULL, "how VMs share processors") \
+    GUESS(TOPIC_DISK_SIZE, "disk-size", AFFECTS_STORAGE, "disks.0.size", "the number and sizes of disks") \
+    GUESS(TOPIC_DISK_USE, "disk-use", AFFECTS_STORAGE, "disks.0.used", "how full disks are") \
+    GUESS(TOPIC_DISK_PLACE, "disk-place", AFFECTS_PLACEMENT, "disks.0.place", "on which storage VMs lie") \
+    GUESS(TOPIC_DIRTY, "dirty", AFFECTS_SPEED, "guest.dirty", "how fast VMs write to their memory") \
+    GUESS(TOPIC_IO, "io", AFFECTS_STORAGE, "guest.io", "the disk requests of VMs") \
+    GUESS(TOPIC_BOOT_TIME, "boot-time", AFFECTS_BOOTS, "failover.boot-time", "how long VMs take to boot") \
+    LEFT_OUT(TOPIC_START, "start", AFFECTS_BOOTS, NULL, "the order and delays of starts")
+/* clang-format on */
+
+#define TOPIC_CONSTANT(constant, name, effect, key, words) constant,
+enum topic { IMPORT_TOPICS(TOPIC_CONSTANT, TOPIC_CONSTANT) TOPICS };
+#undef TOPIC_CONSTANT
+
+#endif
