@@ -296,17 +296,19 @@ static void print_omissions(FILE *out, const struct scenario_assumption *assumpt
           out);
 }
 
-/* Lists the caveats, the gravest first. Whoever approves the change
+/* Lists the caveats, but for the harm that the tables show. Whoever approves the change
  * has seen neither the import nor the scenario, so the accepted ones are among them. */
 static void print_caveats(FILE *out, const struct run_result *result)
 {
     const struct verdict_list *results = &result->results;
     uint32_t count = 0;
-    for (enum caveat_kind kind = 0; kind < CAVEAT_KINDS; kind++) {
+    for (enum caveat_kind kind = CAVEAT_LEFT_OUT; kind < CAVEAT_KINDS; kind++) {
         for (uint32_t i = 0; i < results->count; i++) {
             const struct verdict_result *each = &results->items[i];
             if (each->kind == VERDICT_CAVEAT && caveat_kind_of(each->name) == kind) {
-                fputs(count++ == 0 ? "<section><h2>Caveats</h2>\n<ul><li>" : "<li>", out);
+                fputs(count++ == 0 ? "<section><h2>What it takes for granted</h2>\n<ul><li>"
+                                   : "<li>",
+                      out);
                 html_text(out, each->reason);
                 fputs(caveat_is_open(each) ? "" : " (accepted)", out);
                 print_omissions(out, assumption_of_caveat(result->scenario, each));

@@ -70,5 +70,13 @@ CASES
 sed s/smb/nfs/ smb.csv >nfs.csv
 expect_exit 0 "$orrery" import nfs.csv
 expect_exit 1 "$orrery" run nfs-switch-dies.yaml
-echo 'networks: {iscsi-a: {switches: 2, team: 2}}' >>nfs.yaml
+printf '%s\n' 'file-servers: {filer: {portals: [iscsi-a]}}' 'networks: {iscsi-a: {switches: 2, team: 2}}' >>nfs.yaml
 expect_exit 0 "$orrery" run nfs-switch-dies.yaml --set timeline.0.fault.switch=iscsi-a/1 --set timeline.1.fault.switch=iscsi-a/2
+
+# Of a Compose project, only what a program can notice affects runs.
+echo 'services: {a: {image: x, ports: ["80:80"], sysctls: {kernel.x: 1}}}' >compose.yaml
+expect_exit 0 "$orrery" import compose.yaml -o shop.yaml
+{ echo 'extends: site-drain.yaml'; sed -n '/^assumptions:/,/^networks:/p' shop.yaml | sed '$d'; } >own.yaml
+caveats own.yaml
+expect_said "left-out/project the scenario leaves out a's \"sysctls\""
+lacks ports

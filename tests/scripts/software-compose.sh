@@ -46,9 +46,9 @@ END
 echo 'services: {db.one: !reset null, two: {environment: {JAVA_OPTS: !reset null}}}' >more.yaml
 expect_import odd.yaml 'writable: ["/system/x", "/new"]' 'to: "/folder", writable: true' 'mode: "600"' 'it is empty' \
     'note: db-one gets 1632MiB of memory' vms.two-2.memory 'memory: 1632MiB' 'memory: 1536MiB' 'aliases: ["db.one"' 'tmpfs: ["/scratch"]' "exec echo '{''name}'" 'owner: "5:0", mode: "440"' \
-    'left out: "'{ports,/docker.sock,healthcheck.retries,deploy.mode,/outer,web}'"'
+    '"'{ports,/docker.sock,healthcheck.retries,deploy.mode,/outer,web}'"'
 ! grep -q two.tar out || fail 'one image is to be saved twice'
-expect_import 'odd.yaml more.yaml --env-file other.env --profile site' 'two.tar a:6' '{vm: "two-2", until: started}' 'web:latest' 'left out: "restart"'
+expect_import 'odd.yaml more.yaml --env-file other.env --profile site' 'two.tar a:6' '{vm: "two-2", until: started}' 'web:latest' '"restart"'
 ! grep -qE 'db.one|JAVA' out || fail '!reset leaves something'
 
 cat >fixed.yaml <<'END'
@@ -59,7 +59,7 @@ services:
 networks: {net: {ipam: {config: [{subnet: 10.0.0.0/28}]}}}
 END
 expect_import fixed.yaml 'subnet: 10.0.0.0/23' 'is widened' 'address: "10.0.0.1"' 'address: "10.0.1.7"' \
-    'left out: "networks.far.ipv4_address"' 'warning: b does not get the address "192.168.0.10"'
+    '"networks.far.ipv4_address"' 'warning: b does not get the address "192.168.0.10"'
 ! grep -q 'warning: a ' out || fail 'an address that nothing uses gets a warning'
 
 # Which services come into one VM.

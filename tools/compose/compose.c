@@ -16,7 +16,7 @@ bool compose_recognizes(const char *name, const char *bytes)
            strstr(bytes, "\nservices:") != NULL;
 }
 
-/* Writes the comments that list the files and shell variables that were read, and what the
+/* Writes the comments that list the files and shell variables that were read, and notes what the
  * reader left out. */
 static void write_head(struct compose_writer *writer, char *const *environment)
 {
@@ -47,7 +47,7 @@ static void mark_rest_of_project(struct compose_writer *writer)
     for (size_t i = 0; i < sizeof used / sizeof *used; i++) {
         (void)compose_take(writer->reader, writer->project, used[i]);
     }
-    if (compose_take(writer->reader, writer->project, "networks") != NULL) {
+    if (json_object_size(compose_take(writer->reader, writer->project, "networks")) > 1) {
         compose_leave_out(writer, "networks", "all guests are on one, and know all aliases");
     }
     if (compose_take(writer->reader, writer->project, "jobs") != NULL) {
@@ -114,9 +114,9 @@ static const char *write_scenario(struct compose_writer *writer,
         "# (docs/guides/testing/containers.md).\n"
         "# Clocks start at `date`, after the project's last change. Newer certificates need a "
         "later date.\n"
-        "%snetworks: {%s: %s}\nnodes:\n%simages:\n%svms:\n%s%s",
-        texts[0], writer->network, network, texts[1], texts[2], texts[3],
-        write_timeline(writer, texts[4]));
+        "%s%snetworks: {%s: %s}\nnodes:\n%simages:\n%svms:\n%s%s",
+        texts[0], compose_assumptions(writer), writer->network, network, texts[1], texts[2],
+        texts[3], write_timeline(writer, texts[4]));
 }
 
 /* Loads the generated scenario, and fails the import if it is invalid (C2). */
@@ -156,6 +156,7 @@ struct compose_result compose_import(struct arena *arena, const struct compose_r
         .host_files = compose_own(&reader, json_object()),
         .written = compose_own(&reader, json_object()),
         .groups = compose_own(&reader, json_object()),
+        .omissions = compose_own(&reader, json_object()),
         .warnings = "",
         .archives = compose_own(&reader, json_object()),
     };

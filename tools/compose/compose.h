@@ -4,7 +4,7 @@
  *     files ──► compose_tree ──► compose_forms ──► compose_project ──► compose_writer.h ──► scenario
  *               compose_variables                  merges
  *
- *  C1. Each key of the project is used, or named in a comment that begins with COMPOSE_LEFT_OUT.
+ *  C1. Each key of the project is used, or named in the scenario's `assumptions`.
  *  C2. A scenario that is returned has been loaded without an error.
  *
  * The reference is what `docker-compose config` prints: tests/scripts/software-compose.sh. */
@@ -12,8 +12,6 @@
 #define ORRERY_TOOLS_COMPOSE_H
 
 #include "base/arena.h"
-
-#define COMPOSE_LEFT_OUT "# left out: "
 
 /* The inputs of an import. All lists end with NULL. */
 struct compose_request {

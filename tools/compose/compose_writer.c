@@ -70,14 +70,6 @@ const char *compose_quoted_path(struct compose_writer *writer, const char *path)
     return compose_quoted(writer, rest != NULL ? rest : whole);
 }
 
-void compose_leave_out(struct compose_writer *writer, const char *what, const char *why)
-{
-    fprintf(writer->vm != NULL ? writer->vms.out : writer->head.out,
-            "%s" COMPOSE_LEFT_OUT "%s%s%s\n", writer->vm != NULL ? "    " : "",
-            compose_quoted(writer, what), why[0] != '\0' ? "; " : "", why);
-    writer->left_out++;
-}
-
 void compose_warn(struct compose_writer *writer, const char *text)
 {
     writer->warnings = arena_print(writer->arena, "%swarning: %s %s\n", writer->warnings,

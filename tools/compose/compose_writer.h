@@ -13,6 +13,7 @@ struct compose_writer {
     const char *here, *folder; /* The working directory, and the scenario's folder. */
     struct compose_text head, nodes, images, vms, ready; /* the parts of the scenario */
     uint32_t left_out, vm_count, container_count;
+    json_t *omissions;    /* Maps the name of each assumption to its notes. */
     const char *warnings; /* As in struct compose_result. */
     /* Maps each mounted file of the host to a VM that mounts it, and to whether that VM may write. */
     json_t *host_files;
@@ -37,16 +38,21 @@ const char *compose_quoted(struct compose_writer *writer, const char *text);
 /* Returns a quoted path of the host, which is relative if the path is inside the scenario's
  * folder. */
 const char *compose_quoted_path(struct compose_writer *writer, const char *path);
-/* Writes a comment saying that `what` was left out. `why` may be empty. */
-void compose_leave_out(struct compose_writer *writer, const char *what, const char *why);
 /* Adds a line about the current VM to the warnings. */
 void compose_warn(struct compose_writer *writer, const char *text);
-/* Does both for something that the current VM probably needs. */
+/* Leaves out, and warns of, something that the current VM probably needs. */
 void compose_warn_of_lack(struct compose_writer *writer, const char *what, const char *why);
 /* Adds a line about a choice of the import to the warnings. */
 void compose_note(struct compose_writer *writer, const char *text);
 /* Marks all keys that remain in a map as left out. */
 void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_t *map);
+
+/* ---- compose_assumptions.c ---- */
+
+/* Notes that `what` was left out. `why` may be empty. */
+void compose_leave_out(struct compose_writer *writer, const char *what, const char *why);
+/* Returns the key `assumptions` with all that was left out, or "" if nothing was. */
+const char *compose_assumptions(struct compose_writer *writer);
 
 /* ---- compose_names.c ---- */
 

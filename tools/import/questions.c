@@ -151,9 +151,9 @@ static bool ask_switch_dies(FILE *out, const struct subject *subject)
         out, "a storage switch dies",
         "One switch to the storage dies, and when it is back, the other. Do the VMs run on?");
     if (has_nfs(subject->inventory)) {
-        fputs("  # An NFS mount stays on its network, so this fails. If your hosts team their "
-              "NICs, give that\n"
-              "  # network `switches: 2` and `team: 2`, and crash NETWORK/1 and NETWORK/2 here.\n",
+        fputs("  # An NFS mount stays on its network, so this fails. If your NICs are teamed,\n"
+              "  # give the file server one network in `portals`, give that `switches: 2` and\n"
+              "  # `team: 2`, and crash NETWORK/1 and NETWORK/2 here.\n",
               out);
     }
 
