@@ -280,7 +280,8 @@ static int test_all(struct test_arguments *a)
     a->suite.files = &a->files;
     a->suite.artifacts = a->artifacts;
     a->suite.metrics = a->json != NULL || a->baseline != NULL || a->write_baseline != NULL;
-    a->suite.strict_order = a->tap;
+    /* Only a terminal gets results out of turn. In a pipe or a file, wall time decides no order. */
+    a->suite.strict_order = a->tap || isatty(fileno(print.out)) == 0;
     a->suite.item_done = test_print_item;
     a->suite.run_done = test_print_progress;
     a->suite.context = &print;

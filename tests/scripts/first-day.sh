@@ -86,12 +86,18 @@ if has_program "$orrery-viz"; then
     ! grep -q UNKNOWN out || fail 'a report follows the error of viz'
 fi
 
-# A finished scenario is printed although the one before it never ends.
-exec {lines}< <(exec "$orrery" test endless.yaml ping.yaml --jobs 2 --cpu-limit 30s)
-read -r line <&"$lines"
-kill $!
-cat <&"$lines" >/dev/null
-[[ $line == PASS*ping.yaml* ]] || fail "the first line of orrery test: $line"
+# A terminal shows a finished scenario although the one before it never ends.
+expect_exit 0 "$PYTHON" -c 'import os, subprocess, sys
+screen, terminal = os.openpty()
+with subprocess.Popen(sys.argv[1:], stdout=terminal) as test, open(screen) as lines:
+    os.close(terminal)
+    print(lines.readline())
+    test.terminate()' "$orrery" test endless.yaml ping.yaml --jobs 2 --cpu-limit 30s
+grep -q 'PASS.*ping.yaml' out || fail "the first line of orrery test: $(<out)"
+
+# A file has the order of the scenarios, however long the first one takes.
+expect_exit 4 "$orrery" test endless.yaml ping.yaml --jobs 2 --wall-limit 4s
+[[ $(head -n 1 out) == UNKNOWN*endless.yaml* ]] || fail "wall time changes the order of orrery test: $(head -n 2 out)"
 expect_exit 4 "$orrery" test endless.yaml --cpu-limit 100ms
 expect_said 'the limit on CPU time of 0.1 s was reached'
 
