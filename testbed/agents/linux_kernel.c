@@ -127,6 +127,17 @@ static uint64_t noted(const char *notes, const char *key)
     return found != NULL ? strtoull(found + strlen(key), NULL, 16) : 0;
 }
 
+/* Returns whether a wanted symbol begins with the first two letters of `name`. */
+static bool may_be_wanted(const char *name)
+{
+    for (uint32_t k = 0; k < LINUX_SYMBOLS; k++) {
+        if (symbol_names[k][0] == name[0] && symbol_names[k][1] == name[1]) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Looks up the wanted symbols in the kernel's kallsyms table. A name is stored as its length in
  * LEB128 followed by token numbers, and its first letter is the symbol's type. A non-negative
  * offset refers to per-CPU data. */
@@ -144,13 +155,17 @@ static void read_symbols(const struct guest_mmu *memory, const char *notes,
         char name[32] = "";
         size_t length = *at_offset(&table, at++);
         length = length < 0x80 ? length : (length & 0x7f) | (size_t)*at_offset(&table, at++) << 7;
-        for (; length > 0; length--) {
+
+        /* Each boot reads all names, so most are given up after their first letters. */
+        for (; length > 0 && (name[2] == 0 || may_be_wanted(name + 1)); length--) {
             size_t token =
                 get_le16(at_offset(&table, index + (sizeof(uint16_t) * *at_offset(&table, at++))));
             strncat(name, (const char *)at_offset(&table, tokens + token),
                     sizeof name - 1 - strlen(name));
         }
-        for (uint32_t k = 0; k < LINUX_SYMBOLS; k++) {
+        at += length;
+
+        for (uint32_t k = 0; k < LINUX_SYMBOLS && length == 0; k++) {
             if (strcmp(name + 1, symbol_names[k]) == 0) {
                 int64_t offset = (int32_t)linux_kernel_word(memory, offsets + (4 * i));
                 out->symbols[k] = offset >= 0 ? (uint64_t)offset : base - 1 - (uint64_t)offset;
