@@ -1,12 +1,24 @@
 #!/usr/bin/env bash
+# DRBD fails over when the node of its primary loses power, and keeps every acknowledged write.
 # After a partition and a power cut, DRBD promotes the stale side, unless the resource is fenced.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
-is_long 'an image with DRBD' || exit 0
 
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 cd "$scratch" || exit 1
+cat >failover.yaml <<END
+extends: $root/scenarios/templates/drbd.yaml
+timeline:
+  - {when: writes.acknowledged == 4, fault: {machine: node1, crash: true, for: 1s}, as: cut}
+expect:
+  - {within: 12s, after: cut.start, holds: primary.holder == store2}
+  - primary.moves == 1 and writes.acknowledged > 4
+END
+build_images failover.yaml
+expect_exit 0 "$orrery" run failover.yaml --set timeline.writes.workload.for=12s
+
+is_long 'the promotion of a stale side' || exit 0
 cat >stale.yaml <<END
 extends: $root/scenarios/software/drbd-stale.yaml
 vms: {store1..store2: {starts-with-node: true}}

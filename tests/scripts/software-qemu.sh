@@ -4,12 +4,18 @@
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
-is_long 'two images with QEMU' || exit 0
 
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 cd "$scratch" || exit 1
 expect_exit 0 "$orrery" new qemu
-build_images qemu.yaml "$root/scenarios/software/qemu-order.yaml"
+build_images qemu.yaml
+
+# The guest arrives, and its checker goes on there. The manager fails the run if a page is stale.
+expect_exit 0 "$orrery" run qemu.yaml --cell mode=pre-copy --set 'expect=[guest.holder == host2, guest.moves == 1,
+    guest.migration.outcome == succeeded, guest.migration.pages-sent > 64, guest.migration.downtime > 0s]'
+
+is_long 'the other modes, and the known bugs in a second image' || exit 0
+build_images "$root/scenarios/software/qemu-order.yaml"
 expect_exit 0 "$orrery" run qemu.yaml --jobs 1 --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded]'
 
 # Reads a timeline. The bug must fail with the words, and the control must pass with the guest on the host.
