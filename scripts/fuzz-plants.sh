@@ -75,7 +75,7 @@ search() { # PLANT WORLD
     echo 'not found | |'
 }
 
-while read -r plant scenario oracles; do
+while read -r plant scenario oracles _; do
     [[ -n $plant && ($# -eq 0 || " $* " == *" $plant "*) ]] || continue
     world=${WORLD:-$(world_for "$plant" "$scenario")}
     read -ra options <<<"$(options_for "$scenario" "$oracles") ${OPTIONS---breed}"

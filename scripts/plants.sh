@@ -4,8 +4,8 @@
 # usage: scripts/plants.sh
 #
 # tests/data/plants.txt has a line for each: the name in RT_PLANTED or SIM_PLANTED, a scenario that holds without it, and the oracles that
-# must fail with it, all of them and no others, comma-separated; one that fails only with a part of it is not named. Where no scenario reaches the code yet, "suite NAME" stands in their place:
-# that suite passes without the bug and fails with it. A bug planted in the code without a line is a failure.
+# must fail with it, all of them and no others, comma-separated; one that fails only with a part of it is not named. Where no scenario reaches the code yet, "suite NAME [TEST]" stands in their place:
+# that suite, or that test of it, passes without the bug and fails with it. A bug planted in the code without a line is a failure.
 # Ends with a line "N passed, N failed". PLANTS_ORRERY=PROGRAM is run instead of build/planted/orrery, which has the bugs in it.
 set -u
 cd "${BASH_SOURCE[0]%/*}/.." || exit 2
@@ -36,7 +36,7 @@ run() { # FILE; leaves $code and $found, the oracles that failed
     code=0
     rm -f "$scratch/json"
     "$orrery" run "$1" --quiet --json "$scratch/json" >"$scratch/out" 2>&1 </dev/null || code=$?
-    found=$("$python" -c '
+    found=$("$python" -S -c '
 import json
 import sys
 oracles = json.load(open(sys.argv[1]))["oracles"]
@@ -45,27 +45,27 @@ print(",".join(sorted({oracle["name"] for oracle in failed} - {oracle.get("part_
 }
 
 # A suite of the same build; what it says is of no interest.
-run_suite() { # NAME
-    timeout 600 env -u ORRERY_TEST_LONG "${orrery%/*}/suites/$1" --fail-fast >/dev/null 2>&1 </dev/null
+run_suite() { # NAME TEST
+    timeout 600 env -u ORRERY_TEST_LONG "${orrery%/*}/suites/$1" --fail-fast ${2:+"--filter=$2"} >/dev/null 2>&1 </dev/null
 }
 
-check_suite() { # PLANT NAME
+check_suite() { # PLANT NAME TEST
     if [[ ! -x ${orrery%/*}/suites/$2 ]] && ! variant_make gcc 2 0 "${orrery%/*}/suites/$2" >/dev/null; then
         wrong "suite $2: cannot be built"
-    elif [[ -z ${holds[$2]:-} ]] && ! ORRERY_PLANT='' run_suite "$2"; then
+    elif [[ -z ${holds[$2/$3]:-} ]] && ! ORRERY_PLANT='' run_suite "$2" "$3"; then
         wrong "suite $2: fails without $1"
-    elif ORRERY_PLANT=$1 run_suite "$2"; then
+    elif ORRERY_PLANT=$1 run_suite "$2" "$3"; then
         wrong "suite $2: does not find $1"
     else
-        holds[$2]=1
+        holds[$2/$3]=1
         passed=$((passed + 1))
     fi
 }
 
-while read -r plant file oracles; do
+while read -r plant file oracles test; do
     [[ -n $plant && $plant != '#'* ]] || continue
     if [[ $file == suite ]]; then
-        check_suite "$plant" "$oracles"
+        check_suite "$plant" "$oracles" "$test"
         continue
     fi
     code=0 found=

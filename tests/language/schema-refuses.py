@@ -2,6 +2,7 @@
 """The JSON Schema takes the right scenarios of this suite, and refuses most of the wrong ones.
 
 What is wrong only between parts, no schema can tell; a schema that takes everything would be none, though.
+tests/scripts/scenario-files.sh checks the shipped scenarios against it.
 Exit status: 0 it does, 1 it does not, 77 a module is missing.
 """
 import glob
@@ -29,7 +30,7 @@ def main():
     jsonschema.Draft7Validator.check_schema(schema)
     validator = jsonschema.Draft7Validator(schema)
     wrong = 0
-    for path in sorted(glob.glob("tests/language/good/*.yaml") + glob.glob("scenarios/**/*.yaml", recursive=True)):
+    for path in sorted(glob.glob("tests/language/good/*.yaml")):
         for error in validator.iter_errors(read(path)):
             print(f"{path}: {error.json_path}: {error.message}", file=sys.stderr)
             wrong += 1

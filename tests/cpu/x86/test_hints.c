@@ -34,6 +34,9 @@ static uint16_t page_at(uint64_t linear)
     memset(bytes, 0xc3, sizeof bytes);
     memcpy(bytes, (uint8_t[]){0xe9, 0xfb, 0x0f, 0x00, 0x00}, 5);
     bytes[CROSSING] = 0xb8;
+
+    /* The cache has a list of the pages with equal bytes. This byte never runs, and keeps those short. */
+    bytes[MMU_PAGE_BYTES / 2] = (uint8_t)(linear / MMU_PAGE_BYTES / 128);
     return (uint16_t)jit_cache_page(cache, jit_cache_content(cache, bytes), linear, X86_HAS_64);
 }
 

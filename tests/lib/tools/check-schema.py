@@ -17,7 +17,7 @@ bad = 0
 for name in sys.argv[2:]:
     with open(name, encoding='utf-8') as file:
         try:
-            content = yaml.safe_load(file) if name.endswith(('.yaml', '.yml')) else json.load(file)
+            content = yaml.load(file, yaml.CSafeLoader) if name.endswith(('.yaml', '.yml')) else json.load(file)
             breaches = [f'/{"/".join(map(str, error.absolute_path))}: {error.message}' for error in validator.iter_errors(content)]
         except (ValueError, yaml.YAMLError) as error:
             breaches = ['cannot be read: ' + ' '.join(str(error).split())]

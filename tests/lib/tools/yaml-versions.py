@@ -14,7 +14,7 @@ DOUBTFUL = re.compile(r'[yYnN]|[-+]?[0-9][0-9.]*_[0-9_.]*')
 
 
 def doubtful(text):
-    for token in yaml.scan(text):
+    for token in yaml.scan(text, yaml.CSafeLoader):
         if isinstance(token, yaml.ScalarToken) and token.plain and DOUBTFUL.fullmatch(token.value):
             yield f'line {token.start_mark.line + 1}: {token.value!r} is not a string in 1.1'
 
@@ -44,7 +44,7 @@ for name in sys.argv[1:]:
     with open(name, encoding='utf-8') as file:
         text = file.read()
     try:
-        found = list(differences(yaml.safe_load(text), YAML(typ='safe', pure=True).load(text)))
+        found = list(differences(yaml.load(text, yaml.CSafeLoader), YAML(typ='safe', pure=True).load(text)))
         found += doubtful(text)
     except Exception as error:
         found = ['cannot be read: ' + ' '.join(str(error).split())]
