@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests that no value that the schema allows crashes a run. It tries each numeric key at both ends
-# of its range, and each word of each choice.
+# of its range, and each word of each choice. Without ORRERY_TEST_LONG or a pattern it takes a quarter of the keys.
 #
 # usage: tests/scripts/ranges.sh [PATTERN]      only the keys that match, such as 'networks.*mtu'
 # shellcheck source=tests/lib/tools/script-test.sh
@@ -19,7 +19,8 @@ mkdir prepared && printf 'orrery prepared disks 1\ndb/disk1\0\0\0\0\0\0\0\0\10\0
 ln -s ../parts/stand-in "$ORRERY_IMAGES/names/kernel-1-ed24923360372191"
 expect_exit 0 "$orrery" image world.yaml 5-servers.yaml 7-containers.yaml && rm world.yaml
 
-worlds=1
-! is_long 'each value in three worlds' || worlds=3
+worlds=1 every=4
+[[ $# -eq 0 ]] || every=1
+! is_long 'all keys, and each value in three worlds' || worlds=3 every=1
 export LC_ALL=C.UTF-8
-"$PYTHON" "$root/tests/lib/tools/ranges.py" "$orrery" schema.json $worlds "${1:-}" ./*.yaml "$root"/{tests/data/golden,scenarios/{fuzz,regress}}/*.yaml
+"$PYTHON" "$root/tests/lib/tools/ranges.py" "$orrery" schema.json $worlds $every "${1:-}" ./*.yaml "$root"/{tests/data/golden,scenarios/{fuzz,regress}}/*.yaml

@@ -43,5 +43,6 @@ if is_long 'each sabotage on each example, and on the images of Debian'; then
     sabotage "${examples[@]}"
     sabotage --own-images tree/software/{redis,postgres,etcd-template}.yaml tree/templates/{drbd,qemu}.yaml
 else
+    mapfile -t examples < <(printf '%s\n' "${examples[@]}" | sed -n '1~4p')
     sabotage --every 8 "${examples[@]}"
 fi

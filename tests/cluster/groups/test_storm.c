@@ -27,12 +27,12 @@ static void weather(enum storm_disks disks, uint32_t seeds, uint32_t long_seeds)
 
 Test(storm, without_disks)
 {
-    weather(STORM_NO_DISKS, 300, 10000);
+    weather(STORM_NO_DISKS, 100, 10000);
 }
 
 Test(storm, on_luns)
 {
-    weather(STORM_LUNS, 40, 2000);
+    weather(STORM_LUNS, 20, 2000);
 }
 
 Test(storm, on_a_shared_volume)

@@ -57,7 +57,7 @@ Test(storm, orders)
     static const char *const keys[] = {
         "quorum: static", "quorum: dynamic", "witness: share",
         "quorum: dynamic, witness: array/witness, volumes: {v: array/data}"};
-    for (uint32_t seed = 0; seed < dice_seeds(60, 1000); seed++) {
+    for (uint32_t seed = 0; seed < dice_seeds(20, 1000); seed++) {
         struct report_text timeline = {0};
         uint64_t dice = seed * UINT64_C(0x9e3779b97f4a7c15);
         uint32_t nodes = 2 + seed % 3;
@@ -169,7 +169,7 @@ static void run_storm(uint32_t seed, uint32_t nodes, const char *keys)
 
 Test(storm, five_nodes)
 {
-    for (uint32_t seed = 0; seed < dice_seeds(100, 10000); seed++) {
+    for (uint32_t seed = 0; seed < dice_seeds(30, 10000); seed++) {
         run_storm(seed, 5, seed % 2 == 0 ? "quorum: static" : "quorum: dynamic");
     }
 }
@@ -183,7 +183,7 @@ Test(storm, witnesses)
         "witness: array/witness, quorum: dynamic",
         "witness: array/witness, quorum: disk-only",
     };
-    for (uint32_t seed = 0; seed < dice_seeds(120, 3000); seed++) {
+    for (uint32_t seed = 0; seed < dice_seeds(40, 3000); seed++) {
         run_storm(seed, 2 + seed % 3, keys[seed % 5]);
     }
 }

@@ -100,7 +100,7 @@ Test(quick, moves_a_vm_by_way_of_its_lun)
     cr_expect(strcmp(end.how, "completed") == 0, "%s", end.how);
 }
 
-#define STEP_US (RIG_SLOW ? 40000u : 13300u)
+#define STEP_US RIG_SAMPLE(13300u, 40000u)
 
 /* Breaks it at one instant after the other until it is over; `allowed` says where the VM may be. */
 static void sweep(const char *what, const char *line, bool (*allowed)(const struct end *, sim_time))

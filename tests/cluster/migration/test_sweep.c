@@ -48,7 +48,7 @@ Test(migration, every_lost_frame)
     };
     for (size_t w = 0; w < sizeof wires / sizeof *wires; w++) {
         bool used = true;
-        for (uint64_t nth = 0; used && nth < NTH_MAX; nth += RIG_STRIDE(1, 13)) {
+        for (uint64_t nth = 0; used && nth < NTH_MAX; nth += RIG_SAMPLE(1, 13)) {
             struct rig_plan plan = {.kind = RIG_DROP_FRAME,
                                     .node = wires[w].node,
                                     .to = wires[w].to,
@@ -70,7 +70,7 @@ static void sweep_calls(struct rig_plan plan, const char *what,
 {
     bool used = true;
     uint64_t calls = 0;
-    for (plan.nth = 0; used && plan.nth < NTH_MAX; plan.nth += RIG_STRIDE(1, 4)) {
+    for (plan.nth = 0; used && plan.nth < NTH_MAX; plan.nth += RIG_SAMPLE(1, 4)) {
         struct rig_outcome o = rig_run(&plan);
         used = o.used;
         calls = plan.nth;
@@ -224,7 +224,7 @@ Test(migration, holds_under_every_policy)
             uint64_t struck = 0;
             struct rig_plan plan = rows[i].plan;
             plan.set = policies[p];
-            for (plan.nth = p + i; used; plan.nth += RIG_STRIDE(11, 17)) {
+            for (plan.nth = p + i; used; plan.nth += RIG_SAMPLE(11, 17)) {
                 struct rig_outcome o = rig_run(&plan);
                 used = o.used && o.step != JUDGE_DONE;
                 if (used) {

@@ -10,6 +10,7 @@
 #include "tests/cpu/x86_host/host_process.h"
 #include "tests/cpu/x86_host/own_machine.h"
 #include "tests/cpu/x86_host/vendor.h"
+#include "tests/lib/dice.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -128,12 +129,12 @@ static void compare(const struct generate_options *options, uint64_t cases)
 Test(x86_host, random_instructions)
 {
     compare(&(struct generate_options){.count_max = INSTRUCTIONS_MAX},
-            setting("ORRERY_HOST_CASES", 400000));
+            setting("ORRERY_HOST_CASES", dice_seeds(100000, 400000)));
 }
 
 /* Each of these ends with a signal, so there are fewer. */
 Test(x86_host, random_instructions_in_segments)
 {
     compare(&(struct generate_options){.count_max = INSTRUCTIONS_MAX, .segmented = true},
-            setting("ORRERY_HOST_CASES", 400000) / 4);
+            setting("ORRERY_HOST_CASES", dice_seeds(100000, 400000)) / 4);
 }

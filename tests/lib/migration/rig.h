@@ -7,6 +7,7 @@
 
 #include "testbed/run/run.h"
 #include "testbed/world/world.h"
+#include "tests/lib/dice.h"
 
 #define RIG_ORDERED_AT SIM_S /* the migration */
 #define RIG_AGAIN_AT   (40 * SIM_S)
@@ -69,5 +70,7 @@ void rig_violation(const struct run_result *result, char *why, size_t capacity);
 #define RIG_SLOW 0
 #endif
 #define RIG_STRIDE(release, slow) (RIG_SLOW ? (slow) : (release))
+/* The same for a costly sweep, which also takes the sample without ORRERY_TEST_LONG. */
+#define RIG_SAMPLE(whole, sample) dice_seeds(sample, RIG_STRIDE(whole, sample))
 
 #endif

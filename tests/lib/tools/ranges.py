@@ -1,10 +1,11 @@
 """Runs each numeric key at both ends of its range, and each word of each choice.
 
-usage: ranges.py ORRERY SCHEMA COUNT PATTERN WORLD...      from ranges.sh, in its directory
+usage: ranges.py ORRERY SCHEMA COUNT EVERY PATTERN WORLD...      from ranges.sh, in its directory
 
 SCHEMA is what schema-ranges.c prints. A value is put into the schema's examples and the given worlds, first into those
-that have its key already, until COUNT of them have run. PATTERN picks keys by name. Each case has to run, or to be
-refused with its place. A run that has used its CPU time is asked to stop, and has to end in order.
+that have its key already, until COUNT of them have run. PATTERN picks keys by name, and a checksum of the name picks one
+in EVERY of those. Each case has to run, or to be refused with its place.
+A run that has used its CPU time is asked to stop, and has to end in order.
 """
 
 import json
@@ -13,6 +14,7 @@ import re
 import signal
 import subprocess
 import sys
+import zlib
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -148,11 +150,12 @@ def candidates(sites: list[Site], key: Tree, value: str) -> list[Site]:
 
 
 def main() -> None:
-    sites = find_sites([Path(file).absolute() for file in sys.argv[5:]])
-    count = int(sys.argv[3])
+    sites = find_sites([Path(file).absolute() for file in sys.argv[6:]])
+    count, every, pattern = int(sys.argv[3]), int(sys.argv[4]), sys.argv[5]
     for kind, each in MAPS.items():
         for key in each["keys"]:
-            if not key["values"] or not re.search(sys.argv[4], f"{kind}.{key['name']}"):
+            name = f"{kind}.{key['name']}"
+            if not key["values"] or not re.search(pattern, name) or zlib.crc32(name.encode()) % every != 0:
                 continue
             of_key = Counter[str]()
             for value in key["values"]:

@@ -138,11 +138,22 @@ def hasten(root: yaml.Node, waits_for_ready: bool) -> None:
         put(get(root, "end"), "at-most", "5s")
 
 
+def equalize(root: yaml.Node) -> None:
+    """Gives all VMs the same small memory and disks. They then share a saved boot, which costs more than a run."""
+    for vm in members(get(root, "vms")):
+        if get(vm, "memory") is not None:
+            put(vm, "memory", "96MiB")
+        for disk in members(get(vm, "disks")):
+            if isinstance(disk, yaml.ScalarNode):
+                disk.value = "512MiB"
+
+
 def stand_in(root: yaml.Node, folder: pathlib.Path, has_idle_servers: bool) -> None:
     """Takes the empty folder for each image. Idle servers let a run get as far as its client."""
     for image in members(get(root, "images")):
         image.value = []
         put(image, "folder", json.dumps(str(folder)))
+    equalize(root)
     drop(root, "prepare")  # An empty image has neither SSH nor systemd.
     for service in services(root):
         if get(service, "unit") is not None:

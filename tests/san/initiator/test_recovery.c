@@ -2,6 +2,7 @@
  * own, and the disk's side watches: none takes effect twice, and none after a later one to the same block. */
 #include <criterion/criterion.h>
 
+#include "tests/lib/dice.h"
 #include "tests/san/initiator/user.h"
 
 #include <stdio.h>
@@ -172,7 +173,7 @@ Test(recovery, from_a_link_that_is_cut_at_any_instant)
 static uint32_t strike_each(const struct history *as, const char *fault)
 {
     uint32_t unknown = 0;
-    for (uint32_t nth = 20; nth < 300; nth++) {
+    for (uint32_t nth = 20; nth < 300; nth += dice_seeds(5, 1)) {
         struct history history = *as;
         char item[256];
         history.writes = 2;

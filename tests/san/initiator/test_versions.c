@@ -4,6 +4,7 @@
 
 #include "san/iscsi/iscsi_paths.h"
 #include "san/iscsi/iscsi_pdu.h"
+#include "tests/lib/dice.h"
 #include "tests/san/initiator/user.h"
 
 #include <stdio.h>
@@ -143,8 +144,8 @@ static void make_faults(uint32_t seed, char *text, size_t capacity)
 
 Test(versions, never_land_late_on_two_paths_that_fail)
 {
-    uint32_t repeated = 0, done = 0;
-    for (uint32_t seed = 0; seed < 60; seed++) {
+    uint32_t repeated = 0, done = 0, seeds = dice_seeds(15, 60);
+    for (uint32_t seed = 0; seed < seeds; seed++) {
         struct versions versions = {.seed = seed, .policy = (enum iscsi_policy)(seed % 3)};
         struct rig rig = {.data = &versions};
         char faults[4096];
@@ -159,5 +160,5 @@ Test(versions, never_land_late_on_two_paths_that_fail)
         done += versions.done;
     }
     cr_expect(repeated > 0, "no write was sent again on another path");
-    cr_expect(done > 20000, "%u requests", done);
+    cr_expect(done > 20000 * seeds / 60, "%u requests", done);
 }
