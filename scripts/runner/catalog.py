@@ -72,12 +72,13 @@ def scripts() -> list[Step]:
             for script in sorted(Path("tests/scripts").glob("*.sh"))]
 
 
-def other_steps() -> list[Step]:
+def other_steps(is_long: bool) -> list[Step]:
     def counting(name: str, command: str, *products: Product, writes_json: bool = False) -> Step:
         return Step(name, Kind.COUNTING, command.split(), list(products), writes_json=writes_json)
 
     fuzzers = " ".join(sorted(file.stem.removeprefix("fuzz_") for file in Path("tests/fuzz").glob("fuzz_*.c")))
     scenarios = ["scenarios/regress", "scenarios/snapshots", "scenarios/disks", "scenarios/fuzz", "tests/nic/networks"]
+    sample = [] if is_long else ["--shard=1/3"]
     return [
         counting("steps have rows and fit their budgets", "scripts/run-tests.sh --check-table"),
         counting("shipped worlds are fuzzed", "scripts/fuzz-worlds.sh", PROGRAMS),
@@ -90,7 +91,7 @@ def other_steps() -> list[Step]:
         Step(JSON_STEP, Kind.COUNTING, [os.environ.get("PYTHON", sys.executable), "scripts/runner/check_json.py"]),
 
         counting("lint", "scripts/lint.sh"),
-        Step("scenarios, sanitizers", Kind.SCENARIOS, [f"{SANITIZED}/orrery", "test", *scenarios], [SANITIZED_PROGRAMS]),
+        Step("scenarios, sanitizers", Kind.SCENARIOS, [f"{SANITIZED}/orrery", "test", *sample, *scenarios], [SANITIZED_PROGRAMS]),
         counting("small goldens, sanitizers", f"scripts/golden.sh small {SANITIZED}/orrery", SANITIZED_PROGRAMS, writes_json=True),
         counting("inputs of fuzzers, sanitizers", f"env FUZZ_SECONDS=0 scripts/fuzz.sh {SANITIZED} {fuzzers}",
                  Product(SANITIZED_PROGRAMS.build, "fuzzers")),
@@ -103,7 +104,7 @@ def other_steps() -> list[Step]:
 
 
 def all_steps(rows: dict[str, Row], is_long: bool) -> dict[str, Step]:
-    steps = [*builds(), *suites(rows, is_long), *scripts(), *other_steps()]
+    steps = [*builds(), *suites(rows, is_long), *scripts(), *other_steps(is_long)]
     for step in steps:
         step.row = rows.get(step.name, step.row)
         for need in step.row.needs:

@@ -56,13 +56,6 @@ expect_exit 1 "$orrery" run "$scratch/it.yaml" --cell sync=everysec --verbose \
 expect_said 'list from db, without'
 [[ $(grep -cE 'sometimes +met +(command|pipe)' "$scratch/out") == 2 ]] || fail "assertions are missing: $(grep sometimes "$scratch/out")"
 
-# ---- the README's search says what it could not find out, and its story what the figures are ----
-expect_exit 1 "$orrery" fuzz scenarios/software/redis.yaml --cell sync=everysec --fail-fast --jobs 1 --artifacts "$scratch/found"
-! grep -q 'not known whether .* unsynced data$' "$scratch/out" || fail 'a doubt has no reason'
-expect_exit 0 "$orrery" explain "$scratch"/found/*
-expect_said 'writes.lost is '
-expect_said 'not counting any boot'
-
 # ---- a container, from its Compose file to a service that is ready ----
 type -P umoci >/dev/null || skip 'there is no umoci'
 cd "$scratch" && mkdir -p layer/var/lib/it && echo seed >layer/var/lib/it/old && tar -cf layer.tar -C layer var || exit 1

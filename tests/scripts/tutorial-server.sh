@@ -27,3 +27,9 @@ mapfile -t quoted < <(sed -n '/^FAIL /,/^```/{/^```/!p}' "$root/README.md")
 for line in "${quoted[@]}"; do
     expect_quoted "$line"
 done
+
+# That search says what it could not find out, and its story what the figures are.
+! grep -q 'not known whether .* unsynced data$' "$scratch/out" || fail 'a doubt has no reason'
+expect_exit 0 "$orrery" explain findings/*
+expect_said 'writes.lost is '
+expect_said 'not counting any boot'
