@@ -84,10 +84,10 @@ void site_tell(struct site *site, struct replica_message *message)
     site_update_claim(site);
     message->site = site->vm->site;
     message->life = site->state.life.number;
-    message->version = message->life > 1 ? REPLICA_VERSION : 0;
+    message->version = message->life > 1 ? REPLICA_VERSION_CLAIMS : 0;
     for (uint32_t i = 0; i < site->vm->site_count; i++) {
         message->claims[i] = site->state.claims[i];
-        message->version = message->claims[i] != 0 ? REPLICA_VERSION : message->version;
+        message->version = message->claims[i] != 0 ? REPLICA_VERSION_CLAIMS : message->version;
     }
     store_claims(site);
 }

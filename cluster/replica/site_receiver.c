@@ -32,6 +32,7 @@ struct connection {
     char reason[REPLICA_REASON_BYTES]; /* The buffer for a verdict's formatted reason. */
     uint64_t from, to;                 /* the positions before and after the chunks in `batches` */
     uint32_t count;
+    bool body_has_hashes;
     struct batch batches[]; /* Has rt_copy_depth entries. */
 };
 
@@ -68,6 +69,9 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
             .dropped = in->has_dropped ? site_dropped_disks(site) : 0,
         };
         site_tell(site, &message);
+        if (connection->body_has_hashes) {
+            message.version = REPLICA_VERSION_HASHES;
+        }
         bool speaks = site_host_speaks(site->relation); /* R9 */
         if (site->closed || !speaks) {
             message = (struct replica_message){0};
@@ -197,10 +201,28 @@ RT_BLOCKS static struct verdict serve_open(struct connection *connection)
 
 /* ---- digests ---- */
 
-/* Collects the CRCs of pages from the request's position on, until the disks end, `out` is full or
- * DIGESTS_NS has passed. `out->end` gets the position reached. */
+/* Stores the page's hash at `index`, if it has one. Allocates `*hashes` for the first such page. */
+static enum rt_error add_hash(struct rt *rt, struct rt_page page, uint32_t index,
+                              struct replica_hashes **hashes)
+{
+    const struct replica_hash hash = replica_hash_of(rt, page);
+    if (replica_hash_equal(hash, (struct replica_hash){0})) {
+        return RT_OK;
+    }
+
+    *hashes = *hashes != NULL ? *hashes : rt_alloc(rt, sizeof **hashes);
+    if (*hashes == NULL) {
+        return RT_NO_MEMORY;
+    }
+    (*hashes)->pages[index] = hash;
+    return RT_OK;
+}
+
+/* Collects the digests of pages from the request's position on, until the disks end, `out` is full
+ * or DIGESTS_NS has passed. `out->end` gets the position reached. The caller frees `*hashes`. */
 RT_BLOCKS static enum rt_error gather_digests(struct connection *connection,
-                                              struct replica_digests *out)
+                                              struct replica_digests *out,
+                                              struct replica_hashes **hashes)
 {
     struct site *site = connection->site;
     const struct batch *batch = connection->batches;
@@ -210,14 +232,35 @@ RT_BLOCKS static enum rt_error gather_digests(struct connection *connection,
     while (scan.at < scan.end && out->count + BATCH_PAGES <= REPLICA_DIGEST_PAGES &&
            rt_now(site->rt) < until && err == RT_OK) {
         err = site_scan(site, &scan, connection->batches);
-        for (uint32_t i = 0; i < batch->count; i++) {
+        for (uint32_t i = 0; i < batch->count && err == RT_OK; i++) {
             RT_ASSERT(site->rt, out->count < REPLICA_DIGEST_PAGES);
+            err = add_hash(site->rt, batch->data[i].page, out->count, hashes);
             out->numbers[out->count] = batch->numbers[i];
             out->crcs[out->count++] = batch->crcs[i];
         }
     }
     out->end = scan.at;
     return err;
+}
+
+/* Encodes the answer's body, after enlarging its buffer if there are hashes. */
+static enum rt_error encode_digests(struct connection *connection,
+                                    const struct replica_digests *digests,
+                                    const struct replica_hashes *hashes)
+{
+    struct encoder *body = &connection->body;
+    if (hashes != NULL) {
+        rt_free(connection->service->rt, body->bytes);
+        body->capacity += REPLICA_HASHES_BYTES;
+        body->bytes = rt_alloc(connection->service->rt, body->capacity);
+        if (body->bytes == NULL) {
+            return RT_NO_MEMORY;
+        }
+    }
+
+    replica_digests_encode(digests, hashes, body);
+    connection->body_has_hashes = hashes != NULL;
+    return RT_OK;
 }
 
 RT_BLOCKS static struct verdict serve_digests(struct connection *connection)
@@ -239,14 +282,16 @@ RT_BLOCKS static struct verdict serve_digests(struct connection *connection)
     /* From now on no chunk of an earlier connection may change what is being compared. */
     connection->site->receiver = connection;
     struct replica_digests *digests = rt_alloc(rt, sizeof *digests);
+    struct replica_hashes *hashes = NULL;
     connection->body = (struct encoder){.bytes = rt_alloc(rt, REPLICA_DIGESTS_BYTES),
                                         .capacity = REPLICA_DIGESTS_BYTES};
     enum rt_error err = digests != NULL && connection->body.bytes != NULL
-                            ? gather_digests(connection, digests)
+                            ? gather_digests(connection, digests, &hashes)
                             : RT_NO_MEMORY;
     if (err == RT_OK) {
-        replica_digests_encode(digests, &connection->body);
+        err = encode_digests(connection, digests, hashes);
     }
+    rt_free(rt, hashes);
     rt_free(rt, digests);
     return verdict_of(err);
 }
@@ -640,6 +685,7 @@ RT_BLOCKS static bool serve_next(struct rt *rt, struct connection *connection)
     }
     rt_free(rt, connection->body.bytes);
     connection->body = (struct encoder){0};
+    connection->body_has_hashes = false;
     if (err == RT_OK && !is_accepted(verdict)) {
         replica_line_drain(connection->line);
     }

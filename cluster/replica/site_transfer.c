@@ -233,7 +233,10 @@ RT_BLOCKS static enum rt_error run_upload(struct site_call *call, uint64_t posit
 
 /* ---- comparing the disks: a first copy compares with empty ones ---- */
 
-RT_BLOCKS static enum rt_error fetch_digests(struct upload *upload, struct replica_digests *out)
+/* Asks for the replica's digests from the upload's position on. If they come with hashes, allocates
+ * `*hashes`, which the caller frees also after a failure. */
+RT_BLOCKS static enum rt_error fetch_digests(struct upload *upload, struct replica_digests *out,
+                                             struct replica_hashes **hashes)
 {
     struct site_call *call = upload->call;
     const struct replica_message request = {.op = REPLICA_OP_DIGESTS,
@@ -241,13 +244,22 @@ RT_BLOCKS static enum rt_error fetch_digests(struct upload *upload, struct repli
                                             .base = upload->site->state.out.base,
                                             .position = upload->position};
     enum rt_error err = site_call_ask(call, request);
-    if (err != RT_OK || call->answer.length == 0 || call->answer.length > REPLICA_DIGESTS_BYTES) {
+    if (err != RT_OK || call->answer.length == 0 ||
+        call->answer.length > REPLICA_DIGESTS_BYTES + REPLICA_HASHES_BYTES) {
         return err != RT_OK ? err : RT_INVALID;
     }
+
+    if (call->answer.version >= REPLICA_VERSION_HASHES) {
+        *hashes = rt_alloc(upload->site->rt, sizeof **hashes);
+        if (*hashes == NULL) {
+            return RT_NO_MEMORY;
+        }
+    }
+
     uint8_t *bytes = rt_alloc(upload->site->rt, call->answer.length);
     struct decoder in = {.bytes = bytes, .length = (uint32_t)call->answer.length};
     err = bytes != NULL ? replica_line_read_body(call->line, bytes, in.length) : RT_NO_MEMORY;
-    if (err == RT_OK && (!replica_digests_decode(&in, upload->position, out) ||
+    if (err == RT_OK && (!replica_digests_decode(&in, upload->position, out, *hashes) ||
                          out->end > upload->site->relation->pages)) {
         err = RT_INVALID;
     }
@@ -272,10 +284,19 @@ RT_BLOCKS static enum rt_error clear_surplus(struct upload *upload,
     return err;
 }
 
-/* Sends the pages before `theirs->end` that the replica lacks or has with another CRC, and zeroes
- * for those that only it has. */
+/* Returns whether the page has the hash at `index`. Without `hashes`, only a synthetic page does. */
+static bool has_hash(struct rt *rt, struct rt_page page, const struct replica_hashes *hashes,
+                     uint32_t index)
+{
+    return replica_hash_equal(replica_hash_of(rt, page),
+                              hashes != NULL ? hashes->pages[index] : (struct replica_hash){0});
+}
+
+/* Sends the pages before `theirs->end` that the replica lacks or has with another CRC or hash, and
+ * zeroes for those that only it has. */
 RT_BLOCKS static enum rt_error send_differences(struct upload *upload,
-                                                const struct replica_digests *theirs)
+                                                const struct replica_digests *theirs,
+                                                const struct replica_hashes *hashes)
 {
     struct site_scan scan = {.at = upload->position, .end = theirs->end};
     uint32_t next = 0;
@@ -288,7 +309,9 @@ RT_BLOCKS static enum rt_error send_differences(struct upload *upload,
                 uint64_t number = ours->numbers[i];
                 err = clear_surplus(upload, theirs, &next, number);
                 bool is_there = next < theirs->count && theirs->numbers[next] == number;
-                if (err == RT_OK && !(is_there && theirs->crcs[next] == ours->crcs[i])) {
+                bool is_same = is_there && theirs->crcs[next] == ours->crcs[i] &&
+                               has_hash(upload->site->rt, ours->data[i].page, hashes, next);
+                if (err == RT_OK && !is_same) {
                     err = add_page(upload, number, number, ours->data[i].page, ours->crcs[i]);
                 }
                 next += is_there;
@@ -300,15 +323,17 @@ RT_BLOCKS static enum rt_error send_differences(struct upload *upload,
     return err == RT_OK ? finish_at(upload, scan.end) : err;
 }
 
-/* Compares the disks with the replica's CRCs from the upload's position on, and sends the pages
+/* Compares the disks with the replica's digests from the upload's position on, and sends the pages
  * that differ. */
 RT_BLOCKS static enum rt_error send_disks(struct upload *upload)
 {
     struct replica_digests *theirs = rt_alloc(upload->site->rt, sizeof *theirs);
     enum rt_error err = theirs != NULL ? RT_OK : RT_NO_MEMORY;
     while (upload->position < upload->site->relation->pages && err == RT_OK) {
-        err = fetch_digests(upload, theirs);
-        err = err == RT_OK ? send_differences(upload, theirs) : err;
+        struct replica_hashes *hashes = NULL;
+        err = fetch_digests(upload, theirs, &hashes);
+        err = err == RT_OK ? send_differences(upload, theirs, hashes) : err;
+        rt_free(upload->site->rt, hashes);
     }
     rt_free(upload->site->rt, theirs);
     return err;

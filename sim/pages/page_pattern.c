@@ -7,6 +7,8 @@
 #define LINE_WORDS  8u
 #define WARM_STEPS  5u
 #define NUMBER_BITS 62u
+#define NOISE_LINE  3u /* The first line of a sector that is noise in both classes. */
+#define SEED        UINT64_C(0x4f7272657279) /* The project's name in ASCII; any number would do. */
 
 /* Words are written as the host has them, so a host that stores the high byte first turns them around. */
 static inline uint64_t little_endian(uint64_t word)
@@ -26,15 +28,30 @@ static inline uint64_t xorshift(uint64_t x)
     return x ^ x << 17;
 }
 
+/* Undoes one step of xorshift. */
+static uint64_t xorshift_back(uint64_t x)
+{
+    for (uint32_t bits = 17; bits < 64; bits *= 2) {
+        x ^= x << bits;
+    }
+    for (uint32_t bits = 7; bits < 64; bits *= 2) {
+        x ^= x >> bits;
+    }
+    for (uint32_t bits = 13; bits < 64; bits *= 2) {
+        x ^= x << bits;
+    }
+    return x;
+}
+
 static inline uint64_t rotate_left(uint64_t x, uint32_t bits)
 {
     return x << (bits & 63) | x >> (-bits & 63);
 }
 
-/* splitmix64 (Steele, Lea, Flood 2014): the source of the constants. */
-static uint64_t splitmix64(uint64_t *state)
+/* Returns the constant of a word of the page, from splitmix64 (Steele, Lea, Flood 2014). */
+static uint64_t constant_of(uint32_t word)
 {
-    uint64_t z = *state += UINT64_C(0x9e3779b97f4a7c15);
+    uint64_t z = SEED + (word + 1) * UINT64_C(0x9e3779b97f4a7c15);
     z = (z ^ z >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
     z = (z ^ z >> 27) * UINT64_C(0x94d049bb133111eb);
     return z ^ z >> 31;
@@ -45,8 +62,9 @@ static bool line_is_noise(enum page_class page_class, uint32_t line)
     return page_class == PAGE_RANDOM || line % 4 == 3;
 }
 
-void page_pattern_lines(const struct page_pattern *pattern, struct page page, uint32_t first,
-                        uint32_t count, uint8_t *out)
+/* Writes lines [first, first + count) of the page. `constants` begins with those of line `first`. */
+static void write_lines(const uint64_t *constants, struct page page, uint32_t first, uint32_t count,
+                        uint8_t *out)
 {
     SIM_ASSERT(page_is_pattern(page));
     SIM_ASSERT(first <= PAGE_PATTERN_LINES && count <= PAGE_PATTERN_LINES - first);
@@ -62,7 +80,6 @@ void page_pattern_lines(const struct page_pattern *pattern, struct page page, ui
     }
     uint8_t *to = out;
     for (uint32_t line = first; line < first + count; line++, to += PAGE_PATTERN_LINE_BYTES) {
-        const uint64_t *constants = &pattern->constants[line * LINE_WORDS];
         uint64_t words[LINE_WORDS];
         if (line_is_noise(page_class, line)) {
             for (uint32_t j = 0; j < LINE_WORDS; j++) {
@@ -74,11 +91,47 @@ void page_pattern_lines(const struct page_pattern *pattern, struct page page, ui
             }
         }
         memcpy(to, words, sizeof words);
+        constants += LINE_WORDS;
     }
     if (first == 0 && count > 0) {
         uint64_t handle = little_endian(page.v);
         memcpy(out, &handle, sizeof handle);
     }
+}
+
+void page_pattern_lines(const struct page_pattern *pattern, struct page page, uint32_t first,
+                        uint32_t count, uint8_t *out)
+{
+    write_lines(&pattern->constants[(size_t)first * LINE_WORDS], page, first, count, out);
+}
+
+bool page_pattern_matches_sector(uint32_t offset, const uint8_t bytes[PAGE_PATTERN_SECTOR_BYTES])
+{
+    SIM_ASSERT(offset < PAGE_BYTES && offset % PAGE_PATTERN_SECTOR_BYTES == 0);
+    uint8_t made[PAGE_PATTERN_SECTOR_BYTES] = {0};
+    if (memcmp(bytes, made, sizeof made) == 0) {
+        return true;
+    }
+
+    /* By Q1, one word of noise names the only handle that can match. */
+    const uint32_t first = offset / PAGE_PATTERN_LINE_BYTES, line = first + NOISE_LINE;
+    uint64_t word = 0;
+    memcpy(&word, bytes + (size_t)NOISE_LINE * PAGE_PATTERN_LINE_BYTES, sizeof word);
+    struct page page = {
+        rotate_left(little_endian(word) ^ constant_of(line * LINE_WORDS), 64 - line)};
+    for (uint32_t step = 0; step < WARM_STEPS; step++) {
+        page.v = xorshift_back(page.v);
+    }
+    if (!page_is_pattern(page)) {
+        return false;
+    }
+
+    uint64_t constants[sizeof made / sizeof word];
+    for (uint32_t i = 0; i < sizeof constants / sizeof *constants; i++) {
+        constants[i] = constant_of(first * LINE_WORDS + i);
+    }
+    write_lines(constants, page, first, sizeof made / PAGE_PATTERN_LINE_BYTES, made);
+    return memcmp(bytes, made, sizeof made) == 0;
 }
 
 void page_pattern_copy_out(const struct page_pattern *pattern, struct page page, uint32_t offset,
@@ -147,10 +200,8 @@ static void init_rows(struct page_pattern *pattern)
 
 void page_pattern_init(struct page_pattern *pattern)
 {
-    uint64_t state =
-        UINT64_C(0x4f7272657279); /* the project's name in ASCII; any number would do */
     for (uint32_t i = 0; i < PAGE_BYTES / 8; i++) {
-        pattern->constants[i] = splitmix64(&state);
+        pattern->constants[i] = constant_of(i);
     }
     build_crc32c(pattern, PAGE_RANDOM);
     build_crc32c(pattern, PAGE_COMPRESSIBLE);

@@ -1,4 +1,4 @@
-/* sim/pages/page_pattern.h - the bytes behind pattern pages; sim/pages/page.c alone uses it.
+/* sim/pages/page_pattern.h - the bytes behind pattern pages, for sim/pages/page.c and rt/synthetic.c.
  *
  * A page is 64 lines of 8 words of 8 bytes, little-endian. Let h be the handle, M one step of a xorshift register (an
  * invertible linear map of 64 bits), y_j = M^(5+j) h, and c_i constants. Then
@@ -16,8 +16,9 @@
 
 #include "sim/pages/page.h"
 
-#define PAGE_PATTERN_LINE_BYTES 64u
-#define PAGE_PATTERN_LINES      (PAGE_BYTES / PAGE_PATTERN_LINE_BYTES)
+#define PAGE_PATTERN_LINE_BYTES   64u
+#define PAGE_PATTERN_LINES        (PAGE_BYTES / PAGE_PATTERN_LINE_BYTES)
+#define PAGE_PATTERN_SECTOR_BYTES 512u
 /* The numbers of the pages of a row differ only in their lowest byte. */
 #define PAGE_PATTERN_ROW 256u
 
@@ -41,6 +42,8 @@ void page_pattern_lines(const struct page_pattern *pattern, struct page page, ui
 /* Copies bytes [offset, offset + length) of the page. */
 void page_pattern_copy_out(const struct page_pattern *pattern, struct page page, uint32_t offset,
                            uint32_t length, uint8_t *out);
+/* Returns whether the zero page or any pattern page has these bytes in its sector at `offset`. */
+bool page_pattern_matches_sector(uint32_t offset, const uint8_t bytes[PAGE_PATTERN_SECTOR_BYTES]);
 
 /* CRC32C of the whole page: eight look-ups. */
 static inline uint32_t page_pattern_crc32c(const struct page_pattern *pattern, struct page page)

@@ -27,17 +27,22 @@ static void try_head(const char *text, uint32_t length)
     }
 }
 
-static void try_bodies(const uint8_t *bytes, uint32_t length)
+static void try_chunk(const uint8_t *bytes, uint32_t length)
 {
     static struct replica_chunk chunk;
-    static struct replica_digests digests;
     if (replica_chunk_decode(&(struct decoder){.bytes = bytes, .length = length}, &chunk)) {
         SIM_ASSERT(replica_chunk_table_bytes(bytes) == length && chunk.from < chunk.to);
         for (uint32_t i = 0; i < chunk.count; i++) {
             SIM_ASSERT(chunk.pages[i].length <= RT_PAGE_BYTES);
         }
     }
-    if (replica_digests_decode(&(struct decoder){.bytes = bytes, .length = length}, 1, &digests)) {
+}
+
+static void try_digests(const uint8_t *bytes, uint32_t length, struct replica_hashes *hashes)
+{
+    static struct replica_digests digests;
+    if (replica_digests_decode(&(struct decoder){.bytes = bytes, .length = length}, 1, &digests,
+                               hashes)) {
         for (uint32_t i = 0; i < digests.count; i++) {
             SIM_ASSERT(digests.numbers[i] > (i > 0 ? digests.numbers[i - 1] : 0));
             SIM_ASSERT(digests.numbers[i] < digests.end);
@@ -60,12 +65,15 @@ static void try_state(const uint8_t *data, size_t size)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    static struct replica_hashes hashes;
     uint8_t *sealed = malloc(size + REPLICA_CRC_BYTES);
     SIM_ASSERT(sealed != NULL);
     memcpy(sealed, data, size);
     put_be32(sealed + size, (uint32_t)crc32(0, data, (uint32_t)size));
     try_head((const char *)data, (uint32_t)size);
-    try_bodies(sealed, (uint32_t)size + REPLICA_CRC_BYTES);
+    try_chunk(sealed, (uint32_t)size + REPLICA_CRC_BYTES);
+    try_digests(sealed, (uint32_t)size + REPLICA_CRC_BYTES, NULL);
+    try_digests(sealed, (uint32_t)size + REPLICA_CRC_BYTES, &hashes);
     try_state(data, size);
     free(sealed);
     return 0;

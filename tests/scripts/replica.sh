@@ -42,6 +42,34 @@ expect: [test.outcome == succeeded, move.outcome == succeeded, third.end < 1min]
 YAML
 expect_exit 0 "$orrery" run "$scratch/pc.yaml"
 
+# A resynchronisation sends a page that has changed and kept its CRC32C, as a block that ends with its
+# own CRC32C does. This PC prints the character at 7d04. In place of `inc` it adds the CRC's polynomial:
+#   xor word [7d00], 76f1; xor word [7d02], 05ec; xor byte [7d04], 1
+# The megabyte behind its first sector does not change, and would take 16 s to send again.
+"$PYTHON" -c 'import random, sys
+code = bytes.fromhex("31c08ed88ec0a0047db40ecd10" "8136007df1768136027dec058036047d01"
+                     "b80103bb007cb90100ba8000cd13fbf4ebfd")
+sector = code.ljust(260, b"\0") + b"|".ljust(250, b"\0") + b"\x55\xaa"
+sys.stdout.buffer.write(sector + random.Random(1).randbytes(1 << 20))' >"$scratch/same-crc.img"
+cat >"$scratch/same-crc.yaml" <<YAML
+extends: $root/tests/cluster/replica/base.yaml
+vms:
+  db:
+    disks: [8MiB]
+    guest: {io: null, ledgers: null, machine: pc, clock: 1MHz, boot: {disk: same-crc.img}}
+    replica: {rate: 512kbit/s}
+timeline:
+  - {at: 63s, power: {machine: db, do: power-off}}
+  - {at: 64s, power: {machine: db, do: power-on}}
+  - {at: 70s, replicate: {vm: db, do: resync}}
+  - {at: 74s, power: {machine: db, do: power-off}}
+  - {at: 75s, fail-over: {vm: db, how: planned}, as: move}
+  - {at: 75s, console: {vm: db, wait-for: "|"}, as: third}
+end: {at: 90s}
+expect: [db.replica.resyncs == 1, move.outcome == succeeded, third.end < 90s]
+YAML
+expect_exit 0 "$orrery" run "$scratch/same-crc.yaml"
+
 type -P tshark >/dev/null || skip "tshark is missing"
 expect_exit 0 "$orrery" run tests/cluster/replica/base.yaml --set end.at=40s --pcap "$scratch/frames" --pcap-link office/line
 expect_exit 0 tshark -r "$scratch"/frames/*.pcap -Y 'http.chunk_size > 4096 || _ws.malformed'

@@ -291,21 +291,27 @@ bool replica_chunk_decode(struct decoder *in, struct replica_chunk *out)
     return is_valid && decode_finished(in);
 }
 
-void replica_digests_encode(const struct replica_digests *digests, struct encoder *out)
+void replica_digests_encode(const struct replica_digests *digests,
+                            const struct replica_hashes *hashes, struct encoder *out)
 {
     encode_u64(out, digests->end);
     for (uint32_t i = 0; i < digests->count;) {
         uint32_t run = batch_run_length(&digests->numbers[i], digests->count - i);
         encode_u64(out, digests->numbers[i]);
         encode_u32(out, run);
-        for (; run > 0; run--) {
-            encode_u32(out, digests->crcs[i++]);
+        for (; run > 0; run--, i++) {
+            encode_u32(out, digests->crcs[i]);
+            if (hashes != NULL) {
+                encode_u64(out, hashes->pages[i].high);
+                encode_u64(out, hashes->pages[i].low);
+            }
         }
     }
     encode_crc(out);
 }
 
-bool replica_digests_decode(struct decoder *in, uint64_t from, struct replica_digests *out)
+bool replica_digests_decode(struct decoder *in, uint64_t from, struct replica_digests *out,
+                            struct replica_hashes *hashes)
 {
     bool is_valid = strip_crc(in);
     out->end = decode_u64(in);
@@ -318,7 +324,12 @@ bool replica_digests_decode(struct decoder *in, uint64_t from, struct replica_di
                    run <= REPLICA_DIGEST_PAGES - out->count;
         for (from = first; is_valid && run > 0; run--) {
             out->numbers[out->count] = from++;
-            out->crcs[out->count++] = decode_u32(in);
+            out->crcs[out->count] = decode_u32(in);
+            if (hashes != NULL) {
+                hashes->pages[out->count].high = decode_u64(in);
+                hashes->pages[out->count].low = decode_u64(in);
+            }
+            out->count++;
         }
     }
     return is_valid && decode_finished(in);

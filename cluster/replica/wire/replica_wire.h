@@ -4,7 +4,7 @@
  * of the other site:
  *
  *     POST /replica/db/open      ──►   which cut it has, and how far a transfer has come
- *     GET  /replica/db/digests   ──►   the CRC32C of its pages from `position` on   ┐ only for
+ *     GET  /replica/db/digests   ──►   the digests of its pages from `position` on  ┐ only for
  *     PUT  /replica/db/changes   ──►   chunks with the pages that differ            ┘ a copy
  *     PUT  /replica/db/changes   ──►   chunks from the log
  *     POST /replica/db/commit    ──►   the transfer is whole, and leads to this cut
@@ -20,8 +20,13 @@
 #include "cluster/base/codec.h"
 #include "cluster/replica/store/batch.h"
 #include "cluster/replica/wire/replica_claim.h"
+#include "cluster/replica/wire/replica_hash.h"
 
-#define REPLICA_VERSION       2u /* Sent only in messages that version 1 could not express. */
+/* A message has the lowest version that can express it. */
+#define REPLICA_VERSION_CLAIMS 2u
+#define REPLICA_VERSION_HASHES 3u
+#define REPLICA_VERSION        REPLICA_VERSION_HASHES /* The latest. */
+
 #define REPLICA_HEAD_BYTES    1152u
 #define REPLICA_NAME_BYTES    64u
 #define REPLICA_REASON_BYTES  128u
@@ -30,6 +35,7 @@
 #define REPLICA_CRC_BYTES     4u
 #define REPLICA_DIGEST_PAGES  16384u
 #define REPLICA_DIGESTS_BYTES (12u + 16u * REPLICA_DIGEST_PAGES)
+#define REPLICA_HASHES_BYTES  (16u * REPLICA_DIGEST_PAGES) /* The most that hashes add to that. */
 
 enum replica_op {
     REPLICA_OP_ANSWER,
@@ -110,8 +116,14 @@ struct replica_digests {
     uint64_t numbers[REPLICA_DIGEST_PAGES];
     uint32_t crcs[REPLICA_DIGEST_PAGES];
 };
-void replica_digests_encode(const struct replica_digests *digests, struct encoder *out);
+/* The hashes of the same pages, in the same order. */
+struct replica_hashes {
+    struct replica_hash pages[REPLICA_DIGEST_PAGES];
+};
+/* In both functions, `hashes` is NULL for a message before REPLICA_VERSION_HASHES. */
+void replica_digests_encode(const struct replica_digests *digests,
+                            const struct replica_hashes *hashes, struct encoder *out);
 RT_CHECKED bool replica_digests_decode(struct decoder *in, uint64_t from,
-                                       struct replica_digests *out);
+                                       struct replica_digests *out, struct replica_hashes *hashes);
 
 #endif
