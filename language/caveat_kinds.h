@@ -12,10 +12,22 @@
 #define CAVEAT_KINDS_LIST(ROW) \
     /* Harm that no expectation covers. */ \
     ROW(CAVEAT_DATA_LOSS, "data-loss", "a VM", "The VM lost data, and no expectation limits that.") \
+    ROW(CAVEAT_STILL_DOWN, "still-down", "a VM, a volume or a resource", "It was out of service at the end, and no expectation says so.") \
+    ROW(CAVEAT_FAILED_ORDER, "failed-order", "an order", "It failed, was refused or did not end, and no expectation says so.") \
+    ROW(CAVEAT_FAILED_COMMAND, "failed-command", "an `exec`", "It failed or did not end, and no expectation says so.") \
+    ROW(CAVEAT_OUTAGE, "outage", "a VM", "It restarted, or stood still for a second or more, and no expectation limits that.") \
+    ROW(CAVEAT_DISK_ERRORS, "disk-errors", "a VM", "Requests to its disks failed, and no expectation limits that.") \
+    ROW(CAVEAT_DISK_STALL, "disk-stall", "a VM", "It waited for a disk for a second or more, and no expectation limits that.") \
+    ROW(CAVEAT_UNREACHABLE, "unreachable", "a VM", "It ran without its network for a second or more, and no expectation limits what clients noticed.") \
+    ROW(CAVEAT_UNANSWERED_TRAFFIC, "unanswered-traffic", "an item of traffic", "It got no answer at all, and no expectation says so.") \
+    ROW(CAVEAT_QUORUM_LOSS, "quorum-loss", "a cluster", "It had no quorum for a second or more, and no expectation limits that.") \
+    ROW(CAVEAT_UNPROTECTED, "unprotected", "a VM, a volume or a drive", "A replica or a mirror was not healthy at the end, and no expectation says so.") \
     /* Expectations that hold in a weaker sense than they seem to. */ \
     ROW(CAVEAT_TIME_OF_FAILURE, "time-of-failure", "an order", "A limit on the order's time held, but it measured how soon the order failed.") \
     /* What an import guessed or left out. */ \
     ROW(CAVEAT_LEFT_OUT, "left-out", "an entry of `assumptions`", "The scenario leaves out something of the real system that bears on the run.") \
+    /* A run that ended early. */ \
+    ROW(CAVEAT_CUT_SHORT, "cut-short", "none", "The `at-most` of `end` stopped the run, and no expectation says that it would.") \
     /* Faults that tested nothing. */ \
     ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started.") \
     ROW(CAVEAT_IDLE_FAULT, "idle-fault", "a fault", "The fault affected no frame, request, call, process or running machine.") \
@@ -42,7 +54,7 @@
     ROW(CAVEAT_UNTRIED_FAULTS, "untried-faults", "a family of faults", "The search tried no fault of this family, although the world allows it.") \
     /* The model. */ \
     ROW(CAVEAT_GUESS, "guess", "an entry of `assumptions`", "The scenario guesses something that bears on the run, and nobody has corrected or confirmed it.") \
-    ROW(CAVEAT_DIFFERENCE, "difference", "a known difference", "The run met a known difference from the real product.") \
+    ROW(CAVEAT_DIFFERENCE, "difference", "a known difference", "The run met a known difference from the real product, which could break one of its expectations.") \
     /* The list ends here. */
 /* clang-format on */
 

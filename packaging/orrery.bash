@@ -48,12 +48,12 @@ _orrery() {
     case $command in
     run)
         options='--seed --point --cell --jobs --csv --json --html --since --record --record-pages --record-frames --record-walks --pcap --pcap-link --pcap-from --pcap-until --pcap-frames
-            --until --set --volume --export --events --frame-by-frame --quiet --verbose --formula --scale
+            --until --set --volume --export --events --frame-by-frame --quiet --verbose --formula --scale --strict
             --real --compare --keep --tgt --help'
         ;;
     test)
         options='--seeds --filter --shard --jobs --cpu-limit --wall-limit --tap --junit --json --artifacts --baseline --tolerance --write-baseline
-            --scale --help'
+            --scale --strict --help'
         ;;
     fuzz)
         options='--runs --for --seed --shard --jobs --cpu-limit --fail-fast --faults --max-faults --max-down --recovery --oracles-only --set
@@ -78,8 +78,8 @@ _orrery() {
             --view --vm --zoom
             --cell --keep-running --point --record --scale --seed --set --help'
         ;;
-    script) options='--seed --set --scale --cell --on --start --to-end --limit --reboot-time --drive --save --json --junit --record --real --keep --tgt --help' ;;
-    session) options='--seed --set --scale --cell --socket --replay --save --json --junit --record --real --keep --tgt --help' ;;
+    script) options='--strict --seed --set --scale --cell --on --start --to-end --limit --reboot-time --drive --save --json --junit --record --real --keep --tgt --help' ;;
+    session) options='--strict --seed --set --scale --cell --socket --replay --save --json --junit --record --real --keep --tgt --help' ;;
     ctl) options='--json --help' ;;
     walk) options='--vm --at --gva --access --user --mmu --set --json --record --help' ;;
     vhd)

@@ -219,7 +219,10 @@
          "is ended.", .text = "piece", .detail = true)                                             \
     KIND(RUN_FAULT_MET, fault_met, "fault.met", FIELD(count, COUNT),                               \
          "A fault has met so many machines, services, calls or requests that no other record "     \
-         "counts.", .detail = true)
+         "counts.", .detail = true)                                                                \
+    KIND(RUN_JUDGED_CAVEAT, judged_caveat, "judged.caveat", /* no fields */,                       \
+         "A caveat that the scenario does not accept. The gravest comes first.",                   \
+         .text = "clause", .detail = true)
 /* clang-format on */
 
 enum run_record { RECORD_CONSTANTS(RUN_RECORD_LIST) RUN_RECORDS };

@@ -3,6 +3,7 @@
 
 #include "language/scenario_expect.h"
 #include "report/leading_failure.h"
+#include "report/report_caveats.h"
 #include "report/report_private.h"
 #include "report/report_results.h"
 #include "report/report_script.h"
@@ -48,16 +49,6 @@ uint32_t account_count(const struct account *account, enum account_heading headi
         count += account->lines[i].heading == heading;
     }
     return count;
-}
-
-bool account_has_harm(const struct account *account, enum harm harm)
-{
-    for (uint32_t i = 0; i < account->sentences.count; i++) {
-        if (account->sentences.items[i].traits.harm == harm) {
-            return true;
-        }
-    }
-    return false;
 }
 
 const char *account_worst(const struct account *account)
@@ -246,12 +237,12 @@ static void arrange(struct account *account, const struct unmet *unmet)
 }
 
 /* Ranks the first sentence about each failed order that nothing asks about like a missed move. */
-static void raise_failed_orders(struct account *account, bool *is_unasked)
+static void raise_failed_orders(struct account *account, bool *is_uncovered)
 {
     struct sentences *all = &account->sentences;
     for (struct sentence *each = all->items; each < all->items + all->count; each++) {
-        if (each->item != NULL && is_unasked[each->item_index]) {
-            is_unasked[each->item_index] = false;
+        if (each->item != NULL && is_uncovered[each->item_index]) {
+            is_uncovered[each->item_index] = false;
             each->traits.harm =
                 each->traits.harm == HARM_NONE ? HARM_MISSED_MOVE : each->traits.harm;
         }
@@ -263,9 +254,12 @@ void account_open(struct account *account, const struct run_result *result, bool
     *account = (struct account){.result = result, .sentences = {.will_be_joined = is_brief}};
     struct sentences *all = &account->sentences;
     report_gather(result, all);
-    bool *is_unasked = arena_alloc(&all->arena, (size_t)result->scenario->item_count + 1);
-    unasked_find(result, &account->unasked, is_unasked);
-    raise_failed_orders(account, is_unasked);
+    if (report_caveats_lead(&result->results)) {
+        struct uncovered uncovered = uncovered_open(result);
+        uncovered_suggest(&uncovered, &account->suggestions);
+        raise_failed_orders(account, uncovered.is_failed_order);
+        uncovered_close(&uncovered);
+    }
     sentences_sort(all);
     const struct unmet unmet = find_unmet(account);
     if (is_brief) {

@@ -6,14 +6,13 @@
  *  A2. A brief account joins similar sentences, and leaves out only those without news. It has
  *      every harm, however long it becomes.
  *  A3. If the scenario expects nothing, harm that lasts to the end of the run comes first.
- *  A4. A headline gives the total of the run if its sentence tells only a part of it.
- *  A5. The first line of a PASS tells of the harm that no expectation covers. */
+ *  A4. A headline gives the total of the run if its sentence tells only a part of it. */
 #ifndef ORRERY_REPORT_ACCOUNT_H
 #define ORRERY_REPORT_ACCOUNT_H
 
 #include "report/report.h"
 #include "report/sentences.h"
-#include "report/unasked.h"
+#include "report/uncovered.h"
 
 /* In the order of the terminal's report. */
 enum account_heading {
@@ -46,8 +45,8 @@ struct account {
     struct sentences sentences; /* The worst first. */
     struct account_line *lines;
     uint32_t count;
-    uint32_t omitted; /* The number of sentences that only a full account has. */
-    struct unasked unasked;
+    uint32_t omitted;               /* The number of sentences that only a full account has. */
+    struct suggestions suggestions; /* There are none unless everything has passed. */
 };
 
 void account_open(struct account *account, const struct run_result *result, bool is_brief);
@@ -56,7 +55,6 @@ void account_close(struct account *account);
 /* Returns the heading under which a sentence stands, unless it is a cause. */
 enum account_heading account_heading_of(const struct sentence *sentence);
 uint32_t account_count(const struct account *account, enum account_heading heading);
-bool account_has_harm(const struct account *account, enum harm harm);
 /* Returns the text of the worst thing that happened, or else of the main one. */
 const char *account_worst(const struct account *account);
 
@@ -64,16 +62,7 @@ const char *account_worst(const struct account *account);
  * sentences must be sorted. Defined in account_causes.c. */
 void account_mark_cause(struct account *account, uint32_t index,
                         const struct judge_expectation *expectation);
-/* Returns whether an expectation reads a property that the sentence explains. */
-bool account_is_asked_about(const struct account *account, const struct sentence *sentence);
 /* Returns the run in one short sentence. Defined in account_headline.c. */
 struct report_text account_headline(const struct account *account);
-/* Returns the gist of a sentence, or the total of which it tells a part (A4). */
-struct report_text account_gist_of(const struct account *account, const struct sentence *sentence,
-                                   bool begins_sentence);
-/* Returns a clause such as "although 9 VMs were still down at the end", or an empty text (A5).
- * `is_first_line` tells whether the account's first line says all of it already. Defined in
- * account_reservation.c. */
-struct report_text account_reservation(const struct account *account, bool *is_first_line);
 
 #endif

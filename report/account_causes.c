@@ -57,27 +57,3 @@ void account_mark_cause(struct account *account, uint32_t index,
         search.best->cause_gist = search.gist;
     }
 }
-
-struct question {
-    const struct scenario *scenario;
-    const struct sentence *sentence;
-    bool is_asked;
-};
-
-static void take_question(void *context, struct scenario_part part,
-                          const struct property_row *property)
-{
-    struct question *question = context;
-    struct gist gist;
-    question->is_asked |= sentence_explains(question->sentence, name_of(question->scenario, part),
-                                            property->name, &gist);
-}
-
-bool account_is_asked_about(const struct account *account, const struct sentence *sentence)
-{
-    struct question question = {account->result->scenario, sentence, false};
-    for (uint32_t i = 0; i < question.scenario->expect_count; i++) {
-        expectation_each_read(&question.scenario->expect[i], take_question, &question);
-    }
-    return question.is_asked;
-}

@@ -69,16 +69,16 @@ static void add_orders(struct report_text *text, const struct account *account,
     }
 }
 
-static void add_gist(struct report_text *text, struct gist gist, bool begins_sentence)
+static void add_gist(struct report_text *text, struct gist gist)
 {
     report_add(text, "%s", gist.text);
-    if (begins_sentence && gist.takes_capital) {
+    if (gist.takes_capital) {
         text->bytes[0] = (char)toupper((unsigned char)text->bytes[0]);
     }
 }
 
-struct report_text account_gist_of(const struct account *account, const struct sentence *sentence,
-                                   bool begins_sentence)
+/* Returns the gist of a sentence, or the total of which it tells a part (A4). */
+static struct report_text gist_of(const struct account *account, const struct sentence *sentence)
 {
     const enum harm harm = sentence->traits.harm;
     struct report_text text = {0};
@@ -91,7 +91,7 @@ struct report_text account_gist_of(const struct account *account, const struct s
         add_orders(&text, account, sentence);
     }
     if (text.length == 0) {
-        add_gist(&text, sentence->gist, begins_sentence);
+        add_gist(&text, sentence->gist);
     }
     return text;
 }
@@ -109,7 +109,7 @@ static void add_decider(struct report_text *text, const struct account *account,
     struct report_text clause = {0};
     brief.reason[0] = '\0';
     verdict_describe(&clause, &brief);
-    add_gist(text, (struct gist){clause.bytes, true}, true);
+    add_gist(text, (struct gist){clause.bytes, true});
 }
 
 struct report_text account_headline(const struct account *account)
@@ -121,10 +121,10 @@ struct report_text account_headline(const struct account *account)
         sentence->traits.harm == HARM_NONE) {
         /* The gist of a harmless cause might tell of a success. */
         if (sentence->cause_gist.text != NULL) {
-            add_gist(&text, sentence->cause_gist, true);
+            add_gist(&text, sentence->cause_gist);
         }
     } else if (sentence != NULL) {
-        text = account_gist_of(account, sentence, true);
+        text = gist_of(account, sentence);
     } else if (report_script_has_failed(account->result)) {
         report_add(&text, "%s ended with exit status %d", account->result->script->name,
                    account->result->script->status);

@@ -1,5 +1,6 @@
 #include "report/differences.h"
 
+#include "checks/verdict/caveat.h"
 #include "language/versions.h"
 #include "report/circumstances.h"
 #include "report/sections.h"
@@ -195,6 +196,37 @@ static const struct difference {
                        "real storage stalls and recovers in other ways"},
 };
 
+#define MOVE_TIMES   "@(downtime|total-time|duration)"
+#define OUTAGE_TIMES "@(away*|longest-gap)"
+#define STALL_TIMES  "io.@(longest-stall|latency.*)"
+#define RECOVERY     "@(away*|state|group|longest-gap)"
+
+/* What the differences can make worse. With a factor, they bear only on a limit that the longer
+ * times would break; where the error was not measured, the factor is 2. Without one, they bear on
+ * any limit of these properties. The other differences give no caveat. */
+static const struct longer_times bearings[CIRCUMSTANCES] = {
+    [MET_PARTITION] = {"membership", 0, 0},
+    [MET_START_ON_LAST_OWNER] = {"@(node|owner)", 0, 0},
+    [MET_TEN_ROUNDS] = {"@(downtime|longest-pause)", 2, 0},
+    [MET_FAST_STREAM] = {MOVE_TIMES, 2, 0},
+    [MET_LIVE_MIGRATION] = {"@(downtime|longest-pause)", 2, 0},
+    [MET_RDMA] = {MOVE_TIMES, 3, 0},
+    [MET_REDIRECTION] = {"io.latency.!(max)", 2, 0},
+    [MET_STORAGE_LOST] = {RECOVERY, 0, 0},
+    [MET_NEW_COORDINATOR] = {"@(longest-takeover|" STALL_TIMES ")", 2, 0},
+    [MET_REPAIR] = {"repair.time", 0, 0},
+    [MET_MIRROR_RETURNS] = {"@(health|" RECOVERY ")", 0, 0},
+    [MET_TAKEOVER] = {STALL_TIMES, 1, 20 * SIM_S},
+    [MET_REPLICATING_HOST_SHUT_DOWN] = {"replica.@(age*|missed|health|lost*)", 0, 0},
+    [MET_HA_TIMERS] = {OUTAGE_TIMES, 1, 80 * SIM_S},
+    [MET_HA_QUICK_RETURN] = {OUTAGE_TIMES, 1, 120 * SIM_S},
+    [MET_HA_OVERFILL] = {"@(node|" RECOVERY ")", 0, 0},
+    [MET_HA_STUCK_SHUTDOWN] = {"@(outcome|duration)", 0, 0},
+    [MET_HA_STORAGE_LOST] = {"@(node|io.failed|" RECOVERY ")", 0, 0},
+    [MET_HA_NO_NODE] = {RECOVERY, 0, 0},
+    [MET_HA_VOLUME] = {STALL_TIMES, 2, 0},
+};
+
 static bool is_met(const struct circumstances *met, uint32_t row)
 {
     return (met->versions[row] & differences[row].versions) != 0;
@@ -209,6 +241,32 @@ void differences_tell(const struct run_result *result,
             struct report_text text = {0};
             report_add(&text, "%s; %s", differences[i].what, differences[i].error);
             line(context, (met.versions[i] & differences[i].versions) == ONLY(PROXMOX), text.bytes);
+        }
+    }
+}
+
+static bool bears_on_verdict(const struct run_result *result, const struct covers *covers,
+                             struct longer_times bearing)
+{
+    if (bearing.factor > 0) {
+        return covers_are_tight(result->scenario, result->judge, bearing);
+    }
+    for (uint32_t i = 0; bearing.properties != NULL && i < covers->count; i++) {
+        if (covers->items[i].limits && cover_is_about(&covers->items[i], bearing.properties)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void differences_add_caveats(struct run_result *result, const struct covers *covers)
+{
+    const struct circumstances met = circumstances_of(result);
+    for (uint32_t i = 0; i < CIRCUMSTANCES; i++) {
+        if (is_met(&met, i) && bears_on_verdict(result, covers, bearings[i])) {
+            struct report_text clause = {0};
+            report_add(&clause, "in the model %s (%s)", differences[i].what, differences[i].error);
+            caveat_add(&result->results, CAVEAT_DIFFERENCE, differences[i].name, clause.bytes);
         }
     }
 }

@@ -24,7 +24,6 @@
 #include "report/scale_note.h"
 #include "report/sections.h"
 #include "report/text_tables.h"
-#include "report/unasked.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -110,13 +109,9 @@ static void print_caveats(struct text_page *page)
 static uint32_t print_answer(struct text_page page)
 {
     struct account account;
-    const struct unasked *unasked = &account.unasked;
-    bool is_first_line;
+    const struct suggestions *suggestions = &account.suggestions;
     account_open(&account, page.result, !page.result->verbose);
-    const struct report_text reservation = account_reservation(&account, &is_first_line);
-    if (reservation.length > 0 && !is_first_line) {
-        print_sentence(&page, reservation.bytes);
-    }
+
     const bool do_caveats_lead = report_caveats_lead(&page.result->results);
     if (do_caveats_lead) {
         print_caveats(&page);
@@ -129,11 +124,11 @@ static uint32_t print_answer(struct text_page page)
     }
 
     const uint32_t omitted = account.omitted;
-    if (unasked->count > 0) {
-        print_sentence(&page, unasked->sentence.bytes);
+    if (suggestions->count > 0) {
+        print_sentence(&page, suggestions->sentence.bytes);
     }
-    for (uint32_t i = 0; i < unasked->count; i++) { /* indented as in a scenario */
-        terminal_print(page.out, "  - %s\n", unasked->conditions[i].bytes);
+    for (uint32_t i = 0; i < suggestions->count; i++) { /* indented as in a scenario */
+        terminal_print(page.out, "  - %s\n", suggestions->conditions[i].bytes);
     }
     account_close(&account);
     return omitted;
@@ -420,10 +415,12 @@ void report_headline(const struct run_result *result, char *out, size_t capacity
     static const char more[] = " ...";
     struct account account;
     account_open(&account, result, true);
+    const struct report_text caveats = report_caveats_sentence(&result->results, 2);
+    const bool do_caveats_lead = caveats.length > 0 && report_caveats_lead(&result->results);
     size_t room = capacity - strlen(more);
     if ((size_t)snprintf(out, room, "%s%s: %s", report_verdict_word(result->verdict),
                          scale_note_of(result->scenario).divisor > 1 ? " (scaled)" : "",
-                         account_worst(&account)) >= room) {
+                         do_caveats_lead ? caveats.bytes : account_worst(&account)) >= room) {
         memcpy(strrchr(out, ' '), more, sizeof more);
     }
     account_close(&account);

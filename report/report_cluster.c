@@ -1,6 +1,7 @@
 /* report/report_cluster.c - reports on a cluster's quorum, members, networks and
  * witness. */
 #include "checks/judge/judge_cluster.h"
+#include "checks/verdict/caveat.h"
 #include "cluster/members/raft/raft.h"
 #include "language/expression/expectation_reads.h"
 #include "language/part_labels.h"
@@ -431,7 +432,8 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
     } else if (formed->at > subject->cluster->heartbeat.interval_ns) {
         report_add(&text, " had no quorum");
         add_instant(&text, subject, " until", formed->at);
-    } else if (next_event(formed, CLUSTER_QUORUM, false) == NULL) {
+    } else if (next_event(formed, CLUSTER_QUORUM, false) == NULL &&
+               !caveats_concern(&teller->result->results, subject->cluster->name)) {
         report_add(&text, " kept its quorum");
         harm = HARM_NO_NEWS;
     }

@@ -565,6 +565,7 @@ static void tell_detour(const struct teller *teller, uint32_t vm)
             teller, &text,
             (struct sentence_traits){.harm = detour->lasted >= SIM_S ? HARM_WAIT : HARM_NONE,
                                      .size = detour->lasted});
+        teller_explain(teller, teller->scenario->vms[vm].label.shown, "");
     }
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/utf8.h"
 #include "checks/judge/judge_pcs.h"
+#include "checks/verdict/caveat.h"
 #include "language/rules/intent_rules.h"
 #include "language/scenario_images.h"
 #include "language/scenario_timeline.h"
@@ -11,12 +12,12 @@
 #include "report/leading_failure.h"
 #include "report/maintenance_window.h"
 #include "report/order_totals.h"
+#include "report/report_caveats.h"
 #include "report/report_html_private.h"
 #include "report/report_validated.h"
 #include "report/report_versions.h"
 #include "report/scale_note.h"
 #include "report/sections.h"
-#include "report/unasked.h"
 #include "sim/assert.h"
 #include "viz/paint/svg.h"
 #include "viz/paint/xml_text.h"
@@ -258,14 +259,14 @@ static uint32_t print_account(const struct html_page *page, const struct account
            (folds_others ? others : 0);
 }
 
-static void print_unasked(FILE *out, const struct unasked *unasked)
+static void print_suggestions(FILE *out, const struct suggestions *suggestions)
 {
     fputs("<p class=\"unasked\">", out);
-    html_text(out, unasked->sentence.bytes);
+    html_text(out, suggestions->sentence.bytes);
     fputs("</p>\n<pre><code>", out);
-    for (uint32_t i = 0; i < unasked->count; i++) {
+    for (uint32_t i = 0; i < suggestions->count; i++) {
         fputs(i > 0 ? "\n  - " : "  - ", out);
-        xml_print(out, unasked->conditions[i].bytes);
+        xml_print(out, suggestions->conditions[i].bytes);
     }
     fputs("</code></pre>\n", out);
 }
@@ -283,38 +284,40 @@ static void print_stray_networks(FILE *out, const struct scenario *scenario)
     }
 }
 
-/* PASS is about the expectations, which may allow a failure. Then it is not shown in green.
+/* Prints the gravest caveats. The table of results has all. */
+static void print_caveats(FILE *out, const struct verdict_list *results)
+{
+    struct report_text text = {0};
+    const uint32_t count = caveats_describe(&text, results, REPORT_CAVEATS_TOLD);
+    if (count > 0) {
+        fprintf(out, "<p class=\"caveats\"><b>%s:</b> ", count == 1 ? "Caveat" : "Caveats");
+        html_text(out, text.bytes);
+        fputs(".</p>\n", out);
+    }
+}
+
+/* Prints the verdict. A PASS with a caveat is not shown in green.
  * Returns the number of sentences. With a `window`, it tells only of that and of lost data. */
 static uint32_t print_verdict(const struct html_page *page, const struct maintenance_window *window)
 {
     struct account account;
-    const struct unasked *unasked = &account.unasked;
-    bool is_first_line;
+    const struct suggestions *suggestions = &account.suggestions;
     enum truth truth = truth_of(page->result);
-    const char *reservation = "";
+    const struct verdict_list *results = &page->result->results;
+    const bool is_qualified = truth == TRUTH_TRUE && caveats_next(results, NULL) != NULL;
     account_open(&account, page->result, true);
-    if (truth == TRUTH_TRUE && order_count_unmoved(page->result) > 0) {
-        reservation = ": no expectation failed, but not every VM moved";
-    } else if (unasked->count > 0) {
-        reservation = ": no expectation failed, but VMs were harmed";
-    } else if (truth == TRUTH_TRUE && account_has_harm(&account, HARM_STILL_DOWN) &&
-               page->result->scenario->expect_count == 0) {
-        reservation = ": nothing was expected, but not everything runs";
-    } else if (truth == TRUTH_TRUE && account_has_harm(&account, HARM_UNPROTECTED)) {
-        reservation = ": no expectation failed, but protection was lost";
-    } else if (unasked->order_count > 0) {
-        reservation = ": no expectation failed, but not every order succeeded";
-    } else if (account_reservation(&account, &is_first_line).length > 0) {
-        reservation = ": no expectation failed, but there was harm";
-    }
     fprintf(page->out, "<section class=\"verdict %s\">\n<p class=\"word\">%s %s%s</p>\n",
-            reservation[0] != '\0' ? "qualified" : class_of(truth), sign_of(truth),
-            report_verdict_word(page->result->verdict), reservation);
+            is_qualified ? "qualified" : class_of(truth), sign_of(truth),
+            report_verdict_word(page->result->verdict),
+            is_qualified || caveats_decide(results)
+                ? ": no expectation failed, but there are caveats"
+                : "");
     fputs("<p class=\"lead\">", page->out);
     const struct report_text headline =
         window != NULL ? window_headline(window) : account_headline(&account);
     html_text(page->out, headline.bytes);
     fputs("</p>\n", page->out);
+    print_caveats(page->out, results);
     print_stray_networks(page->out, page->result->scenario);
     print_finding(page);
     print_oracles(page);
@@ -323,8 +326,8 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
     if (window != NULL) {
         print_heading(page->out, &account, HEADING_ALARM);
         print_heading(page->out, &account, HEADING_LOST_DATA);
-    } else if (unasked->count > 0) {
-        print_unasked(page->out, unasked);
+    } else if (suggestions->count > 0) {
+        print_suggestions(page->out, suggestions);
     }
     account_close(&account);
     fputs("</section>\n", page->out);

@@ -128,7 +128,8 @@ bool sentence_explains(const struct sentence *sentence, const char *name, const 
     return explains;
 }
 
-bool sentence_states_downtime(const struct sentence *sentence, const char *vm, sim_time ns)
+/* Returns whether the sentence says that `vm` was down for nearly `ns`, or longer. */
+static bool states_downtime(const struct sentence *sentence, const char *vm, sim_time ns)
 {
     /* Volumes and fence agents time a pause by records of their own. */
     const sim_time nearly_ns = ns - (ns / 50);
@@ -160,7 +161,7 @@ static bool stands_for_its_like(const struct sentences *all, const struct senten
 bool sentences_cover_downtime(const struct sentences *all, const char *vm, sim_time ns)
 {
     for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
-        if (sentence_states_downtime(each, vm, ns) &&
+        if (states_downtime(each, vm, ns) &&
             (each->traits.harm == HARM_INTERRUPTION || !all->will_be_joined ||
              !each->has_own_figures || stands_for_its_like(all, each))) {
             return true;

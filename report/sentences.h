@@ -120,8 +120,6 @@ struct explanation *sentences_explain(struct sentences *all, const char *name,
  * clause that has the value, if there is one. */
 bool sentence_explains(const struct sentence *sentence, const char *name, const char *property,
                        struct gist *gist);
-/* Returns whether the sentence says that `vm` was down for nearly `ns`, or longer. */
-bool sentence_states_downtime(const struct sentence *sentence, const char *vm, sim_time ns);
 /* Returns whether the report says that `vm` was down for `ns` or longer. A figure that may
  * disappear in joining does not count. */
 bool sentences_cover_downtime(const struct sentences *all, const char *vm, sim_time ns);

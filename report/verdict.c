@@ -2,6 +2,7 @@
 #include "checks/verdict/caveat.h"
 #include "checks/verdict/run_results.h"
 #include "language/scenario_timeline.h"
+#include "report/harm_caveats.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
 
@@ -36,6 +37,12 @@ void run_result_decide(struct run_result *result)
     verdict_list_close(&result->results);
     run_results_gather(&result->results, &evidence);
     run_result_conclude(result);
+
+    /* Harm is found in the sentences of the report, which need a verdict. */
+    if (result->verdict == RUN_PASS || caveats_decide(&result->results)) {
+        harm_caveats_add(result);
+        run_result_conclude(result);
+    }
 }
 
 int run_result_exit_status(const struct run_result *result)

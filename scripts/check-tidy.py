@@ -42,7 +42,7 @@ BANS = (
         "a finished sentence is searched; let it carry the fact (report/sentences.h)",
         (),
         ("report/account", "report/sentences.", "report/teller.", "report/report_why.c", "report/why_",
-         "report/report_happened.c", "report/report_drains.c", "report/unasked.c", "report/vm_totals.c",
+         "report/report_happened.c", "report/report_drains.c", "report/uncovered.c", "report/vm_totals.c",
          "report/order_totals.c", "testbed/actions/action_drain.c", "testbed/actions/order.c")),
     Ban(SEARCH + r"\s*[^,;]*(\b(sentence|line|gist)(->|\.)text|(->|\.)(how|sentence))\b",
         "a finished sentence is searched; let it carry the fact (report/sentences.h)",

@@ -5,12 +5,17 @@
 
 #include <string.h>
 
-void caveat_add(struct verdict_list *list, enum caveat_kind kind, const char *subject,
-                const char *clause)
+static struct report_text name_of(enum caveat_kind kind, const char *subject)
 {
     struct report_text name = {0};
     report_add(&name, "%s%s%s", caveat_rows[kind].word, subject[0] != '\0' ? "/" : "", subject);
+    return name;
+}
 
+void caveat_add(struct verdict_list *list, enum caveat_kind kind, const char *subject,
+                const char *clause)
+{
+    const struct report_text name = name_of(kind, subject);
     for (uint32_t i = 0; i < list->count; i++) {
         struct verdict_result *each = &list->items[i];
         if (each->kind == VERDICT_CAVEAT && strcmp(each->name, name.bytes) == 0) {
@@ -22,6 +27,12 @@ void caveat_add(struct verdict_list *list, enum caveat_kind kind, const char *su
     const struct verdict_result caveat = {
         .kind = VERDICT_CAVEAT, .state = VERDICT_NOT_JUDGED, .seen = 1};
     verdict_add(list, caveat, name.bytes, clause);
+}
+
+bool caveat_is_accepted(const struct scenario *scenario, enum caveat_kind kind, const char *subject)
+{
+    return scenario->accept_count > 0 &&
+           accepted_caveats_have(scenario, name_of(kind, subject).bytes);
 }
 
 void caveats_weigh(struct verdict_list *list, const struct scenario *scenario, bool is_strict)
@@ -46,6 +57,22 @@ const char *caveat_subject(const struct verdict_result *caveat)
 {
     const char *slash = strchr(caveat->name, '/');
     return slash != NULL ? slash + 1 : "";
+}
+
+bool caveats_concern(const struct verdict_list *list, const char *part)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        const struct verdict_result *each = &list->items[i];
+        if (each->kind != VERDICT_CAVEAT) {
+            continue;
+        }
+        const enum caveat_kind kind = caveat_kind_of(each->name);
+        if (kind == CAVEAT_LEFT_OUT || kind == CAVEAT_CUT_SHORT || kind == CAVEAT_UNSTARTED_FAULT ||
+            kind == CAVEAT_IDLE_FAULT || strcmp(caveat_subject(each), part) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool caveats_decide(const struct verdict_list *list)

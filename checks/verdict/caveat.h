@@ -22,6 +22,9 @@ struct scenario;
 /* Appends an open caveat, or counts it in `seen` if the list has its name. `subject` may be "". */
 void caveat_add(struct verdict_list *list, enum caveat_kind kind, const char *subject,
                 const char *clause);
+/* Returns whether the scenario would accept such a caveat. */
+bool caveat_is_accepted(const struct scenario *scenario, enum caveat_kind kind,
+                        const char *subject);
 /* Applies the scenario's `accept` and `strict` to the caveats of the list (C3, C4). `is_strict`
  * stands for the option --strict. `scenario` may be NULL. */
 void caveats_weigh(struct verdict_list *list, const struct scenario *scenario, bool is_strict);
@@ -30,6 +33,9 @@ void caveats_weigh(struct verdict_list *list, const struct scenario *scenario, b
 bool caveat_is_open(const struct verdict_result *result);
 /* Returns the subject of a caveat, borrowed from its name. */
 const char *caveat_subject(const struct verdict_result *caveat);
+/* Returns whether a sentence may not deny harm to this part. That is so if a caveat, accepted or not,
+ * is about the part, or says that the run lacked a part of the world or of the timeline. */
+bool caveats_concern(const struct verdict_list *list, const char *part);
 /* Returns whether only caveats keep the verdict from being PASS. */
 bool caveats_decide(const struct verdict_list *list);
 /* Returns the open caveat after `previous`, or NULL. With NULL it returns the gravest. */

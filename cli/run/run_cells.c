@@ -5,10 +5,12 @@
 #include "base/json_output.h"
 #include "base/report_text.h"
 #include "base/terminal.h"
+#include "checks/verdict/caveat.h"
 #include "cli/base/command.h"
 #include "cli/base/output_check.h"
 #include "language/scenario_load.h"
 #include "language/scenario_vms.h"
+#include "report/report_caveats.h"
 #include "report/report_docs.h"
 #include "report/scale_note.h"
 #include "search/campaign/cell_columns.h"
@@ -37,7 +39,8 @@ struct cell {
     uint32_t value_count;
     struct sweep_shares shares; /* of a cell that sweeps */
     char *message;              /* NULL where all held */
-    json_t *report;             /* NULL where it is not wanted or not there */
+    struct verdict_list caveats;
+    json_t *report; /* NULL where it is not wanted or not there */
 };
 
 struct table {
@@ -253,6 +256,7 @@ static void take(struct cell *cell, struct table *table, const struct job_end *e
         SIM_ASSERT(cell->values != NULL);
         cell->value_count = cell_columns_read(summary.extra, summary.extra_length, cell->values);
         add_columns_of(table, cell);
+        cell->caveats = run_summary_caveats(&summary);
         cell->message = summary.message[0] != 0 ? strdup(summary.message) : NULL;
         cell->report =
             summary.json_length > 0 ? json_loadb(summary.json, summary.json_length, 0, NULL) : NULL;
@@ -329,6 +333,11 @@ static const char *verdict_word_of(const struct cell *cell)
     default:
         return "defect";
     }
+}
+
+static bool passes_with_caveat(const struct cell *cell)
+{
+    return cell->status == COMMAND_HELD && caveats_next(&cell->caveats, NULL) != NULL;
 }
 
 /* The column by which cells are compared; SIM_NONE where there is none. */
@@ -423,7 +432,7 @@ static void print_table(const struct table *table, FILE *out)
             report_cell(text, "%s", value != NULL ? value->text : "-");
         }
         report_cell(text, "%s", verdict_word_of(cell));
-        report_row(text, NULL);
+        report_row(text, passes_with_caveat(cell) ? "(caveat)" : NULL);
     }
     report_table_print(out, text);
     report_table_free(text);
@@ -452,6 +461,41 @@ static void print_repeats(const struct table *table, FILE *out)
     }
 }
 
+/* Returns whether both cells pass, and have open caveats of the same names. */
+static bool have_same_caveats(const struct cell *a, const struct cell *b)
+{
+    const struct verdict_result *x = caveats_next(&a->caveats, NULL);
+    const struct verdict_result *y = caveats_next(&b->caveats, NULL);
+    while (x != NULL && y != NULL && strcmp(x->name, y->name) == 0) {
+        x = caveats_next(&a->caveats, x);
+        y = caveats_next(&b->caveats, y);
+    }
+    return x == NULL && y == NULL && a->status == COMMAND_HELD && b->status == COMMAND_HELD;
+}
+
+/* Prints the caveats of a cell that passes, unless an earlier cell has the same. */
+static void print_caveats(const struct table *table, uint32_t row, FILE *out)
+{
+    uint32_t others = 0;
+    for (uint32_t other = 0; other < table->options->count; other++) {
+        if (other != row && have_same_caveats(&table->cells[row], &table->cells[other])) {
+            if (other < row) {
+                return;
+            }
+            others++;
+        }
+    }
+
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    (void)caveats_describe(&text, &table->cells[row].caveats, REPORT_CAVEATS_TOLD);
+    if (others > 0) {
+        report_add(&text, "; similar in %s",
+                   report_plural(others, "more cell", "more cells", figure));
+    }
+    terminal_print(out, "caveat  %s: %s\n", text_of(table, row), text.bytes);
+}
+
 static bool print_all(const void *context, FILE *out)
 {
     const struct table *table = context;
@@ -463,6 +507,10 @@ static bool print_all(const void *context, FILE *out)
             fputs(any ? "" : "\n", out);
             terminal_print(out, "%-7s %s: %s\n", verdict_word_of(cell), text_of(table, row),
                            cell->message);
+            any = true;
+        } else if (passes_with_caveat(cell)) {
+            fputs(any ? "" : "\n", out);
+            print_caveats(table, row, out);
             any = true;
         }
     }
@@ -550,6 +598,7 @@ static json_t *cell_json(const struct table *table, uint32_t row)
     put(object, "status", json_integer(cell->status));
     put(object, "message", json_output_text(cell->message != NULL ? cell->message : ""));
     put(object, "repeat", json_pack("{s:s}", "command", repeat));
+    report_caveats_json(object, &cell->caveats);
     put(object, "shown", shown);
     if (cell->report != NULL) {
         put(object, "report", json_incref(cell->report));
@@ -634,6 +683,7 @@ int run_cells(const struct run_cells_options *options)
         sweep_shares_free(&table.cells[row].shares);
         free(table.cells[row].values);
         free(table.cells[row].message);
+        verdict_list_close(&table.cells[row].caveats);
         json_decref(table.cells[row].report);
     }
     free(table.cells);

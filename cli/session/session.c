@@ -18,6 +18,7 @@
 
 enum {
     OPTION_CELL = 256,
+    OPTION_STRICT,
     OPTION_SAVE,
     OPTION_JSON,
     OPTION_JUNIT,
@@ -29,6 +30,8 @@ enum {
 static const struct argp_option shared_options[] = {
     {NULL, 0, NULL, 0, "The scenario:", 1},
     {"cell", OPTION_CELL, "NAME=VALUE,...", 0, "with `vary`: the cell to run", 0},
+    {"strict", OPTION_STRICT, NULL, 0,
+     "make a PASS UNKNOWN if it has a caveat that the scenario does not accept", 0},
     {NULL, 0, NULL, 0, "Output, at the end:", 3},
     {"save", OPTION_SAVE, "OUT", 0, "write a scenario that repeats the run", 0},
     {"json", OPTION_JSON, "OUT", 0, "write the report and all metrics as JSON", 0},
@@ -56,6 +59,9 @@ static error_t parse_shared_option(int key, char *arg, struct argp_state *state)
         return 0;
     case OPTION_CELL:
         a->cell = arg;
+        return 0;
+    case OPTION_STRICT:
+        scenario_arguments_add(&a->scenario, "strict=true");
         return 0;
     case OPTION_SAVE:
         a->files.save = arg;

@@ -36,3 +36,4 @@ expect:
   - db.state == running and each(web*.state == running)
   - db.away < 1min
   - db.ledger.missing == 0            # no write that the guest had flushed is lost
+accept: [outage/web*]                 # a web server may be down for a while, since there are four

@@ -8,3 +8,5 @@ end: {after-last: 450s}
 expect:
   - sql.state == running and each(app*.state == running)
   - sql.away < 7min
+# Other VMs restart or wait for their disks, and the replica of sql needs a resynchronization.
+accept: [outage, disk-stall, unprotected/sql]

@@ -8,3 +8,4 @@ timeline:
 expect:
   - rescue.outcome == succeeded and sql.node == dr1
   - rescue.lost < 6min
+accept: [still-down]   # only sql has a replica

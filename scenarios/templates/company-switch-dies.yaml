@@ -9,3 +9,4 @@ timeline:
 expect:
   - user.longest-gap < 1s
   - each(*.restarts == 0) and each(*.io.failed == 0)
+accept: [disk-stall]   # disks wait until their path has failed over

@@ -1,6 +1,7 @@
 #include "search/campaign/sweep.h"
 
 #include "base/child_process.h"
+#include "checks/verdict/caveat.h"
 #include "language/expression/expression.h"
 #include "language/user_services.h"
 #include "sim/assert.h"
@@ -56,6 +57,16 @@ static bool name_expectation(const struct run_result *result, enum truth held,
     return false;
 }
 
+static void name_caveat(const struct run_result *result, struct sweep_outcome *out)
+{
+    struct report_text clause = {0};
+    if (caveats_describe(&clause, &result->results, 1) > 0) {
+        memcpy(out->caveat, caveats_next(&result->results, NULL)->name, sizeof out->caveat);
+        snprintf(out->caveat_clause, sizeof out->caveat_clause, "%.*s",
+                 (int)sizeof out->caveat_clause - 1, clause.bytes);
+    }
+}
+
 void sweep_outcome_of(const struct run_result *result, struct sweep_outcome *out)
 {
     out->status = run_result_exit_status(result);
@@ -63,6 +74,7 @@ void sweep_outcome_of(const struct run_result *result, struct sweep_outcome *out
     out->draws = result->draws;
     out->events = result->events;
     memcpy(out->hash, result->hash_text, sizeof out->hash);
+    name_caveat(result, out);
     const struct verdict_result *decider = verdict_decider(&result->results);
     if (!name_oracle(result, out) && !name_expectation(result, TRUTH_FALSE, out) &&
         !name_expectation(result, TRUTH_UNKNOWN, out) && decider != NULL) {

@@ -30,6 +30,8 @@ struct sweep_outcome {
     char failed
         [SWEEP_FAILED_BYTES]; /* the first oracle that failed, else the first expectation that failed or is unknown; or "" */
     char actual[SWEEP_ACTUAL_BYTES]; /* what was found instead */
+    /* The name of the gravest open caveat, or "", and its clause with the number of the others. */
+    char caveat[VERDICT_NAME_BYTES], caveat_clause[VERDICT_REASON_BYTES];
     char hash[17];
     sim_time simulated_ns;
     uint64_t draws, events; /* as in run_result */

@@ -3,7 +3,9 @@
 #include "base/json_output.h"
 #include "base/report_text.h"
 #include "base/terminal.h"
+#include "checks/verdict/caveat.h"
 #include "report/exact_run.h"
+#include "report/report_caveats.h"
 #include "report/scale_note.h"
 #include "search/campaign/cell_columns.h"
 #include "search/campaign/command_results.h"
@@ -152,6 +154,25 @@ static void add_result(struct table *table, const struct sweep_outcome *outcome,
     command_results_require(&table->results, result, outcome->status, name.bytes, reason.bytes);
 }
 
+/* Adds each caveat with the first point that had it. `strict` has already weighed it in that run. */
+static void add_caveats(struct table *table)
+{
+    for (const struct sweep_outcome *each = table->outcomes; each < table->outcomes + table->count;
+         each++) {
+        if (each->caveat[0] == '\0') {
+            continue;
+        }
+        const char *slash = strchr(each->caveat, '/');
+        struct report_text clause = {0};
+        if (each->point > 0) {
+            report_add(&clause, "at point %llu ", (unsigned long long)each->point);
+        }
+        report_add(&clause, "%s", each->caveat_clause);
+        caveat_add(&table->results.list, caveat_kind_of(each->caveat),
+                   slash != NULL ? slash + 1 : "", clause.bytes);
+    }
+}
+
 static void add_results(struct table *table)
 {
     if (table->count > 0 && table->outcomes[0].point == 0) {
@@ -187,6 +208,7 @@ static void sort_out(struct table *table, const char *outcomes, size_t length)
     }
     run_hash_text(&hash, table->hash);
     add_results(table);
+    add_caveats(table);
 }
 
 /* ---- the table ---------------------------------------------------------------------------------------------------------------- */
@@ -277,6 +299,11 @@ static void print_head(const struct table *table, FILE *out)
     if (sweep->kind == SCENARIO_SWEEP_FRAMES) {
         fprintf(out, " on %s", scenario_part_name(scenario, sweep->link));
     }
+    const struct report_text caveats =
+        report_caveats_sentence(&table->results.list, REPORT_CAVEATS_TOLD);
+    if (caveats.length > 0) {
+        terminal_print(out, "\n      %s", caveats.bytes);
+    }
     fprintf(out, "\n      %s held; without the fault: %s\n\n",
             report_count(table->of_status[COMMAND_HELD], held),
             table->count > 0 ? word_of(table->outcomes[0].status) : "not run");
@@ -352,6 +379,7 @@ static bool print_json(const void *context, FILE *out)
                   groups, "repeat", "command", table->command->repeat);
     SIM_ASSERT(json != NULL);
     json_object_set_new(json, "results", verdict_list_json(&table->results.list));
+    report_caveats_json(json, &table->results.list);
     scale_note_json(json, scale_note_of(scenario), scenario);
     scale_note_json_decider(json, scale_note_of(scenario));
     bool good = json_output_dump(json, out, JSON_INDENT(2)) == 0 && fputc('\n', out) != EOF;

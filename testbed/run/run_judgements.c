@@ -2,6 +2,7 @@
 
 #include "checks/judge/judge_onset.h"
 #include "checks/oracles/violations.h"
+#include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
 #include "records/record_pieces.h"
 #include "records/run_records.h"
@@ -165,6 +166,10 @@ void run_judgements_record(struct world *world, const struct run_result *result)
     char headline[RECORD_TEXT_MAX + 1];
     report_headline(result, headline, sizeof headline);
     say(world, &run_record_kinds[RUN_JUDGED_RUN], NULL, headline);
+    for (const struct verdict_result *each = caveats_next(&result->results, NULL); each != NULL;
+         each = caveats_next(&result->results, each)) {
+        say(world, &run_record_kinds[RUN_JUDGED_CAVEAT], NULL, each->reason);
+    }
     if (world->agents != NULL && !tells_each) {
         say_servers_of_run(world, result, headline);
     }

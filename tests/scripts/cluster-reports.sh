@@ -52,7 +52,7 @@ explains 'was its own boot'
 
 # The site is lost: lost data comes first, and lists are one line.
 ask '{at: 50s, fault: {machine: [hv*, array], crash: true}}, {at: 1min, fail-over: {vm: db1..db3, to: replica, how: unplanned}}' '{at: 4min}'
-leads_with 'although 3 VMs lost up to [^,]* of writes, 20 VMs were still down .* db. failed over prod -> branch .* of writes'
+leads_with 'although 3 VMs lost up to [^,]* of writes; 20 VMs were still down .* db. failed over prod -> branch .* of writes'
 expect_said 'Down to the end: web1..web20.'
 expect_said 'hv1 is without power at the end; likewise'
 [[ $(jq '[.happened[] | select(test("without power at the end"))] | length' s.json) -ge 4 ]] || fail 'the JSON lacks sentences'

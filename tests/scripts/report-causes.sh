@@ -26,7 +26,7 @@ says '^FAIL expected `web7.away < 1s`, but it was [0-9.]+ s [0-9]+ VMs were down
 says 'lost the last .* ends critical: .* because hv2 lost power.* had no disk for .* requests of scan failed .* model '
 headline_is '[0-9]+ VMs were down for up to [0-9.]+ s\.'
 "$orrery" run "$root/tests/report/many-harms.yaml" --set 'expect=[]' --html page.html | tr -s ' \n' ' ' >out
-says '^PASS although 4 VMs lost up to [0-9.]+ s of writes, scan was still down .* mail. failed over .* lost the last'
+says '^PASS although 4 VMs lost up to [0-9.]+ s of writes; scan was still down .* mail. failed over .* lost the last'
 headline_is '4 VMs lost up to [0-9.]+ s of writes\.'
 "$orrery" run "$root/tests/report/many-harms.yaml" --set 'expect=[db2.replica.health == normal]' | tr -s ' \n' ' ' >out
 says '^FAIL expected [^;]* critical the replica of db[^;]*; it ends critical: '

@@ -42,7 +42,7 @@ page_lacks '<h3>Cause'
 # A VM's earlier outage is not told without the one that never ended, whatever reads its last state.
 twice='{at: 1s, fault: {machine: hv2, freeze: true, for: 2s}}, {at: 5s, fault: {machine: hv2, crash: true}}'
 ask labels.yaml "$twice" --set 'expect=[db.state != paused]'
-says '^PASS although Old was still down at the end, and Old was down for 2'
+says '^PASS although Old was still down at the end; Old was down for 2'
 for both in 'db.state != paused, db.longest-pause < 1min' 'db.longest-pause < 1min, db.state != paused'; do
     ask labels.yaml "$twice" --set "expect=[$both]"
     says '^PASS' && denies 'although'
@@ -76,10 +76,10 @@ says 'the patch moved spare, which was off, from hv3 to hv'
 # ---- an order that fails ----
 failing='{at: 5s, live-migrate: {vm: b1, to: hv3}}, {at: 9s, restart: spare, as: wake}'
 ask office.yaml "$failing"
-says '^PASS the restart of spare, ordered at 9 s, was refused'
+says '^PASS although the restart of spare was refused the restart of spare, ordered at 9 s, was refused'
 page_has 'class="verdict qualified"' && headline_is 'The restart of spare (failed[^<]*|was refused)'
 ask office.yaml "$failing, {at: 20s, fault: {machine: hv1, crash: true}}"
-says '^PASS although the restart of spare was refused, and 2 VMs were down for up to'
+says '^PASS although the restart of spare was refused; 2 VMs were down for up to'
 ask office.yaml "$failing" --set 'expect=[wake.outcome != succeeded]'
 denies 'although' && page_has 'class="verdict pass"'
 

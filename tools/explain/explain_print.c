@@ -127,11 +127,12 @@ static void add_heading(struct report_text *text, const struct explained *run)
             return;
         }
     }
-    report_add(text, "%s %s",
-               strcmp(story_verdict(run->story), "PASS") == 0 ? "Nothing failed."
-                                                              : "The recording holds no results.",
-               run->story->line_count > 0 ? "These are its main events."
-                                          : "It has no events to tell.");
+    const char *lack = history->complete && history->mark_count > 0
+                           ? "Nothing failed, but something was not judged or not accepted."
+                           : "The recording holds no results.";
+    report_add(
+        text, "%s %s", strcmp(story_verdict(run->story), "PASS") == 0 ? "Nothing failed." : lack,
+        run->story->line_count > 0 ? "These are its main events." : "It has no events to tell.");
 }
 
 static bool follows_fault(const struct story *story)
@@ -225,6 +226,19 @@ static void put_cause(FILE *out, const struct explained *run)
     put_cause_sentence(out, sentence.bytes);
 }
 
+/* Prints the recorded caveats. */
+static void put_caveats(FILE *out, const struct explained *run)
+{
+    struct record record;
+    recording_seek(run->recording, run->history->end);
+    while (recording_next(run->recording, &record)) {
+        if (strcmp(recording_kind(run->recording, record.kind)->name,
+                   run_record_kinds[RUN_JUDGED_CAVEAT].name) == 0) {
+            put_paragraph(out, "Caveat: ", record.text);
+        }
+    }
+}
+
 /* Prints the verdict, the lines of the story, the paragraph `wait` and the closing notes. Returns
  * the number of lines printed. */
 static uint32_t put_story(FILE *out, const struct explained *run, const char *wait)
@@ -237,6 +251,7 @@ static uint32_t put_story(FILE *out, const struct explained *run, const char *wa
     (void)snprintf(margin, sizeof margin, "%s  ", story_verdict(story));
     uint32_t lines = put_paragraph(out, margin, heading.bytes);
     put_cause(out, run); /* These lines do not count towards the story's limit. */
+    put_caveats(out, run);
     for (uint32_t i = 0; i < story->line_count; i++) {
         const struct story_line *line = &story->lines[i];
         (void)snprintf(margin, sizeof margin, "%*s  %*s  ", time_columns(run),

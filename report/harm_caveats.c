@@ -1,0 +1,355 @@
+/* report/harm_caveats.c - turns the harm that no expectation covers into caveats. */
+#include "report/harm_caveats.h"
+
+#include "checks/judge/judge_item.h"
+#include "checks/verdict/caveat.h"
+#include "language/expression/expectation_reads.h"
+#include "language/part_labels.h"
+#include "language/part_names.h"
+#include "language/scenario_clusters.h"
+#include "language/scenario_places.h"
+#include "language/scenario_timeline.h"
+#include "language/scenario_vms.h"
+#include "report/differences.h"
+#include "report/order_totals.h"
+#include "report/report_private.h"
+#include "report/sentences.h"
+#include "report/uncovered.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct survey {
+    struct run_result *result;
+    const struct scenario *scenario;
+    struct uncovered uncovered;
+    struct sentences sentences;
+};
+
+/* Adds a caveat. If there is one of that name, the clause is appended to its own. */
+static void add(const struct survey *s, enum caveat_kind kind, const char *subject,
+                const char *clause)
+{
+    struct verdict_list *list = &s->result->results;
+    for (struct verdict_result *each = list->items; each < list->items + list->count; each++) {
+        if (each->kind == VERDICT_CAVEAT && caveat_kind_of(each->name) == kind &&
+            strcmp(caveat_subject(each), subject) == 0) {
+            struct report_text both = {0};
+            report_add(&both, "%s, and %s", each->reason, clause);
+            if (both.length < sizeof each->reason) {
+                memcpy(each->reason, both.bytes, both.length + 1);
+            }
+        }
+    }
+    caveat_add(list, kind, subject, clause);
+}
+
+/* Returns whether a property of the part that matches the extended glob has a cover. */
+static bool is_covered(const struct survey *s, struct scenario_part part, const char *properties)
+{
+    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
+        const struct cover *cover = &s->uncovered.covers.items[i];
+        if (scenario_same_part(cover->part, part) && cover_is_about(cover, properties)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- harm that is summed over VMs ---- */
+
+static void add_total_of(const struct survey *s, enum caveat_kind kind, enum vm_total_kind harm,
+                         const bool *counted)
+{
+    const struct vm_total total = vm_total_of(s->result, harm, counted);
+    if (total.count == 0) {
+        return;
+    }
+
+    struct report_text clause = {0};
+    vm_total_add(&clause, s->result, &total);
+    if (total.count > 1 && total.count < vm_total_of(s->result, harm, NULL).count) {
+        report_add(&clause, " (not counting those that the scenario covers)");
+    }
+    add(s, kind, total.count == 1 ? s->scenario->vms[total.worst].name : "", clause.bytes);
+}
+
+static void add_total(const struct survey *s, enum caveat_kind kind, enum vm_total_kind harm)
+{
+    const uint32_t count = s->scenario->vm_count;
+    const bool is_kind_accepted = caveat_is_accepted(s->scenario, kind, "");
+    bool *together = calloc((size_t)count + 1, 2 * sizeof *together);
+    SIM_ASSERT(together != NULL);
+    bool *alone = together + count;
+    bool has_any = false;
+
+    for (uint32_t vm = 0; vm < count; vm++) {
+        if (!uncovered_has(&s->uncovered, vm, harm)) {
+            continue;
+        }
+        if (!is_kind_accepted && caveat_is_accepted(s->scenario, kind, s->scenario->vms[vm].name)) {
+            alone[vm] = true;
+            add_total_of(s, kind, harm, alone);
+            alone[vm] = false;
+        } else {
+            has_any = together[vm] = true;
+        }
+    }
+
+    if (has_any) {
+        add_total_of(s, kind, harm, together);
+    }
+    free(together);
+}
+
+/* ---- harm that is told case by case ---- */
+
+/* The cases of one kind that are not accepted (H1). The first one speaks for all. */
+struct cases {
+    enum caveat_kind kind;
+    uint32_t count;
+    const char *subject;
+    struct report_text clause;
+};
+
+static void take_case(const struct survey *s, struct cases *cases, const char *subject,
+                      const char *clause)
+{
+    if (caveat_is_accepted(s->scenario, cases->kind, subject)) {
+        caveat_add(&s->result->results, cases->kind, subject, clause);
+    } else if (cases->count++ == 0) {
+        cases->subject = subject;
+        report_add(&cases->clause, "%s", clause);
+    } else if (strcmp(cases->subject, subject) != 0) {
+        cases->subject = "";
+    }
+}
+
+static void add_cases(const struct survey *s, struct cases *cases)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    if (cases->count > 1) {
+        report_add(&cases->clause, ", with %s",
+                   report_plural(cases->count - 1, "similar case", "similar cases", figure));
+    }
+    if (cases->count > 0) {
+        add(s, cases->kind, cases->subject, cases->clause.bytes);
+    }
+}
+
+static void add_orders(const struct survey *s)
+{
+    struct cases cases = {.kind = CAVEAT_FAILED_ORDER};
+    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+        if (s->uncovered.is_failed_order[i] && s->scenario->timeline[i].kind != SCENARIO_EXEC) {
+            const struct judge_item *facts = judge_item(s->result->judge, i);
+            const char *ending = facts->outcome == OUTCOME_REFUSED ? "was refused" : "failed";
+            struct report_text clause = {0};
+            order_add_name(&clause, s->scenario, i);
+            report_add(&clause, " %s", facts->ended_at == SIM_NEVER ? "did not end" : ending);
+            take_case(s, &cases, s->scenario->timeline[i].given, clause.bytes);
+        }
+    }
+    add_cases(s, &cases);
+}
+
+/* Adds the items of this kind that have started and whose results have not held, unless one of
+ * their `properties` is covered. */
+static void add_items(const struct survey *s, enum caveat_kind kind, enum verdict_kind of,
+                      const char *properties)
+{
+    struct cases cases = {.kind = kind};
+    for (uint32_t i = 0; i < s->result->results.count; i++) {
+        const struct verdict_result *each = &s->result->results.items[i];
+        const struct scenario_name *item = each->kind == of && each->state != VERDICT_HELD
+                                               ? part_names_find(s->scenario, each->name)
+                                               : NULL;
+        if (item != NULL && item->part.kind == SCENARIO_ACTION &&
+            judge_action_start(s->result->judge, item->part.index) != SIM_NEVER &&
+            !is_covered(s, item->part, properties)) {
+            struct report_text clause = {0};
+            verdict_describe(&clause, each);
+            take_case(s, &cases, s->scenario->timeline[item->part.index].given, clause.bytes);
+        }
+    }
+    add_cases(s, &cases);
+}
+
+/* ---- harm that only a sentence of the report knows ---- */
+
+static const char *shown_name(const struct scenario *scenario, struct scenario_part part)
+{
+    return part.kind == SCENARIO_ACTION ? scenario->timeline[part.index].name
+                                        : part_shown(scenario, part);
+}
+
+/* Returns the part that a sentence is about, or one of the kind SCENARIO_NO_PART. */
+static struct scenario_part subject_of(const struct survey *s, const struct sentence *sentence)
+{
+    const char *shown = sentence->traits.name;
+    if (shown[0] == '\0' && sentence->explanations != NULL) {
+        shown = sentence->explanations->name;
+    }
+    for (uint32_t i = 0; i < s->scenario->name_count; i++) {
+        if (strcmp(shown_name(s->scenario, s->scenario->names[i].part), shown) == 0) {
+            return s->scenario->names[i].part;
+        }
+    }
+    return ANY_PART;
+}
+
+static bool is_sentence_covered(const struct survey *s, const struct sentence *sentence,
+                                struct scenario_part subject)
+{
+    if (sentence->traits.harm == HARM_WAIT && subject.kind == SCENARIO_VM) {
+        /* The caveat of an outage stands for the gap around it too. */
+        return !uncovered_has_gaps(&s->uncovered, subject.index) ||
+               uncovered_has(&s->uncovered, subject.index, TOTAL_DOWN) ||
+               uncovered_has(&s->uncovered, subject.index, TOTAL_STILL_DOWN);
+    }
+
+    if (sentence->total == TOTAL_WARNED_REPLICAS && subject.kind == SCENARIO_VM &&
+        report_value(s->result, subject, "replica.lost").known) {
+        return true; /* The ordered failover has ended the replication. */
+    }
+
+    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
+        const struct cover *cover = &s->uncovered.covers.items[i];
+        struct gist gist;
+        if (sentence_explains(sentence, shown_name(s->scenario, cover->part), cover->property->name,
+                              &gist)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds the sentences of this harm. Totals, items and the causes of a workload's wrong answers,
+ * whose size is negative, have their caveats from elsewhere. */
+static void add_sentences(const struct survey *s, enum caveat_kind kind, enum harm harm)
+{
+    struct cases cases = {.kind = kind};
+    for (uint32_t i = 0; i < s->sentences.count; i++) {
+        const struct sentence *each = &s->sentences.items[i];
+        if (each->traits.harm != harm || each->item != NULL || each->topic == TOPIC_TRAFFIC ||
+            each->traits.size < 0 || (each->total != TOTAL_NONE && harm != HARM_UNPROTECTED)) {
+            continue;
+        }
+        const struct scenario_part subject = subject_of(s, each);
+        if (!is_sentence_covered(s, each, subject)) {
+            take_case(s, &cases,
+                      subject.kind != SCENARIO_NO_PART ? scenario_part_name(s->scenario, subject)
+                                                       : "",
+                      each->gist.text);
+        }
+    }
+    add_cases(s, &cases);
+}
+
+/* ---- quorum, and the end ---- */
+
+/* A cluster whose nodes are all gone has no use for quorum, and its VMs tell of the harm. */
+static bool has_running_node(const struct survey *s, const struct scenario_cluster *cluster)
+{
+    for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        const struct expression_value state =
+            report_value(s->result, cluster->nodes.items[i], "state");
+        if (state.known && strcmp(state.word, "running") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* To have quorum at the end says nothing about a loss before it. */
+static bool is_quorum_covered(const struct survey *s, struct scenario_part cluster)
+{
+    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
+        const struct cover *cover = &s->uncovered.covers.items[i];
+        if (scenario_same_part(cover->part, cluster) && cover_is_about(cover, "quorum") &&
+            (cover->expects || cover->is_watched)) {
+            return true;
+        }
+    }
+    return is_covered(s, cluster, "without-quorum");
+}
+
+static void add_quorum(const struct survey *s)
+{
+    for (uint32_t i = 0; i < s->scenario->cluster_count; i++) {
+        const struct scenario_cluster *cluster = &s->scenario->clusters[i];
+        const struct scenario_part part = {SCENARIO_CLUSTER, i};
+        const struct expression_value lacked = report_value(s->result, part, "without-quorum");
+        if (lacked.known && lacked.number >= SIM_S && has_running_node(s, cluster) &&
+            !is_quorum_covered(s, part)) {
+            struct report_text clause = {0};
+            char figure[REPORT_FIGURE_BYTES];
+            report_add(&clause, "%s had no quorum for %s", cluster->label.shown,
+                       report_time(lacked.number, figure));
+            add(s, CAVEAT_QUORUM_LOSS, cluster->name, clause.bytes);
+        }
+    }
+}
+
+/* Returns whether an expectation says that what the end waits for does not come. */
+static bool is_limit_expected(const struct survey *s)
+{
+    const struct expression *awaited = s->scenario->end.when;
+    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
+        const struct cover *cover = &s->uncovered.covers.items[i];
+        const bool is_unfinished =
+            cover->part.kind == SCENARIO_ACTION && cover_is_about(cover, "@(end|step)") &&
+            judge_item(s->result->judge, cover->part.index)->ended_at == SIM_NEVER;
+        if (cover->expects &&
+            (is_unfinished || expression_reads(awaited, cover->part, cover->property->name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_end(const struct survey *s)
+{
+    if (s->result->ending == RUN_ENDS_AT_LIMIT && !is_limit_expected(s)) {
+        struct report_text clause = {0};
+        char figure[REPORT_FIGURE_BYTES];
+        report_add(&clause, "`at-most` stopped the run at %s, before the condition of its `end`",
+                   report_moment(s->result->simulated_ns, figure));
+        add(s, CAVEAT_CUT_SHORT, "", clause.bytes);
+    }
+}
+
+void harm_caveats_add(struct run_result *result)
+{
+    const struct scenario_sweep *sweep = &result->scenario->sweep;
+    struct survey s = {
+        .result = result, .scenario = result->scenario, .uncovered = uncovered_open(result)};
+    report_gather(result, &s.sentences);
+    sentences_sort(&s.sentences);
+
+    add_total(&s, CAVEAT_DATA_LOSS, TOTAL_LOST_WRITES);
+    add_total(&s, CAVEAT_DATA_LOSS, TOTAL_LOST_RECORDS);
+    add_sentences(&s, CAVEAT_DATA_LOSS, HARM_LOST_DATA);
+    add_total(&s, CAVEAT_STILL_DOWN, TOTAL_STILL_DOWN);
+    add_sentences(&s, CAVEAT_STILL_DOWN, HARM_STILL_DOWN);
+
+    if (sweep->source == NULL ||
+        judge_action_start(result->judge, sweep->item) == SIM_NEVER) { /* H2 */
+        add_orders(&s);
+        add_items(&s, CAVEAT_FAILED_COMMAND, VERDICT_COMMAND, "status");
+        add_total(&s, CAVEAT_OUTAGE, TOTAL_DOWN);
+        add_total(&s, CAVEAT_OUTAGE, TOTAL_PAUSED);
+        add_total(&s, CAVEAT_DISK_ERRORS, TOTAL_FAILED_REQUESTS);
+        add_total(&s, CAVEAT_DISK_STALL, TOTAL_STALLS);
+        add_sentences(&s, CAVEAT_UNREACHABLE, HARM_WAIT);
+        add_items(&s, CAVEAT_UNANSWERED_TRAFFIC, VERDICT_TRAFFIC, "!(start|end|sent)");
+        add_quorum(&s);
+        add_sentences(&s, CAVEAT_UNPROTECTED, HARM_UNPROTECTED);
+        add_end(&s);
+    }
+    differences_add_caveats(result, &s.uncovered.covers);
+
+    sentences_close(&s.sentences);
+    uncovered_close(&s.uncovered);
+}

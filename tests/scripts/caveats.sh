@@ -1,0 +1,113 @@
+#!/usr/bin/env bash
+# Tests which harm gives a caveat, what `strict` and `accept` make of it, and that every output has it.
+# shellcheck disable=SC2016 # backquotes and dollars are the scenario's
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+cd "$scratch" || exit 1
+
+has() { grep -qE -- "$2" "$1" || fail "$1 lacks '$2': $(head -c 600 "$1")"; }
+
+cat >world.yaml <<'END'
+networks: {lan: 1Gbit/s, front: 1Gbit/s}
+nodes: {hv1..hv3: {memory: 1GiB, nics: [lan, front]}, lone: {memory: 1GiB, nics: [lan]}}
+clients: {desk: {nics: [front]}}
+clusters: {prod: {nodes: hv*}}
+vms:
+  db: {cluster: prod, node: hv1, memory: 1MiB, nics: [front]}
+  old1..old2: {node: lone, memory: 1MiB}
+end: {at: 40s}
+END
+
+# ---- what covers a harm ----
+# Checks that a strict run asks to accept exactly these names, and passes if they are accepted.
+gives() { # NAMES TIMELINE EXPECTATIONS OPTION...
+    local run=("$orrery" run world.yaml --strict --set "timeline=[$2]" --set "expect=[$3]" "${@:4}")
+    if [[ -n $1 ]]; then
+        expect_exit 4 "${run[@]}"
+        has out "^ *accept: \[$1\]"
+    fi
+    expect_exit 0 "${run[@]}" --set "accept=[$1]"
+}
+crash='{at: 5s, fault: {machine: hv1, crash: true}, as: crash}'
+for weak in '' 'db.away >= 0s' 'db.away != 1s' 'db.state == running or db.away < 1s' 'any(vms/*.longest-pause < 1s)' '{never: db.state == paused}'; do
+    gives outage/db "$crash" "$weak"
+done
+for sound in 'db.away < 1min' 'db.away > 1s' 'db.restarts == 1' 'db.node != hv1' '{never: db.away > 1min}' 'db.state != running or db.away < 1min' 'max(d*.away) < 1min'; do
+    gives '' "$crash" "$sound"
+done
+
+loss='{at: 5s, fault: {machine: lone, crash: true}}'
+for weak in 'each(vms/*.state != running or vms/*.longest-pause < 1s)' 'each(old*.state != paused)' 'any(vms/*.state == running)'; do
+    gives still-down "$loss" "$weak"
+done
+gives still-down/old2 "$loss" 'old1.state == lost'
+gives '' "$loss" 'each(old*.state != running)'
+
+order='{at: 6s, live-migrate: {vm: old1, to: hv2}, as: move}, {at: 5s, fault: {machine: hv2, crash: true}}'
+gives failed-order/move "$order" 'move.outcome != succeeded or old1.node == hv2'
+gives '' "$order" 'move.outcome != succeeded'
+cut='{at: 1s, fault: {link: hv1/front, down: true}}, {at: 2s, ping: {from: desk, to: db, every: 1s}, as: ping}'
+gives 'unreachable/db, unanswered-traffic/ping' "$cut" 'ping.lost >= 0'
+gives '' "$cut" 'ping.lost > 0'
+majority='{at: 5s, fault: {machine: [hv2, hv3], crash: true, for: 15s}}'
+gives quorum-loss/prod "$majority" 'db.away < 1min, prod.quorum'
+gives '' "$majority" 'db.away < 1min, prod.without-quorum < 1min'
+gives cut-short '' 'db.state == running' --set 'end={when: db.restarts > 0, at-most: 10s}'
+! grep -q 'kept its quorum' out || fail 'a run that was cut short denies harm'
+
+# ---- a known difference counts only near a limit ----
+proxmox=(--set clusters.prod.version=proxmox --set end.at=5min)
+gives difference/ha-timers "$crash" 'db.away < 4min' "${proxmox[@]}"
+gives '' "$crash" 'db.away < 10min' "${proxmox[@]}"
+
+# ---- the keys ----
+echo "{extends: world.yaml, timeline: [$loss], accept: [still-down/*1]}" >it.yaml
+echo '{extends: it.yaml, strict: true, accept: [still-down/old2]}' >accepts.yaml
+expect_exit 0 "$orrery" run accepts.yaml
+expect_exit 1 "$orrery" run it.yaml --strict --set 'expect=[db.state == paused]'
+echo '{extends: world.yaml, accept: [outages/db]}' >wrong.yaml
+expect_exit 2 "$orrery" check wrong.yaml
+has out "^wrong.yaml:1:32: .*did you mean 'outage'"
+
+# ---- every output ----
+clause='old2 was still down at the end'
+expect_exit 0 "$orrery" run it.yaml --json run.json --html run.html --record run.orr
+has out "^PASS  although $clause"
+has run.json "\"text\": \"$clause"
+has run.html "class=\"caveats\".*$clause"
+expect_exit 4 "$orrery" run run.orr --strict
+has out "hash $(sed -n 's/.*"run_hash": "\(.*\)".*/\1/p' run.json)"
+expect_exit 0 "$orrery" explain run.orr
+has out "^Caveat: $clause"
+expect_exit 0 "$orrery" export run.orr --what judged.run --jsonl headline.jsonl
+has headline.jsonl "PASS: although $clause"
+
+expect_exit 0 "$orrery" test it.yaml --seeds 1..2 --junit test.xml --json test.json
+has out 'passed, 0 failed.* with caveats'
+for output in out test.xml test.json; do has "$output" "$clause"; done
+expect_exit 0 "$orrery" test it.yaml --tap
+has out "^# .*$clause"
+
+"$orrery" session it.yaml --junit session.xml <<<'{"jsonrpc": "2.0", "id": 1, "method": "run", "params": {"for": "20s"}}' >out 2>err
+has session.xml "$clause"
+
+echo '{extends: it.yaml, vary: {draw: [1, 2]}, seed: $draw}' >cells.yaml
+cat >sweep.yaml <<'END'
+extends: world.yaml
+timeline: [{at: 1s, live-migrate: {vm: old2, to: hv2}, as: move}]
+sweep: {at: each move.step, fault: {machine: lone, crash: true}}
+accept: [still-down/old1]
+END
+for file in cells.yaml sweep.yaml; do
+    for command in run test; do
+        expect_exit 0 "$orrery" "$command" "$file" --json many.json
+        has out "$clause"
+        has many.json '"name": "still-down/old2"'
+        expect_exit 4 "$orrery" "$command" "$file" --strict
+    done
+done
+expect_exit 0 "$orrery" run sweep.yaml --strict --set 'accept=[still-down]'
+
+# ---- what a new user starts from ----
+expect_exit 0 "$orrery" test --strict "$root"/scenarios/{live-migration,templates/{ci,cluster,fuzz,host-fails,teaching}}.yaml
