@@ -29,3 +29,4 @@ expect:
 report:
   - {show: office.without-quorum, heading: without quorum}
   - {show: max(web*.away), heading: longest downtime}
+accept: [outage, unreachable, quorum-loss]   # they are what this lesson shows

@@ -7,3 +7,4 @@ vary: {written: [6/s, 14/s, 21/s, 29/s, 43/s]}
 vms: {toy: {guest: {writers: [{pages: 1MiB, touch: $written, order: sequential}]}}}
 report: [{show: move.rounds, heading: rounds}, {show: move.pages-sent, heading: pages sent}, {show: move.total-time, heading: total time}, {show: move.downtime, heading: downtime}]
 expect: null
+accept: [outage/toy]   # the table shows the pause
