@@ -296,7 +296,7 @@ static void print_caveats(FILE *out, const struct verdict_list *results)
     }
 }
 
-/* Prints the verdict. A PASS with a caveat is not shown in green.
+/* Prints the verdict. A PASS is not green if it has a caveat, or a VM did not move.
  * Returns the number of sentences. With a `window`, it tells only of that and of lost data. */
 static uint32_t print_verdict(const struct html_page *page, const struct maintenance_window *window)
 {
@@ -304,14 +304,14 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
     const struct suggestions *suggestions = &account.suggestions;
     enum truth truth = truth_of(page->result);
     const struct verdict_list *results = &page->result->results;
-    const bool is_qualified = truth == TRUTH_TRUE && caveats_next(results, NULL) != NULL;
+    const bool has_caveats = report_caveats_lead(results) && caveats_next(results, NULL) != NULL;
+    const bool is_qualified =
+        truth == TRUTH_TRUE && (has_caveats || order_count_unmoved(page->result) > 0);
     account_open(&account, page->result, true);
     fprintf(page->out, "<section class=\"verdict %s\">\n<p class=\"word\">%s %s%s</p>\n",
             is_qualified ? "qualified" : class_of(truth), sign_of(truth),
             report_verdict_word(page->result->verdict),
-            is_qualified || caveats_decide(results)
-                ? ": no expectation failed, but there are caveats"
-                : "");
+            has_caveats ? ": no expectation failed, but there are caveats" : "");
     fputs("<p class=\"lead\">", page->out);
     const struct report_text headline =
         window != NULL ? window_headline(window) : account_headline(&account);

@@ -66,6 +66,7 @@ static const struct {
     {NULL, "moves", MISPLACED},
     {NULL, "downtime", PAUSED},
     {NULL, "state", STILL_DOWN},
+    {NULL, "exit-value", STILL_DOWN},
     {NULL, "group", STILL_DOWN},
     {NULL, "restarts", QUICK_RESTART},
     {NULL, "failovers", QUICK_RESTART},

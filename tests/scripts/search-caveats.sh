@@ -57,7 +57,7 @@ expect: [web.state == running]
 YAML
 expect_exit 4 "${fuzz[@]}" weak.yaml --runs 2 --faults clock --oracles-only --json r.json
 expect_exit 4 "$orrery" merge r.json --json merged.json
-expect_open merged.json 'guess idle-fault unsuccessful-order without-expectations'
+expect_open merged.json 'failed-order guess idle-fault unsuccessful-order without-expectations'
 
 resume=("${fuzz[@]}" night.yaml --runs 2 --faults clock --resume all.json --json all.json)
 echo '{extends: accepts.yaml, expect: [move.downtime < 1h]}' >night.yaml
