@@ -410,20 +410,35 @@ static void print_consoles(const struct text_page *page)
 
 /* ---- the whole ------------------------------------------------------------------------------------------------------------------------------ */
 
-void report_headline(const struct run_result *result, char *out, size_t capacity)
+/* Copies a text of several words, and shortens it between two of them if it does not fit. */
+static void copy_shortened(char *out, size_t capacity, const char *text)
 {
     static const char more[] = " ...";
-    struct account account;
-    account_open(&account, result, true);
-    const struct report_text caveats = report_caveats_sentence(&result->results, 2);
-    const bool do_caveats_lead = caveats.length > 0 && report_caveats_lead(&result->results);
-    size_t room = capacity - strlen(more);
-    if ((size_t)snprintf(out, room, "%s%s: %s", report_verdict_word(result->verdict),
-                         scale_note_of(result->scenario).divisor > 1 ? " (scaled)" : "",
-                         do_caveats_lead ? caveats.bytes : account_worst(&account)) >= room) {
+    const size_t room = capacity - strlen(more);
+    if ((size_t)snprintf(out, room, "%s", text) >= room) {
         memcpy(strrchr(out, ' '), more, sizeof more);
     }
+}
+
+void report_headline(const struct run_result *result, char *out, size_t capacity)
+{
+    struct account account;
+    struct report_text text = {0};
+    account_open(&account, result, true);
+    report_add(&text, "%s%s: %s", report_verdict_word(result->verdict),
+               scale_note_of(result->scenario).divisor > 1 ? " (scaled)" : "",
+               account_worst(&account));
     account_close(&account);
+
+    /* The gravest caveat gets at least half of the room. */
+    struct report_text caveat = {0};
+    report_add(&caveat, "; caveat: ");
+    const bool has_caveat =
+        report_caveats_lead(&result->results) && caveats_describe(&caveat, &result->results, 1) > 0;
+    copy_shortened(out, has_caveat ? capacity / 2 : capacity, text.bytes);
+    if (has_caveat) {
+        copy_shortened(out + strlen(out), capacity - strlen(out), caveat.bytes);
+    }
 }
 
 /* The first moment at which something was wrong for good; SIM_NEVER: only the end. */

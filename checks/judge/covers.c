@@ -1,6 +1,7 @@
 /* checks/judge/covers.c - evaluates expectations with other values, to see what they demand. */
 #include "checks/judge/covers.h"
 
+#include "language/expression/expected_harm.h"
 #include "language/property_table.h"
 #include "language/scenario_places.h"
 #include "sim/assert.h"
@@ -11,9 +12,6 @@
 
 /* As a time this is 13 days. A sum over thousands of parts does not overflow. */
 #define FAR_GREATER (INT64_C(1) << 50)
-
-#define HEALTHY_WORDS                                                                              \
-    "@(running|online|direct|up|healthy|current|normal|replicating|succeeded|none)"
 
 /* What the references of a condition resolve to, beside the value that is tried. */
 enum context {
@@ -73,20 +71,14 @@ static bool breaks(struct trial *trial, int64_t number, const char *word)
 /* Of words such as the steps of a migration none is healthy, so any demand expects something. */
 static void try_words(struct trial *trial)
 {
-    bool has_healthy = false;
-    bool breaks_by_any = false;
+    const char *healthy = property_healthy_word(trial->cover.property);
     trial->cover.limits = true;
     for (const char *const *word = trial->cover.property->words; *word != NULL; word++) {
         const bool is_broken = breaks(trial, 0, *word);
-        breaks_by_any |= is_broken;
-        if (fnmatch(HEALTHY_WORDS, *word, FNM_EXTMATCH) == 0) {
-            has_healthy = true;
-            trial->cover.expects |= is_broken;
-        } else {
-            trial->cover.limits &= is_broken;
-        }
+        const bool is_healthy = healthy != NULL && strcmp(*word, healthy) == 0;
+        trial->cover.expects |= is_broken && (is_healthy || healthy == NULL);
+        trial->cover.limits &= is_broken || is_healthy;
     }
-    trial->cover.expects |= !has_healthy && breaks_by_any;
 }
 
 /* A place is limited if some other place would break the condition. */

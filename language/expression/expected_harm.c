@@ -58,6 +58,11 @@ static struct expression_value healthy_value(const struct property_row *property
     return (struct expression_value){.known = false};
 }
 
+const char *property_healthy_word(const struct property_row *property)
+{
+    return healthy_value(property).word;
+}
+
 static struct expression_value resolve_healthy(void *context,
                                                const struct expression_reference *reference)
 {

@@ -9,6 +9,8 @@
 
 #include "language/expression/expression.h"
 
+/* Returns the word that a property has in a healthy world, or NULL if it has no such word. */
+const char *property_healthy_word(const struct property_row *property);
 /* Returns whether the condition is false in every healthy world. */
 bool expression_needs_harm(const struct expression *condition);
 /* Returns whether the expectation demands harm at the end of the run. */

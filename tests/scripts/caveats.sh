@@ -81,7 +81,7 @@ has out "hash $(sed -n 's/.*"run_hash": "\(.*\)".*/\1/p' run.json)"
 expect_exit 0 "$orrery" explain run.orr
 has out "^Caveat: $clause"
 expect_exit 0 "$orrery" export run.orr --what judged.run --jsonl headline.jsonl
-has headline.jsonl "PASS: although $clause"
+has headline.jsonl "PASS: .*; caveat: $clause"
 
 expect_exit 0 "$orrery" test it.yaml --seeds 1..2 --junit test.xml --json test.json
 has out 'passed, 0 failed.* with caveats'

@@ -43,7 +43,7 @@ page_lacks '<h3>Cause'
 twice='{at: 1s, fault: {machine: hv2, freeze: true, for: 2s}}, {at: 5s, fault: {machine: hv2, crash: true}}'
 ask labels.yaml "$twice" --set 'expect=[db.state != paused]'
 says '^PASS although Old was still down at the end; Old was down for 2'
-for both in 'db.state != paused, db.longest-pause < 1min' 'db.longest-pause < 1min, db.state != paused'; do
+for both in 'db.state == lost, db.longest-pause > 1s' 'db.longest-pause > 1s, db.state == lost'; do
     ask labels.yaml "$twice" --set "expect=[$both]"
     says '^PASS' && denies 'although'
 done
