@@ -8,4 +8,4 @@ timeline:
 expect:
   - rescue.outcome == succeeded and sql.node == dr1
   - rescue.lost < 6min
-accept: [still-down]   # only sql has a replica
+accept: [still-down, unreachable/sql]   # only sql has a replica, which runs on the network of the branch
