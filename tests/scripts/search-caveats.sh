@@ -108,3 +108,27 @@ for check in replica storage.multipath storage.pool storage.shares storage.volum
     expect_exit 4 "${validate[@]}" --only $check
     expect_said "Nothing of '$check' was checked"
 done
+
+# ---- a server that needs a restart ----
+
+cd "$root" || exit 1
+# shellcheck source=tests/lib/tools/stand-in.sh
+. tests/lib/tools/stand-in.sh
+expect_exit 0 "$orrery" image world.yaml
+# The stand-in has no file system. So the timeline has the two steps that a plan would add, and the
+# changes fail from 0.5 s until the restart at 3 s, or only until the disk has room at 1 s.
+while read -r ticks count; do
+    cat >full.yaml <<YAML
+extends: world.yaml
+nodes: {node1..node2: {disks: [1GiB]}}
+vms: {db: {disks: [16MiB]}}
+timeline:
+  - {when: db.ready, as: w, workload: {vm: db, servers: db, every: 100ms, for: 4s, list: list,
+                                       add: "after $ticks add {value}|after 50 exit 1|add {value}"}}
+  - {at: 500ms, as: full, fault: {machine: db, disk-full: true, for: 500ms}}
+  - {at: 3s, as: full-undo, fault: {machine: db, kill: true, for: 1ms}}
+end: {when: w.end, at-most: 20s}
+YAML
+    expect_exit 0 "${fuzz[@]}" full.yaml --runs 8 --faults clock --max-faults 1 --json r.json
+    expect_exit 0 jq -e "[.scenarios[0].caveats[] | select(.name == \"needs-restart/w\")] | length == $count" r.json
+done <<<$'310 1\n110 0'
