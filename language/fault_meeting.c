@@ -8,8 +8,6 @@ struct fault_meeting fault_meeting_of(enum fault_kind kind)
     case FAULT_FLAP:
         return (struct fault_meeting){COUNTS_CARRIERS, "frame"};
     case FAULT_LOSS:
-    case FAULT_DELAY:
-    case FAULT_RATE:
     case FAULT_BURSTS:
     case FAULT_DUPLICATE:
     case FAULT_CORRUPT:
@@ -25,6 +23,8 @@ struct fault_meeting fault_meeting_of(enum fault_kind kind)
     case FAULT_REPEAT_ANNOUNCEMENTS:
     case FAULT_PARTITION:
         return (struct fault_meeting){COUNTS_RECORDS, "frame"};
+    case FAULT_DELAY: /* Its hits lack the frames that arrive after its end. */
+    case FAULT_RATE:
     case FAULT_QUEUE:
     case FAULT_RING:
     case FAULT_STALL:

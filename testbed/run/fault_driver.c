@@ -223,11 +223,19 @@ void fault_driver_forget_power_loss(struct fault_driver *driver, struct scenario
     (void)give_back(driver, machine, true);
 }
 
+/* Counts a meeting for the faults that prolong the outage of a machine, which they may have found off. */
+static void note_kept_off(const struct fault_driver *driver, struct scenario_part machine)
+{
+    fault_meetings_note(driver, FAULT_CRASH, machine);
+    fault_meetings_note(driver, FAULT_REBOOT, machine);
+}
+
 void fault_driver_switch_on(struct fault_driver *driver, uint32_t node, uint64_t cause)
 {
     const struct scenario_part part = {SCENARIO_NODE, node};
     if (holds_machine(driver, part, true)) {
         note_taken(driver, part, true);
+        note_kept_off(driver, part);
     } else {
         set_power(driver, part, true, cause);
     }
@@ -271,9 +279,7 @@ static void strike_power(struct fault_driver *driver, const struct active *activ
         }
     }
     if (!begins && !at_once && holds_machine(driver, machine, true)) {
-        /* The faults that found the machine off now prolong its outage. */
-        fault_meetings_note(driver, FAULT_CRASH, machine);
-        fault_meetings_note(driver, FAULT_REBOOT, machine);
+        note_kept_off(driver, machine);
     }
     if (begins != at_once || holds_machine(driver, machine, true) ||
         !give_back(driver, machine, true)) {

@@ -77,7 +77,8 @@ static uint64_t count_frames(const struct world *world, const struct scenario_fa
     for (uint32_t i = 0; i < fault->links.count; i++) {
         const struct world_link *wire =
             &world->links[scenario_wire_of(world->scenario, fault->links.items[i])];
-        count += link_arrivals(wire->from) + link_arrivals(wire->to);
+        count += fault->direction != SCENARIO_TO ? link_statistics(wire->from).frames_sent : 0;
+        count += fault->direction != SCENARIO_FROM ? link_statistics(wire->to).frames_sent : 0;
     }
     return count;
 }
