@@ -24,6 +24,8 @@
 #define COST_UNIT_SHIFT 14
 /* `scale: auto` leaves trials up to this cost at full size, which is slower but exact. */
 #define UNSCALED_COST_MAX (COST_MAX / 4)
+/* `scale: auto` lets a brief check copy about this much memory, which takes a second or so. */
+#define MOVED_BYTES_MAX (INT64_C(16) << 30)
 /* With more failures than this, only representative ones are tried, unless the user selects the
  * check by its full name. */
 #define ALL_TRIALS_MAX 64U
@@ -66,6 +68,27 @@ static uint32_t cable_host(const struct scenario *scenario, struct scenario_part
     return part.kind == SCENARIO_LINK && scenario->links[part.index].machine.kind == SCENARIO_NODE
                ? scenario->links[part.index].machine.index
                : SIM_NONE;
+}
+
+/* Chooses the scale of a brief check for `scale: auto`. Its cost is the memory of the VMs that are
+ * moved when a cable takes a protected network from them. */
+static int64_t scale_of_brief_trials(const struct failures *failures)
+{
+    const struct scenario *scenario = failures->v->scenario;
+    int64_t bytes = 0;
+    for (uint32_t i = 0; i < failures->count; i++) {
+        const struct spare_loss loss = {failures->cases[i].failure->part, 0};
+        const struct spare spare = {.scenario = scenario, .losses = &loss, .count = 1};
+        for (uint32_t k = 0; k < scenario->vm_count; k++) {
+            const struct scenario_vm *vm = &scenario->vms[k];
+            if (vm->cluster != SIM_NONE && vm->failover.protected_networks &&
+                vm->node == cable_host(scenario, loss.part) &&
+                !spare_has_networks(&spare, vm, vm->node)) {
+                bytes += vm->memory_bytes;
+            }
+        }
+    }
+    return scale_at_most(scenario, bytes / MOVED_BYTES_MAX);
 }
 
 /* Returns whether the part is not redundant: the checkup expects harm from its loss, or a VM
@@ -304,8 +327,9 @@ static void try_failures(struct validator *v)
         v->only == NULL &&
         trial_cost(v->scenario) * estimate_trial_count(v->scenario, listed, failures.count) >
             COST_MAX;
-    if (v->written->scale == SCALE_AUTO && !failures.is_brief) {
-        v->validation->scale = scale_of_trials(v->scenario);
+    if (v->written->scale == SCALE_AUTO) {
+        v->validation->scale =
+            failures.is_brief ? scale_of_brief_trials(&failures) : scale_of_trials(v->scenario);
     }
     if (!failure_trial_start(&failures)) {
         return;

@@ -93,7 +93,7 @@ static void derive_scenario(const void *context, struct arena *arena, struct yam
     /* Trials without the file's VMs, or with a test VM, have their own small sizes and are not
      * scaled. With idle guests, a scale saves little time and makes the headroom less accurate. */
     if (plan->last_step < STEP_VMS || plan->vm != NULL ||
-        (derivation->v->written->scale == SCALE_AUTO && plan->load != TRIAL_LOADED)) {
+        (derivation->v->written->scale == SCALE_AUTO && plan->load == TRIAL_IDLE)) {
         yaml_tree_remove(root, "scale");
     } else if (yaml_tree_get(root, "scale") != NULL) {
         yaml_set(arena, diagnostics, root,
