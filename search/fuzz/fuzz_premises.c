@@ -6,6 +6,7 @@
 #include "language/accepted_caveats.h"
 #include "language/caveat_kinds.h"
 #include "language/load/portable.h"
+#include "language/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "sim/recording/recorder.h"
 
@@ -28,6 +29,21 @@ const char *fault_group_name(uint32_t group)
     return group < FAMILIES ? catalog_family_names[group] : "partition";
 }
 
+/* Returns the families that can have no effect on servers, and are therefore never drawn: those of
+ * disks if no VM has one, and those of networks if no traffic leaves a node. */
+static uint32_t futile_server_families(const struct scenario *scenario)
+{
+    bool has_disk = false;
+    bool has_traffic = scenario->san_count > 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        has_disk |= vm->disk_count > 0;
+        has_traffic |= vm->nics.count > 0 && vm->node != scenario->vms[0].node;
+    }
+    return (has_disk ? 0 : 1U << FAMILY_DISK) |
+           (has_traffic ? 0 : (1U << FAMILY_NETWORK) | (1U << FAMILY_MESSAGE));
+}
+
 /* Returns the groups that a search could draw in this world, with its own families or the default
  * ones. */
 static uint32_t possible_groups(const struct scenario *scenario, const struct plan_rules *rules)
@@ -37,6 +53,9 @@ static uint32_t possible_groups(const struct scenario *scenario, const struct pl
         if (plan_kind(rules)->row_weight(row) > 0 && injection_fits(scenario, row)) {
             groups |= fault_groups_of(row);
         }
+    }
+    if (plan_kind(rules)->tests_guests) {
+        groups &= ~futile_server_families(scenario);
     }
 
     /* The run without faults shows whether servers can be parted (fuzz_caveats.c). */

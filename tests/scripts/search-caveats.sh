@@ -115,6 +115,9 @@ cd "$root" || exit 1
 # shellcheck source=tests/lib/tools/stand-in.sh
 . tests/lib/tools/stand-in.sh
 expect_exit 0 "$orrery" image world.yaml
+# Servers on one node and without disks lack no fault of networks or disks.
+expect_exit 0 "${fuzz[@]}" world.yaml --set vms.other.node=node1 --set end.at=2s --runs 2 --faults machine --json r.json
+expect_exit 0 jq -e '[.scenarios[0].caveats[].subject] | index("clock") and (index("disk") or index("network") | not)' r.json
 # The stand-in has no file system. So the timeline has the two steps that a plan would add, and the
 # changes fail from 0.5 s until the restart at 3 s, or only until the disk has room at 1 s.
 while read -r ticks count; do
