@@ -17,7 +17,7 @@ from pathlib import Path
 from subject import ROOT, LeftOut, Subject
 from worlds import draw_world
 
-RELATIONS = ["longer-run", "destroyed-subject", "empty-within"]
+RELATIONS = ["longer-run", "destroyed-subject", "empty-within", "removed-fault", "second-opinion"]
 EXCEPTIONS = ROOT / "tests/data/relation-exceptions.txt"
 
 

@@ -57,8 +57,11 @@ class Subject:
     @cached_property
     def cell(self) -> list[str]:
         """The options that choose the first cell of a file with `vary`, and the first point of a sweep."""
+        vary = self.written.get("vary", {})
+        if isinstance(vary, list):
+            raise LeftOut("its `vary` is a list of cells")
         firsts = [f"{name}={values[0] if isinstance(values, list) else next(iter(values))}"
-                  for name, values in self.written.get("vary", {}).items()]
+                  for name, values in vary.items()]
         return (["--cell", ",".join(firsts)] if firsts else []) + (["--point", "1"] if "sweep" in self.written else [])
 
     def run(self, *options: str, **keys: Any) -> Map:
