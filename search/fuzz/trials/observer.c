@@ -341,7 +341,7 @@ static void add_workload_remarks(struct observer *observer, const struct run_res
                                              name, metrics[i], metric));
         }
     }
-    if (workload->checkup.outcome >= GUEST_CHECKUP_PARTIAL) {
+    if (workload->checkup.outcome == GUEST_CHECKUP_PARTIAL) {
         add_remark(observer, arena_print(&observer->arena, "%s: not judged: %s", name,
                                          workload->checkup.remark));
     }
@@ -365,13 +365,6 @@ void observer_finish(struct observer *observer, const struct run_result *result,
         add_ignored_remarks(observer, judge_ignored(result->judge, i));
         if (judge_workload(result->judge, i) != NULL) {
             add_workload_remarks(observer, result, i);
-        }
-    }
-    for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
-        const struct judge_healthy *healthy = &judge_inside(result->judge, i)->healthy;
-        if (healthy->outcome == GUEST_HEALTH_NOT_JUDGED) {
-            add_remark(observer,
-                       arena_print(&observer->arena, "healthy: not judged: %s", healthy->remark));
         }
     }
     write_assertions(result, out);
