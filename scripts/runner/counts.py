@@ -5,7 +5,7 @@ from fnmatch import fnmatchcase
 from step import Kind, Outcome, Step
 
 FAILURE = re.compile(r"^FAIL|^\[(----|FAIL)\]|(error|Error|ERROR)[: ]|runtime error")
-COUNTS = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) (?:skipped|without a scenario))?(?:  \(.*)?")
+COUNTS = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) (?:skipped|without a scenario))?(?:, \d+ with caveats)?(?:  \(.*)?")
 
 
 def count_suite(step: Step, lines: list[str]) -> Outcome:

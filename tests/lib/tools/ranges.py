@@ -155,7 +155,10 @@ def main() -> None:
     for kind, each in MAPS.items():
         for key in each["keys"]:
             name = f"{kind}.{key['name']}"
-            if not key["values"] or not re.search(pattern, name) or zlib.crc32(name.encode()) % every != 0:
+            if not key["values"] or not re.search(pattern, name):
+                continue
+            # A key whose map no world has fails below, in any sample.
+            if sites[kind] and zlib.crc32(name.encode()) % every != 0:
                 continue
             of_key = Counter[str]()
             for value in key["values"]:
