@@ -226,17 +226,32 @@ static void put_cause(FILE *out, const struct explained *run)
     put_cause_sentence(out, sentence.bytes);
 }
 
-/* Prints the recorded caveats. */
-static void put_caveats(FILE *out, const struct explained *run)
+/* Prints the gravest recorded caveat, shortened to one line. Returns the number of lines printed. */
+static uint32_t put_caveat(FILE *out, const struct explained *run)
 {
+    struct report_text gravest = {0};
     struct record record;
+    uint32_t count = 0;
     recording_seek(run->recording, run->history->end);
     while (recording_next(run->recording, &record)) {
-        if (strcmp(recording_kind(run->recording, record.kind)->name,
-                   run_record_kinds[RUN_JUDGED_CAVEAT].name) == 0) {
-            put_paragraph(out, "Caveat: ", record.text);
+        const char *name = recording_kind(run->recording, record.kind)->name;
+        if (strcmp(name, run_record_kinds[RUN_JUDGED_CAVEAT].name) == 0 && count++ == 0) {
+            report_add(&gravest, "%s", record.text);
         }
     }
+
+    struct report_text line = {0};
+    if (count > 1) {
+        report_add(&line, "Caveat 1 of %u: %s", count, gravest.bytes);
+    } else if (count == 1) {
+        report_add(&line, "Caveat: %s", gravest.bytes);
+    }
+    if (line.length > EXPLAIN_COLUMNS) {
+        static const char more[] = " ...";
+        line.bytes[EXPLAIN_COLUMNS - strlen(more)] = '\0';
+        memcpy(strrchr(line.bytes, ' '), more, sizeof more);
+    }
+    return put_paragraph(out, "", line.bytes);
 }
 
 /* Prints the verdict, the lines of the story, the paragraph `wait` and the closing notes. Returns
@@ -251,7 +266,7 @@ static uint32_t put_story(FILE *out, const struct explained *run, const char *wa
     (void)snprintf(margin, sizeof margin, "%s  ", story_verdict(story));
     uint32_t lines = put_paragraph(out, margin, heading.bytes);
     put_cause(out, run); /* These lines do not count towards the story's limit. */
-    put_caveats(out, run);
+    lines += put_caveat(out, run);
     for (uint32_t i = 0; i < story->line_count; i++) {
         const struct story_line *line = &story->lines[i];
         (void)snprintf(margin, sizeof margin, "%*s  %*s  ", time_columns(run),
