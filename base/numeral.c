@@ -74,6 +74,7 @@ const char *numeral_scan(const char *text, struct numeral *out)
     *out = (struct numeral){.negative = *text == '-'};
     const char *start = skip_sign(text), *at = whole_end(start, out);
     long whole = append_digits(out, start, at), decimals = 0, exponent = 0;
+
     if (is_decimal_mark(*at) && digits_at(at + 1) > 0) {
         const char *end = at + 1 + digits_at(at + 1), *significant = end;
         while (significant[-1] == '0') {
@@ -83,6 +84,7 @@ const char *numeral_scan(const char *text, struct numeral *out)
         out->fraction = true;
         at = end;
     }
+
     if ((*at == 'e' || *at == 'E') && digits_at(skip_sign(at + 1)) > 0) {
         char *end = NULL;
         exponent = strtol(at + 1, &end, 10);
@@ -90,6 +92,7 @@ const char *numeral_scan(const char *text, struct numeral *out)
         at = end;
     }
     out->length = (size_t)(at - text);
+
     if (start[0] == '0' && whole > 1) {
         return "has a leading zero, which some readers take for octal; leave it out";
     }
@@ -102,6 +105,7 @@ const char *numeral_scan(const char *text, struct numeral *out)
     if (exponent < decimals - FRACTION_DIGITS_MAX) {
         return "has too many decimals";
     }
+
     for (decimals -= exponent; decimals < 0; decimals++) {
         out->mantissa *= 10;
     }
