@@ -382,6 +382,7 @@ static bool advance(struct checkup *c, const struct situation *s, struct checkup
     if (precedes_its_fault(c, s->now)) {
         return false;
     }
+
     if (arguments->checks_bystanders && c->bystanders_at == SIM_NEVER) {
         list_bystanders(c, s);
     }
@@ -392,10 +393,12 @@ static bool advance(struct checkup *c, const struct situation *s, struct checkup
             return false;
         }
     }
+
     if (s->disturbed_at > c->timer_started_at) {
         c->timer_started_at = s->disturbed_at;
         c->fewest_pending = UINT32_MAX;
     }
+
     struct requirements r = {
         .situation = s,
         .waited_ns = s->now - c->timer_started_at,
@@ -408,6 +411,7 @@ static bool advance(struct checkup *c, const struct situation *s, struct checkup
         c->fewest_pending = UINT32_MAX;
         return false;
     }
+
     aspects_compare(&r);
     const bool may_repair = r.pending_count == 0 && result->failure.length == 0; /* K7 */
     requirements_check_state(&r);
@@ -424,6 +428,7 @@ static bool advance(struct checkup *c, const struct situation *s, struct checkup
         }
         return false;
     }
+
     check_bystander_mirrors(c, &one_time);
     check_bystander_vms(c, &one_time);
     bool has_failed = result->failure.length > 0 || c->one_time_result.failure.length > 0;
@@ -439,12 +444,14 @@ bool checkup_poll(struct checkup *checkup, sim_time now, void (*fire)(void *cont
     c->fire = fire;
     c->context = context;
     *result = (struct checkup_result){0};
+
     situation_open(&s, c->scenario, c->judge, now, NULL);
     for (uint32_t i = 0; i < c->scenario->vm_count; i++) {
         if (c->is_storage_full[i]) {
             s.vms[i].skip_reason = SKIP_STORAGE_FULL;
         }
     }
+
     struct ordered ordered;
     ordered_open(&ordered, &s);
     s.ordered = &ordered;
@@ -454,9 +461,11 @@ bool checkup_poll(struct checkup *checkup, sim_time now, void (*fire)(void *cont
             !ordered_allows(&ordered, (struct subject){ASPECT_POWER, i, 0}, POWER_IS_OFF) &&
             !ordered_allows(&ordered, (struct subject){ASPECT_VM_PAUSED, i, 0}, 1);
     }
+
     bool is_over = advance(c, &s, result);
     ordered_close(&ordered);
     situation_close(&s);
+
     result->met_count += c->one_time_result.met_count;
     result->skip_reasons |= c->one_time_result.skip_reasons;
     if (result->failure.length == 0) {

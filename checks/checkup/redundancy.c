@@ -95,11 +95,13 @@ static void require_rebuild(struct requirements *r, uint32_t index)
         !redundancy_are_mirrors_online(s, cluster)) {
         return; /* K1 covers a pool with all its drives. */
     }
+
     const struct reserve reserve = reserve_of(s, index);
     const sim_time retire_ns = max_i64(cluster->pool.retire_after_ns, 0);
     if (reserve.awaits_drive || (reserve.awaits_retirement && retire_ns > r->limit_ns)) {
         return;
     }
+
     const sim_time copy_ns = spare_time_to_write(
         s->scenario, (int64_t)(reserve.bytes_to_rebuild >> 10), cluster->pool.repair_bps);
     bool is_under_way = false;
@@ -107,6 +109,7 @@ static void require_rebuild(struct requirements *r, uint32_t index)
         const struct judge_mirror *mirror = judge_mirror(s->judge, cluster->first_volume + i);
         is_under_way |= mirror->left_bytes > 0 && mirror->job_seen > s->disturbed_at;
     }
+
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct scenario_volume *volume = &cluster->volumes[i];
         const struct judge_mirror *mirror = judge_mirror(s->judge, cluster->first_volume + i);

@@ -378,6 +378,7 @@ static void check_cluster(struct requirements *r, uint32_t index)
         r->result->skip_reasons |= 1U << SKIP_NO_QUORUM;
         return;
     }
+
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         require_end_of_quarantine(r, index, i);
         if ((status->members >> i & 1U) != 0 && observed->members[i].quorum) {
@@ -388,11 +389,13 @@ static void check_cluster(struct requirements *r, uint32_t index)
                                     scenario_part_name(s->scenario, cluster->nodes.items[i]));
         }
     }
+
     if (s->spare.count == 0 && observed->witness_known &&
         !count_if_met(r, observed->witness_online)) {
         requirements_note_unmet(r, status->skip_reason, 0, "the witness of %s is offline",
                                 cluster->name);
     }
+
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         if (cluster->volumes[i].lun != SIM_NONE) {
             require_direct_access(r, cluster, cluster->first_volume + i);
@@ -691,6 +694,7 @@ void requirements_check_bystander(struct requirements *r, uint32_t vm)
     sim_time waited_ns = health->longest_stall;
     bool has_stopped = false, has_short_timeout = waits.shortest_timeout < waits.detection;
     char figure[REPORT_FIGURE_BYTES];
+
     for (const struct outage *outage = judge_outages(s->judge); outage != NULL;
          outage = outage->next) {
         if (outage->vm != vm || outage->began < s->health->fault_at) {
@@ -709,6 +713,7 @@ void requirements_check_bystander(struct requirements *r, uint32_t vm)
         }
         waited_ns = max_i64(waited_ns, outage_length(s->judge, outage));
     }
+
     const char *name = s->scenario->vms[vm].name;
     if (!count_if_met(r, !has_stopped && !health->saw_error)) {
         requirements_note_unmet(r, has_short_timeout ? SKIP_SHORT_TIMEOUT : s->vms[vm].skip_reason,

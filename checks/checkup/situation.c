@@ -152,6 +152,7 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
 {
     const struct scenario_fault *fault = &item->action.fault;
     bool is_active = observed->ended_at == SIM_NEVER;
+
     for (uint32_t i = 0; i < fault->machines.count && is_active; i++) {
         const struct scenario_part machine = fault->machines.items[i];
         if (machine.kind == SCENARIO_VM && fault->value[FAULT_FREEZE] != QUANTITY_ABSENT &&
@@ -159,6 +160,7 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
             s->vms[machine.index].skip_reason = SKIP_LASTING_FAULT;
         }
     }
+
     if (fault->value[FAULT_CORRUPT_REPAIRED] != QUANTITY_ABSENT && observed->hits > 0) {
         skip_users_of_targets(s, fault, SKIP_DAMAGED);
     }
@@ -166,6 +168,7 @@ static void read_fault(struct situation *s, const struct scenario_item *item,
         sim_time effects_end_at = observed->ended_at + settling_time_after_fault(item);
         s->disturbed_at = max_i64(s->disturbed_at, min_i64(effects_end_at, s->now));
     }
+
     if (!is_active || !settling_is_lasting_fault(item)) {
         return; /* read_machines finds the machines without power. */
     }

@@ -106,6 +106,7 @@ uint32_t cycles_find(const struct cycles_edge *edges, uint32_t edge_count, uint3
                       .nodes = op_history_array(node_count, sizeof *g.nodes),
                       .node_count = node_count,
                       .queue = op_history_array(node_count, sizeof *g.queue)};
+
     for (uint32_t i = 0; i < node_count; i++) {
         g.nodes[i].first = SIM_NONE;
     }
@@ -116,6 +117,7 @@ uint32_t cycles_find(const struct cycles_edge *edges, uint32_t edge_count, uint3
             g.nodes[edges[e].to].incoming++;
         }
     }
+
     uint32_t start = peel(&g), count = 0, shortest = UINT32_MAX;
     for (uint32_t i = 1; i <= STARTS_MAX && start != SIM_NONE && shortest > 2; i++) {
         uint32_t length = search(&g, start);
@@ -125,6 +127,7 @@ uint32_t cycles_find(const struct cycles_edge *edges, uint32_t edge_count, uint3
         }
         start = cycle[(uint64_t)count * i / (STARTS_MAX + 1)].from;
     }
+
     free(g.next);
     free(g.nodes);
     free(g.queue);

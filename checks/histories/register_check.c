@@ -133,12 +133,14 @@ static enum register_verdict find_order(struct search *search, uint32_t (*trail)
 {
     struct state taken = {0};
     uint32_t depth = 0, value = REGISTER_NO_VALUE;
+
     for (uint32_t at = search->entries[0].after; *steps_left > 0; (*steps_left)--) {
         const struct entry *entry = &search->entries[at];
         const struct register_step *step = &search->steps[entry->step];
         if (at == 0 || entry->at == HISTORY_NEVER) {
             return REGISTER_LINEARIZABLE;
         }
+
         bool fits = step->writes ? !register_step_compares(step) || step->expected == value
                                  : step->value == value;
         if (!entry->completes && fits && is_new(search, toggled(taken, entry->step), step->value)) {
@@ -150,6 +152,7 @@ static enum register_verdict find_order(struct search *search, uint32_t (*trail)
             at = search->entries[0].after;
             continue;
         }
+
         for (bool goes_back = entry->completes; goes_back;) {
             if (depth == 0) {
                 return REGISTER_NOT_LINEARIZABLE;

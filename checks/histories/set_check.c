@@ -192,6 +192,7 @@ void set_check(const struct op_history *history, const struct op_history *const 
     uint32_t *lists = calloc(history->count + 1, sizeof *lists);
     SIM_ASSERT(lists != NULL);
     *out = (struct set_check){.list = HISTORY_NEVER};
+
     for (uint32_t i = 0; i < count; i++) {
         count_adds(&tallies, all[i]);
     }
@@ -206,11 +207,13 @@ void set_check(const struct op_history *history, const struct op_history *const 
         }
         count_list(&tallies, history, list, out->list == i ? out->list_count : 0);
     }
+
     if (out->list != HISTORY_NEVER) {
         find_lost(history, &history->operations[out->list], out);
         find_stale(history, &tallies, lists, out);
         find_vanished(history, &tallies, out);
     }
+
     for (const struct tally *each = tallies.items; each < tallies.items + tallies.count; each++) {
         for (uint32_t times = each->added; times < each->listed; times++) {
             if (out->invented.count + out->duplicated.count == 0) {
@@ -220,6 +223,7 @@ void set_check(const struct op_history *history, const struct op_history *const 
             set_values_add(each->added > 0 ? &out->duplicated : &out->invented, each->value);
         }
     }
+
     free(lists);
     free(tallies.items);
 }

@@ -78,6 +78,7 @@ static bool find_order(const struct checker *c, struct list *list, struct access
             list->length = each->step->listed_count;
         }
     }
+
     qsort((void *)appends, count, sizeof(void *), by_value);
     for (size_t i = 1; i < count; i++) {
         if (appends[i]->step->value == appends[i - 1]->step->value) {
@@ -85,6 +86,8 @@ static bool find_order(const struct checker *c, struct list *list, struct access
             return false;
         }
     }
+
+    /* The longest read gives the order of the appends. */
     for (uint32_t i = 0; i < list->length; i++) {
         const struct operation_step step = {
             .value = c->history->listed[list->longest->step->first_listed + i]};
@@ -205,10 +208,12 @@ static bool add_dependencies(struct checker *c, const struct list *list)
             next = each;
         }
     }
+
     uint32_t unread = c->node_count++;
     for (uint32_t i = 1; i < list->length; i++) {
         depend(c, list->order[i - 1], list->order[i], TXN_WW);
     }
+
     for (const struct access *each = list->first; each < list->end; each++) {
         if (is_unread(c, each)) {
             depend(c, list->length > 0 ? list->order[list->length - 1] : NULL, each, TXN_WW);
@@ -360,6 +365,7 @@ void txn_check(const struct op_history *history, enum txn_isolation isolation,
     struct access **orders = (struct access **)op_history_array(2 * (size_t)count, sizeof(void *));
     c.edge_capacity = (3 * count) + (2 * history->events) + history->count;
     c.edges = op_history_array(c.edge_capacity, sizeof *c.edges);
+
     bool holds = out->verdict == TXN_ISOLATED;
     for (uint32_t first = 0, end = 0; first < count && holds; first = end) {
         while (end < count && accesses[end].step->key == accesses[first].step->key) {
@@ -370,6 +376,7 @@ void txn_check(const struct op_history *history, enum txn_isolation isolation,
             .first = accesses + first, .end = accesses + end, .order = orders + first};
         holds = find_order(&c, list, orders + count) && check_list(&c, list);
     }
+
     for (uint32_t i = 0; i < list_count && holds; i++) {
         holds = add_dependencies(&c, &lists[i]);
     }
@@ -377,6 +384,7 @@ void txn_check(const struct op_history *history, enum txn_isolation isolation,
         add_time(&c);
         find_cycle(&c);
     }
+
     free(c.edges);
     free((void *)orders);
     free(lists);

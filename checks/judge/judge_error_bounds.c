@@ -452,10 +452,12 @@ struct judge_bounded judge_bounded(const struct judge *judge, struct scenario_pa
         (property->type != PROPERTY_QUANTITY && property->type != PROPERTY_INSTANT)) {
         return (struct judge_bounded){value, FIGURE_EXACT};
     }
+
     if (value.number > 0 && property_is(property, "io.failed")) {
         /* At scale N each failure stands for up to N failures, so use the middle of that range. */
         value.number = (value.number * scale_of(judge->scenario) / 2) + 1;
     }
+
     struct spent_time spent = {.figure = figure_of(property)};
     if (spent.figure == FIGURE_MIGRATION || spent.figure == FIGURE_DOWNTIME) {
         if (value.number == 0) { /* The migration or downtime has not happened. */
@@ -465,6 +467,7 @@ struct judge_bounded judge_bounded(const struct judge *judge, struct scenario_pa
     } else if (spent.figure == FIGURE_STALL && value.number > SCALE_STALL_BOUND_NS) {
         spent.figure = FIGURE_OUTAGE;
     }
+
     const int64_t error = sampling_error(judge, part, property, value.number);
     if (spent.figure == FIGURE_NO_ESTIMATE || error == EXPRESSION_NO_ESTIMATE) {
         value.above = EXPRESSION_NO_ESTIMATE;

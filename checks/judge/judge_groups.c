@@ -244,6 +244,7 @@ static void take_runs(void *context, const struct record *record)
     if (judge_replica_is_outdated(vm->state->judge, record)) {
         return;
     }
+
     bool is_another = before.number != 0 && runs.number != before.number;
     bool is_peer = is_another && nodes[runs.node].cluster != SIM_NONE &&
                    nodes[runs.node].cluster == nodes[before.node].cluster;
@@ -256,10 +257,12 @@ static void take_runs(void *context, const struct record *record)
             vm->outage->restarted = boots;
         }
     }
+
     /* Otherwise the instance resumes only to shut down. */
     if (runs.number != before.number || !vm->stopping) {
         vm->stopping = vm->left_off = vm->failed = false;
     }
+
     enum downtime_change change = downtime_runs(&vm->downtime, record->time, runs, is_peer);
     follow(vm, change, OUTAGE_PAUSE, record->time);
     if (change == DOWNTIME_DOUBLED) {
@@ -756,6 +759,7 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
     if (property->id == PAUSED) {
         return value_number(state->pauses[part.index].is_paused);
     }
+
     const struct vm_facts *vm = &state->vms[part.index];
     sim_time open = vm->outage != NULL ? outage_length(judge, vm->outage) : 0;
     switch (property->id) {

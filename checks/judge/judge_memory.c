@@ -236,6 +236,7 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
     const struct judge_memory *memory = judge_memory(judge, part);
     const struct judge_gauge *assigned = &memory->assigned, *demand = &memory->demand;
     const struct state *state = judge_facts(judge, &facts_memory);
+
     switch (property->id) {
     case ASSIGNED:
         return number_if(state->tracks, assigned->now);

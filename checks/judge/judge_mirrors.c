@@ -276,6 +276,7 @@ static struct expression_value value(const struct judge *judge, struct scenario_
     if (!applies(state->scenario, part, property)) {
         return value_unknown();
     }
+
     switch (property->id) {
     case HEALTH:
         return value_word(judge_mirror_health(judge, part.index));

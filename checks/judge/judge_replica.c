@@ -432,6 +432,7 @@ static void take_life(void *context, const struct record *record)
     struct judge_replica *replica = &entry->facts;
     enum replica_how how = (enum replica_how)said->how;
     struct judge_failover *failover = &entry->state->failovers[said->request - 1];
+
     before_age_changes(entry, record->time);
     if (how == REPLICA_HOW_CANCELLED) {
         take_cancel(entry, (uint32_t)said->site);
@@ -456,6 +457,7 @@ static void take_life(void *context, const struct record *record)
                 how == REPLICA_HOW_PLANNED ? failover->cut : SIM_NEVER;
         }
     }
+
     after_age_changed(entry);
 }
 

@@ -153,6 +153,7 @@ struct expression_value judge_replica_value(const struct judge *judge, struct sc
     if (replica == NULL || !replica->sites[leg].status[leg].known) {
         return value_unknown();
     }
+
     struct judge_status status = judge_replica_status(replica, leg, judge_now(judge));
     bool sends = status.known && status.to != REPLICA_NO_SITE;
     /* Until a failover is completed, the recovery points are at the site where the VM runs. */
@@ -162,6 +163,7 @@ struct expression_value judge_replica_value(const struct judge *judge, struct sc
                                                                        : status.to];
     sim_time latest = judge_replica_latest(replica, leg), age_max = replica->legs[leg].age_max;
     sim_time age = latest != SIM_NEVER ? judge_now(judge) - latest : 0;
+
     switch (property->id % EXTENDED) {
     case STATE:
         return status.known ? value_word(replica_state_words[status.state]) : value_unknown();

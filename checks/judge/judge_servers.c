@@ -13,6 +13,7 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
 {
     const struct scenario *scenario = judge_scenario(judge);
     struct judge_disturbances all = {SIM_NEVER, 0};
+
     /* The start of the first workload. An earlier `exec` only prepares the servers. */
     sim_time work_at = SIM_NEVER;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -21,6 +22,7 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
             work_at = judge_action_start(judge, i);
         }
     }
+
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
         const char *how = NULL;
@@ -34,6 +36,7 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
             all.last = end > all.last ? end : all.last;
         }
     }
+
     /* Servers get time to recover from the fencing that a fault causes. Later fencing does not
      * count, so that a cluster which never stops fencing gains no time by it. */
     if (all.first != SIM_NEVER) {
@@ -61,6 +64,7 @@ bool judge_servers_are_hindered(const struct judge *judge, struct report_text *w
             report_add(why, "the fault %s has no end", item->name);
             return true;
         }
+
         const struct judge_command *command = judge_command(judge, i);
         if (scenario_exec_of(item) != NULL && scenario_exec_of(item)->repairs &&
             judge_action_start(judge, i) != SIM_NEVER &&
@@ -69,6 +73,7 @@ bool judge_servers_are_hindered(const struct judge *judge, struct report_text *w
             return true;
         }
     }
+
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         if (judge_fencing(judge, i)->is_fenced_off) {

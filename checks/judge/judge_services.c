@@ -192,6 +192,7 @@ static void take_service(void *context, const struct record *record)
     if (inside == NULL) {
         return;
     }
+
     struct judge_service *service = &inside->services[said->service];
     char text[64];
     snprintf(text, sizeof text, said->state == AGENT_ENDED ? "%s with status %" PRId64 : "%s",
@@ -201,6 +202,7 @@ static void take_service(void *context, const struct record *record)
                                   .state = (enum agent_state)said->state,
                                   .status = said->status,
                                   .text = text});
+
     enum agent_state state =
         said->state == AGENT_DONE ? AGENT_READY : (enum agent_state)said->state;
     if (state == AGENT_READY && !service->was_ready) {
@@ -208,6 +210,7 @@ static void take_service(void *context, const struct record *record)
     } else if (said->state == AGENT_READY && service->state != AGENT_READY) {
         note_return(((struct state *)context)->judge, record, service);
     }
+
     set_state(service, state, record->time);
     service->was_ready |= state == AGENT_READY;
     service->has_finished |= said->state == AGENT_DONE;

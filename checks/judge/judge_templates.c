@@ -118,12 +118,14 @@ static void take_test(void *context, const struct record *record)
     if (facts == NULL || said->event < 0 || said->event >= GUEST_TEST_EVENTS) {
         return;
     }
+
     struct test_commands *commands = &facts->commands;
     enum test_kind kind = test_kind_of(record->text);
     facts->counts[said->event]++;
     facts->failures += said->event == GUEST_TEST_ENDS && said->status != 0;
     facts->ended_after_first += said->event == GUEST_TEST_ENDS && kind != TEST_FIRST;
     facts->has_last_ended |= said->event == GUEST_TEST_ENDS && test_is_last(kind);
+
     if (said->event == GUEST_TEMPLATE_FOUND) {
         snprintf(facts->name, sizeof facts->name, "%s", record->text);
         add_name(&facts->names, record->text);

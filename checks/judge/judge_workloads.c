@@ -439,12 +439,14 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
     if (workload == NULL) {
         return value_unknown();
     }
+
     const struct set_check *set = &workload->set;
     enum register_verdict verdict = workload->registers.verdict;
     enum txn_verdict isolation = workload->transactions.verdict;
     bool is_listed = workload->is_checked && set->list != HISTORY_NEVER;
     const bool is_set = is_listed && !workload->history.uses[MODEL_QUEUE];
     const struct judge_template *template = judge_template(judge, part.index);
+
     const struct expression_value values[] = {
         [SET_UP] = {.known = true, .number = template != NULL && template->schedule_at > 0},
         [OPERATIONS] = {.known = true, .number = workload->invoked},

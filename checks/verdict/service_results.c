@@ -34,6 +34,7 @@ static void add_service(struct verdict_list *list, const struct run_evidence *ru
     struct report_text name = {0};
     struct report_text reason = {0};
     report_add(&name, "%s of %s", own->guest.programs[number].name, own->name);
+
     if (inside->digest[0] == '\0') {
         report_add(&reason, "its VM was never on");
         result.is_required = own->running;
@@ -51,6 +52,7 @@ static void add_service(struct verdict_list *list, const struct run_evidence *ru
         result.state = VERDICT_HELD;
         result.seen = 1;
     }
+
     if (result.state != VERDICT_HELD &&
         run_results_expects(run, (struct scenario_part){SCENARIO_VM, vm}, "ready")) {
         result.is_required = false;

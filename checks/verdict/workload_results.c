@@ -243,10 +243,12 @@ static struct verdict_result judge_entrypoints(const struct work *work, struct r
     const bool has_begun = facts->schedule_at > 0;
     struct verdict_result result = {
         .kind = VERDICT_WORKLOAD, .state = VERDICT_NOT_JUDGED, .is_required = true};
+
     for (const struct judge_assertion *each = judge_assertions(judge); each != NULL;
          each = each->next) {
         result.seen += each->is_hit;
     }
+
     if (!judge_uses_sdk(judge)) {
         result.is_required = false;
         report_add(reason, "no guest has a test template, and no program uses an SDK");
@@ -281,10 +283,12 @@ static struct verdict_result judge_test_template(const struct work *work,
     if (template != NULL && template->runs_entrypoints) {
         return judge_entrypoints(work, reason);
     }
+
     const struct result end = judge_result(work->run->judge, work->item);
     struct verdict_result result = {
         .kind = VERDICT_TEMPLATE, .state = VERDICT_NOT_JUDGED, .is_required = true};
     result.seen = template != NULL ? template->ended_after_first : 0;
+
     if (end.outcome != OUTCOME_SUCCEEDED || (template != NULL && template->failures > 0)) {
         result.state = VERDICT_FAILED;
         result.is_required = false;

@@ -45,11 +45,13 @@ static void check_resumed_memory(struct oracle_run *oracle, const struct instanc
         source_instance != 0 && find_memory(memories->current, source_instance) == NULL
             ? find_memory(memories->outdated, source_instance)
             : NULL;
+
     if (stale != NULL) {
         oracle_check(oracle, now, false, "%s resumes on %s from before it ran on %s",
                      oracle_vm_name(oracle, instance->vm), oracle_node_name(oracle, instance->node),
                      oracle_node_name(oracle, stale->outdated_on));
     }
+
     for (struct memory **link = &memories->current; *link != NULL;) {
         struct memory *memory = *link;
         const struct instance *other = instances_find(oracle, instance->vm, memory->instance);
@@ -64,6 +66,7 @@ static void check_resumed_memory(struct oracle_run *oracle, const struct instanc
             link = &memory->next;
         }
     }
+
     if (!instance->ran) {
         struct memory *added = arena_alloc(oracle->arena, sizeof *added);
         *added = (struct memory){memories->current, instance->number, incarnation, instance->node,

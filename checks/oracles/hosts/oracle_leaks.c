@@ -284,6 +284,7 @@ static void take_node_totals(void *context, const struct record *record)
     if (node == SIM_NONE) {
         return;
     }
+
     const struct node_history *history = &nodes_of(oracle)[node];
     if (fields->migrations != 0) {
         if (history->migrated_at != SETTLING_LONG_AGO) {
@@ -291,6 +292,7 @@ static void take_node_totals(void *context, const struct record *record)
         }
         return;
     }
+
     const struct settling *settling = settling_of(oracle);
     bool is_undisturbed = !history->has_failed && settling->disturbed_at == SETTLING_LONG_AGO;
     judge_copies(oracle, node, record->time);
@@ -299,9 +301,11 @@ static void take_node_totals(void *context, const struct record *record)
             (is_undisturbed ? LINGER_NS : LINGER_AFTER_FAILURE_NS)) {
         return;
     }
+
     oracle_check(oracle, record->time, fields->streams <= LISTENER_STREAMS,
                  "%s: no migration is open, streams are: %" PRId64, oracle_node_name(oracle, node),
                  fields->streams - LISTENER_STREAMS);
+
     uint32_t cluster = oracle->scenario->nodes[node].cluster;
     bool may_be_logging_in = oracle->scenario->san_count > 0 && record->time < LINGER_NS;
     bool has_disk_witness =

@@ -212,6 +212,7 @@ static void begin_phase(struct oracle_run *oracle, const struct migration *migra
     const struct scenario_policy *policy = &migration->order->policy;
     const struct scenario_vm *vm = scenario_vm_on(scenario, migration->order->vm, source);
     struct hand_over *hand_over = hand_over_of(oracle, migration->order->vm);
+
     check_hand_over(oracle, hand_over, now);
     set_phase(oracle, hand_over, phase);
     *hand_over = (struct hand_over){.phase = phase,
@@ -222,6 +223,7 @@ static void begin_phase(struct oracle_run *oracle, const struct migration *migra
                                     .began_at = now,
                                     .since = now,
                                     .gone_at = SIM_NEVER};
+
     if (phase == PAUSED) {
         hand_over->limit_ns =
             max_i64(BASE_LIMIT_NS, 2 * max_i64(policy->silence_timeout_ns, policy->disk_wait_ns)) +
@@ -231,6 +233,7 @@ static void begin_phase(struct oracle_run *oracle, const struct migration *migra
             BASE_LIMIT_NS + spare_slack(scenario) +
             (migration->save_began_at > 0 ? 2 * (now - migration->save_began_at) : 0);
     }
+
     const struct scenario_vm_disk *disk;
     for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
         const struct scenario_place place = scenario_place_of(scenario, disk);

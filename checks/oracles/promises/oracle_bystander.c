@@ -241,6 +241,7 @@ static void take_stall(void *context, const struct record *record)
         (fields->failed == 0 && fields->lasted <= impact_stall_limit(oracle, vm))) {
         return;
     }
+
     struct bystander *bystander = bystander_of(oracle, vm);
     sim_time affected_at = impact_last_affected(oracle, vm);
     sim_time pause_ns = bystander->resumed_at - bystander->paused_at;
@@ -253,6 +254,7 @@ static void take_stall(void *context, const struct record *record)
     if (pause_ns > 0 && began <= bystander->resumed_at && ended >= bystander->resumed_at) {
         began = max_i64(began - pause_ns, 0); /* The estimate must not precede the run. */
     }
+
     if (fields->failed > 0) {
         bystander->failed_at = began;
     }
@@ -361,6 +363,7 @@ static void finish(struct oracle_run *oracle, sim_time now)
             oracle->verdict.judged_ms +=
                 (uint64_t)((each->until - each->from - overloaded_ns) / SIM_MS);
         }
+
         for (const struct violation *each = bystander->violations; each != NULL;
              each = each->earlier) {
             overloaded_ns = settling_time_under_load(oracle, vm, LOAD_DELAYS_REQUESTS, each->from,
@@ -369,6 +372,7 @@ static void finish(struct oracle_run *oracle, sim_time now)
                 first = *each;
             }
         }
+
         if (bystander->resumes_by > 0 && bystander->resumes_by < now &&
             bystander->resumes_by < first.at &&
             !settling_load_explains_delay(oracle, vm, bystander->paused_at, bystander->resumes_by,
@@ -378,6 +382,7 @@ static void finish(struct oracle_run *oracle, sim_time now)
                                      oracle_vm_name(oracle, vm));
         }
     }
+
     if (first.text != NULL) {
         oracle_check(oracle, first.at, false, "%s", first.text);
     }

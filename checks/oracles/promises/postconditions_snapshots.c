@@ -202,6 +202,7 @@ static void take_end(void *context, const struct record *record)
     if (item == NULL || !(action_has(item, ACTION_CHANGES_SNAPSHOTS) || replaces_tree(item))) {
         return;
     }
+
     struct snapshot_tree *tree = tree_of(oracle, item_named_vm(item));
     bool has_succeeded = action_end_is_success(record);
     count_at_end(tree, item, record);
@@ -212,6 +213,7 @@ static void take_end(void *context, const struct record *record)
     if (tree->is_unknown) {
         return;
     }
+
     const struct tracked_snapshot *target = find_snapshot(tree, item_text(item, "name"));
     if (has_succeeded && !apply_order(tree, item, oracle->arena)) {
         oracle_check(oracle, record->time, false,

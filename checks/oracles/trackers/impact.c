@@ -95,6 +95,7 @@ static sim_time last_dependency_disruption(const struct oracle_run *oracle,
     sim_time last = SETTLING_LONG_AGO, quorum = SETTLING_LONG_AGO;
     const uint32_t needed = spare_cluster_needed(scenario, vm, node);
     bool needs_network = needed != SIM_NONE;
+
     for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
         const struct scenario_place place = scenario_place_of(scenario, disk);
         if (scenario_place_array(place) != SIM_NONE) {
@@ -106,6 +107,7 @@ static sim_time last_dependency_disruption(const struct oracle_run *oracle,
         }
         needs_network |= place.is_remote;
     }
+
     if (needed != SIM_NONE) {
         const struct scenario_cluster *cluster = &scenario->clusters[needed];
         quorum = max_i64(last_quorum_disruption(scenario, state, cluster),
@@ -115,6 +117,7 @@ static sim_time last_dependency_disruption(const struct oracle_run *oracle,
             last = max_i64(last, last_disrupted(state->arrays[array]));
         }
     }
+
     if (needs_network) {
         last = max_i64(last, last_disrupted(state->networks));
     }
@@ -123,6 +126,7 @@ static sim_time last_dependency_disruption(const struct oracle_run *oracle,
         losses_takeover_time(oracle, index, node) > 0) {
         last = last_disrupted(state->dropped_frames);
     }
+
     if (needs_network) {
         last = max_i64(last, last_disrupted(state->nodes[node].links));
     }

@@ -87,6 +87,7 @@ void impact_track_order(const struct oracle_run *oracle, const struct record *re
     if (item == NULL || !item_is_order(item) || !impact_update_active(oracle, index, starts)) {
         return;
     }
+
     struct impact_change change = {
         .oracle = oracle,
         .now = record->time,
@@ -96,6 +97,7 @@ void impact_track_order(const struct oracle_run *oracle, const struct record *re
     if (item->kind == SCENARIO_PATCH) {
         impact_join_series(oracle, record->time)->reboots_nodes = true;
     }
+
     uint32_t vm = item_named_vm(item);
     if (vm != SIM_NONE) {
         apply_order_to_vm(change, item, vm);
@@ -111,6 +113,7 @@ void impact_track_order(const struct oracle_run *oracle, const struct record *re
     } else if (item->kind == SCENARIO_EVICT) {
         item_each_part(item, mark_evicted, &change);
     }
+
     if (item->kind == SCENARIO_FORCE_QUORUM && (starts || action_end_is_refusal(record))) {
         impact_apply_to_world(&tracker_state(oracle)->networks, change);
     }

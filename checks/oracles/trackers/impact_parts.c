@@ -99,6 +99,7 @@ void impact_affect_part(void *context, struct scenario_part part)
     if (part.kind == SCENARIO_VOLUME) {
         part = scenario_place(scenario, part).server;
     }
+
     switch (part.kind) {
     case SCENARIO_LUN:
         impact_apply_to_world(&state->arrays[scenario->luns[part.index]->san], change);

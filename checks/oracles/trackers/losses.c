@@ -56,10 +56,12 @@ static sim_time compute_takeover_time(const struct state *state, const struct sc
             losses[others.count++] = *loss;
         }
     }
+
     if (vm->cluster != SIM_NONE &&
         (members == 0 || !remains_member(&others, &scenario->clusters[vm->cluster], node))) {
         return 0;
     }
+
     struct spare_waits waits = spare_waits_of(scenario, vm);
     const struct scenario_vm_disk *disk;
     for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
@@ -71,6 +73,7 @@ static sim_time compute_takeover_time(const struct state *state, const struct sc
         }
         spare_waits_add(&waits, scenario, vm, node, disk);
     }
+
     bool is_within_timeouts = waits.detection <= waits.shortest_timeout / state->event_count;
     return is_within_timeouts ? waits.detection * state->event_count : 0;
 }
