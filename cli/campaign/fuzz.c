@@ -322,11 +322,13 @@ int cmd_fuzz(int argc, char **argv)
         .shard_count = 1,
         .artifacts = "findings",
     };
+
     int status = COMMAND_WRONG_INPUT;
     struct argp whole = parser;
     whole.children =
         (const struct argp_child[]){fuzz_results_parsers[0], {&script_fuzz_parser, 0, "", 4}, {0}};
     argc = script_fuzz_take_arguments(&a.script, argc, argv);
+
     if (argp_parse(&whole, argc, argv, 0, NULL, &a) == 0 && !a.bad_path) {
         scenario_files_sort(&a.files);
         if (script_fuzz_open(&a.script, &a.fuzz.runner) && fuzz_load(&a.fuzz, &a.files) &&
@@ -336,6 +338,7 @@ int cmd_fuzz(int argc, char **argv)
         script_fuzz_close(&a.script);
         fuzz_close(&a.fuzz);
     }
+
     fuzz_results_close(&a.results);
     scenario_files_free(&a.files);
     free((void *)a.set);

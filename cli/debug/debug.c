@@ -133,6 +133,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
                  {OPTION_RUN, &d->command},     {OPTION_COPY, &d->copy},
                  {OPTION_OUTPUT, &d->output},   {OPTION_SOCKET, &d->socket},
                  {OPTION_PROCESS, &d->process}, {OPTION_CELL, &d->cell}};
+
     d->gdb |= key == OPTION_GDB || key == OPTION_SOCKET;
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         if (texts[i].key == key) {
@@ -140,6 +141,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
             return 0;
         }
     }
+
     switch (key) {
     case ARGP_KEY_INIT:
         state->child_inputs[0] = &d->scenario;

@@ -459,6 +459,7 @@ static enum rt_error open_file(struct share_files *files, const char *path, bool
     int found = open_beneath(folder->root, path, O_PATH);
     int number = found < 0 ? errno : describe(files, found, "", &status);
     number = number == 0 && status.is_directory ? EISDIR : number;
+
     struct host_file *file = number == 0 ? find_file(folder, status.id) : NULL;
     if (file != NULL && file->users > 0) {
         number = writes && !file->writes ? lock_to_write(file) : 0;
@@ -478,6 +479,7 @@ static enum rt_error open_file(struct share_files *files, const char *path, bool
             release(fd);
         }
     }
+
     release(found);
     if (number == 0 && file != NULL) {
         file->base = (struct share_file){.files = files, .status = status};
@@ -626,10 +628,12 @@ struct share_files *host_folder_open(struct rt *rt, const char *path)
         .resize = resize,
         .close = close_file,
     };
+
     int given = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
     int root = given >= 0 ? open_beneath(given, "", O_RDONLY | O_DIRECTORY) : -1;
     struct stat status = {0};
     int number = root < 0 ? errno : failure_of(fstat(root, &status));
+
     struct host_folder *folder = number == 0 ? rt_alloc(rt, sizeof *folder) : NULL;
     release(given);
     if (folder == NULL) {
@@ -637,6 +641,7 @@ struct share_files *host_folder_open(struct rt *rt, const char *path)
         errno = number != 0 ? number : ENOMEM;
         return NULL;
     }
+
     *folder =
         (struct host_folder){.base = {&kind}, .rt = rt, .root = root, .device = status.st_dev};
     return &folder->base;

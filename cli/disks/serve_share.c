@@ -259,6 +259,7 @@ int serve_share(int argc, char **argv)
     if (argp_parse(&parser, argc, argv, 0, NULL, &server) != 0) {
         return COMMAND_WRONG_INPUT;
     }
+
     struct rlimit descriptors;
     if (getrlimit(RLIMIT_NOFILE, &descriptors) == 0) {
         descriptors.rlim_cur = descriptors.rlim_max;
@@ -269,6 +270,7 @@ int serve_share(int argc, char **argv)
     }
     (void)signal(SIGPIPE, SIG_IGN);
     (void)signal(SIGXFSZ, SIG_IGN);
+
     struct posix_loop *loop = posix_loop_new(&(struct posix_loop_options){0});
     const struct posix_node_options node = {.name = "share", .store = server.state, .log = say};
     struct rt *rt = loop != NULL ? posix_node_new(loop, &node) : NULL;
@@ -277,9 +279,11 @@ int serve_share(int argc, char **argv)
         terminal_complain("cannot begin: %s", host_node_error(RT_NO_MEMORY));
         return COMMAND_WRONG_INPUT;
     }
+
     rt_detach(rt, task);
     posix_node_stop_on_signals(rt, &server.stop);
     posix_loop_run(loop);
+
     posix_node_free(rt);
     posix_loop_free(loop);
     return server.has_begun ? 128 + server.stop.number : COMMAND_WRONG_INPUT;

@@ -35,6 +35,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     struct edit *edit = state->input;
     bool lacks_size = edit->needs_size && edit->bytes == 0;
     bool lacks_parent = edit->needs_parent && edit->parent == NULL;
+
     switch (key) {
     case OPTION_SIZE:
         take_size(state, edit, arg);

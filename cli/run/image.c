@@ -327,10 +327,12 @@ static bool provide_disks(struct builder *builder, const struct scenario *scenar
             return false;
         }
     }
+
     if (!prepared_store_open(scenario, &disks, why, sizeof why)) {
         terminal_complain("%s", why);
         return false;
     }
+
     const char *digest = basename(disks.folder), *expected = scenario->prepare.digest;
     if (is_new(builder, digest)) {
         terminal_print(stdout, "prepared disks: digest %s, %s\n", digest,
@@ -489,6 +491,7 @@ static bool build_file(struct builder *builder, const char *file)
     struct diagnostics *diagnostics = diagnostics_new();
     diagnostics_mute_warnings(diagnostics);
     struct scenario_cells *cells = scenario_cells_load_file(file, &load, diagnostics);
+
     bool good = cells != NULL, has_images = false;
     for (uint32_t cell = 0; good && cell < scenario_cells_count(cells); cell++) {
         struct scenario *scenario = scenario_cell_load(cells, cell, diagnostics);
@@ -503,11 +506,13 @@ static bool build_file(struct builder *builder, const char *file)
         }
         scenario_free(scenario);
     }
+
     if (good && !has_images) {
         terminal_print(stdout, "%s has no images%s\n", file,
                        builder->prunes ? "; nothing was removed" : "");
         good = !builder->prunes;
     }
+
     diagnostics_print(diagnostics, stderr);
     diagnostics_free(diagnostics);
     scenario_cells_free(cells);

@@ -203,6 +203,7 @@ static bool make_room(struct files *files, bool force)
     const struct file *unread = is_edited && imported->bytes == NULL       ? imported
                                 : is_foreign && corrections->bytes == NULL ? corrections
                                                                            : NULL;
+
     if (unread != NULL) {
         terminal_complain("%s: is in the way, and cannot be read as a file", unread->path);
         return false;
@@ -214,6 +215,7 @@ static bool make_room(struct files *files, bool force)
             is_edited && imported->is_link ? imported->path : corrections->path);
         return false;
     }
+
     if (is_foreign && !force) {
         diagnostics_print(files->diagnostics, stderr);
         terminal_complain("%s: already exists, and does not extend %s; choose another name with "
@@ -227,6 +229,7 @@ static bool make_room(struct files *files, bool force)
                           imported->path, corrections->path);
         return false;
     }
+
     return (!is_foreign || scenario_file_keep_copy(corrections->path)) &&
            (!is_edited || scenario_file_keep_copy(imported->path));
 }
@@ -238,6 +241,7 @@ static bool write_question(struct files *files, const char *suffix, const char *
     if (!question_file_path(files->corrections.path, suffix, path)) {
         return whole_file_complain(path, ENAMETOOLONG);
     }
+
     const struct file file = look_at(&files->arena, path);
     if (file.exists && file.unedited == NULL) {
         terminal_print(stdout, "kept %s, which is not as an import wrote it\n", path);
@@ -249,6 +253,7 @@ static bool write_question(struct files *files, const char *suffix, const char *
         }
         return true;
     }
+
     /* With the mark, `orrery new --from --force` would replace the file even after an edit. */
     const char *mark = strstr(text, IMPORT_QUESTION_MARK);
     text = arena_print(&files->arena, "%.*s%s", (int)(mark - text), text,
@@ -257,6 +262,7 @@ static bool write_question(struct files *files, const char *suffix, const char *
     if (file.exists && strcmp(file.unedited, text) == 0) {
         return true;
     }
+
     if (!write_text(&file, stamped(&files->arena, text))) {
         return false;
     }
@@ -325,6 +331,7 @@ static int write_all(struct files *files, bool force)
     if (!make_room(files, force)) {
         return COMMAND_WRONG_INPUT;
     }
+
     const struct yaml_node *after =
         tree_of(files, files->diagnostics, files->imported.path, scenario, strlen(scenario));
     print_notes(files->result);
@@ -332,6 +339,7 @@ static int write_all(struct files *files, bool force)
         (!files->is_extended && !write_corrections(files, after)) || !write_questions(files)) {
         return COMMAND_WRONG_INPUT;
     }
+
     fflush(stdout);
     if (files->is_extended) {
         diagnostics_print(files->diagnostics, stderr);

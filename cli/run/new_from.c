@@ -193,11 +193,13 @@ static bool add_path(struct inputs *inputs, const char *path)
         }
         return before == 0;
     }
+
     struct dirent **entries;
     int count = strcmp(path, "-") != 0 ? scandir(path, &entries, is_table, versionsort) : -1;
     if (count < 0) {
         return add_file(inputs, path, NULL);
     }
+
     bool read = count > 0;
     if (count == 0) {
         terminal_complain(

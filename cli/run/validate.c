@@ -250,6 +250,7 @@ static int validate_file(const struct validate_arguments *arguments)
                           input.file, program_name());
         return COMMAND_WRONG_INPUT;
     }
+
     struct diagnostics *diagnostics = diagnostics_new();
     char *text = scenario_tree_text(input.file, &input.length, diagnostics);
     char *directory = scenario_tree_directory(input.file);
@@ -259,6 +260,7 @@ static int validate_file(const struct validate_arguments *arguments)
     input.on_progress = arguments->quiet ? NULL : validate_status_look;
     input.scenario.directory = directory;
     input.scenario.set = arguments->set;
+
     if (text != NULL &&
         (arguments->cell == NULL || choose_cell(&input, arguments->cell, diagnostics))) {
         struct validate_status shown;
@@ -269,11 +271,13 @@ static int validate_file(const struct validate_arguments *arguments)
         validation = validation_run(&input, stderr);
         validate_status_close(&shown);
     }
+
     diagnostics_print(diagnostics, stderr);
     if (validation != NULL) {
         status = report(arguments, validation);
         validation_free(validation);
     }
+
     diagnostics_free(diagnostics);
     free(directory);
     free(text);

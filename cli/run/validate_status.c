@@ -57,12 +57,14 @@ void validate_status_look(void *context, const struct validation_progress *progr
     if (!status->terminal && progress->vm_count < FILE_VMS_MIN) {
         return;
     }
+
     if (progress->trial > 0 && progress->trial <= progress->trial_count) {
         snprintf(trial, sizeof trial, ", trial %u of %u", progress->trial, progress->trial_count);
     } else if (progress->trial > 0) {
         snprintf(trial, sizeof trial, "%s trial %u",
                  progress->is_finding_headroom ? ", margins," : ",", progress->trial);
     }
+
     pthread_mutex_lock(&status->lock);
     snprintf(status->doing, sizeof status->doing, "check %u of %u: %s%s%s%s", progress->step,
              progress->step_count, progress->check, progress->cluster != NULL ? " of " : "",
@@ -71,6 +73,7 @@ void validate_status_look(void *context, const struct validation_progress *progr
         show(status);
     }
     pthread_mutex_unlock(&status->lock);
+
     /* If the thread cannot be created, only the start of each check is shown. */
     if (!status->has_thread) {
         /* The new thread blocks signals, which must wake the thread that waits for trials. */

@@ -81,11 +81,13 @@ static const char *const *repeat_words(struct script_fuzz *fuzz)
     const struct script_options *script = &fuzz->script;
     struct arena *arena = &fuzz->arena;
     char time[QUANTITY_TEXT_BYTES];
+
     size_t count = 0;
     while (script->arguments[count] != NULL) {
         count++;
     }
     const char **words = (const char **)arena_alloc(arena, (OWN_WORDS_MAX + count) * sizeof *words);
+
     const char **next = words;
     *next++ = script->name;
     *next++ = "--to-end";
@@ -103,6 +105,7 @@ static const char *const *repeat_words(struct script_fuzz *fuzz)
         *next++ = arena_print(arena, "--reboot-time=%s",
                               quantity_print(QUANTITY_TIME, script->reboot_ns, time));
     }
+
     if (count > 0) {
         *next++ = "--";
     }

@@ -112,6 +112,7 @@ static void describe_run(struct attempt *attempt)
     const char *home = arena_copy(arena, runner, (size_t)(strrchr(runner, '/') + 1 - runner));
     const char *seed = strchr(attempt->session->scenario.seed, '=');
     const char *modules = getenv("PSModulePath");
+
     const char *const variables[][2] = {
         {"ORRERY_SCRIPT_FILE", script->path},
         {"ORRERY_SCRIPT_HOME", home},
@@ -133,6 +134,7 @@ static void describe_run(struct attempt *attempt)
         {"DOTNET_TieredPGO", "0"},
         {"DOTNET_TC_CallCountThreshold", "2000"},
     };
+
     for (size_t i = 0; i < sizeof variables / sizeof variables[0]; i++) {
         setenv(variables[i][0], variables[i][1], 1);
     }

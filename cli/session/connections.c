@@ -183,6 +183,7 @@ int connections_serve(struct rpc_server *server, int listener, const char *path)
 {
     struct connections connections = {.server = server, .listener = listener};
     const struct connection *standard = &connections.all[0];
+
     server->may_go_on = may_go_on;
     server->context = &connections;
     signal(SIGPIPE, SIG_IGN);
@@ -190,6 +191,7 @@ int connections_serve(struct rpc_server *server, int listener, const char *path)
     if (listener < 0) {
         open_connection(&connections, &connections.all[0], STDIN_FILENO, STDOUT_FILENO);
     }
+
     bool is_idle = true;
     while (!server->is_finished && signal_seen == 0 &&
            (listener >= 0 || (standard->is_open && !standard->is_dead))) {
@@ -197,6 +199,7 @@ int connections_serve(struct rpc_server *server, int listener, const char *path)
         gather(&connections, is_idle && !has_waited);
         is_idle = !serve_round(&connections);
     }
+
     if (!server->is_finished) {
         /* Skip the recording of an abandoned session: it would take as long as the session did,
          * and nobody waits for it. */
@@ -204,6 +207,7 @@ int connections_serve(struct rpc_server *server, int listener, const char *path)
         server->files.record = is_abandoned ? NULL : server->files.record;
         free(rpc_finish(server, NULL).report);
     }
+
     if (listener >= 0) {
         unlink(path);
     }

@@ -248,6 +248,7 @@ int cmd_ctl(int argc, char **argv)
 {
     bool wants_json = false;
     int count = 0;
+
     for (int i = 1; i < argc; i++) {
         if (strcmp(argv[i], "--help") == 0) {
             print_help(stdout);
@@ -263,15 +264,18 @@ int cmd_ctl(int argc, char **argv)
         }
     }
     argv[count] = NULL;
+
     if (count < 2) {
         print_help(stderr);
         return COMMAND_WRONG_INPUT;
     }
+
     struct report_text why = {0};
     const struct method *method = methods_find(argv[1], &why);
     if (method == NULL) {
         terminal_complain("%s", why.bytes);
     }
+
     json_t *request = method != NULL ? request_of(method, argv + 2) : NULL;
     int status = request != NULL ? ask(argv[0], method, request, wants_json) : COMMAND_WRONG_INPUT;
     json_decref(request);
